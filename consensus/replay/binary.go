@@ -338,9 +338,13 @@ func codeActions(c *coder, list *[]scenario.Action, nodes int) {
 	column(func(a *scenario.Action) { codeValue(&c.Coder, &a.Value) },
 		scenario.FieldOptionValue, scenario.FieldDialValue, scenario.FieldDelay, scenario.FieldPause, scenario.FieldOffset, scenario.FieldLie)
 	column(func(a *scenario.Action) { codeGroups(c, &a.Groups, nodes) }, scenario.FieldGroups, scenario.FieldAudience)
+	textBytes := 0 // a few bytes of the body can repeat a long text, so bodyMax does not bound this
 	column(func(a *scenario.Action) {
 		codeAfterPrefix(c, &a.Text, texts[a.Kind])
 		texts[a.Kind] = a.Text
+		if textBytes += len(a.Text); c.Reading && textBytes > scenario.TextMax {
+			c.Fail("its texts are too long")
+		}
 	}, scenario.FieldCommand, scenario.FieldRule, scenario.FieldOption)
 	column(func(a *scenario.Action) {
 		if a.ForNextMessage() {

@@ -1,5 +1,11 @@
 package replay
 
+import (
+	"slices"
+
+	"parley/consensus/wire"
+)
+
 // Binary is the binary form, for tests outside.
 func Binary(r *Recording) (head, body, noise []byte) { return r.binary() }
 
@@ -23,4 +29,13 @@ func Newest(code string) string {
 	}
 	packed[len("_raft_")] = byte(WorldEpochs) + 1
 	return encodeCode(packed)
+}
+
+// Unchecked is the code of a recording that need not be valid. It ends where the coder finds a problem.
+func Unchecked(r *Recording) string {
+	var head wire.Coder
+	var c coder
+	r.codeHead(&head)
+	r.codeBody(&c)
+	return encodeCode(slices.Concat(head.Out, deflate(c.Out), c.noise.bytes))
 }

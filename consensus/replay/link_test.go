@@ -3,12 +3,14 @@ package replay_test
 import (
 	"errors"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 
 	"parley/consensus"
 	"parley/consensus/replay"
 	"parley/consensus/scenario"
+	"parley/consensus/trace"
 
 	"pgregory.net/rapid"
 )
@@ -239,5 +241,25 @@ func checkRead(t *testing.T, r replay.Recording) {
 	again, recorded, err := replay.ReadText(r.Text())
 	if err != nil || !recorded || !same(again, r) {
 		t.Fatalf("%v\n%s\n%s", err, r.Text(), again.Text())
+	}
+}
+
+// A link has each text as its difference from the one before. So a few bytes can stand for a long text, again and again.
+func TestALinkCostsLittleMemory(t *testing.T) {
+	for _, c := range []struct{ actions, growth int }{{300, consensus.CommandMax}, {scenario.ActionsMax, 0}} {
+		r, zeros := short(), strings.Repeat("\x00", (c.actions+1)*consensus.CommandMax)
+		r.Script.Actions, r.Checks, r.Known = nil, make([]trace.Digest, c.actions), 1
+		for i := range c.actions {
+			text := zeros[:consensus.CommandMax+i*c.growth]
+			r.Script.Actions = append(r.Script.Actions, scenario.Action{Kind: scenario.Request, Node: consensus.Client(1), Text: text})
+		}
+		code := replay.Unchecked(&r)
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		p := problem(t, code)
+		runtime.ReadMemStats(&after)
+		if size := (after.TotalAlloc - before.TotalAlloc) >> 20; size > 16 || p != replay.Malformed {
+			t.Errorf("%+v: a link of %d characters takes %d MiB, and has the problem %v", c, len(code), size, p)
+		}
 	}
 }
