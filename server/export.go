@@ -72,6 +72,7 @@ func (o *exportOptions) run(ctx context.Context, c *call) error {
 		return err
 	}
 	o.From, o.Until = cmp.Or(o.From, s.look.T), cmp.Or(o.Until, s.look.Until)
+	o.Theme = cmp.Or(o.Theme, s.look.Theme)
 	for v := range strings.SplitSeq(s.look.View, ",") {
 		if o.View == "" && slices.Contains(export.Views, v) {
 			o.View = v

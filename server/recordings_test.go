@@ -279,6 +279,9 @@ func TestExport(t *testing.T) {
 			t.Errorf("%q: another picture each time", args)
 		}
 	}
+	if dark := parley("", "export", "/embed?s=raft-minority&theme=dark"); dark.stdout != out("-theme", "dark") {
+		t.Errorf("the theme of a link is ignored: %s", dark.stderr)
+	}
 	if a, b := out("-t", "60ms"), out("-t", "300ms"); a == b {
 		t.Error("two moments are the same picture")
 	}

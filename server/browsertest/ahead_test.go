@@ -111,6 +111,18 @@ func TestPageWithoutItsProgram(t *testing.T) {
 	p.WaitFor("#play.i-pause")
 }
 
+func TestADroppedFileWaitsForTheProgram(t *testing.T) {
+	t.Parallel()
+	s, asked, release := without(t, "ui.", Serve(t))
+	p := New(t, s)
+	p.Go("/")
+	<-asked
+	p.drop("web/static/root/traces/etcd.txt")
+	release()
+	p.WaitText("#trace-checks", "Election Safety holds")
+	p.WaitText("#live", "End")
+}
+
 // TestTheRingStaysInPlace compares where the nodes stand in the first picture and in the ring that replaces it.
 func TestTheRingStaysInPlace(t *testing.T) {
 	t.Parallel()

@@ -142,6 +142,8 @@ func caption(p *page.Page) string {
 		return texts.Get("acts.hint-liars")
 	case p.Narrow:
 		return texts.Get("acts.hint-tap")
+	case !p.Traits().Own: // there is no Undo
+		return texts.Get("acts.hint-click")
 	}
 	return texts.Get("acts.hint")
 }

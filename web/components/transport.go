@@ -20,7 +20,7 @@ type Transport struct {
 	SpeedText            string
 	SpeedOff             bool
 	AtEnd                bool   // the cursor follows the latest moment
-	AtEndHint            string // the tooltip of the button that jumps to the latest moment
+	ToEnd, AtEndHint     string // the label and the tooltip of the button that jumps to the latest moment
 	Curve                string // explains the curve of futures; "": there is none
 	Seed                 string // "" in a live room
 	Pace, PaceHint       string // how fast a figure plays, "" for none
@@ -42,7 +42,11 @@ func newTransport(p *page.Page) Transport {
 	c := Transport{
 		Page: p, Play: texts.Get("time.play"), PlayHint: texts.Get("time.play.says"), Icon: "i-play", Now: p.Side().Run.FormatTime(p.Player.T()),
 		Speed: p.Player.Speed, SpeedText: texts.Get("time.speed.says"),
-		AtEnd: p.Live() && p.Player.Phase == player.Running && p.Side().Head.State == frame.Going, AtEndHint: texts.Get("time.live.says"),
+		AtEnd: p.Live() && p.Player.Phase == player.Running && p.Side().Head.State == frame.Going,
+		ToEnd: texts.Get("time.live"), AtEndHint: texts.Get("time.live.says"),
+	}
+	if s := p.Side(); s.Traced && !s.Run.Source.Growing {
+		c.ToEnd, c.AtEndHint = texts.Get("time.end"), texts.Get("time.end.says")
 	}
 	if f := p.Figure(); f != nil {
 		c.Pace = f.Pace()

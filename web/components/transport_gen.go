@@ -170,7 +170,7 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-pressed", yes(c.AtEnd))
 			vgn.AddAttrInterface("title", c.AtEndHint)
-			vgn.SetInnerHTML(T("time.live"))
+			vgn.SetInnerHTML(c.ToEnd)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.GoLive() },

@@ -18,12 +18,14 @@
 //     restart()                  replaces the engine
 //     stop()                     stops the engine
 //   parley.giveFiles(Map)      gives the files of own engines to all engines, see page/enginefiles.js
+//   parley.readDropped(read)   calls read(File) for each file that is dropped onto the page, see boot/dropped.js
 //   parley.outside             clipboard, links, rooms and files, see outside.js
 //   parley.shown(element)      replaces the page from before the program by the one that the program has rendered
 //   parley.ready()             hides the progress bar, because the page shows a run
 //   parley.language            the code of the visitor's language
 //   parley.texts               the file with its texts (package texts)
 import {pressAgain, replacePage} from "./boot/buttons.js";
+import {readDropped} from "./boot/dropped.js";
 import {engines, giveFiles} from "./boot/engines.js";
 import {firstTouch, loadLesson} from "./boot/lesson.js";
 import {figure, isFirstRun} from "./boot/opened.js";
@@ -44,6 +46,7 @@ root.dataset.fold = stored("parley.fold") || (innerWidth < 1024 ? "drawer panels
 window.parley = {
     engines,
     giveFiles,
+    readDropped,
     ready() {
         root.dataset.ready = "yes";
         pressAgain();

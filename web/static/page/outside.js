@@ -196,11 +196,7 @@ export const outside = {
                 event.target.value = "";
             }
         });
-        addEventListener("dragover", (event) => event.preventDefault());
-        addEventListener("drop", (event) => {
-            event.preventDefault();
-            read(event.dataTransfer.files[0]);
-        });
+        window.parley.readDropped(read);
     },
 
     // chooseFile lets the visitor choose a file for files.
