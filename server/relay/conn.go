@@ -37,8 +37,11 @@ type outgoing struct {
 	reportWritten bool // see room.Out.ReportDrained
 }
 
-// size returns how many bytes a message takes in a queue.
-func (o *outgoing) size() int { return len(o.data) + 64 }
+// outgoingOverhead is the memory for a message beside its data, in bytes.
+const outgoingOverhead = 64
+
+// size returns roughly how many bytes of memory a message takes in a queue.
+func (o *outgoing) size() int { return len(o.data) + outgoingOverhead }
 
 func newConn(r *Relay, ws *websocket.Conn, raw *meteredConn, address string) *conn {
 	ws.SetReadLimit(hosting.SizeMax)
@@ -68,7 +71,7 @@ func (c *conn) send(o outgoing) bool {
 		return false
 	default:
 		c.queue = append(c.queue, o)
-		c.count(o.size())
+		c.addQueued(o.size())
 		notify(c.wake)
 	}
 	return true
@@ -97,14 +100,14 @@ func (c *conn) abort(why *room.Closure) {
 	c.dropQueue()
 }
 
-// cut is like abort, but does not wait for the client, who learns no reason.
+// cut is like abort, but closes the TCP connection at once. The client gets no reason.
 func (c *conn) cut(why *room.Closure) {
 	c.abort(why)
 	_ = c.raw.Close()
 }
 
-// count notes that the queue has grown by some bytes. The caller holds c.mu.
-func (c *conn) count(bytes int) {
+// addQueued changes the count of queued bytes, for the connection and for the relay. The caller holds c.mu.
+func (c *conn) addQueued(bytes int) {
 	c.queuedBytes += bytes
 	c.relay.queued.Add(int64(bytes))
 }
@@ -114,7 +117,7 @@ func (c *conn) dropQueue() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.queue = nil
-	c.count(-c.queuedBytes)
+	c.addQueued(-c.queuedBytes)
 }
 
 func (c *conn) waitingBytes() int {
@@ -131,8 +134,8 @@ func (c *conn) isClosing() bool {
 
 // abortAfter returns a timer that aborts the connection. The room learns of that at once, while the client may still
 // take some time to read the reason.
-func (c *conn) abortAfter(limit time.Duration, why *room.Closure) *time.Timer {
-	return time.AfterFunc(limit, func() {
+func (c *conn) abortAfter(delay time.Duration, why *room.Closure) *time.Timer {
+	return time.AfterFunc(delay, func() {
 		c.abort(why)
 		c.runner.post(event{kind: eventBroken, conn: c})
 	})
@@ -156,7 +159,7 @@ func (c *conn) next() (outgoing, *room.Closure) {
 		}
 		select {
 		case <-c.wake:
-		case <-c.runner.ended: // the room has ended before it heard of this connection
+		case <-c.runner.ended: // the room has ended before it took this connection's first event
 			c.close(c.runner.closure)
 		}
 	}
@@ -177,7 +180,7 @@ func (c *conn) write(readerDone <-chan struct{}) {
 		}
 		slow.Reset(within)
 		if c.ws.Write(context.Background(), o.kind, o.data) != nil {
-			// A tab that is closed does not wait for an answer. Its close frame may have arrived, and not be read yet.
+			// The write may have failed because the tab was closed. So the reader gets time to find its close frame.
 			if slow.Stop(); !c.isClosing() {
 				_ = c.raw.SetReadDeadline(time.Now().Add(c.relay.config.Limits.CloseWithin))
 				<-readerDone
@@ -187,10 +190,10 @@ func (c *conn) write(readerDone <-chan struct{}) {
 		c.relay.metrics.framesOut.Inc()
 		c.relay.metrics.bytesOut.Add(len(o.data))
 		c.mu.Lock()
-		c.count(-min(o.size(), c.queuedBytes)) // the queue may have been dropped
+		c.addQueued(-min(o.size(), c.queuedBytes)) // the queue may have been dropped
 		c.mu.Unlock()
 		if o.reportWritten {
-			time.AfterFunc(c.relay.untilNextPiece(c.visitor), func() { c.runner.post(event{kind: eventWritten, conn: c}) })
+			time.AfterFunc(c.relay.delayNextPiece(c.visitor), func() { c.runner.post(event{kind: eventWritten, conn: c}) })
 		}
 	}
 }

@@ -7,41 +7,43 @@ import (
 	"time"
 )
 
-// guardEvery is how often guard is called.
+// guardEvery is how often the relay checks its real use of memory.
 const guardEvery = 50 * time.Millisecond
 
-// guard evicts a room when memory runs out, so that the system does not end the program. It looks at what the
+// guardMemory evicts a room when memory runs out, so that the system does not end the program. It looks at what the
 // program really uses, since the size of a room is only an estimate.
-func (r *Relay) guard() {
-	if ended := r.relieve(memoryInUse(), r.memoryMax()); ended != nil {
+func (r *Relay) guardMemory() {
+	if ended := r.evictIfOver(memoryInUse(), r.memoryMax()); ended != nil {
 		<-ended
 		runtime.GC() // so that no other room is evicted for the same bytes
 	}
 }
 
-// collectGarbage finds out whether memory is still low. An idle program would not look for two minutes.
+// collectGarbage runs the garbage collector while memory is low, so that memoryInUse is up to date. An idle program
+// would collect only every two minutes.
 func (r *Relay) collectGarbage() {
 	if memoryInUse() > r.memoryMax() {
 		runtime.GC()
 	}
 }
 
-// relieve evicts a room if the program uses more memory than it may. It returns a channel that is closed when the
+// evictIfOver evicts a room if the program uses more memory than it may. It returns a channel that is closed when the
 // room's memory is free, or nil.
 //
-// The memory may be outside of rooms, and then it does not help to evict a class. So rooms that seem small stay until the
-// program is close to its end.
-func (r *Relay) relieve(used, allowed int) <-chan struct{} {
+// Something other than rooms may use the memory, and then evicting a class does not help. So small rooms stay until the
+// use is critical, which is a sixth above the limit.
+func (r *Relay) evictIfOver(used, allowed int) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	hoarder := r.hoarder()
+	suspect := r.updateSuspect()
 	if r.lowOnMemory = used > allowed; !r.lowOnMemory {
 		return nil
 	}
-	critical, certain := used > allowed/6*7, hoarder != nil && hoarder.runner.allocated > allowed/4
-	victim := r.largestRoom(func(e *entry) bool { return e.runner != nil && (critical || !r.takesLittle(e.Maker)) })
-	if certain || critical && hoarder != nil {
-		victim = hoarder
+	critical := used > allowed/6*7
+	certain := suspect != nil && suspect.runner.allocated > allowed/4
+	victim := r.chooseVictim(func(e *entry) bool { return e.runner != nil && (critical || !r.usesLittleMemory(e.Maker)) })
+	if certain || critical && suspect != nil {
+		victim = suspect
 	}
 	if victim == nil {
 		return nil
@@ -50,10 +52,10 @@ func (r *Relay) relieve(used, allowed int) <-chan struct{} {
 	return victim.runner.ended
 }
 
-// hoarder updates what each room has allocated recently. It returns the room that explains the use of memory better
-// than all others together, with their estimates; nil if there is none. Less is no evidence: Go counts allocations for the
+// updateSuspect updates how much each room has allocated recently. It returns the room that accounts for more than half
+// of all recent allocations and estimated sizes, or nil. A smaller part proves nothing: Go counts allocations for the
 // whole program, so a small room on a busy server is charged with those of others. The caller holds r.mu.
-func (r *Relay) hoarder() (most *entry) {
+func (r *Relay) updateSuspect() (most *entry) {
 	total := r.usage.memory.Total()
 	for _, e := range r.rooms {
 		if awake := e.runner; awake != nil && !isClosed(awake.evicted) {

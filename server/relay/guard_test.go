@@ -69,20 +69,20 @@ func TestTheGuardSparesAClass(t *testing.T) {
 		return awake
 	}
 	class := open("198.51.100.1", mib/2, 28*mib)
-	if r.relieve(303*mib, 300*mib) != nil {
+	if r.evictIfOver(303*mib, 300*mib) != nil {
 		t.Error("the only room is evicted for memory that is outside of rooms")
 	}
 	for i := range 10 {
 		open(fmt.Sprint("203.0.113.", i), 4*mib, 2*mib)
 	}
-	if r.relieve(303*mib, 300*mib) == nil || class.eviction != nil {
+	if r.evictIfOver(303*mib, 300*mib) == nil || class.eviction != nil {
 		t.Error("no room of the attackers is evicted")
 	}
 	hoarder := open("192.0.2.1", mib/2, 200*mib)
-	if r.relieve(303*mib, 300*mib); hoarder.eviction != room.CloseTooLarge {
+	if r.evictIfOver(303*mib, 300*mib); hoarder.eviction != room.CloseTooLarge {
 		t.Error("the room that has allocated most of the memory is not ended")
 	}
-	for r.relieve(360*mib, 300*mib) != nil {
+	for r.evictIfOver(360*mib, 300*mib) != nil {
 	}
 	if class.eviction != room.CloseNoMemory {
 		t.Errorf("when the program is close to its end, the class is told %v", class.eviction)

@@ -17,9 +17,9 @@ type Limits struct {
 	// Memory is roughly how many bytes all rooms that are awake may take together. The rooms of one
 	// visitor may take a quarter of it.
 	Memory int
-	// Program is how many bytes the whole program may use, without garbage. 0 stands for twice Memory and 256 MiB.
+	// Program is how many bytes the whole program may use, without garbage. 0 means twice Memory plus 256 MiB.
 	Program int
-	// Connections is how many sockets may be open, and Client is that limit for one visitor.
+	// Connections is how many sockets may be open, and Client is how many of them one visitor may have.
 	Connections, Client int
 	// QueueBytes bounds the queue of a connection, and AllQueueBytes bounds all queues together.
 	QueueBytes, AllQueueBytes int
@@ -45,7 +45,7 @@ func DefaultLimits() Limits {
 	}
 }
 
-// Within returns the limits for a program that may use so many bytes of memory, as GOMEMLIMIT says them.
+// Within returns the limits for a program whose GOMEMLIMIT is memory bytes. math.MaxInt64 means no limit.
 func (l Limits) Within(memory int64) Limits {
 	if memory == math.MaxInt64 {
 		return l
@@ -80,12 +80,12 @@ func (r *Relay) spendEffort(maker limit.Visitor, effort int) (exhausted bool) {
 	return table.Take(now, maker, effortRate, 0) > 0
 }
 
-// pieceRate is how many pieces of long runs a visitor gets. A piece has about 256 KiB. So nobody fills the network by
-// asking for a run again and again.
+// pieceRate is how fast a visitor gets the pieces of a long trace. A piece has about 256 KiB. So nobody fills the
+// network by asking for a run again and again.
 var pieceRate = limit.PerSecond(32, 600)
 
-// untilNextPiece counts a piece of a run that a visitor has got, and returns how long the next one has to wait.
-func (r *Relay) untilNextPiece(v limit.Visitor) time.Duration {
+// delayNextPiece counts a piece of a run that a visitor has got, and returns how long the next one has to wait.
+func (r *Relay) delayNextPiece(v limit.Visitor) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := int64(r.now())

@@ -11,15 +11,15 @@ import (
 // visitorMemory is how many bytes the rooms of one visitor may take.
 func (l *Limits) visitorMemory() int { return l.Memory / 4 }
 
-// takesLittle reports whether the rooms of a visitor take about as much as a class does. The caller holds r.mu.
-func (r *Relay) takesLittle(maker limit.Visitor) bool {
+// usesLittleMemory reports whether the rooms of a visitor take no more memory than a class needs. The caller holds r.mu.
+func (r *Relay) usesLittleMemory(maker limit.Visitor) bool {
 	return r.usage.memory.Of(maker) <= r.config.Limits.Memory/32
 }
 
 // hasMemoryFor reports whether a room of a visitor may be created or woken. The last quarter of the memory is kept for
 // rooms that are awake, and for visitors who take little. The caller holds r.mu.
 func (r *Relay) hasMemoryFor(maker limit.Visitor) bool {
-	return !r.lowOnMemory && (r.usage.memory.Total() <= r.config.Limits.Memory/4*3 || r.takesLittle(maker))
+	return !r.lowOnMemory && (r.usage.memory.Total() <= r.config.Limits.Memory/4*3 || r.usesLittleMemory(maker))
 }
 
 // setMemory notes how much memory a room takes. The caller holds r.mu.
@@ -28,22 +28,22 @@ func (r *Relay) setMemory(e *entry, bytes int) {
 	e.memory = bytes
 }
 
-// shareMemory evicts rooms until those of a maker, and all rooms, are within their limits. It is called whenever a room may
+// limitMemory evicts rooms until those of a maker, and all rooms, are within their limits. It is called whenever a room may
 // have grown. The caller holds r.mu.
-func (r *Relay) shareMemory(maker limit.Visitor) {
+func (r *Relay) limitMemory(maker limit.Visitor) {
 	limits, used := &r.config.Limits, &r.usage.memory
 	for used.Of(maker) > limits.visitorMemory() || used.Total() > limits.Memory {
-		victim := r.largestRoom(func(e *entry) bool {
+		victim := r.chooseVictim(func(e *entry) bool {
 			return used.Total() > limits.Memory || used.Of(e.Maker) > limits.visitorMemory()
 		})
 		r.evict(victim, victim.memory > limits.visitorMemory())
 	}
 }
 
-// largestRoom returns the room to evict among some candidates, or nil if none of them takes memory. It chooses among the
-// rooms of the maker who takes most. It takes the one with most memory for each connection, so that a class keeps its room.
+// chooseVictim returns the room to evict among some candidates, or nil if none of them takes memory. It chooses among the
+// rooms of the maker who takes most. It takes the room with most memory per connection, so that a class keeps its room.
 // The caller holds r.mu.
-func (r *Relay) largestRoom(isCandidate func(*entry) bool) (largest *entry) {
+func (r *Relay) chooseVictim(isCandidate func(*entry) bool) (largest *entry) {
 	used := &r.usage.memory
 	larger := func(a, b *entry) bool {
 		return cmp.Or(used.Compare(a.Maker, b.Maker), a.memory/(a.connections+1)-b.memory/(b.connections+1)) > 0
@@ -56,8 +56,9 @@ func (r *Relay) largestRoom(isCandidate func(*entry) bool) (largest *entry) {
 	return largest
 }
 
-// evict frees the memory of a room. A room that is too large by itself is ended. Any other one sleeps, and its tabs wake it
-// when there is memory again. A room that sleeps already is in the Memory store, and is removed. The caller holds r.mu.
+// evict frees the memory of a room. A room that is too large by itself is ended. Any other one sleeps, and its tabs
+// wake it when there is memory again. A room that sleeps already takes memory only in the Memory store, so it is
+// removed. The caller holds r.mu.
 func (r *Relay) evict(e *entry, tooLarge bool) {
 	r.config.Log.Warn("a room is evicted, since memory runs out", "room", logName(e.id), "KiB", e.memory>>10, "ended", tooLarge)
 	r.metrics.evicted.Inc()
@@ -72,9 +73,9 @@ func (r *Relay) evict(e *entry, tooLarge bool) {
 	close(e.runner.evicted)
 }
 
-// shareQueues cuts connections if the queues of all hold too much, until a quarter is free. It begins with the longest queues
-// of the visitor for whom most waits.
-func (r *Relay) shareQueues() {
+// limitQueues cuts connections if the queues of all hold too much, until a quarter is free. It begins with the visitor
+// who has most bytes queued, and with their longest queue.
+func (r *Relay) limitQueues() {
 	most := int64(r.config.Limits.AllQueueBytes)
 	if r.queued.Load() <= most {
 		return

@@ -10,8 +10,8 @@ import (
 	"parley/server/limit"
 )
 
-// hijacker remembers the connection below a WebSocket. The library needs deadlines from outside: while it closes a
-// socket, it waits for the rest of a frame without one.
+// hijacker remembers the connection below a WebSocket, so that the relay can set deadlines on it. While the library
+// closes a socket, it would otherwise wait forever for the rest of a frame.
 type hijacker struct {
 	http.ResponseWriter
 	conn *meteredConn
@@ -21,7 +21,7 @@ type hijacker struct {
 // to a client that is 100 ms away.
 const socketBuffer = 256 << 10
 
-// Hijack hands the connection over.
+// Hijack implements http.Hijacker, and wraps the connection in a meteredConn.
 func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	conn, buffers, err := http.NewResponseController(h.ResponseWriter).Hijack()
 	if tcp, ok := conn.(*net.TCPConn); ok {
@@ -41,7 +41,8 @@ type meteredConn struct {
 	bytes, control limit.Bucket
 }
 
-// Browsers send no pings, and proxies send few.
+// overheadRate counts the bytes beside messages, and controlRate counts pings and pongs. Browsers send no pings, and
+// proxies send few.
 var overheadRate, controlRate = limit.PerSecond(64<<10, 1<<20), limit.PerSecond(1, 20)
 
 // frameHeaderMax is the largest size of the header of a WebSocket frame, in bytes.

@@ -39,7 +39,7 @@ type Relay struct {
 	restoreRoom func(c room.Config, id string, record []byte, now room.Moment) (rules, error)
 
 	queued     atomic.Int64  // bytes in the queues of all connections
-	busyRooms  *limit.Queue  // of rooms whose maker has used up their share of the processors
+	busyRooms  *limit.Queue  // rooms whose maker has used up their share of the processors wait here
 	refusals   chan struct{} // a semaphore for refused sockets that are being told why
 	stopping   chan struct{} // closed by Stop, with mu held
 	goroutines sync.WaitGroup
@@ -48,7 +48,7 @@ type Relay struct {
 	rooms       map[string]*entry // by ID
 	conns       map[*conn]struct{}
 	usage       usage
-	lowOnMemory bool // set by guard
+	lowOnMemory bool // set by guardMemory
 }
 
 // usage is what visitors take of the relay. A room counts for the visitor who has made it.
@@ -76,7 +76,7 @@ func New(c Config) (*Relay, error) {
 	}
 	r.metrics = newMeters(r)
 	r.every(time.Minute, r.removeExpired)
-	r.every(guardEvery, r.guard)
+	r.every(guardEvery, r.guardMemory)
 	r.every(5*time.Second, r.collectGarbage)
 	return r, nil
 }
@@ -88,11 +88,13 @@ func (r *Relay) now() room.Moment { return r.epoch + room.Moment(time.Since(r.st
 // every calls f regularly until the relay stops.
 func (r *Relay) every(interval time.Duration, f func()) {
 	r.goroutines.Go(func() {
-		for ticks := time.Tick(interval); ; f() {
+		ticks := time.Tick(interval)
+		for {
 			select {
 			case <-r.stopping:
 				return
 			case <-ticks:
+				f()
 			}
 		}
 	})

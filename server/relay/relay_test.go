@@ -126,10 +126,10 @@ func TestALightRoomGoesFirst(t *testing.T) {
 func TestPiecesAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, atOnce := &Relay{started: time.Now()}, 0
-		for atOnce < 10_000 && r.untilNextPiece(1) == 0 {
+		for atOnce < 10_000 && r.delayNextPiece(1) == 0 {
 			atOnce++
 		}
-		if atOnce != pieceRate.Burst || r.untilNextPiece(limit.VisitorOf("192.0.2.1")) != 0 {
+		if atOnce != pieceRate.Burst || r.delayNextPiece(limit.VisitorOf("192.0.2.1")) != 0 {
 			t.Errorf("a visitor gets %d pieces at once, or makes others wait", atOnce)
 		}
 	})

@@ -46,7 +46,7 @@ func (r *Relay) Create(_ context.Context, client, script string) (created roomht
 	e := &entry{id: created.ID, summary: summary{About: rules.About(), Maker: limit.VisitorOf(client), Saved: r.now()}}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err := r.makePlace(e.Maker); err != nil {
+	if err := r.reserveSlot(e.Maker); err != nil {
 		r.config.Log.Warn("a room was not created", "client", client, "why", err)
 		return created, err
 	}
@@ -57,9 +57,9 @@ func (r *Relay) Create(_ context.Context, client, script string) (created roomht
 	return created, nil
 }
 
-// makePlace returns nil if a visitor may create a room. If all places are taken, it removes another room. The caller
-// holds r.mu.
-func (r *Relay) makePlace(maker limit.Visitor) error {
+// reserveSlot returns nil if a visitor may create a room. If the relay has as many rooms as it allows, it removes
+// another room. The caller holds r.mu.
+func (r *Relay) reserveSlot(maker limit.Visitor) error {
 	switch {
 	case isClosed(r.stopping):
 		return roomhttp.ErrStop
@@ -72,7 +72,7 @@ func (r *Relay) makePlace(maker limit.Visitor) error {
 	}
 	var victim *entry
 	for _, e := range r.rooms {
-		if r.mayEvict(e, maker) && (victim == nil || r.evictsBefore(e, victim)) {
+		if r.mayDisplace(e, maker) && (victim == nil || r.displacesBefore(e, victim)) {
 			victim = e
 		}
 	}
@@ -84,9 +84,10 @@ func (r *Relay) makePlace(maker limit.Visitor) error {
 	return nil
 }
 
-// mayEvict reports whether a room may be removed for a new room of a visitor. A room that has been empty for an hour
-// may. Otherwise its maker must have more rooms than the visitor, and very many if somebody is in the room.
-func (r *Relay) mayEvict(e *entry, maker limit.Visitor) bool {
+// mayDisplace reports whether a room may be removed for a new room of a visitor. A room that has been empty for an hour
+// may always be removed. Otherwise its maker must have more rooms than the visitor, and more than a quarter of
+// Limits.ClientRooms if somebody is in the room.
+func (r *Relay) mayDisplace(e *entry, maker limit.Visitor) bool {
 	if e.runner == nil && r.now() > e.Saved+room.Moment(time.Hour) {
 		return true
 	}
@@ -94,9 +95,9 @@ func (r *Relay) mayEvict(e *entry, maker limit.Visitor) bool {
 	return r.usage.rooms.More(e.Maker, maker) && (e.connections == 0 || hasMany)
 }
 
-// evictsBefore orders the rooms that may be removed. Those of the maker with most rooms go first. Among these, empty
+// displacesBefore orders the rooms that may be removed. Those of the maker with most rooms go first. Among these, empty
 // rooms go first, then those that nobody has entered, and then the oldest.
-func (r *Relay) evictsBefore(a, b *entry) bool {
+func (r *Relay) displacesBefore(a, b *entry) bool {
 	switch shares := &r.usage.rooms; {
 	case shares.Compare(a.Maker, b.Maker) != 0:
 		return shares.More(a.Maker, b.Maker)
@@ -123,7 +124,7 @@ func (r *Relay) remove(e *entry) {
 	r.usage.rooms.Add(e.Maker, -1)
 	r.setMemory(e, 0)
 	if e.runner != nil {
-		notify(e.runner.wake) // it may be writing the file, so it removes the file itself
+		notify(e.runner.wake) // the runner may be writing the file, so it removes the file itself
 	} else {
 		r.goroutines.Go(func() { r.removeFile(e.id) })
 	}

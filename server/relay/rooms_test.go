@@ -127,7 +127,7 @@ func TestTheOrderOfEviction(t *testing.T) {
 	}
 	for _, e := range order {
 		r.config.Limits.Rooms = len(r.rooms)
-		if err := r.makePlace(limit.VisitorOf("teacher")); err != nil || r.rooms[e.id] != nil || len(r.rooms) != r.config.Limits.Rooms-1 {
+		if err := r.reserveSlot(limit.VisitorOf("teacher")); err != nil || r.rooms[e.id] != nil || len(r.rooms) != r.config.Limits.Rooms-1 {
 			t.Fatalf("the room %q is not the next to go: %v", e.id, err)
 		}
 	}

@@ -40,8 +40,8 @@ type rules interface {
 type runner struct {
 	relay *Relay
 	entry *entry
-	mail  chan event    // it has no buffer, so each connection has one message here at most, and they take turns
-	wake  chan struct{} // makes the runner look at its entry
+	mail  chan event    // unbuffered, so each connection offers one message at most, and connections take turns
+	wake  chan struct{} // makes the runner check its entry
 
 	ended   chan struct{} // closed when the room is no longer awake
 	closure *room.Closure // how its connections are closed; set before ended is closed
@@ -53,24 +53,24 @@ type runner struct {
 	allocated      int           // the recent sum of these; guarded by Relay.mu
 
 	// For the runner's goroutine only.
-	rules      rules
-	peers      map[room.Peer]*conn
-	lastPeer   room.Peer
-	emptySince time.Time // when the last connection ended
-	entered    bool      // a room that nobody has entered is not stored, so it costs no disk
-	stored     bool
-	kept       int          // bytes that the store holds in memory
-	effort     int          // rules.Effort when it was counted last
-	written    int          // bytes stored since then
-	ownEffort  limit.Bucket // says which of the busy rooms goes first
-	hasTurn    bool         // it has entered Relay.busyRooms
+	rules       rules
+	peers       map[room.Peer]*conn
+	lastPeer    room.Peer
+	emptySince  time.Time // when the last connection ended
+	entered     bool      // a room that nobody has entered is not stored, so it costs no disk
+	stored      bool
+	storeMemory int          // bytes that the Memory store holds for this room
+	effort      int          // rules.Effort when it was counted last
+	written     int          // bytes stored since the effort was counted
+	ownEffort   limit.Bucket // this room's recent effort; the busy room with the least goes first
+	hasTurn     bool         // it has entered Relay.busyRooms
 }
 
 // event is something that has happened to a connection.
 type event struct {
 	kind eventKind
 	conn *conn
-	data []byte // of eventFrame
+	data []byte // the message of an eventFrame
 }
 
 type eventKind uint8
@@ -84,17 +84,17 @@ const (
 	eventClosed // by the client, in good order
 )
 
-// writeCost is how many bytes each write to the store counts for, beside its own. It waits for the disk, and so do the
-// writes of other rooms meanwhile.
+// writeCost is how many bytes each write to the store counts for, beside its own. Even a small write waits for the
+// disk, and delays the writes of other rooms.
 const writeCost = 32 << 10
 
 // batchMax is how many events a room takes before it sends frames.
 const batchMax = 64
 
-// startRunner wakes a room. Without rules, they are restored from the store. The caller holds r.mu.
+// startRunner wakes a room. If rules is nil, the runner restores the room from the store. The caller holds r.mu.
 func (r *Relay) startRunner(e *entry, rules rules) {
 	e.runner = &runner{
-		relay: r, entry: e, rules: rules, peers: map[room.Peer]*conn{}, emptySince: time.Now(), kept: e.memory,
+		relay: r, entry: e, rules: rules, peers: map[room.Peer]*conn{}, emptySince: time.Now(), storeMemory: e.memory,
 		mail: make(chan event), wake: make(chan struct{}, 1), ended: make(chan struct{}), evicted: make(chan struct{}),
 	}
 	r.goroutines.Go(e.runner.run)
@@ -170,19 +170,19 @@ func (r *runner) reportMemory(bytes int) {
 	relay.mu.Lock()
 	defer relay.mu.Unlock()
 	if relay.rooms[e.id] == e && !isClosed(r.evicted) {
-		relay.setMemory(e, bytes+r.kept)
-		relay.shareMemory(e.Maker)
+		relay.setMemory(e, bytes+r.storeMemory)
+		relay.limitMemory(e.Maker)
 	}
 }
 
-// measured calls the rules, and notes what the program allocates meanwhile.
-func (r *runner) measured(work func()) {
+// countAllocations calls the rules, and notes what the program allocates meanwhile.
+func (r *runner) countAllocations(work func()) {
 	before := totalAllocated()
 	work()
 	r.newlyAllocated.Add(int64(totalAllocated() - before))
 }
 
-// restore makes the rules from the stored room. If that fails, it returns what visitors are told.
+// restore makes the rules from the stored room. If that fails, it returns how to close the connections.
 func (r *runner) restore() *room.Closure {
 	r.awaitTurn(0)
 	s, record, err := r.relay.readRoom(r.entry.id)
@@ -229,15 +229,18 @@ func (r *runner) untilNextStep() time.Duration {
 	return wait
 }
 
-// step passes the waiting events to the rules, and carries out what follows. It returns nil, or else why the room does not
-// stay awake.
+// step passes the waiting events to the rules, and carries out what follows. It returns nil if the room stays awake,
+// and otherwise how to close its connections.
 func (r *runner) step(first *event) *room.Closure {
-	r.measured(func() {
+	r.countAllocations(func() {
 		bound := r.rules.Effort() + room.SliceEffort
 		if first != nil {
 			r.handle(*first)
 		}
-		for n := 1; n < batchMax && r.rules.Effort() < bound && r.handleWaiting(); n++ {
+		for range batchMax - 1 {
+			if r.rules.Effort() >= bound || !r.handleWaiting() {
+				break
+			}
 		}
 		if at, ok := r.rules.Next(); ok && at <= r.relay.now() {
 			r.rules.Tick(r.relay.now())
@@ -259,13 +262,13 @@ func (r *runner) step(first *event) *room.Closure {
 		r.log(slog.LevelInfo, "room ended")
 		return room.CloseNoRoom
 	case eviction != nil:
-		r.saveFinally()
+		r.saveBeforeSleep()
 		return eviction
 	case isClosed(r.relay.stopping):
-		r.saveFinally()
+		r.saveBeforeSleep()
 		return room.CloseRestart
 	case r.entered && len(r.peers) == 0 && time.Since(r.emptySince) >= r.relay.config.Limits.Sleep:
-		if empty && r.saveFinally() {
+		if empty && r.saveBeforeSleep() {
 			return room.CloseRestart // a tab that comes at this moment connects again
 		}
 		r.emptySince = time.Now() // it is tried again later
@@ -284,6 +287,7 @@ func (r *runner) handleWaiting() bool {
 	}
 }
 
+// handle passes an event to the rules.
 func (r *runner) handle(e event) {
 	now, c := r.relay.now(), e.conn
 	switch {
@@ -310,8 +314,9 @@ func (r *runner) disconnect(c *conn, orderly bool) {
 	r.rules.Disconnect(r.relay.now(), c.peer, orderly)
 }
 
-// flush stores the room if the rules ask for that, and then sends what follows. If the room cannot be stored, nobody may
-// see what follows, since a restart would undo it. Then flush returns why the room has to go on from the store.
+// flush stores the room if the rules ask for that, and then sends its frames. If the room cannot be stored, nobody may
+// see these frames, since a restart would undo them. Then flush returns how to close the connections, and the room is
+// restored from its last record.
 func (r *runner) flush() *room.Closure {
 	for r.entered {
 		if err := r.save(r.rules.Unsaved()); err != nil {
@@ -336,7 +341,7 @@ func (r *runner) flush() *room.Closure {
 		for _, out := range outs {
 			r.send(out)
 		}
-		r.relay.shareQueues()
+		r.relay.limitQueues()
 	}
 	return nil
 }
@@ -369,7 +374,7 @@ func (r *runner) save(record []byte) error {
 	}
 	r.stored, r.written = true, r.written+len(record)+writeCost
 	if _, inMemory := r.relay.config.Store.(*Memory); inMemory {
-		r.kept = len(record)
+		r.storeMemory = len(record)
 	}
 	r.relay.mu.Lock()
 	defer r.relay.mu.Unlock()
@@ -378,8 +383,8 @@ func (r *runner) save(record []byte) error {
 	return nil
 }
 
-// saveFinally stores the room before it leaves the memory, and reports whether that has worked.
-func (r *runner) saveFinally() bool {
+// saveBeforeSleep stores the room before it leaves the memory, and reports whether that has worked.
+func (r *runner) saveBeforeSleep() bool {
 	if r.save(r.rules.Stop(r.relay.now())) != nil {
 		return false
 	}
@@ -397,8 +402,8 @@ func (r *runner) finish() {
 	removed := relay.rooms[e.id] != e
 	e.runner, e.tooLarge = nil, r.closure == room.CloseTooLarge
 	if !removed {
-		relay.setMemory(e, r.kept)
-		relay.shareMemory(e.Maker)
+		relay.setMemory(e, r.storeMemory)
+		relay.limitMemory(e.Maker)
 	}
 	relay.mu.Unlock()
 	if removed {

@@ -86,8 +86,8 @@ func (r *Relay) join(c *conn, id string) *room.Closure {
 	return nil
 }
 
-// evictConnection cuts a connection of the visitor who has most, if they have very many and more than the visitor of a
-// new connection. It reports whether it did. The caller holds r.mu.
+// evictConnection cuts a connection of the visitor who has most, if they have more than the newcomer's visitor and more
+// than a quarter of Limits.Client. It reports whether it did. The caller holds r.mu.
 func (r *Relay) evictConnection(newcomer *conn) bool {
 	shares, victim := &r.usage.connections, newcomer
 	for c := range r.conns {
@@ -113,7 +113,7 @@ func (r *Relay) leave(c *conn) {
 	}
 }
 
-// logClosure notes that the relay closes a connection.
+// logClosure counts a connection that the relay closes, and logs the reason if it is unusual.
 func (r *Relay) logClosure(c *conn, why *room.Closure) {
 	r.metrics.set.GetOrCreateCounter(`parley_connections_closed_total{code="` + strconv.Itoa(why.Code) + `"}`).Inc()
 	if why.Code != int(websocket.StatusNormalClosure) && why != room.CloseRestart {

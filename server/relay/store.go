@@ -20,8 +20,8 @@ type Store interface {
 	Names() ([]string, error)
 }
 
-// summary is what the relay knows about a room while the room sleeps. It is the first line of the room's file, as
-// JSON. The record of package room follows it.
+// summary is what the relay keeps in memory about a room while the room sleeps. It is the first line of the room's
+// file, as JSON. The record of package room follows it.
 type summary struct {
 	room.About
 	Maker          limit.Visitor
@@ -43,7 +43,8 @@ func (r *Relay) readRoom(id string) (s summary, record []byte, err error) {
 		return s, nil, err
 	}
 	line, record, _ := bytes.Cut(content, []byte{'\n'})
-	return s, record, json.Unmarshal(line, &s)
+	err = json.Unmarshal(line, &s)
+	return s, record, err
 }
 
 // listStoredRooms fills the list of rooms when the relay starts. It leaves out rooms that cannot be read.

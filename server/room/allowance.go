@@ -12,9 +12,9 @@ import (
 	"parley/server/limit"
 )
 
-// An own engine that goes beyond a limit of this file crashes. The run of the others goes on.
+// This file has the limits for own engines. An engine that exceeds one of them crashes, and the other nodes continue.
 
-// Limits of one step and one disk, in bytes.
+// The largest effects of one step, and the largest disk, in bytes.
 const (
 	ownStepMax = 256 << 10
 	ownDiskMax = 1 << 20
@@ -24,7 +24,7 @@ const (
 // could take the shares of the others.
 var ownStepUsage = usage{Bytes: ownBytesMax / 16, Events: 1 << 15}
 
-// What the nodes of a run may use together, in bytes. Limits.Events bounds their events.
+// The bytes that all nodes of a run may use together, see usage. Limits.Events bounds their events.
 const (
 	tapeMax     = 2 << 20
 	ownBytesMax = 64 << 20
@@ -38,7 +38,7 @@ const (
 )
 
 // Rates in virtual time. Each step needs a round trip to a tab, so an engine with a very short timer or a flood of
-// messages would stop the time for the whole room.
+// messages would stop virtual time for the whole room.
 var (
 	ownTimers   = limit.Rate{Burst: 100, Every: int64(consensus.Millisecond / 2)}
 	ownMessages = limit.Rate{Burst: 1000, Every: int64(consensus.Millisecond / 10)}
@@ -46,16 +46,16 @@ var (
 
 // usage is what a node has used of a run.
 type usage struct {
-	Tape   int // bytes
-	Bytes  int // in effects and in messages, and for the cells that its log has grown by
+	Tape   int // bytes of the tape
+	Bytes  int // bytes of effects and messages, and of the cells that its log has grown by
 	Events int
 }
 
-// allowance is what an own engine has done so far.
+// allowance counts what an own engine has used so far. The exported fields are stored.
 type allowance struct {
 	Used      usage
-	LastIndex uint32 // of its log
-	Longest   uint32 // the highest index that it has noted
+	LastIndex uint32 // the last index of its log
+	Longest   uint32 // the highest index that its log has ever had
 
 	timers, messages limit.Bucket
 }
@@ -72,19 +72,19 @@ func (r *Room) checkAnswer(s *seat, answer []byte) (*consensus.Effects, error) {
 	if err := guest.AdmitRemote(fx, s.node, r.script.Setup.Nodes); err != nil {
 		return nil, err
 	}
-	a, now := &s.own.Allowance, int64(r.work.At)
-	step := allowance{LastIndex: a.LastIndex}
+	spent, now := &s.own.Allowance, int64(r.work.At)
+	step := allowance{LastIndex: spent.LastIndex}
 	step.charge(fx, 0)
 	switch {
 	case step.Used.Bytes > ownStepUsage.Bytes || step.Used.Events > ownStepUsage.Events:
 		return nil, guest.ErrImpossible
-	case !r.hasShare(a.Used):
+	case !r.hasShare(spent.Used):
 		return nil, errors.New("the engine has used up its share of this run: begin the run again")
 	case len(fx.Write) > 0 && !fx.Replace && r.world.DiskSize(s.node)+len(fx.Write) > ownDiskMax:
 		return nil, phrase.Errorf("in a room, a disk holds at most {1} KiB", ownDiskMax>>10)
-	case r.work.Input.Kind == consensus.InputTimer && a.timers.Take(now, ownTimers, 1) != 0:
+	case r.work.Input.Kind == consensus.InputTimer && spent.timers.Take(now, ownTimers, 1) != 0:
 		return nil, errors.New("the timers of the engine expire too often: in a room, wait at least a millisecond")
-	case a.messages.Take(now, ownMessages, messageCost(&r.work.Input, fx)) != 0:
+	case spent.messages.Take(now, ownMessages, messageCost(&r.work.Input, fx)) != 0:
 		return nil, errors.New("the engine sends too many messages: in a room, about ten in a millisecond")
 	}
 	return fx, nil
@@ -99,15 +99,16 @@ func messageCost(in *consensus.Input, fx *consensus.Effects) (cost int) {
 	for i := range fx.Replies {
 		cost += 1 + len(fx.Replies[i].Result)/messageUnit
 	}
-	if in.Kind == consensus.InputMessage && slices.ContainsFunc(fx.Messages, func(m consensus.Message) bool { return m.To == in.Message.From }) {
+	isReply := func(m consensus.Message) bool { return m.To == in.Message.From }
+	if in.Kind == consensus.InputMessage && slices.ContainsFunc(fx.Messages, isReply) {
 		cost--
 	}
 	return cost
 }
 
-// hasShare reports whether a node has used less of the run than is left for all. So one node can take half of a run,
-// and nodes that do the same share it evenly. While the World holds a quarter of the room's memory, the nodes that have
-// sent and written more than the average have no share.
+// hasShare reports whether a node may take another step. It may if it has used less of the run than is left for all
+// nodes. So one node can take half of a run, and equally busy nodes share it evenly. While the World holds more than a
+// quarter of the room's memory, only nodes that have used at most the average may continue.
 func (r *Room) hasShare(used usage) bool {
 	bytes := 0
 	for i := range r.seats {
@@ -116,10 +117,11 @@ func (r *Room) hasShare(used usage) bool {
 	if r.world.Held() > r.config.Limits.Memory/4 && used.Bytes > bytes/len(r.seats) {
 		return false
 	}
-	return used.Tape < tapeMax-r.tape.stored.Len() && used.Bytes < ownBytesMax-bytes && used.Events < r.config.Limits.Events-r.world.Events()
+	left := usage{Tape: tapeMax - r.tape.stored.Len(), Bytes: ownBytesMax - bytes, Events: r.config.Limits.Events - r.world.Events()}
+	return used.Tape < left.Tape && used.Bytes < left.Bytes && used.Events < left.Events
 }
 
-// charge counts a step that has taken so many bytes of the tape.
+// charge adds a step to the usage. The step has made the tape grow by tapeBytes.
 func (a *allowance) charge(fx *consensus.Effects, tapeBytes int) {
 	a.Used.Tape += tapeBytes
 	a.Used.Bytes += sim.BytesOfStep(&consensus.Input{}, fx)

@@ -20,7 +20,7 @@ func (r *Room) seatOf(c *conn, at hosting.Place) *seat {
 	return r.seat(at.Node)
 }
 
-// handleDone takes a tab's answer to its work.
+// handleDone handles a tab's answer to its work, or a part of that answer. The frame had size bytes.
 func (r *Room) handleDone(now Moment, c *conn, d *hosting.Done, size int) {
 	s := r.seatOf(c, d.Place)
 	if s == nil {
@@ -47,8 +47,9 @@ func (r *Room) handleDone(now Moment, c *conn, d *hosting.Done, size int) {
 		if consensus.Hash(t.effects) != t.expectedHash {
 			r.rejectTab(now, s)
 		}
-	case r.hasOwnEngines(): // a relay that was killed has forgotten the steps that nobody had seen
-	case d.Boot > s.boot, runsNode && d.Boot == s.boot && d.Seq > s.seq, d.Seq == 0, d.Boot == 0:
+	case r.hasOwnEngines(): // the work may be unknown, since a killed relay forgets the steps that nobody has seen
+	case d.Boot == 0 || d.Seq == 0 || d.Boot > s.boot,
+		runsNode && d.Boot == s.boot && d.Seq > s.seq:
 		r.closeConn(c, hosting.CloseSeat, phrase.Format("{1} was never given that work", d.Node.String()))
 	}
 	// Anything else was answered before, or belongs to an engine that has crashed.
@@ -61,7 +62,7 @@ func (r *Room) collectPart(c *conn, s *seat, t *task, d *hosting.Done, size int)
 		return false
 	}
 	if d.First == 0 {
-		t.effects = nil // the tab has connected again, and begins again
+		t.effects = nil // the tab has connected again, and sends its answer from the beginning
 	}
 	m, isLong := c.member, len(d.Effects) < int(d.Size)
 	switch {
@@ -109,7 +110,8 @@ func (r *Room) discardAnswers(s *seat) {
 	r.takeOver(s, frame.SeatMoved)
 }
 
-// recordLatency notes how long an answer took, and charges the room's credit if the World had to wait.
+// recordLatency adds the time that an answer took to the seat's moving average. It charges the room's credit if the
+// World had to wait.
 func (r *Room) recordLatency(now Moment, s *seat, t *task) {
 	if t.sentAt == 0 {
 		return
@@ -126,15 +128,24 @@ func (r *Room) recordLatency(now Moment, s *seat, t *task) {
 	r.latenciesChanged = true
 }
 
-// startDisk returns the disk with which the node started at an input, and whether that input is still kept.
+// startDisk returns the disk with which the node started at input seq, and whether that input is still kept.
 func (s *seat) startDisk(seq uint32) ([]byte, bool) {
-	for _, i := range s.inputs {
-		if f, err := hosting.Decode(i.frame); i.seq == seq && err == nil {
-			w, ok := f.(*hosting.Work)
-			return w.Input.Disk, ok && w.Input.Kind == consensus.InputStart
+	for _, kept := range s.inputs {
+		if kept.seq == seq {
+			in := decodeWork(kept.frame).Input
+			return in.Disk, in.Kind == consensus.InputStart
 		}
 	}
 	return nil, false
+}
+
+// decodeWork decodes work that the room has encoded itself.
+func decodeWork(b []byte) *hosting.Work {
+	f, err := hosting.Decode(b)
+	if err != nil {
+		panic("room: " + err.Error())
+	}
+	return f.(*hosting.Work)
 }
 
 // handleWantDisk sends the work that starts a node again, this time with the bytes of its disk.
@@ -151,13 +162,9 @@ func (r *Room) handleWantDisk(c *conn, f hosting.WantDisk) {
 		return // it was answered before
 	}
 	t.diskSent = true
-	g, err := hosting.Decode(t.frame)
-	if err != nil {
-		panic("room: " + err.Error())
-	}
-	w := g.(*hosting.Work)
+	w := decodeWork(t.frame)
 	disk, known := r.world.Disk(s.node), true
-	if t == s.overdue { // the relay's engine has gone on without the tab, and has written since
+	if t == s.overdue { // the relay's engine has continued without the tab, and may have changed the disk
 		disk, known = s.startDisk(t.Seq)
 	}
 	if !known || len(disk) > hosting.DiskMax {

@@ -1,35 +1,37 @@
 package room
 
 import (
-	"parley/consensus/frame"
+	"slices"
+
 	"parley/consensus/hosting"
 	"parley/consensus/wire"
 )
 
-// An attachment is what a relay keeps with a connection while it forgets the room: Cloudflare's
-// Durable Objects hibernate with open sockets, and an instance of WebAssembly may be lost. After the
-// relay has restored the room, it passes the attachments to Reattach, and the tabs do not notice. An
-// attachment may be a little old: a tab drops events that it has already, and does no work twice.
-// Only its number of actions must be exact, because a tab would record an action twice.
+// An attachment is the state of a connection that a relay keeps while the room is not in memory. Cloudflare's Durable
+// Objects hibernate with open sockets, and an instance of WebAssembly may be lost. After the relay has restored the
+// room, it passes the attachments to Reattach, and the tabs do not notice. An attachment may be a little old: a tab
+// drops events that it has already, and does no work twice. Only its number of actions must be exact, because a tab
+// would record an action twice.
 type attachment struct {
-	kind                        attachedAs
-	from                        uint64
-	number                      uint32
+	kind                        connState
+	from                        uint64 // the Visitor
+	number                      uint32 // the number of the member
 	instance                    uint64
 	heard                       Moment
-	run, events, texts, actions uint32
+	run, events, texts, actions uint32 // the number of the run, and how much of its trace the tab has
 	places                      []hosting.Place
 }
 
-// attachedAs is the state of a connection: it has not said Hello, is a member, or waits as a member's second tab.
-type attachedAs byte
+// connState is the state of a connection: it has not said Hello, is a member, or waits as a member's second tab.
+type connState byte
 
 const (
-	attachedSilent attachedAs = 1 + iota
+	attachedSilent connState = 1 + iota
 	attachedMember
 	attachedSecondTab
 )
 
+// code encodes or decodes the attachment, depending on the coder.
 func (a *attachment) code(coder *wire.Coder) {
 	coder.Byte((*byte)(&a.kind))
 	coder.Fixed(&a.from, 8)
@@ -50,8 +52,8 @@ func (a *attachment) code(coder *wire.Coder) {
 	})
 }
 
-// attachEvents is how many events an attachment may be behind while the room plays.
-const attachEvents = 4096
+// attachmentLagMax is how many events an attachment may be behind while the room plays.
+const attachmentLagMax = 4096
 
 // Attachment returns what the relay has to keep with a connection, at most 200 bytes. It returns nil if the last
 // attachment is still good enough. The relay calls it after it has carried out the Outs.
@@ -67,11 +69,11 @@ func (r *Room) Attachment(p Peer) []byte {
 	case c.member != nil:
 		a = attachment{
 			kind: attachedMember, number: c.member.number, instance: c.instance, heard: c.lastHeard,
-			run: r.number, events: uint32(c.events), texts: uint32(c.texts), actions: uint32(c.actions), places: r.placesIn(c),
+			run: r.number, events: uint32(c.events), texts: uint32(c.texts), actions: uint32(c.actions), places: r.placesOfTab(c),
 		}
 	}
 	a.from = uint64(c.from)
-	if r.running() && a.isCloseTo(c.attached) {
+	if r.running() && c.attached != nil && a.isCloseTo(c.attached) {
 		return nil
 	}
 	coder := wire.Coder{}
@@ -83,8 +85,8 @@ func (r *Room) Attachment(p Peer) []byte {
 	return coder.Out
 }
 
-// placesIn returns how far each node in a tab has come, once the tab has done all the work that was sent to it.
-func (r *Room) placesIn(c *conn) (all []hosting.Place) {
+// placesOfTab returns how far each node in a tab has come, once the tab has done all the work that was sent to it.
+func (r *Room) placesOfTab(c *conn) (all []hosting.Place) {
 	for i := range r.seats {
 		s := &r.seats[i]
 		switch t := s.sent; {
@@ -102,16 +104,9 @@ func (r *Room) placesIn(c *conn) (all []hosting.Place) {
 
 // isCloseTo reports whether an earlier attachment is still good enough.
 func (a *attachment) isCloseTo(old *attachment) bool {
-	if old == nil || a.kind != old.kind || a.number != old.number || a.instance != old.instance || a.run != old.run || a.actions != old.actions ||
-		len(a.places) != len(old.places) || a.events-old.events > attachEvents {
-		return false
-	}
-	for i, p := range a.places {
-		if p.Node != old.places[i].Node || p.Boot != old.places[i].Boot {
-			return false
-		}
-	}
-	return true
+	sameTab := a.kind == old.kind && a.number == old.number && a.instance == old.instance
+	sameBoots := slices.EqualFunc(a.places, old.places, func(p, q hosting.Place) bool { return p.Node == q.Node && p.Boot == q.Boot })
+	return sameTab && sameBoots && a.run == old.run && a.actions == old.actions && a.events-old.events <= attachmentLagMax
 }
 
 // Reattach takes back a connection that was open before the room was restored. If it returns false, the relay closes
@@ -129,35 +124,33 @@ func (r *Room) Reattach(now Moment, p Peer, b []byte) bool {
 		return true
 	}
 	m := r.member(a.number)
-	if a.kind != attachedMember || m == nil || m.conn != nil || a.run != r.number || r.game.Stage != frame.NoGame ||
-		int(a.events) > r.log.Len() || int(a.texts) > r.world.Texts() || int(a.actions) > len(r.actions) {
+	events, texts, actions := int(a.events), int(a.texts), int(a.actions)
+	if a.kind != attachedMember || m == nil || m.conn != nil || !r.canResumeTrace(a.run, events, texts, actions) {
 		return false
 	}
-	c := &conn{peer: p, from: Visitor(a.from), lastHeard: min(a.heard, now), member: m, instance: a.instance, events: int(a.events), texts: int(a.texts), actions: int(a.actions)}
+	c := &conn{
+		peer: p, from: Visitor(a.from), lastHeard: min(a.heard, now), member: m, instance: a.instance,
+		events: events, texts: texts, actions: actions,
+	}
 	r.peers[p] = c
 	r.conns = append(r.conns, c)
 	r.noteArrival(now, m)
 	m.conn, m.from = c, c.from
 	r.stateChanged = true
-	h := &hosting.Hello{Instance: a.instance, Nodes: a.places}
-	for i := range r.seats {
-		if s := &r.seats[i]; s.member == m || s.runner == m {
-			r.resumeSeat(now, s, c, h)
-		}
-	}
+	r.resumeSeats(now, c, &hosting.Hello{Instance: a.instance, Nodes: a.places})
 	r.now = now
 	return true
 }
 
 // noteArrival starts the clocks again if a member comes into an empty room.
 func (r *Room) noteArrival(now Moment, m *member) {
-	if !r.alone {
+	if !r.unattended {
 		return
 	}
-	r.alone, r.attendedSince, r.targetUpdated = false, now, now
-	for _, o := range r.members {
-		if o != m && o.conn == nil {
-			o.left = max(o.left, now) // nobody could take their nodes meanwhile
+	r.unattended, r.attendedSince, r.targetUpdated = false, now, now
+	for _, other := range r.members {
+		if other != m && other.conn == nil {
+			other.left = max(other.left, now) // nobody could take their nodes meanwhile
 		}
 	}
 }

@@ -128,8 +128,8 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 		change func(*attachment)
 		renews bool
 	}{
-		"some events":    {func(a *attachment) { a.events += attachEvents; a.texts++; a.places[0].Seq++ }, false},
-		"more events":    {func(a *attachment) { a.events += attachEvents + 1 }, true},
+		"some events":    {func(a *attachment) { a.events += attachmentLagMax; a.texts++; a.places[0].Seq++ }, false},
+		"more events":    {func(a *attachment) { a.events += attachmentLagMax + 1 }, true},
 		"fewer events":   {func(a *attachment) { a.events-- }, true},
 		"an action":      {func(a *attachment) { a.actions++ }, true},
 		"another run":    {func(a *attachment) { a.run++ }, true},

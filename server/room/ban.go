@@ -10,8 +10,8 @@ import (
 	"parley/server/limit"
 )
 
-// Visitor says where a connection comes from; 0 if the relay does not know it. A class behind one router is one
-// visitor.
+// Visitor says where a connection comes from. It is 0 if the relay does not know the address. A class behind one router
+// is one visitor.
 type Visitor = limit.Visitor
 
 // ban is what a room remembers about a member whom an owner has removed. Their token is void. For a while, newcomers
@@ -21,7 +21,7 @@ type ban struct {
 	Secret secret
 	From   Visitor
 	Until  Moment
-	Total  bool // the member could only watch, so newcomers from the address cannot enter at all
+	Total  bool // the member could only watch already, so newcomers from the network cannot enter at all
 }
 
 // bansMax is the largest number of bans that a room remembers.
@@ -67,20 +67,20 @@ func (r *Room) removeMember(now Moment, by, m *member) error {
 
 // checkBan reports whether newcomers from an address can only watch. If they cannot enter at all, it also returns the
 // reason.
-func (r *Room) checkBan(now Moment, from Visitor) (watches bool, why string) {
+func (r *Room) checkBan(now Moment, from Visitor) (watchOnly bool, why string) {
 	for _, b := range r.bans {
 		if from == 0 || b.From.Anonymous() != from.Anonymous() || now >= b.Until {
 			continue
 		}
-		if watches = true; b.Total {
+		if watchOnly = true; b.Total {
 			minutes := strconv.Itoa(int((b.Until-now)/Minute) + 1)
 			why = phrase.Format("the owner has sent away somebody from your network: newcomers from there can come in again in {1} min", minutes)
 		}
 	}
-	return watches, why
+	return watchOnly, why
 }
 
-// isBanned reports whether the owner has sent away the member with that token.
+// isBanned reports whether an owner has removed the member with that token.
 func (r *Room) isBanned(token string) bool {
 	s := secretOf(token)
 	return slices.ContainsFunc(r.bans, func(b ban) bool { return b.Secret == s })

@@ -12,7 +12,7 @@ const (
 	chunkEvents = 4096
 	// chunkTextBytes is roughly the largest number of bytes of texts in one frame.
 	chunkTextBytes = 64 << 10
-	// traceBytesAtOnce is how much of the trace is put into the queue of a connection at once.
+	// traceBytesAtOnce is how many bytes of the trace are put into the queue of a connection at once.
 	traceBytesAtOnce = 192 << 10
 	// latenciesEvery is how often latencies are sent.
 	latenciesEvery = 2 * Second
@@ -31,15 +31,15 @@ type doneAction struct {
 
 // chunk is a part of the trace as a frame, shared by all connections that need the same part.
 type chunk struct {
-	events, texts [2]int // from and to
+	events, texts [2]int // half-open ranges
 	frame         []byte
 }
 
-// head is the last frame.Head.
+// head is the latest frame.Head, and its encoding.
 type head struct {
-	number uint64 // 0: there was none
+	number uint64 // counts the heads of the run; 0: there is none yet
 	frame  []byte
-	head   frame.Head
+	frame.Head
 }
 
 // recordAction notes that an action was done, and how many events came before it.
@@ -48,7 +48,7 @@ func (r *Room) recordAction(d frame.Did, events int) {
 	r.scriptSize += len(d.Line) + 1
 }
 
-// sendFrame sends a frame.
+// sendFrame asks the relay to send a frame, and counts its bytes as effort.
 func (r *Room) sendFrame(c *conn, b []byte) {
 	r.outs = append(r.outs, Out{Peer: c.peer, Frame: b})
 	r.sentBytes += max(len(b), frameCost)
@@ -101,7 +101,7 @@ func (r *Room) flush(now Moment) {
 			}
 		}
 	}
-	r.nextHead()
+	r.updateHead()
 	for _, c := range r.conns {
 		if c.member != nil {
 			r.sendTrace(c)
@@ -120,14 +120,17 @@ func (r *Room) flushEvery() Moment {
 // hasNews reports whether there is anything new to send.
 func (r *Room) hasNews(now Moment) bool {
 	return r.roomStateDue(now) || r.head.number == 0 ||
-		r.head.head.Events != uint32(r.log.Len()) || r.head.head.Time != r.world.Now() || r.head.head.State != r.headState()
+		r.head.Events != uint32(r.log.Len()) || r.head.Time != r.world.Now() || r.head.State != r.headState()
 }
 
 // roomStateDue reports whether frame.Room is to be sent to everybody.
 func (r *Room) roomStateDue(now Moment) bool {
-	return r.stateChanged && r.broadcastRate.Left(int64(now), roomStateRate) > 0 || r.latenciesChanged && now >= r.lastBroadcast+latenciesEvery
+	stateDue := r.stateChanged && r.broadcastRate.Left(int64(now), roomStateRate) > 0
+	latenciesDue := r.latenciesChanged && now >= r.lastBroadcast+latenciesEvery
+	return stateDue || latenciesDue
 }
 
+// headState says whether the run can continue, and why not.
 func (r *Room) headState() frame.HeadState {
 	switch {
 	case r.world.Heavy() || r.memory() >= r.config.Limits.Memory:
@@ -140,10 +143,10 @@ func (r *Room) headState() frame.HeadState {
 	return frame.Going
 }
 
-// nextHead makes a new Head if anything in it has changed.
-func (r *Room) nextHead() {
+// updateHead makes a new Head if anything in it has changed.
+func (r *Room) updateHead() {
 	h := frame.Head{Time: r.world.Now(), Events: uint32(r.log.Len()), Digest: uint64(r.world.Digest()), State: r.headState()}
-	if r.head.number == 0 || h != r.head.head {
+	if r.head.number == 0 || h != r.head.Head {
 		r.head = head{r.head.number + 1, frame.Append(nil, 0, h), h}
 	}
 }
@@ -178,7 +181,7 @@ func (r *Room) roomState() *frame.Room {
 		Rights: r.rights, State: r.state, Pace: r.pace, Hurry: r.hurry,
 	}
 	for _, m := range r.members {
-		f.Members = append(f.Members, frame.Member{Number: m.number, Name: m.name, Here: m.conn != nil, Owner: m.owner, Excused: m.excused()})
+		f.Members = append(f.Members, frame.Member{Number: m.number, Name: m.name, Here: m.conn != nil, Owner: m.owner, Excused: m.isExcused()})
 	}
 	for i := range r.earlier {
 		f.Runs = append(f.Runs, r.earlier[i].Earlier)
@@ -194,13 +197,20 @@ func (r *Room) roomState() *frame.Room {
 	return f
 }
 
-// resumeTrace reports whether a tab that comes back has the beginning of this run. Then it gets only the rest.
+// canResumeTrace reports whether a tab with so much of a run's trace needs only the rest. That is never so in a game,
+// where tabs have different traces.
+func (r *Room) canResumeTrace(run uint32, events, texts, actions int) bool {
+	isPrefix := events <= r.log.Len() && texts <= r.world.Texts() && actions <= len(r.actions)
+	return run == r.number && r.game.Stage == frame.NoGame && isPrefix
+}
+
+// resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible.
 func (r *Room) resumeTrace(c *conn, h *hosting.Hello) bool {
-	events, texts, dids := int(h.Events), int(h.Texts), int(h.Actions)
-	if h.Run != r.number || r.game.Stage != frame.NoGame || texts == 0 || events > r.log.Len() || texts > r.world.Texts() || dids > len(r.actions) {
+	events, texts, actions := int(h.Events), int(h.Texts), int(h.Actions)
+	if texts == 0 || !r.canResumeTrace(h.Run, events, texts, actions) {
 		return false
 	}
-	c.events, c.texts, c.actions = events, texts, dids
+	c.events, c.texts, c.actions = events, texts, actions
 	return true
 }
 
@@ -220,10 +230,10 @@ func (r *Room) sendTrace(c *conn) {
 		return
 	}
 	if r.hasOwnEngines() && r.tape.unsaved {
-		r.dirty = true // these events follow from no script, so they are stored before anybody sees them
+		r.dirty = true // the relay cannot compute these events again, so they are stored before anybody sees them
 	}
 	if r.game.Stage.Secret() {
-		r.sendOwnTrace(c)
+		r.sendNodeTrace(c)
 		return
 	}
 	for left := traceBytesAtOnce; ; {
@@ -237,7 +247,7 @@ func (r *Room) sendTrace(c *conn) {
 			return
 		}
 	}
-	if r.head.number > 0 && c.headNumber != r.head.number && r.head.head.Events == uint32(c.events) {
+	if r.head.number > 0 && c.headNumber != r.head.number && r.head.Events == uint32(c.events) {
 		c.headNumber = r.head.number
 		r.sendFrame(c, r.head.frame)
 	}
@@ -267,22 +277,27 @@ func (r *Room) nextTraceFrame(c *conn) []byte {
 	if c.events == to && c.texts == r.world.Texts() {
 		return nil
 	}
-	p := chunk{events: [2]int{c.events, c.events}, texts: [2]int{c.texts, c.texts}}
-	for size := 0; p.texts[1] < r.world.Texts() && size < chunkTextBytes && p.texts[1]-p.texts[0] < frame.EventsMax; p.texts[1]++ {
-		size += len(r.world.Text(uint32(p.texts[1])))
+	return r.nextChunk(c, to)
+}
+
+// nextChunk returns a frame with the next texts that a tab lacks. If these are the last texts, the frame also has the
+// next events before the index end.
+func (r *Room) nextChunk(c *conn, end int) []byte {
+	firstEvent, firstText := c.events, c.texts
+	textsEnd := min(r.world.Texts(), firstText+frame.EventsMax)
+	for size := 0; c.texts < textsEnd && size < chunkTextBytes; c.texts++ {
+		size += len(r.world.Text(uint32(c.texts)))
 	}
-	if p.texts[1] == r.world.Texts() {
-		p.events[1] = min(to, c.events+chunkEvents)
+	if c.texts == r.world.Texts() {
+		c.events = min(end, firstEvent+chunkEvents)
 	}
-	c.events, c.texts = p.events[1], p.texts[1]
-	if r.lastChunk.frame == nil || r.lastChunk.events != p.events || r.lastChunk.texts != p.texts {
-		f := frame.Events{First: uint32(p.events[0]), FirstText: uint32(p.texts[0])}
-		for i := p.texts[0]; i < p.texts[1]; i++ {
+	events, texts := [2]int{firstEvent, c.events}, [2]int{firstText, c.texts}
+	if r.lastChunk.frame == nil || r.lastChunk.events != events || r.lastChunk.texts != texts {
+		f := frame.Events{First: uint32(firstEvent), FirstText: uint32(firstText), Events: r.log.Events(firstEvent, c.events)}
+		for i := firstText; i < c.texts; i++ {
 			f.Texts = append(f.Texts, r.world.Text(uint32(i)))
 		}
-		f.Events = r.log.Events(p.events[0], p.events[1])
-		p.frame = frame.Append(nil, 0, f)
-		r.lastChunk = p
+		r.lastChunk = chunk{events, texts, frame.Append(nil, 0, f)}
 	}
 	return r.lastChunk.frame
 }

@@ -6,8 +6,11 @@ import (
 	"parley/consensus/sim"
 )
 
+// inputsMax is how many bytes of inputs a seat keeps for a tab that is behind.
+const inputsMax = 256 << 10
+
 // catchUp sends a tab the work that it has missed since its engine's last input (at). It reports whether the
-// tab can go on from there.
+// tab can continue from there.
 func (r *Room) catchUp(c *conn, s *seat, at hosting.Place) bool {
 	done, missing := r.lastCompleted(s), s.inputs
 	switch {
@@ -36,7 +39,7 @@ func (r *Room) catchUp(c *conn, s *seat, at hosting.Place) bool {
 	return true
 }
 
-// leaveBehind lets the relay's engine go on without the tab.
+// leaveBehind stops waiting for a tab. The relay's engine continues without it.
 func (r *Room) leaveBehind(now Moment, s *seat) {
 	if s.tab() != nil {
 		s.overdue = s.sent
@@ -64,6 +67,3 @@ func (r *Room) keepInput(s *seat, w *sim.Work) {
 		s.inputs = s.inputs[1:]
 	}
 }
-
-// inputsMax is how many bytes of inputs a seat keeps for a tab that is behind.
-const inputsMax = 256 << 10

@@ -389,7 +389,7 @@ func (s *school) answers(p *pupil) {
 // moves checks that the World does not stand still for too long.
 func (s *school) moves() {
 	r := s.room
-	if at := r.world.Now(); r.state != frame.Playing || r.alone || r.runIsOver() || r.world.Idle() || at != s.at || r.number != s.run {
+	if at := r.world.Now(); r.state != frame.Playing || r.unattended || r.runIsOver() || r.world.Idle() || at != s.at || r.number != s.run {
 		s.at, s.run, s.since = at, r.number, s.now
 	}
 	if s.now > s.since+waitMax {

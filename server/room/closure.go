@@ -15,18 +15,21 @@ const (
 	closeFull    = 1013
 )
 
+// reasonMax is how many bytes of a reason fit into a close frame (RFC 6455, section 5.5).
+const reasonMax = 123
+
 // Closure is the code and the reason with which a connection is closed.
 type Closure struct {
 	Code   int
 	Reason string
 }
 
-// ShortReason returns as much of the reason as fits into a close frame (RFC 6455, section 5.5).
+// ShortReason returns as much of the reason as fits into a close frame.
 func (c *Closure) ShortReason() string {
-	return strings.ToValidUTF8(c.Reason[:min(len(c.Reason), 123)], "")
+	return strings.ToValidUTF8(c.Reason[:min(len(c.Reason), reasonMax)], "")
 }
 
-// Why a relay closes connections. The rules of a room have more reasons of their own.
+// The reasons for which a relay closes connections. The rules of a room have more reasons of their own.
 var (
 	CloseNoRoom       = &Closure{hosting.CloseNoRoom, "There is no such room. It has ended, or its address is wrong. Create a new one."}
 	CloseOtherVersion = &Closure{hosting.CloseNoRoom, "This room was made by another version of Parley and cannot go on. Create a new one."}

@@ -11,7 +11,7 @@ import (
 	"parley/consensus/phrase"
 )
 
-// handleConduct does what a member asks to change about the room.
+// handleConduct carries out a member's request to change the room. The error says why it is refused.
 func (r *Room) handleConduct(now Moment, c *conn, f *frame.Conduct) error {
 	m := c.member
 	if err := r.limitRequests(now, m, 1); err != nil {
@@ -57,7 +57,7 @@ func (r *Room) handleConduct(now Moment, c *conn, f *frame.Conduct) error {
 	case frame.Pose:
 		return r.askLessonQuestion(f.Value)
 	case frame.Expect:
-		if at := consensus.Time(min(f.Value, math.MaxInt64)); at == 0 || at > r.world.Now() { // otherwise it was asked meanwhile
+		if at := consensus.Time(min(f.Value, math.MaxInt64)); at == 0 || at > r.world.Now() { // else the question is past
 			r.questions.lessonDue = at
 		}
 	case frame.SetAsking:
@@ -66,11 +66,11 @@ func (r *Room) handleConduct(now Moment, c *conn, f *frame.Conduct) error {
 		}
 		r.asking, r.questions.changed = frame.Asking(f.Value), true
 	case frame.Appoint:
-		heir := r.member(f.Member)
-		if err := checkPresent(heir); err != nil {
+		appointee := r.member(f.Member)
+		if err := checkPresent(appointee); err != nil {
 			return err
 		}
-		heir.owner, heir.watchOnly = true, false
+		appointee.owner, appointee.watchOnly = true, false
 	case frame.Remove:
 		return r.removeMember(now, m, r.member(f.Member))
 	case frame.End:

@@ -10,12 +10,12 @@ import (
 type conn struct {
 	peer         Peer
 	from         Visitor
-	deadline     Moment         // by when it has to say Hello, or the member's first tab has to answer
-	waitingHello *hosting.Hello // of a tab that comes while another one uses its token
+	deadline     Moment         // the time limit for its Hello, or for the answer of the member's first tab
+	waitingHello *hosting.Hello // its Hello, if another tab uses the same token; see secondTab
 	member       *member        // nil: it has not said Hello yet
-	instance     uint64
-	lastHeard    Moment // when its last message came
-	pingQueried  Moment // when the relay was asked for its last ping; 0: it was not
+	instance     uint64         // identifies the worker of the tab
+	lastHeard    Moment         // when its last message came
+	pingQueried  Moment         // when the relay was asked for its last ping; 0: it was not
 
 	frames, bytes limit.Bucket // the rate limits for what it sends
 
@@ -27,7 +27,7 @@ type conn struct {
 	roomRequests           []uint32 // requests that the next Room answers
 
 	attached      *attachment // what the relay keeps with it; nil: nothing
-	attachedBytes string
+	attachedBytes string      // attached, encoded
 }
 
 // Receive takes one binary message from a connection. It keeps no reference to b.
@@ -39,6 +39,7 @@ func (r *Room) Receive(now Moment, p Peer, b []byte) {
 	r.update(now)
 }
 
+// receive checks a message, and passes it to the handler for its type.
 func (r *Room) receive(now Moment, c *conn, b []byte) {
 	c.noteAlive(now)
 	r.pastEffort++

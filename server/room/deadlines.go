@@ -7,44 +7,44 @@ func (r *Room) Next() (Moment, bool) {
 	if r.ended {
 		return 0, false
 	}
-	n := earliest{}
+	next := earliest{}
 	for _, c := range r.conns {
 		if c.member == nil {
-			n.add(c.deadline)
+			next.add(c.deadline)
 		}
 	}
 	if len(r.conns) == 0 {
-		n.add(r.emptySince + r.keepTime())
+		next.add(r.emptySince + r.keepTime())
 	}
-	r.addSilenceDeadlines(&n)
-	if r.alone {
-		return n.when, n.found
+	r.addSilenceDeadlines(&next)
+	if r.unattended {
+		return next.when, next.found
 	}
 	for i := range r.seats {
 		if s := &r.seats[i]; s.overdue != nil && !s.longOverdue {
-			n.add(s.overdue.waitingSince() + r.config.Limits.Lost)
+			next.add(s.overdue.waitingSince() + r.config.Limits.Lost)
 		}
 	}
 	if until := r.waitDeadline(); until != 0 {
-		n.add(until)
+		next.add(until)
 	}
 	if r.hasNews(r.now) {
-		n.add(r.lastFlush + r.flushEvery())
+		next.add(r.lastFlush + r.flushEvery())
 	} else if r.stateChanged {
-		n.add(r.now + Moment(roomStateRate.Every))
+		next.add(r.now + Moment(roomStateRate.Every))
 	} else if r.latenciesChanged {
-		n.add(r.lastBroadcast + latenciesEvery)
+		next.add(r.lastBroadcast + latenciesEvery)
 	}
 	if at, found := r.questions.nextBroadcast(); found {
-		n.add(at)
+		next.add(at)
 	}
 	switch {
 	case r.unfinished:
-		n.add(r.now)
+		next.add(r.now)
 	case r.running() && r.work == nil && !r.runIsOver() && !r.world.Idle():
-		n.add(r.now + tickEvery)
+		next.add(r.now + tickEvery)
 	}
-	return n.when, n.found
+	return next.when, next.found
 }
 
 // earliest is the earliest of several moments.
@@ -53,13 +53,13 @@ type earliest struct {
 	found bool
 }
 
-func (s *earliest) add(t Moment) {
-	if !s.found || t < s.when {
-		s.when, s.found = t, true
+func (e *earliest) add(t Moment) {
+	if !e.found || t < e.when {
+		e.when, e.found = t, true
 	}
 }
 
-// passDeadlines does what is due because time has passed.
+// passDeadlines closes the connections whose time is up, and marks the tabs whose answers are long overdue.
 func (r *Room) passDeadlines(now Moment) {
 	for i := 0; i < len(r.conns); i++ {
 		c := r.conns[i]
@@ -67,14 +67,14 @@ func (r *Room) passDeadlines(now Moment) {
 		case c.member != nil || now < c.deadline:
 			continue
 		case c.waitingHello != nil: // the other tab with its token has not answered
-			old := r.memberByToken(c.waitingHello.Token)
 			h := c.waitingHello
+			m := r.memberByToken(h.Token)
 			c.waitingHello = nil
-			if old != nil && old.conn != nil {
-				r.closeConn(old.conn, hosting.CloseTwice, "another tab sits here with the same token, and this one did not answer")
+			if m != nil && m.conn != nil {
+				r.closeConn(m.conn, hosting.CloseTwice, "another tab sits here with the same token, and this one did not answer")
 			}
-			if old != nil {
-				r.welcome(now, c, old, h)
+			if m != nil {
+				r.welcome(now, c, m, h)
 			}
 		default:
 			r.closeConn(c, hosting.CloseHello, "nothing was said")

@@ -8,8 +8,8 @@ import (
 	"parley/consensus/hosting"
 )
 
-// removeConn removes a connection. Orderly says that the tab has closed it. Then its nodes crash, unless the room runs
-// a lesson or the member has made nodes crash too often. In all other cases the relay's engines go on, and the tab may
+// removeConn removes a connection. If the tab has closed it (orderly), its nodes crash, unless the room runs
+// a lesson or the member has made nodes crash too often. In all other cases the relay's engines continue, and the tab may
 // catch up later.
 func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
 	if r.peers[c.peer] != c {
@@ -32,14 +32,18 @@ func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
 			continue
 		}
 		s.clearOverdue()
-		if orderly && !r.inLesson() && (!r.begun() || s.runner != m || s.engineLost || r.hasOwnEngines() || r.allowCrash(m)) {
+		if !orderly || r.inLesson() {
+			continue
+		}
+		avoidableCrash := r.begun() && s.runner == m && !s.engineLost && !r.hasOwnEngines()
+		if !avoidableCrash || r.allowCrash(m) {
 			s.tabClosed = s.member == m
 			r.loseEngine(s, frame.TabGone)
 		}
 	}
-	r.alone = !slices.ContainsFunc(r.members, func(m *member) bool { return m.conn != nil })
-	if r.alone {
-		r.aloneSince = now
+	r.unattended = !slices.ContainsFunc(r.members, func(m *member) bool { return m.conn != nil })
+	if r.unattended {
+		r.unattendedSince = now
 		r.resetTarget()
 	}
 }
@@ -84,7 +88,16 @@ func (r *Room) onCrash(id consensus.NodeID) {
 // forgetFrame returns the frame that tells a tab to stop running a node.
 func forgetFrame(id consensus.NodeID) []byte { return hosting.Append(nil, hosting.Forget{Node: id}) }
 
-// resumeSeat is called when the holder of a seat is connected again. The node goes on if the tab can catch up.
+// resumeSeats calls resumeSeat for each node of the member who has connected again.
+func (r *Room) resumeSeats(now Moment, c *conn, h *hosting.Hello) {
+	for i := range r.seats {
+		if s := &r.seats[i]; s.member == c.member || s.runner == c.member {
+			r.resumeSeat(now, s, c, h)
+		}
+	}
+}
+
+// resumeSeat is called when the holder of a seat is connected again. The node continues if the tab can catch up.
 // Otherwise it crashes and starts in the tab.
 func (r *Room) resumeSeat(now Moment, s *seat, c *conn, h *hosting.Hello) {
 	s.tabClosed = false
@@ -102,7 +115,7 @@ func (r *Room) resumeSeat(now Moment, s *seat, c *conn, h *hosting.Hello) {
 		r.resumeOwnSeat(now, s, c, at)
 	case s.engineLost || s.downWithTab:
 		r.pending = append(r.pending, operation{kind: opRestart, node: s.node, why: frame.TabBack})
-	case s.runner != c.member: // the relay runs it, or nobody
+	case s.runner != c.member: // the relay runs the node, or it is down
 		r.sendFrame(c, forgetFrame(s.node))
 	case s.sent != nil && s.sent.isStart && !s.sent.done:
 		r.resendWork(now, s) // a start does not depend on earlier inputs
@@ -117,7 +130,7 @@ func (r *Room) resumeSeat(now Moment, s *seat, c *conn, h *hosting.Hello) {
 }
 
 // restartInTab moves a node to the tab of its member, which cannot catch up. Until the node starts there, the tab has no
-// engine, and gets no work. If the member has made nodes crash too often, the relay gets the seat, and its engine goes on.
+// engine, and gets no work. If the member has made nodes crash too often, the relay gets the seat, and its engine continues.
 func (r *Room) restartInTab(s *seat) {
 	s.tabBehind = true
 	if r.isMoving(s) {

@@ -1,7 +1,7 @@
 // Package room holds the rules of a live room: its members, their rights, and one World at a time, whose nodes run in
-// the members' browser tabs. The package is pure. It knows no clock, socket, goroutine or file: the relay says what
-// time it is and what a connection sent, and carries out what follows. So two relays can use the same rules, and a test
-// can play a lesson of an hour in no time.
+// the members' browser tabs. The package is pure: it has no clock, socket, goroutine or file. The relay passes in the
+// time and the frames of the connections, and carries out the results. So two relays can use the same rules, and a test
+// can play a lesson of an hour without waiting.
 //
 // # How a relay uses it
 //
@@ -17,13 +17,12 @@
 // it. When Over reports true, the relay closes the connections that are left with CloseNoRoom, and
 // removes the room from memory and store. It closes a peer with 1013 if too much waits for it.
 //
-// # The conversation
+// # The protocol
 //
-// The frames are those of packages hosting and frame. A tab says Hello first. The answer is Joined,
-// Room, Opened if the tab has nothing of this room's trace, then the part of the trace that the tab
-// lacks (Events, with each Did before the events that follow from it), and a Head. A tab that comes
-// back gets its open Work again, and before that NoReply work if the relay went on without it. A tab
-// that lacks the engine gets Wanted, and is closed with 1000.
+// The frames are those of packages hosting and frame. A tab says Hello first. The answer is Joined, Room, Opened if the
+// tab has nothing of this room's trace, then the part of the trace that the tab lacks (Events, with each Did before the
+// events that follow from it), and a Head. A tab that comes back first gets the inputs that it has missed, as Work with
+// NoReply. Then it gets its unanswered Work again. A tab that lacks the engine gets Wanted, and is closed with 1000.
 //
 // # Who runs a node
 //
@@ -35,9 +34,9 @@
 // replays as the same run.
 //
 // When a tab is closed, its node crashes. When a phone sleeps or loses its network, the node does not crash: the
-// relay's engine goes on, and the tab gets what it has missed when it is back (catchUp).
+// relay's engine continues, and the tab gets what it has missed when it is back (catchUp).
 //
-// While a lesson explains the run, no node crashes for these reasons (inLesson). The relay's engine goes on, and the
+// While a lesson explains the run, no node crashes for these reasons (inLesson). The relay's engine continues, and the
 // next holder of the node gets all its inputs since its start (handOver).
 //
 // # Own engines
@@ -62,7 +61,7 @@
 //	conduct.go     changes to the room: play, pause, who runs a node
 //	run.go         the present run; load.go: the next run, and earlier ones
 //	operations.go  actions in the run
-//	world.go       how the World goes on; pace.go: how far it may run now
+//	world.go       how the World advances; pace.go: how far it may run now
 //	question.go    what the room asks its members
 //	game.go        the game "Who is it?", in which each tab gets the events of its own node only
 //	wait.go        whether the World waits for a tab or for people, and until when
@@ -71,6 +70,6 @@
 //	keepalive.go   tabs that vanish without closing their connection
 //	broadcast.go   what is sent to the tabs
 //	record.go      how a room is stored; restore.go: how it is restored
-//	attachment.go  what is kept with a connection while the relay forgets the room
+//	attachment.go  what is kept with a connection while the room is not in memory
 //	token.go       IDs and tokens; origin.go: which pages may connect
 package room

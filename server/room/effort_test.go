@@ -35,7 +35,7 @@ func TestHeavyRuns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.alone, r.pace, r.state = false, PaceMax, frame.Playing
+		r.unattended, r.pace, r.state = false, PaceMax, frame.Playing
 		for now := Second; !r.runIsOver(); now += Second {
 			events, actions := r.world.Events(), r.world.Done()
 			if r.Tick(now); r.world.Events() > events+4*SliceEffort || r.world.Done() > actions+SliceEffort/actionEffort+1 {

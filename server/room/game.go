@@ -23,7 +23,7 @@ var gameScript string
 
 const (
 	gameTitle = "Who is it?"
-	// turnTime is how far the World runs in a turn. It stands still while the players talk.
+	// turnTime is how far the World runs in a turn. Then it stops, and the players talk.
 	turnTime = 500 * consensus.Millisecond
 	// gamePace lets a turn take a few seconds.
 	gamePace = uint64(50 * consensus.Millisecond)
@@ -36,11 +36,11 @@ type game struct {
 	Until   consensus.Time // the World does not pass this moment
 }
 
-// ownTrace is what a node knows of a run.
-type ownTrace struct {
+// nodeTrace is the part of the trace that one node can observe.
+type nodeTrace struct {
 	events []trace.Event
 	digest trace.Digest
-	lies   *consensus.Lies
+	lies   *consensus.Lies // what the node lies to whom, if it is the traitor
 }
 
 var errGame = errors.New("this is not possible during the game")
@@ -57,7 +57,7 @@ func (r *Room) advanceGame(owner *member) error {
 		return errors.New("the room plays no game now")
 	}
 	if g.Stage == frame.GameLobby {
-		if err := r.deal(); err != nil {
+		if err := r.dealRoles(); err != nil {
 			return err
 		}
 	}
@@ -70,10 +70,11 @@ func (r *Room) advanceGame(owner *member) error {
 		g.Until = r.world.Now()
 		r.addQuestion(question{Question: frame.Question{Kind: frame.WhoLies}, Before: math.MaxInt64})
 	case frame.GameOver:
-		r.reveal(owner)
+		r.revealTraitor(owner)
 	default:
-		n := strconv.Itoa(g.Stage.Turn())
-		r.actInGame(owner, "request c"+n+" via n"+n+": set "+string(rune('a'-1+g.Stage.Turn()))+" blue")
+		turn := g.Stage.Turn() // each turn has its own client, node and key
+		number, key := strconv.Itoa(turn), string(rune('a'+turn-1))
+		r.actInGame(owner, "request c"+number+" via n"+number+": set "+key+" blue")
 	}
 	r.questions.changed = true
 	if r.state != frame.Over {
@@ -83,11 +84,11 @@ func (r *Room) advanceGame(owner *member) error {
 	return nil
 }
 
-// deal gives each node to another guest, and draws the traitor. Guests who have chosen a node come first. The traitor
+// dealRoles gives each node to another guest, and draws the traitor. Guests who have chosen a node come first. The traitor
 // begins with a lie to one player, so that there is something to find even if they do nothing.
-func (r *Room) deal() error {
+func (r *Room) dealRoles() error {
 	guests := slices.DeleteFunc(slices.Clone(r.members), func(m *member) bool {
-		return m.owner || m.conn == nil || m.excused() && r.nodesOf(m).Len() == 0 // the wall is excused
+		return m.owner || m.conn == nil || m.isExcused() && r.nodesOf(m).Len() == 0 // a tab on a projector is excused
 	})
 	if len(guests) < 2 {
 		return errors.New("the game needs at least two people besides the owner, and is best with four or more")
@@ -114,17 +115,18 @@ func (r *Room) deal() error {
 	order := rand.Perm(len(players))
 	traitor, victim := players[order[0]], players[order[1]]
 	r.game.Traitor, r.pace, r.hurry = traitor.node, gamePace, true
-	r.pending = append(r.pending, operation{kind: opGame, by: traitor.member, action: scenario.NewLiar(traitor.node, consensus.TwoFaced, consensus.SetOf(victim.node))})
+	firstLie := scenario.NewLiar(traitor.node, consensus.TwoFaced, consensus.SetOf(victim.node))
+	r.pending = append(r.pending, operation{kind: opGame, by: traitor.member, action: firstLie})
 	return nil
 }
 
-// reveal names the traitor, and sends everybody the whole run.
-func (r *Room) reveal(owner *member) {
+// revealTraitor names the traitor, and sends everybody the whole run.
+func (r *Room) revealTraitor(owner *member) {
 	for i := range r.questions.list {
 		r.revealAnswer(&r.questions.list[i], frame.Choice(r.game.Traitor))
 	}
 	r.actInGame(owner, "on tendermint.gossip") // the nodes compare what they have heard
-	r.ownTraces = [NodesMax + 1]ownTrace{}
+	r.nodeTraces = [NodesMax + 1]nodeTrace{}
 	r.resendRun()
 }
 
@@ -147,21 +149,22 @@ func (r *Room) checkGameAction(m *member, a *scenario.Action) error {
 	if !r.isTraitor(m) || a.Kind != scenario.Liar || a.Node != r.game.Traitor || len(a.Groups) != 1 {
 		return errGame
 	}
-	lies := r.ownTraces[a.Node].lies.With(consensus.Lie(a.Value), a.Groups[0])
+	lies := r.nodeTraces[a.Node].lies.With(consensus.Lie(a.Value), a.Groups[0])
 	if !slices.ContainsFunc(r.seats, func(s seat) bool { return s.node != a.Node && lies.To(s.node) != consensus.Honest }) {
 		return errors.New("the traitor has to lie to at least one node: choose another one first")
 	}
 	return nil
 }
 
-// keepSecret adds an event to the traces of the nodes that know of it. All know the commands of clients. The network
-// is left out, because a node does not know what becomes of its messages. Its notes say what it has heard.
-func (r *Room) keepSecret(e *trace.Event) {
+// addToNodeTraces adds an event to the traces of the nodes that can observe it. All nodes observe the commands of clients.
+// Events of the network are left out, because a node cannot see what happens to its messages. Its notes show what it
+// has received.
+func (r *Room) addToNodeTraces(e *trace.Event) {
 	isNetwork := e.Kind >= trace.Send && e.Kind <= trace.Delay
 	for i := range r.seats {
 		id := r.seats[i].node
 		if e.Kind == trace.Invoke || e.Node == id && !isNetwork && e.Kind != trace.Violation {
-			own := &r.ownTraces[id]
+			own := &r.nodeTraces[id]
 			own.events, own.digest = append(own.events, *e), own.digest.Add(e)
 			if e.Kind == trace.Liar {
 				own.lies = own.lies.With(consensus.Lie(e.Sub), e.NodeSet())
@@ -170,14 +173,15 @@ func (r *Room) keepSecret(e *trace.Event) {
 	}
 }
 
-// sendOwnTrace is sendTrace during a game. It sends no frame.Did, which would name the traitor.
-func (r *Room) sendOwnTrace(c *conn) {
-	own := &r.ownTraces[consensus.None]
+// sendNodeTrace is sendTrace during a game. It sends no frame.Did, which would name the traitor.
+func (r *Room) sendNodeTrace(c *conn) {
+	own := &r.nodeTraces[consensus.None]
 	if nodes := r.nodesOf(c.member).Members(); len(nodes) > 0 && r.begun() {
-		own = &r.ownTraces[nodes[0]]
+		own = &r.nodeTraces[nodes[0]]
 	}
 	for c.events < len(own.events) {
-		f := frame.Events{First: uint32(c.events), FirstText: uint32(c.texts), Events: own.events[c.events:min(c.events+chunkEvents, len(own.events))]}
+		end := min(c.events+chunkEvents, len(own.events))
+		f := frame.Events{First: uint32(c.events), FirstText: uint32(c.texts), Events: own.events[c.events:end]}
 		for ; c.texts < r.world.Texts(); c.texts++ {
 			f.Texts = append(f.Texts, r.world.Text(uint32(c.texts)))
 		}
@@ -186,7 +190,7 @@ func (r *Room) sendOwnTrace(c *conn) {
 	}
 	if c.headNumber != r.head.number {
 		c.headNumber = r.head.number
-		r.sendFrame(c, frame.Append(nil, 0, frame.Head{Time: r.head.head.Time, Events: uint32(c.events), Digest: uint64(own.digest)}))
+		r.sendFrame(c, frame.Append(nil, 0, frame.Head{Time: r.head.Time, Events: uint32(c.events), Digest: uint64(own.digest)}))
 	}
 	r.sendReplies(c)
 }

@@ -49,9 +49,9 @@ func (r *Room) handleHello(now Moment, c *conn, h *hosting.Hello) {
 
 // admitNewcomer makes a new member of a tab, or closes its connection with the reason.
 func (r *Room) admitNewcomer(now Moment, c *conn, h *hosting.Hello, owner bool) {
-	watches, why := r.checkBan(now, c.from)
+	watchOnly, why := r.checkBan(now, c.from)
 	if owner {
-		watches, why = false, ""
+		watchOnly, why = false, ""
 	}
 	if why != "" {
 		r.closeConn(c, hosting.CloseRemoved, why)
@@ -61,7 +61,8 @@ func (r *Room) admitNewcomer(now Moment, c *conn, h *hosting.Hello, owner bool) 
 		r.closeConn(c, closeFull, phrase.Format("many people from your network have joined this room: try again in {1} s", int(Moment(wait)/Second)+1))
 		return
 	}
-	if !r.freeMemberSlot(c.from) && !((owner || r.isNearOwner(c.from)) && r.displaceStranger()) {
+	privileged := owner || r.isOwnerAddress(c.from)
+	if hasSlot := r.freeMemberSlot(c.from) || privileged && r.displaceStranger(); !hasSlot {
 		r.closeConn(c, closeFull, "this room is full")
 		return
 	}
@@ -69,20 +70,19 @@ func (r *Room) admitNewcomer(now Moment, c *conn, h *hosting.Hello, owner bool) 
 	m := r.addMember(secretOf(h.Token), h.Name)
 	m.owner = owner
 	r.setMisses(m, r.misses.Of(c.from))
-	if m.watchOnly = watches; watches {
-		m.name = nameless
+	if m.watchOnly = watchOnly; watchOnly {
+		m.name = defaultName
 	}
 	r.welcome(now, c, m, h)
 }
 
-// secondTab returns the connection that has come with the token of a member and waits to see whether the member's tab
-// answers, or nil.
+// secondTab returns the connection that has come with the token of a connected member, or nil. It waits to see whether
+// the member's first tab still answers.
 func (r *Room) secondTab(m *member) *conn {
 	return find(r.conns, func(c *conn) bool { return c.waitingHello != nil && secretOf(c.waitingHello.Token) == m.secret })
 }
 
-// rejectSecondTab is called when a tab has sent something. If another tab waits to take its place, that one
-// is closed.
+// rejectSecondTab is called when a tab has sent something. It closes a second tab that waits to replace this one.
 func (r *Room) rejectSecondTab(c *conn) {
 	if late := r.secondTab(c.member); late != nil {
 		r.closeConn(late, hosting.CloseTwice, "another tab sits here with the same token")
@@ -91,13 +91,13 @@ func (r *Room) rejectSecondTab(c *conn) {
 
 // welcome connects a tab to its member, and sends it the room, the run and its work.
 func (r *Room) welcome(now Moment, c *conn, m *member, h *hosting.Hello) {
-	if m.name == nameless && !m.watchOnly { // a member who comes back may have another name by now
+	if m.name == defaultName && !m.watchOnly { // a member who comes back may have another name by now
 		m.name = cleanName(h.Name)
 	}
 	c.member, c.instance, c.deadline = m, h.Instance, 0
 	m.conn, m.from = c, c.from
-	if s := &r.questions; r.alone && s.deadline != 0 {
-		s.deadline += now - r.aloneSince // nobody could answer meanwhile
+	if r.unattended && r.questions.deadline != 0 {
+		r.questions.deadline += now - r.unattendedSince // nobody could answer meanwhile
 	}
 	r.noteArrival(now, m)
 	r.setFile(m, h.File)
@@ -113,10 +113,6 @@ func (r *Room) welcome(now Moment, c *conn, m *member, h *hosting.Hello) {
 	if !r.resumeTrace(c, h) {
 		r.sendSetup(c)
 	}
-	for i := range r.seats {
-		if s := &r.seats[i]; s.member == m || s.runner == m {
-			r.resumeSeat(now, s, c, h)
-		}
-	}
+	r.resumeSeats(now, c, h)
 	r.sendTrace(c)
 }

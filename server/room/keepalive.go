@@ -5,10 +5,9 @@ import (
 	"parley/consensus/hosting"
 )
 
-// How a room notices tabs that have vanished. A computer falls asleep or loses its network, and its
-// socket stays open. So each tab sends a ping every Limits.Ping. If nothing has come from a tab for
-// Limits.Silence, the room closes the connection with CloseIdle, as if it had broken, and the same tab may
-// come back. Meanwhile the relay's engine goes on without it (catchup.go).
+// When a computer falls asleep or loses its network, its socket may stay open. So each tab sends a ping every
+// Limits.Ping. If nothing has come from a tab for Limits.Silence, the room closes the connection with CloseIdle, as if
+// it had broken. The same tab may come back. Meanwhile the relay's engine continues without it (catchup.go).
 //
 // A relay may answer pings without calling Pinged: on Cloudflare a ping does not wake the room. So before the room
 // closes a connection, it asks the relay when the last ping came (Out.QueryPing). Pings that the relay reports count
@@ -55,15 +54,15 @@ func (r *Room) closeSilent(now Moment) {
 }
 
 // addSilenceDeadlines adds the moments at which closeSilent has to be called.
-func (r *Room) addSilenceDeadlines(n *earliest) {
+func (r *Room) addSilenceDeadlines(next *earliest) {
 	active := r.state == frame.Playing && !r.runIsOver() && (r.work != nil || !r.world.Idle())
 	for _, c := range r.conns {
 		switch {
 		case c.member == nil:
 		case c.pingQueried != 0:
-			n.add(c.pingQueried + pingQueryWithin)
+			next.add(c.pingQueried + pingQueryWithin)
 		case active:
-			n.add(c.lastHeard + r.config.Limits.Silence)
+			next.add(c.lastHeard + r.config.Limits.Silence)
 		}
 	}
 }

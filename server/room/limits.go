@@ -26,14 +26,14 @@ type Config struct {
 	// Restoring is called after each slice of work while a room is restored, with its Effort and its estimated memory so far.
 	// It returns false to give up for lack of memory. It may be nil.
 	Restoring func(effort, memory int) bool
-	// Limits bound a room; the zero value stands for DefaultLimits.
+	// Limits bound a room. The zero value means DefaultLimits.
 	Limits Limits
 }
 
 // Limits bound what members may take of a room.
 type Limits struct {
 	// Members is the largest number of members, at most frame.MembersMax. When a room is
-	// full, somebody who is gone and holds no seat makes room for a newcomer.
+	// full, a newcomer replaces a member who is gone and holds no seat.
 	Members int
 	// PerVisitor is the largest number of connections from one address. A class often shares one.
 	PerVisitor int
@@ -46,20 +46,19 @@ type Limits struct {
 	Patience Moment
 	// Lost is how long a tab may owe an answer before members are told that its connection is lost.
 	Lost Moment
-	// Hello is how long a connection may stay silent at first.
+	// Hello is how long a new connection has to say Hello.
 	Hello Moment
 	// Ping is how often a tab is asked to send a ping, at most frame.PingMax. A tab that was silent
 	// for Silence, which is longer than two pings, is disconnected.
 	Ping, Silence Moment
-	// Probe is how long a tab has to show that it is there when another one comes with
-	// its token.
+	// Probe is how long a tab has to answer when a second tab connects with its token.
 	Probe Moment
 	// SeatAway is how long a member may be away before somebody else may take their node.
 	SeatAway Moment
 	// Ban is how long newcomers can only watch, if they come from the same address as somebody
-	// whom the owner has sent away.
+	// whom an owner has removed.
 	Ban Moment
-	// Idle is how long an empty room is kept, and Enter is that time for a new room that nobody has entered.
+	// Idle is how long an empty room is kept. Enter is how long a new room is kept if nobody enters it.
 	Idle, Enter Moment
 	// Lease is how far the stored horizon is ahead of the run, in real time at the present pace. So a room that plays is
 	// stored once in that time.
@@ -73,6 +72,7 @@ type Limits struct {
 // connections is the largest number of connections, including those that have not said Hello yet.
 func (l *Limits) connections() int { return 2 * l.Members }
 
+// frames and bytes return the rates of one connection. Their bursts last for four and eight seconds.
 func (l *Limits) frames() limit.Rate { return limit.PerSecond(l.Frames, 4*l.Frames) }
 func (l *Limits) bytes() limit.Rate  { return limit.PerSecond(l.Bytes, max(8*l.Bytes, hosting.SizeMax)) }
 
@@ -87,7 +87,7 @@ func DefaultLimits() Limits {
 	}
 }
 
-// Bounds of the pace, in virtual nanoseconds a second of real time.
+// Bounds of the pace, in virtual nanoseconds per second of real time.
 const (
 	PaceDefault = uint64(10 * consensus.Millisecond)
 	PaceMin     = uint64(consensus.Millisecond)

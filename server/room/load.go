@@ -9,9 +9,8 @@ import (
 	"parley/consensus/phrase"
 )
 
-// A room has one run at a time. When an owner loads another run, everybody
-// stays, with the node of the same number if there is one. The room keeps the recordings of the runs
-// before, so that they can be shared.
+// A room has one run at a time. When an owner loads another run, all members stay. Each keeps the node with the same
+// number, if the new run has it. The room keeps the recordings of the runs before, so that they can be shared.
 
 // earlierRun is the title and the recording of a run that the room has left.
 type earlierRun struct {
@@ -22,13 +21,16 @@ type earlierRun struct {
 // earlierBytesMax is how many bytes the recordings of earlier runs may take together. The oldest are dropped.
 const earlierBytesMax = 128 << 10
 
+// lessonNameLetters are the characters that the name of a lesson may have.
+const lessonNameLetters = "abcdefghijklmnopqrstuvwxyz0123456789-/"
+
 // The costs for a member's rate limit, in simple requests: to load a run, and to get the recording of an earlier one.
 const (
 	loadCost   = 20
 	getRunCost = 10
 )
 
-// loadRun begins another run.
+// loadRun replaces the present run with a new one, which waits in the lobby.
 func (r *Room) loadRun(now Moment, m *member, f frame.Load, stage frame.Game) error {
 	if !m.owner {
 		return r.ownersOnlyError()
@@ -36,7 +38,7 @@ func (r *Room) loadRun(now Moment, m *member, f frame.Load, stage frame.Game) er
 	if err := r.limitRequests(now, m, loadCost); err != nil {
 		return err
 	}
-	if strings.ContainsFunc(f.Lesson, func(c rune) bool { return (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '/' }) {
+	if strings.Trim(f.Lesson, lessonNameLetters) != "" {
 		return errors.New("there is no such lesson")
 	}
 	next, err := r.newRun(r.number+1, f.Script)
@@ -54,21 +56,7 @@ func (r *Room) loadRun(now Moment, m *member, f frame.Load, stage frame.Game) er
 		r.archiveRun()
 	}
 	r.pastEffort += r.run.effort() + len(f.Script)/scriptBytesPerEffort
-	holders := r.holders()
-	for i := range r.seats {
-		s := &r.seats[i]
-		next.earlierBoots = max(next.earlierBoots, s.boot)
-		if c := s.tab(); c != nil {
-			r.sendFrame(c, forgetFrame(s.node))
-		}
-	}
-	for i := range next.seats {
-		if s := &next.seats[i]; i < len(holders) {
-			s.member = holders[i]
-		}
-		next.seats[i].boot = next.earlierBoots
-	}
-	r.spare = holders[min(len(next.seats), len(holders)):]
+	r.carrySeatsOver(next)
 	r.run = next
 	r.questions.changed = true
 	for _, m := range r.members {
@@ -81,6 +69,25 @@ func (r *Room) loadRun(now Moment, m *member, f frame.Load, stage frame.Game) er
 	r.extendHorizon(0)
 	r.resendRun()
 	return nil
+}
+
+// carrySeatsOver stops the engines in the tabs, and gives the members the same nodes in the next run.
+func (r *Room) carrySeatsOver(next *run) {
+	for i := range r.seats {
+		s := &r.seats[i]
+		next.earlierBoots = max(next.earlierBoots, s.boot)
+		if c := s.tab(); c != nil {
+			r.sendFrame(c, forgetFrame(s.node))
+		}
+	}
+	holders := r.holders()
+	for i := range next.seats {
+		if i < len(holders) {
+			next.seats[i].member = holders[i]
+		}
+		next.seats[i].boot = next.earlierBoots
+	}
+	r.spare = holders[min(len(next.seats), len(holders)):]
 }
 
 // resendRun makes all tabs forget their trace, and get the run from its beginning.
@@ -129,10 +136,12 @@ func (r *Room) finishMoment() bool {
 	return true
 }
 
-// archiveRun keeps the recording of the run.
+// archiveRun keeps the recording of the run, and drops the oldest recordings beyond the limits.
 func (r *Room) archiveRun() {
-	p := earlierRun{frame.Earlier{Number: r.number, Title: r.title()}, frame.Past{Script: r.recording(), End: r.world.Now(), Digest: uint64(r.world.Digest())}}
-	r.earlier = append(r.earlier, p)
+	r.earlier = append(r.earlier, earlierRun{
+		frame.Earlier{Number: r.number, Title: r.title()},
+		frame.Past{Script: r.recording(), End: r.world.Now(), Digest: uint64(r.world.Digest())},
+	})
 	size := 0
 	for i := len(r.earlier) - 1; i >= 0; i-- {
 		if size += len(r.earlier[i].Script); size > earlierBytesMax || len(r.earlier)-i > frame.RunsMax {

@@ -34,8 +34,8 @@ type member struct {
 	crashes        limit.Bucket // crashes of their nodes, because the tab closed or came back
 }
 
-// How often members may do what others notice. A person who joins again without their token is a new member. So there
-// are also rates for all members from one address, which are enough for thirty pupils.
+// These rates limit the requests of members. A person who joins again without their token is a new member. So there are
+// also rates for all members from one address, which are enough for thirty pupils.
 var (
 	// Requests of a guest, of an owner, and of all guests from one address.
 	guestRequests, ownerRequests, visitorRequests = limit.PerSecond(2, 100), limit.PerSecond(10, 500), limit.PerSecond(20, 1000)
@@ -50,8 +50,8 @@ var (
 	visitorJoins = limit.Rate{Burst: 120, Every: int64(2 * Second)}
 )
 
-// nameless is the name of members who gave none.
-const nameless = "Somebody"
+// defaultName is the name of members who gave none.
+const defaultName = "Somebody"
 
 // addMember adds a member.
 func (r *Room) addMember(s secret, name string) *member {
@@ -65,20 +65,26 @@ func (r *Room) addMember(s secret, name string) *member {
 // limitRequests counts a request of a member. A simple request has the cost 1. It refuses the request if the member
 // has asked too often.
 func (r *Room) limitRequests(now Moment, m *member, cost int) error {
-	if m.owner && m.requests.Take(int64(now), ownerRequests, cost) == 0 || !m.owner && r.takeFromBoth(now, m, &m.requests, guestRequests, &r.requestRates, visitorRequests, cost) {
-		return nil
+	var allowed bool
+	if m.owner {
+		allowed = m.requests.Take(int64(now), ownerRequests, cost) == 0
+	} else {
+		allowed = r.takeFromBoth(now, m, &m.requests, guestRequests, &r.requestRates, visitorRequests, cost)
 	}
-	return errors.New("you have asked for much in a short time: wait a few seconds")
+	if !allowed {
+		return errors.New("you have asked for much in a short time: wait a few seconds")
+	}
+	return nil
 }
 
 // takeFromBoth takes cost from a member's own bucket and from that of their address. It takes nothing and returns
 // false unless both have enough.
-func (r *Room) takeFromBoth(now Moment, m *member, own *limit.Bucket, rate limit.Rate, all *limit.Table, together limit.Rate, cost int) bool {
-	if own.Take(int64(now), rate, cost) != 0 {
+func (r *Room) takeFromBoth(now Moment, m *member, own *limit.Bucket, ownRate limit.Rate, shared *limit.Table, sharedRate limit.Rate, cost int) bool {
+	if own.Take(int64(now), ownRate, cost) != 0 {
 		return false
 	}
-	if m.from != 0 && all.Take(int64(now), m.from, together, cost) != 0 {
-		own.Give(rate, cost)
+	if m.from != 0 && shared.Take(int64(now), m.from, sharedRate, cost) != 0 {
+		own.Give(ownRate, cost)
 		return false
 	}
 	return true
@@ -96,8 +102,8 @@ func (r *Room) rename(now Moment, m *member, name string) error {
 	return nil
 }
 
-// excused reports whether the World goes on without waiting for the member's answers.
-func (m *member) excused() bool { return m.probation > 0 || m.watchOnly }
+// isExcused reports whether the World continues without waiting for the member's answers.
+func (m *member) isExcused() bool { return m.probation > 0 || m.watchOnly }
 
 // allowVisibleChange counts a change that everybody notices, and reports whether it is allowed.
 func (r *Room) allowVisibleChange(now Moment, m *member) bool {
@@ -111,41 +117,37 @@ func (r *Room) allowCrash(m *member) bool {
 }
 
 // freeMemberSlot reports whether a newcomer can become a member. If the room is full, it removes a member
-// who is gone and holds no seat, if possible one from the same address.
+// who is gone and holds no seat, if possible one from the same address. Among these it takes the one who left first.
 func (r *Room) freeMemberSlot(from Visitor) bool {
 	if len(r.members) < min(r.config.Limits.Members, frame.MembersMax) {
 		return true
 	}
-	victim, earliestLeft := -1, Moment(0)
-	for i, m := range r.members {
+	var victim *member
+	for _, m := range r.members {
 		if m.conn != nil || m.owner || r.hasSeat(m) {
 			continue
 		}
-		at := m.left
-		if m.from != from {
-			at += othersLater
-		}
-		if victim < 0 || at < earliestLeft {
-			victim, earliestLeft = i, at
+		switch {
+		case victim == nil, m.from == from && victim.from != from:
+			victim = m
+		case (m.from == from) == (victim.from == from) && m.left < victim.left:
+			victim = m
 		}
 	}
-	if victim < 0 {
-		return false
-	}
-	r.members = slices.Delete(r.members, victim, victim+1)
-	return true
+	r.members = slices.DeleteFunc(r.members, func(m *member) bool { return m == victim })
+	return victim != nil
 }
 
-// isNearOwner reports whether an address is that of an owner. A class in a school shares it with its teacher.
-func (r *Room) isNearOwner(from Visitor) bool {
+// isOwnerAddress reports whether an address is that of an owner. A class in a school shares it with its teacher.
+func (r *Room) isOwnerAddress(from Visitor) bool {
 	return from != 0 && slices.ContainsFunc(r.members, func(m *member) bool { return m.owner && m.from == from })
 }
 
-// displaceStranger removes the newest guest who has no seat and is not near an owner, and reports whether there was one. So
-// strangers who fill a room keep out neither its owners nor the class beside them.
+// displaceStranger removes the newest guest who has no seat and does not share an owner's address. It reports whether
+// there was one. So strangers who fill a room cannot keep out its owners or their class.
 func (r *Room) displaceStranger() bool {
 	for i, m := range slices.Backward(r.members) {
-		if m.owner || m.conn == nil || r.hasSeat(m) || r.isNearOwner(m.from) {
+		if m.owner || m.conn == nil || r.hasSeat(m) || r.isOwnerAddress(m.from) {
 			continue
 		}
 		r.closeConn(m.conn, closeFull, "this room is full")
@@ -155,11 +157,8 @@ func (r *Room) displaceStranger() bool {
 	return false
 }
 
-// othersLater sorts members from other addresses behind all others. It is longer than any room lasts.
-const othersLater = 1_000_000 * Hour
-
-// hasSeat reports whether a member holds a seat, held it when the node started last, or is about to get one, or had one
-// in an earlier run with more nodes.
+// hasSeat reports whether a member holds a seat, still runs a node, or is about to get a seat. A seat in an earlier run
+// with more nodes also counts.
 func (r *Room) hasSeat(m *member) bool {
 	return slices.ContainsFunc(r.seats, func(s seat) bool { return s.member == m || s.runner == m }) ||
 		slices.ContainsFunc(r.pending, func(a operation) bool { return a.to == m }) || slices.Contains(r.spare, m)
@@ -198,5 +197,5 @@ func cleanName(s string) string {
 	}, s)
 	s = strings.Join(strings.Fields(s), " ")
 	s = strings.ToValidUTF8(s[:min(len(s), frame.NameMax)], "")
-	return cmp.Or(strings.TrimSpace(s), nameless)
+	return cmp.Or(strings.TrimSpace(s), defaultName)
 }

@@ -84,7 +84,7 @@ func TestEachMemberMayChangeTheirNameThreeTimesAtOnce(t *testing.T) {
 }
 
 func TestTextsAreCutBetweenCharacters(t *testing.T) {
-	for name, want := range map[string]string{strings.Repeat("选", 22): strings.Repeat("选", 21), "\u200b \xff": nameless, strings.Repeat("x", 63) + " y": strings.Repeat("x", 63)} {
+	for name, want := range map[string]string{strings.Repeat("选", 22): strings.Repeat("选", 21), "\u200b \xff": defaultName, strings.Repeat("x", 63) + " y": strings.Repeat("x", 63)} {
 		if got := cleanName(name); got != want {
 			t.Errorf("the name %q becomes %q", name, got)
 		}

@@ -19,11 +19,12 @@ type operation struct {
 	by           *member          // who wanted it; nil for the relay
 	node         consensus.NodeID // opCrash, opRestart, opMove
 	to           *member          // opMove: who gets the seat; nil for the relay
-	withoutCrash bool             // opMove
-	why          frame.Reason     // opCrash, opRestart
-	message      uint32           // opLie
+	withoutCrash bool             // opMove: the relay's engine continues, and the node does not crash
+	why          frame.Reason     // opCrash, opRestart: the reason that members see
+	message      uint32           // opLie: the ID of the reply
 }
 
+// operationKind says what an operation does.
 type operationKind uint8
 
 const (
@@ -64,10 +65,14 @@ func (r *Room) checkAction(m *member, a *scenario.Action) error {
 	switch {
 	case m.watchOnly:
 		return errOnlyWatches
-	case r.game.Stage.Secret() && r.checkGameAction(m, a) != nil:
-		return r.checkGameAction(m, a)
-	case !r.game.Stage.Secret() && !m.owner && !r.rights.Allows(a, r.nodesOf(m)):
+	case r.game.Stage.Secret():
+		if err := r.checkGameAction(m, a); err != nil {
+			return err
+		}
+	case !m.owner && !r.rights.Allows(a, r.nodesOf(m)):
 		return r.rightsError(a)
+	}
+	switch {
 	case !r.begun():
 		return phrase.Errorf("nothing can be done yet: the run begins when {1} starts it", r.ownerName())
 	case r.runIsOver():
@@ -82,10 +87,12 @@ func (r *Room) checkAction(m *member, a *scenario.Action) error {
 	if !m.owner && r.recordingNearlyFull() {
 		return errors.New("the members have done as much as the recording of this run can hold for them: only the owner can act now")
 	}
-	if s := r.seat(a.Node); a.Kind == scenario.Restart && s != nil && s.member != nil && s.tabClosed {
+	switch s := r.seat(a.Node); {
+	case a.Kind != scenario.Restart || s == nil:
+	case s.member != nil && s.tabClosed:
 		return phrase.Errorf("{1} runs in the tab of {2}, which is gone: it starts when the tab is back, or when somebody else gets the seat",
 			s.node.String(), s.member.name)
-	} else if a.Kind == scenario.Restart && s != nil && r.hasOwnEngines() && !s.hasFile() {
+	case r.hasOwnEngines() && !s.hasFile():
 		return phrase.Errorf("{1} has no engine: it starts when somebody takes it and brings a file", s.node.String())
 	}
 	return nil
@@ -117,18 +124,7 @@ func (r *Room) perform(op operation) {
 	case opRequest:
 		r.performRequest(op)
 	case opCrash:
-		if s.engineLost {
-			up := r.world.Up(s.node)
-			s.engineLost = false
-			if !up {
-				return
-			}
-			if r.applyAction(scenario.Action{Kind: scenario.Crash, Node: s.node}, nil, op.why) != nil {
-				r.endedEarly = true // the run cannot go on without the node's engine
-				return
-			}
-			s.downWithTab = true
-		}
+		r.crashWithoutEngine(s, op.why)
 	case opRestart:
 		if s.downWithTab && !r.world.Up(s.node) && s.member != nil && s.member.conn != nil {
 			r.restartNode(s, nil, op.why)
@@ -142,7 +138,23 @@ func (r *Room) perform(op operation) {
 	}
 }
 
-// performRequest does what a member has asked for, if they still may.
+// crashWithoutEngine crashes a node whose engine was lost with its tab, unless the node is down already.
+func (r *Room) crashWithoutEngine(s *seat, why frame.Reason) {
+	if !s.engineLost {
+		return
+	}
+	s.engineLost = false
+	if !r.world.Up(s.node) {
+		return
+	}
+	if r.applyAction(scenario.Action{Kind: scenario.Crash, Node: s.node}, nil, why) != nil {
+		r.endedEarly = true // the run cannot continue without the node's engine
+		return
+	}
+	s.downWithTab = true
+}
+
+// performRequest does the action that a member has asked for, if it is still allowed.
 func (r *Room) performRequest(op operation) {
 	err := r.checkAction(op.by, &op.action)
 	if err == nil {

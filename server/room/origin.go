@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// AllowsOrigin reports whether a page of an origin may open a socket. Pages of this host may, and those of the other
-// origins. So may programs, which send no origin.
+// AllowsOrigin reports whether a request with this Origin header may open a socket. It allows pages of this host, pages
+// of the origins in others, and programs, which send no origin.
 func AllowsOrigin(origin, host string, others []string) bool {
 	same := func(s string) bool { return strings.EqualFold(s, origin) }
 	if origin == "" || slices.ContainsFunc(others, same) {

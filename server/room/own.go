@@ -13,29 +13,30 @@ import (
 	"parley/server/limit"
 )
 
-// In a run of own engines, each member brings a file, which stays in their tab. Nothing can go on in the place of such a
-// tab. So a node is up only while its tab answers, and it starts again from its disk when the tab is back.
+// In a run of own engines, each member brings a file, which stays in their tab. The relay has no engine that could
+// replace such a tab. So a node is up only while its tab answers, and it starts again from its disk when the tab is
+// back.
 
-// ownSeat is what a seat has in a run of own engines. The exported fields are stored.
+// ownSeat is the additional state of a seat in a run of own engines. The exported fields are stored.
 type ownSeat struct {
 	Failure   string // see frame.Seat
 	Silent    bool   // the node has crashed because its tab did not answer in time
 	Allowance allowance
 
-	waitCredit limit.Bucket // milliseconds for which the World has waited beyond ownWaitFree
+	waitCredit limit.Bucket // milliseconds for which the World has waited beyond ownFreeWait
 }
 
-// ownWaitFree is the part of each wait for an own engine that costs no credit. It is enough for a distant tab.
-const ownWaitFree = 500 * Millisecond
+// ownFreeWait is the part of each wait for an own engine that costs no credit. It is enough for a distant tab.
+const ownFreeWait = 500 * Millisecond
 
 var errSilent = errors.New("the tab did not answer in time")
 
 // ownCredit is the rate of ownSeat.waitCredit. So a slow tab crashes before it has cost the others much time.
 func (l *Limits) ownCredit() limit.Rate {
-	return limit.PerSecond(100, max(int((l.OwnPatience-ownWaitFree)/Millisecond), 1))
+	return limit.PerSecond(100, max(int((l.OwnPatience-ownFreeWait)/Millisecond), 1))
 }
 
-// worldConfig returns the configuration of a World for a room. The error is a sentence.
+// worldConfig returns the configuration of a World for a room. The error is written for members.
 func (r *Room) worldConfig(setup scenario.Setup) (sim.Config, error) {
 	switch {
 	case setup.Engine != scenario.OwnEngine:
@@ -111,7 +112,7 @@ func (r *Room) reviveSilent(m *member) {
 	}
 }
 
-// assignOwnEngine is called when a node starts. Without a file, nobody runs it.
+// assignOwnEngine clears the last failure of a node that starts. If its holder has no file, no tab runs the node.
 func (r *Room) assignOwnEngine(s *seat) {
 	if !s.hasFile() {
 		s.runner = nil
@@ -131,8 +132,8 @@ func (r *Room) moveOwnSeat(s *seat, op operation) {
 	r.revive(s, frame.SeatMoved)
 }
 
-// resumeOwnSeat is called when the holder of a seat is connected again, and their engine has come to a place. The node
-// goes on if that is where the World needs it. Otherwise it crashes and starts again.
+// resumeOwnSeat is called when the holder of a seat is connected again. The last input that their engine took is at.
+// The node continues if the engine is in step with the World. Otherwise it crashes and starts again.
 func (r *Room) resumeOwnSeat(now Moment, s *seat, c *conn, at hosting.Place) {
 	t, done := s.sent, r.lastCompleted(s)
 	starts := t != nil && t.isStart && !t.done
@@ -156,22 +157,22 @@ func (r *Room) ownDeadline(s *seat) Moment {
 		return 0
 	}
 	from := max(s.sent.neededAt, r.attendedSince)
-	return from + ownWaitFree + Moment(s.own.waitCredit.Left(int64(from), r.config.Limits.ownCredit()))*Millisecond
+	return from + ownFreeWait + Moment(s.own.waitCredit.Left(int64(from), r.config.Limits.ownCredit()))*Millisecond
 }
 
-// completeOwnWork is completeWork for own engines. Without an answer that the room can take, the node crashes.
+// completeOwnWork is completeWork for own engines. Without a valid answer in time, the node crashes.
 func (r *Room) completeOwnWork(now Moment, s *seat) bool {
 	if s.sent == nil && s.runner != nil && !s.engineLost { // the tab is away, and gets the work when it is back
 		r.sendWork(now, s, r.work, false)
 	}
 	deadline := r.ownDeadline(s)
-	if deadline != 0 && (r.alone || now < deadline) {
+	if deadline != 0 && (r.unattended || now < deadline) {
 		return false
 	}
 	t, tab := s.sent, s.tab()
 	fx := &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Absent}}
 	if t != nil {
-		waited := now - max(t.neededAt, r.attendedSince) - ownWaitFree
+		waited := now - max(t.neededAt, r.attendedSince) - ownFreeWait
 		s.own.waitCredit.Spend(int64(now), r.config.Limits.ownCredit(), int(min(max(waited, 0), r.config.Limits.OwnPatience)/Millisecond))
 	}
 	if t != nil && t.done {
@@ -185,10 +186,10 @@ func (r *Room) completeOwnWork(now Moment, s *seat) bool {
 	}
 	s.own.Allowance.charge(fx, r.tape.add(fx))
 	r.host.bytes += sim.BytesOfStep(&r.work.Input, fx)
-	failure, replaced := fx.Failure, s.engineLost
+	failure, engineLost := fx.Failure, s.engineLost
 	r.applyEffects(s, fx)
 	if failure.Kind != consensus.NoFailure {
-		s.own.Failure, s.downWithTab = failure.Text, replaced || failure.Kind == consensus.Absent
+		s.own.Failure, s.downWithTab = failure.Text, engineLost || failure.Kind == consensus.Absent
 		r.stateChanged = true
 	}
 	if s.own.Silent && tab != nil {

@@ -21,15 +21,16 @@ import (
 // questions is the state of the questions of a run.
 type questions struct {
 	list       []question
-	last       uint32         // the number of the last one
-	lessonDue  consensus.Time // the World waits at this moment for the next question of the lesson; 0: there is none
-	deadline   Moment         // when the World goes on without answers; 0: it does not stand still
-	quietUntil Moment         // until then there are no questions about log entries, which can be very frequent
-	roles      [NodesMax]uint8
-	changed    bool
+	last       uint32          // the number of the last one
+	lessonDue  consensus.Time  // the World waits at this moment for the next question of the lesson; 0: there is none
+	deadline   Moment          // when the World continues without answers; 0: it is not waiting
+	quietUntil Moment          // until then there are no questions about log entries, which can be very frequent
+	roles      [NodesMax]uint8 // the present role of each node, by NodeID-1
+	changed    bool            // the questions have changed since lastSent
 	lastSent   Moment
 }
 
+// question is a frame.Question, with what the room needs to find the right answer. Its fields are stored.
 type question struct {
 	frame.Question
 	Before consensus.Time   // the World does not pass this moment while the question is open
@@ -58,7 +59,7 @@ func (r *Room) role(id consensus.NodeID) consensus.RoleInfo {
 	return consensus.RoleInfo{}
 }
 
-// updateQuestions finds out what an event means for the questions.
+// updateQuestions raises, closes and answers questions after an event.
 func (r *Room) updateQuestions(e *trace.Event) {
 	if !e.Node.IsNode() {
 		return
@@ -88,7 +89,10 @@ func (r *Room) updateQuestions(e *trace.Event) {
 		}
 	case trace.Loss, trace.Crash:
 		for i := range r.questions.list {
-			if q := &r.questions.list[i]; q.Kind == frame.ToNode && (e.Kind == trace.Loss && q.Message == e.ID || e.Kind == trace.Crash && q.Node == e.Node) {
+			q := &r.questions.list[i]
+			requestLost := e.Kind == trace.Loss && q.Message == e.ID
+			receiverCrashed := e.Kind == trace.Crash && q.Node == e.Node
+			if q.Kind == frame.ToNode && (requestLost || receiverCrashed) {
 				r.revealAnswer(q, frame.Moot)
 			}
 		}
@@ -105,13 +109,13 @@ func (r *Room) revealAnswer(q *question, right frame.Choice) {
 // onRequest is called when a node has sent a request. It asks who wins the election, and what the receiver replies.
 func (r *Room) onRequest(e *trace.Event) {
 	role := r.role(e.Node)
-	seeks := role.Seeks && !role.Leads // a proposer in phase 2 has its promises
+	isCandidate := role.Seeks && !role.Leads // a proposer in phase 2 has its promises
 	hasReply := slices.ContainsFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool { return uint8(m.Kind) == e.Sub && m.Reply != 0 })
-	if !hasReply || !seeks && (e.Flags&consensus.FlagPayload == 0 || r.now < r.questions.quietUntil) {
+	if !hasReply || !isCandidate && (e.Flags&consensus.FlagPayload == 0 || r.now < r.questions.quietUntil) {
 		return // heartbeats are not worth a question
 	}
-	before := consensus.Time(trace.Wide(e.A, e.B)) - 1
-	if seeks && r.lesson == "" { // a lesson asks everybody its own questions
+	before := consensus.Time(trace.Wide(e.A, e.B)) - 1 // just before the request arrives
+	if isCandidate && r.lesson == "" {                 // a lesson asks everybody its own questions
 		r.askWhoWins(e, before)
 	}
 	if s := r.seat(e.Peer); s.member == nil || s.member.conn == nil {
@@ -125,7 +129,7 @@ func (r *Room) onRequest(e *trace.Event) {
 			r.revealAnswer(q, frame.Moot)
 		}
 	}
-	if !seeks {
+	if !isCandidate {
 		r.questions.quietUntil = r.now + quietTime
 	}
 	r.addQuestion(question{Question: frame.Question{Kind: frame.ToNode, Node: e.Peer, Message: e.ID}, Before: before, Peer: e.Node})
@@ -145,7 +149,7 @@ func (r *Room) askWhoWins(e *trace.Event, before consensus.Time) {
 	r.addQuestion(question{Question: frame.Question{Kind: frame.WhoLeads, Term: e.Term}, Before: before})
 }
 
-// onElected is called when a node has won an election.
+// onElected answers the questions about an election that a node has won.
 func (r *Room) onElected(id consensus.NodeID) {
 	for i := range r.questions.list {
 		switch q := &r.questions.list[i]; q.Kind {
@@ -163,7 +167,8 @@ func (r *Room) onElected(id consensus.NodeID) {
 	}
 }
 
-// onReply is called when a node has sent its answer to a request.
+// onReply answers the question about a request when its receiver has replied. If the room obeys its members and they
+// answered otherwise, it inverts the reply.
 func (r *Room) onReply(e *trace.Event) {
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
@@ -186,13 +191,17 @@ func (r *Room) onReply(e *trace.Event) {
 // survivalQuestion returns the question that the crash of a leader raises: whether its last write survives. It is nil
 // if there is no such write.
 func (r *Room) survivalQuestion(a *scenario.Action) *question {
-	if r.asking == frame.AsksNever || r.lesson != "" || a.Kind != scenario.Crash || r.protocol.Leaderless || r.protocol.IsByzantine() || !r.role(a.Node).Leads {
+	if r.asking == frame.AsksNever || r.lesson != "" || r.protocol.Leaderless || r.protocol.IsByzantine() {
+		return nil
+	}
+	if a.Kind != scenario.Crash || !r.role(a.Node).Leads {
 		return nil
 	}
 	st, _ := r.world.Inspect(a.Node)
 	for i := len(st.Entries) - 1; i >= 0 && st.First+consensus.Index(i) > st.Commit; i-- {
 		if e := &st.Entries[i]; e.Client.IsClient() {
-			return &question{Question: frame.Question{Kind: frame.WillSurvive, Node: a.Node, Index: st.First + consensus.Index(i)}, Client: e.Client, Seq: e.Seq}
+			q := frame.Question{Kind: frame.WillSurvive, Node: a.Node, Index: st.First + consensus.Index(i)}
+			return &question{Question: q, Client: e.Client, Seq: e.Seq}
 		}
 	}
 	return nil
@@ -200,22 +209,25 @@ func (r *Room) survivalQuestion(a *scenario.Action) *question {
 
 // addQuestion adds a question, if anybody is there to answer it.
 func (r *Room) addQuestion(q question) {
-	s := &r.questions
-	first := !slices.ContainsFunc(s.list, func(o question) bool { return o.Open })
-	s.list = slices.DeleteFunc(s.list, func(o question) bool { // recent answers stay on the screen
-		return o.Kind == q.Kind && (o.Right != 0 || o.Kind == frame.OfLesson) && (o.Kind != frame.ToNode || o.Node == q.Node || first)
+	questions := &r.questions
+	noneOpen := !slices.ContainsFunc(questions.list, func(old question) bool { return old.Open })
+	// A finished question stays on the screen until a new one of its kind replaces it.
+	questions.list = slices.DeleteFunc(questions.list, func(old question) bool {
+		finished := old.Right != 0 || old.Kind == frame.OfLesson
+		forOtherNode := old.Kind == frame.ToNode && old.Node != q.Node
+		return old.Kind == q.Kind && finished && (!forOtherNode || noneOpen)
 	})
-	if r.alone || len(s.list) >= frame.QuestionsMax {
+	if r.unattended || len(questions.list) >= frame.QuestionsMax {
 		return
 	}
-	s.last++
-	q.Number, q.Open = s.last, true
-	s.list = append(s.list, q)
-	s.changed = true
+	questions.last++
+	q.Number, q.Open = questions.last, true
+	questions.list = append(questions.list, q)
+	questions.changed = true
 }
 
-// lessonAnswers is the largest number of answers of a question in a lesson.
-const lessonAnswers = 4
+// The largest number of answers of a question in a lesson, and the largest number of a step.
+const lessonAnswersMax, lessonStepMax = 4, 99
 
 // askLessonQuestion asks the question of a step of the lesson. It is asked once, though the pages of several owners
 // may want it.
@@ -223,7 +235,7 @@ func (r *Room) askLessonQuestion(step uint64) error {
 	switch {
 	case r.asking == frame.AsksNever:
 		return errors.New("the room asks no questions now")
-	case r.lesson == "" || step < 1 || step > 99:
+	case r.lesson == "" || step < 1 || step > lessonStepMax:
 		return errors.New("the room runs no lesson with this step")
 	}
 	for i := range r.questions.list {
@@ -246,12 +258,12 @@ func (r *Room) isValidChoice(q *question, c frame.Choice) bool {
 	case frame.WhoLies:
 		return c >= 1 && int(c) <= len(r.seats)
 	case frame.OfLesson:
-		return c >= 1 && c <= lessonAnswers
+		return c >= 1 && c <= lessonAnswersMax
 	}
 	return c == frame.Yes || c == frame.No
 }
 
-// recordChoice takes a member's answer.
+// recordChoice records a member's answer. The error says why it is refused.
 func (r *Room) recordChoice(m *member, f frame.Choose) error {
 	if err := r.limitRequests(r.now, m, 1); err != nil {
 		return err
@@ -286,7 +298,8 @@ func (r *Room) recordChoice(m *member, f frame.Choose) error {
 	return errors.New("this question is closed: the run has gone on")
 }
 
-// mayAnswer reports whether a member may answer a question. Those of the lesson and the game are for everybody.
+// mayAnswer reports whether a member may answer a question. A question to a node is for its holder. Questions of the
+// lesson and the game are for everybody, and all others are for members without a node.
 func (r *Room) mayAnswer(q *question, m *member) bool {
 	switch q.Kind {
 	case frame.ToNode:
@@ -303,7 +316,7 @@ func (r *Room) runToTarget(now Moment) bool {
 	until := r.stopAtQuestion(r.target)
 	if r.asking != frame.AsksNever && !r.hasOwnEngines() {
 		if at, more := r.world.Upcoming(); more && at <= until {
-			more = r.takeWork(now, at) || r.world.Now() >= at // otherwise it is beyond the end of any run
+			more = r.takeWork(now, at) || r.world.Now() >= at // false if the World cannot reach that time
 			r.drainEvents()
 			return more
 		}
@@ -331,25 +344,25 @@ func (r *Room) questionsFor(m *member) frame.Questions {
 }
 
 // nextBroadcast returns when the questions are to be sent again, or false if only a change makes that necessary.
-func (s *questions) nextBroadcast() (Moment, bool) {
-	if s.changed {
-		return s.lastSent + questionsEvery, true
+func (qs *questions) nextBroadcast() (Moment, bool) {
+	if qs.changed {
+		return qs.lastSent + questionsEvery, true
 	}
-	return s.lastSent + waitsEvery, s.deadline != 0
+	return qs.lastSent + waitsEvery, qs.deadline != 0
 }
 
 // broadcastQuestions sends everybody the questions if it is time for that.
 func (r *Room) broadcastQuestions(now Moment) {
-	s := &r.questions
-	if at, found := s.nextBroadcast(); !found || now < at {
+	questions := &r.questions
+	if at, found := questions.nextBroadcast(); !found || now < at {
 		return
 	}
-	s.changed, s.lastSent = false, now
-	shared := frame.Append(nil, 0, r.questionsFor(&member{})) // for those who have not answered
+	questions.changed, questions.lastSent = false, now
+	shared := frame.Append(nil, 0, r.questionsFor(&member{})) // for members who have not answered
 	for _, c := range r.conns {
 		switch {
 		case c.member == nil:
-		case r.isTraitor(c.member) || slices.ContainsFunc(s.list, func(q question) bool { return q.Open && q.answeredBy(c.member) }):
+		case r.isTraitor(c.member) || slices.ContainsFunc(questions.list, func(q question) bool { return q.Open && q.answeredBy(c.member) }):
 			r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))
 		default:
 			r.sendFrame(c, shared)

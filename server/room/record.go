@@ -12,15 +12,16 @@ import (
 )
 
 // record is a room as it is stored, encoded with package gob. It holds no trace: the run follows from the script, the
-// actions and the horizon, and from the tape if it has own engines. Fields may be added, but a renamed field loses its value in rooms that are stored.
+// actions and the horizon, and from the tape if it has own engines.  Fields may be added, but a renamed field loses its
+// value in rooms that are stored.
 type record struct {
 	EngineEpoch, WorldEpoch uint32
-	Run, Boots              uint32
+	Run, Boots              uint32 // run.number and run.earlierBoots
 	Script, Lesson          string
 	Actions                 []doneAction
 	Horizon                 consensus.Time // up to where members may have seen the run
-	Events                  int            // when the record was made
-	Digest                  trace.Digest   // of these events
+	Events                  int            // the number of events when the record was made
+	Digest                  trace.Digest   // the digest of these events
 	Earlier                 []earlierRun
 	Game                    game
 	Tape                    []byte
@@ -44,6 +45,7 @@ type record struct {
 	AnswerTime   Moment // the time that is left for answers
 }
 
+// memberRecord is the stored part of a member.
 type memberRecord struct {
 	Number         uint32
 	Name           string
@@ -53,6 +55,7 @@ type memberRecord struct {
 	File           frame.File
 }
 
+// seatRecord is the stored part of a seat.
 type seatRecord struct {
 	Member             uint32
 	Gone, Lost, Fallen bool // seat.tabClosed, engineLost and downWithTab
@@ -63,7 +66,7 @@ type seatRecord struct {
 func (rec *record) encode() []byte {
 	var b bytes.Buffer
 	if err := gob.NewEncoder(&b).Encode(rec); err != nil {
-		panic(err) // gob knows all its types
+		panic(err) // gob can encode every type in a record
 	}
 	return b.Bytes()
 }
@@ -84,7 +87,7 @@ func (r *Room) Unsaved() []byte {
 	return r.save()
 }
 
-// Stop returns the last record of a room before the relay stops. The run goes on exactly where members have seen it.
+// Stop returns the last record of a room before the relay stops. The run continues exactly where members have seen it.
 func (r *Room) Stop(now Moment) []byte {
 	if r.ended {
 		return nil
@@ -93,8 +96,9 @@ func (r *Room) Stop(now Moment) []byte {
 	return r.save()
 }
 
+// save returns the encoded record of the room, and marks the room as stored.
 func (r *Room) save() []byte {
-	// After a restart the run goes on at the horizon. That must not be after an open question, and not before anything
+	// After a restart the run continues at the horizon. That must not be after an open question, and not before anything
 	// that members have seen or tabs have done.
 	sentAhead, _ := r.latestSentAhead()
 	r.horizon = max(r.stopAtQuestion(r.horizon), r.world.Now(), sentAhead)
@@ -115,7 +119,10 @@ func (r *Room) save() []byte {
 	}
 	for i := range r.seats {
 		s := &r.seats[i]
-		rec.Seats = append(rec.Seats, seatRecord{numberOf(s.member), s.tabClosed, s.engineLost || s.runner != s.member, s.downWithTab, s.instance, s.own})
+		rec.Seats = append(rec.Seats, seatRecord{
+			Member: numberOf(s.member), Instance: s.instance, Own: s.own,
+			Gone: s.tabClosed, Lost: s.engineLost || s.runner != s.member, Fallen: s.downWithTab,
+		})
 	}
 	for _, m := range r.spare {
 		rec.Spare = append(rec.Spare, numberOf(m))

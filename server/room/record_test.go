@@ -148,7 +148,7 @@ func TestNames(t *testing.T) {
 		}
 	}
 	for in, out := range map[string]string{
-		"": nameless, " \x00\n ": nameless, "\xff\xfe": nameless, "Ada": "Ada", "  A  b ": "A b", "\u202eevil": "evil",
+		"": defaultName, " \x00\n ": defaultName, "\xff\xfe": defaultName, "Ada": "Ada", "  A  b ": "A b", "\u202eevil": "evil",
 		strings.Repeat("é", 40): strings.Repeat("é", 32), strings.Repeat("x", 63) + "é": strings.Repeat("x", 63),
 	} {
 		if got := cleanName(in); got != out {

@@ -28,14 +28,7 @@ func Restore(c Config, id string, b []byte, now Moment) (*Room, error) {
 	r := newEmptyRoom(c, id, now)
 	err = r.restore(rec)
 	if err != nil && r.run != nil && r.begun() && (rec.EngineEpoch != r.protocol.Epoch || rec.WorldEpoch != sim.Epoch) {
-		rec.Boots += uint32(1 + len(rec.Actions) + len(r.script.Actions)) // no node can have started more often
-		rec.Run, rec.State, rec.Horizon, rec.Actions = rec.Run+1, frame.Lobby, 0, nil
-		rec.Questions, rec.LastQuestion, rec.QuestionDue, rec.AnswerTime = nil, 0, 0, 0
-		rec.Tape = nil
-		for i := range rec.Seats {
-			rec.Seats[i].Own = ownSeat{}
-		}
-		rec.Game = game{Stage: min(rec.Game.Stage, frame.GameLobby)}
+		rec.resetRun(len(r.script.Actions))
 		r = newEmptyRoom(c, id, now)
 		err = r.restore(rec)
 	}
@@ -45,6 +38,18 @@ func Restore(c Config, id string, b []byte, now Moment) (*Room, error) {
 	return r, nil
 }
 
+// resetRun changes a record so that its script begins again in the lobby, as the next run.
+func (rec *record) resetRun(scriptActions int) {
+	rec.Boots += uint32(1 + len(rec.Actions) + scriptActions) // no node can have started more often
+	rec.Run, rec.State, rec.Horizon, rec.Actions, rec.Tape = rec.Run+1, frame.Lobby, 0, nil, nil
+	rec.Questions, rec.LastQuestion, rec.QuestionDue, rec.AnswerTime = nil, 0, 0, 0
+	for i := range rec.Seats {
+		rec.Seats[i].Own = ownSeat{}
+	}
+	rec.Game = game{Stage: min(rec.Game.Stage, frame.GameLobby)}
+}
+
+// restore fills an empty room from a record.
 func (r *Room) restore(rec *record) (err error) {
 	if r.run, err = r.newRun(rec.Run, rec.Script); err != nil {
 		return fmt.Errorf("read the script of the room: %w", err)
@@ -71,7 +76,10 @@ func (r *Room) restore(rec *record) (err error) {
 func (r *Room) restoreMembers(rec *record) {
 	r.key, r.nextMember = rec.Key, rec.NextMember
 	for _, m := range rec.Members {
-		r.members = append(r.members, &member{number: m.Number, name: m.Name, secret: m.Secret, heldNodes: m.Held, left: r.now, owner: m.Owner, watchOnly: m.Watches, file: m.File})
+		r.members = append(r.members, &member{
+			number: m.Number, name: m.Name, secret: m.Secret, heldNodes: m.Held,
+			left: r.now, owner: m.Owner, watchOnly: m.Watches, file: m.File,
+		})
 	}
 	for _, b := range rec.Bans {
 		b.Until += r.now
@@ -82,23 +90,29 @@ func (r *Room) restoreMembers(rec *record) {
 	}
 }
 
-// replayRun runs the World up to the horizon of a record, with the relay's engines or with the tape.
-func (r *Room) replayRun(rec *record) error {
+// scheduleActions gives the World the actions of the script and those of the record. It returns the index that each
+// action of the record has among them.
+func (r *Room) scheduleActions(rec *record) (places []int, err error) {
 	plan := slices.Clone(r.script.Actions)
-	var places []int // of the members' actions in plan
 	present := r.script.Setup
 	present.Grow(plan)
 	for _, done := range rec.Actions {
 		a, err := scenario.ParseAction(done.Line, &present)
 		if err != nil {
-			return fmt.Errorf("read an action of the room: %w", err)
+			return nil, fmt.Errorf("read an action of the room: %w", err)
 		}
 		present.Grow([]scenario.Action{a})
 		// At the same moment, the actions of the script come first.
 		at := sort.Search(len(plan), func(i int) bool { return plan[i].At > a.At })
 		plan, places = slices.Insert(plan, at, a), append(places, at)
 	}
-	if err := r.world.Schedule(plan); err != nil {
+	return places, r.world.Schedule(plan)
+}
+
+// replayRun runs the World up to the horizon of a record, with the relay's engines or with the tape.
+func (r *Room) replayRun(rec *record) error {
+	places, err := r.scheduleActions(rec)
+	if err != nil {
 		return err
 	}
 	for i := range r.seats {
@@ -108,7 +122,7 @@ func (r *Room) replayRun(rec *record) error {
 		r.restoreQuestions(rec)
 		return nil
 	}
-	reached := false // the event at which the record was made
+	reached := false // the run has reached the event at which the record was made
 	checkDigest := func() {
 		if !reached && r.world.Events() == rec.Events && r.world.Digest() == rec.Digest {
 			reached = true
@@ -148,10 +162,14 @@ func (r *Room) replayRun(rec *record) error {
 	return nil
 }
 
-// tooLargeToRestore allows a quarter more than the limits, since a run ends a little beyond them.
+// tooLargeToRestore reports whether restoring has to be given up. It allows a quarter more than the limits, since a run
+// ends a little beyond them.
 func (r *Room) tooLargeToRestore() bool {
 	c := &r.config
-	return r.memory() > c.Limits.Memory/4*5 || r.world.Events() > c.Limits.Events/4*5 || c.Restoring != nil && !c.Restoring(r.Effort(), r.memory())
+	if r.memory() > c.Limits.Memory/4*5 || r.world.Events() > c.Limits.Events/4*5 {
+		return true
+	}
+	return c.Restoring != nil && !c.Restoring(r.Effort(), r.memory())
 }
 
 // restoreQuestions makes the questions as they were when the record was made. Later events may answer them.

@@ -9,9 +9,9 @@ import (
 	"parley/consensus/scenario"
 )
 
-// Owners may do everything. An owner has come with the room's key, or was appointed by another owner. The key is in
-// the link that a teacher opens on another device, and it becomes void when an owner is removed. The others may do
-// what the owners allow (frame.Rights), and never control the time. None of this changes while an owner is away.
+// Owners may do everything. An owner has come with the room's key, or was appointed by another owner. The key is in the
+// link that a teacher opens on another device, and it becomes void when an owner is removed. The others may do what the
+// owners allow (frame.Rights), but they never play or pause the run. None of this changes while an owner is away.
 
 // nodesOf returns the nodes that a member runs.
 func (r *Room) nodesOf(m *member) (own consensus.NodeSet) {

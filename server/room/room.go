@@ -16,13 +16,13 @@ type Out struct {
 	Frame []byte // to be sent as one binary message; nil: nothing. Read-only
 	// ReportDrained asks for a call of Drained when the frame has been written.
 	ReportDrained bool
-	// QueryPing says that the peer has been silent for long. A relay that answers pings without calling Pinged calls it
-	// now, within a second, with the time of the last ping.
+	// QueryPing says that the peer has been silent for long. A relay that does not report each ping has to call Pinged
+	// within a second, with the time of the last ping.
 	QueryPing bool
 	// Close is the close code of the connection, 0 to leave it open. The connection is closed after its earlier frames
 	// were written, and Disconnect need not be called for it.
 	Close int
-	Why   string // of Close: a sentence
+	Why   string // the reason for Close, as a sentence
 }
 
 // Stats are numbers about a room, for metrics and limits.
@@ -44,15 +44,15 @@ type Room struct {
 
 	*run                       // what runs now
 	earlier       []earlierRun // the runs before it, the oldest first
-	pastEffort    int          // frames that have come, looks at the backlog, and the effort of earlier runs
+	pastEffort    int          // the effort for received frames, for the backlog, and of earlier runs
 	sentBytes     int          // the size of all frames that were sent, see frameCost
 	stats         Stats
-	pace          uint64
-	hurry         bool
-	targetUpdated Moment       // when updateTarget was called last
-	waitCredit    limit.Bucket // milliseconds for which the World has waited for tabs, see tabDeadline
-	effects       consensus.Effects
-	lookahead     []sim.Work
+	pace          uint64            // virtual nanoseconds per second
+	hurry         bool              // the room skips times in which nothing happens
+	targetUpdated Moment            // when updateTarget was called last
+	waitCredit    limit.Bucket      // milliseconds for which the World has waited for tabs, see tabDeadline
+	effects       consensus.Effects // a buffer for the steps of the relay's engines
+	lookahead     []sim.Work        // a buffer for sendAhead
 
 	// The people.
 	members    []*member // in the order of their numbers
@@ -61,7 +61,7 @@ type Room struct {
 	rights     frame.Rights
 	asking     frame.Asking
 	bans       []ban
-	spare      []*member // who gets the next nodes if a later run has more of them
+	spare      []*member // members who get the additional nodes if a later run has more
 	conns      []*conn
 	peers      map[Peer]*conn
 
@@ -69,12 +69,12 @@ type Room struct {
 	requestRates, changeRates, joinRates, partRates limit.Table
 	misses                                          limit.Shares // how often the World has waited for them in vain
 
-	alone         bool   // no member is connected
-	attendedSince Moment // when a member came into the empty room
-	aloneSince    Moment // when the last one left, or the room was restored
-	emptySince    Moment // since when nobody is connected
-	now           Moment // the time of the present call
-	ended         bool   // an owner has ended the room
+	unattended      bool   // no member is connected
+	attendedSince   Moment // when a member came into the empty room
+	unattendedSince Moment // when the last one left, or the room was restored
+	emptySince      Moment // since when nobody is connected
+	now             Moment // the time of the present call
+	ended           bool   // an owner has ended the room
 
 	// What has to be sent.
 	outs             []Out
@@ -110,11 +110,12 @@ func newEmptyRoom(c Config, id string, now Moment) *Room {
 		c.Limits = DefaultLimits()
 	}
 	return &Room{
-		config: c, id: id, pace: PaceDefault, hurry: true, rights: frame.MayAsk, nextMember: 1, alone: true, now: now, aloneSince: now, emptySince: now, targetUpdated: now, peers: map[Peer]*conn{},
+		config: c, id: id, pace: PaceDefault, hurry: true, rights: frame.MayAsk, nextMember: 1, peers: map[Peer]*conn{},
+		unattended: true, now: now, unattendedSince: now, emptySince: now, targetUpdated: now,
 	}
 }
 
-// Connect is called for a new connection.
+// Connect is called for a new connection. It panics if the peer is connected already.
 func (r *Room) Connect(now Moment, p Peer, from Visitor) {
 	if r.peers[p] != nil {
 		panic("room: a peer was named twice")
@@ -163,7 +164,7 @@ func (r *Room) Disconnect(now Moment, p Peer, orderly bool) {
 // Tick lets time pass.
 func (r *Room) Tick(now Moment) { r.update(now) }
 
-// update does what follows from a call: deadlines pass, the World goes on, and members are told.
+// update ends each call of the relay: it handles deadlines, runs the World, and sends the news to the members.
 func (r *Room) update(now Moment) {
 	r.now = now
 	if r.ended {
@@ -176,7 +177,7 @@ func (r *Room) update(now Moment) {
 	r.broadcastQuestions(now)
 }
 
-// Outs returns what is to be done, and forgets it.
+// Outs returns what the relay has to do, and empties that list.
 func (r *Room) Outs() []Out {
 	o := r.outs
 	r.outs = nil

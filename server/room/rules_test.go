@@ -118,7 +118,7 @@ func TestEverySentence(t *testing.T) {
 	for _, x := range tabs {
 		x.mute = true
 	}
-	for i := 0; l.room.work == nil || l.room.seat(l.room.work.Node).sent == nil || l.now > l.room.seat(l.room.work.Node).sent.sentAt+waitFree/2; i++ {
+	for i := 0; l.room.work == nil || l.room.seat(l.room.work.Node).sent == nil || l.now > l.room.seat(l.room.work.Node).sent.sentAt+freeWait/2; i++ {
 		if l.until(Millisecond); i > 9000 {
 			t.Fatal("nothing is out")
 		}
@@ -416,7 +416,7 @@ func TestARemovalLasts(t *testing.T) {
 	l.until(Second)
 	again, late, other := enter("Rude", school), enter("Late", school), enter("Hal", home)
 	for range 2 {
-		if !again.open || again.room.Members[len(again.room.Members)-3].Name != nameless {
+		if !again.open || again.room.Members[len(again.room.Members)-3].Name != defaultName {
 			t.Fatalf("closed with %d; %+v", again.code, again.room.Members)
 		}
 		for _, f := range []frame.Frame{

@@ -21,7 +21,7 @@ type run struct {
 	world        *sim.World
 	host         *host
 	tape         *tape     // nil unless each tab runs an own engine, see own.go
-	log          trace.Log // its events; the texts are the World's
+	log          trace.Log // the events; the World keeps their texts
 	actions      []doneAction
 	scriptSize   int  // bytes of its recording
 	endedEarly   bool // the room or the relay has ended the run
@@ -29,11 +29,11 @@ type run struct {
 	seats        []seat // by NodeID-1
 	earlierBoots uint32 // the number of the last boot before this run: late answers of tabs may still name it
 
-	questions questions
-	game      game
-	ownTraces [NodesMax + 1]ownTrace // by NodeID, while a game is secret
+	questions  questions
+	game       game
+	nodeTraces [NodesMax + 1]nodeTrace // by NodeID, while a game is secret
 
-	// How the World goes on, see world.go.
+	// How the World advances, see world.go.
 	work       *sim.Work      // the work that the World waits for; nil if there is none
 	pending    []operation    // to be done as soon as no work is under way
 	stepping   bool           // the World runs only up to the next interesting event
@@ -48,7 +48,7 @@ type run struct {
 	horizon consensus.Time // after a restart, the stored run is replayed up to this time
 }
 
-// host has the relay's engine for each node, and tells the room what the World does with them.
+// host has the relay's engine for each node, and reports their steps and crashes to the room.
 type host struct {
 	sim.Host
 	onStep  func(*sim.Work) // may be nil
@@ -85,7 +85,8 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 		return nil, err
 	}
 	n := &run{
-		number: number, script: s, protocol: config.Algorithm.Protocol, machine: config.Machine.Info, host: &host{Host: sim.NewHost(&config), onCrash: r.onCrash},
+		number: number, script: s, protocol: config.Algorithm.Protocol, machine: config.Machine.Info,
+		host:  &host{Host: sim.NewHost(&config), onCrash: r.onCrash},
 		seats: make([]seat, s.Setup.Nodes, max(s.Setup.Nodes, scenario.MachinesMax)), scriptSize: len(s.String()),
 	}
 	for i := range n.seats {
@@ -126,8 +127,9 @@ func (n *run) seat(id consensus.NodeID) *seat {
 	return &n.seats[id-1]
 }
 
-// inLesson reports whether a lesson explains the run, or it is a game. Then it must follow its plan, wherever its nodes run:
-// the relay's engines go on without a tab that is closed or lies, and no node crashes when it moves to another tab.
+// inLesson reports whether a lesson explains the run, or it is a game. Such a run must follow its plan, wherever its
+// nodes run. The relay's engines continue without a tab that is closed or lies, and no node crashes when it moves to
+// another tab.
 func (n *run) inLesson() bool { return n.lesson != "" || n.game.Stage != frame.NoGame }
 
 // hasOwnEngines reports whether each tab runs a file of its own. Then the relay has no engines.

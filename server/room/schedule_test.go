@@ -38,7 +38,7 @@ func (l *lab) settle() {
 			return
 		}
 	}
-	l.t.Fatalf("the room is stuck at %v, alone %v, paused %v, stats %+v: out is %+v, %+v wait, seats are %+v", l.now, l.room.alone, l.room.state, l.room.Stats(), l.room.work, l.room.pending, l.room.seats)
+	l.t.Fatalf("the room is stuck at %v, alone %v, paused %v, stats %+v: out is %+v, %+v wait, seats are %+v", l.now, l.room.unattended, l.room.state, l.room.Stats(), l.room.work, l.room.pending, l.room.seats)
 }
 
 // Whatever tabs, people and the relay do, and in whatever order, the local run of the recording has the room's digest.

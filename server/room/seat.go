@@ -14,16 +14,16 @@ type seat struct {
 	member   *member // who holds it; nil: the relay runs the node
 	runner   *member // whose tab runs the present boot; nil: the relay does, or the node is down
 	instance uint64  // identifies the worker of that tab
-	boot     uint32  // starts that were handed out
-	seq      uint32  // inputs that were handed out since the last start
+	boot     uint32  // how many starts the World has handed out
+	seq      uint32  // how many inputs it has handed out since the last start
 	sent     *task   // work that the tab has, or gets when it is back; nil: none
-	latency  uint32  // microseconds
+	latency  uint32  // the average time of the tab's answers, in microseconds
 
-	tabClosed   bool
-	engineLost  bool // the relay's engine goes on until the node has crashed
+	tabClosed   bool // the holder has closed their tab
+	engineLost  bool // the tab's engine is lost; the relay's engine continues until the node has crashed
 	downWithTab bool // the node has crashed because its engine was lost
 
-	// tabBehind says that the relay's engine has gone on without the tab, which is not connected or was too slow. The tab
+	// tabBehind says that the relay's engine has continued without the tab, which is not connected or was too slow. The tab
 	// catches up with inputs. In a lesson all inputs are kept, for a tab that takes the node later.
 	tabBehind   bool
 	inputs      []input
@@ -34,13 +34,13 @@ type seat struct {
 	own ownSeat // in a run of own engines
 }
 
-// input is work as it was sent, or would have been.
+// input is encoded work that is kept for a tab that has to catch up.
 type input struct {
 	seq   uint32
 	frame []byte
 }
 
-// task is a piece of work that was sent to a tab, or is to be.
+// task is a piece of work that was sent to a tab, or will be sent when the tab is back.
 type task struct {
 	hosting.Place
 	at        consensus.Time // its time in the World
@@ -53,13 +53,13 @@ type task struct {
 
 	effects      []byte // what the tab has sent so far
 	done         bool   // effects is complete
-	expectedHash uint64 // hash of the effects of the relay's engine, if that went on without the tab
+	expectedHash uint64 // hash of the effects of the relay's engine, if that continued without the tab
 }
 
 // waitingSince returns since when the World waits for the tab.
 func (t *task) waitingSince() Moment { return max(t.sentAt, t.neededAt) }
 
-// state returns the state of a seat.
+// state returns what members see of a seat.
 func (s *seat) state() frame.SeatState {
 	switch {
 	case s.member == nil:

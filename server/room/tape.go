@@ -15,14 +15,14 @@ import (
 // tape has the effects of all steps of own engines, in the order in which the World took them. The relay cannot compute
 // them again, so a room that is restored reads them from here.
 type tape struct {
-	stored     bytes.Buffer  // DEFLATE, without a final block; for each step the length of its effects, and these
+	stored     bytes.Buffer  // DEFLATE without a final block; each step is its length as a varint, then its effects
 	compressor *flate.Writer // nil before the first step that is added
 	compressed int           // how many bytes the compressor has taken
 	unsaved    bool          // the room's record lacks some steps
 }
 
 const (
-	// tapeBytesPerSecond is how much of its tape a room stores in a second. See flushEvery.
+	// tapeBytesPerSecond limits how many bytes of tape a room writes to the store in a second. See flushEvery.
 	tapeBytesPerSecond = 4 << 20
 	// compressorSize is the memory of a flate.Writer, in bytes.
 	compressorSize = 1 << 20

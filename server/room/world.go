@@ -2,6 +2,7 @@ package room
 
 import (
 	"bytes"
+	"slices"
 
 	"parley/consensus"
 	"parley/consensus/frame"
@@ -10,11 +11,10 @@ import (
 	"parley/consensus/trace"
 )
 
-// Bounds of what is done at once.
 const (
-	// aheadReal is how long before its time work is sent, in real time at the present pace. A tab that answers within
+	// sendAheadTime is how long before its time work is sent, in real time at the present pace. A tab that answers within
 	// this time slows nobody down. An action skips at most this time.
-	aheadReal = 200 * Millisecond
+	sendAheadTime = 200 * Millisecond
 	// actionTimeUnit is what the times of actions are rounded to, so that links are short.
 	actionTimeUnit = 100 * consensus.Microsecond
 )
@@ -27,8 +27,11 @@ func (r *Room) runWorld(now Moment) {
 		return
 	}
 	for bound := r.Effort() + SliceEffort; ; {
-		if r.work == nil && !r.advance(now) || r.work != nil && !r.completeWork(now) {
-			break
+		if r.work == nil && !r.advance(now) {
+			break // nothing is due
+		}
+		if r.work != nil && !r.completeWork(now) {
+			break // a tab has to answer first
 		}
 		if r.Effort() >= bound {
 			r.unfinished = true
@@ -54,35 +57,37 @@ func (r *Room) advance(now Moment) bool {
 		r.endRun()
 		return false
 	}
-	if len(r.pending) > 0 {
-		last, found := r.latestSentAhead()
-		if !found {
-			if last = r.world.Now(); r.pending[0].kind != opLie { // a lie must not come after its message
-				last = r.stopAtQuestion((last + actionTimeUnit - 1) / actionTimeUnit * actionTimeUnit)
-			}
-			r.extendHorizon(last)
-		}
-		if r.takeWork(now, last) {
-			return true
-		}
-		if found {
-			if !r.runIsOver() {
-				panic("room: what was foreseen did not come")
-			}
-			return true
-		}
-		op := r.pending[0]
-		r.pending = r.pending[1:]
-		r.perform(op)
-		return true
-	}
 	switch {
+	case len(r.pending) > 0:
+		r.advanceToOperation(now)
+		return true
 	case r.stepping:
-		return r.step(now)
+		return r.stepToNotable(now)
 	case r.running():
 		return r.runToTarget(now)
 	}
 	return r.takeWork(now, r.world.Now()) // a paused run finishes its present moment
+}
+
+// advanceToOperation takes one step towards the first pending operation, or performs it. All work that was sent ahead
+// comes first.
+func (r *Room) advanceToOperation(now Moment) {
+	until, sentAhead := r.latestSentAhead()
+	if !sentAhead {
+		if until = r.world.Now(); r.pending[0].kind != opLie { // a lie must not come after its message
+			until = r.stopAtQuestion((until + actionTimeUnit - 1) / actionTimeUnit * actionTimeUnit)
+		}
+		r.extendHorizon(until)
+	}
+	switch {
+	case r.takeWork(now, until):
+	case !sentAhead:
+		op := r.pending[0]
+		r.pending = r.pending[1:]
+		r.perform(op)
+	case !r.runIsOver():
+		panic("room: work that was sent ahead did not come")
+	}
 }
 
 // takeWork lets the World take its next step up to a time, and gets the work of that step if it has any. It reports whether
@@ -95,9 +100,9 @@ func (r *Room) takeWork(now Moment, until consensus.Time) bool {
 	return more
 }
 
-// step runs to the next moment at which something happens, and stops there if that is worth looking
-// at.
-func (r *Room) step(now Moment) bool {
+// stepToNotable runs to the next moment at which something happens. Stepping ends with the first notable event. It
+// reports whether the World can advance further.
+func (r *Room) stepToNotable(now Moment) bool {
 	r.drainEvents()
 	if !r.stepping {
 		return false
@@ -115,12 +120,12 @@ func (r *Room) step(now Moment) bool {
 	}
 	r.extendHorizon(at)
 	if !r.takeWork(now, at) && r.world.Now() < at {
-		r.stepping = false // beyond the end of any run
+		r.stepping = false // the World cannot reach that time
 	}
 	return true
 }
 
-// isNotable reports whether an event is worth slowing down or stopping for.
+// isNotable reports whether an event is worth stopping for.
 func isNotable(k trace.Kind) bool {
 	switch k {
 	case trace.TimerSet, trace.TimerCancel, trace.Write, trace.Sync, trace.Progress:
@@ -129,7 +134,7 @@ func isNotable(k trace.Kind) bool {
 	return true
 }
 
-// dispatchWork is called when the World has handed out work.
+// dispatchWork makes w the present work, and sends it to the tab that runs its node.
 func (r *Room) dispatchWork(now Moment, w *sim.Work) {
 	r.work = w
 	s := r.seat(w.Node)
@@ -140,7 +145,7 @@ func (r *Room) dispatchWork(now Moment, w *sim.Work) {
 	}
 	if t := s.sent; t != nil { // it was sent ahead
 		if t.Boot != s.boot || t.Seq != s.seq || !bytes.Equal(t.frame, r.encodeWork(s, w, t.Place)) {
-			panic("room: what was foreseen for " + w.Node.String() + " did not come")
+			panic("room: the work that was sent ahead for " + w.Node.String() + " did not come")
 		}
 		t.sentAhead, t.neededAt = false, now
 		return
@@ -173,7 +178,7 @@ func (r *Room) assignEngine(s *seat) {
 	}
 }
 
-// sendWork sends a piece of work to the tab.
+// sendWork sends a piece of work to the tab. If early is set, the World has not handed the work out yet.
 func (r *Room) sendWork(now Moment, s *seat, w *sim.Work, early bool) {
 	t := &task{at: w.At, isStart: w.Input.Kind == consensus.InputStart, sentAhead: early, neededAt: now}
 	if t.isStart {
@@ -264,11 +269,12 @@ func (r *Room) applyEffects(s *seat, fx *consensus.Effects) {
 }
 
 // verifyEffects lets the relay's engine do the present work. It returns the tab's effects if they are the same, and
-// otherwise the relay's. Refused says that the tab has sent wrong ones.
+// otherwise the relay's. The result refused is true if the tab has sent wrong effects.
 func (r *Room) verifyEffects(s *seat, t *task, answered bool) (fx *consensus.Effects, refused bool) {
 	r.effects.Reset()
 	r.host.Step(r.work, &r.effects)
-	if s.runner == nil || s.engineLost || !answered && (s.overdue == nil || s.overdue != t) {
+	isOverdue := t != nil && t == s.overdue
+	if s.runner == nil || s.engineLost || !answered && !isOverdue {
 		return &r.effects, false
 	}
 	expected := hosting.AppendEffects(nil, &r.effects)
@@ -306,15 +312,10 @@ func (r *Room) sendAhead(now Moment) {
 	if !r.running() || r.stepping || len(r.pending) > 0 || r.runIsOver() {
 		return
 	}
-	idle := false
-	for i := range r.seats {
-		s := &r.seats[i]
-		idle = idle || s.sent == nil && s.member != nil && s.member.conn != nil
-	}
-	if !idle {
+	if !slices.ContainsFunc(r.seats, func(s seat) bool { return s.sent == nil && s.member != nil && s.member.conn != nil }) {
 		return
 	}
-	until := r.stopAtQuestion(r.target + r.virtualSpan(aheadReal))
+	until := r.stopAtQuestion(r.target + r.virtualSpan(sendAheadTime))
 	r.extendHorizon(until)
 	r.lookahead = r.world.Lookahead(r.lookahead[:0], until)
 	for i := range r.lookahead {
@@ -323,7 +324,7 @@ func (r *Room) sendAhead(now Moment) {
 		start := w.Input.Kind == consensus.InputStart
 		switch {
 		case s.sent != nil, r.work != nil && r.work.Node == w.Node:
-		case start && r.hasOwnEngines(): // the member may bring another file before
+		case start && r.hasOwnEngines(): // the member may bring another file before the start
 		case start && s.member != nil && s.member.conn != nil && !s.tabClosed && !s.engineLost:
 			s.runner = s.member
 			r.sendWork(now, s, w, true)
@@ -334,7 +335,7 @@ func (r *Room) sendAhead(now Moment) {
 	clear(r.lookahead)
 }
 
-// drainEvents takes the events out of the World.
+// drainEvents moves the new events from the World to the room's log, and updates what depends on them.
 func (r *Room) drainEvents() {
 	first, events := r.world.Drain()
 	if first != r.log.Len() {
@@ -344,7 +345,7 @@ func (r *Room) drainEvents() {
 		r.log.Append(events[i])
 		r.updateQuestions(&events[i])
 		if r.game.Stage.Secret() {
-			r.keepSecret(&events[i])
+			r.addToNodeTraces(&events[i])
 		}
 		if r.stepping && isNotable(events[i].Kind) {
 			r.stepping, r.stateChanged = false, true

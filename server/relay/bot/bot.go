@@ -27,13 +27,16 @@ import (
 	"parley/consensus/trace"
 )
 
+// closeBroken is the code that a browser reports for a connection that ended without a close frame.
+const closeBroken = int(websocket.StatusAbnormalClosure)
+
 // Config configures a bot.
 type Config struct {
-	// URL is that of the site, "http://localhost:8080".
+	// URL is the address of the site, such as "http://localhost:8080".
 	URL string
 	// Room is the ID of the room. Token is that of an earlier Joined, or the room's key, or "" for a newcomer.
 	Room, Token, Name string
-	// Disks are the bot's storage; nil stands for new ones. With the disks of an earlier bot, it is that tab after a
+	// Disks are the bot's storage; nil means empty disks. With the disks of an earlier bot, it is that tab after a
 	// reload.
 	Disks *tab.Memory
 	// Own makes the engines of the files that the bot brings; nil: those that the registry has loaded.
@@ -45,13 +48,13 @@ type Config struct {
 // Bot is a tab in a room. Its methods are safe for concurrent use.
 type Bot struct {
 	c           Config
-	tab         *tab.Tab // this and the fields up to stopped are used by loop only
+	tab         *tab.Tab // only loop uses this field and the following ones, up to stopped
 	do          chan func()
 	quit        chan struct{}
 	ended       sync.WaitGroup
-	stop        context.CancelFunc // of the socket
+	stop        context.CancelFunc // cancels the opening of the socket
 	ws          *websocket.Conn    // nil: none is open
-	socket      uint32
+	socket      uint32             // the tab's number for the socket
 	alarm       *time.Timer
 	disks       *tab.Memory
 	lastRequest uint32
@@ -64,7 +67,7 @@ type Bot struct {
 	changed chan struct{} // closed at the next change
 }
 
-// View is what a bot knows of its room.
+// View is what a bot has received from its room.
 type View struct {
 	Line    frame.Line
 	Joined  frame.Joined
@@ -79,7 +82,7 @@ type View struct {
 	Lost    int               // how often the connection was lost
 	Reports []string          // errors that the tab has reported
 
-	answers map[uint32]frame.Frame
+	answers map[uint32]frame.Frame // by the number of the request
 }
 
 // Join starts a bot, which enters a room.
@@ -98,7 +101,7 @@ func Join(c Config) *Bot {
 			engines[i].New = c.Own
 		}
 	}
-	b.tab = tab.New((*platform)(b), b.page, engines)
+	b.tab = tab.New((*platform)(b), b.recordFrame, engines)
 	b.ended.Go(b.loop)
 	b.post(func() {
 		b.tab.Join(frame.Join{
@@ -109,6 +112,7 @@ func Join(c Config) *Bot {
 	return b
 }
 
+// loop makes all calls of the tab, one at a time, until the bot ends.
 func (b *Bot) loop() {
 	for {
 		select {
@@ -143,8 +147,8 @@ func (b *Bot) postAndWait(f func()) {
 	}
 }
 
-// ask sends a command to the room, and returns its number.
-func (b *Bot) ask(f frame.Frame) (request uint32) {
+// send sends a command to the room, and returns the number of the request.
+func (b *Bot) send(f frame.Frame) (request uint32) {
 	b.postAndWait(func() {
 		b.lastRequest++
 		request = b.lastRequest
@@ -165,7 +169,7 @@ func (b *Bot) Do(ctx context.Context, f frame.Frame) (why string, err error) {
 
 // Ask asks the room for something and returns the answer.
 func (b *Bot) Ask(ctx context.Context, f frame.Frame) (frame.Frame, error) {
-	request := b.ask(f)
+	request := b.send(f)
 	v, err := b.Until(ctx, func(v *View) bool { return v.answers[request] != nil })
 	return v.answers[request], err
 }
@@ -208,7 +212,7 @@ func (b *Bot) Until(ctx context.Context, holds func(*View) bool) (View, error) {
 	}
 }
 
-// View returns what the bot knows now.
+// View returns a copy of the bot's present view.
 func (b *Bot) View() View {
 	v, _ := b.Until(context.Background(), func(*View) bool { return true })
 	return v
@@ -247,6 +251,7 @@ func (b *Bot) Leave() { b.end(b.tab.Leave) }
 // Die ends the bot as if its machine were switched off.
 func (b *Bot) Die() { b.end(func() {}) }
 
+// end calls last in the loop, cuts the connection, and waits for the goroutines of the bot.
 func (b *Bot) end(last func()) {
 	b.postAndWait(func() {
 		last()
@@ -258,7 +263,7 @@ func (b *Bot) end(last func()) {
 	b.alarm.Stop()
 }
 
-// updateView changes what the bot knows.
+// updateView changes the view, and wakes the callers of Until.
 func (b *Bot) updateView(change func(*View)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -289,7 +294,7 @@ func (p *platform) Connect(socket uint32, address string) {
 			if r != nil {
 				why = r.Status
 			}
-			b.post(func() { b.tab.Closed(socket, 1006, why) })
+			b.post(func() { b.tab.Closed(socket, closeBroken, why) })
 			return
 		}
 		ws.SetReadLimit(frame.SizeMax + hosting.DiskMax)
@@ -298,7 +303,7 @@ func (p *platform) Connect(socket uint32, address string) {
 			switch {
 			case b.socket != socket: // the tab has closed this socket already
 			case ctx.Err() != nil:
-				b.tab.Closed(socket, 1006, "it was cut")
+				b.tab.Closed(socket, closeBroken, "it was cut")
 			default:
 				b.ws = ws
 				b.tab.Opened(socket)
@@ -315,7 +320,7 @@ func (b *Bot) read(socket uint32, ws *websocket.Conn) {
 	for {
 		kind, p, err := ws.Read(context.Background())
 		if err != nil {
-			code, why := 1006, err.Error()
+			code, why := closeBroken, err.Error()
 			var end websocket.CloseError
 			if errors.As(err, &end) {
 				code, why = int(end.Code), end.Reason
@@ -342,7 +347,7 @@ func (b *Bot) read(socket uint32, ws *websocket.Conn) {
 // Send writes to the socket. If that is broken, its reader finds out.
 func (p *platform) Send(data []byte) { p.write(websocket.MessageBinary, data) }
 
-// Ping sends a ping.
+// Ping sends the text message hosting.Ping.
 func (p *platform) Ping() { p.write(websocket.MessageText, []byte(hosting.Ping)) }
 
 func (p *platform) write(kind websocket.MessageType, data []byte) {
@@ -365,8 +370,8 @@ func (p *platform) Close(code int) {
 	})
 }
 
-// page records a frame that the tab passes to its page.
-func (b *Bot) page(f frame.Frame, p []byte) {
+// recordFrame records a frame that the tab passes to its page.
+func (b *Bot) recordFrame(f frame.Frame, p []byte) {
 	request, _, err := frame.Decode(p)
 	b.updateView(func(v *View) {
 		if err != nil {

@@ -20,16 +20,16 @@ import (
 
 // Relay is a relay that is tested.
 type Relay struct {
-	// URL is that of its site, without a slash at its end.
+	// URL is the address of its site, without a slash at its end.
 	URL string
-	// Client asks it for rooms and sockets; nil: http.DefaultClient.
+	// Client makes the requests to it; nil: http.DefaultClient.
 	Client *http.Client
 	// Restart kills it and starts it again at the same address, with the rooms that it has stored. It is nil for a relay
 	// inside the test's own process.
 	Restart func(t *testing.T)
 }
 
-// timeout is long enough for a busy machine.
+// timeout limits each wait. It is long enough for a busy machine.
 const timeout = 2 * time.Minute
 
 // Run tests a relay.
@@ -113,11 +113,11 @@ func (c *class) enter(i int, token string) {
 	c.until(i, func(v *bot.View) bool { return v.Line.State == frame.Connected && len(v.Room.Seats) > 0 })
 }
 
-// addSpectator adds a bot without a node.
-func (c *class) addSpectator() {
+// addBot adds a bot without a node. With the key of the room as its token it is an owner.
+func (c *class) addBot(token string) {
 	c.Helper()
 	c.bots, c.disks, c.left = append(c.bots, nil), append(c.disks, nil), append(c.left, false)
-	c.enter(len(c.bots)-1, "")
+	c.enter(len(c.bots)-1, token)
 }
 
 // leave makes a bot leave the room in good order.
@@ -128,7 +128,7 @@ func (c *class) leave(i int) {
 	}
 }
 
-// die switches a bot off.
+// die switches a bot off, and returns its token.
 func (c *class) die(i int) (token string) {
 	token = c.bots[i].View().Joined.Token
 	c.left[i] = true
@@ -137,11 +137,11 @@ func (c *class) die(i int) (token string) {
 }
 
 // until waits until a condition holds for the view of a bot.
-func (c *class) until(i int, is func(*bot.View) bool) bot.View {
+func (c *class) until(i int, holds func(*bot.View) bool) bot.View {
 	c.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	v, err := c.bots[i].Until(ctx, is)
+	v, err := c.bots[i].Until(ctx, holds)
 	if err != nil {
 		c.Fatal(err)
 	}
@@ -215,7 +215,7 @@ func (c *class) checkSameRun() {
 			c.Errorf("bot %d: %v", i+1, err)
 		}
 		if len(v.Reports) > 0 || v.Opens > int(v.Room.Run) {
-			c.Errorf("bot %d was told the run %d times, and reports %q", i+1, v.Opens, v.Reports)
+			c.Errorf("bot %d got the run %d times, and reports %q", i+1, v.Opens, v.Reports)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func (c *class) checkSameTrace() {
 			continue
 		}
 		if v := c.until(i, func(v *bot.View) bool { return v.Head.Events >= events }); len(v.Reports) > 0 || v.Opens != 1 {
-			c.Errorf("bot %d was told the run %d times, and reports %q", i+1, v.Opens, v.Reports)
+			c.Errorf("bot %d got the run %d times, and reports %q", i+1, v.Opens, v.Reports)
 		}
 	}
 }
@@ -60,7 +60,7 @@ func ownEngines(t *testing.T, r Relay) {
 	c.until(0, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatGone })
 	c.awaitAnswers(0)
 
-	c.addSpectator()
+	c.addBot("")
 	c.checkSameTrace()
 }
 

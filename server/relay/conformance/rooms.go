@@ -12,28 +12,30 @@ import (
 	"parley/server/relay/bot"
 )
 
+// script is the run of most rooms.
 const script = "title Conformance\nnodes 5\nclients 2\nseed 7\n"
 
-// ask sends a request to the relay's site and returns the answer with its body.
+// ask sends an HTTP request to the relay's site, and returns the status and the body. The headers are pairs of a name
+// and a value.
 func (r Relay) ask(t *testing.T, method, path, body string, headers ...string) (status int, answer string) {
 	t.Helper()
-	q, err := http.NewRequestWithContext(t.Context(), method, r.URL+path, strings.NewReader(body))
+	request, err := http.NewRequestWithContext(t.Context(), method, r.URL+path, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i := 0; i < len(headers); i += 2 {
-		q.Header.Set(headers[i], headers[i+1])
+		request.Header.Set(headers[i], headers[i+1])
 	}
-	a, err := r.Client.Do(q)
+	response, err := r.Client.Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = a.Body.Close() }()
-	b, err := io.ReadAll(a.Body)
+	defer func() { _ = response.Body.Close() }()
+	b, err := io.ReadAll(response.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return a.StatusCode, string(b)
+	return response.StatusCode, string(b)
 }
 
 // creatingRooms checks the answers to POST /rooms.
@@ -116,8 +118,8 @@ func pings(t *testing.T, r Relay) {
 	c.until(0, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatHere })
 }
 
-// manyRuns checks that an owner takes everybody along to another run: names and nodes stay, and so do the recordings
-// of the runs before, which give the same run when one World runs them alone.
+// manyRuns checks that an owner can load other runs. The members keep their nodes, and the recordings of the earlier
+// runs replay with the same digests.
 func manyRuns(t *testing.T, r Relay) {
 	c := r.open(t, 4, script)
 	for i, next := range []string{"title Decrees\nengine synod\nnodes 3\n", "engine multipaxos\nmachine bank\nnodes 5\nclients 1\npace 9/s\n"} {
@@ -131,8 +133,8 @@ func manyRuns(t *testing.T, r Relay) {
 				t.Errorf("bot %d is in the room %+v, the actions were %+v", n+1, v.Room, v.Dids)
 			}
 		}
-		if about, page := r.ask(t, "GET", "/r/"+c.room.ID, ""); i == 0 && (about != 200 || !strings.Contains(page, `data-nodes="3"`)) {
-			t.Errorf("the page of the room does not know of its new run: %d", about)
+		if status, page := r.ask(t, "GET", "/r/"+c.room.ID, ""); i == 0 && (status != 200 || !strings.Contains(page, `data-nodes="3"`)) {
+			t.Errorf("the page of the room does not show its new run: %d", status)
 		}
 	}
 	for _, number := range []uint32{1, 2} {
@@ -154,7 +156,7 @@ func manyRuns(t *testing.T, r Relay) {
 // a sleeping tab, without a crash.
 func owners(t *testing.T, r Relay) {
 	c := r.open(t, 2, script)
-	c.addSpectator()
+	c.addBot("")
 	c.leave(2)
 	c.enter(2, c.room.Token)
 	c.play(100 * consensus.Millisecond)
@@ -191,9 +193,9 @@ func removedMember(t *testing.T, r Relay) {
 	s := r.dial(t, c.room.ID)
 	s.token = v.Joined.Token
 	s.tell(s.hello())
-	s.closed(hosting.CloseRemoved)
+	s.expectClose(hosting.CloseRemoved)
 	c.leave(1)
-	c.addSpectator()
+	c.addBot("")
 	c.mustRefuse(2, frame.Conduct{Verb: frame.Claim, Node: 2})
 	c.awaitEvents(0, 100)
 	c.checkSameRun()
@@ -220,7 +222,7 @@ func fiveTabs(t *testing.T, r Relay) {
 	c.leave(3) // closed: a crash
 	c.until(0, func(v *bot.View) bool { return len(v.Dids) == 4 && v.Dids[3].Why == frame.TabGone })
 	c.awaitEvents(0, 500)
-	c.addSpectator()
+	c.addBot("")
 	c.checkSameRun()
 	for i, b := range c.bots {
 		if b.Works() == 0 && i < 5 {
@@ -244,13 +246,13 @@ func ending(t *testing.T, r Relay) {
 			t.Errorf("bot %d was sent away with %d, %q", i+1, v.Line.Code, v.Line.Why)
 		}
 	}
-	r.dial(t, c.room.ID).closed(hosting.CloseNoRoom)
+	r.dial(t, c.room.ID).expectClose(hosting.CloseNoRoom)
 	if status, _ := r.ask(t, "GET", "/r/"+c.room.ID, ""); status != 404 {
 		t.Errorf("its page answers with %d", status)
 	}
 }
 
-// Restart kills the relay several times in the middle of a run. All bots must reconnect, and the room must go on from
+// Restart kills the relay several times in the middle of a run. All bots must reconnect, and the room must continue from
 // what they saw last.
 func Restart(t *testing.T, r Relay) {
 	if r.Restart == nil {
@@ -308,8 +310,8 @@ func (c *class) restartRelay(hurry bool) {
 	}
 }
 
-// restartInLesson ends the relay while the room waits for answers to a question of its lesson. All find the question again,
-// with the answers so far and no more time than before, and no page begins its lesson again.
+// restartInLesson kills the relay while the room waits for answers to a question of its lesson. It checks that all bots
+// get the question again, with the answers so far and no more time than before. No bot may get the run a second time.
 func (c *class) restartInLesson() {
 	c.do(0, frame.Conduct{Verb: frame.SetAsking, Value: uint64(frame.AsksWaits)})
 	c.do(0, frame.Load{Script: script, Lesson: "leader-crash"})
@@ -343,7 +345,7 @@ func (c *class) restartInLesson() {
 func game(t *testing.T, r Relay) {
 	c := r.open(t, 3, script)
 	c.do(0, frame.Conduct{Verb: frame.NewGame})
-	c.do(0, frame.Conduct{Verb: frame.GameOn}) // the parts are dealt
+	c.do(0, frame.Conduct{Verb: frame.GameOn}) // the roles are dealt
 	c.do(0, frame.Conduct{Verb: frame.GameOn}) // the first turn
 	for i := range c.bots {
 		v := c.until(i, func(v *bot.View) bool { return v.Room.Game.Turn() == 1 && v.Head.Time >= 50*consensus.Millisecond })

@@ -48,7 +48,7 @@ func (r Relay) dial(t *testing.T, room string, options ...*websocket.DialOptions
 	return &stranger{T: t, relay: r, ws: ws, room: room}
 }
 
-// sendBytes sends bytes. It ignores a closed connection, which closed reports.
+// sendBytes sends bytes. It ignores a closed connection, which expectClose reports.
 func (s *stranger) sendBytes(b []byte) {
 	_ = s.ws.Write(context.Background(), websocket.MessageBinary, b)
 }
@@ -79,14 +79,14 @@ func (s *stranger) join() *stranger {
 }
 
 // await reads frames until one of them matches.
-func (s *stranger) await(is func(any) bool) {
+func (s *stranger) await(matches func(any) bool) {
 	s.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	for {
 		_, b, err := s.ws.Read(ctx)
 		if err != nil {
-			s.Fatalf("a frame was waited for, and came not: %v", err)
+			s.Fatalf("an expected frame did not come: %v", err)
 		}
 		var f any
 		if hosting.IsFrame(b) {
@@ -97,16 +97,16 @@ func (s *stranger) await(is func(any) bool) {
 		if err != nil {
 			s.Fatalf("the relay sent %x: %v", b, err)
 		}
-		if is(f) {
+		if matches(f) {
 			return
 		}
 	}
 }
 
-// closed reads until the connection ends, and checks the close code.
-func (s *stranger) closed(code int) {
+// expectClose reads until the connection ends, and checks the close code.
+func (s *stranger) expectClose(code int) {
 	s.Helper()
-	if err := wrongClosure(s.readUntilClosed(), code); err != nil {
+	if err := checkCloseCode(s.readUntilClosed(), code); err != nil {
 		s.Error(err)
 	}
 }
@@ -122,8 +122,9 @@ func (s *stranger) readUntilClosed() error {
 	}
 }
 
-// wrongClosure returns an error unless a connection ended with a close code.
-func wrongClosure(end error, code int) error {
+// checkCloseCode returns an error unless a connection ended with this close code. Parley's own codes, from 4000, also
+// need a reason.
+func checkCloseCode(end error, code int) error {
 	var closeErr websocket.CloseError
 	if !errors.As(end, &closeErr) || int(closeErr.Code) != code || closeErr.Reason == "" && code >= 4000 {
 		return fmt.Errorf("the connection ended with %w, want code %d and a sentence", end, code)
@@ -151,20 +152,20 @@ func (s *stranger) ping() {
 	}
 }
 
-// misdeed is something that no honest tab does, and the close code that follows.
-type misdeed struct {
+// violation is something that no honest tab does, and the close code that follows.
+type violation struct {
 	name string
 	code int
-	do   func(s *stranger, with *class)
+	do   func(s *stranger, c *class)
 }
 
-// silences are misdeeds that a relay notices only after some time.
-var silences = []misdeed{
+// silentViolations are misdeeds that a relay notices only after some time.
+var silentViolations = []violation{
 	{"no Hello", hosting.CloseHello, func(*stranger, *class) {}},
 	{"half open", hosting.CloseIdle, func(s *stranger, _ *class) { s.join() }},
 }
 
-var misdeeds = []misdeed{
+var violations = []violation{
 	{"another word first", hosting.CloseHello, func(s *stranger, _ *class) { s.tell(hosting.Bye{}) }},
 	{"a command first", hosting.CloseHello, func(s *stranger, _ *class) { s.ask(frame.ActLine{Text: "crash n1"}) }},
 	{"Hello twice", hosting.CloseHello, func(s *stranger, _ *class) { s.join().tell(s.hello()) }},
@@ -191,8 +192,8 @@ var misdeeds = []misdeed{
 		s.token = strings.Repeat("a", 32)
 		s.tell(s.hello())
 	}},
-	{"replayed token", hosting.CloseTwice, func(s *stranger, with *class) {
-		s.token = with.bots[1].View().Joined.Token
+	{"replayed token", hosting.CloseTwice, func(s *stranger, c *class) {
+		s.token = c.bots[1].View().Joined.Token
 		s.tell(s.hello())
 	}},
 	{"malformed", hosting.CloseMalformed, func(s *stranger, _ *class) { s.join().sendBytes([]byte{hosting.Version, 64}) }},
@@ -244,7 +245,7 @@ func flooding(t *testing.T, r Relay) {
 					}
 				}
 			}()
-			s.closed(hosting.CloseRate)
+			s.expectClose(hosting.CloseRate)
 		})
 	}
 	c.play(consensus.Second)
@@ -280,7 +281,7 @@ func (c *class) takeSeatBack() {
 	}
 }
 
-// hasLeft reports whether a bot knows a member, and that they are not connected.
+// hasLeft reports whether a view lists a member as not connected.
 func hasLeft(v *bot.View, member uint32) bool {
 	return slices.ContainsFunc(v.Room.Members, func(m frame.Member) bool { return m.Number == member && !m.Here })
 }
@@ -292,17 +293,17 @@ func misbehaving(t *testing.T, r Relay) {
 	shared.play(consensus.Second)
 	beside.play(consensus.Second)
 	shared.awaitEvents(1, 500)
-	for _, m := range misdeeds {
+	for _, m := range violations {
 		t.Run(m.name, func(t *testing.T) {
 			s := r.dial(t, shared.room.ID)
 			m.do(s, shared)
-			s.closed(m.code)
+			s.expectClose(m.code)
 		})
 		shared.takeSeatBack()
 		shared.awaitEvents(1, 20)
 	}
-	t.Run("nonsense", func(t *testing.T) { nonsense(t, r, shared) })
-	t.Run("not let in", func(t *testing.T) { notLetIn(t, r, shared) })
+	t.Run("nonsense", func(t *testing.T) { corruptedFrames(t, r, shared) })
+	t.Run("not let in", func(t *testing.T) { refusedSockets(t, r, shared) })
 	t.Run("slow reader", func(t *testing.T) { slowReader(t, r) })
 	for _, c := range []*class{shared, beside} {
 		c.awaitEvents(0, 100)
@@ -344,8 +345,8 @@ func lying(t *testing.T, r Relay) {
 	shared.checkUndisturbed()
 }
 
-// nonsense sends frames with random changes. Whether they are refused or not, nobody else notices.
-func nonsense(t *testing.T, r Relay, with *class) {
+// corruptedFrames sends frames with random changes. Whether they are refused or not, nobody else notices.
+func corruptedFrames(t *testing.T, r Relay, c *class) {
 	random := rand.New(rand.NewPCG(1, 2))
 	frames := [][]byte{
 		hosting.Append(nil, hosting.Bye{}), hosting.Append(nil, hosting.WantDisk{Place: hosting.Place{Node: 1, Boot: 1, Seq: 1}}),
@@ -353,35 +354,35 @@ func nonsense(t *testing.T, r Relay, with *class) {
 		frame.Append(nil, 1, frame.Conduct{Verb: frame.Claim, Node: 1}), frame.Append(nil, 1, frame.ActLine{Text: "crash n2"}),
 	}
 	for range 60 {
-		s := r.dial(t, with.room.ID)
+		s := r.dial(t, c.room.ID)
 		first := hosting.Append(nil, s.hello())
 		if random.IntN(3) > 0 {
 			s.join()
 			first = frames[random.IntN(len(frames))]
 		}
-		b := append([]byte(nil), first...)
+		b := slices.Clone(first)
 		for range 1 + random.IntN(3) {
 			b[random.IntN(len(b))] = byte(random.Uint32())
 		}
 		s.sendBytes(b[:1+random.IntN(len(b))])
 		_ = s.ws.CloseNow()
 	}
-	with.awaitEvents(1, 100)
+	c.awaitEvents(1, 100)
 }
 
-// notLetIn checks which requests get no socket.
-func notLetIn(t *testing.T, r Relay, with *class) {
-	r.dial(t, strings.Repeat("a", len(with.room.ID))).closed(hosting.CloseNoRoom)
-	r.dial(t, "nonsense").closed(hosting.CloseNoRoom)
+// refusedSockets checks which requests get no socket.
+func refusedSockets(t *testing.T, r Relay, c *class) {
+	r.dial(t, strings.Repeat("a", len(c.room.ID))).expectClose(hosting.CloseNoRoom)
+	r.dial(t, "nonsense").expectClose(hosting.CloseNoRoom)
 	for _, origin := range []string{"https://elsewhere.example", "null"} {
-		_, a, err := websocket.Dial(t.Context(), "ws"+strings.TrimPrefix(r.URL, "http")+"/rooms/"+with.room.ID+"/socket", &websocket.DialOptions{
+		_, a, err := websocket.Dial(t.Context(), "ws"+strings.TrimPrefix(r.URL, "http")+"/rooms/"+c.room.ID+"/socket", &websocket.DialOptions{
 			HTTPClient: r.Client, HTTPHeader: http.Header{"Origin": {origin}},
 		})
 		if err == nil || a == nil || a.StatusCode != http.StatusForbidden {
 			t.Errorf("a page of %s: %v", origin, err)
 		}
 	}
-	ws, _, err := websocket.Dial(t.Context(), "ws"+strings.TrimPrefix(r.URL, "http")+"/rooms/"+with.room.ID+"/socket", &websocket.DialOptions{
+	ws, _, err := websocket.Dial(t.Context(), "ws"+strings.TrimPrefix(r.URL, "http")+"/rooms/"+c.room.ID+"/socket", &websocket.DialOptions{
 		HTTPClient: r.Client, HTTPHeader: http.Header{"Origin": {r.URL}},
 	})
 	if err != nil {
@@ -391,18 +392,18 @@ func notLetIn(t *testing.T, r Relay, with *class) {
 	}
 }
 
-// silenceTries is how often the case about silence is tried. If the machine stands still for long, the members are really
+// silenceTries is how often the case about silence is tried. If the machine stalls for long, the members are really
 // silent, too, and lose their connections. A relay that does not hear their pings fails each time.
 const silenceTries = 4
 
 // beginSilence begins the first try. The function that it returns ends the case.
 func beginSilence(t *testing.T, r Relay) (checkSilence func(*testing.T, Relay)) {
-	verdict := fallSilent(t, r)
+	verdict := startSilentStrangers(t, r)
 	return func(t *testing.T, r Relay) {
 		err := <-verdict
 		for try := 1; err != nil && try < silenceTries; try++ {
 			t.Logf("try %d: %v", try, err)
-			err = <-fallSilent(t, r)
+			err = <-startSilentStrangers(t, r)
 		}
 		if err != nil {
 			t.Error(err)
@@ -410,24 +411,24 @@ func beginSilence(t *testing.T, r Relay) (checkSilence func(*testing.T, Relay)) 
 	}
 }
 
-// fallSilent lets strangers stop answering, like machines that fall asleep. The verdict is nil if the relay closes their
+// startSilentStrangers lets strangers stop answering, like machines that fall asleep. The verdict is nil if the relay closes their
 // connections, and keeps that of a spectator who has come earlier and sends only pings.
-func fallSilent(t *testing.T, r Relay) <-chan error {
+func startSilentStrangers(t *testing.T, r Relay) <-chan error {
 	c := r.open(t, 1, script)
-	c.addSpectator()
+	c.addBot("")
 	c.do(0, frame.Conduct{Verb: frame.Play})
-	ends := make(chan error, len(silences))
-	for _, m := range silences {
+	ends := make(chan error, len(silentViolations))
+	for _, m := range silentViolations {
 		s := r.dial(t, c.room.ID, &websocket.DialOptions{
 			HTTPClient: r.Client, OnPingReceived: func(context.Context, []byte) bool { return false },
 		})
 		m.do(s, c)
-		go func() { ends <- wrongClosure(s.readUntilClosed(), m.code) }()
+		go func() { ends <- checkCloseCode(s.readUntilClosed(), m.code) }()
 	}
 	verdict := make(chan error, 1)
 	go func() {
 		var err error
-		for range silences {
+		for range silentViolations {
 			err = errors.Join(err, <-ends)
 		}
 		for i, b := range c.bots {
@@ -447,7 +448,7 @@ func fallSilent(t *testing.T, r Relay) <-chan error {
 // kernel may take 4 MB before anything waits.
 const manyEvents = 150_000
 
-// slowReader lets a client join a long run and read nothing. It is closed, and learns the reason when it reads on.
+// slowReader lets a client join a long run and read nothing. It is closed, and learns the reason when it reads again.
 func slowReader(t *testing.T, r Relay) {
 	c := r.open(t, 2, "nodes 5\nclients 5\nseed 7\npace 200/s\n")
 	for i := range c.bots { // the relay runs all nodes, which is quicker
@@ -467,6 +468,6 @@ func slowReader(t *testing.T, r Relay) {
 	s := r.dial(t, c.room.ID, &websocket.DialOptions{HTTPClient: &http.Client{Transport: narrow}})
 	s.join() // and reads nothing more
 	c.until(1, func(v *bot.View) bool { return hasLeft(v, s.member) })
-	s.closed(1013)
+	s.expectClose(1013)
 	c.checkSameRun()
 }

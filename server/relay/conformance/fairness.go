@@ -25,27 +25,26 @@ func fairness(t *testing.T, r Relay) {
 	s.takeSeat()
 	for range 30 { // somebody loads the page again and again
 		s.tell(hosting.Bye{})
-		s.closed(1000)
+		s.expectClose(1000)
 		back := r.dial(t, c.room.ID)
 		back.token = s.token
 		s = back.join()
 	}
 	c.do(0, frame.ActLine{Text: "latency 10ms"}) // its answer comes after all earlier actions
 	crashes := slices.DeleteFunc(c.bots[0].View().Dids, func(d frame.Did) bool { return d.Why != frame.TabGone })
-	if gone := len(crashes); gone == 0 || gone > 10+int(time.Since(begun)/(20*time.Second)) { // ten at once, then one in 20 s
-		t.Errorf("a guest has crashed a node %d times", gone)
+	if n := len(crashes); n == 0 || n > 10+int(time.Since(begun)/(20*time.Second)) { // ten at once, then one in 20 s
+		t.Errorf("a guest has crashed a node %d times", n)
 	}
 
-	const owners, each = 4, 150 // more actions than a connection may ask for at once
+	const owners, actionsEach = 4, 150 // more actions than a connection may ask for at once
 	first := len(c.bots)
-	for i := range owners {
-		c.bots, c.disks, c.left = append(c.bots, nil), append(c.disks, nil), append(c.left, false)
-		c.enter(first+i, c.room.Token)
+	for range owners {
+		c.addBot(c.room.Token)
 	}
 	var all sync.WaitGroup
 	for i := range owners {
 		all.Go(func() {
-			for range each {
+			for range actionsEach {
 				if why, err := c.ask(first+i, frame.ActLine{Text: "latency 10ms"}); why != "" || err != nil {
 					t.Errorf("an owner cannot act: %s, %v", why, err)
 					return
@@ -54,17 +53,17 @@ func fairness(t *testing.T, r Relay) {
 		})
 	}
 	all.Wait()
-	c.addSpectator()
+	c.addBot("")
 	late := len(c.bots) - 1
-	if v := c.until(late, func(v *bot.View) bool { return len(v.Dids) >= owners*each && v.Head.Events > 0 }); v.Lost > 0 {
-		t.Errorf("who comes late has lost the connection %d times", v.Lost)
+	if v := c.until(late, func(v *bot.View) bool { return len(v.Dids) >= owners*actionsEach && v.Head.Events > 0 }); v.Lost > 0 {
+		t.Errorf("the latecomer has lost the connection %d times", v.Lost)
 	}
 
 	c.do(0, frame.Conduct{Verb: frame.SetAsking, Value: uint64(frame.AsksWaits)})
 	c.do(0, frame.Load{Script: script, Lesson: "leader-crash"})
 	c.do(0, frame.Conduct{Verb: frame.Play})
 	c.do(0, frame.Conduct{Verb: frame.Pose, Value: 1})
-	posed := func(v *bot.View) *frame.Question {
+	lessonQuestion := func(v *bot.View) *frame.Question {
 		for i := range v.Asked.List {
 			if q := &v.Asked.List[i]; q.Kind == frame.OfLesson {
 				return q
@@ -72,16 +71,16 @@ func fairness(t *testing.T, r Relay) {
 		}
 		return nil
 	}
-	v := c.until(1, func(v *bot.View) bool { return posed(v) != nil })
-	c.do(1, frame.Choose{Question: posed(&v).Number, Choice: 2})
-	for i, sees := range []frame.Choice{frame.Hidden, 2, frame.Hidden} {
-		v := c.until(i, func(v *bot.View) bool { q := posed(v); return q != nil && len(q.Given) == 1 })
-		if got := posed(&v).Given[0].Choice; posed(&v).Open && got != sees {
-			t.Errorf("while the question is open, bot %d sees the answer %d, want %d", i+1, got, sees)
+	v := c.until(1, func(v *bot.View) bool { return lessonQuestion(v) != nil })
+	c.do(1, frame.Choose{Question: lessonQuestion(&v).Number, Choice: 2})
+	for i, want := range []frame.Choice{frame.Hidden, 2, frame.Hidden} {
+		v := c.until(i, func(v *bot.View) bool { q := lessonQuestion(v); return q != nil && len(q.Given) == 1 })
+		if got := lessonQuestion(&v).Given[0].Choice; lessonQuestion(&v).Open && got != want {
+			t.Errorf("while the question is open, bot %d sees the answer %d, want %d", i+1, got, want)
 		}
 	}
 	c.do(0, frame.Conduct{Verb: frame.Play}) // closes it
-	c.until(2, func(v *bot.View) bool { q := posed(v); return !q.Open && q.Given[0].Choice == 2 })
+	c.until(2, func(v *bot.View) bool { q := lessonQuestion(v); return !q.Open && q.Given[0].Choice == 2 })
 	c.checkSameRun()
 }
 

@@ -15,7 +15,7 @@ import (
 	"parley/server/roomhttp"
 )
 
-// Create asks a site for a room.
+// Create creates a room at the site with the address url. A nil client means http.DefaultClient.
 func Create(client *http.Client, url, script string) (roomhttp.Created, error) {
 	if client == nil {
 		client = http.DefaultClient
@@ -65,10 +65,10 @@ func (v *View) Solo() error {
 	_, events := w.Drain()
 	n := int(v.Head.Events)
 	if n > len(events) {
-		return fmt.Errorf("alone, the recording has %d events up to %s, and the room has told of %d", len(events), scenario.FormatSpan(v.Head.Time), n)
+		return fmt.Errorf("the recording has %d events up to %s, but the room has sent %d", len(events), scenario.FormatSpan(v.Head.Time), n)
 	}
 	if got := trace.Digest(0).AddAll(events[:n]); uint64(got) != v.Head.Digest {
-		return fmt.Errorf("alone, the recording is another run: after %d events its digest is %s, and that of the room %s", n, got, trace.Digest(v.Head.Digest))
+		return fmt.Errorf("the recording replays as another run: after %d events its digest is %s, and that of the room %s", n, got, trace.Digest(v.Head.Digest))
 	}
 	return nil
 }
