@@ -6,8 +6,7 @@ import (
 	"parley/consensus"
 )
 
-// Hues is the number of hues that terms take in turn. On the whole page a hue stands for a term
-// (or ballot) and for nothing else.
+// Hues is the number of hues that terms take in turn. The page uses these hues only for terms and ballots.
 const Hues = 9
 
 // RGB is a colour in the sRGB colour space.
@@ -65,7 +64,8 @@ func TermColour(term consensus.Term, dark bool) RGB {
 // (4.5:1 at least).
 func TermInk(term consensus.Term, dark bool) RGB {
 	l := luminance(TermColour(term, dark))
-	if 1.05/(l+0.05) >= (l+0.05)/0.05 {
+	withWhite, withBlack := 1.05/(l+0.05), (l+0.05)/0.05 // the contrast ratios of WCAG 2
+	if withWhite >= withBlack {
 		return RGB{0xff, 0xff, 0xff}
 	}
 	return RGB{}

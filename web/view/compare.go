@@ -8,7 +8,6 @@ import (
 // preference says which value of a metric is the better one.
 type preference uint8
 
-// Which value is better.
 const (
 	noPreference preference = iota // neither: the metric only describes a run
 	preferLower
@@ -45,15 +44,15 @@ const (
 )
 
 // hides reports whether the difference between two values is within the noise.
-func (n noise) hides(a, b int64, x, y *Metrics) bool {
+func (n noise) hides(a, b int64, runA, runB *Metrics) bool {
 	gap := max(a, b) - min(a, b)
 	switch n {
 	case averageNoise:
 		return gap*20 <= max(a, b)
 	case jitterNoise:
-		return gap <= int64(max(x.Jitter, y.Jitter))
+		return gap <= int64(max(runA.Jitter, runB.Jitter))
 	case timeoutNoise:
-		return gap <= int64(max(x.Chance, y.Chance))
+		return gap <= int64(max(runA.Chance, runB.Chance))
 	}
 	return gap == 0
 }
@@ -78,9 +77,9 @@ var metricTable = [...]metric{
 
 	{"decisions", "decided", preferHigher, averageNoise, func(m *Metrics) int64 { return int64(m.Decisions) }, FormatInt},
 	{"commands", "decided", preferHigher, averageNoise, func(m *Metrics) int64 { return int64(m.Commands) }, FormatInt},
-	{"rate", "decided", preferHigher, averageNoise, func(m *Metrics) int64 { return ratio(m.Decisions*100*1_000_000, int(m.T/consensus.Microsecond)) }, formatHundredths},
+	{"rate", "decided", preferHigher, averageNoise, (*Metrics).decisionRate, formatHundredths},
 	{"commit", "decided", preferLower, jitterNoise, func(m *Metrics) int64 { return int64(m.Commit) }, formatDuration},
-	{"round-trips", "decided", preferLower, noNoise, func(m *Metrics) int64 { return ratio(m.Hops*50, min(m.Hops, 1)) }, formatHundredths},
+	{"round-trips", "decided", preferLower, noNoise, (*Metrics).roundTrips, formatHundredths},
 
 	{"sent", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Sent) }, FormatInt},
 	{"lost", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Lost) }, FormatInt},
@@ -101,12 +100,25 @@ func (m *Metrics) elections() int64 {
 	return int64(m.Elections)
 }
 
-// ratio divides, and returns -1 when there is nothing to divide by.
-func ratio(n, of int) int64 {
-	if of <= 0 {
+// decisionRate returns the decisions per second in hundredths, or -1 at time 0.
+func (m *Metrics) decisionRate() int64 {
+	return ratio(m.Decisions*100*1_000_000, int(m.T/consensus.Microsecond))
+}
+
+// roundTrips returns the round trips of a decision in hundredths, or -1 if no command is decided.
+func (m *Metrics) roundTrips() int64 {
+	if m.Hops == 0 {
 		return -1
 	}
-	return int64(n / of)
+	return int64(m.Hops) * 100 / 2
+}
+
+// ratio divides, and returns -1 when there is nothing to divide by.
+func ratio(dividend, divisor int) int64 {
+	if divisor <= 0 {
+		return -1
+	}
+	return int64(dividend / divisor)
 }
 
 // formatDuration formats a duration, rounded down to microseconds.
@@ -132,7 +144,8 @@ func Compare(a, b Metrics) []Comparison {
 			row.B = m.format(vb)
 		}
 		if va >= 0 && vb >= 0 && row.A != row.B && m.prefer != noPreference && !m.noise.hides(va, vb, &a, &b) {
-			if row.Better = 1; (va < vb) == (m.prefer == preferLower) {
+			row.Better = 1
+			if (va < vb) == (m.prefer == preferLower) {
 				row.Better = -1
 			}
 		}

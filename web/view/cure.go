@@ -8,17 +8,18 @@ import (
 	"parley/web/texts"
 )
 
-// Cure is what helps against the trouble that a run is in: an option, or the last resort of an operator.
+// Cure is a remedy for a problem of a run: an option to switch on, or an unsafe operation as the last resort.
 type Cure struct {
 	Trouble     string // "disruption", "stuck-leader", "slow-disk", "stale-read" or "gone"
 	Text, Label string // what is wrong and what helps; the text of the button
 
 	Option    int                   // the option to switch on
 	Since     func() consensus.Time // the moment from which the option would have helped; nil for an operation
-	Operation consensus.Operation
+	Operation consensus.Operation   // the operation to carry out, if Since is nil
 }
 
-// Cure returns what would help at a moment, if the algorithm knows something that is not in use yet.
+// Cure returns a remedy for the problem at the cursor. ok is false if there is no problem, or if the algorithm has no
+// unused remedy for it.
 func (s *Run) Cure(at Cursor) (c Cure, ok bool) {
 	st, p := s.State(at.Events), s.Protocol
 	offer := func(trouble string, purpose consensus.Purpose, node consensus.NodeID, since func() consensus.Time) (Cure, bool) {
@@ -50,7 +51,7 @@ func (s *Run) Cure(at Cursor) (c Cure, ok bool) {
 }
 
 // justBefore returns a function that finds the moment just before the last event of a kind at a node, among the first
-// n events. The search can be long, so it waits for a click.
+// n events. The search can be slow, so it runs only when the function is called.
 func (s *Run) justBefore(n int, kind trace.Kind, node consensus.NodeID) func() consensus.Time {
 	return func() consensus.Time {
 		for i := min(n, s.Len()) - 1; i >= 0; i-- {
@@ -72,7 +73,7 @@ func (s *Run) ReadKind(st *trace.State) int {
 	return -1
 }
 
-// readsUnsafely reports whether a kind of read is on that can give stale answers.
+// readsUnsafely reports whether an option is on with which reads can give stale answers.
 func (s *Run) readsUnsafely(st *trace.State) bool {
 	for i := range s.Protocol.Options {
 		if o := &s.Protocol.Options[i]; o.Purpose == consensus.ChoosesReads && o.Breaks != "" && s.Option(st, i) != 0 {
@@ -125,7 +126,10 @@ func (s *Run) disruptor(st *trace.State) consensus.NodeID {
 		seeks := s.Role(n.Role).Seeks
 		deaf := leader != consensus.None && !s.canSend(st, leader, n.ID) && n.Members.Kind(n.ID) == consensus.Voter
 		hopeless := (seeks || deaf) && !electable.Has(n.ID) || seeks && !members.Votes(n.ID)
-		if Runs(n) && hopeless && s.listeners(st, n.ID).Intersect(electable).Minus(consensus.SetOf(n.ID)).Len() > 0 {
+		if !Runs(n) || !hopeless {
+			continue
+		}
+		if disturbed := s.listeners(st, n.ID).Intersect(electable).Minus(consensus.SetOf(n.ID)); disturbed.Len() > 0 {
 			return n.ID
 		}
 	}
@@ -137,7 +141,10 @@ func (s *Run) disruptor(st *trace.State) consensus.NodeID {
 func (s *Run) stuckLeader(st *trace.State) consensus.NodeID {
 	_, leader := s.Leader(st)
 	n, electable := st.Node(leader), s.electable(st)
-	if n == nil || !Runs(n) || s.canDecide(st, n) || electable.Len() == 0 || electable.Minus(s.listeners(st, leader)).Len() > 0 {
+	if n == nil || !Runs(n) || s.canDecide(st, n) {
+		return consensus.None
+	}
+	if electable.Len() == 0 || electable.Minus(s.listeners(st, leader)).Len() > 0 {
 		return consensus.None
 	}
 	return leader

@@ -30,7 +30,37 @@ type Scene struct {
 	Plain    bool           // simplified for early lessons: nodes show their names instead of terms, and messages have no labels
 	Staged   bool           // the settings of single nodes and links are hidden, because a lesson uses them only to order events
 	Still    bool           // the run is paused, or the visitor prefers reduced motion
-	Frontier consensus.Time // the latest moment that the visitor has seen. The run is computed ahead of it, and later events must not be shown
+	Frontier consensus.Time // the latest moment that the visitor has seen; painters must not show later events
 	Span     consensus.Time // time across the width of the diagram
 	Left     consensus.Time // time at the diagram's left edge
+}
+
+// PickKind says what a Pick selects.
+type PickKind uint8
+
+// Kinds of picks.
+const (
+	PickNothing PickKind = iota
+	PickNode
+	PickMessage
+	PickLink
+	PickEntry
+	PickEvent
+)
+
+// Kind returns what is selected.
+func (p Pick) Kind() PickKind {
+	switch {
+	case p.Entry != 0 && p.Node != consensus.None:
+		return PickEntry
+	case p.Node != consensus.None:
+		return PickNode
+	case p.Message != 0:
+		return PickMessage
+	case p.Link[0] != consensus.None && p.Link[1] != consensus.None:
+		return PickLink
+	case p.Event > 0:
+		return PickEvent
+	}
+	return PickNothing
 }

@@ -12,14 +12,14 @@ import (
 // or if its term did not end because of a timeout.
 func (s *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
 	elections := s.index.marks[MarkElection]
-	k := countBefore(elections, at.Events)
-	if k < 2 || s.Event(int(elections[k-1])).Node != leader {
+	count := countBefore(elections, at.Events)
+	if count < 2 || s.Event(int(elections[count-1])).Node != leader {
 		return ""
 	}
-	between := func(events []uint32) []uint32 {
-		return events[countBefore(events, int(elections[k-2])+1):countBefore(events, int(elections[k-1]))]
+	between := func(events []uint32) []uint32 { // those between the last two elections
+		return events[countBefore(events, int(elections[count-2])+1):countBefore(events, int(elections[count-1]))]
 	}
-	old := s.Event(int(elections[k-2])).Node
+	old := s.Event(int(elections[count-2])).Node
 	for _, i := range between(s.index.marks[MarkFault]) {
 		if e := s.Event(int(i)); e.Kind == trace.Crash && e.Node == old {
 			return ""
@@ -28,8 +28,9 @@ func (s *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
 	spans := s.index.spans
 	for _, i := range between(s.index.metrics.candidacies) {
 		e := s.Event(int(i))
-		before := spans[max(0, sort.Search(len(spans), func(k int) bool { return spans[k].at >= e.T })-1)]
-		if before.leader != old || !s.passesTerm(int(i), before.term) {
+		later := sort.Search(len(spans), func(count int) bool { return spans[count].at >= e.T })
+		before := spans[max(0, later-1)] // the leader and the term just before this candidacy
+		if before.leader != old || !s.exceedsTerm(int(i), before.term) {
 			continue
 		}
 		if !s.timedOut(int(i)) {
@@ -40,8 +41,8 @@ func (s *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
 	return ""
 }
 
-// passesTerm reports whether a node gets a higher term than the given one in the step of event i.
-func (s *Run) passesTerm(i int, term consensus.Term) bool {
+// exceedsTerm reports whether a node gets a higher term than the given one in the step of event i.
+func (s *Run) exceedsTerm(i int, term consensus.Term) bool {
 	for first, end := s.Block(i); first < end; first++ {
 		if e := s.Event(first); e.Kind == trace.Term && e.Term > term {
 			return true

@@ -9,34 +9,36 @@
 // The words for roles, messages and rules come from the algorithm's consensus.Protocol. All other words come from
 // package texts.
 //
-//	run.go            the trace, and the state at any moment
-//	index.go          what is computed once for every event: what belongs to the story, where
-//	                  messages were sent and arrived, and the parts of the files below
+//	run.go            the trace, and the state at any moment; options.go: options and dials at a moment
+//	index.go          what is computed once for every event, such as where messages were sent and arrived
+//	story.go          which events belong to the story: those that change something
 //	cursor.go         Cursor, Pick and Scene: what is shown, selected and painted
-//	namedmoment.go    moments as links and articles name them, and where playback begins
-//	feed.go           the story of the run, and where the step buttons stop
-//	sentence.go       a sentence for each event
+//	namedmoment.go    moments as links and articles name them; opening.go: where playback begins
+//	feed.go           the story as lines; stops.go: where the step buttons stop, and what is announced there
+//	sentence.go       a sentence for each event; sentenceact.go: for faults, repairs and settings
 //	refusal.go        what a node refused last
-//	headline.go       who leads, who is down, what is broken
-//	liars.go          who lies, what a lie says, and who is proven guilty
+//	headline.go       the state of the cluster in a sentence or two; breach.go: broken promises
+//	liars.go          which nodes lie, what a lie says, and which lies are proven
 //	deposed.go        which node ended the term of a leader, and why
 //	reachability.go   which nodes can reach one another
 //	uneven.go         nodes and links with settings of their own
-//	inspector.go      everything about a node, message, link or log entry
+//	inspector.go      everything about a message, link or log entry; inspectnode.go: about a node or client
 //	wait.go           what nodes and entries wait for; waitclient.go: what clients wait for
 //	pseudocode.go     the pseudocode, and explanations of rules
 //	operations.go     the requests of clients
 //	service.go        paused clients, and the service outside the cluster
-//	clienthistory.go  what clients saw, and what the worker says about it
+//	clienthistory.go  what clients saw; judgement.go: whether that is linearizable
 //	timeline.go       leaders and marks along the time axis
-//	metrics.go        numbers about a run; compare.go: those of two runs next to each other
-//	outage.go         the time from a fault until clients are served; plot.go: that of many runs
+//	metrics.go        numbers about a run; metricsindex.go: what they are computed from
+//	compare.go        the numbers of two runs next to each other
+//	outage.go         the time from a fault until clients are served; plot.go: the outages of many runs
 //	riskpoints.go     the moments that decide whether a promise breaks
 //	quiet.go          periods in which nothing happens
 //	lexicon.go        what several algorithms call the same thing
 //	quorum.go         which quorums are in effect
-//	mechanisms.go     kinds of members, rules in use, promises that are gone; cure.go: which option helps now
-//	names.go          names of roles, messages, timers, rules, options and dials
+//	mechanisms.go     kinds of members, and rules in use
+//	promises.go       the promises that no longer hold; cure.go: which option helps now
+//	names.go          names of roles, messages, timers, rules and nodes
 //	source.go         the names, times and sentences of a real system's trace
 //	form.go           reading what people type into a field
 //	format.go         writing times, sizes and numbers

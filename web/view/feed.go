@@ -12,7 +12,7 @@ import (
 // Level says how much the feed shows, and at which events the step buttons stop.
 type Level uint8
 
-// Levels.
+// Levels of the feed.
 const (
 	Story      Level = iota // events that change something: elections, entries, faults, requests
 	Everything              // every event of the trace
@@ -50,22 +50,22 @@ func (s *Run) Feed(at Cursor, q FeedQuery) []Line {
 	if q.Level == Everything {
 		return s.feedAll(at, q)
 	}
-	all := s.index.story
-	pos := s.storyBefore(at.Events)
-	now := s.step(at)
+	story := s.index.story
+	next := s.storyBefore(at.Events)
+	now := s.stepAt(at)
 	var lines []Line
-	for i := pos - 1; i >= 0 && len(lines) < q.Before; {
-		t := all[i]
-		lines = append(lines, s.line(int(t.event), t.class, int(t.repeats)+1, now))
-		i -= int(t.repeats) + 1
+	for i := next - 1; i >= 0 && len(lines) < q.Before; {
+		last := story[i]
+		lines = append(lines, s.line(int(last.event), last.class, int(last.repeats)+1, now))
+		i -= int(last.repeats) + 1
 	}
 	slices.Reverse(lines)
-	for i, k := pos, 0; i < len(all) && k < q.After && s.happensBy(int(all[i].event), q.Until); k++ {
-		last := i // of the equal lines
-		for last+1 < len(all) && all[last+1].repeats > 0 && s.happensBy(int(all[last+1].event), q.Until) {
+	for i, k := next, 0; i < len(story) && k < q.After && s.happensBy(int(story[i].event), q.Until); k++ {
+		last := i // the last of the equal lines that begin at i
+		for last+1 < len(story) && story[last+1].repeats > 0 && s.happensBy(int(story[last+1].event), q.Until) {
 			last++
 		}
-		lines = append(lines, s.line(int(all[i].event), all[i].class, last-i+1, now))
+		lines = append(lines, s.line(int(story[i].event), story[i].class, last-i+1, now))
 		i = last + 1
 	}
 	return lines
@@ -74,7 +74,7 @@ func (s *Run) Feed(at Cursor, q FeedQuery) []Line {
 // feedAll is Feed at the level Everything.
 func (s *Run) feedAll(at Cursor, q FeedQuery) []Line {
 	n := max(0, min(at.Events, s.Len()))
-	now := s.step(at)
+	now := s.stepAt(at)
 	var lines []Line
 	for i := max(0, n-q.Before); i < s.Len() && i < n+q.After && (i < n || s.happensBy(i, q.Until)); i++ {
 		lines = append(lines, s.line(i, s.class(i), 1, now))
@@ -89,8 +89,8 @@ func (s *Run) happensBy(i int, until consensus.Time) bool {
 
 // storyBefore returns how many of the first n events belong to the story.
 func (s *Run) storyBefore(n int) int {
-	all := s.index.story
-	return sort.Search(len(all), func(i int) bool { return int(all[i].event) >= n })
+	story := s.index.story
+	return sort.Search(len(story), func(i int) bool { return int(story[i].event) >= n })
 }
 
 // class returns the class of the line of event i.
@@ -101,20 +101,23 @@ func (s *Run) class(i int) Class {
 	return ClassDetail
 }
 
-// step is the cursor and the block of events before it.
-type step struct{ first, end, cursor int }
+// shownStep is the step of a node that the feed highlights.
+type shownStep struct {
+	first, end int // the range of its events
+	cursor     int // the number of events before the cursor
+}
 
-// step returns the step that ends at the cursor.
-func (s *Run) step(at Cursor) step {
-	v := step{cursor: at.Events}
+// stepAt returns the step that contains the last event before the cursor.
+func (s *Run) stepAt(at Cursor) shownStep {
+	step := shownStep{cursor: at.Events}
 	if at.Events > 0 && at.Events <= s.Len() {
-		v.first, v.end = s.Block(at.Events - 1)
+		step.first, step.end = s.Block(at.Events - 1)
 	}
-	return v
+	return step
 }
 
 // line returns the line of event i, which stands for count equal lines.
-func (s *Run) line(i int, class Class, count int, now step) Line {
+func (s *Run) line(i int, class Class, count int, now shownStep) Line {
 	e := s.Event(i)
 	l := Line{
 		Event: i, T: e.T, Time: s.FormatClock(e.T), Text: s.Sentence(i), Class: class,
@@ -149,48 +152,6 @@ func (s *Run) repeatedSentence(e *trace.Event, count int) string {
 	return ""
 }
 
-// stopAfter returns the number of events after which a step to event i ends. It includes the whole
-// block of the event, so that the messages of the block are seen leaving.
-func (s *Run) stopAfter(i int) int {
-	_, end := s.Block(i)
-	return end
-}
-
-// NextStop returns the number of events after which the next step forward from n ends; n when
-// there is none. At level Everything it is n+1.
-func (s *Run) NextStop(n int, level Level) int {
-	if n < 0 || n >= s.Len() {
-		return min(max(n, 0), s.Len())
-	}
-	if level == Everything {
-		return n + 1
-	}
-	for k := s.storyBefore(n); k < len(s.index.story); k++ {
-		if stop := s.stopAfter(int(s.index.story[k].event)); stop > n {
-			return stop
-		}
-	}
-	return n
-}
-
-// PrevStop returns the number of events after which the last step before n ended; 0 when there is
-// none. At level Everything it is n-1.
-func (s *Run) PrevStop(n int, level Level) int {
-	n = min(n, s.Len()+1) // a step can end with the last event
-	if n <= 0 {
-		return 0
-	}
-	if level == Everything {
-		return n - 1
-	}
-	for k := s.storyBefore(n) - 1; k >= 0; k-- {
-		if stop := s.stopAfter(int(s.index.story[k].event)); stop < n {
-			return stop
-		}
-	}
-	return 0
-}
-
 // InStory reports whether event i belongs to the story.
 func (s *Run) InStory(i int) bool { return s.class(i) != ClassDetail }
 
@@ -205,54 +166,12 @@ func (s *Run) NextChange(i int) (t consensus.Time, ok bool) {
 	return 0, false
 }
 
-// spokenMax bounds the sentences that a screen reader gets for one step.
-const spokenMax = 4
-
-// Announcement returns the text for a screen reader when the cursor moves from one number of events to
-// another: the last sentences of the story between them, or the last sentence of all if there are
-// none. When the cursor moves back, the text begins with the new time.
-func (s *Run) Announcement(from, to int) string {
-	from, to = max(0, min(from, s.Len())), max(0, min(to, s.Len()))
-	if to == 0 {
-		return texts.Get("spoken.beginning")
-	}
-	if to < from {
-		return texts.Get("spoken.back", "time", s.FormatTime(s.Event(to-1).T), "sentence", s.spoken(s.lastStepStart(to), to))
-	}
-	if to == from {
-		return texts.Get("spoken.end")
-	}
-	return s.spoken(from, to)
-}
-
-// lastStepStart returns the first event of the last step before event n that belongs to the story.
-func (s *Run) lastStepStart(n int) int {
-	if k := s.storyBefore(n) - 1; k >= 0 {
-		first, _ := s.Block(int(s.index.story[k].event))
-		return first
-	}
-	return n - 1
-}
-
-// spoken joins the last sentences of the story between two events.
-func (s *Run) spoken(from, to int) string {
-	begin, end := s.storyBefore(from), s.storyBefore(to)
-	begin = max(begin, end-spokenMax)
-	if begin >= end {
-		return s.Sentence(to - 1)
-	}
-	text := ""
-	for _, line := range s.index.story[begin:end] {
-		text = texts.Join(text, s.Sentence(int(line.event)))
-	}
-	return text
-}
-
 // LastAct describes the last fault, change of a setting or request up to a moment, with its time.
 func (s *Run) LastAct(until consensus.Time) string {
 	for _, line := range slices.Backward(s.index.story) {
 		e := s.Event(int(line.event))
-		if e.T > 0 && e.T <= until && (line.class == ClassFault || line.class == ClassSetting || e.Kind == trace.Invoke && e.Node.IsClient()) {
+		isAct := line.class == ClassFault || line.class == ClassSetting || e.Kind == trace.Invoke && e.Node.IsClient()
+		if isAct && e.T > 0 && e.T <= until {
 			return texts.Get("acts.last", "time", FormatSpan(e.T), "says", s.Sentence(int(line.event)))
 		}
 	}

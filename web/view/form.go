@@ -19,13 +19,13 @@ func ParseDial(d scenario.Dial, text string) (v int64, problem string) {
 	if err == nil {
 		return v, ""
 	}
-	i := d.Info()
-	if i == nil {
+	info := d.Info()
+	if info == nil {
 		return 0, texts.Get("form.no-dial")
 	}
 	label, _ := DialLabel(d)
-	args := []string{"what", label, "min", FormatDial(d, i.Min), "max", FormatDial(d, i.Max)}
-	switch i.Unit {
+	args := []string{"what", label, "min", FormatDial(d, info.Min), "max", FormatDial(d, info.Max)}
+	switch info.Unit {
 	case scenario.Share:
 		return 0, texts.Get("form.share-wrong", args...)
 	case scenario.Rate:
@@ -89,7 +89,13 @@ func ParamProblem(p *consensus.ParamInfo, text string) string {
 
 // isBlank reports whether a rune would end a word of a command, or cannot be seen in one.
 func isBlank(r rune) bool {
-	return r <= ' ' || r == 0x7f || r == 0xfffd || r == 0xa0 || r >= 0x2000 && r <= 0x200f || r == 0x2028 || r == 0x2029 || r == 0x3000 || r == 0xfeff
+	switch r {
+	case 0x7f, 0xa0, 0x3000: // delete, no-break space, ideographic space
+		return true
+	case 0x2028, 0x2029, 0xfeff, 0xfffd: // line and paragraph separator, byte order mark, replacement character
+		return true
+	}
+	return r <= ' ' || r >= 0x2000 && r <= 0x200f // control characters, and the spaces of general punctuation
 }
 
 // Field is a field of a form. While it is edited, it holds the typed text. Otherwise it shows the value at the
@@ -100,7 +106,7 @@ type Field struct {
 	Problem string // what is wrong with it, shown beside it
 }
 
-// Check sets the field of a checkbox.
+// Check stores the state of a checkbox as the text "on" or "".
 func (f *Field) Check(on bool) {
 	text := ""
 	if on {

@@ -26,15 +26,15 @@ func FormatTime(t consensus.Time) string { return FormatClock(t) + thinSpace + "
 // FormatClock is FormatTime without the unit, for columns.
 func FormatClock(t consensus.Time) string {
 	us := abs(int64(t)) / int64(consensus.Microsecond)
-	s := FormatInt(us/1000) + "." + itoa(1000 + us%1000)[1:]
+	s := FormatInt(us/1000) + "." + padded(us%1000, 1000)
 	if t < 0 {
 		return minus + s
 	}
 	return s
 }
 
-// FormatSpan writes a duration with a suitable unit and about three significant digits: "0", "250
-// ns", "12.5 µs", "150 ms", "1.25 s", "2 min 5 s".
+// FormatSpan writes a duration with a suitable unit and about three significant digits:
+// "0", "250 ns", "12.5 µs", "150 ms", "1.25 s", "2 min 5 s".
 func FormatSpan(d consensus.Duration) string {
 	v := abs(int64(d))
 	var s string
@@ -123,10 +123,14 @@ func decimal(v, unit int64) string {
 		digits = 2
 	}
 	scale := int64(math.Pow10(digits))
-	return strings.TrimSuffix(s+"."+strings.TrimRight(itoa(scale + rest*scale/unit)[1:], "0"), ".")
+	fraction := strings.TrimRight(padded(rest*scale/unit, scale), "0")
+	return strings.TrimSuffix(s+"."+fraction, ".")
 }
 
-// Label writes a name that an engine or a machine uses as a label: "Key" for "key".
+// padded writes v with leading zeros: "007" for a scale of 1000. The scale is a power of ten above v.
+func padded(v, scale int64) string { return itoa(scale + v)[1:] }
+
+// Label capitalizes a name of an engine or a machine for use as a label: "Key" for "key".
 func Label(name string) string {
 	if name == "" || name[0] < 'a' || name[0] > 'z' {
 		return name
@@ -144,4 +148,36 @@ func abs(v int64) int64 {
 // FormatMillis is FormatSpan, rounded down to milliseconds.
 func FormatMillis(d consensus.Duration) string {
 	return FormatSpan(d / consensus.Millisecond * consensus.Millisecond)
+}
+
+// quoteText puts quotation marks around a text that somebody wrote. It cuts the text to a number
+// of characters and makes control characters visible.
+func quoteText(text string, limit int) string {
+	n := 0
+	for i := range text {
+		if n++; n > limit {
+			text = text[:i] + "…"
+			break
+		}
+	}
+	for i := range len(text) {
+		if text[i] < ' ' || text[i] == 0x7f {
+			return strconv.Quote(text)
+		}
+	}
+	return "“" + text + "”"
+}
+
+// roundSpan rounds down to microseconds. Shorter times would only flicker.
+func roundSpan(d consensus.Duration) consensus.Duration {
+	return d / consensus.Microsecond * consensus.Microsecond
+}
+
+// formatLeft formats the time left to wait. From 2 ms on it rounds up to milliseconds, because more digits would
+// flicker.
+func formatLeft(d consensus.Duration) string {
+	if d >= 2*consensus.Millisecond {
+		return FormatSpan((d + consensus.Millisecond - 1) / consensus.Millisecond * consensus.Millisecond)
+	}
+	return FormatSpan(roundSpan(max(0, d)))
 }

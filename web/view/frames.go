@@ -9,7 +9,7 @@ import (
 const (
 	frameEvents = 8192
 	frameTexts  = 1024
-	frameBytes  = frame.SizeMax / 8 // of texts; the next text goes into another frame
+	frameBytes  = frame.SizeMax / 8 // after this many bytes of texts, the next text begins a new frame
 )
 
 // Trace returns the trace of the run. It must not be changed.

@@ -3,10 +3,8 @@ package view
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/trace"
 	"parley/web/texts"
 )
@@ -40,146 +38,207 @@ func (s *Run) Headline(at Cursor) string {
 	if s.protocol().IsByzantine() {
 		return s.byzantineHeadline(at, st)
 	}
-	return s.describeCluster(at, st)
+	return s.newCluster(at, st).headline()
 }
 
-// describeCluster is the headline of a run in which no promise is broken.
-func (s *Run) describeCluster(at Cursor, st *trace.State) string {
-	highest, leader := s.Leader(st)
-	q, leading := s.Quorums(st), st.Node(leader)
-	majority, enough := q.Lead, q.Elects
-	if leading != nil {
-		majority, enough = q.Decide, q.Decides
+// cluster holds the facts from which the headline of a run without broken promises is chosen.
+type cluster struct {
+	*Run
+	at      Cursor
+	state   *trace.State
+	quorums consensus.Quorums
+
+	leader    *trace.Node    // nil if no node leads
+	term      consensus.Term // the leader's term; without a leader, the highest term
+	canCommit bool           // the leader reaches a quorum
+	needed    int            // the size of the quorum that is needed now: to commit, or else to elect a leader
+
+	voters, up    consensus.NodeSet
+	candidates    consensus.NodeSet // see Run.seekers
+	candidateTerm consensus.Term
+	obstacle      string          // why no candidate can win; "" if one can
+	decided       consensus.Index // the highest commit index of all nodes
+
+	args []string // the placeholders that most headlines have
+}
+
+// newCluster collects the facts about the cluster at the cursor.
+func (s *Run) newCluster(at Cursor, st *trace.State) *cluster {
+	c := &cluster{Run: s, at: at, state: st, quorums: s.Quorums(st)}
+	term, leader := s.Leader(st)
+	c.term, c.leader, c.needed = term, st.Node(leader), c.quorums.Lead
+	if c.leader != nil {
+		c.canCommit, c.needed = s.canDecide(st, c.leader), c.quorums.Decide
 	}
-	counted := consensus.FirstNodes(len(st.Nodes))
+	c.voters = consensus.FirstNodes(len(st.Nodes))
 	if len(s.Protocol.Operations) > 0 {
-		counted = q.Voters()
+		c.voters = c.quorums.Voters()
 	}
-	up, running := nodesThat(st, func(n *trace.Node) bool { return n.Up }), nodesThat(st, Runs)
-	down, decided := counted.Minus(up).Len(), consensus.Index(0)
+	c.up = nodesThat(st, func(n *trace.Node) bool { return n.Up })
+	c.candidates, c.candidateTerm = s.seekers(st)
+	c.obstacle = s.whyNobodyWins(st, c.candidates)
 	for i := range st.Nodes {
-		decided = max(decided, st.Nodes[i].Commit)
+		c.decided = max(c.decided, st.Nodes[i].Commit)
 	}
-	seekers, term := s.seekers(st)
-	pollers := nodesThat(st, func(n *trace.Node) bool { return Runs(n) && s.Role(n.Role).Polls })
-	electable := s.electable(st)
-	winners := seekers.Intersect(electable)
-	why := s.whyNobodyWins(st, seekers)
-	succeeds := winners.Len() > 0 && term > highest && why == ""
-	decides := leading != nil && s.canDecide(st, leading)
-	if decides && !s.protocol().Leaderless && seekers.Len() > 0 && isOvertaken(st, leading, q) {
-		return cmp.Or(why, texts.Get("status.passed", "node", s.Name(leader), "termword", s.TermWord(), "term", s.TermText(highest), "names", s.Names(seekers), "newer", s.TermText(term)))
+
+	if c.leader == nil && c.candidates.Len() > 0 || c.proposersCompete() {
+		term = c.candidateTerm
 	}
-	if seekers.Len() == 0 || leading != nil && (!s.protocol().Leaderless || seekers.Len() < 2) {
-		term = highest
+	c.args = []string{
+		"node", s.Name(leader), "names", s.Names(c.candidates), "termword", s.TermWord(), "term", s.TermText(term),
+		"decided", FormatInt(int64(c.decided)), "down", itoa(int64(c.down())), "nodes", itoa(int64(c.voters.Len())),
+		"majority", itoa(int64(c.needed)),
 	}
-	args := []string{
-		"node", s.Name(leader), "names", s.Names(seekers), "termword", s.TermWord(), "term", s.TermText(term),
-		"decided", FormatInt(int64(decided)), "down", itoa(int64(down)), "nodes", itoa(int64(counted.Len())),
-		"majority", itoa(int64(majority)),
-	}
-	switch {
-	case s.isMajorityGone(st):
-		return texts.Get("status.gone")
-	case !enough(up) && q.Joint():
-		return texts.Get("status.no-majority-joint", args...)
-	case !enough(up):
-		return texts.Count(s.slotsKey("status.no-majority"), majority-up.Intersect(q.Among).Len(), args...)
-	case !enough(running):
-		paused := up.Minus(running).Intersect(counted)
-		return texts.Count("status.paused-majority", paused.Len(), "names", s.Names(paused))
-	case electable.Len() == 0 && !decides && s.Members(st) != consensus.Membership{Voters: st.Founders}:
-		return texts.Get("status.no-voter")
-	case electable.Len() == 0 && !decides:
-		return texts.Get("status.no-group", "majority", itoa(int64(q.Lead)), "nodes", itoa(int64(counted.Len())))
-	}
-	if several := s.describeLeaders(st, q); several != "" {
-		return several
-	}
-	quorum := "" // the end of the key of texts about a quorum that is not a majority
-	if majority != counted.Len()/2+1 && !q.Joint() {
-		quorum = "-quorum"
-	}
-	successor := ""
-	if succeeds {
-		successor = texts.Count("status.successor", winners.Len(), "names", s.Names(winners))
-	}
-	h := &s.protocol().Headlines
-	switch {
-	case s.Protocol.Leaderless && seekers.Len() > 1:
-		return s.fillHeadline("seeks-many", h.SeeksMany, args)
-	case leading != nil && !Runs(leading):
-		return texts.Join(texts.Get("status.paused", args...)+texts.Get("list.stop"), successor)
-	case leading != nil && !decides:
-		switch listeners := s.listeners(st, leader); {
-		case s.Protocol.Leaderless:
-			return texts.Get("status.proposer-alone", args...)
-		case succeeds:
-			return texts.Join(texts.Get("status.cut-off"+quorum, args...)+texts.Get("list.stop"), successor)
-		case running.Intersect(q.Voters()).Minus(listeners).Len() == 0 && !s.isOn(st, consensus.CuresStuckLeader):
-			return texts.Get("status.deaf-stays", args...)
-		case q.Decides(listeners):
-			return texts.Get("status.deaf", args...)
-		}
-		return texts.Get("status.leader-alone"+quorum, args...)
-	case leading != nil && s.stalledLeader(st, at.T) == leader && !s.WritesInBackground(st, leading):
-		return texts.Get("status.stalled", args...)
-	case leading != nil && q.Joint():
-		return texts.Join(s.fillHeadline("leads", h.Leads, args), texts.Get("status.joint"))
-	case leading != nil && down > 0:
-		return texts.Join(s.withDecided("leads", h.Leads, decided, args), texts.Count("status.down"+quorum, down, args...))
-	case leading != nil:
-		if deposed := s.describeDeposal(at, leader); deposed != "" {
-			return texts.Join(s.fillHeadline("leads", h.Leads, args), deposed)
-		}
-		return s.withDecided("leads", h.Leads, decided, args)
-	case why != "":
-		return why
-	case seekers.Len() == 1:
-		return s.fillHeadline("seeks-one", h.SeeksOne, args)
-	case s.splitVote(st, seekers, term):
-		return texts.Join(s.fillHeadline("seeks-many", h.SeeksMany, args), texts.Get("status.split-vote", "majority", itoa(int64(q.Lead))))
-	case seekers.Len() > 1:
-		return s.fillHeadline("seeks-many", h.SeeksMany, args)
-	case pollers.Len() > 0:
-		return cmp.Or(s.whyNobodyWins(st, pollers), texts.Count("status.polls", pollers.Len(), "names", s.Names(pollers)))
-	case s.LacksRoles():
-		return texts.Get("status.no-notes")
-	case highest == 0:
-		return s.fillHeadline("beginning", h.Beginning, args)
-	}
-	return s.withDecided("idle", h.Idle, decided, args)
+	return c
 }
 
-// isMajorityGone reports whether the machines that are left can never decide again.
-func (s *Run) isMajorityGone(st *trace.State) bool {
-	q, left := s.Quorums(st), consensus.FirstNodes(len(st.Nodes)).Minus(st.Removed)
-	_, leader := s.Leader(st)
-	return st.Removed.Len() > 0 && (!q.Decides(left) || leader == consensus.None && !q.Elects(left))
+// down returns the number of voters that are down.
+func (c *cluster) down() int { return c.voters.Minus(c.up).Len() }
+
+// proposersCompete reports whether several nodes propose, in an algorithm without lasting leaders.
+func (c *cluster) proposersCompete() bool { return c.Protocol.Leaderless && c.candidates.Len() > 1 }
+
+// quorumKey returns the key of a text, or of its variant for a quorum that is not a majority.
+func (c *cluster) quorumKey(key string) string {
+	if c.needed != c.voters.Len()/2+1 && !c.quorums.Joint() {
+		return key + "-quorum"
+	}
+	return key
+}
+
+// headline describes the most important fact about the cluster.
+func (c *cluster) headline() string {
+	if c.canCommit && !c.Protocol.Leaderless && c.candidates.Len() > 0 && isOvertaken(c.state, c.leader, c.quorums) {
+		return cmp.Or(c.obstacle, texts.Get("status.passed", "node", c.Name(c.leader.ID), "termword", c.TermWord(),
+			"term", c.TermText(c.term), "names", c.Names(c.candidates), "newer", c.TermText(c.candidateTerm)))
+	}
+	if text := cmp.Or(c.describeMissingQuorum(), c.describeLeaders(c.state, c.quorums)); text != "" {
+		return text
+	}
+	switch {
+	case c.proposersCompete():
+		return c.fillHeadline("seeks-many", c.Protocol.Headlines.SeeksMany, c.args)
+	case c.leader == nil:
+		return c.describeElection()
+	case !c.canCommit:
+		return c.describeBlockedLeader()
+	}
+	return c.describeLeader()
+}
+
+// describeMissingQuorum says why no quorum can form. It returns "" if one can.
+func (c *cluster) describeMissingQuorum() string {
+	q, running := c.quorums, nodesThat(c.state, Runs)
+	isQuorum := q.Elects
+	if c.leader != nil {
+		isQuorum = q.Decides
+	}
+	switch {
+	case c.isMajorityGone(c.state):
+		return texts.Get("status.gone")
+	case !isQuorum(c.up) && q.Joint():
+		return texts.Get("status.no-majority-joint", c.args...)
+	case !isQuorum(c.up):
+		return texts.Count(c.slotsKey("status.no-majority"), c.needed-c.up.Intersect(q.Among).Len(), c.args...)
+	case !isQuorum(running):
+		paused := c.up.Minus(running).Intersect(c.voters)
+		return texts.Count("status.paused-majority", paused.Len(), "names", c.Names(paused))
+	case c.canCommit || c.electable(c.state).Len() > 0:
+		return ""
+	case c.Members(c.state) != consensus.Membership{Voters: c.state.Founders}:
+		return texts.Get("status.no-voter")
+	}
+	return texts.Get("status.no-group", "majority", itoa(int64(q.Lead)), "nodes", itoa(int64(c.voters.Len())))
+}
+
+// describeElection is the headline of a cluster without a leader.
+func (c *cluster) describeElection() string {
+	h := &c.Protocol.Headlines
+	pollers := nodesThat(c.state, func(n *trace.Node) bool { return Runs(n) && c.Role(n.Role).Polls })
+	switch {
+	case c.obstacle != "":
+		return c.obstacle
+	case c.candidates.Len() == 1:
+		return c.fillHeadline("seeks-one", h.SeeksOne, c.args)
+	case c.isSplitVote(c.state, c.candidates, c.candidateTerm):
+		split := texts.Get("status.split-vote", "majority", itoa(int64(c.quorums.Lead)))
+		return texts.Join(c.fillHeadline("seeks-many", h.SeeksMany, c.args), split)
+	case c.candidates.Len() > 1:
+		return c.fillHeadline("seeks-many", h.SeeksMany, c.args)
+	case pollers.Len() > 0:
+		return cmp.Or(c.whyNobodyWins(c.state, pollers), texts.Count("status.polls", pollers.Len(), "names", c.Names(pollers)))
+	case c.LacksRoles():
+		return texts.Get("status.no-notes")
+	case c.term == 0:
+		return c.fillHeadline("beginning", h.Beginning, c.args)
+	}
+	return c.withDecided("idle", h.Idle, c.decided, c.args)
+}
+
+// describeBlockedLeader says why the leader cannot commit, and which nodes can replace it.
+func (c *cluster) describeBlockedLeader() string {
+	successor := ""
+	winners := c.candidates.Intersect(c.electable(c.state))
+	if winners.Len() > 0 && c.candidateTerm > c.term && c.obstacle == "" {
+		successor = texts.Count("status.successor", winners.Len(), "names", c.Names(winners))
+	}
+	listeners := c.listeners(c.state, c.leader.ID)
+	allListen := nodesThat(c.state, Runs).Intersect(c.quorums.Voters()).Minus(listeners).Len() == 0
+	switch {
+	case !Runs(c.leader):
+		return texts.Join(texts.Get("status.paused", c.args...)+texts.Get("list.stop"), successor)
+	case c.Protocol.Leaderless:
+		return texts.Get("status.proposer-alone", c.args...)
+	case successor != "":
+		return texts.Join(texts.Get(c.quorumKey("status.cut-off"), c.args...)+texts.Get("list.stop"), successor)
+	case allListen && !c.isOn(c.state, consensus.CuresStuckLeader):
+		return texts.Get("status.deaf-stays", c.args...)
+	case c.quorums.Decides(listeners):
+		return texts.Get("status.deaf", c.args...)
+	}
+	return texts.Get(c.quorumKey("status.leader-alone"), c.args...)
+}
+
+// describeLeader is the headline of a cluster whose leader reaches a quorum.
+func (c *cluster) describeLeader() string {
+	leads := c.Protocol.Headlines.Leads
+	switch {
+	case c.stalledLeader(c.state, c.at.T) == c.leader.ID && !c.WritesInBackground(c.state, c.leader):
+		return texts.Get("status.stalled", c.args...)
+	case c.quorums.Joint():
+		return texts.Join(c.fillHeadline("leads", leads, c.args), texts.Get("status.joint"))
+	case c.down() > 0:
+		down := texts.Count(c.quorumKey("status.down"), c.down(), c.args...)
+		return texts.Join(c.withDecided("leads", leads, c.decided, c.args), down)
+	}
+	if deposed := c.describeDeposal(c.at, c.leader.ID); deposed != "" {
+		return texts.Join(c.fillHeadline("leads", leads, c.args), deposed)
+	}
+	return c.withDecided("leads", leads, c.decided, c.args)
 }
 
 // describeLeaders says which of several leaders can commit. It returns "" when there are not several, and
 // for algorithms in which several nodes may propose.
 func (s *Run) describeLeaders(st *trace.State, q consensus.Quorums) string {
-	var all []*trace.Node
+	var leaders []*trace.Node
 	for i := range st.Nodes {
 		if n := &st.Nodes[i]; n.Up && s.Role(n.Role).Leads {
-			all = append(all, n)
+			leaders = append(leaders, n)
 		}
 	}
-	if len(all) < 2 || s.protocol().Leaderless {
+	if len(leaders) < 2 || s.protocol().Leaderless {
 		return ""
 	}
-	slices.SortStableFunc(all, func(a, b *trace.Node) int { return cmp.Compare(a.Term, b.Term) })
+	slices.SortStableFunc(leaders, func(a, b *trace.Node) int { return cmp.Compare(a.Term, b.Term) })
 	if q.Lead+q.Decide <= q.Among.Len() { // the quorums need not overlap, so two leaders can both commit
 		var set consensus.NodeSet
-		for _, n := range all {
+		for _, n := range leaders {
 			set.Add(n.ID)
 		}
 		return texts.Get("status.split-brain", "names", s.Names(set))
 	}
-	each := ""
-	for i, n := range all {
+	clauses := ""
+	for i, n := range leaders {
 		key := "status.outdated"
 		switch {
 		case !Runs(n):
@@ -188,19 +247,21 @@ func (s *Run) describeLeaders(st *trace.State, q consensus.Quorums) string {
 			key = "status.cut-off"
 		case !s.canDecide(st, n):
 			key = "status.cut-off-quorum"
-		case i == len(all)-1:
+		case i == len(leaders)-1:
 			key = s.slotsKey("status.can-commit")
 		}
-		one := texts.Get(key, "node", s.Name(n.ID), "termword", s.TermWord(), "term", s.TermText(n.Term), "majority", itoa(int64(q.Decide)))
-		if each = texts.Clauses(each, one); i == 0 {
-			each = one
+		clause := texts.Get(key, "node", s.Name(n.ID), "termword", s.TermWord(), "term", s.TermText(n.Term), "majority", itoa(int64(q.Decide)))
+		if i == 0 {
+			clauses = clause
+		} else {
+			clauses = texts.Clauses(clauses, clause)
 		}
 	}
 	key := "status.leaders"
-	if len(all) == 2 {
+	if len(leaders) == 2 {
 		key = "status.two-leaders"
 	}
-	return texts.Get(key, "n", itoa(int64(len(all))), "each", each)
+	return texts.Get(key, "n", itoa(int64(len(leaders))), "each", clauses)
 }
 
 // slotsKey returns the key of a text, or of its variant for logs that consist of slots.
@@ -234,96 +295,19 @@ func (s *Run) fillHeadline(name, headline string, args []string) string {
 // ballot belongs to one node, so then all of them count. In algorithms without lasting leaders,
 // nodes that propose count too.
 func (s *Run) seekers(st *trace.State) (set consensus.NodeSet, term consensus.Term) {
-	together := s.Protocol.TermNodes != 0
+	hasBallots := s.Protocol.TermNodes != 0
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
 		role := s.Role(n.Role)
 		seeks := role.Seeks && !role.Leads && !role.Polls || s.Protocol.Leaderless && (role.Seeks || role.Leads)
-		if !Runs(n) || !seeks || n.Term < term && !together {
+		if !Runs(n) || !seeks || n.Term < term && !hasBallots {
 			continue
 		}
-		if n.Term > term && !together {
+		if n.Term > term && !hasBallots {
 			set = consensus.NodeSet{}
 		}
 		term = max(term, n.Term)
 		set.Add(n.ID)
 	}
 	return set, term
-}
-
-// Violations returns the violations up to the cursor, at most limit, the latest first. It leaves out those that only
-// name a liar.
-func (s *Run) Violations(at Cursor, limit int) []Breach {
-	var all []Breach
-	events := s.index.marks[MarkViolation]
-	for k := len(events) - 1; k >= 0 && len(all) < limit; k-- {
-		i := int(events[k])
-		e := s.Event(i)
-		if i >= at.Events || s.blames(e) {
-			continue
-		}
-		name, _, text := s.violation(e)
-		b := Breach{Event: i, T: e.T, Name: name, Text: text}
-		if trap, ok := s.LastTrap(i, e.Node); ok && trap.T == e.T {
-			b.Trap = trap
-		}
-		p := s.protocol()
-		if int(e.Sub) < len(p.Invariants) && strings.Contains(p.Invariants[e.Sub].Broken, p.IndexWord+" {a}") {
-			b.Index, b.Nodes = consensus.Index(e.A), [2]consensus.NodeID{e.Node, e.Peer}
-		}
-		all = append(all, b)
-	}
-	return all
-}
-
-// AlarmingBreach returns the last violation up to the cursor, and whether it deserves an alarm. It does not if the
-// algorithm never promised that invariant and no fault or request came before. For example, two nodes may take over
-// at the start. In a room with own engines, a trap no longer counts when its node is up again.
-func (s *Run) AlarmingBreach(at Cursor) (b Breach, ok bool) {
-	last := s.Violations(at, 1)
-	for len(last) > 0 && last[0].Trap.Headline != "" && s.Setup.File == scenario.FilesInTabs && s.isUp(at, s.Event(last[0].Event).Node) {
-		last = s.Violations(s.At(last[0].Event), 1)
-	}
-	if len(last) == 0 {
-		return b, false
-	}
-	b = last[0]
-	all, which := s.protocol().Invariants, int(s.Event(b.Event).Sub)
-	allowed := which < len(all) && all[which].Unpromised
-	asked := len(s.index.ops) > 0 && int(s.index.ops[0].invoked) < b.Event
-	return b, !allowed || asked || countBefore(s.index.marks[MarkFault], b.Event) > 0
-}
-
-func (s *Run) isUp(at Cursor, id consensus.NodeID) bool {
-	n := s.State(at.Events).Node(id)
-	return n != nil && n.Up
-}
-
-// Broken returns the first broken promise in the known part of the run: a violated invariant, or an answer that is
-// not linearizable.
-func (s *Run) Broken() (b Breach, ok bool) {
-	if events := s.index.marks[MarkViolation]; len(events) > 0 {
-		for _, first := range s.Violations(s.At(int(events[0])+1), 1) {
-			b, ok = first, true
-		}
-	}
-	if anomalies := s.judgement.Anomalies; len(anomalies) > 0 && (!ok || int(anomalies[0].Answer) < b.Event) {
-		i := int(anomalies[0].Answer)
-		b, ok = Breach{Event: i, T: s.Event(i).T, Name: texts.Get("seen.promise"), Text: s.describeWrongAnswer(anomalies[0])}, true
-	}
-	return b, ok
-}
-
-// Breach is a violation of an invariant.
-type Breach struct {
-	Event int
-	T     consensus.Time
-	Name  string // "Election Safety"
-	Text  string // what happened
-	Trap  Trap   // empty unless an own engine has crashed
-
-	// Index and Nodes say where two logs contradict each other. Index is 0 if the invariant is not about a position
-	// in the log.
-	Index consensus.Index
-	Nodes [2]consensus.NodeID
 }

@@ -47,15 +47,15 @@ func FilterWords(rows []LexiconRow, text string) []LexiconRow {
 	if text == "" {
 		return rows
 	}
-	sentence := strings.Contains(text, " ")
+	isSentence := strings.Contains(text, " ")
+	appears := func(w LexiconWord) bool { return !w.None && strings.Contains(text, stem(w.Name)) }
 	var inWord, inExplanation []LexiconRow
 	for _, r := range rows {
 		names, description := r.Concept, ""
 		for _, w := range r.Words {
 			names, description = names+"\n"+w.Name, description+"\n"+w.Description
 		}
-		if sentence && slices.ContainsFunc(r.Words, func(w LexiconWord) bool { return !w.None && strings.Contains(text, stem(w.Name)) }) ||
-			strings.Contains(strings.ToLower(names), text) {
+		if strings.Contains(strings.ToLower(names), text) || isSentence && slices.ContainsFunc(r.Words, appears) {
 			inWord = append(inWord, r)
 		} else if strings.Contains(strings.ToLower(description), text) {
 			inExplanation = append(inExplanation, r)
@@ -72,6 +72,7 @@ func stem(word string) string {
 	return strings.ToLower(word)
 }
 
+// lexiconWord returns an algorithm's word for a concept.
 func lexiconWord(p *consensus.Protocol, concept string) LexiconWord {
 	w := LexiconWord{Name: texts.Get("lexicon.none"), None: true}
 	for i := range p.Words {

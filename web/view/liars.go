@@ -12,12 +12,12 @@ import (
 
 // liarIndex has the events about liars, as a part of index.
 type liarIndex struct {
-	changes  []uint32 // the Liar events
-	evidence []uint32 // the events with which an honest node got proof of a lie
-	rule     consensus.RuleID
+	changes  []uint32         // the Liar events
+	evidence []uint32         // the events with which an honest node got proof of a lie
+	rule     consensus.RuleID // the rule that fires when a node gets such a proof; 0: the algorithm has none
 }
 
-// add takes the next event, and the state after it.
+// add indexes event i. after is the state that includes the event.
 func (x *liarIndex) add(i int, e *trace.Event, after *trace.State) {
 	switch n := after.Node(e.Node); {
 	case n == nil:
@@ -29,23 +29,13 @@ func (x *liarIndex) add(i int, e *trace.Event, after *trace.State) {
 }
 
 // Liars returns the nodes that lie in a state.
-func Liars(st *trace.State) (set consensus.NodeSet) {
-	for i := range st.Nodes {
-		if n := &st.Nodes[i]; n.Lies != nil {
-			set.Add(n.ID)
-		}
-	}
-	return set
+func Liars(st *trace.State) consensus.NodeSet {
+	return nodesThat(st, func(n *trace.Node) bool { return n.Lies != nil })
 }
 
 // Audience returns the other nodes to which a node tells a lie.
-func Audience(st *trace.State, n *trace.Node, lie consensus.Lie) (set consensus.NodeSet) {
-	for i := range st.Nodes {
-		if id := st.Nodes[i].ID; id != n.ID && n.Lies.To(id) == lie {
-			set.Add(id)
-		}
-	}
-	return set
+func Audience(st *trace.State, liar *trace.Node, lie consensus.Lie) consensus.NodeSet {
+	return nodesThat(st, func(n *trace.Node) bool { return n.ID != liar.ID && liar.Lies.To(n.ID) == lie })
 }
 
 // Guilty returns the nodes whose lies are proven at the cursor: by the evidence of an honest node, or by the messages
@@ -73,7 +63,7 @@ func (s *Run) blames(e *trace.Event) bool {
 }
 
 // LieTitle returns what a lie is called, and what a liar then does in this algorithm.
-func (s *Run) LieTitle(lie consensus.Lie) (title, says string) {
+func (s *Run) LieTitle(lie consensus.Lie) (title, description string) {
 	if info := s.protocol().LieInfo(lie); info != nil {
 		return texts.Say(info.Title), texts.Say(info.Description)
 	}
@@ -88,7 +78,7 @@ func (s *Run) IsForged(c trace.Cell) bool {
 	return len(s.index.liars.changes) > 0 && c.Hash == uint32(consensus.Hash(consensus.Forge([]byte(s.Command(c.Client, c.Seq)))))
 }
 
-// CellCommand returns the command that an entry really has, "" if it has none or that is not known.
+// CellCommand returns the command of an entry, including a liar's changes. It returns "" if the command is not known.
 func (s *Run) CellCommand(c trace.Cell) string {
 	command := s.Command(c.Client, c.Seq)
 	if s.IsForged(c) {
@@ -120,8 +110,8 @@ func (s *Run) liarSentence(e *trace.Event) string {
 	if lie == consensus.Honest {
 		return texts.Get("event.honest", "node", s.Name(e.Node), "names", audience)
 	}
-	_, says := s.LieTitle(lie)
-	return texts.Join(texts.Get("event.liar", "node", s.Name(e.Node), "names", audience), says)
+	_, description := s.LieTitle(lie)
+	return texts.Join(texts.Get("event.liar", "node", s.Name(e.Node), "names", audience), description)
 }
 
 // lieSentence describes the message of event i, which is a lie, and says who would have to believe it.
@@ -133,13 +123,13 @@ func (s *Run) lieSentence(i int, e *trace.Event) string {
 	case !s.Protocol.IsByzantine():
 		return texts.Join(text, texts.Get("lie.believed", args...))
 	case lie == consensus.TwoFaced && e.Flags&consensus.FlagPayload != 0:
-		return texts.Join(text, s.whoIsNeeded(i, e.Node))
+		return texts.Join(text, s.describeMissingVotes(i, e.Node))
 	}
 	return text
 }
 
-// whoIsNeeded names the honest nodes that a two-faced proposer lacks at event i, to have both of its blocks decided.
-func (s *Run) whoIsNeeded(i int, liar consensus.NodeID) string {
+// describeMissingVotes says how many more honest votes a two-faced proposer needs at event i to get both of its blocks decided.
+func (s *Run) describeMissingVotes(i int, liar consensus.NodeID) string {
 	st := trace.NewState(len(s.head.Nodes), 0)
 	changes := s.index.liars.changes
 	for _, change := range changes[:countBefore(changes, i)] {
@@ -205,8 +195,8 @@ func (s *Run) guiltySentence(at Cursor) string {
 	return ""
 }
 
-// Heard returns what a node has heard since the last command of a client. For each node it lists the values that this
-// one has proposed, and those that it has voted for.
+// Heard returns what a node has received since the last command of a client. The result has two texts for each sender:
+// the values that it proposed, and the values that it voted for.
 func (s *Run) Heard(at Cursor, id consensus.NodeID) [][2]string {
 	holds, _ := s.protocol().Rule(s.protocol().Byzantine.Holds)
 	values := make([][2][]string, s.Setup.Nodes)

@@ -9,14 +9,17 @@ import (
 	"parley/web/texts"
 )
 
+// ruleSetSize is the highest rule number that a consensus.RuleSet can hold.
+const ruleSetSize = 64
+
 // trackMechanisms notes added machines, rules that fire, and events that put a promise at risk.
 func (x *index) trackMechanisms(s *Run, i int, e *trace.Event) {
 	switch {
 	case e.Kind == trace.Added && len(s.head.Nodes) > len(s.checkpoints[0].Nodes)+len(x.added):
 		x.added = append(x.added, uint32(i))
-	case e.Kind == trace.Rule && e.Rule > 0 && e.Rule <= 64:
+	case e.Kind == trace.Rule && e.Rule > 0 && e.Rule <= ruleSetSize:
 		x.fired = x.fired.With(e.Rule)
-	case e.Kind == trace.TimerFire && e.ID > 0:
+	case e.Kind == trace.TimerFire && e.ID > 0: // an action made the timer expire early
 		if _, leader := s.Leader(s.head); leader != consensus.None { // without a leader there is no lease to break
 			x.risks = append(x.risks, uint32(i))
 		}
@@ -43,10 +46,11 @@ func (x *index) repeatsAttempt(s *Run) bool {
 		if r := s.rule(e.Rule); e.Kind != trace.Rule || r == nil || r.Option == "" {
 			return false
 		}
-		a, members, peer := attempt{rule: e.Rule, outcome: e.Sub, node: e.Node, peer: e.Peer, term: e.Term}, s.Members(s.head), s.head.Node(e.Peer)
+		members, peer := s.Members(s.head), s.head.Node(e.Peer)
 		if members.All().Has(e.Node) && (peer == nil || members.All().Has(e.Peer)) {
 			return false
 		}
+		a := attempt{rule: e.Rule, outcome: e.Sub, node: e.Node, peer: e.Peer, term: e.Term}
 		if peer != nil {
 			a.peerTerm = peer.Term
 		}
@@ -56,12 +60,7 @@ func (x *index) repeatsAttempt(s *Run) bool {
 	return repeats
 }
 
-// isOn reports whether the algorithm has an option with a purpose, and that option is on.
-func (s *Run) isOn(st *trace.State, purpose consensus.Purpose) bool {
-	return s.Option(st, s.Protocol.OptionFor(purpose)) != 0
-}
-
-// WritesInBackground reports whether a node goes on while its disk writes.
+// WritesInBackground reports whether a node handles input while its disk writes.
 func (s *Run) WritesInBackground(st *trace.State, n *trace.Node) bool {
 	return s.Role(n.Role).Leads && s.isOn(st, consensus.CuresSlowDisk)
 }
@@ -103,97 +102,4 @@ func (s *Run) InUse(st *trace.State, id consensus.RuleID) bool {
 		return o.Option == r.Option && (r.Option != "" || o.Operation == r.Operation)
 	})
 	return s.index.fired.Has(consensus.RuleID(first + 1))
-}
-
-// OptionNamed returns the place of an option in the protocol's table, or -1.
-func (s *Run) OptionNamed(name string) int {
-	return slices.IndexFunc(s.Protocol.Options, func(o consensus.OptionInfo) bool { return o.Name == name })
-}
-
-// LostPromise is a promise that the algorithm no longer makes, although it may not be broken yet.
-type LostPromise struct{ Label, Why string }
-
-// LostPromises returns what the algorithm no longer promises at a moment because of faults, operations and options.
-func (s *Run) LostPromises(at Cursor) (all []LostPromise) {
-	st, risks := s.State(at.Events), s.index.risks[:countBefore(s.index.risks, at.Events)]
-	if st.Wiped.Len() > 0 {
-		all = append(all, LostPromise{texts.Get("promise.all"), texts.Get("promise.wiped", "names", s.Names(st.Wiped))})
-	}
-	for _, i := range risks {
-		if e := s.Event(int(i)); e.Kind == trace.Operate && int(e.Sub) < len(s.Protocol.Operations) && s.Protocol.Operations[e.Sub].Unsafe {
-			all = append(all, LostPromise{texts.Get("promise.all"), texts.Get("promise.forced", "operation", s.describeOperations(s.Text(e.D)))})
-			break
-		}
-	}
-	for i := range s.Protocol.Options {
-		o := &s.Protocol.Options[i]
-		invariant := s.invariant(o.Breaks)
-		if invariant == nil || s.Option(st, i) == 0 {
-			continue
-		}
-		key, node := "promise.option", consensus.None
-		if o.NeedsClocks {
-			if key, node = s.wrongClock(st, risks); key == "" {
-				continue
-			}
-		}
-		args := []string{"name", texts.Say(invariant.Name), "option", texts.Say(o.Label), "node", s.Name(node)}
-		all = append(all, LostPromise{texts.Get("promise.one", args...), texts.Get(key, args...)})
-	}
-	return all
-}
-
-// wrongClock finds the first event at which a clock jumps or drifts too much, or a timer expires early. It returns
-// the key of a text about it, or "".
-func (s *Run) wrongClock(st *trace.State, events []uint32) (key string, node consensus.NodeID) {
-	bound := s.Option(st, s.Protocol.OptionFor(consensus.BoundsDrift)) * scenario.Million / 100
-	var offsets [consensus.NodesMax + 1]int64 // of each clock at its last event
-	var drifts [consensus.NodesMax + 1]bool
-	for _, i := range events {
-		switch e := s.Event(int(i)); {
-		case e.Kind == trace.TimerFire:
-			return "promise.timer", e.Node
-		case e.Kind == trace.Clock && e.Node.IsNode():
-			offset, drift := trace.Wide(e.A, e.B), int64(int32(e.C))
-			if max(drift, -drift) > bound {
-				return "promise.drift", e.Node
-			}
-			if e.T > 0 && (offset != offsets[e.Node] || drifts[e.Node]) { // setting a clock takes back what it has drifted
-				return "promise.jump", e.Node
-			}
-			offsets[e.Node], drifts[e.Node] = offset, drift != 0
-		}
-	}
-	return "", consensus.None
-}
-
-// Options returns the values of all options at a state.
-func (s *Run) Options(st *trace.State) []int64 {
-	values := make([]int64, len(s.Protocol.Options))
-	for i := range values {
-		values[i] = s.Option(st, i)
-	}
-	return values
-}
-
-// OptionsWith returns the values of all options after one of them is set. A kind of read replaces the other kinds.
-func (s *Run) OptionsWith(st *trace.State, option int, value int64) []int64 {
-	values, table := s.Options(st), s.Protocol.Options
-	for i := range values {
-		if table[i].Purpose == consensus.ChoosesReads && table[option].Purpose == consensus.ChoosesReads {
-			values[i] = 0
-		}
-	}
-	values[option] = value
-	return values
-}
-
-// OptionChanges returns the actions that give the options these values.
-func (s *Run) OptionChanges(st *trace.State, values []int64) (all []scenario.Action) {
-	for i, v := range values {
-		if v != s.Option(st, i) {
-			all = append(all, scenario.Action{Kind: scenario.SetOption, Text: s.Protocol.Options[i].Name, Value: v})
-		}
-	}
-	return all
 }

@@ -4,13 +4,12 @@ import (
 	"cmp"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/trace"
 	"parley/web/texts"
 )
 
-// text returns a text of the page. For a log that consists of slots there may be another text
-// under the key with "slots." in front, and for an algorithm that tolerates liars with "blocks.".
+// text returns a text of the page, in the variant for the algorithm if there is one. The key of a variant begins with
+// "slots." for logs that consist of slots, and with "blocks." for algorithms that tolerate liars.
 func (s *Run) text(key string, args ...string) string {
 	if s.protocol().Slots {
 		return texts.Or("slots."+key, texts.Get(key), args...)
@@ -51,9 +50,9 @@ func (s *Run) TimerDescription(timer uint8) string {
 	return texts.Say(s.Protocol.Timers[timer].Description)
 }
 
-// Symbol says what a symbol on the scene is: in a few words for a label beside it, and in a
-// sentence. args are the names and values of the placeholders.
-func (s *Run) Symbol(name string, args ...string) (label, says string) {
+// Symbol returns a short label for a symbol of the scene, and a sentence that explains it. args are the names and values
+// of the placeholders.
+func (s *Run) Symbol(name string, args ...string) (label, description string) {
 	return s.text("symbol."+name, args...), s.text("symbol."+name+".says", args...)
 }
 
@@ -112,15 +111,6 @@ func (s *Run) RuleName(id consensus.RuleID) string {
 	return texts.Say(r.Title)
 }
 
-// LeaderSentence says that a node leads a term, or proposes with a ballot.
-func (s *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) string {
-	args := []string{"node", s.Name(node), "termword", s.TermWord(), "term", s.TermText(term)}
-	if s.Protocol.Leaderless {
-		return texts.Get("status.proposes", args...)
-	}
-	return s.fillHeadline("leads", s.protocol().Headlines.Leads, args)
-}
-
 // RuleDescription returns what a rule demands.
 func (s *Run) RuleDescription(id consensus.RuleID) string {
 	r := s.rule(id)
@@ -128,17 +118,6 @@ func (s *Run) RuleDescription(id consensus.RuleID) string {
 		return ""
 	}
 	return texts.Say(r.Description)
-}
-
-// ruleSentence returns the sentence of a Rule event.
-func (s *Run) ruleSentence(e *trace.Event) string {
-	r := s.rule(e.Rule)
-	if r == nil || int(e.Sub) >= len(r.Sentences) {
-		return texts.Get("event.rule", "node", s.Name(e.Node), "n", itoa(int64(e.Rule)))
-	}
-	values := e.Telling(s.Protocol)
-	values.Entry = s.EntryText(e.Peer, e.B)
-	return consensus.Tell(texts.Say(r.Sentences[e.Sub]), values)
 }
 
 // violation returns the name of the invariant that a Violation event is about, its place in the
@@ -171,75 +150,10 @@ func (s *Run) invariant(id string) *consensus.Invariant {
 	return nil
 }
 
-// OptionLabel returns the label and the explanation of an engine's option.
-func (s *Run) OptionLabel(i int) (label, says string) {
-	if i < 0 || i >= len(s.Protocol.Options) {
-		return texts.Get("option.unknown", "n", itoa(int64(i))), ""
-	}
-	o := &s.Protocol.Options[i]
-	return texts.Say(o.Label), texts.Say(o.Description)
-}
-
-// FormatOption writes the value of an engine's option with its unit.
-func (s *Run) FormatOption(i int, v int64) string {
-	if i < 0 || i >= len(s.Protocol.Options) {
-		return FormatInt(v)
-	}
-	switch s.Protocol.Options[i].Unit {
-	case "ms":
-		return FormatSpan(consensus.Duration(v))
-	case "on":
-		if v != 0 {
-			return texts.Get("word.on")
-		}
-		return texts.Get("word.off")
-	case "node":
-		if v == 0 {
-			return texts.Get("word.none")
-		}
-		return s.Name(consensus.NodeID(v))
-	case "":
-		return FormatInt(v)
-	}
-	return FormatInt(v) + thinSpace + s.Protocol.Options[i].Unit
-}
-
-// DialLabel returns the label and the explanation of a dial.
-func DialLabel(d scenario.Dial) (label, says string) {
-	i := d.Info()
-	if i == nil {
-		return texts.Get("dial.unknown", "n", itoa(int64(d))), ""
-	}
-	return texts.Get("dial." + i.Name), texts.Say(i.Description)
-}
-
-// FormatDial writes the value of a dial with its unit.
-func FormatDial(d scenario.Dial, v int64) string {
-	i := d.Info()
-	if i == nil {
-		return FormatInt(v)
-	}
-	switch i.Unit {
-	case scenario.Span:
-		return FormatSpan(consensus.Duration(v))
-	case scenario.Share:
-		return FormatShare(v)
-	case scenario.Rate:
-		if v == 0 {
-			return texts.Get("word.none")
-		}
-		return decimal(v, 1000) + thinSpace + texts.Get("unit.per-second")
-	case scenario.Speed:
-		return decimal(v, 1000) + thinSpace + "Mbit/s"
-	case scenario.Choice:
-		return texts.Get("choice." + scenario.FormatDial(d, v))
-	}
-	return FormatInt(v)
-}
-
 // Members lists nodes in words: "N1, N2 and N3".
 func Members(set consensus.NodeSet) string { return List(namesOf(set, consensus.NodeID.String)) }
 
+// namesOf returns the names of the nodes in a set, in ascending order of the nodes.
 func namesOf(set consensus.NodeSet, name func(consensus.NodeID) string) (names []string) {
 	for _, id := range set.Members() {
 		names = append(names, name(id))
@@ -247,7 +161,7 @@ func namesOf(set consensus.NodeSet, name func(consensus.NodeID) string) (names [
 	return names
 }
 
-// List joins names in words.
+// List joins names as a sentence does: "a, b and c". It returns "nobody" for an empty list.
 func List(names []string) string {
 	switch n := len(names); n {
 	case 0:
@@ -284,3 +198,22 @@ func (s *Run) causeOfMany(c trace.Cause) string {
 	}
 	return s.CauseText(c, consensus.None)
 }
+
+// Role returns what the protocol says about a role; the zero value for an unknown one.
+func (s *Run) Role(role uint8) consensus.RoleInfo {
+	if p := s.protocol(); int(role) < len(p.Roles) {
+		return p.Roles[role]
+	}
+	return consensus.RoleInfo{}
+}
+
+// Name returns the name of a node, of a client, or of the service: "N1", "the storage".
+func (s *Run) Name(id consensus.NodeID) string {
+	if id == consensus.Service {
+		return texts.Get("service.the", "service", s.ServiceName())
+	}
+	return cmp.Or(s.realName(id), id.String())
+}
+
+// Names lists nodes in words: "N1, N2 and N3".
+func (s *Run) Names(set consensus.NodeSet) string { return List(namesOf(set, s.Name)) }

@@ -16,6 +16,9 @@ type op struct {
 	client  consensus.NodeID
 }
 
+// endsBefore reports whether the request is answered or given up within the first n events.
+func (o *op) endsBefore(n int) bool { return o.ended != 0 && int(o.ended) <= n }
+
 // trackRequest records when the requests of clients begin and end.
 func (x *index) trackRequest(i int, e *trace.Event) {
 	if e.Node == consensus.Clock && e.Kind == trace.Invoke {
@@ -47,7 +50,7 @@ func (x *index) trackRequest(i int, e *trace.Event) {
 	}
 }
 
-// isRefusal reports whether an event ends a request that a real system has refused for good.
+// isRefusal reports whether an event ends a request that a real system has definitely refused.
 func isRefusal(e *trace.Event) bool { return e.Kind == trace.GiveUp && e.A == 0 }
 
 // requestsOf returns a client's requests as indexes into ops.
@@ -58,8 +61,8 @@ func (x *index) requestsOf(client consensus.NodeID) []uint32 {
 	return x.byClient[client-consensus.ClientFirst]
 }
 
-// current returns the last request of a client; nil when there is none.
-func (x *index) current(client consensus.NodeID) *op {
+// lastRequest returns the last request of a client; nil when there is none.
+func (x *index) lastRequest(client consensus.NodeID) *op {
 	requests := x.requestsOf(client)
 	if len(requests) == 0 {
 		return nil
@@ -96,7 +99,8 @@ func (s *Run) Command(client consensus.NodeID, seq uint32) string {
 	o := s.index.operation(client, seq)
 	if o == nil && client.IsClient() {
 		requests := s.index.serviceWrites[client-consensus.ClientFirst]
-		if i := sort.Search(len(requests), func(i int) bool { return s.Event(int(requests[i])).B >= seq }); i < len(requests) && s.Event(int(requests[i])).B == seq {
+		i := sort.Search(len(requests), func(i int) bool { return s.Event(int(requests[i])).B >= seq })
+		if i < len(requests) && s.Event(int(requests[i])).B == seq {
 			return s.Text(s.Event(int(requests[i])).D)
 		}
 	}
@@ -123,13 +127,13 @@ type Operation struct {
 	Seq      uint32
 	Command  string
 	State    OpState
-	Word     string         // the state, in words
-	Result   string         // the answer
-	Since    consensus.Time // when the client first sent it
-	Duration consensus.Duration
-	Latency  string // Duration as text: until the end, or so far
-	Invoked  int    // event
-	Ended    int    // event; -1: not yet
+	Word     string             // the state, in words
+	Result   string             // the answer
+	Since    consensus.Time     // when the client first sent it
+	Duration consensus.Duration // until its end, or until the cursor
+	Latency  string             // Duration as text
+	Invoked  int                // the number of its first event
+	Ended    int                // the number of its last event; -1 while the client waits
 }
 
 // Operations returns the last operations before the cursor, at most limit, with their states at
@@ -140,32 +144,32 @@ func (s *Run) Operations(at Cursor, limit int) []Operation {
 	begin := max(0, end-max(0, limit))
 	rows := make([]Operation, 0, end-begin)
 	for _, o := range ops[begin:end] {
-		rows = append(rows, s.operation(o, at))
+		rows = append(rows, s.describeRequest(o, at))
 	}
 	return rows
 }
 
-// operation describes a request as it is at the cursor.
-func (s *Run) operation(o op, at Cursor) Operation {
+// describeRequest describes a request as it is at the cursor.
+func (s *Run) describeRequest(o op, at Cursor) Operation {
 	e := s.Event(int(o.invoked))
-	r := Operation{
+	row := Operation{
 		Client: o.client, Seq: o.seq, Command: s.Text(e.D), Since: e.T,
 		Invoked: int(o.invoked), Ended: -1, Duration: at.T - e.T,
 	}
-	if o.ended != 0 && int(o.ended) <= at.Events {
+	if o.endsBefore(at.Events) {
 		end := s.Event(int(o.ended) - 1)
-		r.Ended, r.Duration = int(o.ended)-1, end.T-e.T
-		r.State = OpUnknown
+		row.Ended, row.Duration = int(o.ended)-1, end.T-e.T
+		row.State = OpUnknown
 		if end.Kind == trace.Answer {
-			r.State, r.Result = OpDone, texts.Answer(s.Text(end.D))
+			row.State, row.Result = OpDone, texts.Answer(s.Text(end.D))
 		} else if isRefusal(end) {
-			r.State, r.Result = OpRefused, s.Text(end.D)
+			row.State, row.Result = OpRefused, s.Text(end.D)
 		}
 	}
-	r.Word = texts.Get([...]string{"op.waiting", "op.done", "op.unknown", "op.refused"}[r.State])
-	if r.State == OpRefused && r.Result != "" {
-		r.Word = texts.Get("op.refused-why", "why", r.Result)
+	row.Word = texts.Get([...]string{"op.waiting", "op.done", "op.unknown", "op.refused"}[row.State])
+	if row.State == OpRefused && row.Result != "" {
+		row.Word = texts.Get("op.refused-why", "why", row.Result)
 	}
-	r.Latency = FormatSpan(roundSpan(r.Duration))
-	return r
+	row.Latency = FormatSpan(roundSpan(row.Duration))
+	return row
 }

@@ -12,7 +12,7 @@ const (
 	dotSize               = 5
 )
 
-// Plot is a distribution: a dot for each run, at its time from left to right. Dots of similar times are
+// Plot is a dot plot of outages. Each run is a dot, and longer outages are further right. Dots of similar outages are
 // piled up.
 type Plot struct {
 	Dots           []Dot              // by seed; Y is 0 for a run without a value
@@ -41,9 +41,9 @@ func NewPlot(all []Outage, shortest, longest consensus.Duration) Plot {
 		times = append(times, t)
 		pile := place(t) / dotSize
 		piles[pile]++
-		p.Dots[i] = Dot{pile*dotSize + dotSize/2, piles[pile]}
+		p.Dots[i] = Dot{pile*dotSize + dotSize/2, piles[pile]} // Y is the rank in the pile until all piles are known
 	}
-	step := min(dotSize*2, PlotHeight*2/max(1, slices.Max(piles[:]))) // between the dots of a pile, in half units
+	step := min(dotSize*2, PlotHeight*2/max(1, slices.Max(piles[:]))) // the distance between the dots of a pile, in half units
 	for i := range p.Dots {
 		if d := &p.Dots[i]; d.Y > 0 {
 			d.Y = PlotHeight - dotSize/2 - (d.Y-1)*step/2
@@ -59,12 +59,12 @@ func NewPlot(all []Outage, shortest, longest consensus.Duration) Plot {
 
 // Nearest returns the run whose dot is nearest to a place; -1 if there are no dots.
 func (p *Plot) Nearest(x, y float64) int {
-	best, found := 0., -1
+	shortest, nearest := 0., -1
 	for i, d := range p.Dots {
 		dx, dy := x-float64(d.X), y-float64(d.Y)
-		if distance := dx*dx + dy*dy; d.Y > 0 && (found < 0 || distance < best) {
-			best, found = distance, i
+		if distance := dx*dx + dy*dy; d.Y > 0 && (nearest < 0 || distance < shortest) {
+			shortest, nearest = distance, i
 		}
 	}
-	return found
+	return nearest
 }

@@ -22,22 +22,22 @@ type CodeLine struct {
 	Off    bool               // one of them is switched off
 }
 
-// litMax bounds how many events back AppliedRules searches.
-const litMax = 512
+// appliedRulesReach bounds how many events back AppliedRules searches.
+const appliedRulesReach = 512
 
 // AppliedRules returns the rules that fired in the last step before the cursor in which any rule fired. It looks at the steps
 // of one node, or of all nodes if node is None.
 func (s *Run) AppliedRules(at Cursor, node consensus.NodeID) consensus.RuleSet {
 	var set consensus.RuleSet
 	n := min(at.Events, s.Len())
-	for i := n - 1; i >= 0 && n-i <= litMax; i-- {
+	for i := n - 1; i >= 0 && n-i <= appliedRulesReach; i-- {
 		e := s.Event(i)
 		if e.Kind != trace.Rule || node.IsNode() && e.Node != node {
 			continue
 		}
 		first, _ := s.Block(i)
 		for ; i >= first; i-- {
-			if e := s.Event(i); e.Kind == trace.Rule && s.rule(e.Rule) != nil && e.Rule <= 64 {
+			if e := s.Event(i); e.Kind == trace.Rule && s.rule(e.Rule) != nil && e.Rule <= ruleSetSize {
 				set = set.With(e.Rule)
 			}
 		}
@@ -46,8 +46,8 @@ func (s *Run) AppliedRules(at Cursor, node consensus.NodeID) consensus.RuleSet {
 	return set
 }
 
-// Code returns the pseudocode. Lines are lit when one of their rules is in the set, and marked as
-// off when one of their rules is switched off at the cursor. Without all, it leaves out the lines whose rules are not in use.
+// Code returns the pseudocode. A line is highlighted if one of its rules is in lit. It is marked as off if one of its
+// rules is switched off at the cursor. Unless all is set, lines whose rules are not in use are left out.
 func (s *Run) Code(at Cursor, lit consensus.RuleSet, all bool) []CodeBlock {
 	st := s.State(at.Events)
 	var blocks []CodeBlock
@@ -81,15 +81,15 @@ type RuleView struct {
 	ID          consensus.RuleID
 	Key         string // "raft.vote-once": the name in actions
 	Name        string // "One vote per term"
-	Source      string
+	Source      string // the place in the paper
 	Description string
 	Protects    string // the invariant's name; "" when it protects none
 	Without     string // what happens when the rule is off
 	Switchable  bool
-	Off         bool // at the cursor
+	Off         bool // the rule is switched off at the cursor
 }
 
-// RuleView explains a rule; the zero value for an unknown one.
+// RuleView explains a rule. It returns the zero value for an unknown rule.
 func (s *Run) RuleView(at Cursor, id consensus.RuleID) RuleView {
 	r := s.rule(id)
 	if r == nil {

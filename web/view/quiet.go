@@ -12,7 +12,7 @@ type period struct{ from, to consensus.Time }
 
 const (
 	// quietMin is the longest time without events and messages that does not count as quiet. The usual election
-	// timeouts are not longer, and the wait for them is a part of the story.
+	// timeouts are not longer, and visitors should see the wait for them.
 	quietMin = 300 * consensus.Millisecond
 	// quietWidth is the width of a quiet period on the timeline. It is drawn as wide as a busy period of this length.
 	quietWidth = 30 * consensus.Millisecond
@@ -21,11 +21,11 @@ const (
 // quietIndex finds the quiet periods of a run: those without events and without messages in flight.
 type quietIndex struct {
 	periods []period
-	last    consensus.Time // of the latest event
+	last    consensus.Time // the time of the latest event
 	calm    bool           // no message is in flight after the latest event
 }
 
-// add takes the next event, and the state after it.
+// add indexes the next event. after is the state that includes the event.
 func (x *quietIndex) add(e *trace.Event, after *trace.State) {
 	if x.calm && e.T-x.last > quietMin {
 		x.periods = append(x.periods, period{x.last, e.T})
@@ -33,8 +33,8 @@ func (x *quietIndex) add(e *trace.Event, after *trace.State) {
 	x.last, x.calm = e.T, len(after.Messages) == 0
 }
 
-// until returns the quiet periods of a run that is known up to a moment.
-func (x *quietIndex) until(known consensus.Time) []period {
+// periodsUntil returns the quiet periods of a run that is computed up to the moment known.
+func (x *quietIndex) periodsUntil(known consensus.Time) []period {
 	if n := len(x.periods); x.calm && known-x.last > quietMin {
 		return append(x.periods[:n:n], period{x.last, known})
 	}
@@ -52,9 +52,9 @@ type Scale struct {
 // NewScale returns the common scale of runs that are known up to a moment. A period is shortened only if it is quiet
 // in all of them.
 func NewScale(known consensus.Time, first *Run, others ...*Run) Scale {
-	s := Scale{quiet: first.index.quiet.until(known)}
+	s := Scale{quiet: first.index.quiet.periodsUntil(known)}
 	for _, run := range others {
-		s.quiet = overlaps(s.quiet, run.index.quiet.until(known))
+		s.quiet = overlaps(s.quiet, run.index.quiet.periodsUntil(known))
 	}
 	var saved consensus.Time
 	for _, p := range s.quiet {
@@ -79,20 +79,20 @@ func overlaps(a, b []period) (both []period) {
 	return both
 }
 
-// latest returns the number of the last quiet period that begins at a moment or before it, -1 if there is none.
-func (s *Scale) latest(t consensus.Time) int {
+// periodAt returns the number of the last quiet period that begins at a moment or before it, -1 if there is none.
+func (s *Scale) periodAt(t consensus.Time) int {
 	return sort.Search(len(s.quiet), func(i int) bool { return s.quiet[i].from > t }) - 1
 }
 
 // Quiet reports whether a moment is in a quiet period.
 func (s *Scale) Quiet(t consensus.Time) bool {
-	i := s.latest(t)
+	i := s.periodAt(t)
 	return i >= 0 && t < s.quiet[i].to
 }
 
 // Place returns the place of a moment on the timeline.
 func (s *Scale) Place(t consensus.Time) consensus.Time {
-	i := s.latest(t)
+	i := s.periodAt(t)
 	if i < 0 {
 		return t
 	}

@@ -8,8 +8,8 @@ import (
 	"parley/web/texts"
 )
 
-// Members returns the configuration in force: that of the leader. Without a leader it is that of the most
-// up-to-date log, because that node wins an election most easily.
+// Members returns the configuration that is in force, which is the leader's. Without a leader, it returns the
+// configuration of the most up-to-date log, because that node is the likeliest winner of an election.
 func (s *Run) Members(st *trace.State) consensus.Membership {
 	if _, leader := s.Leader(st); leader != consensus.None {
 		return st.Node(leader).Members
@@ -24,19 +24,25 @@ func (s *Run) Members(st *trace.State) consensus.Membership {
 func bestLog(st *trace.State, among consensus.NodeSet) (best *trace.Node) {
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
-		if among.Has(n.ID) && (best == nil || cmp.Or(cmp.Compare(n.At(n.Last()).Term, best.At(best.Last()).Term), cmp.Compare(n.Last(), best.Last())) > 0) {
+		if among.Has(n.ID) && (best == nil || compareLogs(n, best) > 0) {
 			best = n
 		}
 	}
 	return best
 }
 
+// compareLogs orders two logs by the term of their last entries, and then by their length.
+func compareLogs(a, b *trace.Node) int {
+	return cmp.Or(cmp.Compare(a.At(a.Last()).Term, b.At(b.Last()).Term), cmp.Compare(a.Last(), b.Last()))
+}
+
 // Quorums returns the quorums that are in effect at a state.
 func (s *Run) Quorums(st *trace.State) consensus.Quorums { return s.QuorumsOf(st, s.Members(st)) }
 
-// QuorumsOf returns the quorums of a configuration, for example of the one that a node knows. If the members of the
-// algorithm never change, the quorums are those of the setup, unless the algorithm refused them because they might
-// not overlap. While the rule that demands overlapping quorums is off, the current settings are in effect.
+// QuorumsOf returns the quorums of a configuration, for example of the one that a node has.
+//
+// An algorithm with operations needs majorities of the voters. Other algorithms keep the quorum sizes with which the
+// cluster started. Changed sizes take effect at once only while the rule that demands overlapping quorums is off.
 func (s *Run) QuorumsOf(st *trace.State, m consensus.Membership) consensus.Quorums {
 	if len(s.Protocol.Operations) > 0 {
 		majority := m.Voters.Len()/2 + 1
@@ -72,12 +78,32 @@ func (s *Run) QuorumIssue(st *trace.State, i int) string {
 	default:
 		return ""
 	}
-	set := int(s.Option(st, i))
+	wanted := int(s.Option(st, i))
 	switch {
-	case set != 0 && set != nextSize:
-		return texts.Get("quorum.refused", "set", FormatInt(int64(set)), "n", FormatInt(int64(next.Among.Len())), "is", FormatInt(int64(size)))
+	case wanted != 0 && wanted != nextSize:
+		return texts.Get("quorum.refused", "set", FormatInt(int64(wanted)), "n", FormatInt(int64(next.Among.Len())), "is", FormatInt(int64(size)))
 	case size != nextSize:
 		return texts.Get("quorum.later", "will", FormatInt(int64(nextSize)), "is", FormatInt(int64(size)))
 	}
 	return ""
+}
+
+// Leader returns the leader of the highest term. Without a leader it returns the highest term of
+// a running node, and None.
+func (s *Run) Leader(st *trace.State) (term consensus.Term, leader consensus.NodeID) {
+	for i := range st.Nodes {
+		n := &st.Nodes[i]
+		if n.Up && s.Role(n.Role).Leads && (leader == consensus.None || n.Term > term) {
+			term, leader = n.Term, n.ID
+		}
+	}
+	if leader != consensus.None {
+		return term, leader
+	}
+	for i := range st.Nodes {
+		if n := &st.Nodes[i]; n.Up {
+			term = max(term, n.Term)
+		}
+	}
+	return term, consensus.None
 }

@@ -26,8 +26,11 @@ func nodesThat(st *trace.State, has func(*trace.Node) bool) (set consensus.NodeS
 // canSend reports whether messages from one node can arrive at another, which must run. A node always reaches
 // itself.
 func (s *Run) canSend(st *trace.State, from, to consensus.NodeID) bool {
-	return from == to || Runs(&st.Nodes[to-1]) && !st.Partitioned(from, to) && !st.Cuts[from].Has(to) && st.Nodes[from-1].Lies.To(to) != consensus.Silent &&
-		s.Dial(st, scenario.LossRate, from, to) < scenario.Million
+	if from == to {
+		return true
+	}
+	blocked := st.Partitioned(from, to) || st.Cuts[from].Has(to) || st.Nodes[from-1].Lies.To(to) == consensus.Silent
+	return !blocked && Runs(&st.Nodes[to-1]) && s.Dial(st, scenario.LossRate, from, to) < scenario.Million
 }
 
 // reachable returns the nodes that can exchange messages with a node in both directions, and the node itself.
@@ -66,14 +69,14 @@ func (s *Run) whyNobodyWins(st *trace.State, seekers consensus.NodeSet) (why str
 	}
 	for _, id := range seekers.Members() {
 		n := st.Node(id)
-		way, ok := s.timeToWin(st, n)
+		needed, ok := s.timeToWin(st, n)
 		timer, runs := s.ArcTimer(n)
 		givesUp := runs && s.Protocol.TermNodes == 0 // a proposer keeps its ballot after a timeout
 		switch {
 		case !ok:
 			why = cmp.Or(why, texts.Count("status.too-few", seekers.Len(), "names", s.Names(seekers)))
-		case givesUp && way >= timer.Span:
-			why = texts.Count("status.too-slow", seekers.Len(), "names", s.Names(seekers), "way", formatLeft(way), "timeout", formatLeft(timer.Span))
+		case givesUp && needed >= timer.Span:
+			why = texts.Count("status.too-slow", seekers.Len(), "names", s.Names(seekers), "way", formatLeft(needed), "timeout", formatLeft(timer.Span))
 		default:
 			return ""
 		}
@@ -81,8 +84,8 @@ func (s *Run) whyNobodyWins(st *trace.State, seekers consensus.NodeSet) (why str
 	return why
 }
 
-// timeToWin returns the round trip after which a node has answers of a quorum. ok is false if it reaches too few nodes.
-func (s *Run) timeToWin(st *trace.State, n *trace.Node) (way consensus.Duration, ok bool) {
+// timeToWin returns how long a node needs to get the answers of a quorum. ok is false if it reaches too few nodes.
+func (s *Run) timeToWin(st *trace.State, n *trace.Node) (needed consensus.Duration, ok bool) {
 	roundTrip := func(o consensus.NodeID) consensus.Duration {
 		return consensus.Duration(s.Dial(st, scenario.Latency, n.ID, o) + s.Dial(st, scenario.Latency, o, n.ID))
 	}
@@ -91,13 +94,13 @@ func (s *Run) timeToWin(st *trace.State, n *trace.Node) (way consensus.Duration,
 	slices.SortFunc(others, func(a, b consensus.NodeID) int { return cmp.Compare(roundTrip(a), roundTrip(b)) })
 	for ; !q.Elects(have) && len(others) > 0; others = others[1:] {
 		have.Add(others[0])
-		way = roundTrip(others[0])
+		needed = roundTrip(others[0])
 	}
-	return way, q.Elects(have)
+	return needed, q.Elects(have)
 }
 
-// splitVote reports whether several nodes ask for votes in a term, and none of them can get enough any more.
-func (s *Run) splitVote(st *trace.State, seekers consensus.NodeSet, term consensus.Term) bool {
+// isSplitVote reports whether several nodes ask for votes in a term, and none of them can get enough any more.
+func (s *Run) isSplitVote(st *trace.State, seekers consensus.NodeSet, term consensus.Term) bool {
 	for _, id := range seekers.Members() {
 		possible := nodesThat(st, func(n *trace.Node) bool {
 			if n.Term == term && n.Vote != consensus.None {
@@ -110,4 +113,11 @@ func (s *Run) splitVote(st *trace.State, seekers consensus.NodeSet, term consens
 		}
 	}
 	return seekers.Len() > 1
+}
+
+// isMajorityGone reports whether the machines that are left can never decide again.
+func (s *Run) isMajorityGone(st *trace.State) bool {
+	q, left := s.Quorums(st), consensus.FirstNodes(len(st.Nodes)).Minus(st.Removed)
+	_, leader := s.Leader(st)
+	return st.Removed.Len() > 0 && (!q.Decides(left) || leader == consensus.None && !q.Elects(left))
 }

@@ -11,14 +11,14 @@ const refusalSteps = 500
 // Refusal returns the line of the feed about the last refusal by one of the nodes before a
 // moment: a message that it answered with no, or a client that it redirected.
 func (s *Run) Refusal(at Cursor, nodes consensus.NodeSet) (Line, bool) {
-	all := s.index.story
+	story := s.index.story
 	end := s.storyBefore(at.Events)
 	for k := end - 1; k >= max(0, end-refusalSteps); k-- {
-		i := int(all[k].event)
+		i := int(story[k].event)
 		e := s.Event(i)
-		client := e.Kind == trace.Refuse && nodes.Has(e.Peer)
-		if client || e.Kind == trace.Rule && nodes.Has(e.Node) && s.refuses(i) {
-			return s.line(i, all[k].class, 1, s.step(at)), true
+		refusesClient := e.Kind == trace.Refuse && nodes.Has(e.Peer)
+		if refusesClient || e.Kind == trace.Rule && nodes.Has(e.Node) && s.refuses(i) {
+			return s.line(i, story[k].class, 1, s.stepAt(at)), true
 		}
 	}
 	return Line{}, false

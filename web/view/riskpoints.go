@@ -18,12 +18,12 @@ type RiskPoint struct {
 // riskPointsMax bounds the number of moments that RiskPoints returns.
 const riskPointsMax = 24
 
-// decisiveMargin is the largest rise in broken futures, out of a hundred, that still counts as chance.
+// decisiveMargin is the largest rise in broken futures, out of a hundred, that can be mere chance.
 const decisiveMargin = 20
 
 // RiskPoints returns the moments at which something happened before an invariant was violated. It returns nil if the
 // breach is a wrong answer to a client.
-func (s *Run) RiskPoints(broken Breach) (all []RiskPoint) {
+func (s *Run) RiskPoints(broken Breach) (points []RiskPoint) {
 	if s.Event(broken.Event).Kind != trace.Violation {
 		return nil
 	}
@@ -33,23 +33,22 @@ func (s *Run) RiskPoints(broken Breach) (all []RiskPoint) {
 		if s.State(l.Event).Off.Has(l.Rule) {
 			weight = len(byWeight) // a rule that is off explains the most
 		}
-		if n := len(all); n == 0 || all[n-1].T != l.T {
-			all, weights = append(all, RiskPoint{T: l.T, Text: l.Text}), append(weights, weight)
+		if n := len(points); n == 0 || points[n-1].T != l.T {
+			points, weights = append(points, RiskPoint{T: l.T, Text: l.Text}), append(weights, weight)
 		} else if weight > weights[n-1] {
-			all[n-1].Text, weights[n-1] = l.Text, weight
+			points[n-1].Text, weights[n-1] = l.Text, weight
 		}
 	}
-	if len(all) <= riskPointsMax {
-		return all
+	if len(points) <= riskPointsMax {
+		return points
 	}
-	// Keep the first and the last moment. Divide the others into parts, and keep the one with the highest weight of
-	// each.
-	fewer, between := []RiskPoint{all[0]}, len(all)-2
+	// Keep the first and the last moment. Divide the others into equal parts, and keep the heaviest moment of each part.
+	fewer, between := []RiskPoint{points[0]}, len(points)-2
 	for part := range riskPointsMax - 2 {
 		from, to := 1+part*between/(riskPointsMax-2), 1+(part+1)*between/(riskPointsMax-2)
-		fewer = append(fewer, all[from+slices.Index(weights[from:to], slices.Max(weights[from:to]))])
+		fewer = append(fewer, points[from+slices.Index(weights[from:to], slices.Max(weights[from:to]))])
 	}
-	return append(fewer, all[len(all)-1])
+	return append(fewer, points[len(points)-1])
 }
 
 // byWeight orders the classes of lines by how likely they decide a run. The likeliest is last.
@@ -57,11 +56,11 @@ var byWeight = [...]Class{ClassRule, ClassClient, ClassLog, ClassCommit, ClassLo
 
 // SteepestRise returns the index of the moment that decided the run: there the number of broken futures rose most. It
 // returns 0 if no rise is larger than decisiveMargin.
-func SteepestRise(all []RiskPoint) (at int) {
-	most := decisiveMargin
-	for i := 1; i < len(all); i++ {
-		if more := all[i].Broken - all[i-1].Broken; more > most {
-			at, most = i, more
+func SteepestRise(points []RiskPoint) (at int) {
+	steepest := decisiveMargin
+	for i := 1; i < len(points); i++ {
+		if rise := points[i].Broken - points[i-1].Broken; rise > steepest {
+			at, steepest = i, rise
 		}
 	}
 	return at

@@ -3,7 +3,6 @@ package view
 import (
 	"errors"
 	"sort"
-	"strconv"
 
 	"parley/consensus"
 	"parley/consensus/frame"
@@ -21,13 +20,12 @@ const (
 	checkpointsBytesMax = 32 << 20
 )
 
-// Run is what the page knows of a run: its trace, and its state at any moment.
-// The zero value is empty; Open makes it ready for a run.
+// Run holds the trace of a run, and computes its state at any moment. The zero value is empty; Open prepares it for a run.
 type Run struct {
 	Protocol *consensus.Protocol
 	Machine  *consensus.MachineInfo
 	Setup    scenario.Setup
-	Source   frame.Source // of a trace from a file
+	Source   frame.Source // describes the trace if it comes from a file
 
 	diskCommands map[request]string // the commands that were on a disk at the beginning
 
@@ -44,7 +42,7 @@ type Run struct {
 	judgement judgement
 }
 
-// Open forgets everything and begins a new run.
+// Open discards the current run and begins a new one. p and m may be nil.
 func (s *Run) Open(p *consensus.Protocol, m *consensus.MachineInfo, setup scenario.Setup) {
 	if p == nil {
 		p = &consensus.Protocol{}
@@ -52,8 +50,7 @@ func (s *Run) Open(p *consensus.Protocol, m *consensus.MachineInfo, setup scenar
 	if m == nil {
 		m = &consensus.MachineInfo{}
 	}
-	forks := s.forks
-	*s = Run{Protocol: p, Machine: m, Setup: setup, forks: forks + 1, spacing: spacingMin, cachedEvents: -1}
+	*s = Run{Protocol: p, Machine: m, Setup: setup, forks: s.forks + 1, spacing: spacingMin, cached: new(trace.State), cachedEvents: -1}
 	s.head = trace.NewState(setup.Nodes, setup.Clients)
 	for _, id := range setup.Off {
 		if r, ok := p.Rule(id); ok {
@@ -91,7 +88,7 @@ func (s *Run) Add(first uint32, events []trace.Event, firstText uint32, texts []
 		if e := &events[i]; e.Kind == trace.Added && e.Node.IsNode() && int(e.Node) == nodes+1 && nodes < scenario.MachinesMax {
 			nodes++
 		}
-		if why := s.validate(&events[i], last, nodes); why != "" {
+		if why := s.eventProblem(&events[i], last, nodes); why != "" {
 			return phrase.Errorf("event {1} {2}", itoa(int64(first)+int64(i)), why)
 		}
 		last = events[i].T
@@ -112,14 +109,14 @@ func (s *Run) Add(first uint32, events []trace.Event, firstText uint32, texts []
 	return nil
 }
 
-// validate returns what is wrong with an event; "" when it may be added. Painters rely on it: all
-// nodes and clients exist, and time does not run backwards.
-func (s *Run) validate(e *trace.Event, last consensus.Time, nodes int) string {
+// eventProblem returns what is wrong with an event, as the end of a sentence. It returns "" if the event may be added.
+// Painters rely on these checks: all nodes and clients exist, and time does not run backwards.
+func (s *Run) eventProblem(e *trace.Event, previous consensus.Time, nodes int) string {
 	exists := func(id consensus.NodeID) bool {
 		return int(id) <= nodes || id == consensus.Clock || id == consensus.Service || s.head.Client(id) != nil
 	}
 	switch {
-	case e.T < last:
+	case e.T < previous:
 		return "happens before the one in front of it"
 	case e.T > scenario.RunMax:
 		return "happens after the end of all runs"
@@ -152,12 +149,12 @@ func (s *Run) push(e *trace.Event) {
 	s.head.Apply(e)
 	s.index.add(s, s.Len()-1, e)
 	if s.Len() == len(s.checkpoints)*s.spacing {
-		s.checkpoint()
+		s.addCheckpoint()
 	}
 }
 
-// checkpoint stores the head state. Then it drops every second checkpoint until they are within their bounds.
-func (s *Run) checkpoint() {
+// addCheckpoint stores the head state. Then it drops every second checkpoint until they are within their bounds.
+func (s *Run) addCheckpoint() {
 	s.checkpoints = append(s.checkpoints, s.head.Clone())
 	for len(s.checkpoints) > checkpointsMax || s.checkpointBytes() > checkpointsBytesMax {
 		kept := (len(s.checkpoints) + 1) / 2
@@ -233,10 +230,7 @@ func (s *Run) State(n int) *trace.State {
 	}
 	n = max(0, min(n, s.Len()))
 	from := min(n/s.spacing, len(s.checkpoints)-1)
-	if s.cached == nil || s.cachedEvents < 0 || s.cachedEvents > n || s.cachedEvents < from*s.spacing {
-		if s.cached == nil {
-			s.cached = new(trace.State)
-		}
+	if s.cachedEvents > n || s.cachedEvents < from*s.spacing {
 		s.cached.Restore(s.checkpoints[from])
 		s.cachedEvents = from * s.spacing
 	}
@@ -261,54 +255,12 @@ func (s *Run) Moment(t consensus.Time) Cursor {
 	return Cursor{Events: s.Before(t), T: max(0, t)}
 }
 
-// Dial returns the value of a dial at a state: on the link from one node to another, for one node (to is
-// None), or (both None) for the whole run.
-func (s *Run) Dial(st *trace.State, d scenario.Dial, from, to consensus.NodeID) int64 {
-	var v int64
-	if int(d) < len(s.Setup.Dials) {
-		v = s.Setup.Dials[d]
-	}
-	for _, t := range st.Dials {
-		if t.Which == uint8(d) && t.Covers(from, to) {
-			v = t.Value
-		}
-	}
-	return v
-}
+var noProtocol consensus.Protocol
 
-// Option returns the value of option number i of the protocol at a state.
-func (s *Run) Option(st *trace.State, i int) int64 {
-	if i < 0 || i >= len(s.Protocol.Options) {
-		return 0
+// protocol returns the protocol of the run, and an empty one before Open.
+func (s *Run) protocol() *consensus.Protocol {
+	if s.Protocol == nil {
+		return &noProtocol
 	}
-	v := s.Protocol.Options[i].Default
-	for _, o := range s.Setup.Options {
-		if o.Name == s.Protocol.Options[i].Name {
-			v = o.Value
-		}
-	}
-	for _, t := range st.Options {
-		if int(t.Which) == i {
-			v = t.Value
-		}
-	}
-	return v
-}
-
-// quoteText puts quotation marks around a text that somebody wrote. It cuts the text to a number
-// of characters and makes control characters visible.
-func quoteText(text string, most int) string {
-	n := 0
-	for i := range text {
-		if n++; n > most {
-			text = text[:i] + "…"
-			break
-		}
-	}
-	for i := range len(text) {
-		if text[i] < ' ' || text[i] == 0x7f {
-			return strconv.Quote(text)
-		}
-	}
-	return "“" + text + "”"
+	return s.Protocol
 }

@@ -1,10 +1,9 @@
 package view
 
 import (
-	"strings"
+	"math"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/trace"
 	"parley/web/texts"
 )
@@ -132,9 +131,12 @@ func (s *Run) noteSentence(i int, e *trace.Event) string {
 		"indexword", s.IndexWord(), "index", FormatInt(s.WholeIndex(consensus.Index(e.A))),
 	}
 	with := func(more ...string) []string { return append(args, more...) }
+	command := func() []string {
+		return with("command", s.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))
+	}
 	switch e.Kind {
 	case trace.Role:
-		if role := s.Role(e.Sub); s.hasOwnEngine() && (role.Seeks || role.Leads) { // it has no rule that names the term
+		if role := s.Role(e.Sub); s.hasOwnEngine() && (role.Seeks || role.Leads) { // an own engine has no rule whose sentence names the term
 			return texts.Get("real.role", "node", node, "role", s.RoleName(e.Sub), "term", s.TermText(s.notedTerm(i, e.Node)))
 		}
 		return s.text("event.role", with("role", s.RoleName(e.Sub))...)
@@ -157,9 +159,9 @@ func (s *Run) noteSentence(i int, e *trace.Event) string {
 		return s.text("event.leader", args...)
 	case trace.Entry:
 		if e.Sub == 1 {
-			return s.text("event.entry-held", with("command", s.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))...)
+			return s.text("event.entry-held", command()...)
 		}
-		return s.text("event.entry", with("command", s.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))...)
+		return s.text("event.entry", command()...)
 	case trace.Truncate:
 		return s.text("event.truncate", args...)
 	case trace.Commit:
@@ -168,15 +170,15 @@ func (s *Run) noteSentence(i int, e *trace.Event) string {
 		return s.text("event.chosen", args...)
 	case trace.Apply:
 		if e.Sub == 1 {
-			return s.text("event.apply-again", with("command", s.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))...)
+			return s.text("event.apply-again", command()...)
 		}
-		return s.text("event.apply", with("command", s.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))...)
+		return s.text("event.apply", command()...)
 	case trace.Progress:
 		return s.text("event.progress", with("next", FormatInt(int64(e.A)), "match", FormatInt(int64(e.B)))...)
 	case trace.Compact:
 		return s.text("event.compact", args...)
 	case trace.Members:
-		return texts.Get("event.members", "node", node, "set", texts.Say(consensus.MembershipSets[e.Sub%4]), "nodes", s.Names(e.NodeSet()))
+		return texts.Get("event.members", "node", node, "set", texts.Say(consensus.MembershipSets[int(e.Sub)%len(consensus.MembershipSets)]), "nodes", s.Names(e.NodeSet()))
 	}
 	return s.text("event.unknown", args...)
 }
@@ -195,7 +197,7 @@ func (s *Run) EntryText(client consensus.NodeID, seq uint32) string {
 	return texts.Get("entry.request", "client", s.Name(client), "number", itoa(int64(seq)))
 }
 
-// EntryKind returns the end of the key of texts about an entry without a client.
+// EntryKind names the kind of an entry without a client: "configuration", "joint" or "no-op". Keys of texts end with it.
 func EntryKind(seq uint32) string {
 	switch seq {
 	case consensus.SeqMembership:
@@ -210,37 +212,35 @@ func EntryKind(seq uint32) string {
 func (s *Run) clientSentence(i int, e *trace.Event) string {
 	args := []string{"client", s.Name(e.Node), "node", s.Name(e.Peer), "n", itoa(int64(e.B))}
 	with := func(more ...string) []string { return append(args, more...) }
-	command := func() []string {
-		c := s.Command(e.Node, e.B)
-		if e.Kind == trace.Invoke {
-			c = s.Text(e.D)
-		}
-		return []string{"command", quoteText(c, commandMax)}
+	command := s.Command(e.Node, e.B)
+	if e.Kind == trace.Invoke {
+		command = s.Text(e.D)
 	}
+	args = with("command", quoteText(command, commandMax))
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Node == consensus.Clock {
-			return texts.Get("event.passed", with(command()...)...)
+			return texts.Get("event.passed", args...)
 		}
 		if e.Peer == consensus.Service {
-			x := consensus.ParseServiceWrite(s.Text(e.D))
-			return texts.Get("event.write-service", with("what", x.What, "token", s.token(x.Token))...)
+			write := consensus.ParseServiceWrite(s.Text(e.D))
+			return texts.Get("event.write-service", with("what", write.What, "token", s.tokenText(write.Token))...)
 		}
-		return texts.Get("event.invoke", with(command()...)...)
+		return texts.Get("event.invoke", args...)
 	case trace.Retry:
 		if i > 0 {
 			if before := s.Event(i - 1); before.Kind == trace.Refuse && before.Node == e.Node && before.T == e.T {
-				return texts.Get("event.retry-sent-on", with(command()...)...)
+				return texts.Get("event.retry-sent-on", args...)
 			}
 		}
-		return texts.Get("event.retry", with(command()...)...)
+		return texts.Get("event.retry", args...)
 	case trace.Answer:
-		return texts.Get("event.answer", with(append(command(), "result", quoteText(texts.Answer(s.Text(e.D)), commandMax))...)...)
+		return texts.Get("event.answer", with("result", quoteText(texts.Answer(s.Text(e.D)), commandMax))...)
 	case trace.GiveUp:
-		return texts.Get("event.give-up", with(append(command(), "attempts", itoa(int64(e.A)))...)...)
+		return texts.Get("event.give-up", with("attempts", itoa(int64(e.A)))...)
 	}
 	switch {
-	case consensus.Status(e.Sub) == consensus.StatusNotLeader && e.A > 0 && e.A < 256:
+	case consensus.Status(e.Sub) == consensus.StatusNotLeader && e.A > 0 && e.A <= math.MaxUint8: // A names the leader
 		return texts.Get("event.refuse-leader", with("leader", s.Name(consensus.NodeID(e.A)))...)
 	case consensus.Status(e.Sub) == consensus.StatusNotLeader:
 		return texts.Get("event.refuse-nobody", args...)
@@ -248,101 +248,22 @@ func (s *Run) clientSentence(i int, e *trace.Event) string {
 	return texts.Get("event.refuse-busy", args...)
 }
 
-// actSentence describes a start, a fault, a repair or a changed setting.
-func (s *Run) actSentence(i int, e *trace.Event) string {
-	args := []string{"node", s.Name(e.Node), "peer", s.Name(e.Peer)}
-	with := func(more ...string) []string { return append(args, more...) }
-	switch e.Kind {
-	case trace.Boot:
-		switch {
-		case e.T == 0 && i == 0:
-			if s.Protocol.Leaderless || s.Protocol.IsByzantine() {
-				return texts.Count("event.begin-leaderless", s.NodesAfter(0))
-			}
-			return texts.Count("event.begin", s.NodesAfter(0))
-		case e.Sub == 1:
-			return texts.Get("event.restart", with("size", FormatSize(int64(e.A)))...)
-		}
-		if e.T > 0 && (i == 0 || s.Event(i-1).Kind != trace.Added) {
-			return texts.Get("event.reboot", args...)
-		}
-		return texts.Get("event.boot", args...)
-	case trace.Crash:
-		if isTrap(e) {
-			return s.trapAt(i).Sentence
-		}
-		if s.losesDisk(i) {
-			return texts.Get("event.stop", args...)
-		}
-		return texts.Get("event.crash", args...)
-	case trace.Wipe:
-		return texts.Get("event.wipe", args...)
-	case trace.Added:
-		return texts.Get("event.added", args...)
-	case trace.Removed:
-		return texts.Get("event.removed", args...)
-	case trace.Operate:
-		return texts.Get("event.operate", with("operations", s.describeOperations(s.Text(e.D)))...)
-	case trace.Cut:
-		return texts.Get("event.cut", args...)
-	case trace.Heal:
-		return texts.Get("event.heal", args...)
-	case trace.Partition:
-		return s.partitionSentence(i, e)
-	case trace.Clock:
-		return texts.Get("event.clock", with("clock", FormatSkew(consensus.Time(trace.Wide(e.A, e.B)), int32(e.C)))...)
-	case trace.Dial:
-		if e.Sub == uint8(scenario.Service) {
-			key := [...]string{"event.service-none", "event.service-open", "event.service-fenced"}[min(e.A, scenario.ServiceFenced)]
-			return texts.Get(key, "service", s.ServiceName())
-		}
-		label, _ := DialLabel(scenario.Dial(e.Sub))
-		value := FormatDial(scenario.Dial(e.Sub), trace.Wide(e.A, e.B))
-		key := "event.dial-disk"
-		switch info := scenario.Dial(e.Sub).Info(); {
-		case e.Node == consensus.None:
-			key = "event.dial"
-		case e.Peer != consensus.None:
-			key = "event.dial-link"
-		case info != nil && info.Scope == scenario.PerLink:
-			key = "event.dial-links"
-		}
-		return texts.Get(key, with("dial", label, "value", value)...)
-	case trace.Option:
-		label, _ := s.OptionLabel(int(e.Sub))
-		return texts.Get("event.option", "option", label, "value", s.FormatOption(int(e.Sub), trace.Wide(e.A, e.B)))
-	case trace.Switch:
-		if e.Sub == 1 {
-			return texts.Get("event.switch-off", "rule", s.RuleName(e.Rule), "says", s.RuleDescription(e.Rule))
-		}
-		return texts.Get("event.switch-on", "rule", s.RuleName(e.Rule), "says", s.RuleDescription(e.Rule))
+// LeaderSentence says that a node leads a term, or proposes with a ballot.
+func (s *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) string {
+	args := []string{"node", s.Name(node), "termword", s.TermWord(), "term", s.TermText(term)}
+	if s.Protocol.Leaderless {
+		return texts.Get("status.proposes", args...)
 	}
-	return texts.Get("event.refused", "why", texts.Sentence(s.Text(e.D)))
+	return s.fillHeadline("leads", s.protocol().Headlines.Leads, args)
 }
 
-// losesDisk reports whether the crash at event i belongs to an action that wipes or removes the machine.
-func (s *Run) losesDisk(i int) bool {
-	crash := s.Event(i)
-	for i++; i < s.Len() && s.Event(i).T == crash.T; i++ {
-		if e := s.Event(i); e.ID == crash.ID && (e.Kind == trace.Wipe || e.Kind == trace.Removed) {
-			return true
-		}
+// ruleSentence returns the sentence of a Rule event.
+func (s *Run) ruleSentence(e *trace.Event) string {
+	r := s.rule(e.Rule)
+	if r == nil || int(e.Sub) >= len(r.Sentences) {
+		return texts.Get("event.rule", "node", s.Name(e.Node), "n", itoa(int64(e.Rule)))
 	}
-	return false
-}
-
-// partitionSentence describes a partition. The trace has one event for each group, and the first one names all
-// groups.
-func (s *Run) partitionSentence(i int, e *trace.Event) string {
-	if e.NodeSet().Len() == 0 {
-		return texts.Get("event.partition-end")
-	}
-	groups := []string{s.Names(e.NodeSet())}
-	if e.Sub != 0 {
-		return texts.Get("event.partition", "groups", groups[0])
-	}
-	for k := i + 1; k < s.Len() && s.Event(k).Kind == trace.Partition && s.Event(k).Sub != 0; k++ {
-		groups = append(groups, s.Names(s.Event(k).NodeSet()))
-	}
-	return texts.Get("event.partition", "groups", strings.Join(groups, " | "))
+	values := e.Telling(s.Protocol)
+	values.Entry = s.EntryText(e.Peer, e.B)
+	return consensus.Tell(texts.Say(r.Sentences[e.Sub]), values)
 }

@@ -1,8 +1,6 @@
 package view
 
 import (
-	"cmp"
-
 	"parley/consensus"
 	"parley/consensus/scenario"
 	"parley/consensus/trace"
@@ -11,7 +9,7 @@ import (
 
 // HasService reports whether there is a service outside the cluster at a state, and whether it checks
 // fencing tokens.
-func (s *Run) HasService(st *trace.State) (there, fenced bool) {
+func (s *Run) HasService(st *trace.State) (exists, fenced bool) {
 	if s.Machine == nil || s.Machine.Service.Name == "" {
 		return false, false
 	}
@@ -24,16 +22,10 @@ func (s *Run) ServiceName() string {
 	return texts.Say(s.Machine.Service.Name)
 }
 
-// Name returns the name of a node, of a client, or of the service: "N1", "the storage".
-func (s *Run) Name(id consensus.NodeID) string {
-	if id == consensus.Service {
-		return texts.Get("service.the", "service", s.ServiceName())
-	}
-	return cmp.Or(s.realName(id), id.String())
+// tokenText returns a fencing token in the words of the machine: "token 33".
+func (s *Run) tokenText(n uint32) string {
+	return texts.Say(s.Machine.Service.Word) + " " + itoa(int64(n))
 }
-
-// token returns a fencing token in the words of the machine: "token 33".
-func (s *Run) token(n uint32) string { return texts.Say(s.Machine.Service.Word) + " " + itoa(int64(n)) }
 
 // serviceSentence describes a pause of a client, and what the service does.
 func (s *Run) serviceSentence(e *trace.Event) string {
@@ -49,7 +41,7 @@ func (s *Run) serviceSentence(e *trace.Event) string {
 		key = "event.served-twice"
 	}
 	return texts.Get(key, "service", s.ServiceName(), "client", s.Name(e.Peer), "what", consensus.ParseServiceWrite(s.Text(e.D)).What,
-		"token", s.token(e.A), "newest", s.token(e.C))
+		"token", s.tokenText(e.A), "newest", s.tokenText(e.C))
 }
 
 // describeLostExclusion returns a sentence if the service has accepted a write from a client that had lost its lock.
@@ -65,20 +57,20 @@ func (s *Run) describeLostExclusion(st *trace.State) string {
 
 // inspectService shows what the service holds.
 func (s *Run) inspectService(v *Inspection, st *trace.State) {
-	there, fenced := s.HasService(st)
-	if !there {
+	exists, fenced := s.HasService(st)
+	if !exists {
 		v.Kind, v.Title = PickNothing, texts.Get("inspect.gone")
 		return
 	}
 	v.Title, v.Description = texts.Get("inspect.service", "service", s.ServiceName()), texts.Say(s.Machine.Service.Description)
 	g := RowGroup{Title: texts.Get("group.service")}
 	for _, w := range st.Served {
-		x := consensus.ParseServiceWrite(s.Text(w.Text))
+		write := consensus.ParseServiceWrite(s.Text(w.Text))
 		key := "service.holds"
 		if w.Lost {
 			key = "service.holds-lost"
 		}
-		g.add(x.What, texts.Get(key, "who", x.Who, "client", s.Name(w.Client), "token", s.token(x.Token)))
+		g.add(write.What, texts.Get(key, "who", write.Who, "client", s.Name(w.Client), "token", s.tokenText(write.Token)))
 	}
 	if len(g.Rows) == 0 {
 		g.add(texts.Get("store.nothing"), "")

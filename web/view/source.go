@@ -10,9 +10,10 @@ import (
 	"parley/web/texts"
 )
 
-// SetSource takes the latest description of a trace from a file.
+// SetSource stores the latest description of a trace from a file.
 func (s *Run) SetSource(source frame.Source) {
-	if s.Source = source; source.Real {
+	s.Source = source
+	if source.Real {
 		s.Protocol.Messages = source.Messages
 	}
 }
@@ -35,10 +36,7 @@ func (s *Run) realName(id consensus.NodeID) string {
 	return names[i]
 }
 
-// Names lists nodes in words: "N1, N2 and N3".
-func (s *Run) Names(set consensus.NodeSet) string { return List(namesOf(set, s.Name)) }
-
-// FormatTime writes a moment of the run. That of a real system is the time on its clocks.
+// FormatTime writes a moment of the run. For a real system it writes the time that the system's clocks showed.
 func (s *Run) FormatTime(t consensus.Time) string {
 	if s.Source.Date != "" {
 		return s.FormatClock(t)
@@ -54,7 +52,8 @@ func (s *Run) FormatClock(t consensus.Time) string {
 	return FormatClock(s.Source.From + t)
 }
 
-// WholeIndex returns an index as the nodes have it. The events of a real system may have smaller ones.
+// WholeIndex converts an index of an event to the index in the nodes' logs. The trace of a real system may shift its
+// indexes down, to keep them small.
 func (s *Run) WholeIndex(i consensus.Index) int64 {
 	if i == 0 {
 		return 0
@@ -70,12 +69,12 @@ func (s *Run) realViolation(e *trace.Event) (text string) {
 	return text
 }
 
-// realClass returns the class of an event of a real system or an own engine; ClassDetail for routine. They have no rules that
-// tell what has happened, so each important change gets a line.
+// realClass returns the class of an event of a real system or an own engine, and ClassDetail for routine. Such runs have
+// no Rule events that explain a step, so each important change gets a line of its own.
 func (s *Run) realClass(e *trace.Event) Class {
 	switch {
 	case s.head.Node(e.Node) == nil:
-	case e.T == 0 && s.Source.From > 0: // the state with which a part begins
+	case e.T == 0 && s.Source.From > 0: // the initial state of an excerpt of a longer trace
 	case e.Kind == trace.Role, e.Kind == trace.Vote && e.Peer != consensus.None && e.Peer != e.Node:
 		return ClassElection
 	case e.Kind == trace.Truncate, e.Kind == trace.Entry && s.Role(s.head.Node(e.Node).Role).Leads:
@@ -86,7 +85,8 @@ func (s *Run) realClass(e *trace.Event) Class {
 	return ClassDetail
 }
 
-// realSentence describes an event of a real system, if the usual sentence would claim more than the trace says.
+// realSentence describes an event of a real system for which the usual sentence would claim more than the trace says.
+// It returns "" for all other events.
 func (s *Run) realSentence(i int, e *trace.Event) string {
 	args := []string{"node", s.Name(e.Node), "term", s.TermText(e.Term), "index", FormatInt(s.WholeIndex(consensus.Index(e.A)))}
 	switch {

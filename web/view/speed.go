@@ -2,9 +2,8 @@ package view
 
 import "parley/consensus"
 
-// Speed is how fast virtual time runs compared with real time: a step of a logarithmic scale from
-// 1/1000 at 0 to 100 at SpeedMax, with four steps for each power of ten. It is the value of a
-// slider.
+// Speed is how fast virtual time runs compared with real time. It is the position of a slider on a logarithmic scale,
+// with four steps for each power of ten. 0 means 1/1000, and SpeedMax means 100.
 type Speed int
 
 // At SpeedDefault, 1/100, a message that takes 10 to 20 ms is on the screen for one to two

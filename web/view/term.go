@@ -11,16 +11,6 @@ func (s *Run) TermText(term consensus.Term) string { return s.protocol().TermTex
 // TermShort is TermText for narrow places: "7" or "2.3".
 func (s *Run) TermShort(term consensus.Term) string { return s.protocol().TermShort(term) }
 
-var noProtocol consensus.Protocol
-
-// protocol returns the protocol of the run, and an empty one before Open.
-func (s *Run) protocol() *consensus.Protocol {
-	if s.Protocol == nil {
-		return &noProtocol
-	}
-	return s.Protocol
-}
-
 // TermSlot returns the slot of a term in the cycle of hues: 0 for term 0, 1 to Hues for the others.
 //
 // Terms that are plain numbers take the hues in turn. Ballot numbers are far apart, so two competing ballots could
@@ -37,7 +27,7 @@ func (s *Run) TermSlot(term consensus.Term) int {
 
 // rankBallot gives each new ballot the next rank, from which it gets its hue.
 func (x *index) rankBallot(s *Run, e *trace.Event) {
-	if e.Term == 0 || s.Protocol.TermNodes == 0 || e.Term == x.latest {
+	if e.Term == 0 || s.Protocol.TermNodes == 0 || e.Term == x.lastBallot {
 		return
 	}
 	switch e.Kind {
@@ -45,12 +35,9 @@ func (x *index) rankBallot(s *Run, e *trace.Event) {
 	default:
 		return
 	}
-	x.latest = e.Term
+	x.lastBallot = e.Term
 	if _, known := x.ranks[e.Term]; known {
 		return
-	}
-	if x.ranks == nil {
-		x.ranks = map[consensus.Term]uint32{}
 	}
 	x.ranks[e.Term] = uint32(len(x.ranks))
 }

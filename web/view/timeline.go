@@ -10,7 +10,7 @@ import (
 
 // span is a part of the run with one leader, or without one.
 type span struct {
-	at     consensus.Time
+	at     consensus.Time // when it begins
 	term   consensus.Term
 	leader consensus.NodeID
 }
@@ -28,34 +28,6 @@ const (
 	markKinds
 )
 
-// Role returns what the protocol says about a role; the zero value for an unknown one.
-func (s *Run) Role(role uint8) consensus.RoleInfo {
-	if p := s.protocol(); int(role) < len(p.Roles) {
-		return p.Roles[role]
-	}
-	return consensus.RoleInfo{}
-}
-
-// Leader returns the leader of the highest term. Without a leader it returns the highest term of
-// a running node, and None.
-func (s *Run) Leader(st *trace.State) (term consensus.Term, leader consensus.NodeID) {
-	for i := range st.Nodes {
-		n := &st.Nodes[i]
-		if n.Up && s.Role(n.Role).Leads && (leader == consensus.None || n.Term > term) {
-			term, leader = n.Term, n.ID
-		}
-	}
-	if leader != consensus.None {
-		return term, leader
-	}
-	for i := range st.Nodes {
-		if n := &st.Nodes[i]; n.Up {
-			term = max(term, n.Term)
-		}
-	}
-	return term, consensus.None
-}
-
 // addMarks records the marks and the changes of leader that event i causes on the timeline.
 func (x *index) addMarks(s *Run, i int, e *trace.Event) {
 	add := func(m Mark) { x.marks[m] = append(x.marks[m], uint32(i)) }
@@ -70,12 +42,12 @@ func (x *index) addMarks(s *Run, i int, e *trace.Event) {
 		} else {
 			add(MarkFault)
 		}
-	case trace.Wake:
+	case trace.Wake, trace.Heal:
 		add(MarkMend)
 	case trace.Crash, trace.Cut, trace.WriteLost, trace.Pause, trace.Wipe, trace.Removed, trace.Lie:
 		add(MarkFault)
 	case trace.Partition:
-		if e.Sub != 0 {
+		if e.Sub != 0 { // only the first group of a partition gets a mark
 			return
 		}
 		if e.NodeSet().Len() > 0 {
@@ -83,8 +55,6 @@ func (x *index) addMarks(s *Run, i int, e *trace.Event) {
 		} else {
 			add(MarkMend)
 		}
-	case trace.Heal:
-		add(MarkMend)
 	case trace.Boot:
 		if e.T > 0 {
 			add(MarkMend)
@@ -98,8 +68,8 @@ func (x *index) addMarks(s *Run, i int, e *trace.Event) {
 			add(MarkElection)
 		}
 	case trace.Commit, trace.Chosen:
-		if c := consensus.Index(e.A); c > x.highest {
-			x.highest = c
+		if c := consensus.Index(e.A); c > x.highestCommit {
+			x.highestCommit = c
 			add(MarkCommit)
 		}
 	case trace.Violation:
@@ -165,7 +135,7 @@ func (t *Timeline) X(at consensus.Time) int {
 // timelineMax bounds the width of a timeline.
 const timelineMax = 8192
 
-// Timeline returns the timeline from 0 to a place of a scale, in width pixels.
+// Timeline returns a timeline that is width pixels wide. It shows the places of the scale from 0 to until.
 func (s *Run) Timeline(width int, scale Scale, until consensus.Time) Timeline {
 	t := Timeline{Width: max(0, min(width, timelineMax)), Scale: scale, Until: max(0, until)}
 	if s.head == nil || t.Width == 0 || t.Until == 0 {
@@ -175,9 +145,18 @@ func (s *Run) Timeline(width int, scale Scale, until consensus.Time) Timeline {
 		t.Quiet = append(t.Quiet, t.X(p.from+(p.to-p.from)/2))
 	}
 	t.Quiet = slices.Compact(t.Quiet)
-	spans, last := s.index.spans, scale.Moment(t.Until)
+	t.addSpans(s.index.spans)
+	for mark, events := range s.index.marks {
+		t.addMarks(s, Mark(mark), events)
+	}
+	return t
+}
+
+// addSpans converts the spans of a run to pixels. Each pixel shows the span with which it begins.
+func (t *Timeline) addSpans(spans []span) {
+	last := t.Scale.Moment(t.Until)
 	for x, k := 0, 0; x < t.Width; {
-		from := t.start(x)
+		from := t.firstMoment(x)
 		k += sort.Search(len(spans)-k, func(i int) bool { return spans[k+i].at > from }) - 1
 		end := t.Width
 		if k+1 < len(spans) && spans[k+1].at < last {
@@ -191,22 +170,24 @@ func (s *Run) Timeline(width int, scale Scale, until consensus.Time) Timeline {
 		}
 		x = end
 	}
-	for m, events := range s.index.marks {
-		time := func(i int) consensus.Time { return s.Event(int(events[i])).T }
-		for i := 0; i < len(events) && time(i) <= last; {
-			x := min(t.X(time(i)), t.Width-1)
-			next := i + sort.Search(len(events)-i, func(k int) bool {
-				return time(i+k) > last || min(t.X(time(i+k)), t.Width-1) > x
-			})
-			t.Marks = append(t.Marks, TimelineMark{X: x, Mark: Mark(m), Count: next - i, Event: int(events[i])})
-			i = next
-		}
-	}
-	return t
 }
 
-// start returns the first moment whose pixel is x.
-func (t *Timeline) start(x int) consensus.Time {
+// addMarks adds the marks of one kind, at most one for each pixel.
+func (t *Timeline) addMarks(s *Run, mark Mark, events []uint32) {
+	last := t.Scale.Moment(t.Until)
+	time := func(i int) consensus.Time { return s.Event(int(events[i])).T }
+	for i := 0; i < len(events) && time(i) <= last; {
+		x := min(t.X(time(i)), t.Width-1)
+		next := i + sort.Search(len(events)-i, func(k int) bool {
+			return time(i+k) > last || min(t.X(time(i+k)), t.Width-1) > x
+		})
+		t.Marks = append(t.Marks, TimelineMark{X: x, Mark: mark, Count: next - i, Event: int(events[i])})
+		i = next
+	}
+}
+
+// firstMoment returns the first moment whose pixel is x.
+func (t *Timeline) firstMoment(x int) consensus.Time {
 	w, u := int64(t.Width), int64(t.Until)
 	return t.Scale.Moment(consensus.Time((int64(x)*u + w - 1) / w))
 }

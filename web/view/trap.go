@@ -12,8 +12,8 @@ import (
 // Trap is a crash that a mistake of an own engine has caused.
 type Trap struct {
 	T        consensus.Time
-	Headline string // which node has crashed, and where in the source
-	Sentence string // the same with the error
+	Headline string // says which node has crashed, and at which place in its source
+	Sentence string // the headline, followed by the error
 	Report   string // what the engine has printed about it, and its stack, in lines
 }
 
@@ -23,7 +23,7 @@ func (s *Run) hasOwnEngine() bool { return s.Setup.File != 0 }
 // isTrap reports whether an event is the crash of an own engine.
 func isTrap(e *trace.Event) bool { return e.Kind == trace.Crash && e.Sub == trace.CrashTrapped }
 
-// LastTrap returns the last trap among the first n events. With consensus.None, it may be that of any node.
+// LastTrap returns the last trap among the first n events. If node is None, traps of all nodes count.
 func (s *Run) LastTrap(n int, node consensus.NodeID) (Trap, bool) {
 	if !s.hasOwnEngine() {
 		return Trap{}, false
@@ -35,8 +35,6 @@ func (s *Run) LastTrap(n int, node consensus.NodeID) (Trap, bool) {
 	}
 	return Trap{}, false
 }
-
-func (s *Run) trapReport(e *trace.Event) string { return TrapReport(s.Text(e.D)) }
 
 // TrapReport returns the text of a trap for the visitor. Only the lines that Parley has written have a translation.
 func TrapReport(text string) string {
@@ -53,7 +51,7 @@ const summaryMax = 160
 // trapAt describes the trap of event i.
 func (s *Run) trapAt(i int) Trap {
 	e := s.Event(i)
-	t := Trap{T: e.T, Report: s.trapReport(e), Headline: texts.Get("event.trap", "node", s.Name(e.Node))}
+	t := Trap{T: e.T, Report: TrapReport(s.Text(e.D)), Headline: texts.Get("event.trap", "node", s.Name(e.Node))}
 	what, where := summarize(t.Report)
 	if where != "" {
 		t.Headline = texts.Get("event.trap-at", "node", s.Name(e.Node), "where", where)
@@ -71,13 +69,8 @@ func summarize(report string) (what, where string) {
 	if place, ok := strings.CutPrefix(lines[0], "panicked at "); ok && len(lines) > 1 { // Rust
 		return lines[1], strings.TrimSuffix(place, ":")
 	}
-	for _, line := range lines { // Go prints the stack after the error, beginning with its own runtime.
-		if file, _, _ := strings.Cut(strings.TrimSpace(line), " +0x"); where == "" && strings.Contains(file, ".go:") && line[0] == '\t' && !strings.Contains(file, "runtime/") {
-			where = file[strings.LastIndexByte(file, '/')+1:]
-		}
-	}
-	if strings.HasPrefix(lines[0], "panic: ") || strings.HasPrefix(lines[0], "fatal error: ") {
-		return lines[0], where
+	if strings.HasPrefix(lines[0], "panic: ") || strings.HasPrefix(lines[0], "fatal error: ") { // Go
+		return lines[0], firstGoFrame(lines)
 	}
 	for _, line := range slices.Backward(lines) { // Otherwise the error comes last. Only the stack follows it, indented.
 		if !strings.HasPrefix(line, "\t") {
@@ -85,4 +78,15 @@ func summarize(report string) (what, where string) {
 		}
 	}
 	return "", ""
+}
+
+// firstGoFrame returns the first place in a stack trace of Go that is outside the runtime, such as "raft.go:42", or "".
+func firstGoFrame(lines []string) string {
+	for _, line := range lines {
+		file, _, _ := strings.Cut(strings.TrimSpace(line), " +0x")
+		if strings.HasPrefix(line, "\t") && strings.Contains(file, ".go:") && !strings.Contains(file, "runtime/") {
+			return file[strings.LastIndexByte(file, '/')+1:]
+		}
+	}
+	return ""
 }

@@ -7,7 +7,7 @@ import (
 	"parley/web/texts"
 )
 
-// Link is the link from one node to another. With None in the second place, it is the first node itself.
+// Link is the link from one node to another. If the second node is None, it means the first node alone.
 type Link = [2]consensus.NodeID
 
 // Uneven says which nodes and links differ from the others.
@@ -16,25 +16,25 @@ type Uneven struct {
 	Links map[Link]uint16   // a bit for each dial in which a link differs, also because of one of its ends
 }
 
-// Uneven returns the nodes and links whose dials or clocks are not those of the whole run. In a staged run,
-// only clocks count.
+// Uneven returns the nodes and links whose dials or clocks differ from those of the whole run. If staged is set, it
+// ignores the dials; see Scene.Staged.
 func (s *Run) Uneven(st *trace.State, staged bool) Uneven {
 	u := Uneven{map[Link][]string{}, map[Link]uint16{}}
-	for _, t := range st.Dials {
-		d, link := scenario.Dial(t.Which), Link{t.From, t.To}
-		if staged || t.From == consensus.None || d.Info() == nil {
+	for _, change := range st.Dials {
+		d, link := scenario.Dial(change.Which), Link{change.From, change.To}
+		if staged || change.From == consensus.None || d.Info() == nil {
 			continue
 		}
-		differs := t.Value != s.Dial(st, d, consensus.None, consensus.None)
+		differs := change.Value != s.Dial(st, d, consensus.None, consensus.None)
 		if differs {
-			u.Notes[link] = append(u.Notes[link], texts.Get("uneven."+d.String(), "value", FormatDial(d, t.Value)))
+			u.Notes[link] = append(u.Notes[link], texts.Get("uneven."+d.String(), "value", FormatDial(d, change.Value)))
 		}
-		if t.To != consensus.None {
+		if change.To != consensus.None {
 			u.mark(link, d, differs)
 		} else if d.Info().Scope == scenario.PerLink {
 			for i := range st.Nodes {
-				u.mark(Link{t.From, st.Nodes[i].ID}, d, differs)
-				u.mark(Link{st.Nodes[i].ID, t.From}, d, differs)
+				u.mark(Link{change.From, st.Nodes[i].ID}, d, differs)
+				u.mark(Link{st.Nodes[i].ID, change.From}, d, differs)
 			}
 		}
 	}

@@ -11,7 +11,7 @@ import (
 //
 // The sentences for each role come from the algorithm: see consensus.RoleInfo.Waits.
 func (s *Run) WaitsFor(at Cursor, p Pick) []string {
-	if at.Events == 0 || s.Source.Real { // its trace may lack the reasons
+	if at.Events == 0 || s.Source.Real { // the trace of a real system may lack the reasons
 		return nil
 	}
 	if p.Node.IsClient() {
@@ -84,7 +84,7 @@ func (w *waitReasons) addNode(n *trace.Node) {
 	}
 }
 
-// addQuorum adds how many of the nodes that it needs a node has. In a joint configuration it counts both halves.
+// addQuorum adds how much of its quorum a node has. In a joint configuration it counts both halves.
 func (w *waitReasons) addQuorum(n *trace.Node, i consensus.Index, have consensus.NodeSet, need int) {
 	q := w.QuorumsOf(w.state, n.Members)
 	if !q.Joint() {
@@ -96,7 +96,7 @@ func (w *waitReasons) addQuorum(n *trace.Node, i consensus.Index, have consensus
 		"new", itoa(int64(have.Intersect(q.Among).Len())), "newneed", itoa(int64(need)))
 }
 
-// addRole adds what the algorithm says about a node in its role.
+// addRole adds the algorithm's sentence for the role of a node. The sentence may name the entry at index i.
 func (w *waitReasons) addRole(n *trace.Node, i consensus.Index, have, need int, more ...string) {
 	r := w.Role(n.Role)
 	if r.Waits == "" {
@@ -106,16 +106,6 @@ func (w *waitReasons) addRole(n *trace.Node, i consensus.Index, have, need int, 
 	args := append(more, "node", n.ID.String(), "term", w.TermText(n.Term), "have", itoa(int64(have)), "need", itoa(int64(need)),
 		"nodes", itoa(int64(w.QuorumsOf(w.state, n.Members).Among.Len())), "command", w.shortEntry(c.Client, c.Seq), "index", FormatInt(int64(i)))
 	w.sentences = append(w.sentences, texts.Fill(texts.Say(r.Waits), args...))
-}
-
-// ArcTimer returns the timer that is drawn around a node, and whether one runs.
-func (s *Run) ArcTimer(n *trace.Node) (trace.Timer, bool) {
-	for i := range s.protocol().Timers {
-		if i < len(n.Timers) && s.Protocol.Timers[i].Arc && n.Timers[i].Running() {
-			return n.Timers[i], true
-		}
-	}
-	return trace.Timer{}, false
 }
 
 // nextToCommit returns the index of the entry that a leader should commit next, or 0. That is the first uncommitted
@@ -146,8 +136,8 @@ func (w *waitReasons) addUncommitted(n *trace.Node, i consensus.Index) {
 		return
 	}
 	c := n.At(i)
-	hold, ok := w.Protocol.Rule(w.Role(n.Role).Holds)
-	if !ok || c.Term == n.Term || w.state.Off.Has(hold) { // the acknowledgements have not arrived yet
+	holdingRule, ok := w.Protocol.Rule(w.Role(n.Role).Holds)
+	if !ok || c.Term == n.Term || w.state.Off.Has(holdingRule) { // the acknowledgements have not arrived yet
 		var heard consensus.NodeSet
 		for _, id := range holders.Members() {
 			if w.canSend(w.state, id, n.ID) {
@@ -161,7 +151,8 @@ func (w *waitReasons) addUncommitted(n *trace.Node, i consensus.Index) {
 		w.add(key, "node", n.ID.String(), "command", w.shortEntry(c.Client, c.Seq), "have", itoa(int64(holders.Len())), "nodes", itoa(int64(q.Voters().Len())))
 		return
 	}
-	e := trace.Event{Kind: trace.Rule, Node: n.ID, Rule: hold, Term: n.Term, A: uint32(i), B: uint32(c.Term)}
+	// A rule holds the entry back, because it is from an earlier term. That rule's sentence explains the wait.
+	e := trace.Event{Kind: trace.Rule, Node: n.ID, Rule: holdingRule, Term: n.Term, A: uint32(i), B: uint32(c.Term)}
 	w.sentences = append(w.sentences, w.ruleSentence(&e))
 	for i < n.Last() && n.At(i).Term != n.Term { // committing the first entry of its own term commits the older ones too
 		i++
@@ -171,7 +162,7 @@ func (w *waitReasons) addUncommitted(n *trace.Node, i consensus.Index) {
 	} else {
 		w.add("own-term", "termword", w.TermWord(), "term", w.TermText(n.Term))
 	}
-	w.add("without", "without", texts.Say(w.rule(hold).Without))
+	w.add("without", "without", texts.Say(w.rule(holdingRule).Without))
 }
 
 // Holders returns the nodes that have an entry at an index, with the same command and the same term or ballot.
@@ -182,49 +173,53 @@ func Holders(st *trace.State, c trace.Cell, i consensus.Index) consensus.NodeSet
 	})
 }
 
+// equalCommand reports whether two entries hold the same request with the same contents.
 func equalCommand(a, b trace.Cell) bool {
 	return a.Hash == b.Hash && a.Client == b.Client && a.Seq == b.Seq
 }
 
-// addMissingNodes adds why the nodes outside have do not count towards the quorum of node n. With asked, n needs their votes
-// or promises. Otherwise it needs their copies of an entry.
-func (w *waitReasons) addMissingNodes(n *trace.Node, have consensus.NodeSet, asked bool) {
-	var down, paused, away, unheard, other, later, coming, rest consensus.NodeSet
+// addMissingNodes adds why the voters that are not in have are missing from the quorum of node n. If needsVotes is set,
+// n needs their votes or promises. Otherwise it needs their copies of an entry.
+func (w *waitReasons) addMissingNodes(n *trace.Node, have consensus.NodeSet, needsVotes bool) {
+	var down, paused, unreachable, unheard, votedOtherwise, inLaterTerm, inFlight, refused consensus.NodeSet
 	for _, id := range w.QuorumsOf(w.state, n.Members).Voters().Members() {
-		o := w.state.Node(id)
+		peer := w.state.Node(id)
 		switch {
-		case o == nil || have.Has(id) || id == n.ID:
-		case !o.Up:
+		case peer == nil || have.Has(id) || id == n.ID:
+		case !peer.Up:
 			down.Add(id)
-		case !Runs(o):
+		case !Runs(peer):
 			paused.Add(id)
 		case !w.canSend(w.state, n.ID, id):
-			away.Add(id)
+			unreachable.Add(id)
 		case !w.canSend(w.state, id, n.ID):
 			unheard.Add(id)
-		case w.messageBetween(n.ID, id):
-			coming.Add(id)
-		case asked && o.Term > n.Term:
-			later.Add(id)
-		case asked && w.Protocol.TermNodes == 0 && o.Term == n.Term && o.Vote != consensus.None:
-			other.Add(id)
-		default:
-			rest.Add(id)
+		case w.hasMessageBetween(n.ID, id):
+			inFlight.Add(id)
+		case needsVotes && peer.Term > n.Term:
+			inLaterTerm.Add(id)
+		case needsVotes && w.Protocol.TermNodes == 0 && peer.Term == n.Term && peer.Vote != consensus.None:
+			votedOtherwise.Add(id)
+		case needsVotes:
+			refused.Add(id)
 		}
 	}
 	for _, reason := range [...]struct {
 		key string
 		set consensus.NodeSet
-	}{{"are-down", down}, {"are-paused", paused}, {"are-away", away}, {"are-unheard", unheard}, {"voted", other}, {"are-later", later}, {"coming", coming}, {"refused", rest}} {
-		if reason.set.Len() > 0 && (asked || reason.key != "refused") {
+	}{
+		{"are-down", down}, {"are-paused", paused}, {"are-away", unreachable}, {"are-unheard", unheard},
+		{"voted", votedOtherwise}, {"are-later", inLaterTerm}, {"coming", inFlight}, {"refused", refused},
+	} {
+		if reason.set.Len() > 0 {
 			w.sentences = append(w.sentences, texts.Count("wait."+reason.key, reason.set.Len(),
 				"names", Members(reason.set), "node", n.ID.String(), "termword", w.TermWord()))
 		}
 	}
 }
 
-// messageBetween reports whether a message is on its way from one of two nodes to the other.
-func (w *waitReasons) messageBetween(a, b consensus.NodeID) bool {
+// hasMessageBetween reports whether a message is on its way from one of two nodes to the other.
+func (w *waitReasons) hasMessageBetween(a, b consensus.NodeID) bool {
 	for i := range w.state.Messages {
 		if f := &w.state.Messages[i]; f.From == a && f.To == b || f.From == b && f.To == a {
 			return true
@@ -297,13 +292,4 @@ func (s *Run) shortEntry(client consensus.NodeID, seq uint32) string {
 		return s.Machine.Short(command)
 	}
 	return s.EntryText(client, seq)
-}
-
-// formatLeft formats the time left to wait. From 2 ms on it rounds up to milliseconds, because more digits would
-// flicker.
-func formatLeft(d consensus.Duration) string {
-	if d >= 2*consensus.Millisecond {
-		return FormatSpan((d + consensus.Millisecond - 1) / consensus.Millisecond * consensus.Millisecond)
-	}
-	return FormatSpan(roundSpan(max(0, d)))
 }

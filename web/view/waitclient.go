@@ -7,7 +7,7 @@ import (
 	"parley/web/texts"
 )
 
-// Attempt is what a client that waits will do if no answer comes.
+// Attempt is what a waiting client does next if no answer comes.
 type Attempt struct {
 	At   consensus.Time
 	Node consensus.NodeID // the node that it asks then; None: it gives up
@@ -23,32 +23,32 @@ func (s *Run) NextAttempt(at Cursor, client consensus.NodeID) (next Attempt, las
 	}
 	last = int(o.invoked)
 	nodes := s.NodesAfter(at.Events)
-	turn, tries, redirected, pause := s.firstAsked(last), 1, false, false
-	all := s.index.story
-	for k := s.storyBefore(last + 1); k < len(all) && int(all[k].event) < at.Events; k++ {
-		e := s.Event(int(all[k].event))
+	turn, tries, redirected, pausing := s.firstAsked(last), 1, false, false
+	story := s.index.story
+	for k := s.storyBefore(last + 1); k < len(story) && int(story[k].event) < at.Events; k++ {
+		e := s.Event(int(story[k].event))
 		if e.Node != client || e.Kind != trace.Retry && e.Kind != trace.Refuse {
 			continue
 		}
 		if e.Kind == trace.Retry {
 			tries++
 			before := s.Event(last)
-			redirected = before.Kind == trace.Refuse && before.T == e.T && !pause
+			redirected = before.Kind == trace.Refuse && before.T == e.T && !pausing
 			if !redirected {
 				turn = e.Peer
 			}
-			pause = false
+			pausing = false
 		} else {
-			named := consensus.NodeID(e.A)
-			pause = consensus.Status(e.Sub) != consensus.StatusNotLeader || s.head.Node(named) == nil || named == e.Peer || redirected
-			if consensus.Status(e.Sub) == consensus.StatusBusy { // it asks the same node again
+			hint := consensus.NodeID(e.A)
+			pausing = consensus.Status(e.Sub) != consensus.StatusNotLeader || s.head.Node(hint) == nil || hint == e.Peer || redirected
+			if consensus.Status(e.Sub) == consensus.StatusBusy { // the client asks the same node again, so the turn goes back by one
 				turn = consensus.NodeID((int(e.Peer)+nodes-2)%nodes + 1)
 			}
 		}
-		last = int(all[k].event)
+		last = int(story[k].event)
 	}
 	wait := consensus.Duration(s.dialAt(last+1, at, scenario.Patience))
-	if pause {
+	if pausing {
 		wait /= scenario.PauseShare
 	}
 	next.At = s.Event(last).T + wait
@@ -63,7 +63,7 @@ func (s *Run) operationAt(at Cursor, client consensus.NodeID) *op {
 	requests := s.index.requestsOf(client)
 	for i := len(requests) - 1; i >= 0; i-- {
 		if o := &s.index.ops[requests[i]]; int(o.invoked) < at.Events {
-			if o.ended != 0 && int(o.ended) <= at.Events {
+			if o.endsBefore(at.Events) {
 				return nil
 			}
 			return o
@@ -103,7 +103,7 @@ func (s *Run) dialAt(n int, at Cursor, d scenario.Dial) int64 {
 	return s.Dial(s.State(at.Events), d, consensus.None, consensus.None)
 }
 
-// clientWaits says what a client waits for.
+// clientWaits is WaitsFor for a client.
 func (s *Run) clientWaits(at Cursor, id consensus.NodeID) []string {
 	w := waitReasons{s, s.State(at.Events), at.T, nil}
 	if c := w.state.Client(id); c != nil && c.Pause.Running() {

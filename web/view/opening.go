@@ -1,0 +1,84 @@
+package view
+
+import (
+	"parley/consensus"
+	"parley/consensus/scenario"
+	"parley/consensus/trace"
+)
+
+// FigureStart returns the default moment at which a figure begins and a picture is taken: the first marker, or else
+// the first message. If the only marker comes after the first message, it may be the end of the run, so it is
+// ignored.
+func (s *Run) FigureStart(markers []scenario.Marker) Cursor {
+	start := s.firstFlight()
+	if len(markers) > 1 || len(markers) == 1 && markers[0].At < start.T {
+		return s.Moment(markers[0].At)
+	}
+	return start
+}
+
+// firstFlight returns the moment at which the first message between nodes is half-way, or else Opening.
+func (s *Run) firstFlight() Cursor {
+	for i := range min(s.Len(), openingMax) {
+		if e := s.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
+			due := consensus.Time(trace.Wide(e.A, e.B))
+			return s.Moment(e.T + (due-e.T)/2)
+		}
+	}
+	return s.Opening()
+}
+
+// openingLead is the time between the start of playback and the first timeout. At a speed of 1/100, a visitor has
+// more than a second to look around, and sees a leader within five seconds.
+const openingLead = 12 * consensus.Millisecond
+
+// openingMax bounds the events in which Opening searches for the first timer.
+const openingMax = 4096
+
+// BeginningTime is how long the moving picture of the first run lasts. Then it starts again.
+const BeginningTime = 15 * consensus.Second
+
+// Opening returns the moment at which a new run starts to play: shortly before the first timer
+// with an arc expires. Nothing happens before that timeout.
+func (s *Run) Opening() Cursor {
+	first := s.firstDue()
+	for i := range min(s.Len(), openingMax) {
+		e := s.Event(i)
+		if e.Kind == trace.TimerFire && s.hasArc(e.Sub) {
+			first = e.T
+			break
+		}
+	}
+	return s.Moment(max(0, first-openingLead))
+}
+
+// hasArc reports whether a timer is drawn as an arc around its node.
+func (s *Run) hasArc(timer uint8) bool {
+	return int(timer) < len(s.Protocol.Timers) && s.Protocol.Timers[timer].Arc
+}
+
+// firstDue returns when the first running timer with an arc will expire; 0 when there is none.
+func (s *Run) firstDue() consensus.Time {
+	var first consensus.Time
+	if s.head == nil {
+		return 0
+	}
+	for i := range s.head.Nodes {
+		for k, t := range s.head.Nodes[i].Timers {
+			if t.Running() && s.hasArc(uint8(k)) && (first == 0 || t.Due < first) {
+				first = t.Due
+			}
+		}
+	}
+	return first
+}
+
+// ArcTimer returns the timer that is drawn around a node, and whether one runs.
+func (s *Run) ArcTimer(n *trace.Node) (trace.Timer, bool) {
+	for i := range s.protocol().Timers {
+		if i < len(n.Timers) && s.Protocol.Timers[i].Arc && n.Timers[i].Running() {
+			return n.Timers[i], true
+		}
+	}
+	return trace.Timer{}, false
+}

@@ -1,0 +1,151 @@
+package view
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/scenario"
+	"parley/consensus/trace"
+	"parley/web/texts"
+)
+
+// isOn reports whether the algorithm has an option with a purpose, and that option is on.
+func (s *Run) isOn(st *trace.State, purpose consensus.Purpose) bool {
+	return s.Option(st, s.Protocol.OptionFor(purpose)) != 0
+}
+
+// OptionNamed returns the place of an option in the protocol's table, or -1.
+func (s *Run) OptionNamed(name string) int {
+	return slices.IndexFunc(s.Protocol.Options, func(o consensus.OptionInfo) bool { return o.Name == name })
+}
+
+// Options returns the values of all options at a state.
+func (s *Run) Options(st *trace.State) []int64 {
+	values := make([]int64, len(s.Protocol.Options))
+	for i := range values {
+		values[i] = s.Option(st, i)
+	}
+	return values
+}
+
+// OptionsWith returns the values of all options after one of them is set. A kind of read replaces the other kinds.
+func (s *Run) OptionsWith(st *trace.State, option int, value int64) []int64 {
+	values, table := s.Options(st), s.Protocol.Options
+	for i := range values {
+		if table[i].Purpose == consensus.ChoosesReads && table[option].Purpose == consensus.ChoosesReads {
+			values[i] = 0
+		}
+	}
+	values[option] = value
+	return values
+}
+
+// OptionChanges returns the actions that give the options these values.
+func (s *Run) OptionChanges(st *trace.State, values []int64) (all []scenario.Action) {
+	for i, v := range values {
+		if v != s.Option(st, i) {
+			all = append(all, scenario.Action{Kind: scenario.SetOption, Text: s.Protocol.Options[i].Name, Value: v})
+		}
+	}
+	return all
+}
+
+// Dial returns the value of a dial on the link between two nodes in a state. If to is None, it returns the value for
+// the node from. If both are None, it returns the value for the whole run.
+func (s *Run) Dial(st *trace.State, d scenario.Dial, from, to consensus.NodeID) int64 {
+	var v int64
+	if int(d) < len(s.Setup.Dials) {
+		v = s.Setup.Dials[d]
+	}
+	for _, change := range st.Dials {
+		if change.Which == uint8(d) && change.Covers(from, to) {
+			v = change.Value
+		}
+	}
+	return v
+}
+
+// Option returns the value of option number i of the protocol at a state.
+func (s *Run) Option(st *trace.State, i int) int64 {
+	if i < 0 || i >= len(s.Protocol.Options) {
+		return 0
+	}
+	v := s.Protocol.Options[i].Default
+	for _, o := range s.Setup.Options {
+		if o.Name == s.Protocol.Options[i].Name {
+			v = o.Value
+		}
+	}
+	for _, change := range st.Options {
+		if int(change.Which) == i {
+			v = change.Value
+		}
+	}
+	return v
+}
+
+// OptionLabel returns the label and the explanation of an engine's option.
+func (s *Run) OptionLabel(i int) (label, description string) {
+	if i < 0 || i >= len(s.Protocol.Options) {
+		return texts.Get("option.unknown", "n", itoa(int64(i))), ""
+	}
+	o := &s.Protocol.Options[i]
+	return texts.Say(o.Label), texts.Say(o.Description)
+}
+
+// FormatOption writes the value of an engine's option with its unit.
+func (s *Run) FormatOption(i int, v int64) string {
+	if i < 0 || i >= len(s.Protocol.Options) {
+		return FormatInt(v)
+	}
+	switch s.Protocol.Options[i].Unit {
+	case "ms":
+		return FormatSpan(consensus.Duration(v))
+	case "on":
+		if v != 0 {
+			return texts.Get("word.on")
+		}
+		return texts.Get("word.off")
+	case "node":
+		if v == 0 {
+			return texts.Get("word.none")
+		}
+		return s.Name(consensus.NodeID(v))
+	case "":
+		return FormatInt(v)
+	}
+	return FormatInt(v) + thinSpace + s.Protocol.Options[i].Unit
+}
+
+// DialLabel returns the label and the explanation of a dial.
+func DialLabel(d scenario.Dial) (label, description string) {
+	info := d.Info()
+	if info == nil {
+		return texts.Get("dial.unknown", "n", itoa(int64(d))), ""
+	}
+	return texts.Get("dial." + info.Name), texts.Say(info.Description)
+}
+
+// FormatDial writes the value of a dial with its unit.
+func FormatDial(d scenario.Dial, v int64) string {
+	info := d.Info()
+	if info == nil {
+		return FormatInt(v)
+	}
+	switch info.Unit {
+	case scenario.Span:
+		return FormatSpan(consensus.Duration(v))
+	case scenario.Share:
+		return FormatShare(v)
+	case scenario.Rate:
+		if v == 0 {
+			return texts.Get("word.none")
+		}
+		return decimal(v, 1000) + thinSpace + texts.Get("unit.per-second")
+	case scenario.Speed:
+		return decimal(v, 1000) + thinSpace + "Mbit/s"
+	case scenario.Choice:
+		return texts.Get("choice." + scenario.FormatDial(d, v))
+	}
+	return FormatInt(v)
+}
