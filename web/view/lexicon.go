@@ -64,10 +64,11 @@ func FilterWords(rows []LexiconRow, text string) []LexiconRow {
 	return append(inWord, inExplanation...)
 }
 
-// stem returns a word without an ending, so that "leads" is found with "leader".
+// stem returns a word without its ending, so that "leads" is found with "leader". It cuts off at most four characters,
+// and keeps at least four.
 func stem(word string) string {
-	if !strings.Contains(word, " ") {
-		word = word[:min(len(word), max(4, len(word)-4))]
+	if runes := []rune(word); len(runes) > 4 && !strings.Contains(word, " ") {
+		word = string(runes[:max(4, len(runes)-4)])
 	}
 	return strings.ToLower(word)
 }

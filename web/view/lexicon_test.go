@@ -80,6 +80,13 @@ func TestWordsAreFoundByWhatTheyMean(t *testing.T) {
 	}
 }
 
+func TestWordsAreFoundInAChineseSentence(t *testing.T) {
+	rows := []view.LexiconRow{{Words: []view.LexiconWord{{Name: "任期"}}}, {Words: []view.LexiconWord{{Name: "候选者"}}}}
+	if found := view.FilterWords(rows, "N3 进入任期 2。"); len(found) != 1 || found[0].Words[0].Name != "任期" {
+		t.Errorf("found %+v", found)
+	}
+}
+
 // Headlines use the words of the algorithm.
 func TestHeadlinesAreInTheWordsOfTheAlgorithm(t *testing.T) {
 	for _, c := range []struct {

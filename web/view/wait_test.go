@@ -150,3 +150,11 @@ func TestSentencesAboutWaitsAreComplete(t *testing.T) {
 		t.Error("hardly anything waited")
 	}
 }
+
+// The patience of a client is that of the moment of its request. The reasons for the wait are still those of now.
+func TestClientWaitsAfterItsPatienceChanged(t *testing.T) {
+	checkWaits(t, "nodes 5\nclients 1\nseed 1\nlatency 10ms jitter 0s\n"+
+		"at 10ms timeout n3\nat 70ms request c1 via n3: set x 1\nat 85ms patience 1s\nat 90ms crash n3\n", []waits{
+		{95 * ms, client(1), "C1 waits for N3, which is down. Without an answer, C1 asks N4 in 475 ms."},
+	})
+}

@@ -97,6 +97,7 @@ func (s *Run) firstAsked(i int) consensus.NodeID {
 func (s *Run) dialAt(n int, at Cursor, d scenario.Dial) int64 {
 	for _, t := range s.State(at.Events).Dials {
 		if t.Which == uint8(d) {
+			defer s.State(at.Events) // State reuses its result, and the caller still holds the state at the cursor
 			return s.Dial(s.State(n), d, consensus.None, consensus.None)
 		}
 	}
