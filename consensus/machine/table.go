@@ -62,6 +62,16 @@ func (t *Table[V]) Delete(i int) {
 	t.Rows = slices.Delete(t.Rows, i, i+1)
 }
 
+// Move removes the rows from first up to end, and adds others. No key of the table may sort between these.
+func (t *Table[V]) Move(first, end int, rows []Row[V]) {
+	t.unshare()
+	t.Rows = slices.Delete(t.Rows, first, end)
+	if len(rows) > 0 {
+		i, _ := t.Find([]byte(rows[0].Key))
+		t.Rows = slices.Insert(t.Rows, i, rows...)
+	}
+}
+
 // Share returns a copy. The two share their rows until one of them writes, so a copy of thousands
 // of rows costs nothing. A value must not be changed after that; see Edit.
 func (t *Table[V]) Share() Table[V] {

@@ -184,20 +184,19 @@ func (f *Files) rename(from, to string) []byte {
 	if problem := f.whyCannotCreate(to); problem != "" {
 		return f.Say(problem)
 	}
-	var moved []machine.Row[*entry]
-	for _, row := range f.Entries.Rows {
-		if row.Key == from || strings.HasPrefix(row.Key, from+"/") {
-			if len(to)+len(row.Key)-len(from) > PathMax {
-				return f.Say("a path would become too long: at most ", machine.Number(PathMax), " bytes")
-			}
-			moved = append(moved, row)
+	first, _ := f.Entries.Find([]byte(from + "/"))
+	end, _ := f.Entries.Find([]byte(from + "0")) // the character after the slash
+	inside := append([]machine.Row[*entry](nil), f.Entries.Rows[first:end]...)
+	for i := range inside {
+		if inside[i].Key = to + inside[i].Key[len(from):]; len(inside[i].Key) > PathMax {
+			return f.Say("a path would become too long: at most ", machine.Number(PathMax), " bytes")
 		}
 	}
-	for _, row := range moved {
-		i, _ := f.Entries.Find([]byte(row.Key))
-		f.Entries.Delete(i)
-		f.Entries.Put([]byte(to+row.Key[len(from):]), row.Value)
-	}
+	f.Entries.Move(first, end, inside) // row by row, a large folder would take milliseconds
+	i, _ := f.Entries.Find([]byte(from))
+	moved := f.Entries.Rows[i].Value
+	f.Entries.Delete(i)
+	f.Entries.Put([]byte(to), moved)
 	return f.Say(machine.OK)
 }
 

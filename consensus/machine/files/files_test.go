@@ -35,6 +35,16 @@ func TestAnswers(t *testing.T) {
 		lease chunk-1 s2 = there is no chunk chunk-1
 		delete /old = ok
 		list / = nothing
+		mkdir /m = ok
+		create /m/1 = ok
+		create /m/2 = ok
+		create /m-1 = ok
+		create /m0 = ok
+		rename /m /a = ok
+		rename /a /m.1 = ok
+		rename /m0 /m.1/15 = ok
+		list / = m-1 m.1
+		list /m.1 = 1 15 2
 		create logs = a path is written /folder/name
 		create /a//b = a path is written /folder/name
 		mkdir / = a path is written /folder/name`)
