@@ -46,7 +46,7 @@ func (w *workLimiter) do(r *http.Request, f func()) (wait time.Duration) {
 	}
 	patience, cancel := context.WithTimeout(r.Context(), workWaitMax)
 	defer cancel()
-	if !w.queue.Enter(int64(w.limit.Used(client)), patience.Done()) {
+	if !w.queue.Enter(w.limit.Used(client), patience.Done()) {
 		return workWaitMax
 	}
 	defer w.queue.Leave()

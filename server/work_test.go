@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -61,7 +62,7 @@ func TestWorkWaits(t *testing.T) {
 		w.queue = limit.NewQueue(0)
 		var order []string
 		var all sync.WaitGroup
-		for i, address := range []string{"192.0.2.1", "192.0.2.2", "192.0.2.3"} {
+		for i, address := range []string{"1.0.0.1", "2.0.0.1", "3.0.0.1"} {
 			w.limit.Spend(address, 3000-1000*i)
 			all.Go(func() { w.do(requestFrom(address), func() { order = append(order, address) }) })
 			synctest.Wait()
@@ -73,13 +74,41 @@ func TestWorkWaits(t *testing.T) {
 		}
 		w.queue.Leave()
 		all.Wait()
-		if fmt.Sprint(order) != "[192.0.2.3 192.0.2.2 192.0.2.1]" {
+		if fmt.Sprint(order) != "[3.0.0.1 2.0.0.1 1.0.0.1]" {
 			t.Errorf("the order was %v", order)
 		}
-		if !w.queue.Enter(0, ctx.Done()) || w.queue.Enter(0, ctx.Done()) {
+		if !w.queue.Enter(nil, ctx.Done()) || w.queue.Enter(nil, ctx.Done()) {
 			t.Error("afterwards, there is not exactly one free place")
 		}
 	})
+}
+
+// A class that has used a little waits for one piece of a stranger's work only. It does not help the stranger to ask for
+// everything at once, or to take a new address each time.
+func TestStrangersDoNotJumpTheQueue(t *testing.T) {
+	for _, addresses := range []int{1, 10} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorkLimiter(5*time.Second, visitor.ByConnection)
+			w.queue, w.cpuTime = limit.NewQueue(0), func(f func()) time.Duration { f(); return 400 * time.Millisecond }
+			const class = "192.0.2.1"
+			w.limit.Spend(class, int(20*time.Millisecond/workUnit))
+			var order []string
+			var all sync.WaitGroup
+			ask := func(address string) {
+				all.Go(func() { w.do(requestFrom(address), func() { order = append(order, address) }) })
+			}
+			for i := range 10 {
+				ask(fmt.Sprintf("[2001:db8:%d::1]", i%addresses))
+			}
+			ask(class)
+			synctest.Wait()
+			w.queue.Leave()
+			all.Wait()
+			if slices.Index(order, class) != 1 {
+				t.Errorf("the order was %v", order)
+			}
+		})
+	}
 }
 
 // TestCPUTime checks that computing takes the processor's time.

@@ -87,7 +87,10 @@ func (t *Table) Spend(now int64, v Visitor, r Rate, n int) {
 	}
 }
 
-// Used returns how long it takes until a visitor's bucket is full again.
-func (t *Table) Used(now int64, v Visitor) int64 {
-	return max(int64(t.buckets[v.Networks()[0]])-now, 0)
+// Used returns how long it takes until the buckets of a visitor and of their networks are full again.
+func (t *Table) Used(now int64, v Visitor) (used int64) {
+	for _, w := range v.Networks() {
+		used = max(used, int64(t.buckets[w])-now)
+	}
+	return used
 }

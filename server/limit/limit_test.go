@@ -144,8 +144,8 @@ func TestARefusalTakesNothing(t *testing.T) {
 		{0, ada, 0, 2 * second},
 		{0, ada, 2 * second, 2 * second},
 		{0, ben, 0, 2 * second},
-		{0, cleo, second, 0}, // the network is used up, and fills twice as fast
-		{second - 1, cleo, 1, 0},
+		{0, cleo, second, 2 * second}, // the network is used up, and fills twice as fast
+		{second - 1, cleo, 1, second + 1},
 		{second, cleo, 0, 2 * second},
 		{9 * second, ada, 0, 2 * second}, // tokens do not pile up
 	} {

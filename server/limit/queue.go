@@ -1,7 +1,7 @@
 package limit
 
 import (
-	"cmp"
+	"math"
 	"slices"
 	"sync"
 )
@@ -15,7 +15,7 @@ type Queue struct {
 }
 
 type waiter struct {
-	used int64
+	used func() int64
 	turn chan struct{} // closed when it can work
 }
 
@@ -23,8 +23,8 @@ type waiter struct {
 func NewQueue(n int) *Queue { return &Queue{free: n} }
 
 // Enter waits until the caller can work. It returns false if cancel is closed before that. Otherwise the caller has to
-// call Leave.
-func (q *Queue) Enter(used int64, cancel <-chan struct{}) bool {
+// call Leave. The queue calls used whenever it chooses who is next, so work that was done meanwhile counts.
+func (q *Queue) Enter(used func() int64, cancel <-chan struct{}) bool {
 	q.mu.Lock()
 	if q.free > 0 {
 		q.free--
@@ -57,7 +57,12 @@ func (q *Queue) Leave() {
 		q.free++
 		return
 	}
-	next := slices.MinFunc(q.waiting, func(a, b *waiter) int { return cmp.Compare(a.used, b.used) })
-	q.waiting = slices.DeleteFunc(q.waiting, func(w *waiter) bool { return w == next })
-	close(next.turn)
+	next, least := 0, int64(math.MaxInt64)
+	for i, w := range q.waiting {
+		if used := w.used(); used < least {
+			next, least = i, used
+		}
+	}
+	close(q.waiting[next].turn)
+	q.waiting = slices.Delete(q.waiting, next, next+1)
 }

@@ -91,7 +91,7 @@ func TestEffortIsShared(t *testing.T) {
 		t.Error("the maker of a busy room has effort left")
 	}
 	for range max(1, runtime.GOMAXPROCS(0)/2) {
-		b.relay.busyRooms.Enter(0, nil)
+		b.relay.busyRooms.Enter(func() int64 { return 0 }, nil)
 		defer b.relay.busyRooms.Leave()
 	}
 	class, _ := b.relay.Create(t.Context(), "teacher", "script")

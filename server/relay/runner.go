@@ -153,7 +153,7 @@ func (r *runner) awaitTurn(effort int) {
 	spent := effort - r.effort + r.written/room.BytesPerEffort
 	r.effort, r.written = effort, 0
 	r.ownEffort.Spend(int64(r.relay.now()), effortRate, spent)
-	r.hasTurn = r.relay.spendEffort(r.entry.Maker, spent) && r.relay.busyRooms.Enter(int64(r.ownEffort), r.evicted)
+	r.hasTurn = r.relay.spendEffort(r.entry.Maker, spent) && r.relay.busyRooms.Enter(func() int64 { return int64(r.ownEffort) }, r.evicted)
 }
 
 // endTurn lets the next busy room work.

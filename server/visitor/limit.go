@@ -54,11 +54,14 @@ func (l *Limit) Spend(client string, uses int) {
 	l.table.Spend(l.now(), limit.VisitorOf(client), l.rate(), uses)
 }
 
-// Used returns how long it takes until a client has their whole burst again.
-func (l *Limit) Used(client string) time.Duration {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return time.Duration(l.table.Used(l.now(), limit.VisitorOf(client)))
+// Used returns a function that says how many nanoseconds it takes until a client has their whole burst again.
+func (l *Limit) Used(client string) func() int64 {
+	from := limit.VisitorOf(client)
+	return func() int64 {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return l.table.Used(l.now(), from)
+	}
 }
 
 func (l *Limit) rate() limit.Rate { return limit.Rate{Burst: l.Burst, Every: int64(l.Every)} }
