@@ -98,4 +98,11 @@ func TestOpenServesATraceWhileItGrows(t *testing.T) {
 	if other := fetch("other"); other.StatusCode != http.StatusNotFound {
 		t.Errorf("another name gets the status %d", other.StatusCode)
 	}
+	for host, want := range map[string]int{"localhost:1": 200, "[::1]:1": 200, "192.0.2.1": 200, "evil.example:1": 403, "localhost.evil.example": 403} {
+		r, _ := http.NewRequest("HEAD", address[1], nil)
+		r.Host = host
+		if got, err := http.DefaultClient.Do(r); err != nil || got.StatusCode != want {
+			t.Errorf("a request for the host %s: %v, %v", host, got, err)
+		}
+	}
 }

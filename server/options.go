@@ -51,6 +51,7 @@ type serveOptions struct {
 
 	// Other commands that serve the site set these.
 	parts    []site.Part      // further addresses
+	private  bool             // answer only requests for this machine, see refuseOtherHosts
 	announce func(url string) // tells the user where the site is; nil: as parley serve does
 }
 

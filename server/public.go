@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
@@ -21,6 +22,9 @@ const httpConnectionSize = 64 << 10
 func (o *serveOptions) publicServer(h http.Handler, log *slog.Logger) *http.Server {
 	affordable := int(min(o.memory/8/httpConnectionSize, 5000))
 	connections := &visitor.Connections{Max: o.httpConnections, Total: max(affordable, 2*o.httpConnections)}
+	if o.private {
+		h = o.refuseOtherHosts(h)
+	}
 	s := newServer(o.address().Strict(o.limitRequests(h)), log)
 	if o.behindProxy {
 		o.countWhileAnswering(s, connections)
@@ -28,6 +32,20 @@ func (o *serveOptions) publicServer(h http.Handler, log *slog.Logger) *http.Serv
 		s.ConnState = connections.State
 	}
 	return s
+}
+
+// refuseOtherHosts returns a handler that answers only requests for an IP address, localhost or the host of -addr. Another
+// site can point its own name at this machine, and then the browser lets it use this server (DNS rebinding).
+func (o *serveOptions) refuseOtherHosts(next http.Handler) http.Handler {
+	own, _, _ := net.SplitHostPort(o.addr)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		host := (&url.URL{Host: r.Host}).Hostname()
+		if net.ParseIP(host) == nil && host != "localhost" && !strings.EqualFold(host, own) {
+			http.Error(w, "Open this page by the address that parley has printed.", http.StatusForbidden)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // countWhileAnswering counts each connection of a proxy for the visitor whose request it carries.

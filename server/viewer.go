@@ -56,7 +56,7 @@ func (v *viewer) show(ctx context.Context, c *call, trace http.HandlerFunc) erro
 	var o serveOptions
 	newServeFlags(&o)
 	name := rand.Text()
-	o.addr = v.addr
+	o.addr, o.private = v.addr, true
 	o.requestRate = 1 << 20 // the bytes of a large trace count as many requests
 	o.parts = []site.Part{site.Route{Pattern: "GET /traces/" + name + ".txt", Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // the page reads as fast as it can
