@@ -48,6 +48,12 @@ func TestANetworkIsLimited(t *testing.T) {
 			return r.StatusCode == http.StatusCreated
 		})
 	})
+	t.Run("pictures", func(t *testing.T) {
+		checkNetworkLimit(t, 600, func(from visitor) bool {
+			r, _ := ask(t, "GET", l.URL+"/s/raft-leader-crash.svg?t=m99", "", "CF-Connecting-IP", string(from))
+			return r.StatusCode != http.StatusServiceUnavailable
+		})
+	})
 	t.Run("connections", func(t *testing.T) {
 		url := l.URL + "/rooms/" + room.NewID() + "/socket"
 		checkNetworkLimit(t, 600, func(from visitor) bool {

@@ -3,12 +3,14 @@
 package main
 
 import (
+	"net/http"
 	"syscall/js"
 	"time"
 
 	"github.com/syumai/workers/cloudflare"
 
 	"parley/server/limit"
+	"parley/server/visitor"
 )
 
 // rateLimit is a visitor.Limiter that uses a binding for rate limits. wrangler.jsonc has the numbers.
@@ -25,6 +27,14 @@ func (l rateLimit) Take(client string) (wait time.Duration) {
 		if wait = l.take(key); wait > 0 {
 			break
 		}
+	}
+	return wait
+}
+
+// work is a links.Config.Work. It counts requests, because a Worker cannot measure its own time.
+func (l rateLimit) work(r *http.Request, f func()) (wait time.Duration) {
+	if wait = l.Take(visitor.ByConnection(r)); wait == 0 {
+		f()
 	}
 	return wait
 }

@@ -28,6 +28,7 @@ const (
 	bindingFiles     = "ASSETS"
 	bindingLinks     = "LINKS"
 	bindingLinkLimit = "LINK_LIMIT"
+	bindingWorkLimit = "WORK_LIMIT"
 	bindingRooms     = "ROOMS"
 	bindingRoomLimit = "ROOM_LIMIT"
 	bindingJoinLimit = "JOIN_LIMIT"
@@ -57,6 +58,7 @@ func handler() (http.Handler, error) {
 		Page: []byte(cloudflare.Getenv(pageIndex)), Embed: []byte(cloudflare.Getenv(pageEmbed)),
 		Address: address(),
 		Limit:   rateLimit{bindingLinkLimit},
+		Work:    rateLimit{bindingWorkLimit}.work,
 	})
 	if err != nil {
 		return nil, err
