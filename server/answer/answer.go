@@ -15,15 +15,21 @@ import (
 	"time"
 )
 
-// Send answers with a body that nobody may cache. Its type is JSON unless the header has another.
-func Send(w http.ResponseWriter, r *http.Request, status int, body []byte) {
-	h := w.Header()
+// Send answers with a body that nobody may cache, in one or more pieces. Its type is JSON unless the header has another.
+func Send(w http.ResponseWriter, r *http.Request, status int, body ...[]byte) {
+	h, size := w.Header(), 0
+	for _, piece := range body {
+		size += len(piece)
+	}
 	h.Set("Content-Type", cmp.Or(h.Get("Content-Type"), JSON))
 	h.Set("Cache-Control", "no-store")
-	h.Set("Content-Length", strconv.Itoa(len(body)))
+	h.Set("Content-Length", strconv.Itoa(size))
 	w.WriteHeader(status)
-	if r.Method != http.MethodHead {
-		_, _ = w.Write(body) // an error means that the visitor has left
+	if r.Method == http.MethodHead {
+		return
+	}
+	for _, piece := range body {
+		_, _ = w.Write(piece) // an error means that the visitor has left
 	}
 }
 
@@ -33,13 +39,18 @@ const (
 	JSON = "application/json"
 )
 
+// taggedMax is the size of the largest body with an entity tag. A request for one byte costs the hash of all of them.
+const taggedMax = 128 << 10
+
 // Serve answers with a body and its entity tag, or with 304 if the visitor has that body already. caching is the value
 // of the Cache-Control header.
 func Serve(w http.ResponseWriter, r *http.Request, mediaType string, body []byte, caching string) {
-	sum := sha256.Sum256(body)
 	w.Header().Set("Content-Type", mediaType)
 	w.Header().Set("Cache-Control", caching)
-	w.Header().Set("ETag", `"`+hex.EncodeToString(sum[:12])+`"`)
+	if len(body) <= taggedMax {
+		sum := sha256.Sum256(body)
+		w.Header().Set("ETag", `"`+hex.EncodeToString(sum[:12])+`"`)
+	}
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }
 

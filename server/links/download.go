@@ -17,28 +17,36 @@ func (h *Handler) download(w http.ResponseWriter, r *http.Request, id string) er
 	if err != nil {
 		return err
 	}
-	var page []byte
-	if refused := h.workOnRun(r, id, func(run Run) { page, err = h.offlinePage(r, id, run, look) }); refused != nil {
+	var before, programs, after []byte
+	if refused := h.workOnRun(r, id, func(ctx context.Context, run Run) {
+		if before, after, err = h.offlinePage(ctx, id, run, look, h.c.Address.Of(r)); err == nil {
+			programs, err = h.programs()
+		}
+	}); refused != nil {
 		return refused
 	}
 	if err != nil {
 		return answer.Refuse(http.StatusUnprocessableEntity, phrase.Format("This run cannot be a page of its own: {1}.", err))
 	}
-	// It is sent as a file, since the policy of this site would not let it run here.
-	w.Header().Set("Content-Disposition", `attachment; filename="`+id+`.html"`)
-	return h.serve(w, r, "application/octet-stream", page, "no-cache")
+	return h.whileSending(r, len(before)+len(after), func() error {
+		// It is sent as a file, since the policy of this site would not let it run here.
+		w.Header().Set("Content-Disposition", `attachment; filename="`+id+`.html"`)
+		w.Header().Set("Content-Type", "application/octet-stream")
+		answer.Send(w, r, http.StatusOK, before, programs, after)
+		return nil
+	})
 }
 
-// offlinePage returns the figure of a run as one HTML file.
-func (h *Handler) offlinePage(r *http.Request, id string, run Run, look Look) ([]byte, error) {
+// offlinePage returns the figure of a run as one HTML file, without its programs.
+func (h *Handler) offlinePage(ctx context.Context, id string, run Run, look Look, home string) (before, after []byte, err error) {
 	if run.OtherEpoch {
-		return nil, errors.New("another version of the algorithm has recorded it, and the page would have this one")
+		return nil, nil, errors.New("another version of the algorithm has recorded it, and the page would have this one")
 	}
-	f, err := Figure(r.Context(), h.c.Site, run, look, h.c.Address.Of(r), poster.Stranger)
+	f, err := Figure(ctx, h.c.Site, run, look, home, poster.Stranger)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return f.Whole(id + ".html")
+	return f.AroundPrograms(id + ".html")
 }
 
 // Figure returns the figure of a run for a place without a server. home is the site that the figure's link leads to, ""

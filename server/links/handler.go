@@ -61,9 +61,10 @@ type Handler struct {
 	embed     answer.Page
 	recording answer.Post
 	pictures  cache
+	programs  func() ([]byte, error) // the part that all downloads of figures share
 
 	mu      sync.Mutex
-	sending limit.Shares // bytes of large answers that are being sent, see serve
+	sending limit.Shares // bytes of large answers that are being sent, see whileSending
 }
 
 // New returns a handler. The error says what is wrong with the pages.
@@ -84,6 +85,7 @@ func New(c Config) (*Handler, error) {
 	if c.Read == nil {
 		h.c.Read, h.c.Named, h.c.Poster, h.c.Card, h.c.Plain = Read, Named, drawPoster, drawCard, poster.Plain()
 	}
+	h.programs = sync.OnceValues((&offline.Figure{Site: c.Site, Page: c.Embed}).Programs)
 	var err error
 	if h.page, err = answer.ParsePage("the playground", c.Page, pageSlots...); err != nil {
 		return nil, err
@@ -162,7 +164,7 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 func (h *Handler) document(w http.ResponseWriter, r *http.Request, id string) error {
 	var document []byte
 	caching := "public, max-age=31536000, immutable"
-	if err := h.workOnRun(r, id, func(run Run) {
+	if err := h.workOnRun(r, id, func(_ context.Context, run Run) {
 		if document = run.JSON(); run.name() != "" {
 			caching = "no-cache" // a later version may change the scenario
 		}
@@ -212,15 +214,23 @@ func (h *Handler) findRun(r *http.Request, id string) (found Run, err error) {
 	if run, ok := h.c.Named(id); ok {
 		return run, nil
 	}
-	err = h.workOnRun(r, id, func(run Run) { found = run })
+	err = h.workOnRun(r, id, func(_ context.Context, run Run) { found = run })
 	return found, err
 }
 
+// workTimeMax ends the work on a run whose steps cost more than poster.Stranger assumes. Others wait meanwhile.
+const workTimeMax = 5 * time.Second
+
 // workOnRun calls f, which needs much of the processor's time, with the run of a short link. It reads the run in the same
 // turn, because a run can take megabytes, and many requests may wait for their turn. The error is an *answer.Refusal.
-func (h *Handler) workOnRun(r *http.Request, id string, f func(Run)) error {
+func (h *Handler) workOnRun(r *http.Request, id string, f func(context.Context, Run)) error {
+	use := func(run Run) {
+		ctx, cancel := context.WithTimeout(r.Context(), workTimeMax)
+		defer cancel()
+		f(ctx, run)
+	}
 	if run, ok := h.c.Named(id); ok {
-		return h.work(r, func() { f(run) })
+		return h.work(r, func() { use(run) })
 	}
 	content, err := h.recordingOf(r, id)
 	if err != nil {
@@ -232,7 +242,7 @@ func (h *Handler) workOnRun(r *http.Request, id string, f func(Run)) error {
 			err = answer.Refuse(http.StatusInternalServerError, phrase.Format("This version of Parley cannot read the recording of this link: {1}.", unreadable))
 			return
 		}
-		f(run)
+		use(run)
 	})
 	return cmp.Or(refused, err)
 }

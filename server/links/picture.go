@@ -1,6 +1,7 @@
 package links
 
 import (
+	"context"
 	"errors"
 	"net/http"
 
@@ -39,14 +40,14 @@ func (h *Handler) picture(w http.ResponseWriter, r *http.Request, id, form strin
 
 // drawPicture returns the picture of a run; the error is an *answer.Refusal.
 func (h *Handler) drawPicture(r *http.Request, id, form string, look Look) (picture []byte, err error) {
-	refused := h.workOnRun(r, id, func(run Run) {
+	refused := h.workOnRun(r, id, func(ctx context.Context, run Run) {
 		switch {
 		case form == "png":
-			picture, err = h.c.Card(r.Context(), run, look)
+			picture, err = h.c.Card(ctx, run, look)
 		case run.OtherEpoch:
 			picture = h.c.Plain // it shows no particular run
 		default:
-			picture, err = h.c.Poster(r.Context(), run, look)
+			picture, err = h.c.Poster(ctx, run, look)
 		}
 	})
 	var problem *poster.LookError

@@ -1,8 +1,11 @@
 package links
 
 import (
+	"context"
 	"net/http"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -41,4 +44,20 @@ func TestAPictureIsDrawnOnce(t *testing.T) {
 	if drawn != 1 {
 		t.Errorf("it was drawn %d times", drawn)
 	}
+}
+
+// A budget does not count all that a run can cost. So the work for a request also ends after some time.
+func TestASlowPictureIsGivenUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := testConfig()
+		c.Poster = func(ctx context.Context, _ Run, l Look) ([]byte, error) {
+			<-ctx.Done()
+			run, _ := Named("raft-leader-crash")
+			run.Title = "Slow"
+			return drawPoster(ctx, run, l)
+		}
+		if r, svg := ask(mounted(t, c), "GET", "/s/a-story.svg", ""); r.StatusCode != 200 || !strings.Contains(svg, ">Slow<") {
+			t.Errorf("%d, %s", r.StatusCode, svg)
+		}
+	})
 }

@@ -78,12 +78,12 @@ func Read(text string) (Run, error) {
 
 // Named returns a scenario that comes with Parley.
 func Named(name string) (Run, bool) {
-	s, ok := library.Script(name, registry.Known())
-	if !ok {
+	link := replay.Address{Scenario: name}.String()[1:]
+	e, _, ok := library.Find(name)
+	if a, _ := replay.ParseAddress(link); !ok || a.Scenario != name { // the library takes some names with any ending
 		return Run{}, false
 	}
-	e, _, _ := library.Find(name)
-	link := replay.Address{Scenario: name}.String()[1:]
+	s, _ := library.Script(name, registry.Known())
 	return Run{
 		Title: s.Title, Description: e.Summary, Engine: s.Setup.Engine, Link: link, Script: s,
 		JSON: func() []byte {

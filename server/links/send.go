@@ -15,7 +15,7 @@ const (
 	largeAnswer       = 64 << 10
 	sendingPerVisitor = 8 << 20
 	sendingMax        = 32 << 20
-	// sendingLittle is what a visitor gets even if others have used up sendingMax. It is enough for pages and pictures.
+	// sendingLittle is what a visitor gets even if others have used up sendingMax. It is enough for pages, pictures and downloads.
 	sendingLittle = 512 << 10
 )
 
@@ -23,33 +23,39 @@ var compressedTypes = []string{answer.HTML, answer.JSON, pictureTypes["svg"]}
 
 // serve compresses an answer and calls answer.Serve, unless too many bytes of large answers are being sent.
 func (h *Handler) serve(w http.ResponseWriter, r *http.Request, mediaType string, body []byte, caching string) error {
-	from, size := limit.VisitorOf(h.c.Client(r)), len(body)
+	return h.whileSending(r, len(body), func() error {
+		if h.c.Gzip != nil && slices.Contains(compressedTypes, mediaType) {
+			w.Header().Add("Vary", "Accept-Encoding")
+			// The whole answer is compressed first. A compressor that waits for a slow reader would hold a megabyte.
+			compress := func() {
+				body = h.c.Gzip(body)
+				w.Header().Set("Content-Encoding", "gzip")
+			}
+			switch {
+			case !answer.Accepts(r, "gzip"):
+			case len(body) <= largeAnswer:
+				compress()
+			default:
+				if err := h.work(r, compress); err != nil {
+					return err
+				}
+			}
+		}
+		answer.Serve(w, r, mediaType, body, caching)
+		return nil
+	})
+}
+
+// whileSending calls send, which holds size bytes until the visitor has read them. It refuses if too many are held.
+func (h *Handler) whileSending(r *http.Request, size int, send func() error) error {
 	if size > largeAnswer {
-		defer h.countSending(from, -size)
-		if !h.countSending(from, size) {
-			w.Header().Del("Content-Disposition")
+		to := limit.VisitorOf(h.c.Client(r))
+		defer h.countSending(to, -size)
+		if !h.countSending(to, size) {
 			return busy(time.Minute)
 		}
 	}
-	if h.c.Gzip != nil && slices.Contains(compressedTypes, mediaType) {
-		w.Header().Add("Vary", "Accept-Encoding")
-		// The whole answer is compressed first. A compressor that waits for a slow reader would hold a megabyte.
-		compress := func() {
-			body = h.c.Gzip(body)
-			w.Header().Set("Content-Encoding", "gzip")
-		}
-		switch {
-		case !answer.Accepts(r, "gzip"):
-		case size <= largeAnswer:
-			compress()
-		default:
-			if err := h.work(r, compress); err != nil {
-				return err
-			}
-		}
-	}
-	answer.Serve(w, r, mediaType, body, caching)
-	return nil
+	return send()
 }
 
 // countSending adds to the bytes that are on their way to a visitor, and reports whether they are within the limits.

@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"sync"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"parley/server/limit"
@@ -57,6 +58,36 @@ func TestSmallSharesAreAlwaysSent(t *testing.T) {
 	h.countSending(1, sendingMax)
 	if pupil := limit.VisitorOf("192.0.2.1"); !h.countSending(pupil, sendingLittle) || h.countSending(pupil, 1) {
 		t.Error("when all is used up, a visitor does not get exactly their small share")
+	}
+}
+
+// All downloads of figures hold the same programs. So a class gets them at once, however many others are unread.
+func TestDownloadsShareTheirPrograms(t *testing.T) {
+	embed := []byte(`<meta charset="utf-8">` + testEmbed + "/assets/ui.wasm")
+	files := fstest.MapFS{"embed.html": {Data: embed}, "licenses.txt": {}, "assets/ui.wasm.gz": {Data: make([]byte, 4<<20)}}
+	h := mounted(t, Config{Site: files.ReadFile, Page: []byte(testPage), Embed: embed})
+	begun, end := make(chan int), make(chan struct{})
+	var requests sync.WaitGroup
+	defer requests.Wait()
+	defer close(end)
+	for i := range 10 {
+		requests.Go(func() {
+			h.ServeHTTP(stalled{httptest.NewRecorder(), begun, end}, httptest.NewRequest("GET", "/s/raft-leader-crash.html", nil))
+		})
+		if status := <-begun; status != http.StatusOK {
+			t.Fatalf("download %d gets the status %d", i+1, status)
+		}
+	}
+}
+
+// A request for the head of a picture in the cache counts as one request, so it must not cost a hash of megabytes.
+func TestLargeAnswersAreNotHashed(t *testing.T) {
+	for size, tagged := range map[int]bool{largeAnswer: true, 1 << 20: false} {
+		c := testConfig()
+		c.Plain = make([]byte, size)
+		if r, _ := ask(mounted(t, c), "HEAD", "/poster.svg", ""); (r.Header.Get("ETag") != "") != tagged {
+			t.Errorf("%d bytes have the header %v", size, r.Header)
+		}
 	}
 }
 

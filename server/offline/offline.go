@@ -64,40 +64,44 @@ const policy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval
 // Whole returns the page as one file. A comment at its beginning has the HTML for an article, which expects the file under
 // this name.
 func (f *Figure) Whole(name string) ([]byte, error) {
-	page, err := f.inlined()
+	programs, err := f.Programs()
 	if err != nil {
 		return nil, err
 	}
-	files, err := f.files(page)
-	if err != nil {
-		return nil, err
-	}
+	before, after, err := f.AroundPrograms(name)
+	return slices.Concat(before, programs, after), err
+}
+
+// AroundPrograms returns what [Figure.Whole] has before and after [Figure.Programs].
+func (f *Figure) AroundPrograms(name string) (before, after []byte, err error) {
 	licences, err := f.Site("licenses.txt")
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
+	head, rest, err := f.aroundScripts("")
 	advice := "<!-- To show this figure in an article, put this file beside the article, and the next line into it.\n" + f.embedding(name) + "\n-->\n"
-	return f.withScripts(page+"<!--\n"+strings.ReplaceAll(string(licences), "-->", "-- >")+"-->\n", "", []byte(advice+"<script>"), files, []byte("</script>\n"))
+	notice := "<!--\n" + strings.ReplaceAll(string(licences), "-->", "-- >") + "-->\n"
+	return []byte(head + advice + "<script>"), []byte("</script>\n" + rest + notice), err
 }
 
 // Folder returns the page, and the name and content of a script that has to be in the same folder. All pages share that
 // script.
 func (f *Figure) Folder() (figure []byte, name string, shared []byte, err error) {
-	page, err := f.inlined()
-	if err != nil {
-		return nil, "", nil, err
-	}
-	if shared, err = f.files(page); err != nil {
+	if shared, err = f.Programs(); err != nil {
 		return nil, "", nil, err
 	}
 	sum := sha256.Sum256(shared)
 	name = "parley." + hex.EncodeToString(sum[:6]) + ".js"
-	figure, err = f.withScripts(page, "'self' file:", []byte(`<script src="`+name+`"></script>`+"\n"))
-	return figure, name, shared, err
+	head, rest, err := f.aroundScripts("'self' file:")
+	return []byte(head + `<script src="` + name + `"></script>` + "\n" + rest), name, shared, err
 }
 
-// files returns a script with the files that the scripts of a page load.
-func (f *Figure) files(page string) ([]byte, error) {
+// Programs returns a script with the files that the scripts of the page load. It has megabytes, and fits all figures.
+func (f *Figure) Programs() ([]byte, error) {
+	page, err := f.inlined()
+	if err != nil {
+		return nil, err
+	}
 	files := map[string]file{}
 	todo := reference.FindAllString(page, -1)
 	for len(todo) > 0 {
@@ -186,8 +190,12 @@ func (f *Figure) inlined() (string, error) {
 	return page, problem
 }
 
-// withScripts returns the page with scripts at the beginning of its head. sources are where scripts may come from.
-func (f *Figure) withScripts(page, sources string, scripts ...[]byte) ([]byte, error) {
+// aroundScripts returns the page before and after the place for its first scripts. sources are where scripts may come from.
+func (f *Figure) aroundScripts(sources string) (head, rest string, err error) {
+	page, err := f.inlined()
+	if err != nil {
+		return "", "", err
+	}
 	base := ""
 	if f.Home != "" { // the base element follows the scripts, because their addresses are relative
 		base = `<base href="` + html.EscapeString(f.Home) + `/">` + "\n"
@@ -197,10 +205,10 @@ func (f *Figure) withScripts(page, sources string, scripts ...[]byte) ([]byte, e
 	const charset = `<meta charset="utf-8">`
 	before, after, ok := strings.Cut(page, charset)
 	if !ok {
-		return nil, fmt.Errorf("the site's page for figures has no %s", charset)
+		return "", "", fmt.Errorf("the site's page for figures has no %s", charset)
 	}
-	head := before + charset + "\n" + `<meta http-equiv="Content-Security-Policy" content="` + fmt.Sprintf(policy, sources) + `">` + "\n"
-	return bytes.Join(slices.Concat([][]byte{[]byte(head)}, scripts, [][]byte{[]byte(base + after)}), nil), nil
+	head = before + charset + "\n" + `<meta http-equiv="Content-Security-Policy" content="` + fmt.Sprintf(policy, sources) + `">` + "\n"
+	return head, base + after, nil
 }
 
 // escapeScript returns a script in a form that is safe inside a script element.

@@ -162,6 +162,8 @@ func FigureHeight(script *scenario.Script, parts string, acts bool, width int) i
 	if a, err := registry.Algorithm(script.Setup.Engine); err == nil {
 		run.Protocol = a.Protocol
 	}
+	languageLock.Lock()
+	defer languageLock.Unlock()
 	f := scene.FigureOf(&run, script.Markers, parts, acts)
 	for _, a := range script.Actions {
 		if a.Kind == scenario.Add {

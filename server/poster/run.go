@@ -92,14 +92,11 @@ const (
 )
 
 // Until lets the World run until enough returns true, or until it is full. The error is a sentence
-// without a full stop. It wraps ErrBudget if the run costs too much.
+// without a full stop. It wraps ErrBudget if the run costs too much, or goes beyond the deadline of ctx.
 func (r *Run) Until(ctx context.Context, enough func() bool) error {
 	for !enough() && !r.World.Full() && r.World.Now() < scenario.RunMax {
-		if ctx.Err() != nil {
-			return errors.New("the request was cancelled")
-		}
 		until, bound := min(r.World.Now()+timePerCheck, scenario.RunMax), r.World.Events()+eventsPerCheck
-		for max(r.bytes, r.World.Held()) <= r.budget.Bytes && r.World.Events() < bound {
+		for ctx.Err() == nil && max(r.bytes, r.World.Held()) <= r.budget.Bytes && r.World.Events() < bound {
 			if !r.World.StepUntil(until) {
 				r.World.RunUntil(until, 0) // nothing more happens: this sets the clock
 				break
@@ -109,6 +106,10 @@ func (r *Run) Until(ctx context.Context, enough func() bool) error {
 			return err
 		}
 		switch b := r.budget; {
+		case errors.Is(ctx.Err(), context.DeadlineExceeded):
+			return fmt.Errorf("%w: it takes too long", ErrBudget)
+		case ctx.Err() != nil:
+			return errors.New("the request was cancelled")
 		case r.World.Events() > b.Events:
 			return fmt.Errorf("%w: it has more than %d events", ErrBudget, b.Events)
 		case r.bytes > b.Bytes:
