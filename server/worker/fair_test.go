@@ -3,6 +3,9 @@ package worker
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
 	"testing"
 	"time"
 
@@ -48,12 +51,6 @@ func TestANetworkIsLimited(t *testing.T) {
 			return r.StatusCode == http.StatusCreated
 		})
 	})
-	t.Run("pictures", func(t *testing.T) {
-		checkNetworkLimit(t, 600, func(from visitor) bool {
-			r, _ := ask(t, "GET", l.URL+"/s/raft-leader-crash.svg?t=m99", "", "CF-Connecting-IP", string(from))
-			return r.StatusCode != http.StatusServiceUnavailable
-		})
-	})
 	t.Run("connections", func(t *testing.T) {
 		url := l.URL + "/rooms/" + room.NewID() + "/socket"
 		checkNetworkLimit(t, 600, func(from visitor) bool {
@@ -65,6 +62,28 @@ func TestANetworkIsLimited(t *testing.T) {
 			_, _, err = ws.Read(t.Context())
 			return websocket.CloseStatus(err) == hosting.CloseNoRoom
 		})
+	})
+}
+
+// The test lowers the limit, because a thousand pictures take too long.
+func TestPicturesAreLimited(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts a Worker of its own")
+	}
+	copied := copyOfBuild(t)
+	file := filepath.Join(copied, "wrangler.jsonc")
+	settings, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, regexp.MustCompile(`("WORK_LIMIT".*"limit": )\d+`).ReplaceAll(settings, []byte("${1}2")), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	l := own(t, copied)
+	t.Parallel()
+	checkNetworkLimit(t, 2, func(from visitor) bool {
+		r, _ := ask(t, "GET", l.URL+"/s/raft-leader-crash.svg", "", "CF-Connecting-IP", string(from))
+		return r.StatusCode == http.StatusOK
 	})
 }
 

@@ -227,6 +227,21 @@ func TestTrap(t *testing.T) {
 // failing returns a copy of the build whose program fails on request.
 func failing(t *testing.T) string {
 	t.Helper()
+	copied := copyOfBuild(t)
+	build := exec.Command("go", "build", "-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "-tags=trap", "-o", filepath.Join(copied, "room.wasm"), "./room")
+	build.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build the rules that fail: %v\n%s", err, out)
+	}
+	return copied
+}
+
+// copyOfBuild returns a folder with the built Worker, which a test may change.
+func copyOfBuild(t *testing.T) string {
+	t.Helper()
+	if _, err := os.Stat(folder); err != nil {
+		t.Skip(ErrNotBuilt)
+	}
 	whole, err := filepath.Abs(folder)
 	if err != nil {
 		t.Fatal(err)
@@ -251,11 +266,6 @@ func failing(t *testing.T) string {
 	})
 	if err != nil {
 		t.Fatal(err)
-	}
-	build := exec.Command("go", "build", "-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "-tags=trap", "-o", filepath.Join(copied, "room.wasm"), "./room")
-	build.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build the rules that fail: %v\n%s", err, out)
 	}
 	return copied
 }
