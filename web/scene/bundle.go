@@ -2,7 +2,7 @@ package scene
 
 import (
 	"math"
-	"sort"
+	"slices"
 
 	"parley/consensus"
 	"parley/web/texts"
@@ -19,17 +19,17 @@ const (
 
 // received returns how many messages a node received between two events.
 func (x *Index) received(node consensus.NodeID, from, to int) int {
-	l := x.deliveries[node-1]
-	place := func(event int) int { return sort.Search(len(l), func(i int) bool { return int(l[i]) >= event }) }
-	return place(to) - place(from)
+	first, _ := slices.BinarySearch(x.deliveries[node-1], uint32(from))
+	end, _ := slices.BinarySearch(x.deliveries[node-1], uint32(to))
+	return end - first
 }
 
-// bundles draws the bars. They stand at round times, so that they do not flicker while the window moves.
-func (d *diagram) bundles() {
+// drawBundles draws the bars. They begin at round times, so that they do not flicker while the window moves.
+func (d *diagram) drawBundles() {
 	step := tickStep(d.Span, d.w-d.gutter, bundleWidth)
 	first := max(0, d.Left) / step * step
-	right := min(d.end, d.Left+d.Span)
-	var edges []int // events
+	right := d.right()
+	var edges []int // the number of events before each bar, and after the last one
 	for t := first; t < right+step; t += step {
 		edges = append(edges, d.run.Before(min(t, right)))
 	}
@@ -44,9 +44,6 @@ func (d *diagram) bundles() {
 			}
 		}
 	}
-	text := texts.Get("scene.received")
-	label := Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, Size: 10, Align: End}
-	defer func() { d.Label(label, d.w-6, 10, text) }()
 	width := d.x(first+step) - d.x(first) - 1
 	for node := range d.nodes {
 		id := consensus.NodeID(node + 1)
@@ -58,12 +55,14 @@ func (d *diagram) bundles() {
 			}
 			t := first + consensus.Time(i)*step
 			term := consensus.Term(0)
-			if at := d.Index.at(id, t+step); at >= 0 {
+			if at := d.Index.changeAt(id, t+step); at >= 0 {
 				term = d.Index.lanes[node][at].term
 			}
-			fill, _ := d.term(term)
-			height := max(2, d.gap*.9*math.Sqrt(float64(n)/float64(most))) // the square root keeps the bars of followers visible beside that of the leader
+			fill, _ := d.termColours(term)
+			// The square root keeps the bars of followers visible beside that of the leader.
+			height := max(2, d.gap*.9*math.Sqrt(float64(n)/float64(most)))
 			d.Rect(Style{Fill: fill.withAlpha(.38)}, d.x(t), y-height/2, width, height, 0)
 		}
 	}
+	d.Label(Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, Size: 10, Align: End}, d.w-6, 10, texts.Get("scene.received"))
 }

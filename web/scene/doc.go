@@ -6,29 +6,32 @@
 // drawn, where a message is at a moment, and what lies under a finger. In a page, the list is
 // encoded for the scripts that draw it (display.js); for a file it is printed as SVG or PNG.
 //
-//	ring.go         the cluster: nodes, clients, links
-//	ringnode.go     what stands on and around a node
+//	ring.go         the cluster and its clients; ringlinks.go: the links
+//	ringnode.go     the shapes on and around a node; ringlabels.go: its texts
+//	ringliar.go     nodes that lie, and their lies
 //	ringmembers.go  learners, witnesses, joint configurations and leases
 //	ringmessage.go  messages in flight, and lost ones
 //	ringslots.go    what nodes have accepted, when the log consists of slots
-//	service.go      the service outside the cluster, and pauses of clients
+//	service.go      the service outside the cluster; pause.go: pauses of clients and nodes
 //	wall.go         partitions
-//	layout.go       where nodes, clients and the service stand
+//	layout.go       where nodes, clients and the service are
 //	ringpick.go     what a pointer selects on the ring
 //	legend.go       what the symbols mean; ringsymbols.go and logsymbols.go: where they are
-//	logs.go         the logs of all nodes; logslots.go: promises and quorums of slots
+//	logs.go         the logs of all nodes; logsgrid.go: their rows and columns
+//	logsentry.go    one cell of a log; logslots.go: promises and quorums of slots
 //	slots.go        which node has accepted which value, and when a value is chosen
-//	diagram.go      the space-time diagram; milestone.go: moments that two runs are compared by
+//	diagram.go      the space-time diagram; diagramaxes.go: its coordinates; diagrammessages.go: its lines
+//	milestone.go    moments by which two runs are compared
 //	bundle.go       bars instead of lines, when the diagram has too many messages
 //	index.go        what the diagram needs to know of the whole trace
 //	window.go       the time range of the diagram: zooming, moving, ticks
 //	redraw.go       when the last drawing of the diagram is still good enough
 //	timeline.go     the strip on which a visitor chooses a moment
-//	theme.go        colours, and what all painters share
-//	geometry.go     points, lanes, the width of texts
-//	list.go         display lists, and how they are encoded
+//	theme.go        colours; drawing.go: what all painters share
+//	geometry.go     points and lanes; text.go: measuring, shortening and wrapping texts
+//	list.go         display lists; encode.go: their form for display.js
 //	picture.go      standalone pictures; svg.go: printing them
-//	animate.go      moving pictures
+//	animate.go      moving pictures; animatesprites.go: their nodes; animateflights.go: their messages
 //	figure.go       the height of a figure in an article; figuresvg.go: its picture
 //	gesture.go      what a mouse or fingers do
 //	surface_js.go   the element on which a painter draws; ring_js.go, logs_js.go,
@@ -36,7 +39,6 @@
 //
 // # What a repaint costs
 //
-// Without a graphics processor a browser paints a canvas on the thread whose script draws
 // Without a graphics processor, a browser paints a canvas on the thread whose script draws on it. A repaint of nine
 // nodes and 500 messages took 22 ms on the main thread, and painting lines took 12 ms of that. Therefore:
 //
@@ -44,7 +46,7 @@
 //     painter and repaint. When several lists wait there, only the last is drawn. In figures,
 //     and in browsers without canvases for workers, the same script draws on the page.
 //   - What changes with every repaint is on a canvas, even the arcs of timers. Elements
-//     change only when something happens. Otherwise the browser has no layout to compute.
+//     change only when something happens, so the browser rarely has to compute a layout.
 //   - A list that equals the last one is not sent at all. The diagram is drawn when it has
 //     moved by a pixel of the screen, and at least ten times a second; the logs are drawn
 //     when an event has happened.

@@ -18,7 +18,7 @@ type Figure struct {
 	Nodes    int      // the size of the cluster
 	Clients  int      // the number of clients
 	Slots    bool     // the log consists of slots (Protocol.Slots)
-	Captions []string // of the markers, in the language of the reader
+	Captions []string // the captions of the markers, in the language of the reader
 	Acts     bool     // the reader may act, so there is a row of buttons
 }
 
@@ -26,13 +26,13 @@ type Figure struct {
 // that the reader may act.
 func FigureOf(run *view.Run, markers []scenario.Marker, parts string, acts bool) Figure {
 	f := Figure{View: parts, Nodes: run.NodesAfter(run.Len()), Clients: run.Setup.Clients, Slots: run.Protocol.Slots, Acts: acts}
-	for _, k := range markers {
-		f.Captions = append(f.Captions, texts.Say(k.Caption))
+	for _, marker := range markers {
+		f.Captions = append(f.Captions, texts.Say(marker.Caption))
 	}
 	return f
 }
 
-// Widths of figures. From FigureWide on, the ring stands beside the other parts. In narrower figures, all parts are
+// Widths of figures. From FigureWide on, the ring is beside the other parts. In narrower figures, all parts are
 // stacked.
 const (
 	FigureMin  = 280
@@ -44,19 +44,19 @@ var FigureSpeeds = [...]string{"0.5", "1", "2", "5"}
 
 // Sizes of the parts of a figure. The style sheet embed.css repeats headBar, captionLine, timeWide and timeNarrow.
 const (
-	headBar      = 28
+	headBar      = 28 // the title
 	partBar      = 28 // the name of a part, if there are several
 	captionLine  = 20
-	captionPad   = 8
-	captionSides = 32
-	ragged       = 30 // what a line of a caption leaves empty on average, because words are not broken
-	actsRow      = 36
-	timeWide     = 45
+	captionPad   = 8  // above and below a caption, together
+	captionSides = 32 // left and right of a caption, together
+	ragged       = 30 // the average unused width of a caption's line
+	actsRow      = 36 // the buttons with which the reader acts
+	timeWide     = 45 // the timeline with its buttons
 	timeNarrow   = 85 // the buttons have a row of their own, so that a finger can hit the markers
 	ringHeight   = 300
-	laneHeight   = 25 // of the diagram
+	laneHeight   = 25 // one lane of the diagram
 	feedHeight   = 150
-	panelHeight  = 250
+	panelHeight  = 250 // the inspector or the pseudocode
 )
 
 // captionSize is the size of the letters of captions.
@@ -97,9 +97,9 @@ func (f *Figure) rows() (rows []row) {
 	return rows
 }
 
-// caption returns the height of the longest caption, with the buttons below it. Between markers
-// the caption says what happens, for which a narrow figure needs two lines.
-func (f *Figure) caption(wide bool) int {
+// captionHeight returns the height of the longest caption, with the buttons below it. Between markers the caption
+// describes the last event. A narrow figure needs two lines for that.
+func (f *Figure) captionHeight(wide bool) int {
 	lines, room := 2, FigureMin-captionSides
 	if wide {
 		lines, room = 1, FigureWide-captionSides
@@ -125,11 +125,11 @@ func (f *Figure) Height(width int) int {
 			others += r.height
 		}
 	}
-	time := timeNarrow
+	timeline := timeNarrow
 	if wide {
-		time = timeWide
+		timeline = timeWide
 	}
-	return headBar + max(ring, others) + f.caption(wide) + time
+	return headBar + max(ring, others) + f.captionHeight(wide) + timeline
 }
 
 // Heights returns the heights of a narrow and a wide figure, as in the attribute height of
@@ -143,7 +143,7 @@ func (f *Figure) Heights() string {
 const LessonHeights = "640 480"
 
 // Grid returns the rows of a figure for CSS: those of the parts, and that of the caption. In a wide
-// figure the ring stands beside all other rows.
+// figure the ring is beside all other rows.
 func (f *Figure) Grid(wide bool) string {
 	var b strings.Builder
 	for _, r := range f.rows() {
@@ -154,5 +154,5 @@ func (f *Figure) Grid(wide bool) string {
 	if b.Len() == 0 {
 		b.WriteString("minmax(0,1fr) ")
 	}
-	return b.String() + strconv.Itoa(f.caption(wide)) + "px"
+	return b.String() + strconv.Itoa(f.captionHeight(wide)) + "px"
 }

@@ -2,7 +2,6 @@ package scene
 
 import (
 	"slices"
-	"strings"
 
 	"parley/consensus"
 	"parley/consensus/scenario"
@@ -15,13 +14,13 @@ import (
 func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p Picture) []byte {
 	return renderThemes(float64(width), float64(f.Height(width)), p, func(out *svgPrinter, dark bool) {
 		s.Dark = dark
-		for _, a := range f.sections(width) {
-			d := a.draw(&s, markers, p.Title)
-			if a.w == float64(width) && !p.Transparent {
-				out.background(-a.w, a.y, 3*a.w, a.h, d.Theme.Paper)
+		for _, part := range f.sections(width) {
+			d := part.draw(&s, markers, p.Title)
+			if part.w == float64(width) && !p.Transparent {
+				out.background(-part.w, part.y, 3*part.w, part.h, d.Theme.Paper)
 			}
-			out.text("<svg").attribute("x", a.x).attribute("y", a.y).attribute("width", a.w).attribute("height", a.h).text(">\n")
-			out.drawing(a.w, a.h, d, p.Transparent)
+			out.text("<svg").attribute("x", part.x).attribute("y", part.y).attribute("width", part.w).attribute("height", part.h).text(">\n")
+			out.drawing(part.w, part.h, d, p.Transparent)
 			out.text("</svg>\n")
 		}
 	})
@@ -31,7 +30,7 @@ func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p P
 // "time" or "bar" (the timeline).
 type section struct {
 	part       string
-	titled     string // of a "name" section: the part that it names
+	nameOf     string // in a "name" section: the part that it names
 	x, y, w, h float64
 }
 
@@ -42,15 +41,15 @@ const startRoom = 56
 // timeline takes their place. It leaves room for the start button that the article adds.
 func (f *Figure) sections(width int) []section {
 	rows, wide := f.rows(), width >= FigureWide
-	w, top, bottom, time := float64(width), float64(headBar), float64(f.Height(width)), float64(timeNarrow)
+	w, top, bottom, timeHeight := float64(width), float64(headBar), float64(f.Height(width)), float64(timeNarrow)
 	if wide {
-		time = timeWide
+		timeHeight = timeWide
 	}
-	caption := bottom - time - float64(f.caption(wide))
+	captionTop := bottom - timeHeight - float64(f.captionHeight(wide))
 	all := []section{
 		{part: "head", w: w, h: top},
-		{part: "caption", y: caption, w: w, h: float64(f.caption(wide))},
-		{part: "time", y: bottom - time, w: w, h: time},
+		{part: "caption", y: captionTop, w: w, h: float64(f.captionHeight(wide))},
+		{part: "time", y: bottom - timeHeight, w: w, h: timeHeight},
 		{part: "bar", x: startRoom, y: bottom - timeWide/2 - 20, w: w - startRoom, h: 40},
 	}
 	left, sum := 0., 0
@@ -58,62 +57,61 @@ func (f *Figure) sections(width int) []section {
 		if len(rows) > 1 {
 			left = w / 2
 		}
-		all = append(all, section{part: "ring", y: top, w: w - left, h: caption - top})
+		all = append(all, section{part: "ring", y: top, w: w - left, h: captionTop - top})
 		rows = rows[1:]
 	}
 	for _, r := range rows {
 		sum += r.height
 	}
 	for _, r := range rows {
-		h := (caption - float64(headBar)) * float64(r.height) / float64(sum)
-		a := section{part: r.part, x: left, y: top, w: w - left, h: h}
+		h := (captionTop - float64(headBar)) * float64(r.height) / float64(sum)
+		sec := section{part: r.part, x: left, y: top, w: w - left, h: h}
 		if r.named {
-			all = append(all, section{part: "name", titled: r.part, x: left, y: top, w: a.w, h: partBar})
-			a.y, a.h = top+partBar, h-partBar
+			all = append(all, section{part: "name", nameOf: r.part, x: left, y: top, w: sec.w, h: partBar})
+			sec.y, sec.h = top+partBar, h-partBar
 		}
-		all = append(all, a)
+		all = append(all, sec)
 		top += h
 	}
 	return all
 }
 
 // partNameKeys are the keys of the names of parts.
-var partNameKeys = map[string]string{"logs": "logs.title", "diagram": "diagram.title", "feed": "why.title", "inspector": "tab.inspect", "pseudocode": "tab.code"}
+var partNameKeys = map[string]string{"logs": "logs.title", "diagram": "diagram.title", "feed": "why.title"}
 
 // draw returns the shapes of the section. title is that of the figure.
-func (a *section) draw(s *view.Scene, markers []scenario.Marker, title string) Drawing {
+func (sec *section) draw(s *view.Scene, markers []scenario.Marker, title string) Drawing {
 	theme := panelTheme(s.Dark)
-	switch a.part {
+	switch sec.part {
 	case "ring", "logs", "diagram":
-		return Draw(a.part, *s, a.w, a.h)
+		return Draw(sec.part, *s, sec.w, sec.h)
 	case "caption":
 		theme = pageTheme(s.Dark)
 	}
 	return newDrawing(theme, func(l *List) {
-		w := writer{l: l, theme: theme, w: a.w, h: a.h}
-		switch a.part {
+		w := writer{l: l, theme: theme, w: sec.w, h: sec.h}
+		switch sec.part {
 		case "head":
-			l.Label(Style{Fill: theme.Dim, Size: 12}, 12, 18, shorten(title, a.w-24, 12, false))
+			l.Label(Style{Fill: theme.Dim, Size: 12}, 12, 18, shorten(title, sec.w-24, 12, false))
 		case "name":
-			l.Label(Style{Fill: theme.Text, Size: captionSize, Bold: true}, 12, 18, texts.Get(partNameKeys[a.titled]))
+			l.Label(Style{Fill: theme.Text, Size: captionSize, Bold: true}, 12, 18, texts.Get(partNameKeys[sec.nameOf]))
 		case "caption":
-			w.caption(s, markers)
+			w.writeCaption(s, markers)
 		case "time":
-			l.Line(Style{Stroke: theme.Faint, Width: 1}, 0, .5, a.w, .5)
+			l.Line(Style{Stroke: theme.Faint, Width: 1}, 0, .5, sec.w, .5)
 		case "bar": // the run so far
-			(&Timeline{Markers: markers}).Draw(l, a.w, a.h, s)
+			(&Timeline{Markers: markers}).Draw(l, sec.w, sec.h, s)
 		case "feed":
-			lines := s.Run.Feed(s.Cursor, view.FeedQuery{Before: 12})
-			for i := len(lines) - 1; i >= 0; i-- { // the latest first
-				l.Label(Style{Fill: theme.Dim, Size: 11, Mono: true, Align: End}, 64, w.y+18, lines[i].Time)
-				w.write(lines[i].Text, 74, Style{Fill: theme.Text, Size: captionSize})
+			for _, line := range slices.Backward(s.Run.Feed(s.Cursor, view.FeedQuery{Before: 12})) { // the latest first
+				l.Label(Style{Fill: theme.Dim, Size: 11, Mono: true, Align: End}, 64, w.y+18, line.Time)
+				w.write(line.Text, 74, Style{Fill: theme.Text, Size: captionSize})
 			}
 		case "inspector":
 			for _, line := range describeNodes(s) {
 				w.write(line, 12, Style{Fill: theme.Text, Size: captionSize})
 			}
 		case "pseudocode":
-			w.code(s)
+			w.writeCode(s)
 		}
 	})
 }
@@ -123,7 +121,7 @@ type writer struct {
 	l     *List
 	theme *Theme
 	w, h  float64
-	y     float64
+	y     float64 // the bottom of the last line
 }
 
 // write writes a text from x on, on as many lines as it needs.
@@ -136,15 +134,15 @@ func (w *writer) write(text string, x float64, style Style) {
 	w.y += 4
 }
 
-// caption writes the caption of the marker at this moment, or else the last line of the feed.
-func (w *writer) caption(s *view.Scene, markers []scenario.Marker) {
+// writeCaption writes the caption of the marker at this moment, or else the last line of the feed.
+func (w *writer) writeCaption(s *view.Scene, markers []scenario.Marker) {
 	text := ""
 	if last := s.Run.Feed(s.Cursor, view.FeedQuery{Before: 1}); len(last) > 0 {
 		text = last[0].Text
 	}
-	for _, k := range markers {
-		if k.At == s.Cursor.T && k.Caption != "" {
-			text = texts.Say(k.Caption)
+	for _, marker := range markers {
+		if marker.At == s.Cursor.T && marker.Caption != "" {
+			text = texts.Say(marker.Caption)
 		}
 	}
 	lines := wrap(text, w.w-captionSides, captionSize, false)
@@ -154,8 +152,8 @@ func (w *writer) caption(s *view.Scene, markers []scenario.Marker) {
 	}
 }
 
-// code writes the pseudocode, beginning with the first block in which a rule has just fired.
-func (w *writer) code(s *view.Scene) {
+// writeCode writes the pseudocode, beginning with the first block in which a rule has just fired.
+func (w *writer) writeCode(s *view.Scene) {
 	blocks := s.Run.Code(s.Cursor, s.Run.AppliedRules(s.Cursor, consensus.None), false)
 	blocks = blocks[max(0, slices.IndexFunc(blocks, func(b view.CodeBlock) bool { return b.Lit })):]
 	for _, b := range blocks {
@@ -168,21 +166,4 @@ func (w *writer) code(s *view.Scene) {
 			w.write(line.Text, 12+12*float64(line.Indent), Style{Fill: fill, Size: 12, Mono: true})
 		}
 	}
-}
-
-// wrap breaks a text into lines of a width, at spaces or after Chinese characters.
-func wrap(text string, width, size float64, mono bool) (lines []string) {
-	text = strings.ToValidUTF8(text, "\uFFFD")
-	start, fits := 0, 0 // where the line begins, and where it can end
-	for i, c := range text {
-		end := i + len(string(c))
-		if textWidth(text[start:end], size, mono) > width && fits > start {
-			lines = append(lines, strings.TrimSpace(text[start:fits]))
-			start = fits
-		}
-		if c == ' ' || c >= 0x2e80 {
-			fits = end
-		}
-	}
-	return append(lines, strings.TrimSpace(text[start:]))
 }

@@ -11,9 +11,16 @@ func (p Point) times(f float64) Point      { return Point{p.X * f, p.Y * f} }
 func (p Point) length() float64            { return math.Sqrt(p.X*p.X + p.Y*p.Y) }
 func (p Point) distanceTo(q Point) float64 { return p.sub(q).length() }
 func (p Point) turnRight() Point           { return Point{-p.Y, p.X} }
-func mix(p, q Point, f float64) Point      { return Point{p.X + (q.X-p.X)*f, p.Y + (q.Y-p.Y)*f} }
-func clamp(v, low, high float64) float64   { return max(low, min(high, v)) }
-func polar(p Point, r, a float64) Point    { return Point{p.X + r*math.Cos(a), p.Y + r*math.Sin(a)} }
+
+// mix interpolates between p (f = 0) and q (f = 1).
+func mix(p, q Point, f float64) Point { return Point{p.X + (q.X-p.X)*f, p.Y + (q.Y-p.Y)*f} }
+
+// polar returns the point at a distance r from p, in the direction of an angle.
+func polar(p Point, r, angle float64) Point {
+	return Point{p.X + r*math.Cos(angle), p.Y + r*math.Sin(angle)}
+}
+
+func clamp(v, low, high float64) float64 { return max(low, min(high, v)) }
 
 // smooth is the smoothstep function: it rises from 0 to 1 while v goes through a range.
 func smooth(v, from, to float64) float64 {
@@ -82,42 +89,4 @@ func (l Lane) directionAt(f float64) Point {
 func (l Lane) part(from, to float64) Lane {
 	bend := mix(mix(l.A, l.C, from), mix(l.C, l.B, from), to)
 	return Lane{l.at(from), bend, l.at(to)}
-}
-
-// textWidth estimates the width of a text in pixels. It prefers to overestimate.
-func textWidth(s string, size float64, mono bool) float64 {
-	w := 0.
-	for _, c := range s {
-		switch {
-		case c >= 0x2e80 || c >= 0x1100 && c < 0x1200: // ideographs are square
-			w++
-		case mono:
-			w += .61
-		case c == 'i' || c == 'l' || c == 'j' || c == ' ' || c == '.' || c == ',' || c == 't' || c == 'f' || c == 'r' || c == '\'':
-			w += .36
-		case c >= 'A' && c <= 'Z' || c == 'm' || c == 'w':
-			w += .78
-		default:
-			w += .58
-		}
-	}
-	return w * size
-}
-
-// shorten cuts a text to a width and marks the cut with an ellipsis.
-func shorten(s string, width, size float64, mono bool) string {
-	if textWidth(s, size, mono) <= width {
-		return s
-	}
-	end := 0
-	for i := range s {
-		if textWidth(s[:i], size, mono)+.61*size > width {
-			break
-		}
-		end = i
-	}
-	if end == 0 {
-		return ""
-	}
-	return s[:end] + "…"
 }

@@ -8,23 +8,26 @@ type Gestures struct {
 	Hover func(p Point, reach float64)       // moved without being pressed
 
 	fingers [2]finger
-	count   int
+	count   int  // the number of fingers that are pressed
 	moved   bool // moved too far for a tap
 }
 
+// finger is a pointer that is pressed.
 type finger struct {
 	id    int
 	at    Point
 	start Point // where it was pressed
 }
 
-// How close a finger or a mouse must be to something to select it, in pixels.
+// Distances in pixels.
 const (
-	reachTouch     = 24.
-	reachMouse     = 10.
-	tapDistanceMax = 5. // a press that moves less than this is a tap
+	reachTouch       = 24. // a finger selects what is this close
+	reachMouse       = 10. // a mouse selects what is this close
+	tapDistanceMax   = 5.  // a press that moves less than this is a tap
+	pinchDistanceMin = 8.  // fingers that are closer together give no reliable zoom factor
 )
 
+// reach returns how close a finger or a mouse must be to something to select it.
 func reach(touch bool) float64 {
 	if touch {
 		return reachTouch
@@ -32,6 +35,7 @@ func reach(touch bool) float64 {
 	return reachMouse
 }
 
+// find returns the pressed pointer with an id, or nil.
 func (g *Gestures) find(id int) *finger {
 	for i := range g.fingers[:g.count] {
 		if g.fingers[i].id == id {
@@ -71,13 +75,10 @@ func (g *Gestures) Move(id int, p Point, touch bool) {
 			other = &g.fingers[1]
 		}
 		before, after := from.distanceTo(other.at), p.distanceTo(other.at)
-		if g.Pinch != nil && before > 8 && after > 8 {
-			g.Pinch(mix(p, other.at, .5), clamp(after/before, .5, 2))
+		from, p = mix(from, other.at, .5), mix(p, other.at, .5) // two fingers drag the point between them
+		if g.Pinch != nil && min(before, after) > pinchDistanceMin {
+			g.Pinch(p, clamp(after/before, .5, 2))
 		}
-		if g.Drag != nil {
-			g.Drag(mix(from, other.at, .5), mix(p, other.at, .5))
-		}
-		return
 	}
 	if g.Drag != nil {
 		g.Drag(from, p)

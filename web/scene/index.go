@@ -8,9 +8,8 @@ import (
 	"parley/web/view"
 )
 
-// Index holds what the diagram needs and a Run does not know: when each node changed its role or
-// term, and which messages were in flight at a time. Follow reads each event once; after a fork
-// it starts again.
+// Index holds what the diagram needs beyond a Run: when each node changed its role or term, and which messages were in
+// flight at a time. Follow reads each event once, and starts again after a fork.
 type Index struct {
 	run        *view.Run
 	n          int                              // events read so far
@@ -19,7 +18,7 @@ type Index struct {
 	longest    consensus.Time                   // the longest flight so far
 	lanes      [consensus.NodesMax][]nodeChange // by NodeID-1: the changes of each node, in the order of time
 	deliveries [consensus.NodesMax][]uint32     // the events with which each node received a message
-	pauses     []clientPause
+	pauses     []pausePeriod
 }
 
 // nodeChange is the state of a node from a moment on.
@@ -31,15 +30,16 @@ type nodeChange struct {
 }
 
 // Follow reads the new events of a run.
-func (x *Index) Follow(s *view.Run) {
-	if s != x.run || s.Forks() != x.forks {
-		*x = Index{run: s, forks: s.Forks()}
+func (x *Index) Follow(run *view.Run) {
+	if run != x.run || run.Forks() != x.forks {
+		*x = Index{run: run, forks: run.Forks()}
 	}
-	for n := s.Len(); x.n < n; x.n++ {
-		x.add(s.Event(x.n), x.n)
+	for n := run.Len(); x.n < n; x.n++ {
+		x.add(run.Event(x.n), x.n)
 	}
 }
 
+// add indexes event i.
 func (x *Index) add(e *trace.Event, i int) {
 	switch e.Kind {
 	case trace.Send, trace.Duplicate, trace.Delay:
@@ -54,11 +54,11 @@ func (x *Index) add(e *trace.Event, i int) {
 	case trace.Boot, trace.Crash, trace.Role, trace.Term:
 		x.addChange(e)
 	case trace.Pause:
-		x.pauses = append(x.pauses, clientPause{e.Node, e.T, consensus.Time(trace.Wide(e.A, e.B))})
+		x.pauses = append(x.pauses, pausePeriod{e.Node, e.T, consensus.Time(trace.Wide(e.A, e.B))})
 	}
 	if e.Kind == trace.Wake || e.Kind == trace.Crash { // a crash ends a pause too
 		for i := range x.pauses {
-			if p := &x.pauses[i]; p.client == e.Node {
+			if p := &x.pauses[i]; p.id == e.Node {
 				p.to = min(p.to, e.T)
 			}
 		}
@@ -73,16 +73,17 @@ func due(e *trace.Event) consensus.Time {
 	return consensus.Time(trace.Wide(e.A, e.B))
 }
 
+// addChange records the state of a node after a start, a crash, or a change of its role or term.
 func (x *Index) addChange(e *trace.Event) {
 	if !e.Node.IsNode() {
 		return
 	}
-	l := &x.lanes[e.Node-1]
-	c := nodeChange{t: e.T}
-	if len(*l) > 0 {
-		last := (*l)[len(*l)-1]
-		c.term, c.role, c.up = last.term, last.role, last.up
+	changes := x.lanes[e.Node-1]
+	var c nodeChange
+	if n := len(changes); n > 0 {
+		c = changes[n-1]
 	}
+	c.t = e.T
 	switch e.Kind {
 	case trace.Boot:
 		c.up, c.role = true, 0
@@ -93,11 +94,11 @@ func (x *Index) addChange(e *trace.Event) {
 	case trace.Term:
 		c.term = e.Term
 	}
-	*l = append(*l, c)
+	x.lanes[e.Node-1] = append(changes, c)
 }
 
-// at returns the index of the last change of a node up to time t, or -1 if there is none yet.
-func (x *Index) at(node consensus.NodeID, t consensus.Time) int {
+// changeAt returns the index of the last change of a node up to time t, or -1 if there is none yet.
+func (x *Index) changeAt(node consensus.NodeID, t consensus.Time) int {
 	l := x.lanes[node-1]
 	return sort.Search(len(l), func(i int) bool { return l[i].t > t }) - 1
 }
@@ -111,9 +112,9 @@ func (x *Index) sent(id uint32) int {
 // lookBack bounds how many messages before a window are checked for still being in flight in it.
 const lookBack = 4096
 
-// between returns a half-open range of send numbers. It contains all messages that were in flight
-// between two moments, and may contain others.
-func (x *Index) between(from, to consensus.Time) (first, end uint32) {
+// sendsBetween returns a half-open range of send numbers. It contains all messages that were in flight
+// sendsBetween two moments, and may contain others.
+func (x *Index) sendsBetween(from, to consensus.Time) (first, end uint32) {
 	after := func(t consensus.Time) uint32 { // the first message sent after t
 		return 1 + uint32(sort.Search(int(x.sends), func(i int) bool {
 			at := x.sent(uint32(i + 1))

@@ -41,7 +41,7 @@ const (
 	aside   labelling = iota // name and role, to the left or right
 	stacked                  // name and role, above or below
 	brief                    // only the name, to the left or right
-	tight                    // only the name, below: two rings stand side by side on a phone
+	tight                    // only the name, below: two rings are side by side on a phone
 	people                   // the name and who runs the node, to the left or right
 )
 
@@ -55,26 +55,50 @@ const (
 )
 
 // arrange places nodes and clients on a surface of w by h pixels. N1 is at the top and the others follow clockwise.
-// The clients stand in a row at the bottom. far is Ring.Far: it always leaves space for the names of people.
+// The clients form a row at the bottom. far is Ring.Far: it always leaves space for the names of people.
 func arrange(w, h float64, nodes, clients int, far bool) Layout {
-	l := Layout{W: w, H: h, labels: brief, C: 7}
-	least := min(w, h)
-	l.R = clamp(least*.08, 13, 40)
+	l := Layout{W: w, H: h, labels: chooseLabelling(w, h, nodes, far), R: clamp(min(w, h)*.08, 13, 40)}
 	if nodes > 5 {
-		l.R = clamp(least*.08*math.Sqrt(5/float64(nodes)), 9, 40)
+		l.R = clamp(min(w, h)*.08*math.Sqrt(5/float64(nodes)), 9, 40)
 	}
+	inCorner := h < 200 && w >= 340 && clients <= 2 // the ring needs the height, so the clients are beside it
+	clientRow := 0.
+	if clients > 0 && !inCorner {
+		clientRow = 30
+	}
+	l.placeNodes(nodes, h-clientRow)
+	l.Service = Point{w - 28, h - max(clientRow/2+8, 16)}
+	gap := min(64, (w-32)/max(float64(clients), 1))
+	l.C = clamp(gap/2-2, 2, 7)
+	for i := range clients {
+		at := Point{w/2 + (float64(i)-float64(clients-1)/2)*gap, h - clientRow/2 - 4}
+		if inCorner {
+			at = Point{20, h - 14 - 24*float64(clients-1-i)}
+		}
+		l.Clients = append(l.Clients, at)
+	}
+	return l
+}
+
+// chooseLabelling returns the most detailed labelling that fits on a surface.
+func chooseLabelling(w, h float64, nodes int, far bool) labelling {
 	switch {
 	case far:
-		l.labels = people
+		return people
 	case w >= 560 && (h >= 420 || h >= 240 && nodes <= 5):
-		l.labels = aside
-	case nodes <= 5 && w >= 280 && (h >= 340 || h >= 260 && w < 360): // on a low and wide surface, there is no height for the roles
-		l.labels = stacked
+		return aside
+	case nodes <= 5 && w >= 280 && (h >= 340 || h >= 260 && w < 360): // a low and wide surface has no height for the roles
+		return stacked
 	case w < 240:
-		l.labels = tight
+		return tight
 	}
-	sides, top, bottom := l.R+pickGap+26, l.R+crownGap+2, l.R+pickGap+2
-	if nodes%2 == 0 && nodes > 2 { // a name stands below the lowest node
+	return brief
+}
+
+// margins returns the space that discs and labels need outside the ring.
+func (l *Layout) margins(nodes int) (sides, top, bottom float64) {
+	sides, top, bottom = l.R+pickGap+26, l.R+crownGap+2, l.R+pickGap+2
+	if nodes%2 == 0 && nodes > 2 { // a name is below the lowest node
 		bottom += 14
 	}
 	switch l.labels {
@@ -83,49 +107,37 @@ func arrange(w, h float64, nodes, clients int, far bool) Layout {
 	case people:
 		sides = l.R + pickGap + 84
 	case tight:
-		sides, top, bottom = l.R+ringGap+4, l.R+crownGap-4, l.R+pickGap+2
+		return l.R + ringGap + 4, l.R + crownGap - 4, l.R + pickGap + 2
 	case stacked:
-		sides, top, bottom = max(l.R+pickGap, 42)+4, l.R+crownGap+30, l.R+pickGap+28
+		return max(l.R+pickGap, 42) + 4, l.R + crownGap + 30, l.R + pickGap + 28
 	}
-	floor := 0.
-	cornered := h < 200 && w >= 340 && clients <= 2 // the ring needs the height, so the clients stand beside it
-	if clients > 0 && !cornered {
-		floor = 30
-	}
-	l.RX = max(w/2-sides, 12)
-	deep := 1. // distance from the centre to the lowest nodes, as a share of the radius
+	return sides, top, bottom
+}
+
+// placeNodes fits the ring into the given height, and places the nodes on it. It shrinks their discs if they are too close.
+func (l *Layout) placeNodes(nodes int, height float64) {
+	sides, top, bottom := l.margins(nodes)
+	depth := 1. // the distance from the centre to the lowest nodes, as a share of the radius
 	if nodes >= 3 && nodes%2 == 1 {
-		deep = math.Cos(math.Pi / float64(nodes))
+		depth = math.Cos(math.Pi / float64(nodes))
 	}
-	room := h - floor - top - bottom
-	l.RY = max(room/(1+deep), 12)
-	l.RX, l.RY = min(l.RX, l.RY*1.5), min(l.RY, l.RX*1.2)
-	l.Centre = Point{w / 2, top + room/2 + l.RY*(1-deep)/2}
+	room := height - top - bottom
+	l.RX, l.RY = max(l.W/2-sides, 12), max(room/(1+depth), 12)
+	l.RX, l.RY = min(l.RX, l.RY*1.5), min(l.RY, l.RX*1.2) // the ring stays nearly round
+	l.Centre = Point{l.W / 2, top + room/2 + l.RY*(1-depth)/2}
 	for i := range nodes {
 		l.Nodes = append(l.Nodes, l.spot(l.angle(i, nodes), 1))
 	}
 	if nodes == 1 {
 		l.Nodes[0] = l.Centre
 	}
-	if nodes >= 3 { // space between neighbours, for a wall or for messages
-		least, turn := min(l.RX, l.RY), math.Pi/float64(nodes)
-		l.R = min(l.R, least*math.Sin(turn)*.55)
-		l.R = min(l.R, max(12, least*(1-math.Cos(2*turn))-12))
+	if nodes >= 3 { // leave space between neighbours, for a wall or for messages
+		radius, turn := min(l.RX, l.RY), math.Pi/float64(nodes)
+		l.R = min(l.R, radius*math.Sin(turn)*.55, max(12, radius*(1-math.Cos(2*turn))-12))
 	}
-	l.Service = Point{w - 28, h - max(floor/2+8, 16)}
-	gap := min(64, (w-32)/max(float64(clients), 1))
-	l.C = clamp(gap/2-2, 2, 7)
-	for i := range clients {
-		at := Point{w/2 + (float64(i)-float64(clients-1)/2)*gap, h - floor/2 - 4}
-		if cornered {
-			at = Point{20, h - 14 - 24*float64(clients-1-i)}
-		}
-		l.Clients = append(l.Clients, at)
-	}
-	return l
 }
 
-// angle returns the angle of node i of n. Two nodes stand side by side.
+// angle returns the angle of node i of n. Two nodes are placed side by side.
 func (l *Layout) angle(i, n int) float64 {
 	a := -math.Pi/2 + 2*math.Pi*float64(i)/float64(n)
 	if n == 2 {
@@ -155,9 +167,9 @@ func (l *Layout) Of(id consensus.NodeID) (p Point, r float64, ok bool) {
 
 // Lane returns the path of messages from one node or client to another.
 func (l *Layout) Lane(from, to consensus.NodeID) (Lane, bool) {
-	p, rp, ok := l.Of(from)
-	q, rq, also := l.Of(to)
-	if !ok || !also || from == to {
+	p, rp, hasFrom := l.Of(from)
+	q, rq, hasTo := l.Of(to)
+	if !hasFrom || !hasTo || from == to {
 		return Lane{}, false
 	}
 	if from.IsNode() {

@@ -45,7 +45,12 @@ var legendOrder = []string{"leads", "term", "timer", "seeks", "down", "wall", "c
 func Legend(s *view.Scene, withLogs bool) (rows []Meaning) {
 	const w, h = 1000, 600 // large enough for every symbol to be drawn
 	symbols := new(Ring).prepare(new(List), w, h, s).symbols()
-	rank := func(s symbol) int { return slices.Index(append(slices.Clip(legendOrder), s.name), s.name) }
+	rank := func(s symbol) int {
+		if i := slices.Index(legendOrder, s.name); i >= 0 {
+			return i
+		}
+		return len(legendOrder)
+	}
 	slices.SortStableFunc(symbols, func(a, b symbol) int { return rank(a) - rank(b) })
 	if withLogs {
 		symbols = append(symbols, new(Logs).prepare(new(List), w, h, s).symbols()...)

@@ -1,9 +1,6 @@
 package scene
 
-import (
-	"encoding/binary"
-	"math"
-)
+import "math"
 
 // Op is an instruction of a display list.
 type Op uint8
@@ -37,7 +34,7 @@ func opaque(rgb uint32) RGBA { return RGBA(rgb<<8 | 0xff) }
 // withAlpha returns the colour with an opacity from 0 to 1.
 func (c RGBA) withAlpha(a float64) RGBA { return c&^0xff | RGBA(a*255+.5) }
 
-// Align says which point of a text stands at its x.
+// Align says which point of a text is at its x coordinate.
 type Align uint8
 
 // Alignments.
@@ -72,32 +69,33 @@ func (s Style) look() uint32 {
 // Shape is an instruction of a display list, with everything that it needs.
 type Shape struct {
 	Op         Op
-	Closed     bool    // of OpPoly
+	Closed     bool    // OpPoly: the last point is joined to the first
 	Alpha      float64 // the opacity, from 0 to 1
 	Style      Style
 	N          []float64 // the numbers, in the order of the Op
-	Text       string    // of OpLabel
-	Attributes []string  // of OpGroup: name and value in turn
+	Text       string    // the text of OpLabel
+	Attributes []string  // the attributes of OpGroup: name and value in turn
 }
 
 // List is a display list: the shapes of a drawing. The same List is used for every drawing of a surface.
 // The zero value is ready; Begin starts a drawing.
 type List struct {
-	shapes  []Shape
-	numbers []float64 // of all shapes
-	names   []string  // the attributes of all groups
-	alpha   float64
-	encoder encoder
+	shapes     []Shape
+	numbers    []float64 // the memory for Shape.N of all shapes
+	attributes []string  // the memory for Shape.Attributes of all groups
+	alpha      float64
+	encoder    encoder
 }
 
 // Begin starts a new drawing.
 func (l *List) Begin() {
-	l.shapes, l.numbers, l.names, l.alpha = l.shapes[:0], l.numbers[:0], l.names[:0], 1
+	l.shapes, l.numbers, l.attributes, l.alpha = l.shapes[:0], l.numbers[:0], l.attributes[:0], 1
 }
 
 // Shapes returns what was drawn; it is valid until the next Begin.
 func (l *List) Shapes() []Shape { return l.shapes }
 
+// add appends a shape with the current opacity. The result is valid until the next shape is added.
 func (l *List) add(o Op, s Style, numbers ...float64) *Shape {
 	first := len(l.numbers)
 	l.numbers = append(l.numbers, numbers...)
@@ -118,6 +116,11 @@ func (l *List) Line(s Style, x1, y1, x2, y2 float64) { l.add(OpLine, s, x1, y1, 
 func (l *List) Cross(s Style, p Point, r float64) {
 	l.Line(s, p.X-r, p.Y-r, p.X+r, p.Y+r)
 	l.Line(s, p.X-r, p.Y+r, p.X+r, p.Y-r)
+}
+
+// diamond draws a square on its corner, with the centre p. Its corners are r away from the centre.
+func (l *List) diamond(s Style, p Point, r float64) {
+	l.Poly(s, true, Point{p.X, p.Y - r}, Point{p.X + r, p.Y}, Point{p.X, p.Y + r}, Point{p.X - r, p.Y})
 }
 
 // Arrowhead draws a small arrowhead that points in a direction.
@@ -160,112 +163,10 @@ func (l *List) Unclip() { l.add(OpUnclip, Style{}) }
 // Group begins a group of elements with attributes, name and value in turn. A canvas ignores
 // groups.
 func (l *List) Group(attributes ...string) {
-	first := len(l.names)
-	l.names = append(l.names, attributes...)
-	l.add(OpGroup, Style{}).Attributes = l.names[first:len(l.names):len(l.names)]
+	first := len(l.attributes)
+	l.attributes = append(l.attributes, attributes...)
+	l.add(OpGroup, Style{}).Attributes = l.attributes[first:len(l.attributes):len(l.attributes)]
 }
 
 // Ungroup ends Group.
 func (l *List) Ungroup() { l.add(OpUngroup, Style{}) }
-
-// dictionaryMax bounds the styles and texts that an encoder remembers. Above it the next drawing starts with an
-// empty dictionary.
-const dictionaryMax = 4096
-
-// encoder writes drawings for display.js, which has the same table of instructions. A drawing is a sequence of
-// little-endian 32-bit words. The first word of an instruction holds the Op (8 bits), the style (16 bits) and the opacity
-// (8 bits). The numbers follow as float32. Styles and texts are defined once, and a drawing refers to them by number. So
-// it consists of little more than coordinates.
-type encoder struct {
-	b      []byte
-	styles map[encodedStyle]uint32
-	texts  map[string]uint32
-}
-
-// Encode returns the drawing as bytes for display.js. They refer to styles and texts of earlier results, so
-// display.js must get every result. The bytes are valid until the next call.
-func (l *List) Encode() []byte {
-	e := &l.encoder
-	e.b = e.b[:0]
-	if e.styles == nil || len(e.styles) > dictionaryMax || len(e.texts) > dictionaryMax {
-		e.styles, e.texts = map[encodedStyle]uint32{}, map[string]uint32{}
-		e.word(uint32(OpReset))
-	}
-	for i := range l.shapes {
-		e.shape(&l.shapes[i])
-	}
-	return e.b
-}
-
-func (e *encoder) word(w uint32) { e.b = binary.LittleEndian.AppendUint32(e.b, w) }
-
-func (e *encoder) shape(s *Shape) {
-	var style uint32
-	if s.Op >= OpLine && s.Op <= OpLabel {
-		style = e.style(&s.Style)
-	}
-	var names [32]uint32
-	texts := names[:0]
-	if s.Op == OpLabel {
-		texts = append(texts, e.text(s.Text))
-	}
-	for _, a := range s.Attributes {
-		texts = append(texts, e.text(a))
-	}
-	e.word(uint32(s.Op) | style<<8 | uint32(math.Round(s.Alpha*255))<<24)
-	switch s.Op {
-	case OpLayer:
-		e.word(uint32(s.N[0]))
-		return
-	case OpPoly: // the number of points, and the highest bit if it is closed
-		n := uint32(len(s.N) / 2)
-		if s.Closed {
-			n |= 1 << 31
-		}
-		e.word(n)
-	case OpGroup: // the number of attributes
-		e.word(uint32(len(texts) / 2))
-	}
-	for _, v := range s.N {
-		e.word(math.Float32bits(float32(v)))
-	}
-	for _, n := range texts {
-		e.word(n)
-	}
-}
-
-// encodedStyle has the words of OpStyle.
-type encodedStyle [6]uint32
-
-// style returns the number of a style.
-func (e *encoder) style(s *Style) uint32 {
-	f := math.Float32bits
-	words := encodedStyle{uint32(s.Fill), uint32(s.Stroke), f(s.Width), f(s.DashOn), f(s.DashOff), s.look()}
-	n, ok := e.styles[words]
-	if !ok {
-		n = uint32(len(e.styles))
-		e.styles[words] = n
-		e.word(uint32(OpStyle) | n<<8)
-		for _, w := range words {
-			e.word(w)
-		}
-	}
-	return n
-}
-
-// text returns the number of a text.
-func (e *encoder) text(s string) uint32 {
-	n, ok := e.texts[s]
-	if !ok {
-		n = uint32(len(e.texts))
-		e.texts[s] = n
-		e.word(uint32(OpText))
-		e.word(n)
-		e.word(uint32(len(s)))
-		e.b = append(e.b, s...)
-		for len(e.b)%4 != 0 {
-			e.b = append(e.b, 0)
-		}
-	}
-	return n
-}

@@ -18,7 +18,8 @@ type LogsPainter struct {
 // Paint draws a scene, unless nothing has happened since the last drawing. Logs do not depend on
 // the time between events.
 func (l *LogsPainter) Paint(s view.Scene) {
-	last := l.surface.scene // the next line makes the comparison ignore the fields that logs do not show
+	// Copy the fields that logs do not show, so that the comparison ignores them.
+	last := l.surface.scene
 	last.Cursor.T, last.Still, last.Frontier, last.Span, last.Left = s.Cursor.T, s.Still, s.Frontier, s.Span, s.Left
 	if l.painted && last == s && l.title == l.Title && l.forks == s.Run.Forks() {
 		return
@@ -60,6 +61,7 @@ func NewLogs(element js.Value, events Events) *LogsPainter {
 	return l
 }
 
+// scroll moves the logs by a distance in pixels, and reports whether they moved.
 func (l *LogsPainter) scroll(dx, dy float64) bool {
 	moved := l.Scroll(dx, dy)
 	if moved {

@@ -7,44 +7,44 @@ import (
 	"parley/consensus/trace"
 )
 
-// promise writes a ballot below which a node accepts nothing. Its border ends at x, and its middle
+// drawPromise writes a ballot below which a node accepts nothing. Its border ends at x, and its middle
 // is at y.
-func (d *logs) promise(x, y float64, ballot consensus.Term, up bool) {
-	fill, _ := d.term(ballot)
+func (d *logs) drawPromise(x, y float64, ballot consensus.Term, up bool) {
+	fill, _ := d.termColours(ballot)
 	if !up {
 		fill = d.Dim
 	}
-	text := "\u2265" + d.ballot(ballot)
+	text := "\u2265" + d.ballotText(ballot)
 	width := textWidth(text, 9, true) + 6
 	d.Rect(Style{Fill: d.Paper, Stroke: fill.withAlpha(.6), Width: 1}, x-width, y-6.5, width, 13, 6.5)
 	d.Label(Style{Fill: fill, Size: 9, Mono: true, Align: Middle}, x-width/2, y+3, text)
 }
 
-// ballot writes a ballot, in the short form when cells are narrow.
-func (d *logs) ballot(b consensus.Term) string {
-	if d.cell < 72 {
-		return d.run.Protocol.TermShort(b)
+// ballotText returns a ballot as text, in the short form when cells are narrow.
+func (d *logs) ballotText(b consensus.Term) string {
+	if d.cell < cellMax {
+		return d.run.TermShort(b)
 	}
-	return d.run.Protocol.TermText(b)
+	return d.run.TermText(b)
 }
 
-// gap draws a slot in which a node has accepted nothing, although it has accepted something in a
+// drawGap draws a slot in which a node has accepted nothing, although it has accepted something in a
 // later slot or has promised something for this one.
-func (d *logs) gap(i consensus.Index, c trace.Cell, top, height float64) {
+func (d *logs) drawGap(i consensus.Index, c trace.Cell, top, height float64) {
 	x, w := d.x(i)+1, d.cell-4
 	d.Rect(Style{Stroke: d.Faint, Width: 1.25, DashOn: 1, DashOff: 4, Round: true}, x+.5, top+.5, w-1, height-1, 3)
 	if c.Promised > 0 {
-		width := textWidth("\u2265"+d.ballot(c.Promised), 9, true) + 6
-		d.promise(x+(w+width)/2, top+height/2, c.Promised, true)
+		width := textWidth("\u2265"+d.ballotText(c.Promised), 9, true) + 6
+		d.drawPromise(x+(w+width)/2, top+height/2, c.Promised, true)
 	}
 }
 
 // pipsMax is the largest number of acceptors for which the row of quorums shows a dot each.
 const pipsMax = 9
 
-// quorums draws the row that shows for each slot how many nodes have accepted a value in one
+// drawQuorums draws the row that shows for each slot how many nodes have accepted a value in one
 // ballot: in a dashed border while they are too few, and solid once the value is chosen.
-func (d *logs) quorums(slots *Slots) {
+func (d *logs) drawQuorums(slots *Slots) {
 	q := d.run.Quorums(d.state)
 	y := headRow + tallyRow/2 - 1
 	n := q.Among.Len()
@@ -54,16 +54,16 @@ func (d *logs) quorums(slots *Slots) {
 	d.Clip(d.gutter-2, headRow, d.w-d.gutter+2, tallyRow)
 	for i := first; i <= min(last, d.last); i++ {
 		if c := slots.Choice(i, d.scene.Cursor.Events, q); c.Ballot > 0 {
-			d.pips(d.x(i)+1, y, d.cell-4, c, q.Among)
+			d.drawPips(d.x(i)+1, y, d.cell-4, c, q.Among)
 		}
 	}
 	d.Unclip()
 }
 
-// pips draws the progress of one slot.
-func (d *logs) pips(x, y, w float64, c Choice, among consensus.NodeSet) {
+// drawPips draws the progress of one slot: a dot for each acceptor, filled if that acceptor has accepted.
+func (d *logs) drawPips(x, y, w float64, c Choice, among consensus.NodeSet) {
 	const height = 13.
-	fill, ink := d.term(c.Ballot)
+	fill, ink := d.termColours(c.Ballot)
 	border := Style{Fill: fill.withAlpha(.1), Stroke: fill, Width: 1, DashOn: 3, DashOff: 2.5}
 	on, off := Style{Fill: fill}, Style{Stroke: fill.withAlpha(.5), Width: 1}
 	if c.Chosen {
@@ -82,10 +82,7 @@ func (d *logs) pips(x, y, w float64, c Choice, among consensus.NodeSet) {
 	}
 	each := min(10, (w-10)/float64(n))
 	at := x + w/2 - each*float64(n-1)/2
-	for id := consensus.NodeID(1); id <= consensus.NodesMax; id++ {
-		if !among.Has(id) {
-			continue
-		}
+	for _, id := range among.Members() {
 		if c.By.Has(id) {
 			d.Circle(on, Point{at, y}, 2.8)
 		} else {

@@ -23,9 +23,13 @@ func (d *logs) symbols() (all []symbol) {
 		first, last := d.visible()
 		for i := first; i <= min(last, d.last); i++ {
 			if c := d.choices.Choice(i, d.scene.Cursor.Events, q); c.Ballot > 0 {
-				all = append(all, symbol{name: "tally", centre: Point{d.x(i) + d.cell/2, headRow + tallyRow/2}, half: Point{d.cell / 2, tallyRow / 2}, args: []string{
-					"have", strconv.Itoa(c.By.Len()), "nodes", strconv.Itoa(q.Among.Len()), "need", strconv.Itoa(q.Decide), "termword", d.run.TermWord(),
-				}})
+				all = append(all, symbol{
+					name: "tally", centre: Point{d.x(i) + d.cell/2, headRow + tallyRow/2}, half: Point{d.cell / 2, tallyRow / 2},
+					args: []string{
+						"have", strconv.Itoa(c.By.Len()), "nodes", strconv.Itoa(q.Among.Len()),
+						"need", strconv.Itoa(q.Decide), "termword", d.run.TermWord(),
+					},
+				})
 			}
 		}
 	}
@@ -37,17 +41,18 @@ func (d *logs) symbols() (all []symbol) {
 
 // rowSymbols returns the symbols in the row of a node, whose top is at y.
 func (d *logs) rowSymbols(n *trace.Node, y float64) (all []symbol) {
-	_, id := d.run.Leader(d.state)
+	_, leaderID := d.run.Leader(d.state)
 	middle := y + d.row/2
 	add := func(name string, centre, half Point, term consensus.Term) {
 		all = append(all, symbol{name: name, centre: centre, half: half, args: []string{
-			"node", d.run.Name(n.ID), "leader", d.run.Name(id), "termword", d.run.TermWord(), "term", d.run.TermText(term), "indexword", d.run.IndexWord(),
+			"node", d.run.Name(n.ID), "leader", d.run.Name(leaderID),
+			"termword", d.run.TermWord(), "term", d.run.TermText(term), "indexword", d.run.IndexWord(),
 		}})
 	}
 	if d.slots && n.Term > 0 && n.TermFor == 0 {
 		add("promise", Point{d.gutter - 20, middle}, Point{16, 7}, n.Term)
 	}
-	if leader := d.state.Node(id); leader != nil && id != n.ID && int(n.ID) <= len(leader.Peers) && !d.scene.Plain {
+	if leader := d.state.Node(leaderID); leader != nil && leaderID != n.ID && int(n.ID) <= len(leader.Peers) && !d.scene.Plain {
 		p := leader.Peers[n.ID-1]
 		if p.Next > 0 && !d.slots {
 			add("next", Point{d.x(p.Next) + d.cell/2 - 1, y + 3}, Point{6, 4}, 0)

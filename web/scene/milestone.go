@@ -14,9 +14,9 @@ type Milestone struct {
 	Theirs bool   // it happened in the other run: the line is dashed and has no text
 }
 
-// milestones draws the milestones that the visitor has seen.
-func (d *diagram) milestones() {
-	theirs := Style{Stroke: d.Dim.withAlpha(.7), Width: 1, DashOn: 2, DashOff: 4}
+// drawMilestones draws the milestones that the visitor has seen.
+func (d *diagram) drawMilestones() {
+	other := Style{Stroke: d.Dim.withAlpha(.7), Width: 1, DashOn: 2, DashOff: 4}
 	own := Style{Stroke: d.Text.withAlpha(.8), Width: 1.25}
 	label := Style{Fill: d.Text, Stroke: d.Paper, Width: 3, Size: 11}
 	free := d.gutter // where the next text may begin
@@ -29,7 +29,7 @@ func (d *diagram) milestones() {
 			continue
 		}
 		if m.Theirs {
-			d.Line(theirs, x, 0, x, d.h-d.floor)
+			d.Line(other, x, 0, x, d.h-d.floor)
 			continue
 		}
 		d.Line(own, x, 2, x, d.h-d.floor)

@@ -88,14 +88,16 @@ func Draw(part string, s view.Scene, w, h float64) Drawing {
 	})
 }
 
+// newDrawing returns the shapes that draw adds to an empty list.
 func newDrawing(theme *Theme, draw func(l *List)) Drawing {
 	var l List
 	l.Begin()
 	draw(&l)
-	return Drawing{theme, l.Shapes(), "c" + strconv.FormatUint(uint64(uint32(consensus.Hash(l.Encode()))), 36)}
+	hash := uint32(consensus.Hash(l.Encode()))
+	return Drawing{Theme: theme, Shapes: l.Shapes(), id: "c" + strconv.FormatUint(uint64(hash), 36)}
 }
 
-// bothThemes shows one of the two themes of a picture.
+// bothThemes is the style sheet that shows the light or the dark half of a picture, as the reader prefers.
 const bothThemes = "<style>.night{display:none}@media(prefers-color-scheme:dark){.day{display:none}.night{display:inline}}</style>\n"
 
 // renderThemes returns a picture whose contents are printed once for each theme.

@@ -16,9 +16,9 @@ func looksSame(drawn, now *view.Scene, pixel consensus.Time) bool {
 	if !near(drawn.Cursor.T, now.Cursor.T) || !near(drawn.Frontier, now.Frontier) || !near(drawn.Left, now.Left) {
 		return false
 	}
-	as := *drawn
-	as.Cursor, as.Frontier, as.Left = now.Cursor, now.Frontier, now.Left
-	return as == *now
+	adjusted := *drawn
+	adjusted.Cursor, adjusted.Frontier, adjusted.Left = now.Cursor, now.Frontier, now.Left
+	return adjusted == *now
 }
 
 // pixel returns the time that one pixel of the screen covers. ratio is the number of screen

@@ -25,8 +25,13 @@ func NewRing(element js.Value, events Events) *RingPainter {
 	svg.Call("setAttribute", "role", "group")
 	svg.Call("setAttribute", "aria-label", texts.Get("ring.title"))
 
-	// The node with the focus reacts to keys, and to clicks without a pointer, which assistive
-	// technology makes.
+	r.listenFocus()
+	return r
+}
+
+// listenFocus lets the node with the focus react to keys, and to clicks without a pointer. Assistive technology makes
+// such clicks.
+func (r *RingPainter) listenFocus() {
 	node := func(e js.Value) consensus.NodeID {
 		el := e.Get("target").Call("closest", "[data-node]")
 		if !el.Truthy() {
@@ -36,9 +41,9 @@ func NewRing(element js.Value, events Events) *RingPainter {
 		return consensus.NodeID(n)
 	}
 	choose := func(e js.Value) {
-		if id := node(e); id != consensus.None && events.Pick != nil {
+		if id := node(e); id != consensus.None && r.events.Pick != nil {
 			e.Call("preventDefault")
-			events.Pick(view.Pick{Node: id, T: -1})
+			r.events.Pick(view.Pick{Node: id, T: -1})
 		}
 	}
 	r.listen("keydown", func(e js.Value) {
@@ -46,15 +51,15 @@ func NewRing(element js.Value, events Events) *RingPainter {
 		case "Enter", " ":
 			choose(e)
 		case "ContextMenu":
-			if id := node(e); id != consensus.None && events.Menu != nil {
+			if id := node(e); id != consensus.None && r.events.Menu != nil {
 				e.Call("preventDefault")
 				box := e.Get("target").Call("getBoundingClientRect")
-				events.Menu(view.Pick{Node: id, T: -1}, box.Get("right").Float(), box.Get("bottom").Float())
+				r.events.Menu(view.Pick{Node: id, T: -1}, box.Get("right").Float(), box.Get("bottom").Float())
 			}
 		}
 	})
 	r.listen("click", func(e js.Value) {
-		if e.Get("detail").Int() == 0 {
+		if e.Get("detail").Int() == 0 { // no pointer has made this click
 			choose(e)
 		}
 	})
@@ -72,5 +77,4 @@ func NewRing(element js.Value, events Events) *RingPainter {
 		r.hideTooltip()
 		r.repaint()
 	})
-	return r
 }

@@ -386,7 +386,7 @@ func TestNamesOfManyNodesStandClearOfOtherNodes(t *testing.T) {
 			for i, p := range l.Nodes {
 				d := ring{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
 				d.List.Begin()
-				d.name(0, p, &Mark{}, "N1", "", 0xff)
+				d.drawName(0, p, &Mark{}, "N1", "", 0xff)
 				for _, s := range d.List.Shapes() {
 					if s.Text == "" {
 						continue

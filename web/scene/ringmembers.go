@@ -10,8 +10,8 @@ import (
 	"parley/web/view"
 )
 
-// belongs reports whether a node is a member of the configuration in force, and its machine exists.
-func (d *ring) belongs(id consensus.NodeID) bool {
+// isMember reports whether a node is a member of the configuration in force, and its machine exists.
+func (d *ring) isMember(id consensus.NodeID) bool {
 	return d.members.Kind(id) != consensus.NonMember && !d.state.Removed.Has(id)
 }
 
@@ -23,15 +23,14 @@ func (d *ring) downWord(n *trace.Node) string {
 	return "down"
 }
 
-// body draws the shape of a node that is up, and returns the colour for text on it. A voter is a full disc, a learner
+// drawBody draws the shape of a node that is up, and returns the colour for text on it. A voter is a full disc, a learner
 // a hollow one, a witness a diamond. A node outside the configuration is grey.
-func (d *ring) body(n *trace.Node, p Point, fill, ink RGBA) RGBA {
+func (d *ring) drawBody(n *trace.Node, p Point, fill, ink RGBA) RGBA {
 	switch kind := d.members.Kind(n.ID); {
 	case kind == consensus.Voter || d.run.Role(n.Role).Leads:
 		d.Circle(Style{Fill: fill}, p, d.R)
 	case kind == consensus.Witness:
-		r := d.R * 1.1
-		d.Poly(Style{Fill: fill}, true, Point{p.X, p.Y - r}, Point{p.X + r, p.Y}, Point{p.X, p.Y + r}, Point{p.X - r, p.Y})
+		d.diamond(Style{Fill: fill}, p, d.R*1.1)
 	case kind == consensus.Learner:
 		d.Circle(Style{Fill: d.Paper, Stroke: fill, Width: 3}, p, d.R-1.5)
 		return d.Text
@@ -55,8 +54,8 @@ func (d *ring) halfWord(id consensus.NodeID) string {
 	return ""
 }
 
-// half writes on a node in which half of a joint configuration it votes.
-func (d *ring) half(id consensus.NodeID, p Point) {
+// drawHalfLabel labels a node with the half of a joint configuration in which it votes.
+func (d *ring) drawHalfLabel(id consensus.NodeID, p Point) {
 	word := d.halfWord(id)
 	if word == "" {
 		return
@@ -73,9 +72,9 @@ func (d *ring) half(id consensus.NodeID, p Point) {
 	d.Label(Style{Fill: ink, Size: uint8(size), Align: Middle}, p.X, y+size*.33, text)
 }
 
-// jointQuorums draws the two quorums of a joint configuration in a corner, one row each. A voter is full if it has
-// the leader's last entry. Without a leader, it is full if it has voted for the candidate with the most votes.
-func (d *ring) jointQuorums() {
+// drawJointQuorums draws the two quorums of a joint configuration in a corner, one row each. A voter's dot is filled if it
+// has the leader's last entry. Without a leader, the dot is filled if it has voted for the candidate with the most votes.
+func (d *ring) drawJointQuorums() {
 	if !d.members.Joint() {
 		return
 	}
@@ -113,7 +112,7 @@ func (d *ring) jointQuorums() {
 	}
 }
 
-// jointBox returns the distance between the voters in the rows of jointQuorums, and the centre of the first.
+// jointBox returns the distance between the voters in the rows of drawJointQuorums, and the centre of the first.
 func (d *ring) jointBox() (step float64, first Point) {
 	step = clamp(d.W/40, 13, 18)
 	return step, Point{d.W - step*float64(max(d.members.Voters.Len(), d.members.Outgoing.Len())), step}
@@ -126,9 +125,9 @@ func (d *ring) hasLease(n *trace.Node) bool {
 	return runs && role.Leads && !role.Seeks && !d.run.Protocol.Leaderless && d.run.Protocol.OptionFor(consensus.BoundsDrift) >= 0
 }
 
-// lease draws what is left of a leader's lease: as an arc, and as a time on the inner side of the node.
-func (d *ring) lease(timer trace.Timer, p Point) {
-	d.Arc(Style{Stroke: d.Text, Width: 2.5, Round: true}, p, d.R+ringGap+4, twelveOClock, twelveOClock+2*math.Pi*remaining(timer, d.t))
+// drawLease draws what is left of a leader's lease: as an arc, and as a time on the inner side of the node.
+func (d *ring) drawLease(timer trace.Timer, p Point) {
+	d.drawCountdown(Style{Stroke: d.Text, Width: 2.5, Round: true}, p, d.R+ringGap+4, remaining(timer, d.t))
 	text := texts.Get("scene.lease", "left", view.FormatMillis(timer.Due-d.t))
 	u := d.outward(p)
 	at := p.sub(u.times(d.R + pickGap + 10))

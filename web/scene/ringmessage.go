@@ -17,15 +17,15 @@ const (
 )
 
 // messageSize returns the scale of messages: the more there are, the smaller they are drawn.
-func messageSize(count int, r float64) float64 {
-	f := clamp(r/28, .72, 1.1)
+func messageSize(count int, nodeRadius float64) float64 {
+	scale := clamp(nodeRadius/28, .72, 1.1)
 	switch {
 	case count > mediumMax:
-		return .5 * f
+		return .5 * scale
 	case count > largeMax:
-		return .72 * f
+		return .72 * scale
 	}
-	return f
+	return scale
 }
 
 // messageRadius returns the radius of a message at scale 1.
@@ -39,40 +39,40 @@ func messageRadius(m consensus.MessageFlags, client bool) float64 {
 	return 6.5
 }
 
-// messages draws the messages in flight. The trails come first, so that no trail covers a
+// drawMessages draws the messages in flight. The trails come first, so that no trail covers a
 // message.
-func (d *ring) messages() {
+func (d *ring) drawMessages() {
 	count := len(d.state.Messages)
 	size := messageSize(count, d.R)
 	if count <= mediumMax {
 		for i := range d.state.Messages {
-			d.trail(&d.state.Messages[i], size)
+			d.drawTrail(&d.state.Messages[i], size)
 		}
 	}
 	for i := range d.state.Messages {
 		f := &d.state.Messages[i]
 		if l, ok := d.Lane(f.From, f.To); ok {
-			d.message(f, l.at(d.placeNow(f)), size, count <= largeMax)
+			d.drawMessage(f, l.at(d.placeNow(f)), size, count <= largeMax)
 		}
 	}
 	if count <= labelsMax && d.labels != brief && d.labels != tight && !d.scene.Plain {
-		d.messageLabels(size)
+		d.drawMessageLabels(size)
 	}
 }
 
-// trail draws where a message came from: a wedge that grows as the message moves.
-func (d *ring) trail(f *trace.Flight, size float64) {
+// drawTrail draws where a message came from: a wedge that grows as the message moves.
+func (d *ring) drawTrail(f *trace.Flight, size float64) {
 	l, ok := d.Lane(f.From, f.To)
 	if !ok {
 		return
 	}
 	place := d.placeNow(f)
-	const length, steps = .2, 6
+	const length, steps = .2, 6 // the share of the lane that a trail covers, and its number of pieces
 	from := max(0, place-length)
 	if place-from < .01 {
 		return
 	}
-	fill, _ := d.term(f.Term)
+	fill, _ := d.termColours(f.Term)
 	if f.Lie != consensus.Honest {
 		fill = d.Danger
 	}
@@ -91,32 +91,32 @@ func (d *ring) trail(f *trace.Flight, size float64) {
 	d.Poly(Style{Fill: fill.withAlpha(.28)}, true, points[:]...)
 }
 
-// message draws one message. A request is filled and a reply hollow, with a sign for yes or no. A
-// message with commands is larger, and a client's message is square.
-func (d *ring) message(f *trace.Flight, p Point, size float64, detail bool) {
-	fill, ink := d.term(f.Term)
+// drawMessage draws one message. A request is filled and a reply hollow, with a sign for yes or no. A
+// drawMessage with commands is larger, and a client's message is square.
+func (d *ring) drawMessage(f *trace.Flight, p Point, size float64, detail bool) {
+	fill, ink := d.termColours(f.Term)
 	client := f.From.IsClient() || f.To.IsClient()
 	if client {
 		fill, ink = d.Dim, d.Paper
 	}
 	r := messageRadius(f.Flags, client) * size
-	answer := f.Flags&consensus.FlagReply != 0
+	isReply := f.Flags&consensus.FlagReply != 0
 	style := Style{Fill: fill, Stroke: d.Paper, Width: 1.5}
-	if answer {
+	if isReply {
 		style = Style{Fill: d.Paper, Stroke: fill, Width: float32(clamp(1.9*size, 1.2, 2))}
 	} else if !detail {
 		style = Style{Fill: fill}
 	}
 	if d.scene.Selected.Message == f.ID || d.scene.Hover.Message == f.ID {
-		a := 1.
+		alpha := 1.
 		if d.scene.Selected.Message != f.ID {
-			a = .5
+			alpha = .5
 		}
-		d.Circle(Style{Stroke: d.Accent.withAlpha(a), Width: 2}, p, r+4.5)
+		d.Circle(Style{Stroke: d.Accent.withAlpha(alpha), Width: 2}, p, r+4.5)
 	}
 	switch {
 	case f.Lie != consensus.Honest:
-		d.lie(p, r)
+		d.drawLie(p, r)
 		return
 	case client:
 		r *= .86
@@ -132,7 +132,7 @@ func (d *ring) message(f *trace.Flight, p Point, size float64, detail bool) {
 		return
 	}
 	sign := ink
-	if answer {
+	if isReply {
 		sign = fill
 	}
 	w := r * .46
@@ -143,7 +143,7 @@ func (d *ring) message(f *trace.Flight, p Point, size float64, detail bool) {
 		d.Line(mark, p.X, p.Y-w, p.X, p.Y+w)
 	case f.Flags&consensus.FlagNo != 0:
 		d.Line(mark, p.X-w, p.Y, p.X+w, p.Y)
-	case f.Flags&consensus.FlagPayload != 0 && !answer: // lines, like the entries of a log
+	case f.Flags&consensus.FlagPayload != 0 && !isReply: // lines, like the entries of a log
 		for i := -1.; i <= 1; i++ {
 			d.Line(mark, p.X-w, p.Y+i*w*.85, p.X+w, p.Y+i*w*.85)
 		}
@@ -156,9 +156,9 @@ func (d *ring) isSnapshot(f *trace.Flight) bool {
 	return info != nil && info.Snapshot
 }
 
-// messageLabels writes the kind of each message beside it, unless a node, a client or another message is
+// drawMessageLabels writes the kind of each message beside it, unless a node, a client or another message is
 // in the way.
-func (d *ring) messageLabels(size float64) {
+func (d *ring) drawMessageLabels(size float64) {
 	obstacles := make([]obstacle, 0, labelsMax+32)
 	var lanes [labelsMax]Lane
 	for i := range d.state.Messages {
@@ -176,7 +176,7 @@ func (d *ring) messageLabels(size float64) {
 		obstacles = append(obstacles, obstacle{p, d.C, -1})
 	}
 	for _, m := range obstacles[:messages] {
-		d.messageLabel(m, lanes[m.message], obstacles)
+		d.drawMessageLabel(m, lanes[m.message], obstacles)
 	}
 }
 
@@ -188,8 +188,8 @@ type obstacle struct {
 	message int
 }
 
-// messageLabel writes the kind of one message. The nearer the label is to an obstacle, the fainter it is.
-func (d *ring) messageLabel(m obstacle, l Lane, obstacles []obstacle) {
+// drawMessageLabel writes the kind of one message. The nearer the label is to an obstacle, the fainter it is.
+func (d *ring) drawMessageLabel(m obstacle, l Lane, obstacles []obstacle) {
 	f := &d.state.Messages[m.message]
 	name := shortName(d.run, f.Kind)
 	if name == "" {
@@ -206,7 +206,7 @@ func (d *ring) messageLabel(m obstacle, l Lane, obstacles []obstacle) {
 			clearance = min(clearance, away-o.r)
 		}
 	}
-	alpha := math.Round(smooth(clearance, 0, 6)*16) / 16
+	alpha := math.Round(smooth(clearance, 0, 6)*16) / 16 // sixteen levels
 	if alpha == 0 {
 		return
 	}
@@ -215,9 +215,9 @@ func (d *ring) messageLabel(m obstacle, l Lane, obstacles []obstacle) {
 	d.Alpha(1)
 }
 
-// losses draws the messages that were lost a moment ago: a cross at the place of the loss, and a
+// drawLosses draws the messages that were lost a moment ago: a cross at the place of the loss, and a
 // ring that grows and fades with the time since.
-func (d *ring) losses() {
+func (d *ring) drawLosses() {
 	size := messageSize(len(d.state.Messages), d.R)
 	for i := range d.state.Lost {
 		f := &d.state.Lost[i]
@@ -226,22 +226,22 @@ func (d *ring) losses() {
 		if !ok || age < 0 || age >= life {
 			continue
 		}
-		u := float64(age) / float64(life)
+		faded := float64(age) / float64(life)
 		p := l.at(d.lossPlace(d.state, f))
-		fill, _ := d.term(f.Term)
+		fill, _ := d.termColours(f.Term)
 		r := messageRadius(f.Flags, false) * size
-		if u < .6 {
-			d.Alpha(.8 * (1 - u/.6))
-			d.Circle(Style{Stroke: fill, Width: 1.5}, p, r*(1+1.6*u))
+		if faded < .6 {
+			d.Alpha(.8 * (1 - faded/.6))
+			d.Circle(Style{Stroke: fill, Width: 1.5}, p, r*(1+1.6*faded))
 		}
-		d.Alpha(1 - smooth(u, .5, 1))
-		d.lossCross(p, r, size)
+		d.Alpha(1 - smooth(faded, .5, 1))
+		d.drawLossCross(p, r, size)
 		d.Alpha(1)
 	}
 }
 
-// lossCross draws the cross of a lost message of radius r.
-func (d *ring) lossCross(p Point, r, size float64) {
+// drawLossCross draws the cross of a lost message of radius r.
+func (d *ring) drawLossCross(p Point, r, size float64) {
 	d.Cross(Style{Stroke: d.Danger, Width: float32(clamp(2.2*size, 1.4, 2.4)), Round: true}, p, r*.62)
 }
 

@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"strings"
@@ -8,74 +9,14 @@ import (
 	"parley/consensus"
 	"parley/consensus/trace"
 	"parley/web/texts"
-	"parley/web/view"
 )
 
 // roleWord returns the role for tests and style sheets.
-func (d *ring) roleWord(n *trace.Node, role consensus.RoleInfo) string {
+func roleWord(n *trace.Node, role consensus.RoleInfo) string {
 	if !n.Up {
 		return "down"
 	}
 	return role.Name
-}
-
-// activity says what a node that is up does. It stands below the node's name.
-func (d *ring) activity(n *trace.Node, role consensus.RoleInfo) string {
-	open, _ := d.accepting(n)
-	switch standing := d.run.Standing(d.state, n); {
-	case n.Pause.Running():
-		return texts.Get("scene.paused")
-	case role.Seeks || open:
-		return d.run.RoleName(n.Role) + " " + d.tallyText(n, role)
-	case standing != "" && !role.Leads:
-		label, _ := d.run.Symbol(standing)
-		return label
-	case !role.Leads && n.Vote != consensus.None && n.Leader == consensus.None:
-		return texts.Get("scene.voted") + " " + d.run.Name(n.Vote)
-	}
-	return d.run.RoleName(n.Role)
-}
-
-// describe describes a node in words, for screen readers. It begins with the visible labels in their order, so that
-// users of voice control can say what they see.
-func (d *ring) describe(n *trace.Node, role consensus.RoleInfo) string {
-	mark := d.mark(n.ID)
-	s := texts.Clauses(d.run.Name(n.ID), mark.Who, mark.Away, mark.Gone)
-	if !n.Up {
-		if d.scene.Cursor.Events == 0 && mark.Gone != "" {
-			return s
-		} else if d.scene.Cursor.Events == 0 {
-			return texts.Clauses(s, texts.Get("scene.idle"))
-		}
-		return texts.Clauses(s, texts.Get("scene."+d.downWord(n)))
-	}
-	name, does := d.run.RoleName(n.Role), d.activity(n, role)
-	switch {
-	case strings.HasPrefix(does, name):
-		s = texts.Clauses(s, does)
-	case d.scene.Plain:
-		s = texts.Clauses(s, name, does)
-	default:
-		s = texts.Clauses(s, does, name)
-	}
-	s = texts.Clauses(s, d.run.TermWord()+" "+d.run.TermText(n.Term))
-	if d.slot > 0 {
-		if text, chosen := d.accepted(n); text != "" && chosen {
-			s = texts.Clauses(s, texts.Get("scene.chosen")+" "+text)
-		} else if text != "" {
-			s = texts.Clauses(s, texts.Get("scene.accepted")+" "+text)
-		}
-	}
-	if half := d.halfWord(n.ID); half != "" {
-		s = texts.Clauses(s, texts.Get("scene."+half))
-	}
-	if n.Writing {
-		s = texts.Clauses(s, texts.Get("scene.writes"))
-	}
-	for _, note := range d.uneven.Notes[view.Link{n.ID}] {
-		s = texts.Clauses(s, note)
-	}
-	return s
 }
 
 // mark returns who runs a node in a live room.
@@ -86,36 +27,16 @@ func (d *ring) mark(id consensus.NodeID) (m Mark) {
 	return m
 }
 
-// fitName shortens the name of a person to a width: first to its first word, then with an ellipsis.
-func fitName(who string, width float64, size uint8) string {
-	if textWidth(who, float64(size), true) > width {
-		if end := strings.IndexAny(who, " -"); end > 0 {
-			who = who[:end]
-		}
-	}
-	return shorten(who, width, float64(size), true)
-}
-
-// withPerson adds the name of the person who runs a node to the node's name, as far as it fits into a width. When
-// space is short, it does so only for the visitor's own node.
-func (d *ring) withPerson(name string, m *Mark, width float64, size uint8) string {
-	who := fitName(m.Who, min(width, 140)-textWidth(name+" · ", float64(size), false), size)
-	if who == "" || d.labels != aside && !m.Own {
-		return name
-	}
-	return name + " · " + who
-}
-
 // flagWord returns the value of a boolean data attribute: "yes" or "".
-func flagWord(own bool) string {
-	if own {
+func flagWord(on bool) string {
+	if on {
 		return "yes"
 	}
 	return ""
 }
 
-// halo marks the node that is selected, focused or under the pointer.
-func (d *ring) halo(id consensus.NodeID, p Point) {
+// drawHalo marks the node that is selected, focused or under the pointer.
+func (d *ring) drawHalo(id consensus.NodeID, p Point) {
 	switch {
 	case d.scene.Selected.Node == id && d.scene.Selected.Message == 0:
 		d.Circle(Style{Stroke: d.Accent, Width: 2, Fill: d.Accent.withAlpha(.08)}, p, d.R+pickGap)
@@ -126,44 +47,28 @@ func (d *ring) halo(id consensus.NodeID, p Point) {
 	}
 }
 
-// crown draws the sign of a leader, at twelve o'clock.
-func (d *ring) crown(p Point, fill RGBA) {
+// drawCrown draws the sign of a leader, at twelve o'clock.
+func (d *ring) drawCrown(p Point, fill RGBA) {
 	w := clamp(d.R*.4, 7, 12)
 	h, x, y := w, p.X, p.Y-d.R-ringGap
-	points := []Point{{x - w, y}, {x - w*1.15, y - h*1.05}, {x - w*.5, y - h*.5}, {x, y - h*1.4}, {x + w*.5, y - h*.5}, {x + w*1.15, y - h*1.05}, {x + w, y}}
+	points := []Point{
+		{x - w, y}, {x - w*1.15, y - h*1.05}, {x - w*.5, y - h*.5}, // the left side
+		{x, y - h*1.4},                                             // the tip
+		{x + w*.5, y - h*.5}, {x + w*1.15, y - h*1.05}, {x + w, y}, // the right side
+	}
 	d.Poly(Style{Fill: fill, Stroke: d.Paper, Width: 2.5, Round: true}, true, points...)
 	d.Poly(Style{Fill: fill}, true, points...)
 }
 
-// tally draws the sign of a node that waits for answers, and who has answered. Its ring is dashed
-// while the node asks for votes or promises, and whole while it asks for acceptances.
-func (d *ring) tally(p Point, fill, ink RGBA, whole bool, by consensus.NodeSet) {
+// drawTally draws a ring around a node that waits for answers, and marks the nodes that have answered. The ring is dashed
+// while the node asks for votes or promises, and solid while it asks for acceptances.
+func (d *ring) drawTally(p Point, fill, ink RGBA, solid bool, by consensus.NodeSet) {
 	s := Style{Stroke: fill, Width: 1.75, DashOn: 3, DashOff: 4}
-	if whole {
+	if solid {
 		s.DashOn = 0
 	}
 	d.Circle(s, p, d.R+ringGap)
-	d.votes(by, p, ink)
-}
-
-// tallyText returns how many of the required answers a node has: "2/3". In a joint configuration, it
-// counts the old and the new voters.
-func (d *ring) tallyText(n *trace.Node, role consensus.RoleInfo) string {
-	q := d.run.QuorumsOf(d.state, n.Members)
-	if q.Joint() {
-		half := func(voters consensus.NodeSet) string {
-			return strconv.Itoa(n.Tally.Intersect(voters).Len()) + "/" + strconv.Itoa(voters.Len()/2+1)
-		}
-		return half(q.Outgoing) + " " + half(q.Among)
-	}
-	have, need := n.Tally.Len(), q.Lead
-	if role.Leads {
-		need = q.Decide
-		if _, by := d.accepting(n); !role.Seeks {
-			have = by.Len()
-		}
-	}
-	return strconv.Itoa(have) + "/" + strconv.Itoa(need)
+	d.drawVotes(by, p, ink)
 }
 
 // discText returns the text inside a node's disc, which is its term, and the size of the text.
@@ -185,9 +90,9 @@ func (d *ring) discText(n *trace.Node) (text string, size float64) {
 	return text, size
 }
 
-// votes draws a dot for each node inside the disc, in the direction of that node. The dot is full
+// drawVotes draws a dot for each node inside the disc, in the direction of that node. The dot is full
 // if the node has granted its vote.
-func (d *ring) votes(granted consensus.NodeSet, p Point, ink RGBA) {
+func (d *ring) drawVotes(granted consensus.NodeSet, p Point, ink RGBA) {
 	size := clamp(d.R*.095, 1.4, 3)
 	full := Style{Fill: ink}
 	missing := Style{Stroke: ink.withAlpha(.45), Width: 1}
@@ -201,8 +106,8 @@ func (d *ring) votes(granted consensus.NodeSet, p Point, ink RGBA) {
 	}
 }
 
-// disk draws the sign of a node that waits for its disk.
-func (d *ring) disk(p Point) {
+// drawDisk draws the sign of a node that waits for its disk.
+func (d *ring) drawDisk(p Point) {
 	at := polar(p, d.R+arcGap, math.Pi/4)
 	w, h := clamp(d.R*.24, 4, 7), clamp(d.R*.2, 3.5, 6)
 	body := Style{Fill: d.Paper, Stroke: d.Text, Width: 1.5}
@@ -210,87 +115,142 @@ func (d *ring) disk(p Point) {
 	d.Line(Style{Stroke: d.Text, Width: 1.5}, at.X-w, at.Y-h*.2, at.X+w, at.Y-h*.2)
 }
 
-// outward returns the direction from the centre of the ring to a node.
-func (d *ring) outward(p Point) Point {
-	u := p.sub(d.Centre)
-	if u.length() < 1 {
-		return Point{0, 1}
+// drawHaloAndTimer draws what surrounds a node: the mark of the selected node, and the arc of its timer.
+// Both are on the canvas because the arc changes all the time; the elements change only when
+// something happens.
+func (d *ring) drawHaloAndTimer(n *trace.Node, p Point) {
+	d.drawHalo(n.ID, p)
+	if !n.Up {
+		return
 	}
-	return Point{u.X / d.RX, u.Y / d.RY}.unit()
+	d.Circle(Style{Stroke: d.Faint, Width: 3}, p, d.R+arcGap)
+	timer, ok := d.run.ArcTimer(n)
+	switch {
+	case d.withoutArcs:
+	case n.Pause.Running():
+		d.drawPause(n.Pause, p, d.R+ringGap+4)
+	case d.hasLease(n):
+		d.drawLease(timer, p)
+	case ok && n.Members.Kind(n.ID) == consensus.Voter: // only voters start elections
+		if left := remaining(timer, d.t); left > countdownMin {
+			mark := d.mark(n.ID)
+			fill, _ := d.nodeInk(n, &mark)
+			d.drawCountdown(Style{Stroke: fill, Width: 3, Round: true}, p, d.R+arcGap, left)
+		}
+	}
 }
 
-// crowdedNodes is the size of a cluster from which a small ring has the names of its highest and lowest nodes above and
-// below it.
-const crowdedNodes = 8
-
-// name writes the labels of a node outside the ring: its name, who runs it, its role and its special settings.
-func (d *ring) name(id consensus.NodeID, p Point, m *Mark, name, second string, ink RGBA) {
-	u, notes := d.outward(p), d.uneven.Notes[view.Link{id}]
-	first := Style{Fill: ink, Stroke: d.Paper, Width: 4, Size: 14, Bold: true, Align: Middle}
-	below := Style{Fill: d.Dim, Stroke: d.Paper, Width: 4, Size: 12, Align: Middle}
-	if d.labels == tight && u.Y > -.9 { // the name of the highest node stands beside it
-		first.Size = 11
-		d.Label(first, p.X+6*u.X, p.Y+d.R+pickGap+4, name)
-		return
+// nodeInk returns the colour of a node and of the text on it. The node is pale while it is paused, or while
+// its tab is disconnected.
+func (d *ring) nodeInk(n *trace.Node, m *Mark) (fill, ink RGBA) {
+	fill, ink = d.termColours(n.Term)
+	if m.Away != "" || n.Pause.Running() {
+		return fill.withAlpha(.35), d.Text
 	}
-	if d.labels == stacked {
-		first.Size, below.Size = 13, 11
-		name = d.withPerson(name, m, 100, first.Size)
-		half := max(textWidth(second, 11, false), textWidth(name, 13, false), 20) / 2
-		x := clamp(p.X+16*u.X, half+2, d.W-half-2)
-		y := p.Y + d.R + pickGap + 11
-		if u.Y < .1 {
-			y = p.Y - d.R - crownGap - 15
-		}
-		d.Label(first, x, y, name)
-		d.Label(below, x, y+13, second)
-		d.notes(notes, Point{x + 14, y}, Start, -noteHeight) // beside the name, because there is no room above or below
-		return
-	}
-	if d.labels == brief && len(d.Nodes) >= crowdedNodes && math.Abs(u.X) < .1 { // its neighbours leave no room beside it
-		at := Point{p.X - 8, p.Y + d.R + pickGap + 8}
-		if u.Y < 0 {
-			at = Point{p.X + 12, p.Y - d.R - 14} // beside the crown
-		}
-		first.Size, first.Align = 12, Start
-		name = d.withPerson(name, m, d.W-at.X-4, first.Size)
-		d.Label(first, at.X, at.Y, name)
-		d.notes(notes, Point{at.X + textWidth(name, 12, false) + 8, at.Y}, Start, noteHeight)
-		return
-	}
-	gap := pickGap - 2.
-	if d.labels == aside {
-		gap = labelGap
-	}
-	at, align := d.beside(p, u, gap)
-	first.Align, below.Align = align, align
-	room := d.W - at.X - 4 // up to the edge of the surface
-	if align == End {
-		room = at.X - 4
-	}
-	switch d.labels {
-	case brief, tight:
-		first.Size = 12
-		d.Label(first, at.X, at.Y+4, d.withPerson(name, m, room, first.Size))
-		at.Y -= 10 // there is no second line
-	case people:
-		below.Fill = ink
-		d.Label(first, at.X, at.Y-2, name)
-		d.Label(below, at.X, at.Y+12, fitName(m.Who, room, below.Size))
-	default:
-		d.Label(first, at.X, at.Y-2, d.withPerson(name, m, room, first.Size))
-		d.Label(below, at.X, at.Y+13, second)
-	}
-	d.notes(notes, Point{at.X, at.Y + 14 + noteHeight}, align, noteHeight)
+	return fill, ink
 }
 
-// beside returns where a node's name begins or ends: to the left or right of the node, so that the
-// ring can take all the height. The name of the highest node stands to its right.
-func (d *ring) beside(p, u Point, gap float64) (Point, Align) {
-	at := Point{p.X + d.R + gap, p.Y + u.Y*d.R*.6}
-	if u.X < -.1 {
-		at.X = p.X - d.R - gap
-		return at, End
+// drawNode draws one node with its labels.
+func (d *ring) drawNode(n *trace.Node, p Point) {
+	if n.Starts == 0 && !d.state.Founders.Has(n.ID) { // the machine is added later
+		return
 	}
-	return at, Start
+	role, mark := d.run.Role(n.Role), d.mark(n.ID)
+	attributes := [...]string{
+		"data-testid", "node-" + strconv.Itoa(int(n.ID)), "data-node", strconv.Itoa(int(n.ID)),
+		"data-role", roleWord(n, role), "data-term", d.run.TermText(n.Term),
+		"role", "button", "tabindex", "0", "aria-label", d.describe(n, role), "style", "cursor:pointer;outline:none",
+		"data-own", flagWord(mark.Own), "data-away", mark.Away,
+	}
+	count := len(attributes)
+	if d.marks == nil { // only a live room has the last two attributes
+		count -= 4
+	}
+	d.Group(attributes[:count]...)
+	d.drawHitArea(p, max(d.R+arcGap, fingerRadius))
+	if !n.Up {
+		d.drawDownNode(n, p, &mark)
+		d.Ungroup()
+		return
+	}
+	ink := d.drawUpNode(n, p, &mark)
+	d.Ungroup()
+
+	// The numbers are hidden from assistive technology, so that voice control finds the node by its name alone.
+	d.Group("aria-hidden", "true", "style", "pointer-events:none")
+	d.drawDiscText(n, p, ink)
+	d.drawBadges(n, p)
+	d.Ungroup()
+}
+
+// drawDownNode draws a node that has not started yet, has crashed, or was removed.
+func (d *ring) drawDownNode(n *trace.Node, p Point, mark *Mark) {
+	if !d.state.Removed.Has(n.ID) {
+		d.Circle(Style{Fill: d.Paper, Stroke: d.Dim, Width: 1.5, DashOn: 4, DashOff: 4}, p, d.R)
+	}
+	if d.scene.Cursor.Events == 0 { // the run has not begun
+		d.drawName(n.ID, p, mark, d.run.Name(n.ID), cmp.Or(mark.Gone, texts.Get("scene.idle")), d.Text)
+		return
+	}
+	d.Cross(Style{Stroke: d.Dim, Width: 2.5, Round: true}, p, d.R*.32)
+	d.drawName(n.ID, p, mark, d.run.Name(n.ID), cmp.Or(mark.Gone, texts.Get("scene."+d.downWord(n))), d.Dim)
+	d.drawHalfLabel(n.ID, p)
+}
+
+// drawUpNode draws a node that is up, with the signs of its role. It returns the colour for text on the node.
+func (d *ring) drawUpNode(n *trace.Node, p Point, mark *Mark) RGBA {
+	role := d.run.Role(n.Role)
+	fill, ink := d.nodeInk(n, mark)
+	ink = d.drawBody(n, p, fill, ink)
+	switch {
+	case mark.Away != "":
+	case role.Seeks:
+		d.drawTally(p, fill, ink, role.Leads, n.Tally)
+	case role.Leads:
+		// A leader is larger than the other nodes, so that it is found from far away.
+		d.Circle(Style{Fill: fill}, p, d.R+arcGap+1.5)
+		d.Circle(Style{Stroke: fill, Width: 2.5}, p, d.R+ringGap)
+		d.drawCrown(p, fill)
+		if open, by := d.openAcceptances(n); open {
+			d.drawVotes(by, p, ink)
+		}
+	}
+	name, activity := d.run.Name(n.ID), d.activity(n, role)
+	if d.scene.Plain { // the disc shows the name, so the label shows the role
+		name = d.run.RoleName(n.Role)
+		activity = strings.TrimPrefix(activity, name)
+	}
+	d.drawName(n.ID, p, mark, name, cmp.Or(mark.Away, activity), d.Text)
+	return ink
+}
+
+// drawDiscText writes the term inside a node's disc.
+func (d *ring) drawDiscText(n *trace.Node, p Point, ink RGBA) {
+	text, size := d.discText(n)
+	baseline := p.Y + size*.36
+	if n.TermFor > 0 && d.R >= 18 { // the ballot is for one slot only, so the slot is named below it
+		baseline -= size * .3
+		slot, small := d.run.IndexWord()+" "+strconv.FormatUint(uint64(n.TermFor), 10), clamp(d.R*.3, 8, 11)
+		d.Label(Style{Fill: ink, Size: uint8(small), Align: Middle}, p.X, baseline+small+1, slot)
+	}
+	d.Label(Style{Fill: ink, Size: uint8(size), Bold: true, Mono: true, Align: Middle}, p.X, baseline, text)
+}
+
+// drawBadges draws the small signs on the edge of a node that is up.
+func (d *ring) drawBadges(n *trace.Node, p Point) {
+	if !d.withoutArcs { // the chip lies on the arc
+		d.drawChip(n, p)
+	}
+	d.drawHalfLabel(n.ID, p)
+	if n.Pause.Running() {
+		badge := polar(p, d.R+arcGap, -math.Pi/4)
+		d.Circle(Style{Fill: d.Paper, Stroke: d.Danger, Width: 1.5}, badge, 9)
+		d.drawPauseBars(badge, 8)
+	}
+	if n.Writing {
+		d.drawDisk(p)
+	}
+	if n.Lies != nil {
+		d.drawMask(p)
+	}
 }

@@ -15,35 +15,35 @@ func currentSlot(st *trace.State, p *consensus.Protocol) consensus.Index {
 	if !p.Slots && !p.IsByzantine() {
 		return 0
 	}
-	var known, last consensus.Index
+	var committed, last consensus.Index
 	for i := range st.Nodes {
-		known, last = max(known, st.Nodes[i].Commit), max(last, st.Nodes[i].Last())
+		committed, last = max(committed, st.Nodes[i].Commit), max(last, st.Nodes[i].Last())
 	}
-	top := known
+	lastChosen := committed
 slots:
-	for slot := known + 1; slot <= min(last, known+slotsAhead); slot++ {
-		set := false
+	for slot := committed + 1; slot <= min(last, committed+slotsAhead); slot++ {
+		accepted := false
 		for i := range st.Nodes {
 			c := st.Nodes[i].At(slot)
 			if c.Chosen {
-				top = slot
+				lastChosen = slot
 				continue slots
 			}
-			set = set || c.Set
+			accepted = accepted || c.Set
 		}
-		if set {
+		if accepted {
 			return slot
 		}
 	}
-	return top
+	return lastChosen
 }
 
 // slotsAhead bounds how many slots after the chosen ones the ring looks at.
 const slotsAhead = 256
 
-// accepting reports whether a leader waits for acceptances in its lowest open slot, and which
-// nodes have accepted there. It counts acceptances that the leader has not heard of yet.
-func (d *ring) accepting(n *trace.Node) (open bool, by consensus.NodeSet) {
+// openAcceptances reports whether a leader waits for acceptances in its lowest open slot, and which
+// nodes have accepted there. That includes acceptances whose replies have not reached the leader yet.
+func (d *ring) openAcceptances(n *trace.Node) (open bool, by consensus.NodeSet) {
 	if role := d.run.Role(n.Role); !d.run.Protocol.Slots || d.slot == 0 || !n.Up || !role.Leads || role.Seeks {
 		return false, by
 	}
@@ -76,9 +76,9 @@ func (d *ring) accepted(n *trace.Node) (text string, chosen bool) {
 // chipRadius is the smallest radius of a node that has room for a chip.
 const chipRadius = 18
 
-// chip writes on a node what it has accepted in the current slot: in a dashed border, or solid
-// once the node knows that it is chosen.
-func (d *ring) chip(n *trace.Node, p Point) {
+// drawChip draws a small label on a node with the value that it has accepted in the current slot. The label has a dashed
+// border, and is filled once the node knows that the value is chosen.
+func (d *ring) drawChip(n *trace.Node, p Point) {
 	if d.R < chipRadius {
 		return
 	}
@@ -86,7 +86,7 @@ func (d *ring) chip(n *trace.Node, p Point) {
 	if text == "" {
 		return
 	}
-	fill, ink := d.term(n.At(d.slot).Term)
+	fill, ink := d.termColours(n.At(d.slot).Term)
 	if d.run.IsForged(n.At(d.slot)) {
 		fill, ink = d.Danger, d.Paper
 	}
@@ -104,16 +104,9 @@ func (d *ring) chip(n *trace.Node, p Point) {
 	}
 	base := y + height/2 + size*.35
 	if d.isLocked(n) {
-		d.padlock(Point{x + 5 + size*.35, y + height/2}, size, ink)
+		d.drawPadlock(Point{x + 5 + size*.35, y + height/2}, size, ink)
 	} else {
 		d.Label(Style{Fill: ink.withAlpha(.7), Size: uint8(size), Mono: true}, x+5, base, slot)
 	}
 	d.Label(Style{Fill: ink, Size: uint8(size), Mono: true, Align: End}, x+width-5, base, text)
-}
-
-// title writes the title in the corner.
-func (d *ring) title(text string) {
-	if text != "" {
-		d.Label(Style{Fill: d.Text, Stroke: d.Paper, Width: 3, Size: 13, Bold: true}, 10, 18, shorten(text, d.W/2-20, 13, false))
-	}
 }

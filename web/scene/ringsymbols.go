@@ -48,11 +48,11 @@ func (d *ring) symbols() (all []symbol) {
 	}
 	for a := consensus.NodeID(1); int(a) <= len(d.Nodes); a++ {
 		for b := consensus.NodeID(1); int(b) <= len(d.Nodes); b++ {
-			name := "cut"
-			if !d.state.Cuts[a].Has(b) {
-				if name = "uneven"; d.uneven.Links[view.Link{a, b}] == 0 {
-					continue
-				}
+			name := "uneven"
+			if d.state.Cuts[a].Has(b) {
+				name = "cut"
+			} else if !d.isUneven(a, b) {
+				continue
 			}
 			if l, ok := d.Lane(a, b); ok {
 				add(name, l.at(.5), 9, "node", d.run.Name(a), "peer", d.run.Name(b))
@@ -65,13 +65,13 @@ func (d *ring) symbols() (all []symbol) {
 	return all
 }
 
-// messageSymbol returns what a message is drawn as.
+// messageSymbol returns the name of the symbol for a message, and the placeholders of its texts.
 func (d *ring) messageSymbol(f *trace.Flight) (name string, args []string) {
 	args = []string{"short", shortName(d.run, f.Kind), "message", d.run.MessageName(f.Kind), "says", d.run.MessageDescription(f.Kind)}
 	switch {
 	case f.Lie != consensus.Honest:
-		_, says := d.run.LieTitle(f.Lie)
-		return "lie", []string{"node", d.run.Name(f.From), "says", says}
+		_, description := d.run.LieTitle(f.Lie)
+		return "lie", []string{"node", d.run.Name(f.From), "says", description}
 	case f.From.IsClient():
 		return "request", []string{"client", d.run.Name(f.From)}
 	case f.To.IsClient():
@@ -136,7 +136,9 @@ func (d *ring) nodeSymbols(n *trace.Node, p Point) (all []symbol) {
 		} else if d.isLocked(n) {
 			name = "chip-locked"
 		}
-		add(symbol{name: name, centre: Point{p.X, p.Y + d.R*1.1}, half: Point{d.R, 10}, args: []string{"command", text, "index", strconv.Itoa(int(d.slot))}})
+		add(symbol{name: name, centre: Point{p.X, p.Y + d.R*1.1}, half: Point{d.R, 10}, args: []string{
+			"command", text, "index", strconv.Itoa(int(d.slot)),
+		}})
 	}
 	if timer, ok := d.run.ArcTimer(n); ok && n.Members.Kind(n.ID) == consensus.Voter {
 		number, name, radius := uint8(slices.Index(n.Timers[:], timer)), "timer", d.R+arcGap
@@ -147,7 +149,7 @@ func (d *ring) nodeSymbols(n *trace.Node, p Point) (all []symbol) {
 			"timer", d.run.TimerName(number), "left", view.FormatMillis(timer.Due - d.t), "says", d.run.TimerDescription(number),
 		}})
 	}
-	if open, _ := d.accepting(n); role.Seeks || open {
+	if open, _ := d.openAcceptances(n); role.Seeks || open {
 		add(symbol{name: "seeks", centre: p, radius: d.R * .76, args: []string{"have", d.tallyText(n, role)}})
 	}
 	if !d.scene.Plain {

@@ -6,15 +6,14 @@ import (
 	"parley/web/view"
 )
 
-// Slots follows a run whose log consists of slots (Protocol.Slots) and knows who has accepted
-// which value in which ballot. So it can tell when a value is chosen: as soon as a quorum of
-// acceptors has accepted it in one ballot, whether any node knows that or not, and whatever the
-// acceptors accept later (Paxos Made Simple, section 2.2).
+// Slots records which node has accepted which value in which ballot, in a run whose log consists of slots
+// (Protocol.Slots). A value is chosen as soon as a quorum of acceptors has accepted it in one ballot. It does not matter
+// whether any node knows that, or what the acceptors accept later (Paxos Made Simple, section 2.2).
 type Slots struct {
 	run   *view.Run
-	n     int // events read so far
-	forks int // the value of Run.Forks when the events were read
-	slots [][]acceptance
+	n     int            // events read so far
+	forks int            // the value of Run.Forks when the events were read
+	slots [][]acceptance // by slot-1, in the order of events
 }
 
 // acceptance says that a node accepted a value in a ballot.
@@ -32,21 +31,22 @@ type value struct {
 }
 
 // Follow reads the new events of a run.
-func (x *Slots) Follow(s *view.Run) {
-	if s != x.run || s.Forks() != x.forks {
-		*x = Slots{run: s, forks: s.Forks()}
+func (x *Slots) Follow(run *view.Run) {
+	if run != x.run || run.Forks() != x.forks {
+		*x = Slots{run: run, forks: run.Forks()}
 	}
-	if !s.Protocol.Slots {
+	if !run.Protocol.Slots {
 		return
 	}
-	for n := s.Len(); x.n < n; x.n++ {
+	for n := run.Len(); x.n < n; x.n++ {
 		// Sub 1 means that the value was learned or read from disk, not accepted now.
-		if e := s.Event(x.n); e.Kind == trace.Entry && e.Sub == 0 && e.A > 0 && e.Node.IsNode() {
+		if e := run.Event(x.n); e.Kind == trace.Entry && e.Sub == 0 && e.A > 0 && e.Node.IsNode() {
 			x.add(e, x.n)
 		}
 	}
 }
 
+// add records the acceptance of event i. It ignores a slot that is too large to be genuine.
 func (x *Slots) add(e *trace.Event, i int) {
 	slot := consensus.Index(e.A)
 	if slot > trace.LogMax || slot > consensus.Index(len(x.slots))+trace.GapMax {

@@ -32,12 +32,12 @@ func still(name string, w, h float64) string {
 	for i, p := range l.Nodes {
 		line(`<circle class="gap" cx="`, n(p.X), `" cy="`, n(p.Y), `" r="`, n(l.R+arcGap), `"/><circle class="disc" cx="`, n(p.X), `" cy="`, n(p.Y), `" r="`, n(l.R), `"/>`)
 		left := []float64{.86, .63, .74, .93, .7}[i]
-		a, z := polar(p, l.R+arcGap, twelveOClock), polar(p, l.R+arcGap, twelveOClock+2*math.Pi*left)
+		a, z := polar(p, l.R+arcGap, -math.Pi/2), polar(p, l.R+arcGap, 2*math.Pi*left-math.Pi/2)
 		line(`<path class="arc" d="M`, n(a.X), " ", n(a.Y), "A", n(l.R+arcGap), " ", n(l.R+arcGap), " 0 1 1 ", n(z.X), " ", n(z.Y), `"/>`)
 		line(`<text class="term" x="`, n(p.X), `" y="`, n(p.Y+size*.36), `" font-size="`, strconv.Itoa(int(size)), `">0</text>`)
 		d := ring{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
 		d.List.Begin()
-		d.name(0, p, &Mark{}, "N"+strconv.Itoa(i+1), "", 0xff)
+		d.drawName(0, p, &Mark{}, "N"+strconv.Itoa(i+1), "", 0xff)
 		for _, s := range d.List.Shapes() {
 			if s.Text != "" {
 				anchor := [...]string{"start", "middle", "end"}[s.Style.Align]

@@ -281,7 +281,7 @@ func TestLaneTellsTermsRolesAndCrashes(t *testing.T) {
 		at := s.Run.At(n).T
 		st := s.Run.State(s.Run.Before(at))
 		for i := range st.Nodes {
-			k := x.at(st.Nodes[i].ID, at)
+			k := x.changeAt(st.Nodes[i].ID, at)
 			if k < 0 {
 				t.Fatalf("nothing is known of node %d at %v", i+1, at)
 			}

@@ -23,22 +23,26 @@ type Events struct {
 // one.
 type surface struct {
 	Gestures
-	element, js, root js.Value
-	draw              js.Value
-	list              List
-	last              []byte // the list that was drawn last
-	capacity          int    // of the buffer in JavaScript that receives the list, in bytes
-	w, h, ratio       float64
-	scene             view.Scene
-	painted           bool
-	paint             func() // draws the scene to the list
-	pick              func(p Point, reach float64) view.Pick
-	explain           func(p Point) string // says what the symbol at a point means; may be nil
-	tooltip           string               // what the tooltip says
-	tip               js.Value             // the element of the tooltip
-	events            Events
-	hovered           view.Pick
-	hold              js.Value // the timer of a long press
+	element  js.Value // the element of the page that contains the surface
+	js       js.Value // the surface's object in JavaScript
+	root     js.Value // the element that holds the layers and receives the events
+	draw     js.Value // the function in JavaScript that draws a list
+	list     List
+	last     []byte  // the list that was drawn last
+	capacity int     // the size in bytes of the buffer in JavaScript that receives the list
+	w, h     float64 // in CSS pixels
+	ratio    float64 // screen pixels in a CSS pixel
+	scene    view.Scene
+	painted  bool   // scene is set
+	paint    func() // draws the scene to the list
+	pick     func(p Point, reach float64) view.Pick
+	explain  func(p Point) string // says what the symbol at a point means; may be nil
+	tooltip  string               // what the tooltip says
+	tip      js.Value             // the element of the tooltip
+	events   Events
+	hovered  view.Pick
+	hold     js.Value // the timer of a long press
+	onHold   js.Func  // the function of that timer
 }
 
 // newSurface puts layers ("canvas" or "svg") into an element. touch is the CSS touch-action:
@@ -88,6 +92,7 @@ func (s *surface) point(e js.Value) Point {
 	return Point{(e.Get("clientX").Float() - box.Get("left").Float()) / zoom, (e.Get("clientY").Float() - box.Get("top").Float()) / zoom}
 }
 
+// listenPointers passes the events of mice, pens and fingers to the gestures, the tooltip and the menu.
 func (s *surface) listenPointers() {
 	touch := func(e js.Value) bool { return e.Get("pointerType").String() == "touch" }
 	id := func(e js.Value) int { return e.Get("pointerId").Int() }
@@ -106,8 +111,6 @@ func (s *surface) listenPointers() {
 			s.root.Call("setPointerCapture", e.Get("pointerId"))
 		}
 		s.Move(id(e), s.point(e), touch(e))
-	})
-	s.listen("pointermove", func(e js.Value) {
 		if s.count == 0 && !touch(e) {
 			s.showTooltip(s.point(e), 16, false)
 		}
@@ -150,15 +153,16 @@ func (s *surface) Tooltip(p Point) string {
 	return s.explain(p)
 }
 
-// showTooltip shows what the symbol at a point means. The tooltip keeps a distance of reach from the point. With now
-// it appears at once, otherwise after the pointer has rested for a moment.
+// showTooltip shows what the symbol at a point means. The tooltip keeps a distance of reach from the point. If now is set,
+// it appears at once. Otherwise it appears after the pointer has rested for a moment.
 func (s *surface) showTooltip(p Point, reach float64, now bool) {
 	text := s.Tooltip(p)
 	if text == s.tooltip {
 		return
 	}
 	s.hideTooltip()
-	if s.tooltip = text; text == "" {
+	s.tooltip = text
+	if text == "" {
 		return
 	}
 	box := s.root.Call("getBoundingClientRect")
@@ -178,10 +182,8 @@ func (s *surface) hideTooltip() {
 // that place.
 func (s *surface) awaitHold(x, y float64) {
 	s.endHold()
-	var fn js.Func
-	fn = callback.Func(func([]js.Value) {
-		fn.Release()
-		s.hold = js.Undefined()
+	s.onHold = callback.Func(func([]js.Value) {
+		s.endHold()
 		if p, held := s.Held(); held && s.painted {
 			s.Forget()
 			if pick := s.pick(p, reachTouch); s.events.Menu != nil && pick.Kind() != view.PickNothing {
@@ -191,22 +193,26 @@ func (s *surface) awaitHold(x, y float64) {
 			}
 		}
 	})
-	s.hold = js.Global().Call("setTimeout", fn, 500)
+	s.hold = js.Global().Call("setTimeout", s.onHold, 500)
 }
 
+// endHold stops waiting for a long press.
 func (s *surface) endHold() {
 	if s.hold.Truthy() {
 		js.Global().Call("clearTimeout", s.hold)
+		s.onHold.Release()
 		s.hold = js.Undefined()
 	}
 }
 
+// hover reports what is under a pointer that is not pressed.
 func (s *surface) hover(p Point, reach float64) {
 	if s.events.Hover != nil && s.painted {
 		s.setHovered(s.pick(p, reach))
 	}
 }
 
+// setHovered calls Events.Hover if the pointer is over something else than before.
 func (s *surface) setHovered(p view.Pick) {
 	if s.events.Hover != nil && p != s.hovered {
 		s.hovered = p
@@ -250,7 +256,7 @@ func (s *surface) repaint() {
 	}
 	s.last = append(s.last[:0], b...)
 	if len(b) > s.capacity {
-		s.capacity = 2 * len(b) &^ 3
+		s.capacity = 2 * len(b) &^ 3 // a whole number of words
 		s.js.Call("grow", s.capacity)
 	}
 	js.CopyBytesToJS(s.js.Get("bytes"), b)

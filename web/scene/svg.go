@@ -28,17 +28,20 @@ func (p *svgPrinter) head(w, h float64, title, description string) {
 	}
 }
 
+// text prints markup as it is.
 func (p *svgPrinter) text(s string) *svgPrinter {
 	p.b = append(p.b, s...)
 	return p
 }
 
+// number prints a number with at most two decimals.
 func (p *svgPrinter) number(v float64) *svgPrinter {
 	v = math.Round(v*100) / 100
 	p.b = strconv.AppendFloat(p.b, v, 'f', -1, 64)
 	return p
 }
 
+// escaped prints a text so that it cannot become markup.
 func (p *svgPrinter) escaped(s string) *svgPrinter {
 	for _, c := range s {
 		switch {
@@ -106,6 +109,7 @@ func (p *svgPrinter) shape(s *Shape) {
 	case OpGroup:
 		p.text("<g")
 		for i := 0; i+1 < len(s.Attributes); i += 2 {
+			// A picture is not interactive, so it leaves out the attributes of buttons.
 			if name := s.Attributes[i]; name != "tabindex" && name != "role" && name != "style" {
 				p.text(" ").text(name).text(`="`).escaped(s.Attributes[i+1]).text(`"`)
 			}
@@ -126,8 +130,10 @@ func (p *svgPrinter) shape(s *Shape) {
 	p.text("/>\n")
 }
 
+// pair prints the coordinates of a point.
 func (p *svgPrinter) pair(x, y float64) *svgPrinter { return p.number(x).text(" ").number(y) }
 
+// arc prints the path of a circular arc, clockwise from one angle to another.
 func (p *svgPrinter) arc(x, y, r, from, to float64) *svgPrinter {
 	if to-from >= 2*math.Pi-1e-6 { // an SVG arc cannot be a whole circle
 		to = from + 2*math.Pi - 1e-3
@@ -140,6 +146,7 @@ func (p *svgPrinter) arc(x, y, r, from, to float64) *svgPrinter {
 	return p.pair(x+r*math.Cos(to), y+r*math.Sin(to))
 }
 
+// colour prints an attribute with a colour, and its opacity if it is not opaque.
 func (p *svgPrinter) colour(name string, c RGBA) {
 	p.text(" ").text(name).text(`="`)
 	if c == 0 {
@@ -154,15 +161,15 @@ func (p *svgPrinter) colour(name string, c RGBA) {
 
 // paint prints the style of a shape as attributes.
 func (p *svgPrinter) paint(s *Shape) {
-	t := &s.Style
-	p.colour("fill", t.Fill)
-	if t.Stroke != 0 {
-		p.colour("stroke", t.Stroke)
-		p.attribute("stroke-width", float64(t.Width))
-		if t.DashOn > 0 {
-			p.text(` stroke-dasharray="`).pair(float64(t.DashOn), float64(t.DashOff)).text(`"`)
+	style := &s.Style
+	p.colour("fill", style.Fill)
+	if style.Stroke != 0 {
+		p.colour("stroke", style.Stroke)
+		p.attribute("stroke-width", float64(style.Width))
+		if style.DashOn > 0 {
+			p.text(` stroke-dasharray="`).pair(float64(style.DashOn), float64(style.DashOff)).text(`"`)
 		}
-		if t.Round || s.Op == OpLabel {
+		if style.Round || s.Op == OpLabel {
 			p.text(` stroke-linecap="round" stroke-linejoin="round"`)
 		}
 	}
@@ -170,17 +177,17 @@ func (p *svgPrinter) paint(s *Shape) {
 		p.attribute("opacity", s.Alpha)
 	}
 	if s.Op == OpLabel {
-		p.attribute("font-size", float64(t.Size))
-		if t.Mono {
+		p.attribute("font-size", float64(style.Size))
+		if style.Mono {
 			p.text(` font-family="`).text(monoFace).text(`"`)
 		}
-		if t.Bold {
+		if style.Bold {
 			p.text(` font-weight="600"`)
 		}
-		if t.Align != Start {
-			p.text(` text-anchor="`).text([...]string{"start", "middle", "end"}[t.Align]).text(`"`)
+		if style.Align != Start {
+			p.text(` text-anchor="`).text([...]string{"start", "middle", "end"}[style.Align]).text(`"`)
 		}
-		if t.Stroke != 0 {
+		if style.Stroke != 0 {
 			p.text(` paint-order="stroke"`)
 		}
 	}

@@ -18,9 +18,9 @@ type Timeline struct {
 	// RiskPoints are drawn as a curve over the strip: the share of futures in which a promise breaks.
 	RiskPoints []view.RiskPoint
 
-	model view.Timeline // of the scene's run
-	left  float64
-	w     float64
+	model view.Timeline // what the strip of the scene's run shows
+	left  float64       // the left end of the strips, in pixels
+	w     float64       // the width of the strips
 }
 
 // timelineMargin keeps the ends of the strip inside the surface, so that a finger can reach them.
@@ -41,12 +41,13 @@ func stripEnd(seen consensus.Time) consensus.Time {
 // Draw adds the timeline to a list that was begun.
 func (g *Timeline) Draw(l *List, w, h float64, s *view.Scene) {
 	th := panelTheme(s.Dark)
-	seen := max(s.Frontier, s.Cursor.T)
+	seen := latestSeen(s)
 	g.left, g.w = timelineMargin, max(1, w-2*timelineMargin)
 	l.Layer(0)
 
-	floor := h // the lower end of the strips; the times stand below
-	if h >= 40 {
+	hasTimes := h >= 40
+	floor := h // the lower end of the strips
+	if hasTimes {
 		floor = h - 16
 	}
 	rows := float64(1 + len(g.With))
@@ -55,85 +56,87 @@ func (g *Timeline) Draw(l *List, w, h float64, s *view.Scene) {
 	if len(g.With) > 0 {
 		bar = clamp(room-14, 3, 12)
 	}
-	first, last := 0., 0.
+	first, last := 0., 0. // the top of the first strip, and the bottom of the last
 	scale := view.NewScale(seen, s.Run, g.With...)
-	for i := range 1 + len(g.With) {
-		run := s.Run
-		if i > 0 {
-			run = g.With[i-1]
-		}
+	for i, run := range append([]*view.Run{s.Run}, g.With...) {
 		m := run.Timeline(int(g.w), scale, stripEnd(scale.Place(seen)))
 		y, top, bottom := math.Round(room*(float64(i)+.5)-bar/2)+1, room*float64(i)+1, room*float64(i+1)-1
 		if len(g.With) == 0 {
 			y, top, bottom = math.Round(h/2-bar/2), 2, h-2
-			if h >= 40 {
+			if hasTimes {
 				y = math.Round(h*.44 - bar/2)
 			}
 		}
-		g.strip(l, th, run, &m, y, bar, top, bottom, float64(m.X(seen)))
+		g.drawStrip(l, th, run, &m, y, bar, top, bottom, float64(m.X(seen)))
 		if i == 0 {
 			g.model, first = m, y
 		}
 		last = y + bar
 	}
 
-	m := &g.model
-	x := func(at int) float64 { return g.left + float64(at) }
-	if h >= 40 { // write the time where there is space
-		step := tickStep(m.Until, g.w, 96)
-		label := Style{Fill: th.Dim, Size: 10, Mono: true, Align: Middle}
-		free := 0. // from here on there is room for a label
-		for place := consensus.Time(0); place <= m.Until; place += step {
-			t := tickFrom(s.Run, scale.Moment(place), step)
-			text := runTickLabel(s.Run, t, step)
-			at, half := x(m.X(t)), textWidth(text, 10, true)/2
-			if at-half > free && at+half < w && scale.Place(t) <= m.Until {
-				l.Label(label, at, h-4, text)
-				free = at + half + 12
-			}
-		}
+	if hasTimes {
+		g.drawTimes(l, th, s.Run, w, h-4)
 	}
-	g.curve(l, th, first+bar+6, bar+12, seen)
+	g.drawRiskCurve(l, th, first+bar+6, bar+12, seen)
 	marker := Style{Fill: th.Paper, Stroke: th.Accent, Width: 2}
 	for _, k := range g.Markers {
 		if k.At <= seen {
-			l.Circle(marker, Point{x(m.X(k.At)), first + bar/2}, 4)
+			l.Circle(marker, Point{g.x(k.At), first + bar/2}, 4)
 		}
 	}
-	head := float64(m.X(seen))
-	l.Line(Style{Stroke: th.Dim, Width: 1}, g.left+head, first-3, g.left+head, last+3)
-	at := g.left + float64(scale.Place(s.Cursor.T))/float64(max(1, m.Until))*g.w
+	l.Line(Style{Stroke: th.Dim, Width: 1}, g.x(seen), first-3, g.x(seen), last+3)
+	at := g.left + float64(scale.Place(s.Cursor.T))/float64(max(1, g.model.Until))*g.w // the cursor moves smoothly between pixels
 	l.Line(Style{Stroke: th.Paper, Width: 5}, at, first-5, at, last+5)
 	l.Line(Style{Stroke: th.Accent, Width: 2}, at, first-7, at, last+7)
 	l.Circle(Style{Fill: th.Accent, Stroke: th.Paper, Width: 2}, Point{at, (first + last) / 2}, 7)
 }
 
-// curve draws the RiskPoints as a step chart. Its base line is at floor, and 100 % is height pixels above it.
-func (g *Timeline) curve(l *List, th *Theme, floor, height float64, seen consensus.Time) {
+// x returns the position of a moment, in whole pixels.
+func (g *Timeline) x(t consensus.Time) float64 { return g.left + float64(g.model.X(t)) }
+
+// drawTimes writes round times below the strips, where there is space. w is the width of the surface.
+func (g *Timeline) drawTimes(l *List, th *Theme, run *view.Run, w, baseline float64) {
+	m := &g.model
+	step := tickStep(m.Until, g.w, 96)
+	free := 0. // from here on there is room for a label
+	for place := consensus.Time(0); place <= m.Until; place += step {
+		t := tickFrom(run, m.Scale.Moment(place), step)
+		text := runTickLabel(run, t, step)
+		at, half := g.x(t), textWidth(text, 10, true)/2
+		if at-half > free && at+half < w && m.Scale.Place(t) <= m.Until {
+			l.Label(Style{Fill: th.Dim, Size: 10, Mono: true, Align: Middle}, at, baseline, text)
+			free = at + half + 12
+		}
+	}
+}
+
+// drawRiskCurve draws the RiskPoints as a step chart. Its base line is at floor, and 100 % is height pixels above it.
+func (g *Timeline) drawRiskCurve(l *List, th *Theme, floor, height float64, seen consensus.Time) {
 	area := []Point{{g.left, floor}}
 	for i, c := range g.RiskPoints {
 		if c.T > seen {
 			break
 		}
-		x, y := g.left+float64(g.model.X(c.T)), floor-height*float64(c.Broken)/float64(max(1, c.Tried))
+		x, y := g.x(c.T), floor-height*float64(c.Broken)/float64(max(1, c.Tried))
 		area = append(area, Point{x, area[len(area)-1].Y}, Point{x, y})
 		if i > 0 && i == view.SteepestRise(g.RiskPoints) {
 			l.Line(Style{Stroke: th.Danger, Width: 2}, x, floor, x, floor-height)
 		}
 	}
 	if end := area[len(area)-1]; len(area) > 1 {
-		area = append(area, Point{g.left + float64(g.model.X(seen)), end.Y}, Point{g.left + float64(g.model.X(seen)), floor})
+		area = append(area, Point{g.x(seen), end.Y}, Point{g.x(seen), floor})
 		l.Poly(Style{Fill: th.Danger.withAlpha(.25), Stroke: th.Danger, Width: 1}, true, area...)
 	}
 }
 
-// strip draws one run between top and bottom, up to where it has been seen.
-func (g *Timeline) strip(l *List, th *Theme, s *view.Run, m *view.Timeline, y, bar, top, bottom, head float64) {
+// drawStrip draws one run as a bar with its top at y and the height bar. Its marks stay between top and bottom. head is the
+// pixel up to which the visitor has seen the run.
+func (g *Timeline) drawStrip(l *List, th *Theme, run *view.Run, m *view.Timeline, y, bar, top, bottom, head float64) {
 	x := func(at int) float64 { return g.left + float64(at) }
 	l.Rect(Style{Fill: th.Faint.withAlpha(.55)}, g.left, y, g.w, bar, 3)
 	l.Clip(g.left, 0, head, bottom)
 	for _, span := range m.Spans {
-		fill, _ := th.hue(s.TermSlot(span.Term))
+		fill, _ := th.hue(run.TermSlot(span.Term))
 		if span.Leader == consensus.None { // without a leader the colour is pale
 			fill = fill.withAlpha(.3)
 		}
@@ -168,7 +171,7 @@ func (g *Timeline) strip(l *List, th *Theme, s *view.Run, m *view.Timeline, y, b
 // At returns the moment at an x of the strip, at most the latest that has been seen.
 func (g *Timeline) At(x float64, s *view.Scene) consensus.Time {
 	t := g.model.Scale.Moment(consensus.Time((x - g.left) / max(1, g.w) * float64(g.model.Until)))
-	return max(0, min(t, max(s.Frontier, s.Cursor.T)))
+	return max(0, min(t, latestSeen(s)))
 }
 
 // Pick returns the moment at a point. It snaps to a marker or a mark nearby.
@@ -176,7 +179,7 @@ func (g *Timeline) Pick(p Point, reach float64, s *view.Scene) view.Pick {
 	pick := view.Pick{T: g.At(p.X, s)}
 	near := min(reach, 12)
 	for _, k := range g.Markers {
-		if d := math.Abs(g.left + float64(g.model.X(k.At)) - p.X); d < near && k.At <= max(s.Frontier, s.Cursor.T) {
+		if d := math.Abs(g.x(k.At) - p.X); d < near && k.At <= latestSeen(s) {
 			near, pick.T = d, k.At
 		}
 	}
@@ -189,7 +192,7 @@ func (g *Timeline) Pick(p Point, reach float64, s *view.Scene) view.Pick {
 			continue
 		}
 		if d := math.Abs(g.left + float64(m.X) - p.X); d < best {
-			if e := s.Run.Event(m.Event); e.T <= max(s.Frontier, s.Cursor.T) {
+			if e := s.Run.Event(m.Event); e.T <= latestSeen(s) {
 				best, pick.T, pick.Event = d, e.T, m.Event+1
 			}
 		}

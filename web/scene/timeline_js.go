@@ -44,7 +44,7 @@ func NewTimeline(element js.Value, events Events) *TimelinePainter {
 			return // the page goes to another marker
 		}
 		scale := &t.model.Scale
-		at, end := scale.Place(t.scene.Cursor.T), scale.Place(max(t.scene.Frontier, t.scene.Cursor.T))
+		at, end := scale.Place(t.scene.Cursor.T), scale.Place(latestSeen(&t.scene))
 		step := max(consensus.Millisecond, stripEnd(end)/200)
 		switch key {
 		case "ArrowLeft", "ArrowDown":
@@ -76,7 +76,7 @@ func (t *TimelinePainter) updateSlider() {
 		return
 	}
 	t.sliderValue = now
-	end := max(t.scene.Frontier, t.scene.Cursor.T) / consensus.Millisecond
+	end := latestSeen(&t.scene) / consensus.Millisecond
 	t.root.Call("setAttribute", "aria-valuemax", strconv.FormatInt(int64(end), 10))
 	t.root.Call("setAttribute", "aria-valuenow", strconv.FormatInt(int64(now), 10))
 	t.root.Call("setAttribute", "aria-valuetext", t.scene.Run.FormatTime(t.scene.Cursor.T))

@@ -17,7 +17,7 @@ import (
 // segment is a sequence of neighbours on the ring that are in the same group.
 type segment struct {
 	group       int
-	first, size int // node indexes, wrapping round
+	first, size int // the index of its first node, and its number of nodes; it may wrap round
 }
 
 // Wall is the middle line of one wall, in pieces between its doors.
@@ -68,15 +68,15 @@ func segments(groupOf []int) []segment {
 // wins.
 func middleGroup(groupOf []int, all []segment) int {
 	best, most := all[0].group, 0
-	for _, r := range all {
+	for _, seg := range all {
 		count := 0
 		for _, g := range groupOf {
-			if g == r.group {
+			if g == seg.group {
 				count++
 			}
 		}
 		if count > most {
-			best, most = r.group, count
+			best, most = seg.group, count
 		}
 	}
 	return best
@@ -95,36 +95,36 @@ func (l *Layout) Walls(st *trace.State) []Wall {
 	middle := middleGroup(groupOf, all)
 	doors := l.doors(groupOf, all)
 	var walls []Wall
-	for _, r := range all {
-		if r.group != middle {
-			walls = append(walls, Wall{cutDoors(l.wall(r), doors)})
+	for _, seg := range all {
+		if seg.group != middle {
+			walls = append(walls, Wall{cutDoors(l.wallAround(seg), doors)})
 		}
 	}
 	return walls
 }
 
-// wall returns the middle line of the wall around a segment.
-func (l *Layout) wall(r segment) []Point {
+// wallAround returns the middle line of the wall around a segment.
+func (l *Layout) wallAround(seg segment) []Point {
 	n := float64(len(l.Nodes))
 	step := 2 * math.Pi / n
-	from := l.angle(r.first, len(l.Nodes)) - step/2
-	to := from + step*float64(r.size)
+	from := l.angle(seg.first, len(l.Nodes)) - step/2
+	to := from + step*float64(seg.size)
 	reach := 1 + (l.R+pickGap)/min(l.RX, l.RY)
 	a, b := l.spot(from, reach), l.spot(to, reach)
 	// depth is the distance from the centre to the wall, as a share of the radius: half-way
 	// between the outermost nodes of the segment and their neighbours, but not over their discs.
-	least := min(l.RX, l.RY)
+	radius := min(l.RX, l.RY)
 	half := (to - from) / 2
 	own, neighbours := math.Cos(half-step/2), math.Cos(half+step/2)
-	depth := min((own+neighbours)/2, own-(1.1*l.R+20)/least)
-	depth = max(depth, neighbours+(wallHalf+1)/least)
+	depth := min((own+neighbours)/2, own-(1.1*l.R+20)/radius)
+	depth = max(depth, neighbours+(wallHalf+1)/radius)
 	top := l.spot((from+to)/2, depth)
 	bend := top.times(2).sub(mix(a, b, .5)) // control point of a parabola through top
 	curve := Lane{a, bend, b}
 	steps := int(a.distanceTo(b)/4) + 24
-	floor := l.H - 4*wallHalf // a text may stand right below the ring
+	floor := l.H - 4*wallHalf // a text may be right below the ring
 	if len(l.Clients) > 0 {
-		floor = l.Clients[0].Y - l.C - 2*wallHalf // clients reach all nodes
+		floor = l.Clients[0].Y - l.C - 2*wallHalf // walls end above the clients, because clients reach all nodes
 	}
 	line := make([]Point, 0, steps+1)
 	for i := range steps + 1 {
@@ -138,9 +138,9 @@ func (l *Layout) wall(r segment) []Point {
 // doors returns the straight lines between nodes of one group that are in different segments.
 func (l *Layout) doors(groupOf []int, all []segment) [][2]Point {
 	segmentOf := make([]int, len(groupOf))
-	for k, r := range all {
-		for i := range r.size {
-			segmentOf[(r.first+i)%len(groupOf)] = k
+	for k, seg := range all {
+		for i := range seg.size {
+			segmentOf[(seg.first+i)%len(groupOf)] = k
 		}
 	}
 	var lines [][2]Point
@@ -213,9 +213,9 @@ func beforeWall(lane Lane, walls []Wall) float64 {
 	return .5
 }
 
-// walls draws the partition: two outlines with hatching between them, like a wall in a floor
+// drawWalls draws the partition: two outlines with hatching between them, like a wall in a floor
 // plan.
-func (d *ring) walls() {
+func (d *ring) drawWalls() {
 	edge := Style{Stroke: d.Danger, Width: 1.5, Round: true}
 	fill := Style{Fill: d.Danger.withAlpha(.13)}
 	hatch := Style{Stroke: d.Danger.withAlpha(.55), Width: 1}
@@ -225,7 +225,7 @@ func (d *ring) walls() {
 			slices.Reverse(right)
 			area := append(left, right...)
 			d.Poly(fill, true, area...)
-			d.hatching(hatch, line)
+			d.drawHatching(hatch, line)
 			d.Poly(edge, true, area...)
 		}
 	}
@@ -240,20 +240,20 @@ func outline(line []Point, by float64) (left, right []Point) {
 	return left, right
 }
 
-// hatching draws the hatching of a wall at regular distances.
-func (d *ring) hatching(s Style, line []Point) {
+// drawHatching draws the hatching of a wall at regular distances.
+func (d *ring) drawHatching(s Style, line []Point) {
 	const every = 8.
 	next := every / 2
 	for i := 1; i < len(line); i++ {
 		a, b := line[i-1], line[i]
-		long := a.distanceTo(b)
+		length := a.distanceTo(b)
 		along := b.sub(a).unit()
 		n := along.turnRight().times(wallHalf)
-		for ; next < long; next += every {
+		for ; next < length; next += every {
 			p := a.add(along.times(next))
 			q := along.times(wallHalf * .9)
 			d.Line(s, p.X-n.X-q.X, p.Y-n.Y-q.Y, p.X+n.X+q.X, p.Y+n.Y+q.Y)
 		}
-		next -= long
+		next -= length
 	}
 }

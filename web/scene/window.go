@@ -55,11 +55,11 @@ func (v Window) bounded() Window {
 var tickSteps = [...]consensus.Time{1, 2, 5}
 
 // tickStep returns the time between ticks: a round number. least is the smallest distance between ticks in pixels.
-func tickStep(span consensus.Time, width, least float64) consensus.Time {
-	want := consensus.Time(float64(span) * least / max(width, 1))
-	for power := consensus.Time(1000); ; power *= 10 {
+func tickStep(span consensus.Time, width, gapMin float64) consensus.Time {
+	want := consensus.Time(float64(span) * gapMin / max(width, 1))
+	for power := consensus.Microsecond; ; power *= 10 {
 		for _, s := range tickSteps {
-			if s*power >= want || power > 1e12 {
+			if s*power >= want || power > 1000*consensus.Second {
 				return s * power
 			}
 		}
@@ -79,7 +79,8 @@ func runTickLabel(run *view.Run, t, step consensus.Time) string {
 	case s.Date == "":
 		return tickLabel(s.From+t, step)
 	case step < consensus.Millisecond: // there is no room for hours and minutes
-		return run.FormatClock(t)[len("12:03:"):] + tickLabel(consensus.Millisecond+(s.Clock+s.From+t)%consensus.Millisecond, step)[len("1."):]
+		fraction := (s.Clock + s.From + t) % consensus.Millisecond
+		return run.FormatClock(t)[len("12:03:"):] + tickLabel(consensus.Millisecond+fraction, step)[len("1."):]
 	case step < consensus.Second:
 		return run.FormatClock(t)
 	}
