@@ -18,7 +18,7 @@ import (
 // Range is a time range of a run, including both ends.
 type Range struct{ From, Until consensus.Time }
 
-// Story is what an author says about a run.
+// Story holds an author's title and captions for a run.
 type Story struct {
 	Title   string
 	Markers []scenario.Marker // in the order of time
@@ -26,14 +26,14 @@ type Story struct {
 
 // Journal returns the journal of the run up to a moment. script is the text of the recording. The
 // last line has the digest of the journal.
-func Journal(s *view.Run, script string, until consensus.Time) []byte {
-	n := s.Before(until)
-	w := journal.NewWriter(s.Protocol, s.Text)
+func Journal(run *view.Run, script string, until consensus.Time) []byte {
+	n := run.Before(until)
+	w := journal.NewWriter(run.Protocol, run.Text)
 	b := w.Begin(nil, script)
 	var digest trace.Digest
 	violations := 0
 	for i := range n {
-		e := s.Event(i)
+		e := run.Event(i)
 		if e.Kind == trace.Violation {
 			violations++
 		}
@@ -48,36 +48,36 @@ const commandsMax = 3
 
 // sentence returns the sentence about an event. If the event appends or commits entries, their commands follow in
 // brackets. The trace has those entries right before the event.
-func sentence(s *view.Run, i int) string {
-	var all []string
-	last := s.Event(i)
-	for k := i; k >= 0 && len(all) <= commandsMax; k-- {
-		e := s.Event(k)
-		client, seq, ok := entryOf(s, k)
+func sentence(run *view.Run, i int) string {
+	var commands []string
+	last := run.Event(i)
+	for k := i; k >= 0 && len(commands) <= commandsMax; k-- {
+		e := run.Event(k)
+		client, seq, ok := entryOf(run, k)
 		if e.Node != last.Node || e.T != last.T || !ok && k != i {
 			break
 		}
-		if command := s.Command(client, seq); ok && client != consensus.None && command != "" {
-			all = append(all, command)
+		if command := run.Command(client, seq); ok && client != consensus.None && command != "" {
+			commands = append(commands, command)
 		}
 	}
-	if len(all) == 0 {
-		return s.Sentence(i)
+	if len(commands) == 0 {
+		return run.Sentence(i)
 	}
-	if len(all) > commandsMax {
-		all[commandsMax] = "…"
+	if len(commands) > commandsMax {
+		commands[commandsMax] = "…"
 	}
-	slices.Reverse(all)
-	return texts.Get("list.aside", "before", s.Sentence(i), "aside", strings.Join(all, ", "))
+	slices.Reverse(commands)
+	return texts.Get("list.aside", "before", run.Sentence(i), "aside", strings.Join(commands, ", "))
 }
 
-// entryOf returns whose request an event appends or commits, and false for all other events.
-func entryOf(s *view.Run, i int) (client consensus.NodeID, seq uint32, ok bool) {
-	switch e := s.Event(i); e.Kind {
+// entryOf returns the client and the number of the request that event i appends or commits. ok is false for other events.
+func entryOf(run *view.Run, i int) (client consensus.NodeID, seq uint32, ok bool) {
+	switch e := run.Event(i); e.Kind {
 	case trace.Entry:
 		return e.Peer, e.B, true
 	case trace.Commit, trace.Chosen:
-		if n := s.State(i + 1).Node(e.Node); n != nil {
+		if n := run.State(i + 1).Node(e.Node); n != nil {
 			c := n.At(consensus.Index(e.A))
 			return c.Client, c.Seq, true
 		}
@@ -86,19 +86,19 @@ func entryOf(s *view.Run, i int) (client consensus.NodeID, seq uint32, ok bool) 
 }
 
 // oneLine replaces line breaks and other control characters with spaces.
-func oneLine(s string) string {
+func oneLine(text string) string {
 	return strings.Map(func(c rune) rune {
 		if c < ' ' || c == 0x7f {
 			return ' '
 		}
 		return c
-	}, s)
+	}, text)
 }
 
 // String returns the range as "12.3 ms – 1.2 s".
 func (r Range) String() string { return view.FormatTime(r.From) + " – " + view.FormatTime(r.Until) }
 
 // events returns the events of a time range, as a half-open range of their numbers.
-func (r Range) events(s *view.Run) (first, end int) {
-	return s.Before(r.From - 1), s.Before(r.Until)
+func (r Range) events(run *view.Run) (first, end int) {
+	return run.Before(r.From - 1), run.Before(r.Until)
 }

@@ -14,8 +14,9 @@ const (
 	SizeMax = 4000.
 )
 
-func (z Size) bounded() Size {
-	return Size{max(SizeMin, min(z.W, SizeMax)), max(SizeMin, min(z.H, SizeMax))}
+// bounded returns the size with both sides between SizeMin and SizeMax.
+func (s Size) bounded() Size {
+	return Size{max(SizeMin, min(s.W, SizeMax)), max(SizeMin, min(s.H, SizeMax))}
 }
 
 // describePicture returns the title and the colours of a picture.
@@ -25,18 +26,18 @@ func describePicture(s *view.Scene, scheme scene.Scheme, when string) scene.Pict
 
 // Picture returns a part of the page ("ring", "logs" or "diagram") as a standalone SVG file. The ring and the logs show the
 // scene's moment, and the diagram shows the scene's time range.
-func Picture(part string, s view.Scene, z Size, scheme scene.Scheme) []byte {
-	z = z.bounded()
+func Picture(part string, s view.Scene, size Size, scheme scene.Scheme) []byte {
+	size = size.bounded()
 	when := s.Run.FormatTime(s.Cursor.T)
 	if part == "diagram" {
 		when = Range{s.Left, s.Left + s.Span}.String()
 	}
-	return scene.SVG(part, s, z.W, z.H, describePicture(&s, scheme, when))
+	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, when))
 }
 
 // Moving returns the cluster over a time range as a standalone SVG file that moves without a
 // script. The error is a sentence without a full stop.
-func Moving(s view.Scene, r Range, z Size, scheme scene.Scheme) ([]byte, error) {
-	z = z.bounded()
-	return scene.RingMoving(s, z.W, z.H, scene.Moving{Picture: describePicture(&s, scheme, r.String()), From: r.From, Until: r.Until})
+func Moving(s view.Scene, r Range, size Size, scheme scene.Scheme) ([]byte, error) {
+	size = size.bounded()
+	return scene.RingMoving(s, size.W, size.H, scene.Moving{Picture: describePicture(&s, scheme, r.String()), From: r.From, Until: r.Until})
 }

@@ -1,7 +1,9 @@
 package export
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/trace"
@@ -21,18 +23,18 @@ const shivizHead = `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})` + "\n\n"
 // the feed and each send and delivery, at most ShiVizMax in all. Each event takes two lines: what happened, and then
 // the node or client with its vector clock (Fidge, 1988; Mattern, 1989). The clocks start at the beginning of the
 // range, so they ignore earlier messages.
-func ShiViz(s *view.Run, r Range) []byte {
-	first, end := r.events(s)
-	c := newClocks(s.NodesAfter(end), len(s.State(first).Clients))
+func ShiViz(run *view.Run, r Range) []byte {
+	first, end := r.events(run)
+	c := newClocks(run.NodesAfter(end), len(run.State(first).Clients))
 	b := []byte(shivizHead)
 	count := 0
 	for i := first; i < end && count < ShiVizMax; i++ {
-		e := s.Event(i)
+		e := run.Event(i)
 		if e.Kind == trace.Duplicate { // a copy has the vector clock of the original
 			c.sent[e.ID] = c.sent[e.A]
 			continue
 		}
-		if !logged(s, i, e) {
+		if !isLogged(run, i, e) {
 			continue
 		}
 		clock := c.tick(e)
@@ -40,36 +42,24 @@ func ShiViz(s *view.Run, r Range) []byte {
 			continue
 		}
 		count++
-		b = append(b, oneLine(view.FormatTime(e.T)+" "+sentence(s, i))...)
+		b = append(b, oneLine(view.FormatTime(e.T)+" "+sentence(run, i))...)
 		b = append(b, '\n')
 		b = append(b, participant(e.Node)...)
-		b = append(b, " {"...)
-		for k, v := range clock {
-			if v == 0 {
-				continue
-			}
-			if b[len(b)-1] != '{' {
-				b = append(b, ", "...)
-			}
-			b = append(b, '"')
-			b = append(b, c.name(k)...)
-			b = append(b, '"', ':')
-			b = strconv.AppendUint(b, uint64(v), 10)
-		}
-		b = append(b, '}', '\n')
+		b = append(b, " "+c.format(clock)+"\n"...)
 	}
 	return b
 }
 
-// logged reports whether an event is in the log.
-func logged(s *view.Run, i int, e *trace.Event) bool {
+// isLogged reports whether an event is in the log.
+func isLogged(run *view.Run, i int, e *trace.Event) bool {
 	switch e.Kind {
 	case trace.Send, trace.Deliver, trace.Invoke, trace.Answer:
 		return true
-	case trace.Loss, trace.Delay, trace.Lie, trace.Liar, trace.Cut, trace.Heal, trace.Partition, trace.Dial, trace.Option, trace.Switch, trace.Refused:
+	case trace.Loss, trace.Delay, trace.Lie, trace.Liar, trace.Cut, trace.Heal, trace.Partition,
+		trace.Dial, trace.Option, trace.Switch, trace.Refused:
 		return false // these events belong to no node
 	}
-	return s.InStory(i)
+	return run.InStory(i)
 }
 
 // clocks holds the vector clocks of a time range.
@@ -79,6 +69,7 @@ type clocks struct {
 	sent  map[uint32][]uint32 // by send number: the sender's clock when it was sent
 }
 
+// newClocks returns vector clocks in which all counters are 0.
 func newClocks(nodes, clients int) *clocks {
 	c := &clocks{nodes: nodes, now: make([][]uint32, nodes+clients+1), sent: map[uint32][]uint32{}}
 	for i := range c.now {
@@ -89,21 +80,22 @@ func newClocks(nodes, clients int) *clocks {
 
 // lane returns the place of a node or client in the clocks, -1 for none.
 func (c *clocks) lane(id consensus.NodeID) int {
-	h := -1
+	lane := -1
 	switch {
 	case id == consensus.Service:
 		return len(c.now) - 1
 	case id.IsNode():
-		h = int(id) - 1
+		lane = int(id) - 1
 	case id.IsClient():
-		h = c.nodes + int(id-consensus.ClientFirst)
+		lane = c.nodes + int(id-consensus.ClientFirst)
 	}
-	if h >= len(c.now)-1 {
+	if lane >= len(c.now)-1 {
 		return -1
 	}
-	return h
+	return lane
 }
 
+// name returns the name of the node, client or service of a lane.
 func (c *clocks) name(lane int) string {
 	if lane < c.nodes {
 		return consensus.NodeID(lane + 1).String()
@@ -114,23 +106,34 @@ func (c *clocks) name(lane int) string {
 	return consensus.Client(lane - c.nodes + 1).String()
 }
 
-// tick takes an event and returns the vector clock of its node or client, nil when it has none.
-// The clock is valid until the next tick.
+// format returns a vector clock as a JSON object. It leaves out the counters that are 0.
+func (c *clocks) format(clock []uint32) string {
+	var counters []string
+	for lane, count := range clock {
+		if count > 0 {
+			counters = append(counters, `"`+c.name(lane)+`":`+strconv.Itoa(int(count)))
+		}
+	}
+	return "{" + strings.Join(counters, ", ") + "}"
+}
+
+// tick advances the vector clock of an event's node or client, and returns it. The result is valid until the next tick.
+// It is nil if the event belongs to no lane.
 func (c *clocks) tick(e *trace.Event) []uint32 {
-	h := c.lane(e.Node)
-	if h < 0 {
+	lane := c.lane(e.Node)
+	if lane < 0 {
 		return nil
 	}
-	now := c.now[h]
+	now := c.now[lane]
 	if e.Kind == trace.Deliver {
 		for k, v := range c.sent[e.ID] {
 			now[k] = max(now[k], v)
 		}
 		delete(c.sent, e.ID)
 	}
-	now[h]++
+	now[lane]++
 	if e.Kind == trace.Send {
-		c.sent[e.ID] = append([]uint32(nil), now...)
+		c.sent[e.ID] = slices.Clone(now)
 	}
 	return now
 }

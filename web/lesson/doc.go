@@ -2,17 +2,18 @@
 // writes, in the format that docs/lessons.md describes. The page plays lessons with this package, and server/lessons
 // checks them with it.
 //
-//	lesson.go        lesson.txt: the steps
+//	lesson.go        a lesson and its steps; parse.go: reading them from lesson.txt
 //	text.go          en.txt and zh.txt: what the steps say
 //	files.go         a lesson in one file, as the page downloads it
 //	fact.go          facts: "n2 is leader", "a client got 1"
 //	judge.go         whether a fact is true at a moment of a run
-//	locate.go        where each step stands in its run, and which answer is right
+//	locate.go        when each step happens in its run, and which answer is right
 //	request.go       requests that a node answers with yes or no
 //	question.go      the questions of lessons, of the quiz and of rooms, in words
 //	placeholders.go  numbers and names from the run in a text
 //	playback.go      how the run is played between two steps
 //	script.go        reading and changing the script of a run
-//	story.go         the lesson that is made from a run that was found (storytitles.go: what its steps are called;
-//	                 storycauses.go: which votes and missed rules led to its end)
+//	story.go         a lesson that explains a run that a search has found
+//	storysteps.go    which events form the steps of a story; storytitles.go: their titles
+//	storycauses.go   which votes and missed rules led to the end of a story
 package lesson

@@ -2,17 +2,19 @@ package lesson
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
 	"parley/consensus"
 	"parley/consensus/scenario"
+	"parley/web/view"
 )
 
 // Fact is something that is true or false at a moment of a run: "n2 is leader and a client got 1".
 // docs/lessons.md explains the language to authors.
 type Fact struct {
-	Line int // of lesson.txt
+	Line int // its line in lesson.txt
 
 	text    string
 	clauses []clause
@@ -24,7 +26,7 @@ func (f *Fact) String() string { return f.text }
 // clause is a part of a fact between "and" and "or".
 type clause struct {
 	or      bool // it follows the word "or"
-	not     bool
+	not     bool // it is negated
 	who     subject
 	verb    *verb
 	object  string             // a name, a command or an answer; "" for any
@@ -46,7 +48,7 @@ type verb struct {
 	name    string
 	object  string // what must follow the verb, for error messages; "" for nothing
 	peer    string // the word before a node: "voted for n2"
-	isEvent bool   // it is true if it happened since the beginning of the step; otherwise it is true now
+	isEvent bool   // the clause is about an event since the step began, and not about the current state
 	client  bool   // its subject is a client
 }
 
@@ -85,6 +87,9 @@ var (
 	verbWrong  = verb{name: "wrong"}                 // "an answer was wrong"
 )
 
+// errNoFact is the error for an empty fact or clause.
+var errNoFact = errors.New("a fact is missing, for example: n2 is leader")
+
 // ParseFact reads a fact. The error is a sentence without a full stop.
 func ParseFact(text string) (*Fact, error) {
 	words, err := splitWords(text)
@@ -110,7 +115,7 @@ func ParseFact(text string) (*Fact, error) {
 		or = words[end] == "or"
 		words = words[end+1:]
 	}
-	return nil, errors.New("a fact is missing, for example: n2 is leader")
+	return nil, errNoFact
 }
 
 // splitWords returns the words of a text. A text in quotation marks is one word, which keeps its opening mark.
@@ -133,84 +138,97 @@ func splitWords(text string) (words []string, err error) {
 // parseClause reads the words between two conjunctions.
 func parseClause(words []string) (c clause, err error) {
 	if n := len(words); n > 2 && words[n-2] == "for" {
-		if c.lasting, err = scenario.ParseSpan(words[n-1]); err == nil {
-			words = words[:n-2]
+		if span, err := scenario.ParseSpan(words[n-1]); err == nil { // otherwise it may be "voted for n2"
+			c.lasting, words = span, words[:n-2]
 		}
-		err = nil
 	}
-	// First try the clauses whose subject is neither a node nor a client.
-	switch line := strings.Join(words, " "); {
-	case line == "everything works":
-		c.verb = &verbWorks
-		return c, nil
-	case line == "all links work", line == "a link is cut":
-		c.verb, c.not = &verbLinked, words[0] == "a"
-		return c, nil
-	case line == "a write was lost":
-		c.verb = &verbLost
-		return c, nil
-	case line == "an answer was wrong" || line == "no answer was wrong":
-		c.verb, c.not = &verbWrong, words[0] == "no"
-		return c, nil
-	case line == "an old write was taken", line == "an old write was refused":
-		c.verb, c.object = &verbServed, words[len(words)-1]
-		return c, nil
-	case line == "an invariant broke":
-		c.verb = &verbBroke
-		return c, nil
-	case len(words) == 2 && words[1] == "broke":
-		c.verb, c.object = &verbBroke, words[0]
-		return c, nil
-	case len(words) == 2 && words[1] == "passed":
+	if len(words) == 2 && words[1] == "passed" {
 		c.verb = &verbPassed
 		c.lasting, err = scenario.ParseSpan(words[0])
 		return c, err
 	}
+	if c.parseFixedPhrase(words) {
+		return c, nil
+	}
 	if words, err = c.who.parse(words); err != nil {
 		return c, err
 	}
-	not := func() {
-		if len(words) > 0 && words[0] == "not" {
-			c.not, words = !c.not, words[1:]
-		}
+	if words, err = c.parseVerb(c.parseNot(words)); err != nil {
+		return c, err
 	}
-	not()
+	err = c.parseObject(c.parseNot(words))
+	return c, err
+}
+
+// parseFixedPhrase reads a clause whose subject is neither a node nor a client. It reports whether the words are one.
+func (c *clause) parseFixedPhrase(words []string) bool {
+	switch line := strings.Join(words, " "); {
+	case line == "everything works":
+		c.verb = &verbWorks
+	case line == "all links work", line == "a link is cut":
+		c.verb, c.not = &verbLinked, words[0] == "a"
+	case line == "a write was lost":
+		c.verb = &verbLost
+	case line == "an answer was wrong", line == "no answer was wrong":
+		c.verb, c.not = &verbWrong, words[0] == "no"
+	case line == "an old write was taken", line == "an old write was refused":
+		c.verb, c.object = &verbServed, words[len(words)-1]
+	case line == "an invariant broke":
+		c.verb = &verbBroke
+	case len(words) == 2 && words[1] == "broke":
+		c.verb, c.object = &verbBroke, words[0]
+	}
+	return c.verb != nil
+}
+
+// parseNot reads an optional "not", and returns the words after it.
+func (c *clause) parseNot(words []string) []string {
+	if len(words) > 0 && words[0] == "not" {
+		c.not = !c.not
+		return words[1:]
+	}
+	return words
+}
+
+// parseVerb reads the verb, and returns the words after it.
+func (c *clause) parseVerb(words []string) ([]string, error) {
 	if len(words) == 0 {
-		return c, errors.New("a verb is missing after the node or client, for example: n2 is leader")
+		return nil, errors.New("a verb is missing after the node or client, for example: n2 is leader")
 	}
-	if words[0] == "are" {
-		words[0] = "is"
-	}
-	if words[0] == "have" {
-		words[0] = "has"
-	}
-	if len(words) > 1 && words[0] == "gave" && words[1] == "up" {
-		words = words[1:]
-		words[0] = "gave-up"
+	name, rest := words[0], words[1:]
+	switch {
+	case name == "are":
+		name = "is"
+	case name == "have":
+		name = "has"
+	case name == "gave" && len(rest) > 0 && rest[0] == "up":
+		name, rest = "gave-up", rest[1:]
 	}
 	var known []string
 	for i := range verbs {
-		if verbs[i].client == c.who.clients {
-			known = append(known, verbs[i].name)
-			if verbs[i].name == words[0] {
-				c.verb = &verbs[i]
-			}
+		if verbs[i].client != c.who.clients {
+			continue
 		}
-	}
-	if c.verb == nil {
-		return c, errors.New("the verb must be one of " + strings.Join(known, ", ") + ", not " + words[0])
-	}
-	words = words[1:]
-	not()
-	if c.verb.peer != "" && len(words) > 1 && words[len(words)-2] == c.verb.peer {
-		if c.peer = nodeID(words[len(words)-1]); c.peer == consensus.None {
-			return c, errors.New("write a node after \"" + c.verb.peer + "\", such as n2")
+		if verbs[i].name == name {
+			c.verb = &verbs[i]
+			return rest, nil
 		}
-		words = words[:len(words)-2]
+		known = append(known, verbs[i].name)
+	}
+	return nil, errors.New("the verb must be one of " + strings.Join(known, ", ") + ", not " + name)
+}
+
+// parseObject reads the words after the verb: the object and the other node.
+func (c *clause) parseObject(words []string) (err error) {
+	if n := len(words); c.verb.peer != "" && n > 1 && words[n-2] == c.verb.peer {
+		if c.peer = nodeID(words[n-1]); c.peer == consensus.None {
+			return errors.New("write a node after \"" + c.verb.peer + "\", such as n2")
+		}
+		words = words[:n-2]
 	}
 	if len(words) == 2 && c.verb.name == "has" && (words[1] == "votes" || words[1] == "promises") {
 		if c.count, err = strconv.Atoi(words[0]); err != nil {
-			return c, errors.New("write a number before \"" + words[1] + "\"")
+			return errors.New("write a number before \"" + words[1] + "\"")
 		}
 		c.verb, words = &verbVotes, nil
 	}
@@ -219,20 +237,20 @@ func parseClause(words []string) (c clause, err error) {
 	}
 	switch {
 	case len(words) > 0:
-		return c, errors.New("\"" + strings.TrimPrefix(words[0], `"`) + "\" is one word too many after \"" + c.verb.name + "\"")
+		return errors.New("\"" + strings.TrimPrefix(words[0], `"`) + "\" is one word too many after \"" + c.verb.name + "\"")
 	case c.object == "" && c.verb.object != "" && !c.verb.isEvent:
-		return c, errors.New("\"" + c.verb.name + "\" must be followed by " + c.verb.object)
+		return errors.New("\"" + c.verb.name + "\" must be followed by " + c.verb.object)
 	}
-	return c, nil
+	return nil
 }
 
 // parse reads the subject, and returns the words after it.
-func (w *subject) parse(words []string) ([]string, error) {
+func (s *subject) parse(words []string) ([]string, error) {
 	if len(words) == 0 {
-		return nil, errors.New("a fact is missing, for example: n2 is leader")
+		return nil, errNoFact
 	}
-	if w.id = nodeID(words[0]); w.id != consensus.None {
-		w.clients = w.id.IsClient()
+	if s.id = nodeID(words[0]); s.id != consensus.None {
+		s.clients = s.id.IsClient()
 		return words[1:], nil
 	}
 	n, err := strconv.Atoi(words[0])
@@ -240,19 +258,19 @@ func (w *subject) parse(words []string) ([]string, error) {
 	case words[0] == "a":
 		n = 1
 	case words[0] == "no":
-		n, w.none = 1, true
+		n, s.none = 1, true
 	case words[0] == "all":
 		n = 0
 	case err != nil || n < 1:
 		return nil, errors.New("a fact begins with a node or a client: n2, c1, a node, 3 nodes, all nodes, no node, a client, not " + strings.TrimPrefix(words[0], `"`))
 	}
-	w.count = n
+	s.count = n
 	if len(words) > 1 {
 		switch words[1] {
 		case "node", "nodes":
 			return words[2:], nil
 		case "client", "clients":
-			w.clients = true
+			s.clients = true
 			return words[2:], nil
 		}
 	}
@@ -273,4 +291,47 @@ func nodeID(word string) consensus.NodeID {
 		return consensus.Client(n)
 	}
 	return consensus.None
+}
+
+// Fits returns an error if the fact names a node, role, message, rule or invariant that the run does not have. The
+// error is a sentence without a full stop.
+func (f *Fact) Fits(run *view.Run) error {
+	p := run.Protocol
+	st := run.State(run.Len()) // machines can be added during a run
+	for i := range f.clauses {
+		c := &f.clauses[i]
+		for _, id := range []consensus.NodeID{c.who.id, c.peer} {
+			if id != consensus.None && st.Node(id) == nil && st.Client(id) == nil {
+				return errors.New("the run has no " + id.String())
+			}
+		}
+		var names []string
+		switch {
+		case c.object == "":
+			continue
+		case c.verb.name == "is":
+			names = []string{"up", "down"}
+			for i := range p.Roles {
+				names = append(names, p.Roles[i].Name)
+			}
+		case c.verb.name == "sent" || c.verb.name == "received":
+			for i := range p.Messages {
+				names = append(names, p.Messages[i].Name)
+			}
+		case c.verb.name == "used":
+			for i := range p.Rules {
+				names = append(names, p.Rules[i].ID)
+			}
+		case c.verb == &verbBroke:
+			for i := range p.Invariants {
+				names = append(names, p.Invariants[i].ID)
+			}
+		default:
+			continue
+		}
+		if !slices.Contains(names, c.object) {
+			return errors.New("\"" + c.verb.name + "\" must be followed by one of " + strings.Join(names, ", ") + ", not " + c.object)
+		}
+	}
+	return nil
 }

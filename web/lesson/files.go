@@ -39,7 +39,7 @@ func (f Files) Moments(steps []Step) []consensus.Time {
 		for n, line := range lines {
 			if at, found := strings.CutPrefix(line, steps[i].Run+" "); found && steps[i].Kind == Predict {
 				all[i], _ = scenario.ParseSpan(at)
-				lines[n] = ""
+				lines[n] = "" // each line belongs to one step
 				break
 			}
 		}

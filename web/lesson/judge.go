@@ -1,41 +1,45 @@
 package lesson
 
 import (
-	"errors"
 	"slices"
-	"strings"
 
 	"parley/consensus"
 	"parley/consensus/trace"
 	"parley/web/view"
 )
 
-// Judge follows a run from the beginning of a step and says whether a fact is true.
+// Judge follows a run from the beginning of a step and evaluates a fact about it.
 type Judge struct {
 	run   *view.Run
 	fact  *Fact
-	from  view.Cursor
-	next  int            // the first event that was not looked at
-	now   consensus.Time // everything up to here was looked at
-	forks int
+	from  view.Cursor    // the beginning of the step
+	next  int            // the first event that the judge has not read yet
+	now   consensus.Time // the judge has read the run up to this moment
+	forks int            // the value of Run.Forks when the judge began
 
-	done      [][4]uint64      // by clause: a bit set of the nodes and clients that have done it in this step
+	actors    []idSet          // by clause: the nodes and clients that have had its event in this step
 	trueSince []consensus.Time // by clause: since when it has been true; -1: it is false
 	// Who is the last node or client that made a clause true, or None.
 	Who consensus.NodeID
 }
 
+// idSet is a set of nodes and clients, with one bit for each NodeID.
+type idSet [4]uint64
+
+func (s *idSet) add(id consensus.NodeID)      { s[id/64] |= 1 << (id % 64) }
+func (s *idSet) has(id consensus.NodeID) bool { return s[id/64]&(1<<(id%64)) != 0 }
+
 // NewJudge returns a judge of a fact for a step that begins at a moment.
 func NewJudge(run *view.Run, fact *Fact, from view.Cursor) *Judge {
 	j := &Judge{run: run, fact: fact, from: from}
-	j.begin()
+	j.reset()
 	return j
 }
 
-// begin resets the judge to the beginning of the step.
-func (j *Judge) begin() {
+// reset resets the judge to the beginning of the step.
+func (j *Judge) reset() {
 	j.next, j.now, j.forks = j.from.Events, j.from.T, j.run.Forks()
-	j.done = make([][4]uint64, len(j.fact.clauses))
+	j.actors = make([]idSet, len(j.fact.clauses))
 	j.trueSince = make([]consensus.Time, len(j.fact.clauses))
 	for i := range j.trueSince {
 		j.trueSince[i] = -1
@@ -53,19 +57,20 @@ func (j *Judge) When(t consensus.Time) (consensus.Time, bool) { return j.follow(
 
 // At reports whether the fact is true at t.
 func (j *Judge) At(t consensus.Time) bool {
-	_, is := j.follow(t, false)
-	return is
+	_, isTrue := j.follow(t, false)
+	return isTrue
 }
 
-// follow advances to t, and returns the moment reached and whether the fact is true then. With stop, it ends as soon
-// as the fact is true.
-func (j *Judge) follow(t consensus.Time, stop bool) (consensus.Time, bool) {
+// follow advances to t, and returns the moment reached and whether the fact is true then. If stopWhenTrue is set,
+// it ends as soon as the fact is true.
+func (j *Judge) follow(t consensus.Time, stopWhenTrue bool) (consensus.Time, bool) {
 	if j.forks != j.run.Forks() {
-		j.begin()
+		j.reset()
 	}
 	for {
-		if is := j.holds(); stop && is || j.now >= t && !j.hasEventBy(t) {
-			return j.now, is
+		isTrue := j.holds()
+		if stopWhenTrue && isTrue || j.now >= t && !j.hasEventBy(t) {
+			return j.now, isTrue
 		}
 		// Go to the next event, or to the moment at which a clause has been true for long enough.
 		next := t
@@ -104,11 +109,11 @@ func (j *Judge) durationEnd(i int) (consensus.Time, bool) {
 func (j *Judge) updateClauses() {
 	for i := range j.fact.clauses {
 		c := &j.fact.clauses[i]
-		switch is := j.clauseHolds(i); {
-		case !is && c.verb.isEvent && c.lasting > 0 && (c.not || c.who.none):
+		switch isTrue := j.clauseHolds(i); {
+		case !isTrue && c.verb.isEvent && c.lasting > 0 && (c.not || c.who.none):
 			// "no client got for 1s" means: not in the last second.
-			j.done[i], j.trueSince[i] = [4]uint64{}, j.now
-		case !is:
+			j.actors[i], j.trueSince[i] = idSet{}, j.now
+		case !isTrue:
 			j.trueSince[i] = -1
 		case j.trueSince[i] < 0:
 			j.trueSince[i] = j.now
@@ -129,11 +134,11 @@ func (j *Judge) holds() bool {
 	return someGroup || all
 }
 
-// observe notes who did something that a clause is about.
+// observe records the node or client of an event in each clause that the event matches.
 func (j *Judge) observe(e *trace.Event) {
 	for i := range j.fact.clauses {
 		if c := &j.fact.clauses[i]; c.verb.isEvent && j.matchesEvent(c, e) {
-			j.done[i][e.Node>>6] |= 1 << (e.Node & 63)
+			j.actors[i].add(e.Node)
 		}
 	}
 }
@@ -172,7 +177,10 @@ func (j *Judge) matchesEvent(c *clause, e *trace.Event) bool {
 	case "woke":
 		return e.Kind == trace.Wake
 	case "served":
-		return e.Kind == trace.Served && e.Sub == map[string]trace.ServedHow{"taken": trace.ServedLost, "refused": trace.ServedRefused}[c.object]
+		if c.object == "taken" {
+			return e.Kind == trace.Served && e.Sub == trace.ServedLost
+		}
+		return e.Kind == trace.Served && e.Sub == trace.ServedRefused
 	case "broke":
 		return e.Kind == trace.Violation && (c.object == "" || j.run.Protocol.Invariants[e.Sub].ID == c.object)
 	}
@@ -192,7 +200,7 @@ func (j *Judge) clauseHolds(i int) bool {
 	case &verbPassed:
 		return true
 	case &verbBroke, &verbServed:
-		return j.done[i] != [4]uint64{}
+		return j.actors[i] != idSet{}
 	case &verbLost, &verbWrong:
 		wrong, lost := j.run.CountWrongAnswers(j.from.Events, j.next)
 		return (lost > 0 || c.verb == &verbWrong && wrong > 0) != c.not
@@ -200,55 +208,56 @@ func (j *Judge) clauseHolds(i int) bool {
 	st := j.run.State(j.next)
 	switch c.verb {
 	case &verbWorks:
-		is := networkIntact(st) && st.Off == 0
-		for i := range st.Nodes {
-			is = is && (view.Runs(&st.Nodes[i]) || st.Removed.Has(st.Nodes[i].ID))
-		}
-		return is
+		isFaulty := func(n trace.Node) bool { return !view.Runs(&n) && !st.Removed.Has(n.ID) }
+		return networkIntact(st) && st.Off == 0 && !slices.ContainsFunc(st.Nodes, isFaulty)
 	case &verbLinked:
 		return networkIntact(st) != c.not
 	}
+	return j.holdsForSubject(i, st)
+}
+
+// holdsForSubject reports whether clause i is true of its node or client, or of enough of them. It updates Who.
+func (j *Judge) holdsForSubject(i int, st *trace.State) bool {
+	c := &j.fact.clauses[i]
 	if c.who.id != consensus.None {
-		is := j.holdsFor(i, st, c.who.id) != c.not
-		if is && !c.not {
+		isTrue := j.holdsFor(i, st, c.who.id) != c.not
+		if isTrue && !c.not {
 			j.Who = c.who.id
 		}
-		return is
+		return isTrue
 	}
-	first, all, n := consensus.Client(1), len(st.Clients), 0
+	first, total, count := consensus.Client(1), len(st.Clients), 0
 	if !c.who.clients {
-		first, all = 1, len(st.Nodes)
+		first, total = 1, len(st.Nodes)
 	}
-	for k := range all {
+	for k := range total {
 		if id := first + consensus.NodeID(k); j.holdsFor(i, st, id) != c.not {
-			if n++; !c.who.none && !c.not {
+			count++
+			if !c.who.none && !c.not {
 				j.Who = id
 			}
 		}
 	}
 	switch {
 	case c.who.none:
-		return n == 0
+		return count == 0
 	case c.who.count == 0:
-		return n == all
+		return count == total
 	}
-	return n >= c.who.count
+	return count >= c.who.count
 }
 
 // networkIntact reports whether the network has neither a partition nor a link that is cut.
 func networkIntact(st *trace.State) bool {
-	is := len(st.Groups) == 0
-	for i := range st.Cuts {
-		is = is && st.Cuts[i].Len() == 0
-	}
-	return is
+	hasCut := func(cuts consensus.NodeSet) bool { return cuts.Len() > 0 }
+	return len(st.Groups) == 0 && !slices.ContainsFunc(st.Cuts[:], hasCut)
 }
 
 // holdsFor reports whether clause i is true of one node or client. It ignores a "not".
 func (j *Judge) holdsFor(i int, st *trace.State, id consensus.NodeID) bool {
 	c := &j.fact.clauses[i]
 	if c.verb.isEvent {
-		return j.done[i][id>>6]>>(id&63)&1 == 1
+		return j.actors[i].has(id)
 	}
 	if client := st.Client(id); client != nil {
 		return client.Busy // "waits"
@@ -283,47 +292,4 @@ func (j *Judge) lastIndexOf(n *trace.Node, command string) consensus.Index {
 		}
 	}
 	return 0
-}
-
-// Fits returns an error if the fact names a node, role, message, rule or invariant that the run does not have. The
-// error is a sentence without a full stop.
-func (f *Fact) Fits(run *view.Run) error {
-	p := run.Protocol
-	st := run.State(run.Len()) // machines can be added during a run
-	for i := range f.clauses {
-		c := &f.clauses[i]
-		for _, id := range []consensus.NodeID{c.who.id, c.peer} {
-			if id != consensus.None && st.Node(id) == nil && st.Client(id) == nil {
-				return errors.New("the run has no " + id.String())
-			}
-		}
-		var names []string
-		switch {
-		case c.object == "":
-			continue
-		case c.verb.name == "is":
-			names = []string{"up", "down"}
-			for i := range p.Roles {
-				names = append(names, p.Roles[i].Name)
-			}
-		case c.verb.name == "sent" || c.verb.name == "received":
-			for i := range p.Messages {
-				names = append(names, p.Messages[i].Name)
-			}
-		case c.verb.name == "used":
-			for i := range p.Rules {
-				names = append(names, p.Rules[i].ID)
-			}
-		case c.verb == &verbBroke:
-			for i := range p.Invariants {
-				names = append(names, p.Invariants[i].ID)
-			}
-		default:
-			continue
-		}
-		if !slices.Contains(names, c.object) {
-			return errors.New("\"" + c.verb.name + "\" must be followed by one of " + strings.Join(names, ", ") + ", not " + c.object)
-		}
-	}
-	return nil
 }

@@ -52,15 +52,15 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 				return places, "until"
 			}
 			p.Until, p.nodeAfter = at, j.Who
-			p.judge(s, run)
+			p.judgeAnswers(s, run)
 		case Decide:
 			// The step's fact may be the arrival of the request itself. So the search includes this moment.
-			q, ok := NextRequest(run, run.Before(p.At-1))
-			if !ok || q.Answered > end {
+			request, ok := NextRequest(run, run.Before(p.At-1))
+			if !ok || request.Answered > end {
 				return places, "decide"
 			}
-			p.Asked, p.At, p.Until = q, max(p.From, q.Before()), q.Answered
-			p.nodeBefore, p.nodeAfter = q.Node, q.Node
+			p.Asked, p.At, p.Until = request, max(p.From, request.Before()), request.Answered
+			p.nodeBefore, p.nodeAfter = request.Node, request.Node
 		}
 		places = append(places, p)
 		t = p.Until
@@ -68,8 +68,8 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 	return places, ""
 }
 
-// judge finds the answers that are true.
-func (p *Place) judge(s *Step, run *view.Run) {
+// judgeAnswers finds the answers that are true.
+func (p *Place) judgeAnswers(s *Step, run *view.Run) {
 	for _, a := range s.Answers {
 		if a.Fact != nil && NewJudge(run, a.Fact, run.Moment(p.At)).At(p.Until) {
 			p.True = append(p.True, a.Key)

@@ -13,14 +13,14 @@ import (
 // Values are the numbers and names from a run that fill the placeholders of a text.
 type Values struct {
 	Run           *view.Run
-	Since, Now    consensus.Time
-	Node          consensus.NodeID
-	Actions, Best int                       // of a task that is solved
+	Since, Now    consensus.Time            // the period that {elapsed} and {messages} are about; all other values are taken at Now
+	Node          consensus.NodeID          // the node that {node} names
+	Actions, Best int                       // the actions with which the reader has solved a task, and the fewest known
 	Steps         map[string]consensus.Time // when the steps of the run begin
 }
 
-// ValuesAt returns the values for the text of a step. With answered, it returns those for the explanations that
-// follow the answer. steps and places belong to run.
+// ValuesAt returns the values for the text of a step. If answered is set, it returns those for the explanations
+// that follow the answer. steps and places belong to run.
 func ValuesAt(run *view.Run, steps []Step, places []Place, step int, answered bool) Values {
 	p := &places[step]
 	v := Values{Run: run, Since: p.From, Now: p.At, Node: p.nodeBefore, Steps: map[string]consensus.Time{}}
@@ -109,10 +109,8 @@ func (v *Values) value(name string) (string, bool) {
 		at, known := v.Steps[id]
 		return formatSpan(v.Now - at), known
 	}
-	for i := range v.Run.Protocol.Options {
-		if v.Run.Protocol.Options[i].Name == name {
-			return v.Run.FormatOption(i, v.Run.Option(st, i)), true
-		}
+	if i := v.Run.OptionNamed(name); i >= 0 {
+		return v.Run.FormatOption(i, v.Run.Option(st, i)), true
 	}
 	return "", false
 }

@@ -56,7 +56,7 @@ func StepQuestion(run *view.Run, steps []Step, places []Place, step int, reveale
 		return q
 	}
 	q := Question{Text: fill(text.Question, false)}
-	for _, a := range text.Answers { // in the order of the texts, because lesson.txt often begins with the right one
+	for _, a := range text.Answers { // not in the order of lesson.txt, which often begins with the right answer
 		o := Option{Key: a.Key, Text: fill(a.Text, false)}
 		if revealed {
 			o.Why, q.Right = fill(a.Why, true), place.Right
@@ -66,7 +66,7 @@ func StepQuestion(run *view.Run, steps []Step, places []Place, step int, reveale
 	return q
 }
 
-// Question returns the question how the node answers the request. who is the name of the person who is asked, or ""
+// Question asks how the node answers the request. who is the name of the person who is asked, or ""
 // for the reader. revealed says that the run has shown the answer.
 func (r *Request) Question(run *view.Run, who string, revealed bool) Question {
 	sent, _ := run.Message(r.Message)

@@ -40,11 +40,11 @@ func TruncateScript(script string, at consensus.Time) string {
 	return strings.TrimRight(b.String(), "\n") + "\n"
 }
 
-// ResolveSolutionLine turns a line of a solution into a line of a script, for a step that begins at a moment. If
-// that is 100 ms, "at +20ms crash n1" becomes "at 120ms crash n1".
+// ResolveSolutionLine turns a line of a solution into a line of a script, for a step that begins at a moment. For a step
+// at 100 ms, "at +20ms crash n1" becomes "at 120ms crash n1".
 func ResolveSolutionLine(line string, at consensus.Time) (string, error) {
 	words := strings.SplitN(line, " ", 3)
-	if len(words) < 3 || words[0] != "at" || words[1] == "" || words[1][0] != '+' {
+	if len(words) < 3 || words[0] != "at" || !strings.HasPrefix(words[1], "+") {
 		return "", errors.New("a line of a solution begins with the time since the beginning of the step: at +20ms crash n1")
 	}
 	after, err := scenario.ParseSpan(words[1][1:])

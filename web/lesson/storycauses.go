@@ -1,6 +1,8 @@
 package lesson
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/trace"
 	"parley/web/texts"
@@ -15,15 +17,15 @@ func decisiveMisses(run *view.Run, outcome *Outcome) map[int]bool {
 		if !ruleMissed(run, i) {
 			continue
 		}
-		if all[i] = true; isHarmless(run, outcome, i) {
+		all[i] = true
+		if isHarmless(run, outcome, i) {
 			continue
 		}
-		e := run.Event(i)
-		a := topic{e.Node, e.Peer, e.Rule, e.Sub}
-		if outcome.Broken.Name != "" && run.Event(outcome.Broken.Event).Kind == trace.Answer && last[a] > 0 {
-			delete(harmful, last[a]) // only the last case on this topic led to the wrong answer
+		subject := topicOf(run.Event(i))
+		if wrongAnswerOf(run, outcome) != nil && last[subject] > 0 {
+			delete(harmful, last[subject]) // only the last case on this topic led to the wrong answer
 		}
-		harmful[i], last[a] = true, i
+		harmful[i], last[subject] = true, i
 	}
 	if len(harmful) == 0 {
 		return all
@@ -31,16 +33,25 @@ func decisiveMisses(run *view.Run, outcome *Outcome) map[int]bool {
 	return harmful
 }
 
+// wrongAnswerOf returns the wrong answer with which the run ends, or nil if it ends in another way.
+func wrongAnswerOf(run *view.Run, outcome *Outcome) *trace.Event {
+	if outcome.breaksPromise() && run.Event(outcome.Broken.Event).Kind == trace.Answer {
+		return run.Event(outcome.Broken.Event)
+	}
+	return nil
+}
+
 // isHarmless reports whether a missed rule had no effect on the end of the story. That is the case if the node's write
 // was not interrupted, if its commit does not include the broken index, or if another node gave the wrong answer.
 func isHarmless(run *view.Run, outcome *Outcome, event int) bool {
 	e := run.Event(event)
-	if a := run.Event(outcome.Broken.Event); outcome.Broken.Name != "" && a.Kind == trace.Answer && a.Peer != e.Node && run.RuleView(outcome.End, e.Rule).Protects == outcome.Broken.Name {
+	answer := wrongAnswerOf(run, outcome)
+	if answer != nil && answer.Peer != e.Node && run.RuleView(outcome.End, e.Rule).Protects == outcome.Broken.Name {
 		return true // another node gave the wrong answer
 	}
 	first, end := run.Block(event)
 	if w := writeOf(run, event); w >= 0 {
-		return !interrupted(run, outcome, w)
+		return !isInterrupted(run, outcome, w)
 	}
 	if outcome.Broken.Index == 0 || !notedBefore(run, event, trace.Commit) && noteAfter(run, event, trace.Commit) < 0 {
 		return false
@@ -66,8 +77,8 @@ func writeOf(run *view.Run, event int) int {
 	return -1
 }
 
-// interrupted reports whether a crash interrupted a write before the end.
-func interrupted(run *view.Run, outcome *Outcome, write int) bool {
+// isInterrupted reports whether a crash interrupted a write before the end.
+func isInterrupted(run *view.Run, outcome *Outcome, write int) bool {
 	w := run.Event(write)
 	for i := write + 1; i < outcome.End.Events && run.Event(i).T <= consensus.Time(trace.Wide(w.B, w.C)); i++ {
 		if e := run.Event(i); e.Kind == trace.WriteLost && e.Node == w.Node {
@@ -86,7 +97,7 @@ type candidate struct {
 // winners returns the nodes that were elected in the term of the last leader before a promise broke. It returns nil
 // if the run had only one leader, because then the votes explain nothing.
 func winners(run *view.Run, outcome *Outcome) map[candidate]bool {
-	if outcome.Broken.Name == "" || run.Protocol.IsByzantine() {
+	if !outcome.breaksPromise() || run.Protocol.IsByzantine() {
 		return nil
 	}
 	won, last, leaders := map[candidate]bool{}, consensus.Term(0), 0
@@ -95,7 +106,8 @@ func winners(run *view.Run, outcome *Outcome) map[candidate]bool {
 			continue
 		}
 		if role, term := roleAfter(run, i); role.Leads {
-			if leaders++; term != last {
+			leaders++
+			if term != last {
 				clear(won)
 			}
 			won[candidate{run.Event(i).Node, term}], last = true, term
@@ -132,8 +144,8 @@ func logsOfVote(run *view.Run, event int) string {
 		"own", run.TermText(own), "other", run.TermText(other))
 }
 
-// deposed reports whether a node does not lead any more at a moment.
-func deposed(run *view.Run, leader consensus.NodeID, at view.Cursor) bool {
+// isDeposed reports whether a node does not lead any more at a moment.
+func isDeposed(run *view.Run, leader consensus.NodeID, at view.Cursor) bool {
 	n := run.State(at.Events).Node(leader)
 	return n != nil && !(n.Up && run.Role(n.Role).Leads)
 }
@@ -162,4 +174,34 @@ func describeConflict(run *view.Run, outcome *Outcome) string {
 		return ""
 	}
 	return texts.Get("story.rivals", "node", node.ID.String(), "own", own, "peer", peer.ID.String(), "other", other)
+}
+
+// missedRule returns the rule that is off and explains the end best, and the names of others that are off and made a
+// difference on the way there.
+func missedRule(run *view.Run, outcome *Outcome) (off view.RuleView, others []string) {
+	last := make([]int, len(run.Protocol.Rules)+1) // by rule: the last event at which it made a difference, from 1
+	for i := range outcome.End.Events {
+		if ruleMissed(run, i) {
+			last[run.Event(i).Rule] = i + 1
+		}
+	}
+	best := 0
+	for id := 1; id < len(last); id++ {
+		r := run.RuleView(outcome.End, consensus.RuleID(id))
+		if !r.Off {
+			continue
+		}
+		score := 1                             // a rule that made a difference wins, and then one that protects the broken promise
+		if r.Protects == outcome.Broken.Name { // if no promise breaks, this prefers a rule that protects none
+			score += run.Len()
+		}
+		if last[id] > 0 {
+			score += 2*run.Len() + last[id]
+			others = append(others, r.Name)
+		}
+		if score > best {
+			off, best = r, score
+		}
+	}
+	return off, slices.DeleteFunc(others, func(name string) bool { return name == off.Name })
 }

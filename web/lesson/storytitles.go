@@ -20,11 +20,11 @@ const (
 	weightLeader                // a node leads: a new step begins
 	weightLie                   // a node lies
 	weightMissedRule            // a rule that is off would have made a difference
-	weightTop
+	weightTop                   // the promise breaks
 )
 
 // titleOf returns a title for a line of the feed, and its weight: 0 if a story may leave the line
-// out. With withAttempts, attempts to lead have a weight too. missed says that a rule that is off mattered here.
+// out. If withAttempts is set, attempts to lead have a weight too. missed says that a rule that is off mattered here.
 func titleOf(run *view.Run, l view.Line, withAttempts, missed bool) (title string, weight int) {
 	e := run.Event(l.Event)
 	node := e.Node.String()
@@ -37,7 +37,7 @@ func titleOf(run *view.Run, l view.Line, withAttempts, missed bool) (title strin
 		}
 	case trace.Partition, trace.Cut:
 		return texts.Get("story.cut"), weightFault
-	case trace.Send: // the feed has only those that are lies
+	case trace.Send: // the feed shows a Send event only if it is a lie
 		return texts.Get("story.lies", "node", node), weightLie
 	case trace.Wipe:
 		return texts.Get("story.wipe", "node", node), weightCrash
@@ -46,7 +46,7 @@ func titleOf(run *view.Run, l view.Line, withAttempts, missed bool) (title strin
 	case trace.Heal:
 		return texts.Get("story.heal"), weightMinor
 	case trace.Rule:
-		if !missed && run.Protocol.IsByzantine() { // it has no elections; its decisions tell the story
+		if !missed && run.Protocol.IsByzantine() { // such an algorithm has no elections, so its decisions get the titles
 			return blockTitle(run, e)
 		}
 		role, term := roleAfter(run, l.Event)
@@ -81,8 +81,8 @@ func ruleMissed(run *view.Run, event int) bool {
 	return e.Kind == trace.Rule && run.State(event).Off.Has(e.Rule) && run.Protocol.Rules[e.Rule-1].Misses(e.Sub)
 }
 
-// quietTitle returns a title for a line to which titleOf gives no weight.
-func quietTitle(run *view.Run, event int) string {
+// minorTitle returns a title for a line to which titleOf gives no weight.
+func minorTitle(run *view.Run, event int) string {
 	key := "story.adds"
 	switch {
 	case run.Event(event).Kind == trace.Answer:
@@ -104,7 +104,7 @@ func roleAfter(run *view.Run, event int) (role consensus.RoleInfo, term consensu
 		case r.Kind == trace.Rule || r.Kind == trace.Deliver || r.Kind == trace.TimerFire || r.Kind == trace.Write:
 			return role, 0 // the next rule, or the next step of a node
 		case r.Kind == trace.Role && r.Node == e.Node:
-			return run.Protocol.Roles[r.Sub], cmp.Or(e.Term, run.State(i + 1).Nodes[e.Node-1].Term)
+			return run.Role(r.Sub), cmp.Or(e.Term, run.State(i + 1).Nodes[e.Node-1].Term)
 		}
 	}
 	return role, 0
@@ -115,7 +115,7 @@ func becameCandidate(run *view.Run, event int) bool {
 	e := run.Event(event)
 	for i := event - 1; i >= 0 && run.Event(i).Kind != trace.Rule && run.Event(i).T == e.T; i-- {
 		if r := run.Event(i); r.Kind == trace.Role && r.Node == e.Node {
-			return run.Protocol.Roles[r.Sub].Seeks
+			return run.Role(r.Sub).Seeks
 		}
 	}
 	return false
@@ -127,6 +127,7 @@ func changesLog(run *view.Run, event int) bool {
 	return removesEntries(run, event) || notedBefore(run, event, trace.Entry) || notedBefore(run, event, trace.Commit)
 }
 
+// removesEntries reports whether a node truncates its log right after a Rule event.
 func removesEntries(run *view.Run, event int) bool {
 	return event+1 < run.Len() && run.Event(event+1).Kind == trace.Truncate
 }

@@ -1,11 +1,12 @@
 package lesson
 
 import (
+	"maps"
 	"slices"
 	"strings"
 )
 
-// Text is what a lesson says in one language.
+// Text holds the texts about a whole lesson, in one language.
 type Text struct {
 	File    string // "en.txt"
 	Title   string
@@ -14,7 +15,7 @@ type Text struct {
 	Read    string // the section of the paper
 }
 
-// Section is what a step says. Paragraphs can have **bold** words and {placeholders}.
+// Section holds the texts of a step. Paragraphs can have **bold** words and {placeholders}.
 type Section struct {
 	Line       int
 	Title      string
@@ -26,7 +27,7 @@ type Section struct {
 	Done       string // shown when the task is solved
 }
 
-// AnswerText is what an answer says.
+// AnswerText holds the texts of an answer.
 type AnswerText struct {
 	Key, Text string
 	Why       string // the sentence that explains it
@@ -70,29 +71,39 @@ func (r *reader) readTexts(file, text string) (t Text) {
 			r.readSectionLine(s, line)
 		}
 	}
+	r.checkHeader(&t)
+	r.assignSections(sections)
+	return t
+}
+
+// checkHeader reports the lines that are missing before the first section.
+func (r *reader) checkHeader(t *Text) {
 	r.line = 0
 	for _, head := range []struct{ name, text string }{{"title", t.Title}, {"about", t.About}, {"learned", t.Learned}, {"read", t.Read}} {
 		if head.text == "" {
 			r.report("the line \"" + head.name + ":\" is missing")
 		}
 	}
+}
+
+// assignSections gives each step its section. It reports steps without a section, and sections without a step.
+func (r *reader) assignSections(sections map[string]*Section) {
 	for i := range r.lesson.Steps {
 		step := &r.lesson.Steps[i]
-		found := sections[step.ID]
+		section := sections[step.ID]
 		delete(sections, step.ID)
-		if found == nil {
+		if section == nil {
 			r.line = 0
 			r.report("the section of the step " + step.ID + " is missing: \"== " + step.ID + "\"")
 			continue
 		}
-		step.Text = *found
+		step.Text = *section
 		r.checkSection(step)
 	}
-	for id, s := range sections {
-		r.line = s.Line
+	for _, id := range slices.Sorted(maps.Keys(sections)) {
+		r.line = sections[id].Line
 		r.report("lesson.txt has no step " + id)
 	}
-	return t
 }
 
 // readHeaderLine reads a line before the first section.
@@ -162,7 +173,7 @@ func (r *reader) checkSection(step *Step) {
 		r.report("the text is missing")
 	}
 	for _, a := range step.Answers {
-		if found := t.Answer(a.Key); found.Text == "" || found.Why == "" {
+		if text := t.Answer(a.Key); text.Text == "" || text.Why == "" {
 			r.report("the answer " + a.Key + " needs its text and an explanation: \"- " + a.Key + ": N4\" and \"> Its timer ran out first.\"")
 		}
 	}

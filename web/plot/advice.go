@@ -9,44 +9,49 @@ import (
 	"parley/web/texts"
 )
 
-// adviser turns the results of one kind of sweep into an answer. It needs the sweep to have these measures and inputs.
+// adviser turns the results of one kind of sweep into advice.
 type adviser struct {
-	measures, inputs []string
-	advise           func(findings) []string
+	measures []string // the names of the first measures that the sweep must have, in this order
+	inputs   []string // the names of the inputs that the sweep must have
+	advise   func(findings) []string
 }
 
-// advisers are named by the line "advice" of a sweep.
+// advisers holds all advisers. The line "advice" of a sweep names one of them.
 var advisers = map[string]adviser{
 	"timeout":    {[]string{"leaderless", "elections"}, []string{"rtt", "hangs", "allowed"}, adviseTimeout},
 	"regions":    {[]string{"commit", "progress"}, nil, adviseRegions},
 	"mechanisms": {[]string{"outage"}, nil, adviseMechanisms},
 }
 
-// Advice returns the answer of a sweep in paragraphs; the first is the answer in short. It returns none if the sweep
+// Advice returns the advice of a sweep in paragraphs. The first paragraph is the summary. It returns nil if the sweep
 // names no adviser that fits it, or if some cell has no run yet.
 func Advice(r sweep.Results) []string {
-	a, named := advisers[r.Advice]
-	f := findings{r}
-	if !named || len(r.Measures) < len(a.measures) || slices.ContainsFunc(a.inputs, func(name string) bool { return f.input(name) < 0 }) {
+	a, exists := advisers[r.Advice]
+	if !exists || !a.fits(findings{r}) {
 		return nil
-	}
-	for m, name := range a.measures {
-		if r.Measures[m].Name != name {
-			return nil
-		}
 	}
 	for c := range r.Cells {
 		if len(sampleOf(r, c, 0)) == 0 {
 			return nil
 		}
 	}
-	return a.advise(f)
+	return a.advise(findings{r})
 }
 
-// findings are results as advisers read them.
+// fits reports whether a sweep has the measures and inputs that the adviser needs.
+func (a *adviser) fits(f findings) bool {
+	for m, name := range a.measures {
+		if m >= len(f.Measures) || f.Measures[m].Name != name {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(a.inputs, func(name string) bool { return f.input(name) < 0 })
+}
+
+// findings wraps the results of a sweep with the accessors that advisers need.
 type findings struct{ sweep.Results }
 
-// sample returns a measure for the values of both axes with these indexes.
+// sample returns the sample of a measure in one cell. first and second are the cell's indexes on the two axes.
 func (f findings) sample(first, second, measure int) sample {
 	return sampleOf(f.Results, first*len(f.Axes[1].Values)+second, measure)
 }
@@ -61,19 +66,18 @@ func (f findings) input(name string) float64 {
 	return -1
 }
 
+// name returns a value of an axis in words.
 func (f findings) name(axis, value int) string { return formatSetting(f.Axes[axis].Values[value]) }
 
-// shareAboveZero returns the share of runs in which something happened.
-func (s sample) shareAboveZero() float64 {
-	return float64(len(slices.DeleteFunc(slices.Clone(s), func(p point) bool { return p.value == 0 }))) / float64(len(s))
-}
-
+// medianText returns the median of a sample of durations as text.
 func (s sample) medianText() string { return format(s.percentile(50).value, "ms") }
 
-// adviseTimeout chooses among the timeouts of the first axis. It takes the one that replaces a crashed leader
-// soonest, of those that keep a healthy leader, allow few enough elections for hanging disks, and have a margin.
+// adviseTimeout chooses among the timeouts of the first axis. A timeout is acceptable if it keeps a healthy leader, causes
+// few enough elections when disks hang, and is at least five round trips long. The acceptable timeout that replaces a
+// crashed leader soonest is the best.
 func adviseTimeout(f findings) []string {
-	const crash, hang, calm, leaderless, elections = 0, 1, 2, 0, 1
+	const crash, hang, calm = 0, 1, 2  // the cases on the second axis
+	const leaderless, elections = 0, 1 // the measures
 	if len(f.Axes[1].Values) <= calm {
 		return nil
 	}
@@ -81,7 +85,7 @@ func adviseTimeout(f findings) []string {
 		n, _ := sweep.ParseNumber(f.Axes[0].Values[timeout]) // a word counts as 0, which is too short
 		return inUnits(n.Value)
 	}
-	perDay := func(timeout int) float64 {
+	electionsPerDay := func(timeout int) float64 {
 		return f.input("hangs") * f.sample(timeout, hang, elections).shareAboveZero()
 	}
 	slowest := func(timeout int) float64 { return f.sample(timeout, crash, leaderless).percentile(95).value }
@@ -91,8 +95,8 @@ func adviseTimeout(f findings) []string {
 			return say("With {timeout}, elections do not end: votes need too long on this network.", "timeout", name)
 		case f.sample(timeout, calm, elections).shareAboveZero() > 0 || f.sample(timeout, calm, leaderless).shareAboveZero() > 0:
 			return say("With {timeout}, the network alone makes followers depose a healthy leader.", "timeout", name)
-		case perDay(timeout) > f.input("allowed"):
-			return say("With {timeout}, hanging disks would cause about {n} needless elections a day.", "timeout", name, "n", format(perDay(timeout), ""))
+		case electionsPerDay(timeout) > f.input("allowed"):
+			return say("With {timeout}, hanging disks would cause about {n} needless elections a day.", "timeout", name, "n", format(electionsPerDay(timeout), ""))
 		case length(timeout) < 5*f.input("rtt"):
 			return say("{timeout} is less than five round trips. It works in these runs, but leaves no margin for a real network; Ongaro's dissertation advises five to ten.", "timeout", name)
 		}
@@ -122,20 +126,23 @@ func adviseTimeout(f findings) []string {
 		texts.Join(say("After a crash, the cluster then has no leader for a median of {median}; in 19 of 20 crashes for at most {slowest}.",
 			"median", crashes.medianText(), "slowest", format(slowest(best), "ms")), texts.Join(say("Why not shorter?"), why)),
 		say("How sure: each case had {runs} runs. With 95% confidence, that median is {interval}, and hanging disks cause at most {most} needless elections a day (measured: {n}).",
-			"runs", strconv.Itoa(len(crashes)), "interval", formatInterval(low, high, "ms"), "most", format(most*f.input("hangs"), ""), "n", format(perDay(best), "")),
+			"runs", strconv.Itoa(len(crashes)), "interval", formatInterval(low, high, "ms"), "most", format(most*f.input("hangs"), ""), "n", format(electionsPerDay(best), "")),
 	}
 }
 
 // adviseRegions says, for each number of regions on the second axis, which sizes on the first survive the loss of one.
 func adviseRegions(f findings) []string {
-	const commit, progress = 0, 1
+	const commit, progress = 0, 1 // the measures
 	answer := []string{say("None of these clusters survives the loss of its largest region.")}
 	chosen := false
 	for regions := range f.Axes[1].Values {
 		paragraph := ""
 		for nodes := range f.Axes[0].Values {
 			commits := f.sample(nodes, regions, commit)
-			args := []string{"nodes", f.name(0, nodes), "regions", f.name(1, regions), "median", commits.medianText(), "slowest", format(commits.percentile(95).value, "ms")}
+			args := []string{
+				"nodes", f.name(0, nodes), "regions", f.name(1, regions),
+				"median", commits.medianText(), "slowest", format(commits.percentile(95).value, "ms"),
+			}
 			if f.sample(nodes, regions, progress).shareAboveZero() < 1 {
 				paragraph = texts.Join(paragraph, say("{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), but stop when the largest region is lost.", args...))
 				continue
@@ -156,7 +163,7 @@ func adviseRegions(f findings) []string {
 // adviseMechanisms compares the last value of the first axis with its first, under each fault of the second axis.
 func adviseMechanisms(f findings) []string {
 	last := len(f.Axes[0].Values) - 1
-	answer := []string{""}
+	answer := []string{""} // the summary is filled in at the end
 	var better, worse int
 	for fault := range f.Axes[1].Values {
 		without, with := f.sample(0, fault, 0), f.sample(last, fault, 0)

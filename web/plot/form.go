@@ -7,7 +7,8 @@ import (
 	"parley/consensus/sweep"
 )
 
-// Form returns the fields of a sweep's inputs as HTML. The page sets their sliders, which go from 0 to 1000.
+// Form returns the fields of a sweep's inputs as HTML. Each input also has a slider from 0 to 1000, which the page keeps in step
+// with its field.
 func Form(s *sweep.Sweep) string {
 	var b strings.Builder
 	number := func(n sweep.Number) string { return consensus.FormatDecimal(n.Value, sweep.One) }

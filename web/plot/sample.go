@@ -1,5 +1,5 @@
 // Package plot shows the results of a sweep: as a picture in SVG, as a table, and as advice in words. The page, the
-// command line and the finished pictures of the site all use it. It says everything in the current language of package
+// command line and the finished pictures of the site all use it. All its texts are in the current language of package
 // texts.
 //
 // Where to look:
@@ -9,7 +9,7 @@
 //	kinds.go   the four kinds of plots
 //	scale.go   axes, and numbers as text
 //	table.go   the numbers of a picture as a table
-//	advice.go  the answers of the experiments for operators
+//	advice.go  advice for operators; form.go: the inputs and the advice as HTML
 package plot
 
 import (
@@ -29,6 +29,7 @@ type point struct {
 // sample has the values that a measure has in the finished runs of a cell, in ascending order.
 type sample []point
 
+// sampleOf returns the sample of a measure in a cell. It is empty if no run of the cell has finished.
 func sampleOf(r sweep.Results, cell, measure int) (s sample) {
 	for seed := 1; seed <= r.Seeds; seed++ {
 		run := r.RunOf(cell, seed)
@@ -40,6 +41,7 @@ func sampleOf(r sweep.Results, cell, measure int) (s sample) {
 	return s
 }
 
+// inUnits converts a fixed-point value of a sweep to its unit. sweep.Never becomes infinity.
 func inUnits(v int64) float64 {
 	if v == sweep.Never {
 		return math.Inf(1)
@@ -50,6 +52,7 @@ func inUnits(v int64) float64 {
 // percentile returns the run at a percentile. So each point of a plot is a run, and never a value between two.
 func (s sample) percentile(percent int) point { return s[sweep.Rank(len(s), percent)] }
 
+// mean returns the arithmetic mean. It is infinite if a run never ended.
 func (s sample) mean() (sum float64) {
 	for _, p := range s {
 		sum += p.value
@@ -80,16 +83,18 @@ func (s sample) meanInterval(unit string) (low, high float64) {
 		squares += (p.value - mean) * (p.value - mean)
 	}
 	margin := z * math.Sqrt(squares/max(n-1, 1)/n)
-	if high = mean + margin; unit == "%" {
+	high = mean + margin
+	if unit == "%" {
 		high = min(high, 100)
 	}
 	return max(mean-margin, 0), high
 }
 
-// shareInterval returns Wilson's 95% confidence interval for a share of n runs. It is also right for none and for all.
+// shareInterval returns Wilson's 95% confidence interval for a share of n runs. It also works for shares of 0 and 1.
 func shareInterval(share, n float64) (low, high float64) {
 	middle, margin := share+z*z/(2*n), z*math.Sqrt(share*(1-share)/n+z*z/(4*n*n))
-	if high = (middle + margin) / (1 + z*z/n); share == 0 {
+	high = (middle + margin) / (1 + z*z/n)
+	if share == 0 { // rounding would not give exactly 0
 		return 0, high
 	}
 	return (middle - margin) / (1 + z*z/n), high
@@ -100,4 +105,25 @@ func (s sample) medianInterval() (low, high float64) {
 	n := float64(len(s))
 	rank := max(int((n-z*math.Sqrt(n))/2)-1, 0)
 	return s[rank].value, s[len(s)-1-rank].value
+}
+
+// shareAboveZero returns the share of runs whose value is not 0.
+func (s sample) shareAboveZero() float64 {
+	count := 0.0
+	for _, p := range s {
+		if p.value != 0 {
+			count++
+		}
+	}
+	return count / float64(len(s))
+}
+
+// lastFinite returns the largest value that is not infinite, or 0.
+func (s sample) lastFinite() (v float64) {
+	for _, p := range s {
+		if !math.IsInf(p.value, 0) {
+			v = p.value
+		}
+	}
+	return v
 }

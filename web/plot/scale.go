@@ -32,7 +32,7 @@ func newScale(values []float64, log bool) scale {
 	}
 	var ticks []float64
 	step := math.Pow(10, math.Floor(math.Log10(high))-1)
-	for _, factor := range []float64{2, 2.5, 2, 2} { // 2, 5, 10, 20
+	for _, factor := range []float64{2, 2.5, 2, 2} { // the step grows to 2, 5, 10 or 20 times its size, until five steps are enough
 		if high/step > 5 {
 			step *= factor
 		}
@@ -43,6 +43,7 @@ func newScale(values []float64, log bool) scale {
 	return linearScale(ticks...)
 }
 
+// linearScale returns a scale from 0 to the last of its ticks.
 func linearScale(ticks ...float64) scale { return scale{ticks: ticks, high: ticks[len(ticks)-1]} }
 
 // newLogScale returns a scale whose ends are 1, 2 or 5 times a power of ten.
@@ -53,11 +54,12 @@ func newLogScale(low, high float64) scale {
 		if tick <= low {
 			ticks, powers = nil, nil
 		}
-		if ticks = append(ticks, tick); i%3 == 0 {
+		ticks = append(ticks, tick)
+		if i%3 == 0 {
 			powers = append(powers, tick)
 		}
 	}
-	return scale{true, ticks[0], ticks[len(ticks)-1], ticks, powers}
+	return scale{log: true, low: ticks[0], high: ticks[len(ticks)-1], ticks: ticks, powers: powers}
 }
 
 // ticksFor returns the ticks for an axis that has room for n of them.
@@ -71,7 +73,8 @@ func (s scale) ticksFor(n float64) []float64 {
 // place returns where a value is. Values beyond the ends are at the ends.
 func (s scale) place(v float64) float64 {
 	low, high := s.low, s.high
-	if v = min(max(v, low), high); s.log {
+	v = min(max(v, low), high)
+	if s.log {
 		return math.Log(v/low) / math.Log(high/low)
 	}
 	return (v - low) / (high - low)
@@ -82,7 +85,7 @@ func format(v float64, unit string) string {
 	switch {
 	case math.IsInf(v, 0):
 		return texts.Say("no end")
-	case unit == "ms" && v >= 999.5:
+	case unit == "ms" && v >= 999.5: // it would be rounded to 1000 ms
 		v, unit = v/1000, "\u00a0s"
 	case unit == "ms":
 		unit = "\u00a0ms"
@@ -93,7 +96,8 @@ func format(v float64, unit string) string {
 
 // formatSetting returns a value of a setting: a word in the reader's language, or a time with a space before its unit.
 func formatSetting(value string) string {
-	if number := strings.TrimRight(value, "mus"); number != value && number != "" && strings.Trim(number, "0123456789.") == "" {
+	number := strings.TrimRight(value, "mus") // without the unit s, ms or us
+	if number != value && number != "" && strings.Trim(number, "0123456789.") == "" {
 		return number + "\u00a0" + value[len(number):]
 	}
 	return texts.Say(value)
@@ -101,3 +105,8 @@ func formatSetting(value string) string {
 
 // say translates a text and fills in its placeholders.
 func say(english string, args ...string) string { return texts.Fill(texts.Say(english), args...) }
+
+// formatInterval returns "12 ms – 15 ms".
+func formatInterval(low, high float64, unit string) string {
+	return format(low, unit) + " – " + format(high, unit)
+}

@@ -9,7 +9,7 @@ import (
 	"parley/web/texts"
 )
 
-// colour is a colour on a light ground and on a dark one.
+// colour is a colour on a light background and on a dark one.
 type colour struct{ light, dark string }
 
 var (
@@ -24,9 +24,10 @@ var (
 	}
 )
 
+// hue returns the colour of a series.
 func hue(series int) colour { return hues[series%len(hues)] }
 
-// attributes sets currentColor. Programs that do not know light-dark use the light colour.
+// attributes returns the attributes that set currentColor. Programs that do not support light-dark use the light colour.
 func (c colour) attributes() string {
 	return ` color="` + c.light + `" style="color:light-dark(` + c.light + "," + c.dark + `)"`
 }
@@ -36,15 +37,16 @@ const (
 	margin     = 12
 	fontSize   = 13
 	lineHeight = 18
-	tickWidth  = 54 // of the values left of a plot; in an article, the button that starts a figure is there too
+	tickWidth  = 54 // the space for the values left of a plot; in an article, the start button is there too
 )
 
 // picture is an SVG that is being drawn from the top down.
 type picture struct {
 	strings.Builder
 	sweep.Results
-	width, y float64
-	hasNever bool // the key must explain that mark
+	width    float64
+	y        float64 // the top of the space that is still free
+	hasNever bool    // a mark for runs that never ended was drawn, so the key must explain it
 }
 
 // panel is one of the small plots of a picture.
@@ -63,9 +65,9 @@ func SVG(r sweep.Results, width int) string {
 	kind := kinds[r.Plot]
 	p.y += p.paragraph(margin, p.y, 0.88*(p.width-2*margin), say(r.Title), `font-weight="600"`) + 4 // bold letters are wider
 	if kind.legend >= 0 {
-		p.legend(r.Axes[kind.legend])
+		p.drawLegend(r.Axes[kind.legend])
 	}
-	p.panels(kind)
+	p.drawPanels(kind)
 	key := say(kind.key, "n", strconv.Itoa(p.seedsDone()))
 	if kind.legend >= 0 && p.hasPaper() {
 		key = texts.Join(key, say("◇ is the paper's value."))
@@ -81,6 +83,7 @@ func SVG(r sweep.Results, width int) string {
 		`/><g` + ink.attributes() + ">" + p.Builder.String() + "</g></svg>\n"
 }
 
+// hasPaper reports whether the paper has a value for any cell.
 func (p *picture) hasPaper() bool {
 	return slices.ContainsFunc(p.Cells, func(c sweep.Cell) bool { return len(c.Paper) > 0 })
 }
@@ -95,8 +98,8 @@ func (p *picture) seedsDone() (n int) {
 	return n
 }
 
-// legend names the colours of the values of an axis.
-func (p *picture) legend(axis sweep.Axis) {
+// drawLegend names the colours of the values of an axis.
+func (p *picture) drawLegend(axis sweep.Axis) {
 	if axis.Name == "" {
 		return
 	}
@@ -116,36 +119,36 @@ func (p *picture) legend(axis sweep.Axis) {
 	p.y += lineHeight + 6
 }
 
-// panels draws a panel for each measure, side by side where there is room.
-func (p *picture) panels(k kind) {
+// drawPanels draws a panel for each measure, side by side where there is room.
+func (p *picture) drawPanels(k kind) {
 	var all []panel
 	for m := range p.Measures {
 		for second := range p.Axes[1].Values {
-			if second == 0 || k.legend == 0 {
+			if second == 0 || k.legend == 0 { // if colours show the first axis, panels show the second
 				all = append(all, panel{measure: m, second: second})
 			}
 		}
 	}
 	columns := min(len(all), max(int(p.width/k.widthMin), 1))
-	if len(all) == 4 && columns == 3 {
+	if len(all) == 4 && columns == 3 { // two full rows look better
 		columns = 2
 	}
 	for row := range slices.Chunk(all, columns) {
 		top, bottom := p.y+4, p.y
-		for i, n := range row {
-			n.width = (p.width - margin) / float64(columns)
-			n.left, n.width = margin+float64(i)*n.width, n.width-margin
+		step := (p.width - margin) / float64(columns)
+		for i, pn := range row {
+			pn.left, pn.width = margin+float64(i)*step, step-margin
 			p.y = top
-			k.draw(p, n)
+			k.draw(p, pn)
 			bottom = max(bottom, p.y)
 		}
 		p.y = bottom + 10
 	}
 }
 
-// pointAttributes returns what makes a shape a point of the plot.
-func pointAttributes(says string, run, measure int) string {
-	return ` data-says="` + escape(says) + `" data-run="` + runID(run, measure) + `"`
+// pointAttributes returns the attributes that give a shape its tooltip and link it to a run.
+func pointAttributes(tooltip string, run, measure int) string {
+	return ` data-says="` + escape(tooltip) + `" data-run="` + runID(run, measure) + `"`
 }
 
 // cellName returns the values of a cell's settings in words, followed by a line end if there are any.
@@ -158,6 +161,7 @@ func cellName(r sweep.Results, cell int) (name string) {
 	return name
 }
 
+// text draws a text with its baseline at y.
 func (p *picture) text(x, y float64, text, attributes string) {
 	p.WriteString(`<text x="` + pixels(x) + `" y="` + pixels(y) + `" ` + attributes + ">" + escape(text) + "</text>")
 }
@@ -196,6 +200,7 @@ func (p *picture) group(c colour, draw func()) {
 	p.WriteString("</g>")
 }
 
+// coordinates formats the attribute points of a line or an area.
 func coordinates(points []float64) string {
 	words := make([]string, len(points))
 	for i, v := range points {
@@ -204,17 +209,20 @@ func coordinates(points []float64) string {
 	return strings.Join(words, " ")
 }
 
+// pixels formats a length with at most one decimal.
 func pixels(v float64) string { return strings.TrimSuffix(strconv.FormatFloat(v, 'f', 1, 64), ".0") }
 
+// escape makes a text safe in HTML and SVG, also inside an attribute.
 var escape = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\n", "&#10;").Replace
 
-// wide is the first of the characters that are as wide as they are high, such as the Chinese ones.
-const wide = 0x2e80
+// firstWideRune is the first of the characters that are as wide as they are high, such as the Chinese ones.
+const firstWideRune = 0x2e80
 
 // textWidth estimates the width of a text. The reader's font is not known, so it is generous.
 func textWidth(text string) (width float64) {
 	for _, r := range text {
-		if width += 0.56 * fontSize; r >= wide {
+		width += 0.56 * fontSize
+		if r >= firstWideRune {
 			width += 0.44 * fontSize
 		}
 	}
@@ -223,17 +231,17 @@ func textWidth(text string) (width float64) {
 
 // wrap breaks a text into lines, at spaces and before Chinese characters.
 func wrap(text string, width float64) (lines []string) {
+	if text == "" {
+		return nil
+	}
 	begin, lastBreak := 0, 0
 	for i, r := range text {
-		if r == ' ' || r >= 0x4e00 && r < 0xa000 {
+		if r == ' ' || r >= 0x4e00 && r < 0xa000 { // not before Chinese punctuation
 			lastBreak = i
 		}
 		if lastBreak > begin && textWidth(strings.TrimSpace(text[begin:i]+string(r))) > width {
 			lines, begin = append(lines, strings.TrimSpace(text[begin:lastBreak])), lastBreak
 		}
-	}
-	if text == "" {
-		return nil
 	}
 	return append(lines, strings.TrimSpace(text[begin:]))
 }

@@ -16,7 +16,7 @@ type Field struct {
 // Table returns the numbers of a measure: a row of headings, and a row for each cell.
 func Table(r sweep.Results, measure int) [][]Field {
 	rows, unit := make([][]Field, len(r.Cells)+1), r.Measures[measure].Unit
-	column := func(heading string, field func(cell int) Field) {
+	addColumn := func(heading string, field func(cell int) Field) {
 		rows[0] = append(rows[0], Field{say(heading), -1})
 		for c := range r.Cells {
 			rows[c+1] = append(rows[c+1], field(c))
@@ -26,36 +26,36 @@ func Table(r sweep.Results, measure int) [][]Field {
 	for c := range r.Cells {
 		samples[c], hasPaper = sampleOf(r, c, measure), hasPaper || len(paperValues(r, c, measure)) > 0
 	}
-	statistic := func(heading string, field func(sample) Field) {
-		column(heading, func(c int) Field {
+	addStatistic := func(heading string, field func(sample) Field) {
+		addColumn(heading, func(c int) Field {
 			if len(samples[c]) == 0 {
 				return Field{"–", -1}
 			}
 			return field(samples[c])
 		})
 	}
-	percentile := func(heading string, percent int) {
-		statistic(heading, func(s sample) Field {
+	addPercentile := func(heading string, percent int) {
+		addStatistic(heading, func(s sample) Field {
 			return Field{format(s.percentile(percent).value, unit), s.percentile(percent).run}
 		})
 	}
 	for i, axis := range r.Axes {
 		if axis.Name != "" {
-			column(axis.Label, func(c int) Field { return Field{formatSetting(r.Cells[c].Values[i]), -1} })
+			addColumn(axis.Label, func(c int) Field { return Field{formatSetting(r.Cells[c].Values[i]), -1} })
 		}
 	}
-	statistic("runs", func(s sample) Field { return Field{strconv.Itoa(len(s)), -1} })
-	percentile("min", 0)
-	percentile("median", 50)
-	percentile("95th percentile", 95)
-	percentile("max", 100)
-	statistic("mean", func(s sample) Field { return Field{format(s.mean(), unit), -1} })
-	statistic("95% interval of the mean", func(s sample) Field {
+	addStatistic("runs", func(s sample) Field { return Field{strconv.Itoa(len(s)), -1} })
+	addPercentile("min", 0)
+	addPercentile("median", 50)
+	addPercentile("95th percentile", 95)
+	addPercentile("max", 100)
+	addStatistic("mean", func(s sample) Field { return Field{format(s.mean(), unit), -1} })
+	addStatistic("95% interval of the mean", func(s sample) Field {
 		low, high := s.meanInterval(unit)
 		return Field{formatInterval(low, high, unit), -1}
 	})
 	if hasPaper {
-		column("In the paper", func(c int) Field {
+		addColumn("In the paper", func(c int) Field {
 			var values []string
 			for _, v := range paperValues(r, c, measure) {
 				values = append(values, say("{name}: {value}", "name", say(v.Statistic), "value", formatPaperValue(v)))
@@ -92,4 +92,5 @@ func HTML(r sweep.Results) string {
 	return b.String()
 }
 
+// runID returns the value of the attribute data-run: "17.0" for run 17 and measure 0.
 func runID(run, measure int) string { return strconv.Itoa(run) + "." + strconv.Itoa(measure) }

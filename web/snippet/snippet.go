@@ -1,4 +1,4 @@
-// Package snippet writes what an author puts into a page to show a run or a lesson as a figure.
+// Package snippet writes the HTML or Markdown with which an author embeds a run or a lesson as a figure.
 package snippet
 
 import "strings"
@@ -14,9 +14,9 @@ type Figure struct {
 	// Picture is the address of a picture of the figure, or "". If it has the parameter width=640, the same address
 	// with width=320 gives a picture for phones.
 	Picture       string
-	IframeAddress string      // of a page that shows only the figure
+	IframeAddress string      // the address of a page that shows only the figure
 	ID            string      // the id of the element, by which links control it; may be ""
-	Attributes    []Attribute // of the element, including height
+	Attributes    []Attribute // the attributes of the element, including height
 }
 
 // Attribute is an attribute of the element <parley-play>, and a parameter of the figure's address.
@@ -43,7 +43,10 @@ type Field struct {
 
 // Fields returns all fields of the look.
 func (l *Look) Fields() []Field {
-	return []Field{{"view", &l.View}, {"t", &l.T}, {"until", &l.Until}, {"mode", &l.Mode}, {"speed", &l.Speed}, {"loop", &l.Loop}, {"theme", &l.Theme}, {"lang", &l.Lang}}
+	return []Field{
+		{"view", &l.View}, {"t", &l.T}, {"until", &l.Until}, {"mode", &l.Mode},
+		{"speed", &l.Speed}, {"loop", &l.Loop}, {"theme", &l.Theme}, {"lang", &l.Lang},
+	}
 }
 
 // Attributes returns the fields that are not empty.
@@ -58,18 +61,34 @@ func (l *Look) Attributes() (all []Attribute) {
 
 // Snippet returns the text that embeds the figure. form is one of Forms.
 func (f *Figure) Snippet(form string) string {
-	narrow, wide := f.heights()
 	switch form {
 	case "markdown":
-		text := markdownEscaper.Replace(f.Title)
-		if f.Picture != "" {
-			text = "![" + text + "](" + f.Picture + ")"
-		}
-		return "[" + text + "](" + f.Address + ")"
+		return f.markdown()
 	case "iframe":
-		return `<iframe src="` + Escape(f.IframeAddress) + `" title="` + Escape(f.Title) + `" width="640" height="` + wide +
-			`" style="border:0;width:100%;height:` + Height(narrow, wide, "100vw") + `" loading="lazy"></iframe>`
+		return f.iframe()
 	}
+	return f.element()
+}
+
+// markdown returns a link to the figure, with its picture if it has one.
+func (f *Figure) markdown() string {
+	text := markdownEscaper.Replace(f.Title)
+	if f.Picture != "" {
+		text = "![" + text + "](" + f.Picture + ")"
+	}
+	return "[" + text + "](" + f.Address + ")"
+}
+
+// iframe returns an iframe, for sites that allow no scripts of others.
+func (f *Figure) iframe() string {
+	narrow, wide := f.heights()
+	return `<iframe src="` + Escape(f.IframeAddress) + `" title="` + Escape(f.Title) + `" width="640" height="` + wide +
+		`" style="border:0;width:100%;height:` + Height(narrow, wide, "100vw") + `" loading="lazy"></iframe>`
+}
+
+// element returns the element <parley-play> with its script. Without the script, the element shows a linked picture.
+func (f *Figure) element() string {
+	narrow, wide := f.heights()
 	picture, attributes := f.Picture, ""
 	if picture == "" {
 		picture = f.Site + "/poster.svg" // a generic picture of a cluster
@@ -92,7 +111,7 @@ func (f *Figure) Snippet(form string) string {
 <script async src="` + f.Site + `/embed.js"></script>`
 }
 
-// heights returns the two heights in the attribute height, see scene.Figure.
+// heights returns the heights of the narrow and the wide figure from the attribute height; see scene.Figure.Heights.
 func (f *Figure) heights() (narrow, wide string) {
 	for _, a := range f.Attributes {
 		if a.Name == "height" {

@@ -30,7 +30,8 @@ func Answer(english string) string {
 	return fillNumbered(current.texts[answerKey+best], values)
 }
 
-// match returns the values that make a format equal to a text.
+// match returns the values for the placeholders {1}, {2} and so on with which a format equals a text. ok is false if the
+// text does not fit the format.
 func match(format, text string) (values []string, ok bool) {
 	literal, format, _ := strings.Cut(format, "{1}")
 	text, ok = strings.CutPrefix(text, literal)

@@ -2,5 +2,6 @@
 
 package texts
 
-// File returns "": the page loads the texts of its language as a file (web/static/boot/texts.js).
+// File returns "". With the build tag texts_apart the program contains no texts, and the page downloads those of its
+// language (web/static/boot/texts.js).
 func File(string) string { return "" }

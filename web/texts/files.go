@@ -82,7 +82,9 @@ func Pack(own, english string) string {
 	add := func(file string) {
 		for line := range strings.Lines(file) {
 			key, text, ok := splitLine(strings.TrimSpace(line))
-			if !ok || has[key] || has[strings.TrimSuffix(key, ".1")+".n"] && !strings.HasSuffix(key, ".n") {
+			// A language without a singular has only the key with ".n". It must not get the English singular.
+			needlessSingular := has[strings.TrimSuffix(key, ".1")+".n"] && !strings.HasSuffix(key, ".n")
+			if !ok || has[key] || needlessSingular {
 				continue
 			}
 			has[key] = true

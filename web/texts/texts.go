@@ -30,6 +30,7 @@ var current = newCatalogue(English, File(English))
 // same time as other functions of this package.
 func Use(code, file string) { current = newCatalogue(code, file) }
 
+// newCatalogue returns the catalogue of a language. file is what File returns for it.
 func newCatalogue(code, file string) *catalogue {
 	texts, _ := parse(file)
 	c := &catalogue{code: code, texts: texts}
@@ -90,34 +91,29 @@ func Clauses(first string, others ...string) string {
 // Fill replaces the placeholders of a text: {node} becomes the value that follows "node" in args.
 // A placeholder without a value stays, and placeholders inside values are not replaced.
 func Fill(text string, args ...string) string {
-	if len(args) < 2 || strings.IndexByte(text, '{') < 0 {
+	if len(args) < 2 || !strings.Contains(text, "{") {
 		return text
 	}
 	var b []byte
 	for {
-		open := strings.IndexByte(text, '{')
-		if open < 0 {
-			break
+		before, rest, _ := strings.Cut(text, "{")
+		name, after, closed := strings.Cut(rest, "}")
+		if !closed {
+			return string(appendPart(b, text))
 		}
-		length := strings.IndexByte(text[open:], '}')
-		if length < 0 {
-			break
-		}
-		name := text[open+1 : open+length]
-		value, found := "", false
-		for i := 0; i+1 < len(args); i += 2 {
-			if args[i] == name {
-				value, found = args[i+1], true
-				break
-			}
-		}
-		if !found {
-			value = text[open : open+length+1]
-		}
-		b = appendPart(appendPart(b, text[:open]), value)
-		text = text[open+length+1:]
+		b = appendPart(appendPart(b, before), valueOf(name, args))
+		text = after
 	}
-	return string(appendPart(b, text))
+}
+
+// valueOf returns the value of a placeholder, or the placeholder itself if args has no value for it.
+func valueOf(name string, args []string) string {
+	for i := 0; i+1 < len(args); i += 2 {
+		if args[i] == name {
+			return args[i+1]
+		}
+	}
+	return "{" + name + "}"
 }
 
 // appendPart appends a part of a text. Chinese has spaces around names such as N1, but not between its own
@@ -151,7 +147,8 @@ func parse(file string) (texts map[string]string, bad []int) {
 			continue
 		}
 		key, text, ok := splitLine(line)
-		if _, twice := texts[key]; !ok || twice || key[0] != '"' && !isKey(key) {
+		_, twice := texts[key]
+		if !ok || twice || key[0] != '"' && !isKey(key) {
 			bad = append(bad, n)
 			continue
 		}
@@ -180,11 +177,6 @@ func separator(key string) string {
 
 // isKey reports whether a key is made of words in lower case, digits, hyphens and dots.
 func isKey(key string) bool {
-	for i := range len(key) {
-		c := key[i]
-		if !(c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '-' || c == '.') {
-			return false
-		}
-	}
-	return key != "" && key[0] != '.' && key[len(key)-1] != '.'
+	hasOtherCharacters := strings.Trim(key, "abcdefghijklmnopqrstuvwxyz0123456789-.") != ""
+	return key != "" && !hasOtherCharacters && key[0] != '.' && key[len(key)-1] != '.'
 }

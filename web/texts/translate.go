@@ -11,6 +11,7 @@ import (
 // language does not have stay English.
 func Say(english string) string { return current.say(english) }
 
+// say is Say in the language of the catalogue.
 func (c *catalogue) say(english string) string {
 	if t, ok := c.texts[shortKey(english)]; ok {
 		return t
@@ -24,13 +25,14 @@ func Sentence(p string) string { return current.sentence(p) }
 // Error translates the message of an error.
 func Error(err error) string { return Sentence(phrase.Of(err)) }
 
+// sentence is Sentence in the language of the catalogue.
 func (c *catalogue) sentence(p string) string {
 	format, values := phrase.Split(p)
 	for i := range values {
 		values[i] = c.sentence(values[i])
 	}
 	translated := c.say(format)
-	// The server gives the message of an error a capital letter and a full stop.
+	// The server gives the message of an error a capital letter and a full stop. Its translation is stored without them.
 	if message, ok := strings.CutSuffix(format, "."); ok && translated == format && message != "" {
 		if t, ok := c.texts[shortKey(strings.ToLower(message[:1])+message[1:])]; ok {
 			translated = t + c.texts["list.stop"]
@@ -42,11 +44,11 @@ func (c *catalogue) sentence(p string) string {
 	return phrase.English(p)
 }
 
-// growthMax is how many times as long as a phrase its translation may be. A translation may repeat a value, and a
-// stranger can nest phrases. Without a bound, the text would double at each depth.
+// growthMax is how many times as long as a phrase its translation may be. A translation may repeat a value, and
+// untrusted input can nest phrases. Without a bound, the text would double at each depth.
 const growthMax = 16
 
-// fillNumbered replaces {1}, {2} and so on by the values.
+// fillNumbered replaces {1}, {2} and so on with the values.
 func fillNumbered(text string, values []string) string {
 	var args []string
 	for i, value := range values {
