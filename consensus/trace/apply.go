@@ -40,12 +40,7 @@ func (s *State) Apply(e *Event) {
 			s.applyMachine(n, e)
 		}
 	case Served:
-		if i := int(e.ID) - 1; e.Sub != ServedRefused && i >= 0 && i <= len(s.Served) && i < ServedMax {
-			if i == len(s.Served) {
-				s.Served = append(s.Served, ServedWrite{})
-			}
-			s.Served[i] = ServedWrite{Client: e.Peer, Text: e.D, Lost: e.Sub == ServedLost}
-		}
+		s.applyServed(e)
 	default:
 		if n := s.Node(e.Node); n != nil {
 			n.apply(e, len(s.Nodes))
@@ -53,10 +48,10 @@ func (s *State) Apply(e *Event) {
 	}
 }
 
-// applyMachine applies the events of one node that need to know of the others.
+// applyMachine applies the events of one node that also need the state of the cluster.
 func (s *State) applyMachine(n *Node, e *Event) {
 	switch e.Kind {
-	case Boot: // the node notes its snapshot and its configuration again
+	case Boot: // The node will note its snapshot and its configuration again.
 		n.clearVolatile()
 		n.Up, n.Since = true, e.T
 		n.Starts++
@@ -69,7 +64,8 @@ func (s *State) applyMachine(n *Node, e *Event) {
 		s.Removed.Add(n.ID)
 	case Compact:
 		i := consensus.Index(e.A)
-		if i > LogMax || !slices.ContainsFunc(s.Nodes, func(other Node) bool { return i <= other.Last()+GapMax }) {
+		nearSomeLog := slices.ContainsFunc(s.Nodes, func(other Node) bool { return i <= other.Last()+GapMax })
+		if i > LogMax || !nearSomeLog {
 			return
 		}
 		if i > n.Last() {
@@ -79,6 +75,19 @@ func (s *State) applyMachine(n *Node, e *Event) {
 	}
 }
 
+// applyServed records a write that the service has accepted.
+func (s *State) applyServed(e *Event) {
+	i := int(e.ID) - 1
+	if e.Sub == ServedRefused || i < 0 || i > len(s.Served) || i >= ServedMax {
+		return
+	}
+	if i == len(s.Served) {
+		s.Served = append(s.Served, ServedWrite{})
+	}
+	s.Served[i] = ServedWrite{Client: e.Peer, Text: e.D, Lost: e.Sub == ServedLost}
+}
+
+// applyNetwork applies an event of a message.
 func (s *State) applyNetwork(e *Event) {
 	switch e.Kind {
 	case Send:
@@ -91,9 +100,9 @@ func (s *State) applyNetwork(e *Event) {
 		}
 	case Duplicate:
 		f := Flight{Sent: e.T, Flags: e.Flags, Kind: e.Sub, Term: e.Term}
-		if o := s.Flight(e.A); o != nil {
-			f = *o
-			f.StartPlace = o.Place(e.T)
+		if original := s.Flight(e.A); original != nil {
+			f = *original
+			f.StartPlace = original.Place(e.T)
 		}
 		f.ID, f.From, f.To, f.Copy = e.ID, e.Node, e.Peer, e.A
 		f.Start, f.Due = e.T, consensus.Time(Wide(e.B, e.C))
@@ -116,13 +125,13 @@ func (s *State) applyNetwork(e *Event) {
 		if !ok {
 			return
 		}
-		d := LostFlight{Flight: s.Messages[i], At: e.T, Cause: Cause(e.Rule)}
-		d.Where = d.Place(e.T)
+		lost := LostFlight{Flight: s.Messages[i], At: e.T, Cause: Cause(e.Rule)}
+		lost.Where = lost.Place(e.T)
 		s.Messages = slices.Delete(s.Messages, i, i+1)
 		if len(s.Lost) == LostMax {
 			s.Lost = slices.Delete(s.Lost, 0, 1)
 		}
-		s.Lost = append(s.Lost, d)
+		s.Lost = append(s.Lost, lost)
 	}
 }
 
@@ -147,6 +156,7 @@ func (s *State) addFlight(f Flight) {
 	s.Messages = slices.Insert(s.Messages, i, f)
 }
 
+// applyClient applies an event of a client's request.
 func (s *State) applyClient(e *Event) {
 	c := s.Client(e.Node)
 	if c == nil {
@@ -162,6 +172,7 @@ func (s *State) applyClient(e *Event) {
 	}
 }
 
+// applyWorld applies a change of the network or of a setting.
 func (s *State) applyWorld(e *Event) {
 	switch e.Kind {
 	case Cut:
@@ -184,7 +195,7 @@ func (s *State) applyWorld(e *Event) {
 	case Option:
 		s.Options = addTurn(s.Options, Turn{Which: e.Sub, Value: Wide(e.A, e.B)})
 	case Switch:
-		if e.Rule == 0 || e.Rule > 64 {
+		if e.Rule == 0 || e.Rule > 64 { // A RuleSet has 64 bits.
 			return
 		}
 		if e.Sub == 1 {
@@ -204,6 +215,7 @@ func addTurn(turns []Turn, t Turn) []Turn {
 	return append(turns, t)
 }
 
+// apply applies an event that changes only this node. nodes is the size of the cluster.
 func (n *Node) apply(e *Event, nodes int) {
 	switch e.Kind {
 	case TimerSet:
@@ -259,6 +271,7 @@ func (n *Node) apply(e *Event, nodes int) {
 	}
 }
 
+// applyLog applies an event about index A of the log.
 func (n *Node) applyLog(e *Event) {
 	i := consensus.Index(e.A)
 	if i > LogMax {
@@ -274,7 +287,7 @@ func (n *Node) applyLog(e *Event) {
 		}
 		old := n.At(i)
 		c := Cell{Term: e.Term, Client: e.Peer, Seq: e.B, Hash: e.C, Set: true, Chosen: old.Chosen, Promised: old.Promised}
-		if c != old { // a node that starts reports its whole log again; that must not copy it
+		if c != old { // A node that starts notes its whole log again. That must not copy a shared log.
 			*n.cell(i) = c
 		}
 	case Term:
@@ -297,10 +310,11 @@ func (n *Node) applyLog(e *Event) {
 	}
 }
 
-// cell returns the cell at index i for changes. The log grows if necessary.
+// cell returns the cell at index i for a change. It first copies the log if another State shares that cell, and extends
+// the log if it is too short.
 func (n *Node) cell(i consensus.Index) *Cell {
 	if int(i) <= n.shared {
-		n.Log = append(make([]Cell, 0, len(n.Log)+len(n.Log)/4+16), n.Log...)
+		n.Log = append(make([]Cell, 0, len(n.Log)+len(n.Log)/4+16), n.Log...) // with spare capacity for new entries
 		n.shared = 0
 	}
 	if missing := int(i) - len(n.Log); missing > 0 {

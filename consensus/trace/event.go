@@ -35,16 +35,19 @@ const (
 	// The network. ID is the send number of the message, from 1; Node is where it
 	// happened, Peer the other end, Sub the MessageKind, Flags the MessageFlags,
 	// Term the term of the message.
-	Send      // Node sent it to Peer; arrives at Wide(A,B), has C bytes; D is the low half of the Hash of its data; Rule has the consensus.Lie that made it
+	//
+	// A Send also has the size of the data in C, the low half of its Hash in D, and in Rule the consensus.Lie that
+	// produced the message.
+	Send      // Node sent it to Peer; it arrives at Wide(A,B)
 	Deliver   // Node received it from Peer
 	Loss      // it was lost on the way from Peer to Node; Rule has the Cause
 	Duplicate // a copy of message A, from Node to Peer; ID is the number of the copy, which arrives at Wide(B,C)
 	Delay     // the message from Node to Peer now arrives at Wide(A,B)
 
 	// Timers of a node; Sub is the TimerID.
-	TimerSet    // it will expire at Wide(A,B), after Wide(C,D)
-	TimerCancel //
-	TimerFire   //
+	TimerSet // it will expire at Wide(A,B), after Wide(C,D)
+	TimerCancel
+	TimerFire
 
 	// The disk of a node.
 	Write     // a write of A bytes began; it will be durable at Wide(B,C)
@@ -52,22 +55,22 @@ const (
 	WriteLost // a crash interrupted writes of A bytes; the first B of them are on the disk
 
 	// Notes of the engine; see consensus.NoteKind for the fields.
-	Rule     // rule Rule fired with outcome Sub
-	Role     //
-	Term     //
-	Vote     //
-	Tally    //
-	Leader   //
-	Entry    //
-	Truncate //
-	Commit   //
-	Chosen   //
-	Apply    //
-	Progress //
-	Compact  //
+	Rule // rule Rule fired with outcome Sub
+	Role
+	Term
+	Vote
+	Tally
+	Leader
+	Entry
+	Truncate
+	Commit
+	Chosen
+	Apply
+	Progress
+	Compact
 
 	// Clients. Node is the client, B the number of its request, D an index into Texts.
-	Invoke // the client has a new command, text D; of consensus.Clock: Peer proposes it
+	Invoke // the client has a new command, text D; if Node is consensus.Clock, node Peer proposes the command
 	Retry  // the client asks again, now Peer, after A attempts
 	Answer // Peer answered; text D is the result
 	Refuse // Peer refused with Status Sub and named A as the leader
@@ -79,7 +82,7 @@ const (
 	Crash     // Sub is CrashTrapped if an own engine has failed; then text D says how
 	Cut       // messages from Node to Peer are lost from now on
 	Heal      // messages from Node to Peer arrive again
-	Partition // one event for each group, in order: A-D have its NodeSet, low word first; Sub counts the groups from 0. Group 0 replaces the last partition, and an empty set ends it.
+	Partition // group Sub, from 0, is the NodeSet; group 0 replaces the last partition, and an empty set ends it
 	Clock     // Node's clock was set: offset Wide(A,B), drift C ppm (signed)
 	Dial      // dial Sub (scenario.Dial) is now Wide(A,B), on the link Node to Peer; both None: everywhere
 	Option    // option Sub (index into Protocol.Options) is now Wide(A,B)
@@ -90,8 +93,8 @@ const (
 	Violation // invariant Sub (index into Protocol.Invariants) is broken; Node, Peer, Term and A-D are the values in its sentence
 
 	// Pauses of clients and nodes.
-	Pause // Node does nothing until Wide(A,B), unless somebody wakes it; ID is the action
-	Wake  // Node goes on where it was; ID is the action, 0 if its pause is over
+	Pause // Node does nothing until Wide(A,B), unless an action wakes it; ID is the action
+	Wake  // Node continues; ID is the action, or 0 if the pause has ended by itself
 
 	// Served says that consensus.Service, which is Node, accepted or refused a write of client Peer.
 	// Sub is a ServedHow, and ID the number of the resource, from 1. A is the fencing token of the write, and C the
@@ -149,12 +152,12 @@ type ServedHow = uint8
 
 // What a service does with a write.
 const (
-	ServedWell    ServedHow = iota // it took the write
-	ServedLost                     // it took the write, although another client has got the right to write since: exclusion is lost
+	ServedWell    ServedHow = iota // it accepted the write
+	ServedLost                     // it accepted the write although another client has the right to write by now, so exclusion is lost
 	ServedRefused                  // the fencing token is too old
 )
 
-// Event is one thing that happened.
+// Event is one thing that happened. The comments of the kinds say what the fields mean.
 type Event struct {
 	T          consensus.Time
 	Term       consensus.Term

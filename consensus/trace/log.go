@@ -1,12 +1,15 @@
 package trace
 
-import "strconv"
+import (
+	"slices"
+	"strconv"
+)
 
 // Log is an append-only list of events, with the texts that they refer to. The events are in chunks
 // of fixed size, so a growing log never moves them. The zero value is an empty log.
 type Log struct {
 	chunks []*[chunkLen]Event
-	n      int
+	n      int // the number of events
 	texts  []string
 }
 
@@ -36,7 +39,7 @@ func (l *Log) At(i int) *Event {
 }
 
 // Texts returns the texts by number. The slice must not be changed.
-func (l *Log) Texts() []string { return l.texts[:len(l.texts):len(l.texts)] }
+func (l *Log) Texts() []string { return slices.Clip(l.texts) }
 
 // Text returns the text with that number, or "".
 func (l *Log) Text(i uint32) string {

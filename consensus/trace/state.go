@@ -32,7 +32,7 @@ type State struct {
 	Cuts     [consensus.NodesMax + 1]consensus.NodeSet // Cuts[from] has the nodes that from cannot reach
 	Groups   []consensus.NodeSet                       // the partition; empty if there is none
 	Off      consensus.RuleSet
-	Dials    []Turn            // changed dials, in the order of their first change
+	Dials    []Turn            // changed dials, in the order of their last change
 	Options  []Turn            // changed options; Which is the index into Protocol.Options
 	Served   []ServedWrite     // what the service outside the cluster holds: the last write to each resource
 	Violated int               // number of Violation events so far
@@ -47,30 +47,30 @@ type State struct {
 type Node struct {
 	ID      consensus.NodeID
 	Up      bool
-	Role    uint8
+	Role    uint8 // an index into Protocol.Roles
 	Term    consensus.Term
 	TermFor consensus.Index // the slot that Term was promised for (Paxos); 0: all slots
 	Vote    consensus.NodeID
 	Leader  consensus.NodeID
-	Tally   consensus.NodeSet
+	Tally   consensus.NodeSet // the nodes that have voted for it, or have promised or accepted its ballot
 	Commit  consensus.Index
 	Applied consensus.Index
 	Base    consensus.Index // entries up to here are in a snapshot
 	Log     []Cell          // Log[i] is index i+1; read-only outside this package
 	Chosen  consensus.Index // the highest index known as chosen (Paxos), see Cell.Chosen
 	Timers  [consensus.TimersMax]Timer
-	Peers   []Peer // a leader's next and match, by NodeID-1; empty for others
-	Writing bool
+	Peers   []Peer         // a leader's next and match, by NodeID-1; empty for others
+	Writing bool           // a write is not durable yet
 	Durable consensus.Time // when the write will be durable
 	Size    uint32         // bytes of the current write
 	Since   consensus.Time // when it started, or when it crashed
 	Starts  int            // how often it started
 	Offset  consensus.Time // its clock's offset
 	Drift   int32          // its clock's drift in parts per million
-	Pause   Timer          // runs while its process stands still
+	Pause   Timer          // runs while the node is paused
 
 	Members      consensus.Membership // the configuration that is in force at this node
-	MembersIndex consensus.Index      // of the entry or snapshot that holds it; 0: the cluster began with it
+	MembersIndex consensus.Index      // the index of the entry or snapshot that holds it; 0: the cluster began with it
 
 	Lies *consensus.Lies // how it lies now; nil: it does not
 	Lied bool            // it was made a liar at some time
@@ -130,15 +130,15 @@ type ClientState struct {
 	Asked    consensus.NodeID
 	Command  uint32         // number of its text
 	Since    consensus.Time // when the command began
-	Attempts uint32         // number of attempts
+	Attempts uint32         // the number of attempts before the current one
 	Pause    Timer          // runs while it is paused
 }
 
-// ServedWrite is a write that the service outside the cluster has taken.
+// ServedWrite is a write that the service outside the cluster has accepted.
 type ServedWrite struct {
 	Client consensus.NodeID
-	Text   uint32
-	Lost   bool // another client had got the right to write before; see ServedLost
+	Text   uint32 // the number of the text of the write
+	Lost   bool   // another client had got the right to write before; see ServedLost
 }
 
 // Flight is a message in flight. It moves from StartPlace at time Start to its receiver at time
@@ -146,14 +146,14 @@ type ServedWrite struct {
 type Flight struct {
 	ID         uint32
 	From, To   consensus.NodeID
-	Kind       uint8
+	Kind       uint8 // a consensus.MessageKind
 	Flags      consensus.MessageFlags
-	Lie        consensus.Lie // that made it
+	Lie        consensus.Lie // the lie that produced the message, or Honest
 	Term       consensus.Term
 	Sent       consensus.Time // when it left
 	Start, Due consensus.Time
 	StartPlace uint16 // place at Start, in parts of Whole
-	Size       uint32
+	Size       uint32 // the size of its data in bytes
 	Copy       uint32 // the message that this is a copy of; 0: this is an original
 }
 
@@ -173,9 +173,9 @@ func (f *Flight) Place(t consensus.Time) uint16 {
 // Whole is the unit of Place and Left: the whole way, or the whole span.
 const Whole = 65535
 
-// fraction returns part/all in parts of Whole, rounded. 0 < part < all must be true.
+// fraction returns part/all in parts of Whole, rounded. It requires 0 < part < all.
 func fraction(part, all consensus.Duration) uint16 {
-	for all > 1<<46 { // the product has to fit
+	for all > 1<<46 { // The product below must fit into 64 bits.
 		part, all = part>>1, all>>1
 	}
 	return uint16((part*Whole + all/2) / all)
@@ -189,16 +189,16 @@ type LostFlight struct {
 	Where uint16 // its place when it was lost, in parts of Whole
 }
 
-// Turn is a dial or an option that was changed during the run: on the link From to To, for the node From
-// (To is None), or everywhere (both are None). Where turns overlap, the later one counts.
+// Turn is a change of a dial or an option during the run. It applies to the link from From to To, to the node From (To
+// is None), or everywhere (both are None). Where turns overlap, the later one counts.
 type Turn struct {
-	Which    uint8
+	Which    uint8 // a scenario.Dial, or an index into Protocol.Options
 	From, To consensus.NodeID
 	Value    int64
 }
 
-// Covers reports whether the turn is for a link, a node or the whole run, named as in a Turn. A turn for a node
-// covers its links with other nodes.
+// Covers reports whether the turn applies to a link, a node or the whole run. from and to name it like the fields of a
+// Turn. A turn for a node also covers the links between that node and other nodes.
 func (t Turn) Covers(from, to consensus.NodeID) bool {
 	if t.To == consensus.None && from.IsNode() && to.IsNode() && (t.From == from || t.From == to) {
 		return true
@@ -264,13 +264,9 @@ func (s *State) Partitioned(a, b consensus.NodeID) bool {
 	return len(s.Groups) > 0 && a.IsNode() && b.IsNode() && s.group(a) != s.group(b)
 }
 
+// group returns the index of a node's group in the partition, or -1 if it is in none.
 func (s *State) group(id consensus.NodeID) int {
-	for i := range s.Groups {
-		if s.Groups[i].Has(id) {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(s.Groups, func(g consensus.NodeSet) bool { return g.Has(id) })
 }
 
 // Clone returns an independent copy. The copies share their logs until one of them changes a shared
@@ -284,7 +280,7 @@ func (s *State) Clone() *State {
 // SizeBeside estimates how many bytes s takes in addition to an earlier clone of the same run. It counts what can be
 // large: the messages, and the logs that the two do not share.
 func (s *State) SizeBeside(earlier *State) int {
-	const flightSize, cellSize = 56, 20
+	const flightSize, cellSize = 56, 20 // the sizes of a Flight and a Cell in bytes
 	size := len(s.Messages) * flightSize
 	for i := range s.Nodes {
 		log, other := s.Nodes[i].Log, earlier.Node(s.Nodes[i].ID)
@@ -317,6 +313,6 @@ func (s *State) Restore(from *State) {
 		*m = *n
 		m.Peers = append(peers, n.Peers...)
 		n.shared = max(n.shared, len(n.Log))
-		m.Log, m.shared = n.Log[:len(n.Log):len(n.Log)], len(n.Log)
+		m.Log, m.shared = slices.Clip(n.Log), len(n.Log)
 	}
 }

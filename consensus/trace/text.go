@@ -16,9 +16,10 @@ import (
 type Printer struct {
 	Protocol *consensus.Protocol
 	Texts    []string
-	// Command returns the command of a client's request, or "" if it is not known. Then lines have the request's number.
+	// Command returns the command of a client's request, or "" if it is not known. Without a command, a line has the
+	// number of the request. It may be nil.
 	Command func(client consensus.NodeID, seq uint32) string
-	// Dial returns the name and value of a dial: "loss", "20%".
+	// Dial returns the name and value of a dial: "loss", "20%". It may be nil.
 	Dial func(dial uint8, value int64) (name, text string)
 }
 
@@ -39,7 +40,10 @@ func (p Printer) Append(b []byte, e *Event) []byte {
 	if e.Node != consensus.None {
 		where = e.Node.String()
 	}
-	line := column(column(column(seconds(e.T), 14)+where, 20)+e.Kind.String(), 34) + strings.TrimLeft(p.describe(e), " ")
+	const whereColumn, kindColumn, whatColumn = 14, 20, 34
+	line := padRight(seconds(e.T), whereColumn) + where
+	line = padRight(line, kindColumn) + e.Kind.String()
+	line = padRight(line, whatColumn) + strings.TrimLeft(p.describe(e), " ")
 	return append(b, strings.TrimRight(line, " ")...)
 }
 
@@ -49,26 +53,29 @@ func (p *Printer) describe(e *Event) string {
 	case Send, Deliver, Loss, Duplicate, Delay, Lie:
 		return p.message(e) + describeDelivery(e)
 	case TimerSet:
-		return p.timer(e.Sub) + ": expires " + moment(e.A, e.B) + ", after " + consensus.Duration(Wide(e.C, e.D)).String()
+		return p.timer(e.Sub) + ": expires " + wideSeconds(e.A, e.B) + ", after " + consensus.Duration(Wide(e.C, e.D)).String()
 	case TimerCancel, TimerFire:
 		return p.timer(e.Sub)
 	case Write:
-		return number(e.A) + " bytes, durable " + moment(e.B, e.C)
+		return number(e.A) + " bytes, durable " + wideSeconds(e.B, e.C)
 	case Sync:
 		return number(e.A) + " bytes"
 	case WriteLost:
 		return number(e.A) + " bytes, of which " + number(e.B) + " survived"
 	case Invoke, Retry, Answer, Refuse, GiveUp:
-		// Rules name a request by its number, so its first line has both.
+		// The sentences of rules name a request by its number. So the line of an Invoke has both the number and the
+		// command.
 		if command := p.command(e.Node, e.B); command != "" && e.Kind != Invoke {
 			return strconv.Quote(command) + p.describeRequest(e)
 		}
 		return "request " + number(e.B) + p.describeRequest(e)
 	case Served:
 		return p.request(e.Peer, e.B) + ": " + p.text(e.D) +
-			when(e.Sub == ServedLost, ", without exclusion") + when(e.Sub == ServedRefused, ", refused")
+			textIf(e.Sub == ServedLost, ", without exclusion") + textIf(e.Sub == ServedRefused, ", refused")
 	case Boot, Crash, Cut, Heal, Partition, Clock, Dial, Option, Switch, Refused, Pause, Wake, Wipe, Added, Removed, Operate, Liar:
-		return p.describeAction(e) + when(e.ID != 0, " (action "+number(e.ID)+")")
+		return p.describeAction(e) + textIf(e.ID != 0, " (action "+number(e.ID)+")")
+	case Remark:
+		return p.text(e.D)
 	case Rule:
 		if sentence := e.Sentence(p.Protocol); sentence != "" {
 			return p.rule(e.Rule) + ": " + sentence
@@ -88,15 +95,15 @@ func describeDelivery(e *Event) string {
 	to, from := " to "+e.Peer.String(), " from "+e.Peer.String()
 	switch e.Kind {
 	case Send:
-		return to + ", " + number(e.C) + " bytes, arrives " + moment(e.A, e.B) + when(e.Rule != 0, ", a lie: "+consensus.Lie(e.Rule).String())
+		return to + ", " + number(e.C) + " bytes, arrives " + wideSeconds(e.A, e.B) + textIf(e.Rule != 0, ", a lie: "+consensus.Lie(e.Rule).String())
 	case Loss:
 		return from + ": " + Cause(e.Rule).Description()
 	case Duplicate:
-		return to + ", a copy of #" + number(e.A) + ", arrives " + moment(e.B, e.C)
+		return to + ", a copy of #" + number(e.A) + ", arrives " + wideSeconds(e.B, e.C)
 	case Lie:
 		return to + ", the opposite of what the rules say"
 	case Delay:
-		return to + ", now arrives " + moment(e.A, e.B)
+		return to + ", now arrives " + wideSeconds(e.A, e.B)
 	}
 	return from
 }
@@ -111,24 +118,16 @@ func (p *Printer) describeNote(e *Event) string {
 		}
 		return number(e.Sub)
 	case Term:
-		return p.Protocol.TermText(e.Term) + when(e.A != 0, ", "+index)
+		return p.Protocol.TermText(e.Term) + textIf(e.A != 0, ", "+index)
 	case Vote:
 		return e.Peer.String() + " in " + p.term(e.Term)
 	case Tally:
-		return members(e.NodeSet())
+		return nodeList(e.NodeSet())
 	case Leader:
 		return e.Peer.String()
 	case Entry, Apply:
-		request := "no-op"
-		if e.Peer != consensus.None {
-			request = p.request(e.Peer, e.B)
-		} else if e.B == consensus.SeqRed {
-			request = consensus.Red
-		} else if e.B != consensus.SeqNoOp {
-			request = when(e.B == consensus.SeqJoint, "joint ") + "configuration"
-		}
-		return index + ", " + p.term(e.Term) + ", " + request +
-			when(e.Sub == 1 && e.Kind == Apply, ", repeated") + when(e.Sub == 1 && e.Kind == Entry, ", learned")
+		return index + ", " + p.term(e.Term) + ", " + p.describeEntry(e) +
+			textIf(e.Sub == 1 && e.Kind == Apply, ", repeated") + textIf(e.Sub == 1 && e.Kind == Entry, ", learned")
 	case Truncate:
 		return "from " + index
 	case Commit, Compact:
@@ -136,11 +135,24 @@ func (p *Printer) describeNote(e *Event) string {
 	case Chosen:
 		return index
 	case Members:
-		return consensus.MembershipSets[int(e.Sub)%len(consensus.MembershipSets)] + " " + cmp.Or(members(e.NodeSet()), "none")
+		return consensus.MembershipSets[int(e.Sub)%len(consensus.MembershipSets)] + " " + cmp.Or(nodeList(e.NodeSet()), "none")
 	case Progress:
 		return e.Peer.String() + " next " + number(e.A) + ", match " + number(e.B)
 	}
 	return ""
+}
+
+// describeEntry says what the entry of an Entry or Apply event holds.
+func (p *Printer) describeEntry(e *Event) string {
+	switch {
+	case e.Peer != consensus.None:
+		return p.request(e.Peer, e.B)
+	case e.B == consensus.SeqRed:
+		return consensus.Red
+	case e.B == consensus.SeqNoOp:
+		return "no-op"
+	}
+	return textIf(e.B == consensus.SeqJoint, "joint ") + "configuration"
 }
 
 // command returns the command of a request, or "" if it is not known.
@@ -167,9 +179,9 @@ func (p *Printer) describeRequest(e *Event) string {
 	case Answer:
 		return " by " + e.Peer.String() + ": " + p.text(e.D)
 	case Refuse:
-		return " by " + e.Peer.String() + ": " + consensus.Status(e.Sub).String() + when(e.A != 0, ", try "+consensus.NodeID(e.A).String())
+		return " by " + e.Peer.String() + ": " + consensus.Status(e.Sub).String() + textIf(e.A != 0, ", try "+consensus.NodeID(e.A).String())
 	case GiveUp:
-		return " after " + number(e.A) + " attempt" + when(e.A != 1, "s")
+		return " after " + number(e.A) + " attempt" + textIf(e.A != 1, "s")
 	}
 	return ": " + p.text(e.D)
 }
@@ -184,16 +196,16 @@ func (p *Printer) describeAction(e *Event) string {
 		}
 		return "from " + number(e.A) + " bytes on disk"
 	case Crash:
-		return when(e.Sub == CrashTrapped, "by an error of its engine: "+p.text(e.D))
+		return textIf(e.Sub == CrashTrapped, "by an error of its engine: "+p.text(e.D))
 	case Liar:
-		return consensus.Lie(e.Sub).String() + when(e.NodeSet().Len() > 0, " to "+members(e.NodeSet()))
+		return consensus.Lie(e.Sub).String() + textIf(e.NodeSet().Len() > 0, " to "+nodeList(e.NodeSet()))
 	case Cut, Heal:
 		return "link to " + e.Peer.String()
 	case Partition:
 		if e.NodeSet().Len() == 0 {
 			return "ends"
 		}
-		return "group " + number(int64(e.Sub)+1) + ": " + members(e.NodeSet())
+		return "group " + number(int64(e.Sub)+1) + ": " + nodeList(e.NodeSet())
 	case Clock:
 		return "offset " + consensus.Duration(value).String() + ", drift " + number(int32(e.C)) + "ppm"
 	case Dial:
@@ -201,15 +213,15 @@ func (p *Printer) describeAction(e *Event) string {
 		if p.Dial != nil {
 			name, text = p.Dial(e.Sub, value)
 		}
-		return name + when(e.Peer != consensus.None, " "+e.Node.String()+" > "+e.Peer.String()) + " " + text
+		return name + textIf(e.Peer != consensus.None, " "+e.Node.String()+" > "+e.Peer.String()) + " " + text
 	case Option:
 		return p.option(e.Sub, value)
 	case Switch:
-		return p.rule(e.Rule) + when(e.Sub == 1, " off") + when(e.Sub != 1, " on")
-	case Refused, Operate, Remark:
+		return p.rule(e.Rule) + textIf(e.Sub == 1, " off") + textIf(e.Sub != 1, " on")
+	case Refused, Operate:
 		return p.text(e.D)
 	case Pause:
-		return "until " + moment(e.A, e.B)
+		return "until " + wideSeconds(e.A, e.B)
 	}
 	return ""
 }
@@ -217,13 +229,14 @@ func (p *Printer) describeAction(e *Event) string {
 // message returns the send number, the kind and the term of a message.
 func (p *Printer) message(e *Event) string {
 	name := "kind " + number(e.Sub)
-	for _, m := range append([]consensus.MessageInfo{{Kind: consensus.KindRequest, Name: "Request"}, {Kind: consensus.KindReply, Name: "Reply"}}, p.Protocol.Messages...) {
+	ofClients := []consensus.MessageInfo{{Kind: consensus.KindRequest, Name: "Request"}, {Kind: consensus.KindReply, Name: "Reply"}}
+	for _, m := range append(ofClients, p.Protocol.Messages...) {
 		if uint8(m.Kind) == e.Sub {
 			name = m.Name
 		}
 	}
-	return "#" + number(e.ID) + " " + name + when(e.Flags&consensus.FlagYes != 0, "+") + when(e.Flags&consensus.FlagNo != 0, "-") +
-		when(e.Term != 0, " "+p.term(e.Term))
+	return "#" + number(e.ID) + " " + name + textIf(e.Flags&consensus.FlagYes != 0, "+") + textIf(e.Flags&consensus.FlagNo != 0, "-") +
+		textIf(e.Term != 0, " "+p.term(e.Term))
 }
 
 func (p *Printer) option(i uint8, value int64) string {
@@ -272,8 +285,8 @@ func printable(s string) string {
 	return s
 }
 
-// when returns the text if the condition is true, otherwise "".
-func when(condition bool, text string) string {
+// textIf returns the text if the condition is true, otherwise "".
+func textIf(condition bool, text string) string {
 	if condition {
 		return text
 	}
@@ -284,17 +297,19 @@ func number[T ~uint8 | ~uint16 | ~uint32 | ~int32 | ~int64](n T) string {
 	return strconv.FormatInt(int64(n), 10)
 }
 
-func members(s consensus.NodeSet) string {
-	return when(s.Len() > 0, strings.ReplaceAll(s.String(), ",", ""))
+// nodeList returns the names of nodes with spaces between them, or "" for an empty set.
+func nodeList(s consensus.NodeSet) string {
+	return textIf(s.Len() > 0, strings.ReplaceAll(s.String(), ",", ""))
 }
 
-func moment(lo, hi uint32) string { return seconds(consensus.Time(Wide(lo, hi))) }
+// wideSeconds formats a time that an event holds in two halves.
+func wideSeconds(lo, hi uint32) string { return seconds(consensus.Time(Wide(lo, hi))) }
 
 // seconds returns a time with nine decimals, so that times are aligned.
 func seconds(t consensus.Time) string {
 	size, second := consensus.Magnitude(int64(t)), uint64(consensus.Second)
-	return when(t < 0, "-") + strconv.FormatUint(size/second, 10) + "." + strconv.FormatUint(second+size%second, 10)[1:] + "s"
+	return textIf(t < 0, "-") + strconv.FormatUint(size/second, 10) + "." + strconv.FormatUint(second+size%second, 10)[1:] + "s"
 }
 
-// column adds spaces up to a width, and at least one.
-func column(s string, width int) string { return s + strings.Repeat(" ", max(1, width-len(s))) }
+// padRight adds spaces up to a width, and at least one.
+func padRight(s string, width int) string { return s + strings.Repeat(" ", max(1, width-len(s))) }

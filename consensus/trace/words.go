@@ -38,7 +38,7 @@ func KindNamed(name string) (Kind, bool) {
 }
 
 // causeWords has the name of each cause, and the end of a sentence that begins with "the message was lost:".
-var causeWords = [...]struct{ name, says string }{
+var causeWords = [...]struct{ name, description string }{
 	CauseLoss:      {"loss", "the network lost it"},
 	CauseCut:       {"cut", "the link is cut"},
 	CausePartition: {"partition", "a partition stands between"},
@@ -61,5 +61,5 @@ func (c Cause) Description() string {
 	if c == 0 || int(c) >= len(causeWords) {
 		return "the cause is unknown"
 	}
-	return causeWords[c].says
+	return causeWords[c].description
 }
