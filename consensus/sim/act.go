@@ -11,9 +11,12 @@ import (
 	"parley/consensus/trace"
 )
 
-// Act does an action now and records it; Action.At is ignored. First it does all remaining steps
-// of this moment, with the World's Host; a caller who uses Next has to take them before. If the
-// action is impossible, Act returns a sentence that says why, and nothing changes.
+// performer carries out a prepared action. cause is the number of that action, from 1.
+type performer func(cause uint32)
+
+// Act does an action now and records it. It ignores Action.At. First it does all remaining steps of this moment with
+// the World's Host, so a caller that uses Next must take those steps before. If the action is impossible, the error
+// says why, and nothing changes.
 func (w *World) Act(a scenario.Action) error {
 	if w.busy {
 		panic("sim: Act between Next and Complete")
@@ -27,17 +30,16 @@ func (w *World) Act(a scenario.Action) error {
 		return phrase.Errorf("a run has at most {1} actions", scenario.ActionsMax)
 	}
 	a.At = w.now
-	act, err := w.prepare(&a)
+	perform, err := w.prepare(&a)
 	if err != nil {
 		return err
 	}
-	if later := w.plan[w.done:]; len(later) > 0 {
-		w.plan = append(append(w.plan[:w.done:w.done], a), later...)
-	} else {
-		w.plan = append(w.plan, a)
+	if w.done < len(w.plan) {
+		w.plan = slices.Clip(w.plan) // Clones share the plan, so Insert must copy it.
 	}
+	w.plan = slices.Insert(w.plan, w.done, a)
 	w.done++
-	act(uint32(w.done))
+	perform(uint32(w.done))
 	return nil
 }
 
@@ -54,34 +56,28 @@ func (w *World) Schedule(actions []scenario.Action) error {
 	}
 	for i := range actions {
 		if actions[i].At < last {
-			return phrase.Errorf("action {1} at {2} comes after a later one", len(w.plan)+i+1, moment(actions[i].At))
+			return phrase.Errorf("action {1} at {2} comes after a later one", len(w.plan)+i+1, formatTime(actions[i].At))
 		}
 		last = actions[i].At
 	}
-	w.plan = append(w.plan[:len(w.plan):len(w.plan)], actions...)
+	w.plan = append(slices.Clip(w.plan), actions...)
 	return nil
-}
-
-// doNextAction does the next recorded action.
-func (w *World) doNextAction() {
-	w.done++
-	w.doAction(uint32(w.done))
 }
 
 // doAction does the recorded action with that number, from 1. If it is impossible, the trace says why.
 func (w *World) doAction(number uint32) {
 	a := &w.plan[number-1]
-	act, err := w.prepare(a)
+	perform, err := w.prepare(a)
 	if err != nil {
 		w.emit(trace.Event{Kind: trace.Refused, Node: a.Node, Peer: a.Peer, ID: number, D: w.addText([]byte(phrase.Of(err)))})
 		return
 	}
-	act(number)
+	perform(number)
 }
 
-// prepare checks whether an action is possible now. It returns a function that does the
-// action, given its number.
-func (w *World) prepare(a *scenario.Action) (func(cause uint32), error) {
+// prepare returns the function that carries out an action, or an error if the action is impossible now. It changes
+// nothing.
+func (w *World) prepare(a *scenario.Action) (performer, error) {
 	if err := a.Validate(w.PresentSetup()); err != nil {
 		return nil, err
 	}
@@ -99,11 +95,11 @@ func (w *World) prepare(a *scenario.Action) (func(cause uint32), error) {
 		if a.Node.IsNode() {
 			return w.prepareNodePause(a)
 		}
-		return w.preparePause(a)
+		return w.prepareClientPause(a)
 	case scenario.Wipe, scenario.Remove:
-		return w.prepareMachine(a)
+		return w.prepareWipeOrRemove(a)
 	case scenario.Add:
-		return func(cause uint32) { w.addMachine(cause) }, w.PresentSetup().CheckNewNode(a.Node)
+		return w.addMachine, w.PresentSetup().CheckNewNode(a.Node)
 	case scenario.Operate:
 		return w.prepareOperations(a)
 	case scenario.Cut, scenario.Heal:
@@ -123,8 +119,8 @@ func (w *World) prepare(a *scenario.Action) (func(cause uint32), error) {
 	return w.prepareSwitch(a)
 }
 
-// prepareNode prepares actions on one node.
-func (w *World) prepareNode(a *scenario.Action) (func(uint32), error) {
+// prepareNode prepares a Crash, Restart, SetClock or Timeout.
+func (w *World) prepareNode(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
 	name := a.Node.String()
 	switch {
@@ -141,19 +137,25 @@ func (w *World) prepareNode(a *scenario.Action) (func(uint32), error) {
 	case a.Kind == scenario.SetClock:
 		return func(cause uint32) { w.setClock(n, a, cause) }, nil
 	}
-	what := "the " + w.protocol.Timers[a.Timer].Name + " of " + name
-	switch t := &n.timers[a.Timer]; {
+	return w.prepareTimeout(n, a.Timer)
+}
+
+// prepareTimeout prepares to let a running timer expire early.
+func (w *World) prepareTimeout(n *node, id consensus.TimerID) (performer, error) {
+	name := n.id.String()
+	what := "the " + w.protocol.Timers[id].Name + " of " + name
+	switch t := &n.timers[id]; {
 	case !n.up:
 		return nil, phrase.Errorf("{1} is down", name)
 	case t.at == never:
-		return nil, phrase.Errorf("{1} is not running at {2}", what, moment(w.now))
+		return nil, phrase.Errorf("{1} is not running at {2}", what, formatTime(w.now))
 	case n.wakeKey != 0:
 		return nil, phrase.Errorf("{1} is paused", name)
 	case t.pending:
 		return nil, phrase.Errorf("{1} has already expired; {2} handles it when its disk is ready", what, name)
 	}
-	// The engine takes its step later, in its turn: an action never needs an engine.
-	return func(cause uint32) { w.queueTimer(n, a.Timer, cause) }, nil
+	// The timer goes into the inbox, and the engine handles it in a later step. So an action never needs an engine.
+	return func(cause uint32) { w.queueTimer(n, id, cause) }, nil
 }
 
 // crash stops a node. Everything that is not durable is lost, and so is the inbox.
@@ -161,16 +163,16 @@ func (w *World) crash(n *node, cause uint32) {
 	w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, ID: cause})
 }
 
-// stopNode lets a node crash with the given event.
+// stopNode stops a node, and adds the given Crash event to the trace.
 func (w *World) stopNode(n *node, crash trace.Event) {
-	n.up, n.wakeKey, n.processorKey, n.sendsUntil = false, 0, 0, 0
+	n.up, n.wakeKey, n.processorKey, n.sendingUntil = false, 0, 0, 0
 	n.crashes++
 	w.host.Crash(n.id)
 	w.emit(crash)
 	w.loseWrites(n)
-	for _, i := range n.inbox {
-		if i.what&^refMask == itemMessage {
-			w.lose(i.what&refMask, trace.CauseDown)
+	for _, waiting := range n.inbox {
+		if waiting.kind() == itemMessage {
+			w.lose(waiting.index(), trace.CauseDown)
 		}
 	}
 	n.inbox = n.inbox[:0]
@@ -197,7 +199,8 @@ func (w *World) setClock(n *node, a *scenario.Action, cause uint32) {
 	}
 }
 
-func (w *World) prepareRequest(a *scenario.Action) (func(uint32), error) {
+// prepareRequest prepares to give a client a command.
+func (w *World) prepareRequest(a *scenario.Action) (performer, error) {
 	c := &w.clients[a.Node-consensus.ClientFirst]
 	switch {
 	case a.Text == "":
@@ -211,7 +214,7 @@ func (w *World) prepareRequest(a *scenario.Action) (func(uint32), error) {
 }
 
 // prepareLink prepares to cut or heal links.
-func (w *World) prepareLink(a *scenario.Action) (func(uint32), error) {
+func (w *World) prepareLink(a *scenario.Action) (performer, error) {
 	if a.Everywhere() {
 		return w.prepareHealAll()
 	}
@@ -227,6 +230,7 @@ func (w *World) prepareLink(a *scenario.Action) (func(uint32), error) {
 	return func(cause uint32) { w.setCut(l, a.Node, a.Peer, cut, cause) }, nil
 }
 
+// setCut cuts or heals one direction of a link.
 func (w *World) setCut(l *link, from, to consensus.NodeID, cut bool, cause uint32) {
 	l.cut = cut
 	kind := trace.Heal
@@ -239,7 +243,8 @@ func (w *World) setCut(l *link, from, to consensus.NodeID, cut bool, cause uint3
 	}
 }
 
-func (w *World) prepareHealAll() (func(uint32), error) {
+// prepareHealAll prepares to heal all links and to end the partition.
+func (w *World) prepareHealAll() (performer, error) {
 	if !w.partitioned && !slices.ContainsFunc(w.links, func(l link) bool { return l.cut }) {
 		return nil, errors.New("nothing is cut")
 	}
@@ -279,7 +284,7 @@ func (w *World) setPartition(groups []consensus.NodeSet, cause uint32) {
 }
 
 // prepareMessage prepares actions on a message in flight.
-func (w *World) prepareMessage(a *scenario.Action) (func(uint32), error) {
+func (w *World) prepareMessage(a *scenario.Action) (performer, error) {
 	slot, ok := w.findFlight(a.Message)
 	if a.ForNextMessage() {
 		kind, _ := a.MessageKind(w.protocol) // prepare has checked it
@@ -290,7 +295,7 @@ func (w *World) prepareMessage(a *scenario.Action) (func(uint32), error) {
 	}
 	name := "message " + strconv.FormatUint(uint64(a.Message), 10)
 	if !ok {
-		return nil, phrase.Errorf("{1} is not in flight at {2}", name, moment(w.now))
+		return nil, phrase.Errorf("{1} is not in flight at {2}", name, formatTime(w.now))
 	}
 	f := &w.flights[slot]
 	if f.arrived {
@@ -311,7 +316,7 @@ func (w *World) prepareMessage(a *scenario.Action) (func(uint32), error) {
 			w.duplicate(slot, consensus.Mix(w.seeds.copy^uint64(cause)))
 		case scenario.Hold:
 			f.due += consensus.Duration(a.Value)
-			e := w.tape.add(w.now, trace.Delay)
+			e := w.events.add(w.now, trace.Delay)
 			e.Node, e.Peer = f.from, f.to
 			e.A, e.B = trace.Halves(int64(f.due))
 			w.observeMessage(f, e)
@@ -323,7 +328,7 @@ func (w *World) prepareMessage(a *scenario.Action) (func(uint32), error) {
 // setOption sets an option of all engines.
 func (w *World) setOption(a *scenario.Action, cause uint32) {
 	i := optionIndex(w.protocol, a.Text)
-	w.settings.Options = append([]int64(nil), w.settings.Options...)
+	w.settings.Options = slices.Clone(w.settings.Options)
 	w.settings.Options[i] = a.Value
 	e := trace.Event{Kind: trace.Option, ID: cause, Sub: uint8(i)}
 	e.A, e.B = trace.Halves(a.Value)
@@ -332,7 +337,7 @@ func (w *World) setOption(a *scenario.Action, cause uint32) {
 }
 
 // prepareSwitch prepares to switch a rule off or on.
-func (w *World) prepareSwitch(a *scenario.Action) (func(uint32), error) {
+func (w *World) prepareSwitch(a *scenario.Action) (performer, error) {
 	r, _ := w.protocol.Rule(a.Text)
 	off := a.Kind == scenario.SwitchOff
 	if w.settings.Off.Has(r) == off {
@@ -389,8 +394,8 @@ func (w *World) setDial(a *scenario.Action, cause uint32) {
 	}
 }
 
-// setDialEverywhere sets a dial for all links and disks, also for those with a value of their own. Clients' messages
-// are only lost or copied if that is set for their link, so those dials stay 0 there.
+// setDialEverywhere sets a dial for all links and nodes, including those with a value of their own. Loss and copies
+// stay 0 on the links of clients, where only an action for that link can set them.
 func (w *World) setDialEverywhere(d scenario.Dial, v int64) {
 	for i := range w.dialSets {
 		s := &w.dialSets[i]
@@ -401,7 +406,8 @@ func (w *World) setDialEverywhere(d scenario.Dial, v int64) {
 	}
 }
 
-// ownDials returns the dials of one link or disk, given its index in dialSets. If it shares them, it gets its own copy.
+// ownDials returns the dials of one link or node for a change. index is its position in dialSets. If it has shared its
+// dials with others, it gets its own copy.
 func (w *World) ownDials(index *uint16) *scenario.Dials {
 	if *index <= clientLinks {
 		w.dialSets = append(w.dialSets, w.dialSets[*index])
@@ -410,7 +416,7 @@ func (w *World) ownDials(index *uint16) *scenario.Dials {
 	return &w.dialSets[*index].dials
 }
 
-// endpoint is the inverse of endpointIndex.
+// endpoint returns the node or client with an index in the network. It is the inverse of endpointIndex.
 func (w *World) endpoint(index int) consensus.NodeID {
 	if index < len(w.nodes) {
 		return consensus.NodeID(index + 1)
@@ -418,8 +424,8 @@ func (w *World) endpoint(index int) consensus.NodeID {
 	return consensus.Client(index - len(w.nodes) + 1)
 }
 
-// moment returns a time in seconds with three decimals: "1.204 s".
-func moment(t consensus.Time) string {
+// formatTime returns a time in seconds with three decimals: "1.204 s".
+func formatTime(t consensus.Time) string {
 	ms := strconv.FormatInt(1000+int64(t/consensus.Millisecond%1000), 10)[1:] // with leading zeros
 	return strconv.FormatInt(int64(t/consensus.Second), 10) + "." + ms + " s"
 }

@@ -37,15 +37,15 @@ func (w *World) firstInFlight(wanted messageOnLink) (slot uint32, ok bool) {
 }
 
 // prepareWait prepares an action that has to wait until its message is sent.
-func (w *World) prepareWait(wanted messageOnLink) (func(uint32), error) {
+func (w *World) prepareWait(wanted messageOnLink) (performer, error) {
 	if len(w.waiting) == waitingMax {
 		return nil, phrase.Errorf("{1} actions already wait for their messages", waitingMax)
 	}
 	return func(number uint32) { w.waiting = append(w.waiting, waitingAction{wanted, number}) }, nil
 }
 
-// doWaitingActions does the actions that have waited for a message like this new one. After an action has
-// dropped it, the others wait on.
+// doWaitingActions does the actions that have waited for a message like the new one, f. If one of them drops the
+// message, the remaining actions wait for the next message.
 func (w *World) doWaitingActions(f flight) {
 	matches := func(a waitingAction) bool { return a.wanted.matches(&f) }
 	if !slices.ContainsFunc(w.waiting, matches) {

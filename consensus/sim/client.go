@@ -19,22 +19,22 @@ type client struct {
 	backingOff bool             // it waits after a refusal that named no other leader
 	redirected bool             // its last attempt went to the leader that a refusal named
 	asked      consensus.NodeID // the node that it asked last
-	roundRobin consensus.NodeID // the node that it asked last in its own round of all nodes
+	roundRobin consensus.NodeID // its position in its round through all nodes
 	leader     consensus.NodeID // the node that answered last
-	seq        uint32           // of the current or last command
-	command    uint32           // number of its text
-	attempts   uint32
-	pending    []pendingCommand // further commands
-	heard      []heardAnswer    // to the current command, see believes
+	seq        uint32           // the number of the current or last command
+	command    uint32           // the number of the text of that command
+	attempts   uint32           // how often it has sent that command
+	pending    []pendingCommand // the commands that wait until it is free
+	answers    []receivedAnswer // the answers to the current command, see countAnswer
 
 	wake   consensus.Time // when its wait ends; never: it does not wait
-	queued consensus.Time // time of its key in the queue, as in timer
-	key    uint32
+	queued consensus.Time // the time of its key in the queue; never: it has no key
+	key    uint32         // the seq of that key
 
 	paused     bool
-	resumeWake consensus.Time // while it is paused: when its wait ends
+	resumeWake consensus.Time // while it is paused: the value of wake before the pause
 	inbox      []uint32       // while it is paused: slots of the messages that have arrived
-	rights     []right        // what it may write to the service, as far as it knows
+	rights     []right        // the writes to the service that it believes to be allowed
 }
 
 // pendingCommand is a command that waits until the client is free.
@@ -54,19 +54,19 @@ func (w *World) wakeAt(c *client, at consensus.Time) {
 }
 
 // giveCommand gives a client a command. A client that is busy or paused sends it later.
-func (w *World) giveCommand(c *client, x pendingCommand) {
+func (w *World) giveCommand(c *client, next pendingCommand) {
 	if c.busy || c.paused {
-		c.pending = append(c.pending, x)
+		c.pending = append(c.pending, next)
 		return
 	}
-	c.busy, c.attempts, c.command, c.heard = true, 0, x.command, nil
+	c.busy, c.attempts, c.command, c.answers = true, 0, next.command, nil
 	c.seq++
-	e := trace.Event{Kind: trace.Invoke, Node: c.id, ID: x.cause, B: c.seq, D: x.command}
-	if x.peer == consensus.Service {
-		e.Peer = x.peer
+	e := trace.Event{Kind: trace.Invoke, Node: c.id, ID: next.cause, B: c.seq, D: next.command}
+	if next.peer == consensus.Service {
+		e.Peer = next.peer
 	}
 	w.emit(e)
-	to := x.peer
+	to := next.peer
 	if to == consensus.None {
 		to = c.leader
 	}
@@ -92,17 +92,18 @@ func (w *World) sendCommand(c *client, to consensus.NodeID) {
 	w.sendFlight(slot, uint32(consensus.Hash(f.data)))
 }
 
+// patience returns how long a client waits for an answer.
 func (w *World) patience() consensus.Duration {
 	return consensus.Duration(w.dialSets[nodeLinks].dials[scenario.Patience])
 }
 
-// clientWaitOver ends the wait of a client: no answer came in time, or its pause after a refusal is over. It
-// asks the next node of its own round. It does not only follow the leaders that refusals name,
-// because the nodes of a minority would send it back to their old leader for ever.
-func (w *World) clientWaitOver(c *client) {
+// endClientWait ends the wait of a client. Either no answer came in time, or its wait after a refusal is over. The
+// client then asks the next node of its round. It cannot rely on the leaders that refusals name, because the nodes of a
+// minority would send it back to their old leader for ever.
+func (w *World) endClientWait(c *client) {
 	c.wake, c.queued = never, never
 	if c.paused {
-		w.resume(c, 0)
+		w.resumeClient(c, 0)
 		return
 	}
 	c.redirected = false
@@ -150,9 +151,9 @@ func (w *World) startNextCommand(c *client) {
 		}
 	}
 	if len(c.pending) > 0 {
-		x := c.pending[0]
+		next := c.pending[0]
 		c.pending = append(c.pending[:0], c.pending[1:]...)
-		w.giveCommand(c, x)
+		w.giveCommand(c, next)
 		return
 	}
 	w.sendOverdueLoad(c)
@@ -167,22 +168,29 @@ func (w *World) handleReply(m consensus.Message) {
 		return
 	}
 	if status == consensus.StatusDone {
-		if !w.believes(c, m.From, result) {
-			return
-		}
-		text := w.addText(result)
-		w.emit(trace.Event{Kind: trace.Answer, Node: c.id, Peer: m.From, B: seq, D: text})
-		if w.updateRights(c, m.From, string(result)); m.From != consensus.Service {
-			c.leader = m.From
-		}
-		w.endOperation(c)
+		w.handleAnswer(c, m.From, result)
+	} else if m.From == c.asked && !c.backingOff {
+		w.handleRefusal(c, status, leader)
+	}
+}
+
+// handleAnswer ends the operation of a client, if it has got enough equal answers.
+func (w *World) handleAnswer(c *client, from consensus.NodeID, result []byte) {
+	if !w.countAnswer(c, from, result) {
 		return
 	}
-	if m.From != c.asked || c.backingOff {
-		return
+	w.emit(trace.Event{Kind: trace.Answer, Node: c.id, Peer: from, B: c.seq, D: w.addText(result)})
+	w.updateRights(c, from, string(result))
+	if from != consensus.Service {
+		c.leader = from
 	}
-	w.emit(trace.Event{Kind: trace.Refuse, Node: c.id, Peer: m.From, Sub: uint8(status), A: uint32(leader), B: seq})
-	if status == consensus.StatusNotLeader && w.isNode(leader) && leader != m.From && !c.redirected {
+	w.endOperation(c)
+}
+
+// handleRefusal sends the command to the leader that a refusal names, or lets the client wait before its next attempt.
+func (w *World) handleRefusal(c *client, status consensus.Status, leader consensus.NodeID) {
+	w.emit(trace.Event{Kind: trace.Refuse, Node: c.id, Peer: c.asked, Sub: uint8(status), A: uint32(leader), B: c.seq})
+	if status == consensus.StatusNotLeader && w.isNode(leader) && leader != c.asked && !c.redirected {
 		c.redirected = true
 		w.retry(c, leader)
 		return
@@ -190,7 +198,8 @@ func (w *World) handleReply(m consensus.Message) {
 	// No leader is known, or two nodes name one another: wait a little.
 	c.backingOff, c.redirected = true, false
 	if status == consensus.StatusBusy {
-		c.roundRobin = consensus.NodeID((int(c.asked)+len(w.nodes)-2)%len(w.nodes) + 1) // so that the next one is the same node
+		// The round goes back to the node before the busy one, so the client asks the busy node again.
+		c.roundRobin = consensus.NodeID((int(c.asked)+len(w.nodes)-2)%len(w.nodes) + 1)
 	}
 	w.wakeAt(c, w.now+w.patience()/scenario.PauseShare)
 }
@@ -207,11 +216,12 @@ func (w *World) addText(b []byte) uint32 {
 // reply sends an answer to a client.
 func (w *World) reply(from consensus.NodeID, r *consensus.Reply) {
 	if !w.isClient(r.Client) {
-		return // the disk of the setup had a request of a client that this run does not have
+		return // A disk of the setup can hold a request of a client that this run does not have.
 	}
 	lie := consensus.Honest
 	if from.IsNode() && w.node(from).lies.To(r.Client) == consensus.Invent {
-		lie, r = consensus.Invent, &consensus.Reply{Client: r.Client, Seq: r.Seq, Status: consensus.StatusDone, Result: []byte(consensus.Red)}
+		lie = consensus.Invent
+		r = &consensus.Reply{Client: r.Client, Seq: r.Seq, Status: consensus.StatusDone, Result: []byte(consensus.Red)}
 	}
 	flags := consensus.FlagReply | consensus.FlagYes
 	if r.Status != consensus.StatusDone {
@@ -223,7 +233,7 @@ func (w *World) reply(from consensus.NodeID, r *consensus.Reply) {
 	w.sendFlight(slot, uint32(consensus.Hash(f.data)))
 }
 
-// A request on the network is its number, four bytes little-endian, and the command.
+// appendRequest encodes a request: its number in four bytes, little-endian, and then the command.
 func appendRequest(b []byte, seq uint32, command []byte) []byte {
 	return append(binary.LittleEndian.AppendUint32(b, seq), command...)
 }
@@ -232,7 +242,8 @@ func decodeRequest(b []byte) (seq uint32, command []byte) {
 	return binary.LittleEndian.Uint32(b), b[4:]
 }
 
-// A reply is the request's number, the status, the leader and the result.
+// appendReply encodes a reply: the number of the request, a byte each for the status and the leader, and then the
+// result.
 func appendReply(b []byte, r *consensus.Reply) []byte {
 	b = binary.LittleEndian.AppendUint32(b, r.Seq)
 	return append(append(b, byte(r.Status), byte(r.Leader)), r.Result...)

@@ -5,11 +5,11 @@ import (
 	"parley/consensus/scenario"
 )
 
-// clock is a node's own clock. At the World's time base it showed local. Since then it has been too
-// fast by drift parts per million, or too slow if drift is negative. The zero value is exact.
+// clock is a node's own clock. The zero value is exact.
 type clock struct {
-	base, local consensus.Time
-	drift       int64
+	base  consensus.Time // the World's time when the clock was set
+	local consensus.Time // what the clock showed then
+	drift int64          // how much too fast it runs, in parts per million; negative: too slow
 }
 
 // read returns what the clock shows at the World's time t, which must not be before base. The

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/scenario"
 	"parley/consensus/trace"
@@ -9,20 +11,20 @@ import (
 // write is a write that is not durable yet. Its bytes are in node.unsynced.
 type write struct {
 	at      consensus.Time // when it is durable
-	key     uint32
-	bytes   int
-	replace bool // it replaces the whole disk, completely or not at all
-	confirm bool // the node gets an input when it is durable
+	key     uint32         // the seq of its key in the queue
+	bytes   int            // its size
+	replace bool           // it replaces the whole disk, completely or not at all
+	confirm bool           // the node gets an input when it is durable
 }
 
-// write starts the write of the node's last step. It returns true if the node has to wait for it.
+// startWrite starts the write of the node's last step. It returns true if the node has to wait for it.
 // Writes become durable in the order in which they started.
-func (w *World) write(n *node, fx *consensus.Effects) bool {
+func (w *World) startWrite(n *node, fx *consensus.Effects) bool {
 	at := w.now + consensus.Duration(w.dialSets[n.dialSet].dials[scenario.DiskTime])
 	if k := len(n.writes); k > 0 {
 		at = max(at, n.writes[k-1].at)
 	}
-	e := w.tape.add(w.now, trace.Write)
+	e := w.events.add(w.now, trace.Write)
 	e.Node, e.A = n.id, uint32(len(fx.Write))
 	e.B, e.C = trace.Halves(int64(at))
 	w.observe(e)
@@ -30,7 +32,8 @@ func (w *World) write(n *node, fx *consensus.Effects) bool {
 		w.store(n, fx.Write, fx.Replace, fx.Confirm)
 		return false
 	}
-	if n.writing = !fx.Loose || len(n.writes) >= WritesMax; n.writing {
+	n.writing = !fx.Loose || len(n.writes) >= WritesMax
+	if n.writing {
 		n.effectsSize = sizeOf(fx)
 		w.held += n.effectsSize
 	}
@@ -43,10 +46,10 @@ func (w *World) write(n *node, fx *consensus.Effects) bool {
 	return n.writing
 }
 
-// store makes bytes durable.
+// store makes bytes durable. The fields of write explain replace and confirm.
 func (w *World) store(n *node, b []byte, replace, confirm bool) {
 	if confirm {
-		n.inbox = append(n.inbox, item{what: itemDurable})
+		n.inbox = append(n.inbox, item{ref: itemDurable})
 	}
 	if replace {
 		w.held -= diskFactor * n.disk.size
@@ -54,27 +57,26 @@ func (w *World) store(n *node, b []byte, replace, confirm bool) {
 	}
 	n.disk.append(b)
 	w.held += diskFactor * len(b)
-	e := w.tape.add(w.now, trace.Sync)
+	e := w.events.add(w.now, trace.Sync)
 	e.Node, e.A = n.id, uint32(len(b))
 	w.observe(e)
 }
 
-// writeDone makes the first unfinished write durable and releases the effects that waited for it.
-func (w *World) writeDone(n *node) {
+// finishWrite makes the first unfinished write durable and releases the effects that waited for it.
+func (w *World) finishWrite(n *node) {
 	first := n.writes[0]
 	w.store(n, n.unsynced[:first.bytes], first.replace, first.confirm)
 	w.held -= first.bytes
-	if len(n.writes) == 1 {
-		n.unsynced, n.writes = emptied(n.unsynced), n.writes[:0]
-	} else {
-		n.unsynced = append(n.unsynced[:0], n.unsynced[first.bytes:]...)
-		n.writes = append(n.writes[:0], n.writes[1:]...)
+	n.unsynced = slices.Delete(n.unsynced, 0, first.bytes)
+	n.writes = slices.Delete(n.writes, 0, 1)
+	if len(n.writes) == 0 {
+		n.unsynced = resetBuffer(n.unsynced)
 	}
 	w.release(n)
 }
 
-// release lets a node go on, unless it is paused. If it has waited for a write that is durable now, the effects
-// of that step happen.
+// release lets a node continue, unless it is paused. If the node has waited for a write that is durable now, release
+// applies the effects of that step.
 func (w *World) release(n *node) {
 	if n.writing && len(n.writes) == 0 && n.wakeKey == 0 {
 		n.writing = false
@@ -95,7 +97,7 @@ func (w *World) loseWrites(n *node) {
 	if len(n.writes) == 0 {
 		return
 	}
-	tail := int64(0)
+	tail := int64(0) // the appended bytes before the first write that replaces the disk
 	for _, x := range n.writes {
 		if x.replace {
 			break
@@ -104,11 +106,11 @@ func (w *World) loseWrites(n *node) {
 	}
 	kept := int64(0)
 	draw := consensus.Mix(w.seeds.disk ^ uint64(n.id)<<32 ^ uint64(n.crashes))
-	if tail > 1 && chance(randomFor(draw, drawLoss), w.dialSets[n.dialSet].dials[scenario.TornTail]) {
-		kept = 1 + below(randomFor(draw, drawSize), tail-1)
+	if tail > 1 && chance(drawFor(draw, drawLoss), w.dialSets[n.dialSet].dials[scenario.TornTail]) {
+		kept = 1 + below(drawFor(draw, drawSize), tail-1)
 	}
 	n.disk.append(n.unsynced[:kept])
 	w.held += diskFactor*int(kept) - len(n.unsynced)
 	w.emit(trace.Event{Kind: trace.WriteLost, Node: n.id, A: uint32(len(n.unsynced)), B: uint32(kept)})
-	n.unsynced, n.writes = emptied(n.unsynced), n.writes[:0]
+	n.unsynced, n.writes = resetBuffer(n.unsynced), n.writes[:0]
 }

@@ -49,12 +49,12 @@
 //
 //	world.go      the state of a World, and what can be read from it
 //	step.go       one step: the next event, and the effects of an engine
-//	act.go        actions
+//	act.go        actions: how they are checked, recorded and carried out
 //	machine.go    pauses of nodes, wiped disks, added and removed machines, and operators
-//	lie.go        what liars say, and how clients cope with that
+//	lie.go        what liars say, and how many equal answers clients need
 //	await.go      actions that wait until their message is sent
 //	setup.go      the check of a Config
-//	node.go       starts, inboxes, timers, and what happens with effects
+//	node.go       starts, inboxes, timers, and how effects are applied
 //	held.go       how many bytes a World holds, and how many it may hold
 //	host.go       Work, Host, and the engines in memory
 //	disk.go       writes, and what a crash leaves of them
@@ -66,8 +66,8 @@
 //	service.go    paused clients, and the service outside the cluster that clients write to
 //	clock.go      the clocks of nodes
 //	queue.go      the queue of future events
-//	tape.go       the events that were not drained yet, and the digest of all events
-//	lookahead.go  work that is certain before its time
+//	events.go     the events that were not drained yet, and the digest of all events
+//	lookahead.go  inputs that are certain before they are due
 //	history.go    a run with all its moments
 //	epoch.go      the behaviour epoch, and when to increase it
 package sim

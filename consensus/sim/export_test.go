@@ -9,4 +9,4 @@ func (h *History) Marks() (at []int) {
 }
 
 // Kept returns the number of events for which a World has memory, for tests.
-func (w *World) Kept() int { return cap(w.tape.events) }
+func (w *World) Kept() int { return cap(w.events.kept) }

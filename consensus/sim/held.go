@@ -2,21 +2,21 @@ package sim
 
 import "parley/consensus"
 
-// A World counts the bytes that it holds. The count follows from the run alone: from the lengths of what
-// the World holds, not from memory that a program happened to use for it. So a run that becomes too large
-// ends at the same event in every tab, in a live room, in pictures and on the command line.
+// A World counts the bytes that it holds. The count depends only on the run, and not on how a program manages its
+// memory. So a run that becomes too large ends at the same event in every tab, in a live room, in pictures and on the
+// command line.
 //
-// What grows by a few bytes with each event or action is not counted. EventsMax and scenario.ActionsMax
-// bound it.
+// The count leaves out lists that grow by a few bytes with each event or action. EventsMax and scenario.ActionsMax
+// bound those.
 const (
-	// HeldMax is the number of bytes that a World may hold. Beyond it, the run is full. With the heaviest
-	// built-in load, a run holds 49 MB when it reaches EventsMax. A phone has room for the limit with all
-	// checkpoints of a History. A lower one would end old recordings earlier.
+	// HeldMax is the number of bytes that a World may hold. Beyond it, the run is full. With the heaviest built-in
+	// load, a run holds 49 MB when it reaches EventsMax. A phone has enough memory for this limit, even with all
+	// checkpoints of a History. A lower limit would end old recordings earlier.
 	HeldMax = 64 << 20
 
 	// nodeSize is the size of a node with an empty disk.
 	nodeSize = 4 << 10
-	// linkSize is the size of a link, with what its ends know of one another.
+	// linkSize is the size of a link, including the state that its two nodes keep about each other.
 	linkSize = 64
 	// flightSize is the size of a message in flight or in an inbox, without its data.
 	flightSize = 256
@@ -29,8 +29,8 @@ const (
 	noteSize = 32
 )
 
-// Held returns the number of bytes that the World holds: messages, disks with what the nodes know of
-// them, effects that wait for a disk, and texts.
+// Held returns the number of bytes that the World holds: messages, disks and their copies in the nodes, effects that
+// wait for a disk, and texts.
 func (w *World) Held() int { return w.held }
 
 // Heavy reports whether the run is full because the World holds too much.
@@ -59,8 +59,8 @@ func BytesOfStep(in *consensus.Input, out *consensus.Effects) int {
 	return sizeOf(out)
 }
 
-// emptied returns b without its bytes. It keeps the memory only if that is small.
-func emptied(b []byte) []byte {
+// resetBuffer returns an empty buffer. It reuses the memory of b only if that is small.
+func resetBuffer(b []byte) []byte {
 	if cap(b) > chunkMax {
 		return nil
 	}

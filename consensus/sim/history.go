@@ -2,6 +2,7 @@ package sim
 
 import (
 	"math/bits"
+	"slices"
 	"sort"
 
 	"parley/consensus"
@@ -17,7 +18,8 @@ const (
 	// checkpointsMax is the largest number of checkpoints. After that, every second one is dropped
 	// and the distance between two of them doubles.
 	checkpointsMax = 256
-	// checkpointsHeldMax is the largest sum of what the checkpoints hold, see World.Held. They share much of it.
+	// checkpointsHeldMax bounds the sum of World.Held over all checkpoints. They need much less memory than that,
+	// because they share most of their data.
 	checkpointsHeldMax = 4 * HeldMax
 )
 
@@ -29,7 +31,7 @@ type History struct {
 	checkpoints        []*World       // in the order of time; the first is the World before the first event
 	held               int            // the sum of what the checkpoints hold
 	checkpointDistance int            // events between two checkpoints
-	starts             bitset         // the events that begin a step
+	stepStarts         bitset         // the events that begin a step
 	checks             []trace.Digest // see Checks
 
 	// cursor is the World that Seek returned last, or nil. Running on from it makes it cheap to
@@ -47,7 +49,7 @@ func NewHistory(c Config, actions []scenario.Action) (*History, error) {
 		return nil, err
 	}
 	h := &History{head: w, checkpointDistance: checkpointEvery}
-	h.starts.set(0)
+	h.stepStarts.set(0)
 	h.addCheckpoint()
 	return h, nil
 }
@@ -83,9 +85,9 @@ func (h *History) recordStep(before int) {
 		h.checks = append(h.checks, h.head.Digest())
 	}
 	if h.head.Events() > before {
-		h.starts.set(before)
+		h.stepStarts.set(before)
 	}
-	for h.checkpointDue() && (len(h.checkpoints) > checkpointsMax || len(h.checkpoints) > 1 && h.held+h.head.held > checkpointsHeldMax) {
+	for h.checkpointDue() && h.checkpointsFull() {
 		h.thinCheckpoints()
 	}
 	if h.checkpointDue() {
@@ -98,14 +100,19 @@ func (h *History) checkpointDue() bool {
 	return h.head.Events() >= h.checkpoints[len(h.checkpoints)-1].Events()+h.checkpointDistance
 }
 
+// checkpointsFull reports whether another checkpoint would exceed the bounds.
+func (h *History) checkpointsFull() bool {
+	return len(h.checkpoints) > checkpointsMax || len(h.checkpoints) > 1 && h.held+h.head.held > checkpointsHeldMax
+}
+
 // thinCheckpoints drops every second checkpoint.
 func (h *History) thinCheckpoints() {
 	kept := h.checkpoints[:0]
-	for i, m := range h.checkpoints {
+	for i, checkpoint := range h.checkpoints {
 		if i%2 == 0 {
-			kept = append(kept, m)
+			kept = append(kept, checkpoint)
 		} else {
-			h.held -= m.held
+			h.held -= checkpoint.held
 		}
 	}
 	clear(h.checkpoints[len(kept):])
@@ -114,10 +121,10 @@ func (h *History) thinCheckpoints() {
 }
 
 func (h *History) addCheckpoint() {
-	m := h.head.Clone()
-	m.Mute(true)
-	h.checkpoints = append(h.checkpoints, m)
-	h.held += m.held
+	checkpoint := h.head.Clone()
+	checkpoint.Mute(true)
+	h.checkpoints = append(h.checkpoints, checkpoint)
+	h.held += checkpoint.held
 }
 
 // Seek returns the World after the first n events. If event n-1 is in the middle of a step, it
@@ -127,7 +134,7 @@ func (h *History) Seek(n int) *World {
 	if n >= h.head.Events() {
 		return h.head
 	}
-	n = h.starts.last(max(n, 0))
+	n = h.stepStarts.last(max(n, 0))
 	w := h.rewindCursor(func(w *World) bool { return w.Events() <= n })
 	for w.Events() < n {
 		if !w.Step() {
@@ -154,20 +161,21 @@ func (h *History) SeekTime(t consensus.Time) *World {
 // rewindCursor sets the cursor to the latest known World for which before is true, and returns it.
 func (h *History) rewindCursor(before func(*World) bool) *World {
 	// before is always true for the first checkpoint.
-	m := h.checkpoints[sort.Search(len(h.checkpoints)-1, func(i int) bool { return !before(h.checkpoints[i+1]) })]
-	if c := h.cursor; c == nil || !before(c) || c.Events() < m.Events() || c.now < m.now {
-		h.cursor = m.Clone()
+	checkpoint := h.checkpoints[sort.Search(len(h.checkpoints)-1, func(i int) bool { return !before(h.checkpoints[i+1]) })]
+	if c := h.cursor; c == nil || !before(c) || c.Events() < checkpoint.Events() || c.now < checkpoint.now {
+		h.cursor = checkpoint.Clone()
 		h.cursor.Mute(true)
 	}
 	h.cursor.plan = h.head.plan // a checkpoint has only the actions that were known when it was made
 	return h.cursor
 }
 
-// Act does an action at a.At and records it. It drops all later actions. If a.At is before the
-// head, this is a fork: it also drops all later events. If a.At is after the head, it first runs on
-// to that time, which can take long; call RunUntil before if you want to do that in pieces. It
-// returns how many events stay, and whether something was dropped. The error is a sentence; then
-// the run is the same, except that the head may have moved on.
+// Act does an action at a.At and records it. It drops all later actions. If a.At is before the head, this is a fork,
+// which also drops all later events. If a.At is after the head, Act first runs to that time. That can take long, so
+// call RunUntil before to do it in pieces.
+//
+// Act returns how many events stay, and whether it has dropped anything. The error is a sentence. After an error the
+// run is the same, except that the head may be further ahead.
 func (h *History) Act(a scenario.Action) (kept int, forked bool, err error) {
 	head := h.head
 	if a.At >= head.now {
@@ -185,7 +193,7 @@ func (h *History) Act(a scenario.Action) (kept int, forked bool, err error) {
 		h.adopt(head)
 	}
 	if head.done < len(head.plan) {
-		head.plan = head.plan[:head.done:head.done]
+		head.plan = slices.Clip(head.plan[:head.done])
 	}
 	if err := head.Act(a); err != nil {
 		panic("sim: the same actions gave another run: " + err.Error())
@@ -199,7 +207,7 @@ func (h *History) Act(a scenario.Action) (kept int, forked bool, err error) {
 // moved on.
 func (h *History) Insert(a scenario.Action) error {
 	if a.At < h.head.now {
-		return phrase.Errorf("the run is already at {1}, after {2}", moment(h.head.now), moment(a.At))
+		return phrase.Errorf("the run is already at {1}, after {2}", formatTime(h.head.now), formatTime(a.At))
 	}
 	h.RunUntil(a.At, 0)
 	before := h.head.Events()
@@ -212,11 +220,11 @@ func (h *History) Insert(a scenario.Action) error {
 
 // adopt replaces the head by a World of the past.
 func (h *History) adopt(past *World) {
-	past.tape.clear()
-	past.tape.rejoin(&h.head.tape) // keep the events that were not drained yet
+	past.events.clear()
+	past.events.prepend(&h.head.events) // keep the events that were not drained yet
 	h.head, h.cursor = past, nil
 	h.checks = h.checks[:past.done]
-	h.starts.cut(past.Events())
+	h.stepStarts.cut(past.Events())
 	for k := len(h.checkpoints) - 1; h.checkpoints[k].Events() > past.Events(); k-- {
 		h.held -= h.checkpoints[k].held
 		h.checkpoints[k] = nil
@@ -245,7 +253,7 @@ func (b bitset) last(i int) int {
 		k--
 		word = b[k]
 	}
-	return k*64 + 63 - bits.LeadingZeros64(word)
+	return k*64 + bits.Len64(word) - 1
 }
 
 // cut removes i and all larger members.

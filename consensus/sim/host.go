@@ -31,8 +31,8 @@ type Host interface {
 	Clone() Host
 }
 
-// engines is the Host that keeps all engines in memory.
-type engines struct {
+// memoryHost is the Host that keeps all engines in memory.
+type memoryHost struct {
 	newEngine  func(consensus.Config) consensus.Engine
 	newMachine func() consensus.Machine
 	running    []consensus.Engine // by NodeID-1; nil while the node is down
@@ -40,10 +40,11 @@ type engines struct {
 
 // NewHost returns the Host that a World uses if its Config names none.
 func NewHost(c *Config) Host {
-	return &engines{newEngine: c.Algorithm.New, newMachine: c.Machine.New, running: make([]consensus.Engine, max(c.Setup.Nodes, scenario.MachinesMax))}
+	nodes := max(c.Setup.Nodes, scenario.MachinesMax) // Actions can add machines.
+	return &memoryHost{newEngine: c.Algorithm.New, newMachine: c.Machine.New, running: make([]consensus.Engine, nodes)}
 }
 
-func (h *engines) Step(w *Work, out *consensus.Effects) {
+func (h *memoryHost) Step(w *Work, out *consensus.Effects) {
 	if w.Input.Kind == consensus.InputStart {
 		c := w.Config
 		if h.newMachine != nil {
@@ -54,12 +55,12 @@ func (h *engines) Step(w *Work, out *consensus.Effects) {
 	h.running[w.Node-1].Step(&w.Input, out)
 }
 
-func (h *engines) Crash(id consensus.NodeID) { h.running[id-1] = nil }
+func (h *memoryHost) Crash(id consensus.NodeID) { h.running[id-1] = nil }
 
-func (h *engines) Engine(id consensus.NodeID) consensus.Engine { return h.running[id-1] }
+func (h *memoryHost) Engine(id consensus.NodeID) consensus.Engine { return h.running[id-1] }
 
-func (h *engines) Clone() Host {
-	c := &engines{newEngine: h.newEngine, newMachine: h.newMachine, running: make([]consensus.Engine, len(h.running))}
+func (h *memoryHost) Clone() Host {
+	c := &memoryHost{newEngine: h.newEngine, newMachine: h.newMachine, running: make([]consensus.Engine, len(h.running))}
 	for i, e := range h.running {
 		if e != nil {
 			c.running[i] = e.Clone()

@@ -10,11 +10,11 @@ import (
 	"parley/consensus/trace"
 )
 
-// A liar runs its engine like any other node, and the World changes what it says. Whatever it says, the message has the
-// liar as its sender.
+// A liar runs its engine like any other node, and the World changes its messages. A changed message still has the liar
+// as its sender.
 
 // prepareLiar prepares to change how a node lies.
-func (w *World) prepareLiar(a *scenario.Action) (func(uint32), error) {
+func (w *World) prepareLiar(a *scenario.Action) (performer, error) {
 	n, lie := w.node(a.Node), consensus.Lie(a.Value)
 	if lie != consensus.Honest && w.protocol.LieInfo(lie) == nil {
 		return nil, phrase.Errorf("the lie {1} has no meaning in {2}", lie.String(), w.protocol.Title)
@@ -33,7 +33,8 @@ func (w *World) prepareLiar(a *scenario.Action) (func(uint32), error) {
 	}, nil
 }
 
-// honestHalf returns the second half of the honest nodes besides a new liar, and at least one if there is any.
+// honestHalf returns the second half of the honest nodes, without the new liar. The result is empty only if there is no
+// honest node.
 func (w *World) honestHalf(liar consensus.NodeID) consensus.NodeSet {
 	var honest []consensus.NodeID
 	for i := range w.nodes {
@@ -41,10 +42,14 @@ func (w *World) honestHalf(liar consensus.NodeID) consensus.NodeSet {
 			honest = append(honest, n.id)
 		}
 	}
-	return consensus.SetOf(honest[min((len(honest)+1)/2, max(len(honest)-1, 0)):]...)
+	if len(honest) > 1 {
+		honest = honest[(len(honest)+1)/2:]
+	}
+	return consensus.SetOf(honest...)
 }
 
-// sendLie sends what a liar says instead of a message. It reports whether that differs from the truth.
+// sendLie sends the messages with which a liar replaces a true message. It returns false if there are none. Then the
+// caller sends the true message.
 func (w *World) sendLie(n *node, truth consensus.Message) bool {
 	lie := n.lies.To(truth.To)
 	if lie == consensus.Honest || lie == consensus.Silent || !w.isNode(truth.To) {
@@ -64,24 +69,24 @@ func (w *World) sendLie(n *node, truth consensus.Message) bool {
 	return len(instead) > 0
 }
 
-// heardAnswer is an answer that a client has got to its present request.
-type heardAnswer struct {
+// receivedAnswer is an answer that a client has got to its present request.
+type receivedAnswer struct {
 	from consensus.NodeID
-	hash uint64
+	hash uint64 // of the result
 }
 
-// believes reports whether a client takes an answer as true. If the algorithm tolerates liars, more nodes must have
-// given the same answer than can lie.
-func (w *World) believes(c *client, from consensus.NodeID, result []byte) bool {
+// countAnswer records an answer, and reports whether the client accepts it. If the algorithm tolerates liars, the
+// number of nodes with this answer must be larger than the number that can lie.
+func (w *World) countAnswer(c *client, from consensus.NodeID, result []byte) bool {
 	if !w.protocol.IsByzantine() || from == consensus.Service {
 		return true
 	}
-	answer := heardAnswer{from, consensus.Hash(result)}
-	if !slices.Contains(c.heard, answer) {
-		c.heard = append(slices.Clip(c.heard), answer) // clones share the list
+	answer := receivedAnswer{from, consensus.Hash(result)}
+	if !slices.Contains(c.answers, answer) {
+		c.answers = append(slices.Clip(c.answers), answer) // clones share the list
 	}
 	equal := 0
-	for _, other := range c.heard {
+	for _, other := range c.answers {
 		if other.hash == answer.hash {
 			equal++
 		}
@@ -89,8 +94,8 @@ func (w *World) believes(c *client, from consensus.NodeID, result []byte) bool {
 	return equal > consensus.LiarsMax(len(w.nodes))
 }
 
-// prepareLie prepares to turn an answer into its opposite. The node does not know of it.
-func (w *World) prepareLie(f *flight) (func(uint32), error) {
+// prepareLie prepares to turn an answer in flight into its opposite. The engine that sent it does not notice.
+func (w *World) prepareLie(f *flight) (performer, error) {
 	m, ok := consensus.Message{}, false
 	if contrary := w.config.Algorithm.Contrary; contrary != nil && f.from.IsNode() && f.to.IsNode() {
 		m, ok = contrary(f.message())
@@ -101,8 +106,8 @@ func (w *World) prepareLie(f *flight) (func(uint32), error) {
 	return func(uint32) {
 		f.kind, f.flags, f.term = m.Kind, m.Flags, m.Term
 		w.held += len(m.Data) - len(f.data)
-		f.data = append([]byte(nil), m.Data...)
-		e := w.tape.add(w.now, trace.Lie)
+		f.data = slices.Clone(m.Data)
+		e := w.events.add(w.now, trace.Lie)
 		e.Node, e.Peer, e.D = f.from, f.to, uint32(consensus.Hash(f.data))
 		w.observeMessage(f, e)
 	}, nil

@@ -8,7 +8,7 @@ import (
 // load is the built-in load. It gives commands to idle clients at an even pace.
 type load struct {
 	next  consensus.Time // when the next command is due
-	key   uint32         // in the queue; 0: there is no load, or it waits
+	key   uint32         // the seq of its key in the queue; 0: there is no load, or it waits
 	waits bool           // a command is due, but all clients are busy
 	count uint32         // commands so far
 }
@@ -24,14 +24,15 @@ func (w *World) restartLoad() {
 
 // loadInterval returns the time between two commands of the load, 0 if there is no load.
 func (w *World) loadInterval() consensus.Duration {
-	if p := w.dialSets[nodeLinks].dials[scenario.Pace]; p > 0 {
-		return max(consensus.Duration(1000*int64(consensus.Second)/p), 1)
+	// Pace counts the commands in 1000 seconds.
+	if pace := w.dialSets[nodeLinks].dials[scenario.Pace]; pace > 0 {
+		return max(1000*consensus.Second/consensus.Duration(pace), 1)
 	}
 	return 0
 }
 
-// loadDue gives the command of the load that is due now to an idle client.
-func (w *World) loadDue() {
+// handleLoadKey gives the command of the load that is due now to an idle client.
+func (w *World) handleLoadKey() {
 	w.load.key = 0
 	for i := range w.clients {
 		c := &w.clients[(i+int(w.load.count))%len(w.clients)]

@@ -7,10 +7,9 @@ import (
 	"parley/consensus/scenario"
 )
 
-// Lookahead appends work to list that Next will return later, up to time until. For each node that
-// is not working now, this is its next input, if that is certain. So a node in a distant tab can
-// begin before its time. Next will return the same Node, At, Input and Config. The work here is
-// only for reading, and its slices are valid until the World changes.
+// Lookahead appends to list the work that Next will return later, up to time until. That is the next input of each idle
+// node, if the input is certain. So a node in a distant tab can begin early. Next will return the same Node, At, Input
+// and Config. The caller must not change the work, and its slices are valid until the World changes.
 //
 // The next input of a node is certain if all of this is true:
 //
@@ -38,10 +37,10 @@ func (w *World) Lookahead(list []Work, until consensus.Time) []Work {
 			list = w.lookaheadItem(list, n)
 		}
 	}
-	var firsts [consensus.NodesMax]earliest
-	w.findFirstInputs(firsts[:len(w.nodes)])
+	var next [consensus.NodesMax]nextInput
+	w.findFirstInputs(next[:len(w.nodes)])
 	for i := range w.nodes {
-		n, f := &w.nodes[i], &firsts[i]
+		n, f := &w.nodes[i], &next[i]
 		if !w.isIdle(n) || len(n.inbox) > 0 || !f.found || f.tie || f.at > until {
 			continue
 		}
@@ -49,7 +48,7 @@ func (w *World) Lookahead(list []Work, until consensus.Time) []Work {
 			continue
 		}
 		// Of two events at the same time, the one that is already in the queue comes first.
-		if reach := from + w.shortestLatency(i); f.at < reach || f.at == reach && !f.late {
+		if newArrival := from + w.shortestLatency(i); f.at < newArrival || f.at == newArrival && !f.postponed {
 			list = w.lookaheadKey(list, n, f)
 		}
 	}
@@ -58,40 +57,41 @@ func (w *World) Lookahead(list []Work, until consensus.Time) []Work {
 
 // lookaheadItem adds the first input in the inbox of a node.
 func (w *World) lookaheadItem(list []Work, n *node) []Work {
-	k := Work{Node: n.id, At: w.now}
-	k.Input.Now = n.clock.read(w.now)
-	place := n.inbox[0].what & refMask
-	switch n.inbox[0].what &^ refMask {
+	work := Work{Node: n.id, At: w.now}
+	work.Input.Now = n.clock.read(w.now)
+	place := n.inbox[0].index()
+	switch n.inbox[0].kind() {
 	case itemStart:
-		k.Config = w.configOf(n, n.boots+1)
-		k.Input.Kind, k.Input.Disk = consensus.InputStart, n.disk.bytes()
+		work.Config = w.configOf(n, n.boots+1)
+		work.Input.Kind, work.Input.Disk = consensus.InputStart, n.disk.bytes()
 	case itemMessage:
-		w.flights[place].input(&k.Input)
+		w.flights[place].input(&work.Input)
 	case itemTimer:
 		if !n.timers[place].pending {
 			return list
 		}
-		k.Input.Kind, k.Input.Timer = consensus.InputTimer, consensus.TimerID(place)
+		work.Input.Kind, work.Input.Timer = consensus.InputTimer, consensus.TimerID(place)
 	case itemConfigure:
-		k.Input.Kind, k.Input.Settings = consensus.InputConfigure, w.settings
+		work.Input.Kind, work.Input.Settings = consensus.InputConfigure, w.settings
 	case itemDurable:
-		k.Input.Kind = consensus.InputDurable
+		work.Input.Kind = consensus.InputDurable
 	case itemOperate:
-		k.Input.Kind, k.Input.Operations = consensus.InputOperations, w.operationsOf(n.inbox[0].cause)
+		work.Input.Kind, work.Input.Operations = consensus.InputOperations, w.operationsOf(n.inbox[0].cause)
 	}
-	return append(list, k)
+	return append(list, work)
 }
 
 // lookaheadKey adds the input that a key of the queue stands for.
-func (w *World) lookaheadKey(list []Work, n *node, f *earliest) []Work {
-	k := Work{Node: n.id, At: f.at}
-	k.Input.Now = n.clock.read(f.at)
-	if f.ref()&^refMask == refMessage {
-		w.flights[f.ref()&refMask].input(&k.Input)
+func (w *World) lookaheadKey(list []Work, n *node, f *nextInput) []Work {
+	work := Work{Node: n.id, At: f.at}
+	work.Input.Now = n.clock.read(f.at)
+	if f.kind() == refMessage {
+		w.flights[f.index()].input(&work.Input)
 	} else {
-		k.Input.Kind, k.Input.Timer = consensus.InputTimer, consensus.TimerID(f.ref()&7)
+		work.Input.Kind = consensus.InputTimer
+		_, work.Input.Timer = f.timer()
 	}
-	return append(list, k)
+	return append(list, work)
 }
 
 // Upcoming returns the time of the next step, and false if there is none. Between Next and Complete
@@ -119,8 +119,8 @@ func (w *World) InFlight() (count int) {
 	return count
 }
 
-// Backlog returns how many keys of the queue and slots of messages there are. Lookahead and InFlight visit them all, also
-// those that are void.
+// Backlog returns the number of keys in the queue plus the number of slots for messages, including void keys and free
+// slots. The time that Lookahead and InFlight need grows with it.
 func (w *World) Backlog() int { return len(w.queue.keys) + len(w.flights) }
 
 // isIdle reports whether the node can take an input: it is up, is not blocked, and has no work.
@@ -128,45 +128,44 @@ func (w *World) isIdle(n *node) bool {
 	return n.up && !n.blocked() && !(w.busy && w.work.Node == n.id)
 }
 
-// earliest is the first key in the queue with an input for a node.
-type earliest struct {
-	found bool
-	late  bool // a timer that was reset; its key goes back into the queue first
-	tie   bool // another key has the same time, and their order is not known yet
+// nextInput is the first key in the queue with an input for a node.
+type nextInput struct {
+	found     bool
+	postponed bool // it is a timer that was reset to a later time, so its key will be pushed again
+	tie       bool // another key has the same time, and their order is not known yet
 	key
 }
 
 // findFirstInputs finds the first key for each node. A timer that was reset to a later time is still in the
 // queue under its old time. It counts with its new time, but its order among other events at
 // exactly that time is not known.
-func (w *World) findFirstInputs(firsts []earliest) {
+func (w *World) findFirstInputs(next []nextInput) {
 	for _, k := range w.queue.keys {
-		place := k.ref() & refMask
-		late := false
+		postponed := false
 		var to consensus.NodeID
-		switch k.ref() &^ refMask {
+		switch k.kind() {
 		case refMessage:
-			f := &w.flights[place]
+			f := &w.flights[k.index()]
 			if f.key != k.seq() || f.cause != 0 || !f.to.IsNode() {
 				continue
 			}
 			to = f.to
 		case refTimer:
-			to = consensus.NodeID(place >> 3)
-			t := &w.node(to).timers[place&7]
+			id, timerID := k.timer()
+			t := &w.node(id).timers[timerID]
 			if t.key != k.seq() || t.at == never || t.pending {
 				continue
 			}
-			late = t.at != k.at
+			to, postponed = id, t.at != k.at
 			k.at = t.at
 		default:
 			continue
 		}
-		switch f := &firsts[to-1]; {
+		switch f := &next[to-1]; {
 		case !f.found || k.at < f.at:
-			*f = earliest{found: true, late: late, key: k}
+			*f = nextInput{found: true, postponed: postponed, key: k}
 		case k.at > f.at:
-		case late || f.late:
+		case postponed || f.postponed:
 			f.tie = true
 		case first(&k, &f.key) == 1:
 			f.key = k
@@ -174,7 +173,7 @@ func (w *World) findFirstInputs(firsts []earliest) {
 	}
 }
 
-// shortestLatency returns the shortest time that any message to a node needs.
+// shortestLatency returns the shortest time that any message needs to the node with that index, from 0.
 func (w *World) shortestLatency(node int) consensus.Duration {
 	least := consensus.Duration(scenario.LatencyMax)
 	for from := range w.endpoints {

@@ -11,7 +11,7 @@ import (
 )
 
 // prepareNodePause prepares to pause a node's process or to wake it up.
-func (w *World) prepareNodePause(a *scenario.Action) (func(uint32), error) {
+func (w *World) prepareNodePause(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
 	if !n.up {
 		return nil, phrase.Errorf("{1} is down", n.id.String())
@@ -25,15 +25,16 @@ func (w *World) prepareNodePause(a *scenario.Action) (func(uint32), error) {
 	return func(cause uint32) { n.wakeKey = w.queue.push(w.beginPause(a, cause), refWake|uint32(n.id)) }, nil
 }
 
-// resumeNode lets a paused node go on where it was. It then handles what has arrived or expired meanwhile, in order.
+// resumeNode ends the pause of a node. The node then handles, in order, the messages that have arrived and the timers
+// that have expired.
 func (w *World) resumeNode(n *node, cause uint32) {
 	w.emit(trace.Event{Kind: trace.Wake, Node: n.id, ID: cause})
 	n.wakeKey = 0
 	w.release(n)
 }
 
-// prepareMachine prepares to wipe a machine's disk or to remove the machine.
-func (w *World) prepareMachine(a *scenario.Action) (func(uint32), error) {
+// prepareWipeOrRemove prepares to wipe a machine's disk or to remove the machine.
+func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
 	if n.removed {
 		return nil, goneError(n.id)
@@ -61,14 +62,15 @@ func goneError(id consensus.NodeID) error {
 	return phrase.Errorf("the machine {1} is gone for good", id.String())
 }
 
-// addMachine starts a new node with an empty disk. In a partition, it is with the nodes that no group names.
+// addMachine starts a new node with an empty disk. During a partition, the node belongs to the nodes that are in no
+// group.
 func (w *World) addMachine(cause uint32) {
 	old, oldEndpoints, place := w.links, w.endpoints, len(w.nodes)
 	id := consensus.NodeID(place + 1)
 	w.nodes, w.group = append(w.nodes, newNode(id, nil)), append(w.group, 0)
 	w.endpoints++
 	w.links = w.newLinks()
-	moved := func(endpoint int) int { // clients come after the nodes
+	moved := func(endpoint int) int { // The clients come after the nodes, so they move up by one.
 		if endpoint >= place {
 			return endpoint + 1
 		}
@@ -84,9 +86,10 @@ func (w *World) addMachine(cause uint32) {
 
 // prepareOperations prepares to give an operator's request to a node. An operator does not use the network, and
 // learns at once if the node refuses.
-func (w *World) prepareOperations(a *scenario.Action) (func(uint32), error) {
+func (w *World) prepareOperations(a *scenario.Action) (performer, error) {
 	operations, _ := a.Operations(w.protocol) // prepare has checked them
-	if slices.ContainsFunc(operations, func(o consensus.Operation) bool { return o.Node != consensus.None && !w.isNode(o.Node) }) {
+	namesUnknownNode := func(o consensus.Operation) bool { return o.Node != consensus.None && !w.isNode(o.Node) }
+	if slices.ContainsFunc(operations, namesUnknownNode) {
 		return nil, errors.New("there is no such machine; add it first")
 	}
 	to := a.Peer

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"math/bits"
+	"slices"
 
 	"parley/consensus"
 	"parley/consensus/scenario"
@@ -10,13 +11,13 @@ import (
 
 // link is one direction between two endpoints.
 type link struct {
-	last    consensus.Time // arrival of the last message that others may not overtake
+	last    consensus.Time // when the last message arrives that others may not overtake
 	count   uint32         // number of messages sent
 	dialSet uint16         // index of its dials in World.dialSets
 	cut     bool
 }
 
-// dialSet has the values of all dials for some links and disks. A link or disk with a value of its own has its own set.
+// dialSet has the values of all dials for some links and nodes. A link or node with a value of its own has its own set.
 type dialSet struct {
 	dials  scenario.Dials
 	client bool // for links of clients
@@ -31,14 +32,14 @@ const (
 // flight is a message in flight. Its slot is its index in World.flights, which later messages use again.
 type flight struct {
 	id       uint32 // send number; 0: the slot is free
-	key      uint32 // in the queue
+	key      uint32 // the seq of its key in the queue
 	sent     consensus.Time
 	due      consensus.Time // when it arrives if nothing stops it
 	term     consensus.Term
 	from, to consensus.NodeID
 	kind     consensus.MessageKind
 	flags    consensus.MessageFlags
-	lie      consensus.Lie // that made it
+	lie      consensus.Lie // the lie that produced the message, or Honest
 	cause    trace.Cause   // why it will be lost halfway; 0: it will arrive
 	arrived  bool          // it has arrived and is in the inbox
 	data     []byte        // see fill
@@ -89,18 +90,19 @@ const (
 	drawSize
 )
 
-// randomFor returns the random number for a purpose. base identifies the message or crash.
-func randomFor(base, purpose uint64) uint64 {
-	return consensus.Mix(base + purpose*0x9e3779b97f4a7c15)
+// drawFor returns the random number for a purpose. base identifies the message or crash.
+func drawFor(base, purpose uint64) uint64 {
+	const goldenRatio = 0x9e3779b97f4a7c15 // the increment of SplitMix64
+	return consensus.Mix(base + purpose*goldenRatio)
 }
 
-// below turns a random number into one from 0 to n-1.
+// below scales a random number to the range from 0 to n-1.
 func below(draw uint64, n int64) int64 {
 	hi, _ := bits.Mul64(draw, uint64(n))
 	return int64(hi)
 }
 
-// chance is true with a probability of share parts per million.
+// chance returns true for share parts per million of all random numbers.
 func chance(draw uint64, share int64) bool {
 	return share > 0 && (draw>>32)*scenario.Million>>32 < uint64(share)
 }
@@ -128,6 +130,7 @@ func (w *World) link(from, to consensus.NodeID) *link {
 	return &w.links[w.endpointIndex(from)*w.endpoints+w.endpointIndex(to)]
 }
 
+// endpointIndex returns the index of an endpoint in the network: first the nodes, then the clients, then the service.
 func (w *World) endpointIndex(id consensus.NodeID) int {
 	if id == consensus.Service {
 		return w.endpoints - 1
@@ -138,8 +141,8 @@ func (w *World) endpointIndex(id consensus.NodeID) int {
 	return int(id) - 1
 }
 
-// send sends a message of a node. hash is the low half of the Hash of its data. See flight.fill for
-// who owns the data.
+// send sends a message of a node. hash is the low half of the Hash of its data. Large data must not change afterwards,
+// see flight.fill.
 func (w *World) send(from consensus.NodeID, m *consensus.Message, hash uint32) {
 	if !m.To.IsNode() || m.To == from || m.Kind < consensus.KindEngine || len(m.Data) > consensus.MessageMax {
 		panic("sim: " + w.checkEffects(from, &consensus.Effects{Messages: []consensus.Message{*m}}).Error())
@@ -179,22 +182,20 @@ func (w *World) sendFlight(slot, hash uint32) {
 	dials := &w.dialSets[l.dialSet].dials
 	base := consensus.Mix(w.seeds.network ^ uint64(f.from)<<40 ^ uint64(f.to)<<32 ^ uint64(l.count))
 	l.count++
-	way, overtaken := transit(dials, base, drawJitter, drawReorder, drawDelay)
-	f.due = w.departure(f) + way
-	if !overtaken {
+	duration, reordered := transitTime(dials, base, drawJitter, drawReorder, drawDelay)
+	f.due = w.departure(f) + duration
+	if !reordered {
 		f.due = max(f.due, l.last)
 		l.last = f.due
 	}
-	if f.cause = w.blockedBy(l, f.from, f.to); f.cause == 0 && chance(randomFor(base, drawLoss), dials[scenario.LossRate]) {
-		f.cause = trace.CauseLoss
-	}
-	e := w.tape.add(w.now, trace.Send)
+	f.cause = w.lossCause(l, f, drawFor(base, drawLoss))
+	e := w.events.add(w.now, trace.Send)
 	e.Node, e.Peer, e.Rule = f.from, f.to, consensus.RuleID(f.lie)
 	e.A, e.B = trace.Halves(int64(f.due))
 	e.C, e.D = uint32(len(f.data)), hash
 	w.observeMessage(f, e)
 	w.scheduleArrival(slot)
-	if chance(randomFor(base, drawCopy), dials[scenario.Copies]) {
+	if chance(drawFor(base, drawCopy), dials[scenario.Copies]) {
 		w.duplicate(slot, base)
 	}
 	if len(w.waiting) > 0 {
@@ -202,17 +203,18 @@ func (w *World) sendFlight(slot, hash uint32) {
 	}
 }
 
-// transit returns how long a message is in flight and whether others may overtake it.
-func transit(dials *scenario.Dials, base, jitter, reorder, delay uint64) (consensus.Duration, bool) {
-	way := dials[scenario.Latency]
+// transitTime returns how long a message is in flight, and whether others may overtake it. jitter, reorder and delay
+// are the purposes of its three random numbers.
+func transitTime(dials *scenario.Dials, base, jitter, reorder, delay uint64) (consensus.Duration, bool) {
+	duration := dials[scenario.Latency]
 	if j := dials[scenario.Jitter]; j > 0 {
-		way += below(randomFor(base, jitter), j+1)
+		duration += below(drawFor(base, jitter), j+1)
 	}
-	overtaken := chance(randomFor(base, reorder), dials[scenario.Reorder])
-	if overtaken {
-		way += 1 + below(randomFor(base, delay), reorderSpan*(dials[scenario.Latency]+dials[scenario.Jitter])+1)
+	reordered := chance(drawFor(base, reorder), dials[scenario.Reorder])
+	if reordered {
+		duration += 1 + below(drawFor(base, delay), reorderSpan*(dials[scenario.Latency]+dials[scenario.Jitter])+1)
 	}
-	return max(consensus.Duration(way), FlightMin), overtaken
+	return max(consensus.Duration(duration), FlightMin), reordered
 }
 
 // reorderSpan bounds the additional delay of a message that may be overtaken, as a multiple of the
@@ -225,16 +227,14 @@ func (w *World) duplicate(slot uint32, base uint64) {
 	m := w.flights[slot].message()
 	l := w.link(m.From, m.To)
 	dials := &w.dialSets[l.dialSet].dials
-	way, _ := transit(dials, base, drawCopyJitter, drawCopyReorder, drawCopyDelay)
+	duration, _ := transitTime(dials, base, drawCopyJitter, drawCopyReorder, drawCopyDelay)
 	copySlot := w.newFlight(m.From, m.To, m.Kind, m.Flags, m.Term)
 	c := &w.flights[copySlot]
 	c.fill(m.Data)
 	w.held += flightSize + len(c.data)
-	c.due = w.now + way
-	if c.cause = w.blockedBy(l, c.from, c.to); c.cause == 0 && chance(randomFor(base, drawCopyLoss), dials[scenario.LossRate]) {
-		c.cause = trace.CauseLoss
-	}
-	e := w.tape.add(w.now, trace.Duplicate)
+	c.due = w.now + duration
+	c.cause = w.lossCause(l, c, drawFor(base, drawCopyLoss))
+	e := w.events.add(w.now, trace.Duplicate)
 	e.Node, e.Peer, e.A = c.from, c.to, w.flights[slot].id
 	e.B, e.C = trace.Halves(int64(c.due))
 	w.observeMessage(c, e)
@@ -249,6 +249,15 @@ func (w *World) scheduleArrival(slot uint32) {
 		at = max(w.now, f.halfway())
 	}
 	f.key = w.queue.push(at, refMessage|slot)
+}
+
+// lossCause returns why a new message will be lost on its link, or 0 if it will arrive.
+func (w *World) lossCause(l *link, f *flight, draw uint64) trace.Cause {
+	cause := w.blockedBy(l, f.from, f.to)
+	if cause == 0 && chance(draw, w.dialSets[l.dialSet].dials[scenario.LossRate]) {
+		return trace.CauseLoss
+	}
+	return cause
 }
 
 // blockedBy returns why a link is closed now, 0 if it is open.
@@ -278,8 +287,8 @@ func (w *World) blockFlights() {
 	}
 }
 
-// flightDue handles the key of a message: it has reached its receiver, or it is lost halfway.
-func (w *World) flightDue(slot uint32) {
+// handleFlightKey handles the key of a message: it has reached its receiver, or it is lost halfway.
+func (w *World) handleFlightKey(slot uint32) {
 	f := &w.flights[slot]
 	switch {
 	case f.cause != 0:
@@ -304,7 +313,7 @@ func (w *World) flightDue(slot uint32) {
 			w.lose(slot, trace.CauseFull)
 		default:
 			f.arrived, f.key = true, 0
-			n.inbox = append(n.inbox, item{what: itemMessage | slot})
+			n.inbox = append(n.inbox, item{ref: itemMessage | slot})
 			w.makeReady(n)
 		}
 	}
@@ -347,7 +356,7 @@ func (f *flight) input(in *consensus.Input) {
 // addDeliverEvent adds the Deliver event of a message.
 func (w *World) addDeliverEvent(slot uint32) {
 	f := &w.flights[slot]
-	e := w.tape.add(w.now, trace.Deliver)
+	e := w.events.add(w.now, trace.Deliver)
 	e.Node, e.Peer = f.to, f.from
 	w.observeMessage(f, e)
 }
@@ -355,7 +364,7 @@ func (w *World) addDeliverEvent(slot uint32) {
 // lose adds the Loss event of a message and frees its slot.
 func (w *World) lose(slot uint32, cause trace.Cause) {
 	f := &w.flights[slot]
-	e := w.tape.add(w.now, trace.Loss)
+	e := w.events.add(w.now, trace.Loss)
 	e.Node, e.Peer, e.Rule = f.to, f.from, consensus.RuleID(cause)
 	w.observeMessage(f, e)
 	w.freeFlight(slot)
@@ -397,7 +406,7 @@ func cloneFlights(from []flight) []flight {
 		}
 	}
 	data := make([]byte, 0, size)
-	to := append([]flight(nil), from...)
+	to := slices.Clone(from)
 	for i := range to {
 		f := &to[i]
 		switch {

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/phrase"
 	"parley/consensus/trace"
@@ -14,8 +16,8 @@ type node struct {
 	queued  bool   // it is in World.ready
 	wiped   bool   // its disk was erased at some time
 	removed bool   // the machine is gone for good
-	wakeKey uint32 // of the end of its pause; 0: it is not paused
-	dialSet uint16 // index of the dials of its disk in World.dialSets
+	wakeKey uint32 // the seq of the key that ends its pause; 0: it is not paused
+	dialSet uint16 // the index of its dials in World.dialSets
 	clock   clock
 	timers  [consensus.TimersMax]timer
 	inbox   []item // inputs that wait while the node is busy, in order
@@ -24,28 +26,34 @@ type node struct {
 
 	lies *consensus.Lies // nil: it is honest
 
-	processorKey uint32         // of the end of the time that its last step needs; 0: its processor is free
-	sendsUntil   consensus.Time // when all messages that it has sent have left it
+	processorKey uint32         // the seq of the key that frees its processor; 0: the processor is free
+	sendingUntil consensus.Time // when all messages that it has sent have left it
 
-	effects     consensus.Effects // of the last step, while they wait for the disk
+	effects     consensus.Effects // the effects of its last step, while they wait for the disk
 	effectsSize int               // their size, see sizeOf
 
 	disk     storage // the durable bytes
-	unsynced []byte  // the bytes of writes
-	writes   []write
+	unsynced []byte  // the bytes of all unfinished writes
+	writes   []write // the unfinished writes, in order
 }
 
-// item is an input in an inbox. The upper four bits of what are its kind (item…), the others say
-// where its data is. cause is the number of the action that caused it, or 0.
-type item struct{ what, cause uint32 }
+// item is an input in an inbox.
+type item struct {
+	ref   uint32 // its kind in the upper four bits, and an index in the others
+	cause uint32 // the number of the action that caused it, or 0
+}
 
+func (i item) kind() uint32  { return i.ref &^ refMask }
+func (i item) index() uint32 { return i.ref & refMask }
+
+// The kinds of items.
 const (
-	itemStart     = iota << refShift
-	itemMessage   // slot of the flight
-	itemTimer     // the timer
-	itemConfigure //
-	itemDurable   //
-	itemOperate   // the action that caused it has the operations
+	itemStart   = iota << refShift
+	itemMessage // the index is the slot of the flight
+	itemTimer   // the index is the TimerID
+	itemConfigure
+	itemDurable
+	itemOperate // the action that caused it has the operations
 )
 
 // blocked reports whether the node takes no input now, because it waits for its disk or its processor, or is paused.
@@ -56,8 +64,8 @@ func (n *node) blocked() bool { return n.writing || n.wakeKey != 0 || n.processo
 type timer struct {
 	at      consensus.Time // when it expires; never: it does not run
 	queued  consensus.Time // time of its key in the queue; never: it has no key
-	key     uint32
-	pending bool // it has expired, and the input waits in the inbox
+	key     uint32         // the seq of that key
+	pending bool           // it has expired, and the input waits in the inbox
 }
 
 func newNode(id consensus.NodeID, disk []byte) node {
@@ -70,14 +78,14 @@ func newNode(id consensus.NodeID, disk []byte) node {
 
 // detach makes a copy of a node independent of the original.
 func (n *node) detach() {
-	n.inbox = append([]item(nil), n.inbox...)
+	n.inbox = slices.Clone(n.inbox)
 	n.disk = n.disk.clone()
-	n.unsynced = append([]byte(nil), n.unsynced...)
-	n.writes = append([]write(nil), n.writes...)
-	held := n.effects
+	n.unsynced = slices.Clone(n.unsynced)
+	n.writes = slices.Clone(n.writes)
+	original := n.effects
 	n.effects = consensus.Effects{}
 	if n.writing {
-		copyEffects(&n.effects, &held)
+		copyEffects(&n.effects, &original)
 	}
 }
 
@@ -107,8 +115,8 @@ func (w *World) takeReady() {
 	}
 	i := n.inbox[0]
 	n.inbox = append(n.inbox[:0], n.inbox[1:]...)
-	place := i.what & refMask
-	switch i.what &^ refMask {
+	place := i.index()
+	switch i.kind() {
 	case itemStart:
 		n.boots++
 		w.work.Config = w.configOf(n, n.boots)
@@ -139,8 +147,8 @@ func (w *World) configOf(n *node, boot uint32) consensus.Config {
 	}
 }
 
-// timerDue handles the key of a timer: the timer expires now, or when the node is free.
-func (w *World) timerDue(n *node, id consensus.TimerID) {
+// handleTimerKey handles the key of a timer: the timer expires now, or when the node is free.
+func (w *World) handleTimerKey(n *node, id consensus.TimerID) {
 	n.timers[id].queued = never
 	if n.blocked() {
 		w.queueTimer(n, id, 0)
@@ -149,13 +157,14 @@ func (w *World) timerDue(n *node, id consensus.TimerID) {
 	w.fireTimer(n, id, 0)
 }
 
-// queueTimer puts the end of a timer into the inbox.
+// queueTimer puts an expired timer into the inbox.
 func (w *World) queueTimer(n *node, id consensus.TimerID, cause uint32) {
 	n.timers[id].pending = true
 	n.inbox = append(n.inbox, item{itemTimer | uint32(id), cause})
 	w.makeReady(n)
 }
 
+// fireTimer gives an expired timer to the node as its input.
 func (w *World) fireTimer(n *node, id consensus.TimerID, cause uint32) {
 	n.timers[id].at, n.timers[id].pending = never, false
 	w.beginWork(n, consensus.InputTimer, 0, cause).Timer = id
@@ -173,32 +182,35 @@ func (w *World) applyEffects(n *node, fx *consensus.Effects) {
 	for _, c := range fx.Timers {
 		w.changeTimer(n, c)
 	}
-	var hashed *byte // the data that hash belongs to; the data of a broadcast is hashed and copied only once
-	var hash uint32
-	var large []byte // a copy of that data, if it is larger than copiedDataMax
-	for i := range fx.Messages {
-		m := &fx.Messages[i]
-		if len(m.Data) == 0 || &m.Data[0] != hashed || len(m.Data) != len(fx.Messages[i-1].Data) {
-			hash, hashed = uint32(consensus.Hash(m.Data)), nil
-			if len(m.Data) > 0 {
-				hashed = &m.Data[0]
-			}
-			if large = nil; len(m.Data) > copiedDataMax {
-				large = append(large, m.Data...)
-			}
-		}
-		if large != nil {
-			m.Data = large
-		}
-		if n.lies == nil || !w.sendLie(n, *m) {
-			w.send(n.id, m, hash)
-		}
-	}
+	w.sendMessages(n, fx.Messages)
 	for i := range fx.Replies {
 		w.reply(n.id, &fx.Replies[i])
 	}
 	fx.Reset()
 }
+
+// sendMessages sends the messages of a step. It hashes and copies the data of a broadcast only once.
+func (w *World) sendMessages(n *node, messages []consensus.Message) {
+	var last []byte // the data of the last message, in the memory of the engine
+	var data []byte // the same, or a copy if it is so large that flights keep it
+	var hash uint32
+	for i := range messages {
+		m := &messages[i]
+		if !sameMemory(m.Data, last) {
+			last, data, hash = m.Data, m.Data, uint32(consensus.Hash(m.Data))
+			if len(data) > copiedDataMax {
+				data = slices.Clone(data)
+			}
+		}
+		m.Data = data
+		if n.lies == nil || !w.sendLie(n, *m) {
+			w.send(n.id, m, hash)
+		}
+	}
+}
+
+// sameMemory reports whether two slices are the same bytes in memory, and are not empty.
+func sameMemory(a, b []byte) bool { return len(a) > 0 && len(a) == len(b) && &a[0] == &b[0] }
 
 // addNotes adds an event for each note of an engine. If there is a watcher, it gets one event after the
 // other, because its reports follow the event that they are about.
@@ -207,7 +219,7 @@ func (w *World) addNotes(n *node, notes []consensus.Note) {
 		w.addNotes(n, notes[:1])
 		notes = notes[1:]
 	}
-	events := w.tape.addMany(len(notes))
+	events := w.events.addMany(len(notes))
 	for i := range events {
 		e, t := &events[i], &notes[i]
 		e.T, e.ID, e.Flags = w.now, 0, 0
@@ -245,9 +257,9 @@ func (w *World) setTimer(n *node, id consensus.TimerID, at consensus.Time, span 
 	t.at = at
 	if t.queued == never || at < t.queued {
 		t.queued = at
-		t.key = w.queue.push(at, refTimer|uint32(n.id)<<3|uint32(id))
+		t.key = w.queue.push(at, refTimer|uint32(n.id)<<timerBits|uint32(id))
 	}
-	e := w.tape.add(w.now, trace.TimerSet)
+	e := w.events.add(w.now, trace.TimerSet)
 	e.Node, e.Sub = n.id, uint8(id)
 	e.A, e.B = trace.Halves(int64(at))
 	e.C, e.D = trace.Halves(int64(span))
@@ -288,22 +300,16 @@ func (w *World) checkEffects(id consensus.NodeID, fx *consensus.Effects) error {
 	return nil
 }
 
-// copyEffects makes to an independent copy of from.
+// copyEffects overwrites to with an independent copy of from.
 func copyEffects(to, from *consensus.Effects) {
 	to.Reset()
 	to.Write = append(to.Write, from.Write...)
 	to.Replace, to.Loose, to.Confirm = from.Replace, from.Loose, from.Confirm
-	var last *byte
-	for _, m := range from.Messages {
-		switch {
-		case len(m.Data) > 0 && &m.Data[0] == last:
+	for i, m := range from.Messages {
+		if i > 0 && sameMemory(m.Data, from.Messages[i-1].Data) {
 			to.Resend(m)
-		default:
+		} else {
 			to.Send(m, append(to.Buffer(), m.Data...))
-			last = nil
-			if len(m.Data) > 0 {
-				last = &m.Data[0]
-			}
 		}
 	}
 	to.Timers = append(to.Timers, from.Timers...)

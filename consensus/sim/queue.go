@@ -10,8 +10,18 @@ type key struct {
 	tag uint64 // seq in the upper half, ref in the lower
 }
 
-func (k key) seq() uint32 { return uint32(k.tag >> 32) }
-func (k key) ref() uint32 { return uint32(k.tag) }
+func (k key) seq() uint32   { return uint32(k.tag >> 32) }
+func (k key) ref() uint32   { return uint32(k.tag) }
+func (k key) kind() uint32  { return k.ref() &^ refMask }
+func (k key) index() uint32 { return k.ref() & refMask }
+
+// node returns the node of a key whose index is a NodeID.
+func (k key) node() consensus.NodeID { return consensus.NodeID(k.index()) }
+
+// timer returns the node and the timer of a key of the kind refTimer.
+func (k key) timer() (consensus.NodeID, consensus.TimerID) {
+	return consensus.NodeID(k.index() >> timerBits), consensus.TimerID(k.index() & (1<<timerBits - 1))
+}
 
 // queue is a heap of keys in which each parent has four children. It is half as deep as a binary
 // heap, and the four children are next to each other in memory.
@@ -39,12 +49,12 @@ func (q *queue) push(at consensus.Time, ref uint32) uint32 {
 	q.seq++
 	k := key{at, uint64(q.seq)<<32 | uint64(ref)}
 	q.keys = append(q.keys, k)
-	q.rise(len(q.keys)-1, k)
+	q.siftUp(len(q.keys)-1, k)
 	return q.seq
 }
 
-// rise puts k at place i, or above it where it belongs.
-func (q *queue) rise(i int, k key) {
+// siftUp puts k at position i, or further up where it belongs.
+func (q *queue) siftUp(i int, k key) {
 	keys := q.keys
 	for i > 0 {
 		parent := (i - 1) >> 2
@@ -84,21 +94,23 @@ func (q *queue) pop() key {
 		i = least
 	}
 	if end > 0 {
-		q.rise(i, last)
+		q.siftUp(i, last)
 	}
 	return top
 }
 
-// The kinds of references. The upper four bits are the kind, the others say where the data is.
+// The kinds of references. The upper four bits of a reference are its kind. The other bits are an index, whose meaning
+// is next to each kind.
 const (
 	refMessage = iota << refShift // slot of the flight
-	refTimer                      // node<<3 | timer
+	refTimer                      // node<<timerBits | timer
 	refDisk                       // node
 	refClient                     // index of the client
 	refLoad
 	refWake      // node
 	refProcessor // node
 
-	refShift = 28
-	refMask  = 1<<refShift - 1
+	refShift  = 28
+	refMask   = 1<<refShift - 1
+	timerBits = 3 // enough for consensus.TimersMax
 )

@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/phrase"
@@ -9,14 +11,14 @@ import (
 	"parley/consensus/trace"
 )
 
-// preparePause prepares to pause a client or to wake it up.
-func (w *World) preparePause(a *scenario.Action) (func(uint32), error) {
+// prepareClientPause prepares to pause a client or to wake it up.
+func (w *World) prepareClientPause(a *scenario.Action) (performer, error) {
 	c := &w.clients[a.Node-consensus.ClientFirst]
 	if err := checkPause(a, c.paused); err != nil {
 		return nil, err
 	}
 	if a.Kind == scenario.Wake {
-		return func(cause uint32) { w.resume(c, cause) }, nil
+		return func(cause uint32) { w.resumeClient(c, cause) }, nil
 	}
 	return func(cause uint32) {
 		c.paused, c.resumeWake = true, c.wake
@@ -44,9 +46,9 @@ func (w *World) beginPause(a *scenario.Action, cause uint32) consensus.Time {
 	return until
 }
 
-// resume lets a paused client go on where it was. It reads the answers that have arrived. A
-// client cannot notice its own pause: if it had the right to write to the service, it writes now.
-func (w *World) resume(c *client, cause uint32) {
+// resumeClient ends the pause of a client, which then reads the answers that have arrived. A client cannot notice its
+// own pause. So if it had the right to write to the service, it writes now.
+func (w *World) resumeClient(c *client, cause uint32) {
 	w.emit(trace.Event{Kind: trace.Wake, Node: c.id, ID: cause})
 	c.paused = false
 	if c.resumeWake != never {
@@ -66,10 +68,10 @@ func (w *World) resume(c *client, cause uint32) {
 	}
 }
 
-// right is what a client may write to the service, as far as it knows.
+// right is a write to the service that a client believes to be allowed.
 type right struct {
-	write uint32 // the text of its write
-	due   bool   // it is going to write
+	write uint32 // the number of the text of the write
+	due   bool   // the client sends the write as soon as it is free
 }
 
 // resource is something at the service that clients write to: a chunk, or what a lock protects.
@@ -100,60 +102,61 @@ func (w *World) resourceIndex(name string) int {
 	return len(w.resources) - 1
 }
 
-// updateRights notes what the answer to its current command tells a client about its rights.
+// updateRights changes the rights of a client after the answer to its current command. An answer of the cluster can
+// grant or end a right. A refusal of the service ends the right.
 func (w *World) updateRights(c *client, from consensus.NodeID, answer string) {
-	begins, token := string(w.texts.at(c.command)), ""
+	prefix, token := string(w.texts.at(c.command)), "" // The write of the right begins with prefix.
 	switch {
-	case from == consensus.Service && answer == written || from != consensus.Service && w.service() == nil:
+	case from == consensus.Service && answer == writeAccepted:
 		return
-	case from != consensus.Service:
-		if begins, token = w.config.Machine.Info.Right(begins, answer); begins == "" {
+	case from == consensus.Service: // It has refused the write.
+	case w.service() == nil:
+		return
+	default:
+		if prefix, token = w.config.Machine.Info.Right(prefix, answer); prefix == "" {
 			return
 		}
 	}
-	kept := c.rights[:0] // all but the one that the answer is about
-	for _, r := range c.rights {
-		text := w.texts.at(r.write)
-		if n := len(begins); len(text) < n || string(text[:n]) != begins || len(text) > n && text[n] != ' ' {
-			kept = append(kept, r)
-		}
-	}
-	c.rights = kept
+	c.rights = slices.DeleteFunc(c.rights, func(r right) bool {
+		return strings.HasPrefix(w.Text(r.write)+" ", prefix+" ")
+	})
 	if token == "" {
 		return
 	}
-	text := begins + " " + token
-	c.rights = append(c.rights, right{w.addText([]byte(text)), true})
-	x := consensus.ParseServiceWrite(text)
-	if t := &w.resources[w.resourceIndex(x.What)]; x.Token > t.newestGiven {
-		t.newestGiven, t.holder = x.Token, x.Who
+	text := prefix + " " + token
+	c.rights = append(c.rights, right{write: w.addText([]byte(text)), due: true})
+	granted := consensus.ParseServiceWrite(text)
+	if target := &w.resources[w.resourceIndex(granted.What)]; granted.Token > target.newestGiven {
+		target.newestGiven, target.holder = granted.Token, granted.Who
 	}
 }
 
-// written is the answer of the service to a write that it takes.
-const written = "ok"
+// writeAccepted is the answer of the service to a write that it takes.
+const writeAccepted = "ok"
 
-// serve gives a message to the service outside the cluster. It knows only the writes that have
-// reached it. The event also says what the service cannot know: whether another client has got
-// the right to write since.
+// serve gives a write to the service outside the cluster. The service decides only by the writes that have reached it.
+// The Served event says more than the service can know: whether another client has the right to write by now.
 func (w *World) serve(slot uint32) {
 	w.addDeliverEvent(slot)
 	f := &w.flights[slot]
 	client := f.from
 	seq, write := decodeRequest(f.data)
-	x := consensus.ParseServiceWrite(string(write))
-	i := w.resourceIndex(x.What)
-	t := &w.resources[i]
-	e := trace.Event{Kind: trace.Served, Node: consensus.Service, Peer: client, ID: uint32(i + 1), A: x.Token, B: seq, C: t.newestGiven, D: w.addText(write)}
-	answer := written
+	parsed := consensus.ParseServiceWrite(string(write))
+	i := w.resourceIndex(parsed.What)
+	target := &w.resources[i]
+	e := trace.Event{
+		Kind: trace.Served, Node: consensus.Service, Peer: client, ID: uint32(i + 1),
+		A: parsed.Token, B: seq, C: target.newestGiven, D: w.addText(write),
+	}
+	answer := writeAccepted
 	switch {
-	case x.Token < t.newestWritten && w.dialSets[nodeLinks].dials[scenario.Service] == scenario.ServiceFenced:
+	case parsed.Token < target.newestWritten && w.dialSets[nodeLinks].dials[scenario.Service] == scenario.ServiceFenced:
 		e.Sub = trace.ServedRefused
-		answer = "refused: " + strconv.FormatUint(uint64(x.Token), 10) + " is older than " + strconv.FormatUint(uint64(t.newestWritten), 10)
-	case x.Token < t.newestGiven || x.Token == t.newestGiven && x.Who != t.holder:
+		answer = "refused: " + strconv.FormatUint(uint64(parsed.Token), 10) + " is older than " + strconv.FormatUint(uint64(target.newestWritten), 10)
+	case parsed.Token < target.newestGiven || parsed.Token == target.newestGiven && parsed.Who != target.holder:
 		e.Sub = trace.ServedLost
 	}
-	t.newestWritten = max(t.newestWritten, x.Token)
+	target.newestWritten = max(target.newestWritten, parsed.Token)
 	w.freeFlight(slot)
 	w.emit(e)
 	w.reply(consensus.Service, &consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusDone, Result: []byte(answer)})

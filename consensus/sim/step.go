@@ -40,8 +40,8 @@ func (w *World) StepUntil(until consensus.Time) bool {
 // or after maxEvents more events (0: no limit); the last step is always complete. It returns true
 // if it has reached until, which is then Now.
 func (w *World) RunUntil(until consensus.Time, maxEvents int) bool {
-	bound := w.tape.len() + maxEvents
-	for maxEvents <= 0 || w.tape.len() < bound {
+	bound := w.events.len() + maxEvents
+	for maxEvents <= 0 || w.events.len() < bound {
 		if !w.StepUntil(until) {
 			return w.advanceTime(until)
 		}
@@ -117,7 +117,8 @@ func (w *World) advance(until consensus.Time) bool {
 				return false
 			}
 			w.now = max(w.now, a.At)
-			w.doNextAction()
+			w.done++
+			w.doAction(uint32(w.done))
 			return true
 		}
 	}
@@ -126,40 +127,46 @@ func (w *World) advance(until consensus.Time) bool {
 	}
 	w.queue.pop()
 	w.now = k.at
-	place := k.ref() & refMask
-	switch k.ref() &^ refMask {
-	case refMessage:
-		w.flightDue(place)
-	case refTimer:
-		w.timerDue(w.node(consensus.NodeID(place>>3)), consensus.TimerID(place&7))
-	case refDisk:
-		w.writeDone(w.node(consensus.NodeID(place)))
-	case refClient:
-		w.clientWaitOver(&w.clients[place])
-	case refLoad:
-		w.loadDue()
-	case refWake:
-		w.resumeNode(w.node(consensus.NodeID(place)), 0)
-	case refProcessor:
-		n := w.node(consensus.NodeID(place))
-		n.processorKey = 0
-		w.makeReady(n)
-	}
+	w.handleKey(k)
 	return true
 }
 
-// nextKey returns the first valid key of the queue. It removes the void keys before it.
+// handleKey does what a key of the queue stands for.
+func (w *World) handleKey(k key) {
+	switch k.kind() {
+	case refMessage:
+		w.handleFlightKey(k.index())
+	case refTimer:
+		id, timerID := k.timer()
+		w.handleTimerKey(w.node(id), timerID)
+	case refDisk:
+		w.finishWrite(w.node(k.node()))
+	case refClient:
+		w.endClientWait(&w.clients[k.index()])
+	case refLoad:
+		w.handleLoadKey()
+	case refWake:
+		w.resumeNode(w.node(k.node()), 0)
+	case refProcessor:
+		n := w.node(k.node())
+		n.processorKey = 0
+		w.makeReady(n)
+	}
+}
+
+// nextKey returns the first valid key of the queue, and removes the void keys before it. If a timer or the wait of a
+// client was extended, its key is too early, and nextKey pushes it again with the new time.
 func (w *World) nextKey() (key, bool) {
 	for len(w.queue.keys) > 0 {
 		k := w.queue.keys[0]
-		place := k.ref() & refMask
-		switch k.ref() &^ refMask {
+		switch k.kind() {
 		case refMessage:
-			if w.flights[place].key == k.seq() {
+			if w.flights[k.index()].key == k.seq() {
 				return k, true
 			}
 		case refTimer:
-			t := &w.node(consensus.NodeID(place >> 3)).timers[place&7]
+			id, timerID := k.timer()
+			t := &w.node(id).timers[timerID]
 			switch {
 			case t.key != k.seq():
 			case t.at == never || t.pending:
@@ -172,11 +179,11 @@ func (w *World) nextKey() (key, bool) {
 				continue
 			}
 		case refDisk:
-			if n := w.node(consensus.NodeID(place)); len(n.writes) > 0 && n.writes[0].key == k.seq() {
+			if n := w.node(k.node()); len(n.writes) > 0 && n.writes[0].key == k.seq() {
 				return k, true
 			}
 		case refClient:
-			c := &w.clients[place]
+			c := &w.clients[k.index()]
 			switch {
 			case c.key != k.seq():
 			case c.wake == never:
@@ -193,11 +200,11 @@ func (w *World) nextKey() (key, bool) {
 				return k, true
 			}
 		case refProcessor:
-			if w.node(consensus.NodeID(place)).processorKey == k.seq() {
+			if w.node(k.node()).processorKey == k.seq() {
 				return k, true
 			}
 		case refWake:
-			if w.node(consensus.NodeID(place)).wakeKey == k.seq() {
+			if w.node(k.node()).wakeKey == k.seq() {
 				return k, true
 			}
 		}
@@ -216,7 +223,7 @@ func (w *World) beginWork(n *node, kind consensus.InputKind, slot, cause uint32)
 	return &k.Input
 }
 
-// finishWork takes the effects of the current work; they are in n.effects.
+// finishWork takes the effects of the current work. fx must be the field effects of its node.
 func (w *World) finishWork(fx *consensus.Effects) {
 	w.busy = false
 	k := &w.work
@@ -240,7 +247,7 @@ func (w *World) finishWork(fx *consensus.Effects) {
 		w.freeFlight(k.slot)
 	}
 	if fx.Failure.Kind == consensus.Trapped {
-		w.held += consensus.FailureTextMax // Its real length differs between programs.
+		w.held += consensus.FailureTextMax // The real length of the text differs between programs.
 		w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, Sub: trace.CrashTrapped, D: w.texts.add([]byte(fx.Failure.Text))})
 		fx.Reset()
 		return
@@ -250,10 +257,8 @@ func (w *World) finishWork(fx *consensus.Effects) {
 		fx.Reset()
 		return
 	}
-	if len(fx.Write) > 0 || fx.Replace {
-		if w.write(n, fx) {
-			return // writeDone applies the effects
-		}
+	if (len(fx.Write) > 0 || fx.Replace) && w.startWrite(n, fx) {
+		return // finishWrite applies the effects
 	}
 	w.applyEffects(n, fx)
 	w.makeReady(n)

@@ -1,11 +1,13 @@
 package sim
 
+import "slices"
+
 // storage holds append-only bytes in chunks. It never moves or changes them, so clones share them,
 // and growing copies nothing. The zero value is empty.
 type storage struct {
 	full [][]byte // chunks that are full
-	last []byte
-	size int
+	last []byte   // the chunk that is being filled
+	size int      // the number of all bytes
 }
 
 // Bounds of the size of a chunk in bytes. Chunks grow with the disk.
@@ -15,7 +17,7 @@ const (
 )
 
 // storageOf returns a storage with the bytes b, which must not be changed any more.
-func storageOf(b []byte) storage { return storage{last: b[:len(b):len(b)], size: len(b)} }
+func storageOf(b []byte) storage { return storage{last: slices.Clip(b), size: len(b)} }
 
 func (s *storage) append(b []byte) {
 	s.size += len(b)
@@ -34,13 +36,13 @@ func (s *storage) append(b []byte) {
 
 // clone returns an independent copy. Its capacity is clipped, because s grows in the same memory.
 func (s *storage) clone() storage {
-	return storage{s.full[:len(s.full):len(s.full)], s.last[:len(s.last):len(s.last)], s.size}
+	return storage{slices.Clip(s.full), slices.Clip(s.last), s.size}
 }
 
 // bytes returns all bytes as one slice, which must not be changed.
 func (s *storage) bytes() []byte {
 	if len(s.full) == 0 {
-		return s.last[:len(s.last):len(s.last)]
+		return slices.Clip(s.last)
 	}
 	b := make([]byte, 0, s.size)
 	for _, c := range s.full {

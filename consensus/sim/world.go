@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/scenario"
 	"parley/consensus/trace"
@@ -25,8 +27,8 @@ const (
 type Config struct {
 	Setup     scenario.Setup
 	Algorithm consensus.Algorithm
-	// Machine is the state machine of every node. Its description has the built-in load; without
-	// one there is none.
+	// Machine is the state machine of every node. Its Info provides the built-in load. Without an Info there is no
+	// load.
 	Machine consensus.MachineType
 	// Watch looks at every event, if it is not nil. The World owns it. Its reports follow the
 	// event in the trace.
@@ -41,7 +43,7 @@ type World struct {
 	protocol *consensus.Protocol
 	host     Host
 	watch    trace.Watcher
-	report   func(trace.Event)
+	report   func(trace.Event) // addReport, kept here so that no event allocates a closure
 
 	now      consensus.Time
 	queue    queue
@@ -51,7 +53,7 @@ type World struct {
 
 	clients   []client // by number-1
 	load      load
-	resources []resource // at the service outside the cluster
+	resources []resource // what clients write to at the service outside the cluster
 
 	endpoints   int // number of endpoints of the network: nodes, then clients, then the service
 	links       []link
@@ -65,17 +67,17 @@ type World struct {
 	plan    []scenario.Action // all actions; plan[:done] have happened
 	done    int
 	waiting []waitingAction // actions of plan[:done] whose message has not been sent yet
-	work    Work            // for an engine, if busy is set
+	work    Work            // the input that an engine is working on, if busy is set
 	busy    bool
 	held    int    // see Held
 	halted  string // see Halted
 
-	seeds seeds
-	tape  tape
-	texts texts
+	seeds  seeds
+	events eventBuffer
+	texts  texts
 
-	reports []trace.Event // of the watcher about the current event
-	scratch []byte        // of the load
+	reports []trace.Event // what the watcher has reported about the current event
+	scratch []byte        // a buffer for the commands of the load
 }
 
 // New returns the World at time 0, before the first event. The error is a sentence that says
@@ -129,34 +131,34 @@ func (w *World) Clone() *World {
 		c.watch = w.watch.Clone()
 	}
 	c.report = c.addReport
-	c.queue.keys = append([]key(nil), w.queue.keys...)
-	c.nodes = append([]node(nil), w.nodes...)
+	c.queue.keys = slices.Clone(w.queue.keys)
+	c.nodes = slices.Clone(w.nodes)
 	for i := range c.nodes {
 		c.nodes[i].detach()
 	}
-	c.ready = append([]consensus.NodeID(nil), w.ready...)
-	c.clients = append([]client(nil), w.clients...)
+	c.ready = slices.Clone(w.ready)
+	c.clients = slices.Clone(w.clients)
 	for i := range c.clients {
-		x := &c.clients[i]
-		x.pending = append([]pendingCommand(nil), x.pending...)
-		x.inbox = append([]uint32(nil), x.inbox...)
-		x.rights = append([]right(nil), x.rights...)
+		client := &c.clients[i]
+		client.pending = slices.Clone(client.pending)
+		client.inbox = slices.Clone(client.inbox)
+		client.rights = slices.Clone(client.rights)
 	}
-	c.resources = append([]resource(nil), w.resources...)
-	c.links = append([]link(nil), w.links...)
-	c.dialSets = append([]dialSet(nil), w.dialSets...)
+	c.resources = slices.Clone(w.resources)
+	c.links = slices.Clone(w.links)
+	c.dialSets = slices.Clone(w.dialSets)
 	c.flights = cloneFlights(w.flights)
-	c.free = append([]uint32(nil), w.free...)
-	c.group = append([]uint8(nil), w.group...)
-	c.plan = w.plan[:len(w.plan):len(w.plan)]
-	c.waiting = append([]waitingAction(nil), w.waiting...)
+	c.free = slices.Clone(w.free)
+	c.group = slices.Clone(w.group)
+	c.plan = slices.Clip(w.plan)
+	c.waiting = slices.Clone(w.waiting)
 	c.work, c.reports, c.scratch = Work{}, nil, nil
-	c.tape = w.tape.fork()
+	c.events = w.events.fork()
 	c.texts = w.texts.clone()
 	return &c
 }
 
-// Reseed gives the World other random numbers from now on, and drops the actions that are to come.
+// Reseed gives the World other random numbers from now on, and drops its future actions.
 func (w *World) Reseed(seed uint64) {
 	w.seeds = seedsOf(seed)
 	w.plan, w.waiting = w.plan[:w.done:w.done], nil
@@ -166,24 +168,24 @@ func (w *World) Reseed(seed uint64) {
 func (w *World) Now() consensus.Time { return w.now }
 
 // Events returns the number of events so far, violations included.
-func (w *World) Events() int { return w.tape.len() }
+func (w *World) Events() int { return w.events.len() }
 
 // Digest returns the digest of all events so far.
-func (w *World) Digest() trace.Digest { return w.tape.digest() }
+func (w *World) Digest() trace.Digest { return w.events.digest() }
 
 // Drain returns the events since the last call, and the number of the first one, from 0. The
 // slice is valid until the World changes.
 func (w *World) Drain() (first int, events []trace.Event) {
-	first, events = w.tape.first, w.tape.events
-	w.tape.clear()
+	first, events = w.events.first, w.events.kept
+	w.events.clear()
 	return first, events
 }
 
 // Mute makes the World drop events instead of keeping them for Drain. They are still counted,
 // and the digest and the watcher see them.
 func (w *World) Mute(on bool) {
-	w.tape.clear()
-	w.tape.muted = on
+	w.events.clear()
+	w.events.muted = on
 }
 
 // Texts returns the number of texts that the events so far refer to. Text 0 is empty.
@@ -250,7 +252,7 @@ func (w *World) Message(id uint32) (consensus.Message, bool) {
 
 // Full reports whether the run has reached one of its bounds. Then nothing more happens.
 func (w *World) Full() bool {
-	return w.tape.len() >= EventsMax || w.now >= scenario.RunMax || w.Heavy() || w.halted != ""
+	return w.events.len() >= EventsMax || w.now >= scenario.RunMax || w.Heavy() || w.halted != ""
 }
 
 // Halted returns a phrase that says why an own engine has ended the run, or "" if none has. Such a run is full.
@@ -276,10 +278,10 @@ func (w *World) isClient(id consensus.NodeID) bool {
 // node returns the node with that id, which must exist.
 func (w *World) node(id consensus.NodeID) *node { return &w.nodes[id-1] }
 
-// emit adds an event at the current time to the trace. Frequent events use tape.add instead,
+// emit adds an event at the current time to the trace. Frequent events use events.add instead,
 // which is faster.
 func (w *World) emit(e trace.Event) {
-	at := w.tape.add(w.now, e.Kind)
+	at := w.events.add(w.now, e.Kind)
 	e.T = w.now
 	*at = e
 	w.observe(at)
@@ -292,10 +294,11 @@ func (w *World) observe(e *trace.Event) {
 	}
 }
 
+// callWatcher shows an event to the watcher, and adds the reports of the watcher to the trace.
 func (w *World) callWatcher(e *trace.Event) {
 	w.watch.Observe(e, w.report)
 	for i := range w.reports {
-		*w.tape.add(w.now, trace.Violation) = w.reports[i]
+		*w.events.add(w.now, trace.Violation) = w.reports[i]
 	}
 	w.reports = w.reports[:0]
 }
@@ -306,10 +309,10 @@ func (w *World) addReport(e trace.Event) {
 	w.reports = append(w.reports, e)
 }
 
-// texts is the table of texts: one slice of bytes without pointers. Clones share its beginning.
+// texts is the table of texts. It has no pointers, and clones share its beginning.
 type texts struct {
-	bytes []byte
-	ends  []uint32
+	bytes []byte   // all texts, one after the other
+	ends  []uint32 // by number: where each text ends in bytes
 }
 
 func (t *texts) add(b []byte) uint32 {
@@ -329,5 +332,5 @@ func (t *texts) at(i uint32) []byte {
 func (t *texts) len() int { return len(t.ends) }
 
 func (t *texts) clone() texts {
-	return texts{t.bytes[:len(t.bytes):len(t.bytes)], t.ends[:len(t.ends):len(t.ends)]}
+	return texts{slices.Clip(t.bytes), slices.Clip(t.ends)}
 }
