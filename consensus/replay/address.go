@@ -19,7 +19,7 @@ import (
 //
 // Unknown words are ignored, because later versions may add some.
 type Address struct {
-	Code     string // of a recording; "" for a scenario
+	Code     string // the code of a recording; "" for a scenario
 	Scenario string // name of a scenario of the library; "" for a recording
 	At       consensus.Time
 	Timed    bool           // the address has At
@@ -30,8 +30,8 @@ type Address struct {
 
 // ParseAddress reads an address, or a whole link. An error is an *Error.
 func ParseAddress(link string) (Address, error) {
-	if _, behind, ok := strings.Cut(link, "#"); ok {
-		link = behind
+	if _, fragment, ok := strings.Cut(link, "#"); ok {
+		link = fragment
 	}
 	var a Address
 	link = strings.TrimSpace(link)
@@ -42,26 +42,26 @@ func ParseAddress(link string) (Address, error) {
 	for i, more := 0, true; more; i++ {
 		var word string
 		word, link, more = strings.Cut(link, "&")
-		key, v, hasValue := strings.Cut(word, "=")
+		key, value, hasValue := strings.Cut(word, "=")
 		switch {
-		case i == 0 && key == "s" && isName(v):
-			a.Scenario = v
+		case i == 0 && key == "s" && isName(value):
+			a.Scenario = value
 		case i == 0 && key == "s" && hasValue:
 			return Address{}, &Error{None, ""}
 		case i == 0:
 			a.Code = word
 		case key == "t":
-			if t, ok := parseMoment(v); ok {
+			if t, ok := parseMoment(value); ok {
 				a.At, a.Timed, a.Marker = t, true, 0
-			} else if n, ok := parseMarker(v); ok {
+			} else if n, ok := parseMarker(value); ok {
 				a.At, a.Timed, a.Marker = 0, false, n
 			}
 		case key == "until":
-			if t, ok := parseMoment(v); ok {
+			if t, ok := parseMoment(value); ok {
 				a.Until = t
 			}
 		case key == "view":
-			a.View = parseView(v)
+			a.View = parseView(value)
 		}
 	}
 	if a.Code == "" && a.Scenario == "" {
@@ -91,25 +91,27 @@ func (a Address) String() string {
 	return s
 }
 
+// parseMoment reads a time, and reports whether a run can have it.
 func parseMoment(s string) (consensus.Time, bool) {
 	t, err := scenario.ParseSpan(s)
 	return t, err == nil && t >= 0 && t <= scenario.RunMax
 }
 
-// parseMarker reads m3.
+// parseMarker reads the number of a marker, such as "m3".
 func parseMarker(s string) (n int, ok bool) {
-	if len(s) < 2 || len(s) > 4 || s[0] != 'm' {
+	if len(s) < 2 || len(s) > len("m999") || s[0] != 'm' {
 		return 0, false
 	}
 	n, err := strconv.Atoi(s[1:])
 	return n, err == nil && n > 0
 }
 
+// parseView returns the known parts of the page in a list such as "ring,logs", in their order on the page.
 func parseView(s string) (views []string) {
 	named := strings.Split(s, ",")
-	for _, v := range scenario.Views {
-		if slices.Contains(named, v) {
-			views = append(views, v)
+	for _, value := range scenario.Views {
+		if slices.Contains(named, value) {
+			views = append(views, value)
 		}
 	}
 	return views
@@ -117,10 +119,5 @@ func parseView(s string) (views []string) {
 
 // isName reports whether s can be the name of a scenario.
 func isName(s string) bool {
-	for i := range len(s) {
-		if c := s[i]; !(c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '-') {
-			return false
-		}
-	}
-	return s != "" && len(s) <= scenario.NameMax
+	return s != "" && len(s) <= scenario.NameMax && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }

@@ -1,7 +1,8 @@
 package replay
 
 import (
-	bits64 "math/bits"
+	"math"
+	"math/bits"
 
 	"parley/consensus"
 	"parley/consensus/phrase"
@@ -51,8 +52,8 @@ const bodyMax = 2 << 20
 // there is one.
 const checksLong = 128
 
-// knownIn returns the largest number of digits of each check in a link with that many actions.
-func knownIn(actions int) int {
+// digitsPerCheck returns the largest number of digits of each check in a link with that many actions.
+func digitsPerCheck(actions int) int {
 	if actions > checksLong {
 		return 1
 	}
@@ -75,7 +76,7 @@ const (
 
 // binary returns the binary form of a valid recording.
 func (r *Recording) binary() (head, body, noise []byte) {
-	short := r.Trim(knownIn(len(r.Checks)))
+	short := r.Trim(digitsPerCheck(len(r.Checks)))
 	var h wire.Coder
 	short.codeHead(&h)
 	var c coder
@@ -98,7 +99,7 @@ func decodeHead(b []byte) (r Recording, rest []byte, err error) {
 
 // decode reads body and noise. The head was read before. An error is an *Error.
 func (r *Recording) decode(body, noise []byte) error {
-	c := coder{Coder: wire.Coder{In: body, Reading: true}, noise: bits{bytes: noise}}
+	c := coder{Coder: wire.Coder{In: body, Reading: true}, noise: bitString{bytes: noise}}
 	r.codeBody(&c)
 	c.End()
 	if c.Problem != "" {
@@ -113,10 +114,11 @@ func (r *Recording) decode(body, noise []byte) error {
 	return nil
 }
 
-// coder writes or reads a binary form.
+// coder writes or reads a binary form. Each function whose name begins with "code" does both, depending on c.Reading.
+// So the two directions cannot disagree.
 type coder struct {
 	wire.Coder
-	noise bits
+	noise bitString
 }
 
 // codeLowBits encodes n bits in the noise.
@@ -130,13 +132,14 @@ func (c *coder) codeLowBits(v *uint64, n uint) {
 	}
 }
 
-// bits is a sequence of bits. In each byte, the lowest bit comes first.
-type bits struct {
+// bitString is a sequence of bits. In each byte, the lowest bit comes first.
+type bitString struct {
 	bytes []byte
 	at    uint // index of the next bit
 }
 
-func (b *bits) put(v uint64, n uint) {
+// put appends the n low bits of v.
+func (b *bitString) put(v uint64, n uint) {
 	for i := range n {
 		if b.at%8 == 0 {
 			b.bytes = append(b.bytes, 0)
@@ -146,7 +149,8 @@ func (b *bits) put(v uint64, n uint) {
 	}
 }
 
-func (b *bits) take(n uint) (v uint64, ok bool) {
+// take reads the next n bits. It returns false if fewer are left.
+func (b *bitString) take(n uint) (v uint64, ok bool) {
 	if uint(len(b.bytes))*8-b.at < n {
 		return 0, false
 	}
@@ -188,18 +192,18 @@ func (r *Recording) codeBody(c *coder) {
 	})
 	known := byte(r.Known)
 	c.Byte(&known)
-	if known < 1 || known > 16 {
+	if known < 1 || known > KnownMax {
 		c.Fail("the number of digits of the checks is out of range")
 		return
 	}
 	if c.Reading {
 		r.Checks, r.Known = make([]trace.Digest, len(s.Actions)), int(known)
 	}
-	known *= 4 // bits
+	knownBits := 4 * uint(known)
 	for i := range r.Checks {
-		first := uint64(r.Checks[i]) >> (64 - known)
-		c.codeLowBits(&first, uint(known))
-		r.Checks[i] = trace.Digest(first << (64 - known))
+		first := uint64(r.Checks[i]) >> (64 - knownBits)
+		c.codeLowBits(&first, knownBits)
+		r.Checks[i] = trace.Digest(first << (64 - knownBits))
 	}
 	c.codeLowBits((*uint64)(&r.Digest), 64)
 }
@@ -207,28 +211,28 @@ func (r *Recording) codeBody(c *coder) {
 // codeFields encodes the fields that differ from the defaults.
 func (r *Recording) codeFields(c *wire.Coder, base *scenario.Setup) {
 	s := &r.Script.Setup
-	bits := uint64(0)
+	fields := uint64(0)
 	for i, differs := range [...]bool{
 		r.Script.Title != "", s.Machine != base.Machine, s.Nodes != base.Nodes, s.Clients != base.Clients, s.Seed != base.Seed,
 		r.Script.For != 0, len(s.Options) > 0, len(s.Off) > 0, diskCount(s) > 0,
 	} {
 		if differs {
-			bits |= 1 << i
+			fields |= 1 << i
 		}
 	}
 	for d := 1; d < len(s.Dials); d++ {
 		if s.Dials[d] != base.Dials[d] {
-			bits |= fieldDials << (d - 1)
+			fields |= fieldDials << (d - 1)
 		}
 	}
-	c.Wide(&bits)
-	if bits>>(len(s.Dials)-1) >= fieldDials {
+	c.Wide(&fields)
+	if fields>>(len(s.Dials)-1) >= fieldDials {
 		c.Fail("it has an unknown field")
 	}
 	if c.Reading {
 		s.Machine, s.Nodes, s.Clients, s.Seed, s.Dials = base.Machine, base.Nodes, base.Clients, base.Seed, base.Dials
 	}
-	has := func(bit uint64) bool { return bits&bit != 0 && c.Problem == "" }
+	has := func(bit uint64) bool { return fields&bit != 0 && c.Problem == "" }
 	if has(fieldTitle) {
 		c.Text(&r.Script.Title, scenario.TitleMax)
 	}
@@ -315,7 +319,7 @@ func codeActions(c *coder, list *[]scenario.Action, nodes int) {
 	}
 	codeTimes(c, all, units)
 	codeMessages(c, all)
-	var texts [1<<8/len(powersOfTen) + 1]string // the last one of each kind
+	var texts [1<<8/len(powersOfTen) + 1]string // by kind: the last text; a byte can name this many kinds
 	column := func(code func(a *scenario.Action), fields ...scenario.Field) {
 		for i := range all {
 			if c.Problem == "" && all[i].Kind.Has(fields...) {
@@ -383,7 +387,8 @@ func codeTimes(c *coder, all []scenario.Action, units []byte) {
 	}
 }
 
-// codeMessages encodes send numbers as differences.
+// codeMessages encodes each send number as its difference from the one before. The zigzag encoding maps small
+// differences of either sign to small numbers.
 func codeMessages(c *coder, all []scenario.Action) {
 	zigzag := make([]uint64, len(all))
 	var differences []*uint64
@@ -399,7 +404,7 @@ func codeMessages(c *coder, all []scenario.Action) {
 	last = 0
 	for i := range all {
 		if a := &all[i]; a.Kind.Has(scenario.FieldMessage) {
-			if zigzag[i] > 1<<32-1 {
+			if zigzag[i] > math.MaxUint32 {
 				c.Fail("a message's number is out of range")
 				return
 			}
@@ -417,7 +422,7 @@ func codeNoisy(c *coder, numbers []*uint64) {
 	}
 	low := lowBits(numbers)
 	c.Number(&low)
-	if low > lowMax {
+	if low > lowBitsMax {
 		c.Fail("a number has too many low bits")
 	}
 	for _, v := range numbers {
@@ -433,22 +438,22 @@ func codeNoisy(c *coder, numbers []*uint64) {
 	}
 }
 
-// lowMax is the largest number of low bits.
-const lowMax = 24
+// lowBitsMax is the largest number of low bits.
+const lowBitsMax = 24
 
 // lowBits returns how many low bits of the numbers are random: those below the highest bit of the
 // median.
 func lowBits(numbers []*uint64) uint32 {
 	var lengths [65]int // by number of bits: how many numbers have that length
 	for _, v := range numbers {
-		lengths[bits64.Len64(*v)]++
+		lengths[bits.Len64(*v)]++
 	}
 	middle, n := len(numbers)/2, 0
 	for middle >= lengths[n] {
 		middle -= lengths[n]
 		n++
 	}
-	return uint32(min(max(n-1, 0), lowMax))
+	return uint32(min(max(n-1, 0), lowBitsMax))
 }
 
 // codeGroups encodes the groups of a partition. Each group is the difference from all nodes that are in

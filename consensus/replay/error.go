@@ -16,10 +16,10 @@ const (
 	None                         // it is empty
 )
 
-// Error is why a link or a recording cannot be read or written.
+// Error says why a link or a recording cannot be read or written.
 type Error struct {
 	Problem Problem
-	Detail  string // a part of the sentence
+	Detail  string // the value that the message names, such as a length; may be empty
 }
 
 // Error returns a sentence without a full stop that says what is wrong and what to do.

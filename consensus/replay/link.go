@@ -24,7 +24,7 @@ import (
 //	noise     of the binary form
 //
 // With the length, a missing end can be distinguished from other damage.
-const codec = '1'
+const codeVersion = '1'
 
 // prefixSize is the number of bytes before the head.
 const prefixSize = 7
@@ -81,7 +81,7 @@ func decodeCode(code string) ([]byte, error) {
 		return nil, &Error{None, ""}
 	case len(code) > CodeMax:
 		return nil, &Error{Long, strconv.Itoa(len(code)) + " characters, at most " + strconv.Itoa(CodeMax) + " can be read"}
-	case code[0] != codec:
+	case code[0] != codeVersion:
 		return nil, &Error{Codec, strconv.Quote(code[:1])}
 	}
 	return decodeCharacters(code[1:])
@@ -93,7 +93,7 @@ func encodeCode(packed []byte) string {
 	b := make([]byte, 0, prefixSize+n)
 	b = append(b, byte(n), byte(n>>8), byte(n>>16))
 	b = binary.LittleEndian.AppendUint32(b, crc32.ChecksumIEEE(packed))
-	return string(codec) + base64.RawURLEncoding.EncodeToString(append(b, packed...))
+	return string(codeVersion) + base64.RawURLEncoding.EncodeToString(append(b, packed...))
 }
 
 // decodeCharacters returns the bytes in the characters of a code.

@@ -90,15 +90,15 @@ func (r *Recording) Validate() error {
 		return phrase.Errorf("a digest has 1 to 16 known digits, not {1}", r.Known)
 	}
 	for _, d := range r.Checks {
-		if d != trimmed(d, r.Known) {
+		if d != firstDigits(d, r.Known) {
 			return errors.New("a digest has more digits than are known")
 		}
 	}
 	return nil
 }
 
-// Agrees reports whether d has the known digits of the digest at action i, from 0.
-func (r *Recording) Agrees(i int, d trace.Digest) bool { return r.Checks[i] == trimmed(d, r.Known) }
+// Agrees reports whether d begins with the known digits of the check for action i, from 0.
+func (r *Recording) Agrees(i int, d trace.Digest) bool { return r.Checks[i] == firstDigits(d, r.Known) }
 
 // Trim returns the recording with at most that many known digits in its checks.
 func (r Recording) Trim(known int) Recording {
@@ -107,11 +107,13 @@ func (r Recording) Trim(known int) Recording {
 	}
 	checks := make([]trace.Digest, len(r.Checks))
 	for i, d := range r.Checks {
-		checks[i] = trimmed(d, known)
+		checks[i] = firstDigits(d, known)
 	}
 	r.Checks, r.Known = checks, known
 	return r
 }
 
-// trimmed returns a digest with only its first digits.
-func trimmed(d trace.Digest, known int) trace.Digest { return d >> (64 - 4*known) << (64 - 4*known) }
+// firstDigits returns a digest with only its first digits.
+func firstDigits(d trace.Digest, known int) trace.Digest {
+	return d >> (64 - 4*known) << (64 - 4*known)
+}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"parley/consensus"
 	"parley/consensus/phrase"
 	"parley/consensus/scenario"
 	"parley/consensus/trace"
@@ -31,10 +30,11 @@ func (r *Recording) TextFor(known scenario.Known) string {
 	return r.text(func(s scenario.Script) string { return s.StringFor(known) })
 }
 
+// text returns the text form. write returns the lines of a script without actions and markers.
 func (r *Recording) text(write func(scenario.Script) string) string {
 	s := r.Script
 	s.Actions, s.Markers, s.Setup.Earlier = nil, nil, Epochs{} // The first line has the epochs.
-	b := make([]byte, 0, 512+96*len(r.Checks))
+	var b []byte
 	line := func(text string) { b = append(append(b, text...), '\n') }
 	line(r.Epochs.String())
 	b = append(b, write(s)...)
@@ -72,19 +72,19 @@ func readText(text string, known *scenario.Known) (r Recording, recorded bool, e
 	}
 	text = scenario.TrimByteOrderMark(text)
 	t := textReader{}
-	// The lines of the script. The others are empty here, so that errors have the right line
-	// number.
+	// script gets the lines of the script. It has empty lines in place of the others, so that errors have the right
+	// line number.
 	script := make([]byte, 0, len(text))
 	n := 0
 	for more := true; more; {
 		var line string
 		line, text, more = strings.Cut(text, "\n")
 		n++
-		own, err := t.line(firstWords(line))
+		consumed, err := t.readLine(firstWords(line))
 		if err != nil {
 			return Recording{}, true, &scenario.Error{Line: n, Text: beginning(line), Why: phrase.Of(err)}
 		}
-		if !own {
+		if !consumed {
 			script = append(script, line...)
 		}
 		script = append(script, '\n')
@@ -98,25 +98,29 @@ func readText(text string, known *scenario.Known) (r Recording, recorded bool, e
 		return t.r, t.recorded, err
 	}
 	if t.r.Known == 0 {
-		t.r.Known = 16 // there are no actions
+		t.r.Known = KnownMax // there are no actions
 	}
-	switch {
-	case t.r.Epochs.World > WorldEpochs:
+	if t.r.Epochs.World > WorldEpochs {
 		_, err = defaultsOf(t.r.Epochs)
 		return Recording{}, true, err
-	case t.r.Epochs.Engine == 0:
-		err = errors.New("the line with the epochs is missing, for example: epoch 1 world 1")
-	case !t.ended:
-		err = errors.New("the last line is missing, for example: end 3.2s digest 0123456789abcdef")
-	case len(t.r.Checks) != len(t.r.Script.Actions):
-		err = errors.New("each action needs its digest in the next line, for example: digest 0123456789abcdef")
-	default:
-		err = t.r.Validate()
 	}
-	if err != nil {
+	if err := t.checkComplete(); err != nil {
 		return Recording{}, true, &scenario.Error{Why: phrase.Of(err)}
 	}
 	return t.r, true, nil
+}
+
+// checkComplete returns an error if a line is missing at the end of the text, or if the recording is not valid.
+func (t *textReader) checkComplete() error {
+	switch {
+	case t.r.Epochs.Engine == 0:
+		return errors.New("the line with the epochs is missing, for example: epoch 1 world 1")
+	case !t.ended:
+		return errors.New("the last line is missing, for example: end 3.2s digest 0123456789abcdef")
+	case len(t.r.Checks) != len(t.r.Script.Actions):
+		return errors.New("each action needs its digest in the next line, for example: digest 0123456789abcdef")
+	}
+	return t.r.Validate()
 }
 
 // wordsMax is one more than the largest number of words in a line that is not part of the script.
@@ -134,7 +138,8 @@ func firstWords(line string) (words []string) {
 
 // beginning returns the beginning of a line, for errors.
 func beginning(line string) string {
-	n := min(len(line), 60)
+	const bytesMax = 60
+	n := min(len(line), bytesMax)
 	for n < len(line) && n > 0 && !utf8.RuneStart(line[n]) {
 		n--
 	}
@@ -149,18 +154,18 @@ type textReader struct {
 	digestDue bool // the last action has no digest yet
 }
 
-// line reads a line. It returns false if the line is part of the script.
-func (t *textReader) line(words []string) (own bool, err error) {
+// readLine reads a line. It returns false if the line is part of the script.
+func (t *textReader) readLine(words []string) (consumed bool, err error) {
 	if len(words) == 0 || words[0][0] == '#' {
 		return false, nil
 	}
 	switch words[0] {
 	case "epoch":
-		err = t.epoch(words)
+		err = t.readEpochs(words)
 	case "digest":
-		err = t.digest(words)
+		err = t.readDigest(words)
 	case "end":
-		err = t.end(words)
+		err = t.readEnd(words)
 	default:
 		if words[0] == "at" && (len(words) < 3 || words[2] != "mark") {
 			if t.digestDue && t.r.Known > 0 {
@@ -177,7 +182,8 @@ func (t *textReader) line(words []string) (own bool, err error) {
 	return true, err
 }
 
-func (t *textReader) epoch(words []string) (err error) {
+// readEpochs reads the first line.
+func (t *textReader) readEpochs(words []string) (err error) {
 	if t.r.Epochs.Engine != 0 {
 		return errors.New("the epochs are already set in a line above")
 	}
@@ -185,7 +191,8 @@ func (t *textReader) epoch(words []string) (err error) {
 	return err
 }
 
-func (t *textReader) digest(words []string) error {
+// readDigest reads the line below an action.
+func (t *textReader) readDigest(words []string) error {
 	if !t.digestDue {
 		return errors.New("a digest must be in the line after its action")
 	}
@@ -210,12 +217,13 @@ func (t *textReader) digest(words []string) error {
 	return nil
 }
 
-func (t *textReader) end(words []string) (err error) {
+// readEnd reads the last line.
+func (t *textReader) readEnd(words []string) (err error) {
 	if t.ended {
 		return errors.New("the recording has already ended in a line above")
 	}
 	t.ended = true
-	if len(words) != 4 || words[2] != "digest" || len(words[3]) != 16 {
+	if len(words) != 4 || words[2] != "digest" || len(words[3]) != KnownMax {
 		return errors.New("write the last line as: end 3.2s digest 0123456789abcdef")
 	}
 	d, ok := parseDigest(words[3])
@@ -223,12 +231,8 @@ func (t *textReader) end(words []string) (err error) {
 		return errors.New("a digest has hexadecimal digits only")
 	}
 	t.r.Digest = d
-	var end consensus.Duration
-	if end, err = scenario.ParseSpan(words[1]); err != nil {
-		return err
-	}
-	t.r.End = end
-	return nil
+	t.r.End, err = scenario.ParseSpan(words[1])
+	return err
 }
 
 // parseDigest reads a digest or its first digits.

@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"errors"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -119,8 +120,8 @@ func actionNamed(word string) ActionKind {
 	return 0
 }
 
-// ParseAction reads one action line of a script, such as "at 1s crash n3", for a run
-// with that setup. An error is an *Error without a line number.
+// ParseAction reads one action line of a script, such as "at 1s crash n3", for a run with that setup. An error is an
+// *Error without a line number.
 func ParseAction(line string, setup *Setup) (Action, error) {
 	if len(line) > TextMax {
 		return Action{}, &Error{Why: "the line is too long"}
@@ -145,13 +146,15 @@ func parseAction(line string, setup *Setup) (a Action, err error) {
 		return a, err
 	}
 	word := s.next()
+	// In "operator: transfer n2", no space separates the first word from the colon.
 	if operator := actionTable[Operate].word; strings.HasPrefix(word, operator+":") {
 		word, s.rest = operator, word[len(operator):]+" "+s.rest
 	}
 	if err = a.parseKind(word); err != nil {
 		return a, err
 	}
-	if _, named := endpointNamed(s.peek()); named && a.Kind == Lie {
+	// Both kinds begin with "lie". A Liar names a node, and a Lie names a message.
+	if a.Kind == Lie && s.nextIsEndpoint() {
 		a.Kind = Liar
 	}
 	if a.Kind.Has(FieldCommand) {
@@ -177,7 +180,7 @@ func (a *Action) parseKind(word string) error {
 		a.Kind, a.Dial = Turn, d
 		return nil
 	}
-	if slices.Contains(settings, word) {
+	if slices.Contains(settingWords, word) {
 		return phrase.Errorf("{1} cannot change during a run; set it before the first action", word)
 	}
 	return phrase.Errorf("unknown action {1}; the actions are {2} and the dials ({3})", quote(word), actionNames(), dialNames())
@@ -204,6 +207,7 @@ func (a *Action) parseFields(s *scanner) error {
 	return s.end()
 }
 
+// parseField reads one field of the line into the action.
 func (a *Action) parseField(f Field, s *scanner) (err error) {
 	var number uint64
 	switch f {
@@ -220,7 +224,7 @@ func (a *Action) parseField(f Field, s *scanner) (err error) {
 		if !isDigits(s.peek()) {
 			return a.parseNextMessage(s)
 		}
-		number, err = parseCount(s.next(), "a message's number", 1, 1<<32-1)
+		number, err = parseCount(s.next(), "a message's number", 1, math.MaxUint32)
 		a.Message = uint32(number)
 	case FieldGroups:
 		return a.parseGroups(s)
@@ -237,8 +241,10 @@ func (a *Action) parseField(f Field, s *scanner) (err error) {
 		a.Value, err = parseValue(s.next())
 	case FieldDialValue:
 		a.Value, err = a.Dial.Info().parse(s.next())
-	case FieldDelay, FieldPause, FieldOffset:
-		if f == FieldOffset && s.next() != "offset" {
+	case FieldDelay, FieldPause:
+		a.Value, err = parseNanoseconds(s.next())
+	case FieldOffset:
+		if s.next() != "offset" {
 			return errClock
 		}
 		a.Value, err = parseNanoseconds(s.next())
@@ -247,7 +253,8 @@ func (a *Action) parseField(f Field, s *scanner) (err error) {
 			return errClock
 		}
 		var drift int64
-		if drift, err = parseUnit(s.next(), "ppm", 1, "{1} is not a drift; write it as 200ppm"); drift < -DriftMax || drift > DriftMax {
+		drift, err = parseUnit(s.next(), "ppm", 1, "{1} is not a drift; write it as 200ppm")
+		if drift < -DriftMax || drift > DriftMax {
 			return errDrift
 		}
 		a.Drift = int32(drift)
@@ -266,19 +273,19 @@ func (a *Action) parseNextMessage(s *scanner) error {
 	return a.parseLink(s)
 }
 
-// parseLink reads a link. In its place, Heal may have "all", and Turn a node or nothing.
+// parseLink reads a link. Instead of a link, a Heal may have "all", and a Turn may have a node or nothing.
 func (a *Action) parseLink(s *scanner) (err error) {
 	if a.Kind == Heal && s.peek() == "all" {
 		s.next()
 		return nil
 	}
-	if _, ok := endpointNamed(s.peek()); a.Kind == Turn && !ok {
+	if a.Kind == Turn && !s.nextIsEndpoint() {
 		return nil
 	}
 	if a.Node, err = parseEndpoint(s.next()); err != nil {
 		return err
 	}
-	if _, ok := endpointNamed(s.peek()); a.Kind == Turn && !ok && s.peek() != ">" {
+	if a.Kind == Turn && !s.nextIsEndpoint() && s.peek() != ">" {
 		return nil
 	}
 	if s.next() != ">" {
@@ -318,6 +325,7 @@ func (a *Action) parseCommand(text string) (err error) {
 	return cmp.Or(s.end(), err)
 }
 
+// parseGroups reads groups of nodes up to the end of the line: "n1 n2 | n3".
 func (a *Action) parseGroups(s *scanner) error {
 	var group consensus.NodeSet
 	for {
@@ -341,7 +349,7 @@ func (a *Action) parseGroups(s *scanner) error {
 			return errors.New("a partition separates nodes only; clients can always reach all nodes")
 		}
 		if group.Has(id) {
-			return phrase.Errorf("{1} is twice in the same group", name(id))
+			return phrase.Errorf("{1} is twice in the same group", endpointName(id))
 		}
 		group.Add(id)
 	}
@@ -355,26 +363,26 @@ func (a Action) String() string {
 	}
 	line += actionTable[a.Kind].word
 	for _, f := range a.Kind.fields() {
-		line += a.text(f)
+		line += a.formatField(f)
 	}
 	return line
 }
 
-// text returns a field as the action's line has it.
-func (a *Action) text(f Field) string {
+// formatField returns a field as the action's line has it, with the space or colon before it.
+func (a *Action) formatField(f Field) string {
 	switch f {
 	case FieldNode, FieldClient, FieldEndpoint, FieldNewNode:
-		return " " + name(a.Node)
+		return " " + endpointName(a.Node)
 	case FieldVia:
 		if a.Peer != consensus.None {
-			return " via " + name(a.Peer)
+			return " via " + endpointName(a.Peer)
 		}
 	case FieldLink:
 		switch {
 		case a.ForNode():
-			return " " + name(a.Node)
+			return " " + endpointName(a.Node)
 		case !a.Everywhere():
-			return " " + name(a.Node) + " > " + name(a.Peer)
+			return " " + endpointName(a.Node) + " > " + endpointName(a.Peer)
 		case a.Kind == Heal:
 			return " all"
 		}
@@ -384,7 +392,7 @@ func (a *Action) text(f Field) string {
 		}
 	case FieldMessage:
 		if a.ForNextMessage() {
-			return " next " + a.Text + a.text(FieldLink)
+			return " next " + a.Text + a.formatField(FieldLink)
 		}
 		return " " + strconv.FormatUint(uint64(a.Message), 10)
 	case FieldGroups:
@@ -392,7 +400,7 @@ func (a *Action) text(f Field) string {
 		for _, g := range a.Groups {
 			groups += " |"
 			for _, id := range g.Members() {
-				groups += " " + name(id)
+				groups += " " + endpointName(id)
 			}
 		}
 		return strings.TrimPrefix(groups, " |")
@@ -400,7 +408,7 @@ func (a *Action) text(f Field) string {
 		return " " + consensus.Lie(a.Value).String()
 	case FieldAudience:
 		if len(a.Groups) > 0 {
-			return " to" + a.text(FieldGroups)
+			return " to" + a.formatField(FieldGroups)
 		}
 	case FieldCommand:
 		return ": " + formatText(a.Text)

@@ -28,14 +28,14 @@ type Scope uint8
 // Scopes of dials.
 const (
 	PerRun  Scope = iota
-	PerNode       // a dial of disks and processors
-	PerLink       // set for a node, it is set on the links between it and all other nodes, in both directions
+	PerNode       // a dial of disks, processors and bandwidth
+	PerLink       // a dial of links; a value for a node applies to all links between it and other nodes
 )
 
 // DialInfo describes a dial.
 type DialInfo struct {
 	Dial              Dial
-	Name              string // in scripts
+	Name              string // its name in scripts
 	Unit              Unit
 	Min, Max, Default int64
 	Scope             Scope
@@ -83,8 +83,8 @@ func (d Dial) Info() *DialInfo {
 
 // String returns the dial's name in scripts.
 func (d Dial) String() string {
-	if i := d.Info(); i != nil {
-		return i.Name
+	if info := d.Info(); info != nil {
+		return info.Name
 	}
 	return "dial " + strconv.Itoa(int(d))
 }
@@ -101,8 +101,8 @@ func DialNamed(name string) (Dial, bool) {
 
 // FormatDial returns a dial's value as a script has it: "10ms", "0.5%", "2.5/s".
 func FormatDial(d Dial, v int64) string {
-	if i := d.Info(); i != nil {
-		switch i.Unit {
+	if info := d.Info(); info != nil {
+		switch info.Unit {
 		case Share:
 			return consensus.FormatDecimal(v, Million/100) + "%"
 		case Rate:
@@ -125,19 +125,19 @@ var formUnits = [...]string{Span: "ms", Share: "%", Rate: "/s", Choice: "", Spee
 // ParseDial reads a dial's value from a form. A number without a unit means milliseconds, percent,
 // commands per second, or Mbit/s. The error is a sentence for the person who wrote the value.
 func ParseDial(d Dial, text string) (int64, error) {
-	i := d.Info()
-	if i == nil {
+	info := d.Info()
+	if info == nil {
 		return 0, errors.New("this dial does not exist")
 	}
 	if text = trim(text); isDecimal(text) {
-		text += formUnits[i.Unit]
+		text += formUnits[info.Unit]
 	}
-	return i.parse(text)
+	return info.parse(text)
 }
 
 // parse reads a value of the dial, with its unit.
-func (i *DialInfo) parse(text string) (v int64, err error) {
-	switch i.Unit {
+func (info *DialInfo) parse(text string) (v int64, err error) {
+	switch info.Unit {
 	case Span:
 		v, err = parseNanoseconds(text)
 	case Share:
@@ -148,18 +148,18 @@ func (i *DialInfo) parse(text string) (v int64, err error) {
 		v, err = parseUnit(text, "Mbit/s", 1000, "{1} is not a bandwidth; write it as 100Mbit/s")
 	case Choice:
 		if v = int64(slices.Index(ChoiceWords[:], text)); v < 0 {
-			err = phrase.Errorf("{1} can be none, open or fenced, not {2}", i.Name, quote(text))
+			err = phrase.Errorf("{1} can be none, open or fenced, not {2}", info.Name, quote(text))
 		}
 	}
-	return v, cmp.Or(err, i.check(v))
+	return v, cmp.Or(err, info.check(v))
 }
 
 // check returns an error if the value is out of range.
-func (i *DialInfo) check(v int64) error {
-	if v >= i.Min && v <= i.Max {
+func (info *DialInfo) check(v int64) error {
+	if v >= info.Min && v <= info.Max {
 		return nil
 	}
-	return phrase.Errorf("{1} can be {2} to {3}, not {4}", i.Name, FormatDial(i.Dial, i.Min), FormatDial(i.Dial, i.Max), FormatDial(i.Dial, v))
+	return phrase.Errorf("{1} can be {2} to {3}, not {4}", info.Name, FormatDial(info.Dial, info.Min), FormatDial(info.Dial, info.Max), FormatDial(info.Dial, v))
 }
 
 // FormatOption returns an option's value as a form shows it: a time for the unit "ms", on or

@@ -9,7 +9,8 @@ import (
 	"parley/consensus/phrase"
 )
 
-// NewLiar returns the action that makes a node tell a lie to an audience, which may be empty; see Liar.
+// NewLiar returns the action that makes a node tell a lie to an audience. See Liar for the meaning of an empty
+// audience.
 func NewLiar(node consensus.NodeID, lie consensus.Lie, audience consensus.NodeSet) Action {
 	a := Action{Kind: Liar, Node: node, Value: int64(lie)}
 	if audience.Len() > 0 {
@@ -46,6 +47,7 @@ func (a *Action) parseAudience(s *scanner) error {
 	return nil
 }
 
+// checkAudience returns an error unless the audience is empty or one group of other nodes.
 func (a *Action) checkAudience(setup *Setup) error {
 	switch {
 	case len(a.Groups) == 0:

@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -23,11 +24,12 @@ const (
 	logMax = 99
 	// roundMax is the largest term, and the largest round of a ballot.
 	roundMax = 100_000
-	// logClient is the client that has sent the commands of log lines. If the run has that client, the first unused one
-	// is taken. Recordings depend on it.
+	// logClient is the number of the client that has sent the commands of log lines. If the run has that client, the
+	// first unused number replaces it. Recordings depend on this value.
 	logClient = 9
 )
 
+// parseLog keeps a log line until the setup is complete. writeLog then reads its head and entries.
 func (p *parser) parseLog(s *scanner) error {
 	head, entries, _ := cutAt(s.all(), ":")
 	h := scanner{rest: head}
@@ -39,7 +41,7 @@ func (p *parser) parseLog(s *scanner) error {
 		return errors.New("clients have no log")
 	}
 	p.logLines = append(p.logLines, logLine{id, h.rest, entries})
-	return p.checkOnce("log " + name(id))
+	return p.checkOnce("log " + endpointName(id))
 }
 
 // writeLog writes the disk that a line describes.
@@ -49,7 +51,7 @@ func (p *parser) writeLog(l logLine) error {
 		return phrase.Error(nodesText(setup.Nodes))
 	}
 	if len(setup.Disks[l.id]) > 0 {
-		return phrase.Errorf("the disk of {1} is already set by a stored line", name(l.id))
+		return phrase.Errorf("the disk of {1} is already set by a stored line", endpointName(l.id))
 	}
 	client := max(logClient, setup.Clients+1)
 	if client > consensus.ClientsMax {
@@ -64,9 +66,11 @@ func (p *parser) writeLog(l logLine) error {
 		if err != nil {
 			return err
 		}
-		if n := len(d.Log); n == logMax {
+		n := len(d.Log)
+		if n == logMax {
 			return phrase.Errorf("a log line has at most {1} entries", logMax)
-		} else if n > 0 && e.Term < d.Log[n-1].Term && !p.protocol.Slots {
+		}
+		if n > 0 && e.Term < d.Log[n-1].Term && !p.protocol.Slots {
 			return phrase.Errorf("the {1}s of a log never fall, but entry {2} has a lower one than the entry before it", p.protocol.TermWord, n+1)
 		}
 		if e.Seq > 0 {
@@ -86,17 +90,18 @@ func (p *parser) writeLog(l logLine) error {
 	return setup.checkDisks()
 }
 
-// parseEntry reads an entry: its term, and its command if it has one. The number of its request is computed from its
-// index and its term or command, so that the same entry in another log is the same request. Where a later term can
-// propose a value again, the number does not depend on the term.
+// parseEntry reads the entry at index i: its term, and its command if it has one. Equal entries in different logs must
+// be the same request. So the number of the request is computed from the index and the term. In an algorithm with
+// slots, a later ballot can propose a value again, so there the hash of the command replaces the term.
 func (p *parser) parseEntry(s *scanner, i consensus.Index) (e consensus.Entry, err error) {
 	if e.Term, err = p.parseTerm(s.next()); err != nil || s.rest == "" {
 		return e, err
 	}
 	command, err := parseText(s.all(), "command")
-	e.Command, e.Seq = []byte(command), uint32(e.Term)*100+uint32(i)
+	e.Command, e.Seq = []byte(command), uint32(e.Term)*(logMax+1)+uint32(i)
 	if p.protocol.Slots {
-		e.Seq = uint32(i)<<20 | uint32(consensus.Hash(e.Command))&(1<<20-1)
+		const hashBits = 20
+		e.Seq = uint32(i)<<hashBits | uint32(consensus.Hash(e.Command))&(1<<hashBits-1)
 	}
 	return e, cmp.Or(err, checkCommand(command))
 }
@@ -124,7 +129,7 @@ func (p *parser) parseHead(text string, d *consensus.Disk) (err error) {
 		}
 		if d.Term == 0 {
 			return phrase.Errorf("a vote belongs to a {1}; write for example: log n1 {2} {3} vote {4}",
-				p.protocol.TermWord, p.protocol.TermWord, p.exampleTerm(), name(d.Vote))
+				p.protocol.TermWord, p.protocol.TermWord, p.exampleTerm(), endpointName(d.Vote))
 		}
 	}
 	if s.rest != "" {
@@ -141,7 +146,11 @@ func (p *parser) parseTerm(word string) (consensus.Term, error) {
 	}
 	round, owner, _ := cutAt(word, ".")
 	proposer, named := endpointNamed(owner)
-	if p.protocol.TermNodes > 0 && !(named && proposer.IsNode()) || p.protocol.TermNodes == 0 && round != word {
+	valid := round == word
+	if p.protocol.TermNodes > 0 {
+		valid = named && proposer.IsNode()
+	}
+	if !valid {
 		return 0, phrase.Errorf("{1} is not a {2}; write for example {3}", quote(word), p.protocol.TermWord, p.exampleTerm())
 	}
 	n, err := parseCount(round, "the "+p.protocol.TermWord, 1, roundMax)
@@ -161,38 +170,43 @@ func (p *parser) exampleTerm() string {
 // describeDisk returns the log line for a node's disk. It returns "" if that line would not give the
 // same bytes.
 func (s *Setup) describeDisk(id consensus.NodeID, known *Known) string {
-	if known.OnDisk == nil {
+	i := slices.IndexFunc(known.Protocols, func(p *consensus.Protocol) bool { return p.Name == s.Engine })
+	if known.OnDisk == nil || i < 0 {
 		return ""
 	}
-	for _, protocol := range known.Protocols {
-		if protocol.Name != s.Engine {
-			continue
-		}
-		d := known.OnDisk(s.Engine, s.Disks[id])
-		if len(d.Log) > logMax {
-			return ""
-		}
-		line := "log " + name(id) + " " + protocol.TermWord + " " + formatTerm(protocol, d.Term)
-		if d.Vote != consensus.None {
-			line += " vote " + name(d.Vote)
-		}
-		separator := ": "
-		for i := range d.Log {
-			line += separator + formatTerm(protocol, d.Log[i].Term)
-			if d.Log[i].Client != consensus.None {
-				line += " " + formatEntry(string(d.Log[i].Command))
-			}
-			separator = " | "
-		}
-		same := Setup{Engine: s.Engine, Machine: s.Machine, Nodes: s.Nodes, Clients: s.Clients}
-		p := parser{script: Script{Setup: same}, known: known, protocol: protocol, statements: map[string]statement{}}
-		rest := scanner{rest: line}
-		rest.next()
-		if p.parseLog(&rest) == nil && p.writeLog(p.logLines[0]) == nil && string(p.script.Setup.Disks[id]) == string(s.Disks[id]) {
-			return line
-		}
+	protocol, d := known.Protocols[i], known.OnDisk(s.Engine, s.Disks[id])
+	if len(d.Log) > logMax {
+		return ""
 	}
-	return ""
+	text := formatLog(protocol, id, &d)
+
+	// Read the line again, in a setup without disks.
+	p := parser{known: known, protocol: protocol, statements: map[string]statement{}}
+	p.script.Setup = Setup{Engine: s.Engine, Machine: s.Machine, Nodes: s.Nodes, Clients: s.Clients}
+	if p.parseLog(&scanner{rest: text}) != nil || p.writeLog(p.logLines[0]) != nil {
+		return ""
+	}
+	if !slices.Equal(p.script.Setup.Disks[id], s.Disks[id]) {
+		return ""
+	}
+	return "log " + text
+}
+
+// formatLog returns a log line without its first word.
+func formatLog(protocol *consensus.Protocol, id consensus.NodeID, d *consensus.Disk) string {
+	line := endpointName(id) + " " + protocol.TermWord + " " + formatTerm(protocol, d.Term)
+	if d.Vote != consensus.None {
+		line += " vote " + endpointName(d.Vote)
+	}
+	separator := ": "
+	for _, e := range d.Log {
+		line += separator + formatTerm(protocol, e.Term)
+		if e.Client != consensus.None {
+			line += " " + formatEntry(string(e.Command))
+		}
+		separator = " | "
+	}
+	return line
 }
 
 // formatTerm returns a term as parseTerm reads it.
@@ -200,7 +214,7 @@ func formatTerm(protocol *consensus.Protocol, t consensus.Term) string {
 	if protocol.TermNodes == 0 {
 		return strconv.Itoa(int(t))
 	}
-	return strconv.Itoa(int(t)/int(protocol.TermNodes)) + "." + name(consensus.NodeID(int(t)%int(protocol.TermNodes)))
+	return strconv.Itoa(int(t)/int(protocol.TermNodes)) + "." + endpointName(consensus.NodeID(int(t)%int(protocol.TermNodes)))
 }
 
 // formatEntry returns a command as a log line has it, where | separates entries.

@@ -17,7 +17,7 @@ func NewOperate(p *consensus.Protocol, operations ...consensus.Operation) Action
 	for _, o := range operations {
 		text := p.Operations[o.Kind].Name
 		if o.Node != consensus.None {
-			text += " " + name(o.Node)
+			text += " " + endpointName(o.Node)
 		}
 		parts = append(parts, text)
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// OwnEngine is the name of all engines from outside. Setup.File says which one a run has.
+// OwnEngine is the name of every engine that a visitor brings as a file. Setup.File says which file a run uses.
 const OwnEngine = "own"
 
 // FilesInTabs is the Setup.File of a live room in which each tab runs a file of its own. Scripts say "engine own tabs".
@@ -35,7 +35,7 @@ func parseFile(word string) (uint64, error) {
 	return digest, nil
 }
 
-// checkFile returns an error unless own engines, and only they, have a file.
+// checkFile returns an error if an own engine has no file, or if another engine has one.
 func (s *Setup) checkFile() error {
 	if (s.Engine == OwnEngine) != (s.File != 0) {
 		return errFile
@@ -46,7 +46,8 @@ func (s *Setup) checkFile() error {
 // OwnAlgorithm returns the words that name the own engine with a digest in a script: "own 0123456789abcdef".
 func OwnAlgorithm(digest uint64) string { return OwnEngine + " " + FormatFile(digest) }
 
-// SplitAlgorithm returns the engine and the file that AlgorithmOf or OwnAlgorithm has named.
+// SplitAlgorithm splits a result of AlgorithmOf or OwnAlgorithm into the name of the engine and the digest of its file.
+// The digest is 0 if there is no file.
 func SplitAlgorithm(algorithm string) (engine string, file uint64) {
 	engine, digits, _ := strings.Cut(algorithm, " ")
 	file, _ = parseFile(digits)

@@ -2,24 +2,25 @@ package scenario
 
 import (
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 )
 
 // String returns the script in its canonical form. Parse reads a valid script back unchanged.
 // The text contains all dials, so that it keeps its meaning if the defaults change.
-func (s Script) String() string { return s.text(nil) }
+func (s Script) String() string { return s.format(nil) }
 
 // StringFor returns the script like String, but for people: with log lines where they say the same as
 // stored lines. ParseFor reads it back unchanged.
 func (s Script) StringFor(known Known) string {
-	return s.text(func(id consensus.NodeID) string { return s.Setup.describeDisk(id, &known) })
+	return s.format(func(id consensus.NodeID) string { return s.Setup.describeDisk(id, &known) })
 }
 
-// text returns the script. describe, if there is one, says what is on a disk, or "" if it cannot. (It is
-// a parameter so that the linker can leave out the parser where only String is used.)
-func (s *Script) text(describe func(consensus.NodeID) string) string {
-	b := make([]byte, 0, 512+64*len(s.Actions))
+// format returns the text of the script. describe returns the log line for a disk, or "" if there is none. It may be
+// nil. It is a parameter so that the linker can leave out the parser in programs that use only String.
+func (s *Script) format(describe func(consensus.NodeID) string) string {
+	var b []byte
 	line := func(text string) { b = append(append(b, text...), '\n') }
 	if s.Title != "" {
 		line("title " + formatText(s.Title))
@@ -48,26 +49,19 @@ func (s *Setup) Text() string { return Script{Setup: *s}.String() }
 // storedLine is the number of bytes of a disk that are written in one line.
 const storedLine = 32
 
-// writeLines calls line with each line of the setup. See Script.text for describe.
+// writeLines calls line with each line of the setup. See Script.format for describe.
 func (s *Setup) writeLines(line func(string), describe func(consensus.NodeID) string) {
 	line(s.engineLine())
 	line("machine " + s.Machine)
 	line("nodes " + strconv.Itoa(s.Nodes))
 	line("clients " + strconv.Itoa(s.Clients))
 	line("seed " + strconv.FormatUint(s.Seed, 10))
-	dialLine := ""
-	for d := Latency; d <= Pace; d++ {
-		dialLine += d.String() + " " + FormatDial(d, s.Dials[d])
-		if d == Reorder || d == TornTail || d == Pace {
-			line(dialLine)
-			dialLine = ""
-		} else {
-			dialLine += " "
-		}
-	}
-	for d := Service; d < dials; d++ { // few runs use these, so they are left out if they are 0
-		if v := s.Dials[d]; v != 0 {
-			line(d.String() + " " + FormatDial(d, v))
+	line(s.dialLine(Latency, Reorder))
+	line(s.dialLine(DiskTime, TornTail))
+	line(s.dialLine(Patience, Pace))
+	for d := Service; d < dials; d++ { // Few runs use these dials, so they are left out if they are 0.
+		if s.Dials[d] != 0 {
+			line(s.dialLine(d, d))
 		}
 	}
 	for _, o := range s.Options {
@@ -86,8 +80,17 @@ func (s *Setup) writeLines(line func(string), describe func(consensus.NodeID) st
 		}
 		for len(disk) > 0 {
 			n := min(len(disk), storedLine)
-			line("stored " + name(id) + " " + hex(disk[:n]))
+			line("stored " + endpointName(id) + " " + formatHex(disk[:n]))
 			disk = disk[n:]
 		}
 	}
+}
+
+// dialLine returns a line with the dials from first to last and their values.
+func (s *Setup) dialLine(first, last Dial) string {
+	var words []string
+	for d := first; d <= last; d++ {
+		words = append(words, d.String(), FormatDial(d, s.Dials[d]))
+	}
+	return strings.Join(words, " ")
 }

@@ -13,6 +13,9 @@
 //	action.go    the lines of actions
 //	operation.go the operations in the line of an operator
 //	lie.go       the line that makes a node a liar
+//	partial.go   the cuts of partial connectivity
+//	own.go       how scripts name the file of an own engine
+//	shown.go     what the page can show
 //	marker.go    captions
 //	epoch.go     the epochs of a run, as scripts name them
 //	validate.go  what is allowed: in general (Validate), and for one algorithm (Fits)
@@ -26,12 +29,12 @@ import "parley/consensus"
 type Setup struct {
 	Engine  string // name of a registered algorithm: "raft"
 	File    uint64 // the digest of the file of an OwnEngine; 0 for all others
-	Earlier Epochs // of an old link, which plays as it did then; zero: the present epochs
+	Earlier Epochs // the epochs of an old link, which plays as it did then; zero: the present epochs
 	Machine string // name of a replicated state machine: "kv"
 	Nodes   int    // 1 to NodesMax; the page offers 1 to 10
 	Clients int    // 0 to ClientsMax
 	Seed    uint64
-	Dials   Dials                       // of every link and disk
+	Dials   Dials                       // the first values for all links and nodes
 	Options []Option                    // engine options that differ from their defaults
 	Off     []string                    // IDs of the rules that are off from the beginning
 	Disks   map[consensus.NodeID][]byte // the first contents of disks, in the engine's encoding; other disks are empty
@@ -74,7 +77,7 @@ const (
 	Pace                      // commands of the built-in load per second of virtual time, in thousandths; 0: no load
 	Service                   // the service outside the cluster: ServiceNone, ServiceOpen or ServiceFenced
 	Processor                 // how long a node needs for each message that it receives or sends, Duration, 0 to a second
-	Bandwidth                 // of all that a node sends, in kilobits per second; 0: no limit
+	Bandwidth                 // how fast a node sends, to all receivers together, in kilobits per second; 0: no limit
 	dials
 )
 
@@ -97,14 +100,14 @@ const (
 const (
 	// AttemptsMax is how often a client sends one command before it gives up.
 	AttemptsMax = 20
-	// PauseShare divides a client's patience to give its wait after a refusal.
+	// After a refusal, a client waits for its patience divided by PauseShare.
 	PauseShare = 5
 )
 
 // Values of the dial Service.
 const (
 	ServiceNone   = iota // there is none
-	ServiceOpen          // it takes every write
+	ServiceOpen          // it accepts every write
 	ServiceFenced        // it refuses a write with an older fencing token than the largest that it has seen
 )
 
@@ -114,7 +117,7 @@ type Dials [dials]int64
 // Defaults returns the setup that the page opens with: five nodes, one client, 10 to 20 ms for
 // a message, 0.2 ms for a write.
 func Defaults() Setup {
-	s := Setup{Engine: firstEngine, Machine: "kv", Nodes: 5, Clients: 1, Seed: 1}
+	s := Setup{Engine: defaultEngine, Machine: "kv", Nodes: 5, Clients: 1, Seed: 1}
 	for d := range s.Dials {
 		s.Dials[d] = DialTable[d].Default
 	}
@@ -141,19 +144,21 @@ const (
 	SetOption                       // engine option Text is set to Value
 	SwitchOff                       // rule Text is switched off
 	SwitchOn                        // rule Text is switched on again
-	Pause                           // Node, a client or a node, does nothing for Value, a Duration; then it goes on where it was
-	Wake                            // Node goes on now
+	Pause                           // Node, a client or a node, does nothing for Value, a Duration; then it continues
+	Wake                            // Node ends its pause now
 	Lie                             // Message, which is in flight and says yes or no, says the opposite
 	Wipe                            // Node's disk is erased; if the node runs, it crashes first and then starts again
 	Add                             // Node, the next number, is a new machine; it is no member until an operator adds it
 	Remove                          // the machine Node is gone for good; it stays a member until an operator removes it
 	Operate                         // an operator asks node Peer (None: the leader) for the operations in Text
-	Liar                            // from now on Node tells the consensus.Lie Value to Groups[0]; without Groups: to everybody, but TwoFaced to half of the honest nodes
+	Liar                            // from now on Node tells the consensus.Lie Value to Groups[0]
 	actionKinds
 )
 
 // Action is one thing that a person does to a run at a moment of virtual time. It happens
 // after all other events of that moment.
+//
+// A Liar without Groups lies to everybody. The exception is consensus.TwoFaced, which goes to half of the honest nodes.
 //
 // An action on a message names it by its send number, Message. If that is 0, it means the next message
 // with the name Text on the link from Node to Peer: the first of those in flight, or else the next that is sent.
@@ -174,7 +179,7 @@ type Action struct {
 const (
 	// ActionsMax is the largest number of actions of a run.
 	ActionsMax = 10_000
-	// MachinesMax is the number of nodes from which no further machine can be added.
+	// MachinesMax is the largest number of nodes that a cluster can reach by adding machines.
 	MachinesMax = 9
 	// GroupsMax is the largest number of groups of a partition.
 	GroupsMax = 8
@@ -182,8 +187,7 @@ const (
 	OptionsMax = 64
 	// RulesMax is the largest number of rules that a Setup switches off.
 	RulesMax = 64
-	// NameMax is the largest length of the name of an engine, machine, option or
-	// rule, in bytes.
+	// NameMax is the largest length of the name of an engine, machine, option or rule, in bytes.
 	NameMax = 64
 	// TitleMax is the largest length of a title, in bytes.
 	TitleMax = 120

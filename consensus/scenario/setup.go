@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"errors"
+	"math"
 	"strconv"
 	"strings"
 
@@ -19,10 +20,10 @@ func (p *parser) checkOnce(what string) error {
 	return nil
 }
 
-// settings are the first words of the lines of a setup, without those of dials.
-var settings = []string{"title", "engine", "machine", "nodes", "clients", "seed", "option", "off", "stored", "log", "for"}
+// settingWords are the first words of the lines of a setup, without those of dials.
+var settingWords = []string{"title", "engine", "machine", "nodes", "clients", "seed", "option", "off", "stored", "log", "for"}
 
-// parseSetting reads the rest of a line that begins with one of settings.
+// parseSetting reads the rest of a line that begins with one of settingWords.
 func (p *parser) parseSetting(word string, s *scanner) (err error) {
 	script, setup := &p.script, &p.script.Setup
 	var count uint64
@@ -52,7 +53,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		count, err = parseCount(s.next(), word, 0, consensus.ClientsMax)
 		setup.Clients = int(count)
 	case "seed":
-		setup.Seed, err = parseCount(s.next(), word, 0, 1<<64-1)
+		setup.Seed, err = parseCount(s.next(), word, 0, math.MaxUint64)
 	case "for":
 		if script.For, err = ParseSpan(s.next()); err == nil && script.For == 0 {
 			return errors.New("the time must be longer than 0s; leave the line out if it does not matter")
@@ -99,7 +100,7 @@ func (p *parser) parseStored(s *scanner) error {
 		return phrase.Errorf("a disk has at most {1} bytes at the beginning", DiskMax)
 	}
 	setup.setDisk(id, disk)
-	p.statements["stored "+name(id)] = statement{p.line, clip(p.text)}
+	p.statements["stored "+endpointName(id)] = statement{p.line, clip(p.text)}
 	return nil
 }
 
@@ -111,7 +112,7 @@ func (s *Setup) setDisk(id consensus.NodeID, disk []byte) {
 }
 
 // dialName returns the dial that a Turn sets, with its node or link: "disk n3".
-func (a *Action) dialName() string { return a.text(FieldDial) + a.text(FieldLink) }
+func (a *Action) dialName() string { return a.formatField(FieldDial) + a.formatField(FieldLink) }
 
 // parseDials reads a line of dials. A dial of one node or link becomes an action at time 0.
 func (p *parser) parseDials(d Dial, s *scanner) error {
@@ -135,7 +136,7 @@ func (p *parser) parseDials(d Dial, s *scanner) error {
 	}
 }
 
-// endSetup checks what needs the complete setup. Later calls do nothing.
+// endSetup does the checks that need the complete setup. Later calls do nothing.
 func (p *parser) endSetup() error {
 	if p.setupDone {
 		return nil
@@ -144,7 +145,7 @@ func (p *parser) endSetup() error {
 	setup := &p.script.Setup
 	for id := consensus.NodeID(setup.Nodes + 1); id <= consensus.NodesMax; id++ {
 		if len(setup.Disks[id]) > 0 {
-			return p.errorAt("stored "+name(id), nodesText(setup.Nodes))
+			return p.errorAt("stored "+endpointName(id), nodesText(setup.Nodes))
 		}
 	}
 	if err := setup.Validate(); err != nil {
@@ -156,7 +157,7 @@ func (p *parser) endSetup() error {
 		}
 	}
 	if len(p.logLines) > 0 && (p.known == nil || p.known.Disk == nil) {
-		return p.errorAt("log "+name(p.logLines[0].id), "a log line can be read only by the engine that the script names; for any other, write the bytes of the disk: stored n1 0a1b2c3d")
+		return p.errorAt("log "+endpointName(p.logLines[0].id), "a log line can be read only by the engine that the script names; for any other, write the bytes of the disk: stored n1 0a1b2c3d")
 	}
 	if p.known == nil {
 		return nil
@@ -166,38 +167,10 @@ func (p *parser) endSetup() error {
 
 // checkKnown checks the setup against the algorithms and machines of the program. Then it can read the log lines.
 func (p *parser) checkKnown() error {
-	setup, names := &p.script.Setup, ""
-	for _, q := range p.known.Protocols {
-		names += " " + q.Name
-		if q.Name == setup.Engine {
-			p.protocol = q
-		}
+	if err := cmp.Or(p.findProtocol(), p.checkMachine()); err != nil {
+		return err
 	}
-	for _, q := range p.known.Earlier {
-		if q.Name == setup.Engine && q.Epoch == setup.Earlier.Engine {
-			p.protocol = q
-		}
-	}
-	if setup.Engine == OwnEngine {
-		p.protocol = p.known.Own
-	}
-	if p.protocol == nil {
-		return p.errorAt("engine", phrase.Format("there is no engine {1}; the engines are{2}", quote(setup.Engine), names))
-	}
-	names = ""
-	var machine *consensus.MachineInfo
-	for _, m := range p.known.Machines {
-		names += " " + m.Name
-		if m.Name == setup.Machine {
-			machine = m
-		}
-	}
-	if machine == nil {
-		return p.errorAt("machine", phrase.Format("there is no machine {1}; the machines are{2}", quote(setup.Machine), names))
-	}
-	if setup.Dials[Service] != ServiceNone && machine.Service.Name == "" {
-		return p.errorAt("service", phrase.Format("clients of the machine {1} write to no service", setup.Machine))
-	}
+	setup := &p.script.Setup
 	for _, o := range setup.Options {
 		if err := checkOptionOf(p.protocol, o.Name, o.Value); err != nil {
 			return p.errorAt("option "+o.Name, phrase.Of(err))
@@ -210,10 +183,50 @@ func (p *parser) checkKnown() error {
 	}
 	for _, l := range p.logLines {
 		if err := p.writeLog(l); err != nil {
-			return p.errorAt("log "+name(l.id), phrase.Of(err))
+			return p.errorAt("log "+endpointName(l.id), phrase.Of(err))
 		}
 	}
 	return nil
+}
+
+// findProtocol sets p.protocol to the algorithm of the setup. If the program does not have it, the error lists the others.
+func (p *parser) findProtocol() error {
+	setup, names := &p.script.Setup, ""
+	for _, protocol := range p.known.Protocols {
+		names += " " + protocol.Name
+		if protocol.Name == setup.Engine {
+			p.protocol = protocol
+		}
+	}
+	for _, protocol := range p.known.Earlier {
+		if protocol.Name == setup.Engine && protocol.Epoch == setup.Earlier.Engine {
+			p.protocol = protocol
+		}
+	}
+	if setup.Engine == OwnEngine {
+		p.protocol = p.known.Own
+	}
+	if p.protocol == nil {
+		return p.errorAt("engine", phrase.Format("there is no engine {1}; the engines are{2}", quote(setup.Engine), names))
+	}
+	return nil
+}
+
+// checkMachine returns an error if the program does not have the state machine, or if the setup needs a service that
+// this machine does not use.
+func (p *parser) checkMachine() error {
+	setup, names := &p.script.Setup, ""
+	for _, m := range p.known.Machines {
+		if m.Name != setup.Machine {
+			names += " " + m.Name
+			continue
+		}
+		if setup.Dials[Service] != ServiceNone && m.Service.Name == "" {
+			return p.errorAt("service", phrase.Format("clients of the machine {1} write to no service", setup.Machine))
+		}
+		return nil
+	}
+	return p.errorAt("machine", phrase.Format("there is no machine {1}; the machines are{2}", quote(setup.Machine), names))
 }
 
 // errorAt returns an error for the line that has set something, such as "nodes".

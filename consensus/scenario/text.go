@@ -70,11 +70,11 @@ func Parse(text string) (Script, error) { return parse(text, nil) }
 // Known lists the algorithms and machines that a program has.
 type Known struct {
 	Protocols []*consensus.Protocol
-	Earlier   []*consensus.Protocol // of earlier epochs
-	Own       *consensus.Protocol   // of all own engines; may be nil
+	Earlier   []*consensus.Protocol // the algorithms of earlier epochs
+	Own       *consensus.Protocol   // the description that all own engines share; may be nil
 	Machines  []*consensus.MachineInfo
-	// Disk is the Algorithm.Disk of an engine, for log lines; nil: scripts have none. OnDisk is
-	// the opposite, for StringFor.
+	// Disk encodes the disk that a log line describes, see Algorithm.Disk. If it is nil, log lines are refused. OnDisk
+	// decodes a disk for StringFor.
 	Disk   func(engine string, d consensus.Disk) ([]byte, error)
 	OnDisk func(engine string, disk []byte) consensus.Disk
 }
@@ -116,15 +116,15 @@ func TrimByteOrderMark(text string) string { return strings.TrimPrefix(text, "\u
 // parser reads a script line by line.
 type parser struct {
 	script     Script
-	line       int
-	text       string               // the line
+	line       int                  // the number of the current line, from 1
+	text       string               // the current line
 	setupDone  bool                 // the setup has ended
-	lastTime   consensus.Time       // of the last action or marker
+	lastTime   consensus.Time       // the time of the last action or marker
 	statements map[string]statement // by what they set: "nodes", "option heartbeat"
 	logLines   []logLine
 	added      int                 // the number of the last machine that an action has added
 	known      *Known              // nil: any names are allowed
-	protocol   *consensus.Protocol // of the engine, when the setup is complete and known is set
+	protocol   *consensus.Protocol // the algorithm of the setup; nil before the setup is complete, or without known
 }
 
 // statement remembers where the setup says something. An error that is found later can then
@@ -134,6 +134,7 @@ type statement struct {
 	text string
 }
 
+// parseLine reads a line that is neither empty nor a comment.
 func (p *parser) parseLine(line string) error {
 	p.text = line
 	s := scanner{rest: line}
@@ -142,14 +143,16 @@ func (p *parser) parseLine(line string) error {
 		if err := p.endSetup(); err != nil {
 			return err
 		}
-		if m, ok, err := parseMarker(line); err != nil {
+		m, isMarker, err := parseMarker(line)
+		switch {
+		case err != nil:
 			return err
-		} else if ok {
+		case isMarker:
 			return p.addMarker(m)
 		}
 		return p.parseAction(line)
 	}
-	isSetting := slices.Contains(settings, word)
+	isSetting := slices.Contains(settingWords, word)
 	dial, isDial := DialNamed(word)
 	switch {
 	case isSetting && p.setupDone:
@@ -163,9 +166,10 @@ func (p *parser) parseLine(line string) error {
 	case actionNamed(word) != 0 || word == "mark":
 		return phrase.Errorf("an action needs a time: at 1s {1}", clip(line))
 	}
-	return phrase.Errorf("unknown word {1}; a line begins with at, a setting ({2}) or a dial ({3})", quote(word), strings.Join(settings, ", "), dialNames())
+	return phrase.Errorf("unknown word {1}; a line begins with at, a setting ({2}) or a dial ({3})", quote(word), strings.Join(settingWords, ", "), dialNames())
 }
 
+// parseAction reads an action and adds it. The action may name machines that earlier actions have added.
 func (p *parser) parseAction(line string) error {
 	present := p.script.Setup
 	present.Nodes = max(present.Nodes, p.added)
@@ -211,10 +215,11 @@ func (p *parser) checkOrder(t consensus.Time) error {
 	return nil
 }
 
-// firstEngine is the engine of a script that names none.
-const firstEngine = "raft"
+// defaultEngine is the engine of a script that names none.
+const defaultEngine = "raft"
 
-// AlgorithmOf returns the engine that a script is for, without reading the rest of it. An own engine is followed by its digest.
+// AlgorithmOf returns the engine that a script is for, without reading the rest of the script. For an own engine, the
+// result also has the digest of its file, like that of OwnAlgorithm.
 func AlgorithmOf(text string) string {
 	for line := range strings.Lines(TrimByteOrderMark(text)) {
 		s := scanner{rest: trimLine(line)}
@@ -225,8 +230,8 @@ func AlgorithmOf(text string) string {
 			}
 			return OwnEngine + " " + s.next()
 		case "at":
-			return firstEngine
+			return defaultEngine
 		}
 	}
-	return firstEngine
+	return defaultEngine
 }

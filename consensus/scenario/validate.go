@@ -56,6 +56,7 @@ func (s *Setup) Validate() error {
 	return s.checkDisks()
 }
 
+// checkDisks returns an error if a disk is too large or belongs to no node.
 func (s *Setup) checkDisks() error {
 	known := 0
 	for id := consensus.NodeID(1); int(id) <= s.Nodes; id++ {
@@ -65,7 +66,7 @@ func (s *Setup) checkDisks() error {
 		}
 		known++
 		if len(disk) > DiskMax {
-			return phrase.Errorf("the disk of {1} holds {2} bytes, at most {3} are allowed", name(id), len(disk), DiskMax)
+			return phrase.Errorf("the disk of {1} holds {2} bytes, at most {3} are allowed", endpointName(id), len(disk), DiskMax)
 		}
 	}
 	if known != len(s.Disks) {
@@ -110,6 +111,7 @@ func (a *Action) Validate(setup *Setup) error {
 	return nil
 }
 
+// checkField returns an error if one field of the action is out of its bounds.
 func (a *Action) checkField(f Field, setup *Setup) error {
 	t := consensus.Duration(a.Value)
 	switch f {
@@ -192,16 +194,17 @@ func (a *Action) checkField(f Field, setup *Setup) error {
 	return nil
 }
 
+// checkGroups returns an error unless the groups are disjoint, not empty, and made of nodes that exist.
 func (a *Action) checkGroups(setup *Setup) error {
 	if len(a.Groups) < 1 || len(a.Groups) > GroupsMax {
 		return phrase.Errorf("a partition has 1 to {1} groups, not {2}", GroupsMax, len(a.Groups))
 	}
 	var grouped consensus.NodeSet
 	for _, g := range a.Groups {
-		if g == (consensus.NodeSet{}) {
+		if g.Len() == 0 {
 			return errors.New("a group of the partition is empty")
 		}
-		if g.Minus(consensus.FirstNodes(setup.Nodes)) != (consensus.NodeSet{}) {
+		if g.Minus(consensus.FirstNodes(setup.Nodes)).Len() > 0 {
 			return phrase.Errorf("a group contains a node that does not exist; {1}", nodesText(setup.Nodes))
 		}
 		if g.Intersect(grouped).Len() > 0 {
@@ -282,6 +285,7 @@ func (s *Script) Fits(p *consensus.Protocol) error {
 	return nil
 }
 
+// checkOptionOf returns an error if the algorithm has no such option, or if the value is out of its range.
 func checkOptionOf(p *consensus.Protocol, option string, v int64) error {
 	var names []string
 	for i := range p.Options {
@@ -293,6 +297,7 @@ func checkOptionOf(p *consensus.Protocol, option string, v int64) error {
 	return phrase.Errorf("{1} has no option {2}; it has {3}", p.Title, quote(option), cmp.Or(strings.Join(names, ", "), "none"))
 }
 
+// checkRuleOf returns an error unless the algorithm has the rule and can switch it off.
 func checkRuleOf(p *consensus.Protocol, rule string) error {
 	if r, ok := p.Rule(rule); ok {
 		if p.Rules[r-1].Switchable {
@@ -309,7 +314,7 @@ func checkRuleOf(p *consensus.Protocol, rule string) error {
 	return phrase.Errorf("{1} has no rule {2}; these can be switched off:{3}", p.Title, quote(rule), switchable)
 }
 
-// Grow counts the machines that the actions add among the nodes. Later actions are validated with the result.
+// Grow increases s.Nodes by the machines that the actions add. Later actions are validated with the result.
 func (s *Setup) Grow(actions []Action) {
 	for i := range actions {
 		if actions[i].Kind == Add {
@@ -324,7 +329,7 @@ func (s *Setup) CheckNewNode(id consensus.NodeID) error {
 	case s.Nodes >= MachinesMax:
 		return phrase.Errorf("a cluster can grow to {1} machines, including those that were removed", MachinesMax)
 	case int(id) != s.Nodes+1:
-		return phrase.Errorf("the next machine is {1}", name(consensus.NodeID(s.Nodes+1)))
+		return phrase.Errorf("the next machine is {1}", endpointName(consensus.NodeID(s.Nodes+1)))
 	}
 	return nil
 }
@@ -354,7 +359,7 @@ func (s *Setup) checkLink(from, to consensus.NodeID) error {
 		return err
 	}
 	if from == to {
-		return phrase.Errorf("there is no link from {1} to itself", name(from))
+		return phrase.Errorf("there is no link from {1} to itself", endpointName(from))
 	}
 	if from.IsClient() && to.IsClient() {
 		return errors.New("clients do not send messages to each other")
@@ -362,6 +367,7 @@ func (s *Setup) checkLink(from, to consensus.NodeID) error {
 	return nil
 }
 
+// nodesText returns a phrase that says which nodes exist.
 func nodesText(n int) string {
 	if n == 1 {
 		return "there is 1 node, n1"
@@ -369,6 +375,7 @@ func nodesText(n int) string {
 	return phrase.Format("there are {1} nodes, n1 to n{2}", n, n)
 }
 
+// clientsText returns a phrase that says which clients exist.
 func clientsText(n int) string {
 	switch n {
 	case 0:
@@ -421,10 +428,8 @@ func checkName(s, what string) error {
 	if len(s) > NameMax {
 		return phrase.Errorf("the name of the {1} is longer than {2} bytes", what, NameMax)
 	}
-	for i := range len(s) {
-		if c := s[i]; !(c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '-' || c == '.') {
-			return phrase.Errorf("{1} cannot be the name of the {2}; names have lower-case letters, digits, hyphens and dots", quote(s), what)
-		}
+	if strings.Trim(s, "abcdefghijklmnopqrstuvwxyz-."+digits) != "" {
+		return phrase.Errorf("{1} cannot be the name of the {2}; names have lower-case letters, digits, hyphens and dots", quote(s), what)
 	}
 	return nil
 }

@@ -47,7 +47,7 @@ func parseUnit(text, unit string, scale int64, format string) (int64, error) {
 	if given != unit || !isDigits(strings.TrimPrefix(whole, "-")) || hasPoint && !isDigits(fraction) {
 		return 0, phrase.Errorf(format, quote(text))
 	}
-	zeros := strconv.FormatInt(scale, 10)[1:]
+	zeros := strconv.FormatInt(scale, 10)[1:] // as many as the number may have decimals
 	if fraction = strings.TrimRight(fraction, "0"); len(fraction) > len(zeros) {
 		return 0, phrase.Errorf("{1} is finer than {2}", quote(text), consensus.FormatDecimal(1, scale)+unit)
 	}
@@ -78,10 +78,11 @@ func parseValue(text string) (int64, error) {
 		return 0, nil
 	}
 	if isDecimal(text) {
+		const notWhole = "{1} is not a whole number; a time needs a unit, for example 50ms"
 		if strings.Contains(text, ".") {
-			return 0, phrase.Errorf("{1} is not a whole number; a time needs a unit, for example 50ms", quote(text))
+			return 0, phrase.Errorf(notWhole, quote(text))
 		}
-		return parseUnit(text, "", 1, "{1} is not a whole number; a time needs a unit, for example 50ms")
+		return parseUnit(text, "", 1, notWhole)
 	}
 	if t, err := parseNanoseconds(text); err == nil {
 		return t, nil
@@ -89,20 +90,20 @@ func parseValue(text string) (int64, error) {
 	return 0, phrase.Errorf("{1} is not a value; write a number, a time such as 50ms, on or off", quote(text))
 }
 
-// parseCount reads a whole number from min to max; what names the number in errors.
-func parseCount(text, what string, min, max uint64) (uint64, error) {
+// parseCount reads a whole number from least to most; what names the number in errors.
+func parseCount(text, what string, least, most uint64) (uint64, error) {
 	if !isDigits(text) {
-		return 0, phrase.Errorf("{1} is not a whole number; {2} can be {3}", quote(text), what, rangeText(min, max))
+		return 0, phrase.Errorf("{1} is not a whole number; {2} can be {3}", quote(text), what, rangeText(least, most))
 	}
 	v, err := strconv.ParseUint(text, 10, 64)
-	if err != nil || v < min || v > max {
-		return 0, phrase.Errorf("{1} can be {2}, not {3}", what, rangeText(min, max), clip(text))
+	if err != nil || v < least || v > most {
+		return 0, phrase.Errorf("{1} can be {2}, not {3}", what, rangeText(least, most), clip(text))
 	}
 	return v, nil
 }
 
-func rangeText(min, max uint64) string {
-	return phrase.Format("{1} to {2}", strconv.FormatUint(min, 10), strconv.FormatUint(max, 10))
+func rangeText(least, most uint64) string {
+	return phrase.Format("{1} to {2}", strconv.FormatUint(least, 10), strconv.FormatUint(most, 10))
 }
 
 // splitUnit divides a value into its number and its unit.

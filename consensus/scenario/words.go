@@ -29,7 +29,13 @@ func (s *scanner) peek() string {
 	return rest
 }
 
-// all returns the rest of the line.
+// nextIsEndpoint reports whether the next word names a node or a client.
+func (s *scanner) nextIsEndpoint() bool {
+	_, ok := endpointNamed(s.peek())
+	return ok
+}
+
+// all returns the rest of the line and moves to its end.
 func (s *scanner) all() string {
 	rest := s.rest
 	s.rest = ""
@@ -88,7 +94,7 @@ func quote(s string) string {
 func isPlain(s string) bool {
 	for i, r := range s {
 		switch {
-		case r < ' ', r >= 0x7f && r < 0xa0, r == 0x2028, r == 0x2029:
+		case r < ' ', r >= 0x7f && r < 0xa0, r == 0x2028, r == 0x2029: // control characters, and the separators of lines and paragraphs
 			return false
 		case r == utf8.RuneError:
 			if _, n := utf8.DecodeRuneInString(s[i:]); n == 1 {
@@ -127,11 +133,11 @@ func parseText(s, what string) (string, error) {
 
 // endpointNamed returns the node or client with a name such as n3 or c1.
 func endpointNamed(word string) (consensus.NodeID, bool) {
-	if len(word) < 2 || len(word) > 4 || !isDigits(word[1:]) {
+	if len(word) < 2 || len(word) > len("n100") || !isDigits(word[1:]) {
 		return consensus.None, false
 	}
 	i, _ := strconv.Atoi(word[1:])
-	switch c := word[0] | 0x20; {
+	switch c := word[0] | 0x20; { // in lower case
 	case c == 'n' && i >= 1 && i <= consensus.NodesMax:
 		return consensus.NodeID(i), true
 	case c == 'c' && i >= 1 && i <= consensus.ClientsMax:
@@ -151,16 +157,16 @@ func parseEndpoint(word string) (consensus.NodeID, error) {
 	return consensus.None, phrase.Errorf("{1} is not a node or a client; nodes are n1, n2 and so on, clients are c1, c2 and so on", quote(word))
 }
 
-// name returns a node's or client's name in scripts.
-func name(id consensus.NodeID) string {
+// endpointName returns a node's or client's name in scripts.
+func endpointName(id consensus.NodeID) string {
 	if id.IsClient() {
 		return "c" + strconv.Itoa(int(id-consensus.ClientFirst)+1)
 	}
 	return "n" + strconv.Itoa(int(id))
 }
 
-// hex returns bytes as hexadecimal digits, in groups of four bytes.
-func hex(b []byte) string {
+// formatHex returns bytes as hexadecimal digits, in groups of four bytes.
+func formatHex(b []byte) string {
 	const hexDigits = digits + "abcdef"
 	out := make([]byte, 0, len(b)*2+len(b)/4)
 	for i, c := range b {

@@ -47,70 +47,70 @@ type Verdict struct {
 
 // Check runs a recording again, step by step. It is not safe for concurrent use. Make one with New.
 type Check struct {
-	r         *replay.Recording
-	w         *sim.World
-	v         Verdict
+	recording *replay.Recording
+	world     *sim.World
+	verdict   Verdict
 	maxEvents int
 }
 
 // New returns a Check of a valid recording. It runs at most maxEvents events (0: EventsMax). The
-// algorithm of c can have another epoch than the recording; then the run will probably differ. The
+// algorithm of config can have another epoch than the recording; then the run will probably differ. The
 // error is a sentence.
-func New(r *replay.Recording, c sim.Config, maxEvents int) (*Check, error) {
-	c.Setup = r.Script.Setup
-	c.Watch = nil // its reports are not part of the digest
-	w, err := sim.New(c)
+func New(recording *replay.Recording, config sim.Config, maxEvents int) (*Check, error) {
+	config.Setup = recording.Script.Setup
+	config.Watch = nil // its reports are not part of the digest
+	w, err := sim.New(config)
 	if err != nil {
 		return nil, err
 	}
-	if err := w.Schedule(r.Script.Actions); err != nil {
+	if err := w.Schedule(recording.Script.Actions); err != nil {
 		return nil, err
 	}
 	w.Mute(true)
 	if maxEvents <= 0 || maxEvents > EventsMax {
 		maxEvents = EventsMax
 	}
-	return &Check{r: r, w: w, maxEvents: maxEvents}, nil
+	return &Check{recording: recording, world: w, maxEvents: maxEvents}, nil
 }
 
 // Verdict returns the result so far.
-func (k *Check) Verdict() Verdict { return k.v }
+func (c *Check) Verdict() Verdict { return c.verdict }
 
 // Run continues for about that many events, and returns the result so far.
-func (k *Check) Run(events int) Verdict {
-	bound := k.w.Events() + events
-	for k.v.State == Running && k.w.Events() < bound {
-		k.step()
+func (c *Check) Run(events int) Verdict {
+	bound := c.world.Events() + events
+	for c.verdict.State == Running && c.world.Events() < bound {
+		c.step()
 	}
-	return k.v
+	return c.verdict
 }
 
 // step does the next step of the run and compares the digest.
-func (k *Check) step() {
-	w, r := k.w, k.r
+func (c *Check) step() {
+	w, recording := c.world, c.recording
 	done := w.Done()
-	more := w.StepUntil(r.End)
-	k.v.At, k.v.Events = w.Now(), w.Events()
+	more := w.StepUntil(recording.End)
+	c.verdict.At, c.verdict.Events = w.Now(), w.Events()
 	switch {
-	case w.Done() > done:
-		if !r.Agrees(done, w.Digest()) {
-			k.v.State, k.v.Action = Differs, done+1
+	case w.Done() > done: // The step was an action.
+		if !recording.Agrees(done, w.Digest()) {
+			c.verdict.State, c.verdict.Action = Differs, done+1
 			return
 		}
-		k.v.SameUntil = w.Now()
+		c.verdict.SameUntil = w.Now()
 	case more:
-	case w.Full() && w.Now() < r.End:
-		k.v.State = Stopped
+	case w.Full() && w.Now() < recording.End:
+		c.verdict.State = Stopped
 		return
-	default:
-		k.v.At = r.End
-		if k.v.State = Differs; w.Digest() == r.Digest {
-			k.v.State, k.v.SameUntil = Equal, r.End
+	default: // The run has reached the end of the recording.
+		c.verdict.State, c.verdict.At = Differs, recording.End
+		if w.Digest() == recording.Digest {
+			c.verdict.State, c.verdict.SameUntil = Equal, recording.End
 		}
 		return
 	}
-	if w.Events() > k.maxEvents {
-		k.v.State = Stopped
+	if w.Events() > c.maxEvents {
+		c.verdict.State = Stopped
 	}
 }
 
@@ -133,31 +133,31 @@ func (v Verdict) Sentence() string {
 
 // Record runs a valid script up to time end and returns its recording, without later actions and
 // markers. It refuses a run with more than maxEvents events (0: EventsMax). The error is a sentence.
-func Record(s scenario.Script, c sim.Config, end consensus.Time, maxEvents int) (replay.Recording, error) {
+func Record(s scenario.Script, config sim.Config, end consensus.Time, maxEvents int) (replay.Recording, error) {
 	for n := len(s.Actions); n > 0 && s.Actions[n-1].At > end; n-- {
 		s.Actions = s.Actions[:n-1]
 	}
 	for n := len(s.Markers); n > 0 && s.Markers[n-1].At > end; n-- {
 		s.Markers = s.Markers[:n-1]
 	}
-	r := replay.Recording{Epochs: c.Epochs(), Script: s, End: end, Known: replay.KnownMax}
-	k, err := New(&r, c, maxEvents)
+	recording := replay.Recording{Epochs: config.Epochs(), Script: s, End: end, Known: replay.KnownMax}
+	c, err := New(&recording, config, maxEvents)
 	if err != nil {
-		return r, err
+		return recording, err
 	}
-	r.Checks = make([]trace.Digest, 0, len(s.Actions))
+	recording.Checks = make([]trace.Digest, 0, len(s.Actions))
 	for {
-		done := k.w.Done()
-		more := k.w.StepUntil(end)
-		if k.w.Done() > done {
-			r.Checks = append(r.Checks, k.w.Digest())
+		done := c.world.Done()
+		more := c.world.StepUntil(end)
+		if c.world.Done() > done {
+			recording.Checks = append(recording.Checks, c.world.Digest())
 		}
 		switch {
-		case k.w.Events() > k.maxEvents || !more && k.w.Full() && k.w.Now() < end:
-			return r, errors.New("the run is too large for a recording at " + scenario.FormatSpan(k.w.Now()) + ": record a shorter time")
+		case c.world.Events() > c.maxEvents || !more && c.world.Full() && c.world.Now() < end:
+			return recording, errors.New("the run is too large for a recording at " + scenario.FormatSpan(c.world.Now()) + ": record a shorter time")
 		case !more:
-			r.Digest = k.w.Digest()
-			return r, r.Validate()
+			recording.Digest = c.world.Digest()
+			return recording, recording.Validate()
 		}
 	}
 }

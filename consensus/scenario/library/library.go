@@ -1,19 +1,20 @@
-// Package library holds the scenarios that come with Parley: well-known stories of
-// consensus, each a script with a title, a sentence that says what it is about, and
-// markers that tell it. Its name is its address, #s=raft-first-election.
+// Package library holds the scenarios that come with Parley: well-known stories of consensus. Each is a script with a
+// title, a summary, and markers that explain the run. The name of a scenario is also its address:
+// #s=raft-first-election.
 //
-// For each rule that a promise needs there is also the shortest run that breaks it without the rule, called
-// raft-without-vote-once. The search finds them (go test ./consensus/search -run TestKnown -find 2000). They
-// are not offered with the others: the page offers one when its rule is off, and tells it as a story. In the same
-// way there is the shortest disaster for each lie, called raft-lie-two-faced.
+// For each rule that a promise needs, the library also has the shortest run that breaks the promise without that rule,
+// such as raft-without-vote-once. In the same way it has the shortest disaster for each lie, such as
+// raft-lie-two-faced. The search finds these runs (go test ./consensus/search -run TestKnown -find 2000). All does not
+// list them. The page offers one of them when its rule is off.
 //
 // The scripts are the .txt files beside this one. They are compiled in as constants
 // (package embed would cost each visitor 84 kB).
 package library
 
 import (
-	"parley/consensus/scenario"
 	"strings"
+
+	"parley/consensus/scenario"
 )
 
 //go:generate go run parley/server/tools/librarygen
@@ -22,12 +23,12 @@ import (
 type Entry struct {
 	Name    string // lower-case words joined by hyphens, the engine first
 	Engine  string
-	Machine string // if the scenario is about one; else ""
+	Machine string // the state machine, if the scenario is about one; otherwise ""
 	Title   string
 	Summary string // one or two sentences
 }
 
-// order is the order in which the scenarios are offered. Those of one machine, or else of one algorithm, are together.
+// order is the order in which the scenarios are offered. It groups them by state machine or by algorithm.
 var order = [...]string{
 	"raft-first-election", "raft-leader-crash", "raft-split-vote", "raft-minority",
 	"raft-figure-7", "raft-figure-8", "raft-figure-8-broken", "raft-double-vote", "raft-liar",
@@ -45,8 +46,8 @@ var order = [...]string{
 	"copying-files-two-leases", "raft-files-same-faults", "raft-chunk-primary",
 }
 
-// Parts returns what a figure of a scenario shows unless its author says otherwise, as in the parameter view of an
-// address. "" is the cluster alone.
+// Parts returns the parts of the page that a figure of a scenario shows by default. The result is a value for the
+// parameter "view" of an address. "" means the cluster alone.
 func Parts(name string) string {
 	switch name {
 	case "raft-liar", "raft-figure-7", "raft-figure-8", "raft-figure-8-broken", "multipaxos-new-leader", "multipaxos-gap",

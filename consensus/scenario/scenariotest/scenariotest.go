@@ -3,6 +3,7 @@
 package scenariotest
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus"
@@ -14,11 +15,17 @@ import (
 // Name generates names of engines, options and rules.
 func Name() *rapid.Generator[string] { return rapid.StringMatching(`[a-z][a-z0-9.-]{0,20}`) }
 
-// Text generates commands and titles.
+// hardTexts are texts that need quotes, or that look like a part of a script.
+var hardTexts = []string{
+	"", " ", "\"", "set x 3", " set x", "set x ", "a\nb", "a\r", "#", "via n2: get x", ":", "\\", "\"a\"",
+	"\u2028", "\x00", "\xff", "\u00a0", "é", "`", "'x'", "\t",
+}
+
+// Text generates commands and titles of at most max bytes.
 func Text(max int) *rapid.Generator[string] {
 	return rapid.Custom(func(t *rapid.T) string {
 		s := rapid.OneOf(
-			rapid.SampledFrom([]string{"", " ", "\"", "set x 3", " set x", "set x ", "a\nb", "a\r", "#", "via n2: get x", ":", "\\", "\"a\"", "\u2028", "\x00", "\xff", "\u00a0", "é", "`", "'x'", "\t"}),
+			rapid.SampledFrom(hardTexts),
 			rapid.String(),
 			rapid.Map(rapid.SliceOfN(rapid.Byte(), 0, max), func(b []byte) string { return string(b) }),
 		).Draw(t, "text")
@@ -84,6 +91,8 @@ func Setup() *rapid.Generator[scenario.Setup] {
 func Action(s *scenario.Setup) *rapid.Generator[scenario.Action] {
 	return rapid.Custom(func(t *rapid.T) scenario.Action {
 		node := func() consensus.NodeID { return consensus.NodeID(rapid.IntRange(1, s.Nodes).Draw(t, "node")) }
+		client := func() consensus.NodeID { return consensus.Client(rapid.IntRange(1, s.Clients).Draw(t, "client")) }
+		hasLinks := s.Clients > 0 || s.Nodes > 1
 		kinds := []scenario.ActionKind{
 			scenario.Crash, scenario.Restart, scenario.Timeout, scenario.Heal, scenario.Partition, scenario.Drop,
 			scenario.Copy, scenario.Hold, scenario.Turn, scenario.SetClock, scenario.SetOption, scenario.SwitchOff, scenario.SwitchOn,
@@ -95,14 +104,14 @@ func Action(s *scenario.Setup) *rapid.Generator[scenario.Action] {
 		if s.Nodes < scenario.MachinesMax {
 			kinds = append(kinds, scenario.Add)
 		}
-		if s.Clients > 0 || s.Nodes > 1 {
+		if hasLinks {
 			kinds = append(kinds, scenario.Cut)
 		}
 		a := scenario.Action{At: Moment().Draw(t, "at"), Kind: rapid.SampledFrom(kinds).Draw(t, "kind")}
-		link := func() {
+		drawLink := func() {
 			a.Node, a.Peer = node(), node()
 			if s.Clients > 0 && (a.Node == a.Peer || rapid.Bool().Draw(t, "client link")) {
-				a.Peer = consensus.Client(rapid.IntRange(1, s.Clients).Draw(t, "client"))
+				a.Peer = client()
 			} else if a.Node == a.Peer {
 				a.Peer = a.Node%consensus.NodeID(s.Nodes) + 1
 			}
@@ -110,7 +119,6 @@ func Action(s *scenario.Setup) *rapid.Generator[scenario.Action] {
 				a.Node, a.Peer = a.Peer, a.Node
 			}
 		}
-		linked := s.Clients > 0 || s.Nodes > 1
 		switch a.Kind {
 		case scenario.Crash, scenario.Restart, scenario.Wipe, scenario.Remove:
 			a.Node = node()
@@ -120,7 +128,7 @@ func Action(s *scenario.Setup) *rapid.Generator[scenario.Action] {
 			a.Node, a.Timer = node(), consensus.TimerID(rapid.IntRange(0, consensus.TimersMax-1).Draw(t, "timer"))
 		case scenario.Request, scenario.Operate:
 			if a.Kind == scenario.Request {
-				a.Node = consensus.Client(rapid.IntRange(1, s.Clients).Draw(t, "client"))
+				a.Node = client()
 			}
 			if rapid.Bool().Draw(t, "via") {
 				a.Peer = node()
@@ -128,33 +136,23 @@ func Action(s *scenario.Setup) *rapid.Generator[scenario.Action] {
 			a.Text = Text(consensus.CommandMax).Draw(t, "command")
 		case scenario.Pause, scenario.Wake:
 			if a.Node = node(); s.Clients > 0 && rapid.Bool().Draw(t, "of a client") {
-				a.Node = consensus.Client(rapid.IntRange(1, s.Clients).Draw(t, "client"))
+				a.Node = client()
 			}
 			if a.Kind == scenario.Pause {
 				a.Value = rapid.Int64Range(1, int64(scenario.RunMax)).Draw(t, "pause")
 			}
 		case scenario.Cut:
-			link()
+			drawLink()
 		case scenario.Heal:
-			if linked && rapid.Bool().Draw(t, "link") {
-				link()
+			if hasLinks && rapid.Bool().Draw(t, "link") {
+				drawLink()
 			}
 		case scenario.Partition:
-			n := rapid.IntRange(1, min(s.Nodes, scenario.GroupsMax)).Draw(t, "groups")
-			a.Groups = make([]consensus.NodeSet, n)
-			for id := range s.Nodes {
-				g := id // the first node of each group
-				if id >= n {
-					g = rapid.IntRange(-1, n-1).Draw(t, "group")
-				}
-				if g >= 0 {
-					a.Groups[g].Add(consensus.NodeID(id + 1))
-				}
-			}
+			a.Groups = drawGroups(t, s.Nodes)
 		case scenario.Drop, scenario.Copy, scenario.Hold, scenario.Lie:
-			if linked && rapid.Bool().Draw(t, "next") {
+			if hasLinks && rapid.Bool().Draw(t, "next") {
 				a.Text = Name().Draw(t, "message name")
-				link()
+				drawLink()
 			} else {
 				a.Message = rapid.Uint32Min(1).Draw(t, "message")
 			}
@@ -169,8 +167,8 @@ func Action(s *scenario.Setup) *rapid.Generator[scenario.Action] {
 		case scenario.Turn:
 			a.Dial = scenario.Dial(rapid.IntRange(1, len(scenario.DialTable)-1).Draw(t, "dial"))
 			a.Value = Dial(a.Dial).Draw(t, "value")
-			if scope := a.Dial.Info().Scope; linked && scope == scenario.PerLink && rapid.Bool().Draw(t, "on a link") {
-				link()
+			if scope := a.Dial.Info().Scope; hasLinks && scope == scenario.PerLink && rapid.Bool().Draw(t, "on a link") {
+				drawLink()
 			} else if scope != scenario.PerRun && rapid.Bool().Draw(t, "of a node") {
 				a.Node = node()
 			}
@@ -187,6 +185,21 @@ func Action(s *scenario.Setup) *rapid.Generator[scenario.Action] {
 	})
 }
 
+// drawGroups returns the groups of a partition. No group is empty, and some nodes may be in no group.
+func drawGroups(t *rapid.T, nodes int) []consensus.NodeSet {
+	groups := make([]consensus.NodeSet, rapid.IntRange(1, min(nodes, scenario.GroupsMax)).Draw(t, "groups"))
+	for i := range nodes {
+		group := i // Each group gets one of the first nodes.
+		if i >= len(groups) {
+			group = rapid.IntRange(-1, len(groups)-1).Draw(t, "group")
+		}
+		if group >= 0 {
+			groups[group].Add(consensus.NodeID(i + 1))
+		}
+	}
+	return groups
+}
+
 // Script generates a valid script.
 func Script() *rapid.Generator[scenario.Script] {
 	return rapid.Custom(func(t *rapid.T) scenario.Script {
@@ -195,7 +208,7 @@ func Script() *rapid.Generator[scenario.Script] {
 			s.Title = title
 		}
 		if actions := rapid.SliceOfN(Action(&s.Setup), 0, 12).Draw(t, "actions"); len(actions) > 0 {
-			slices.SortStableFunc(actions, func(a, b scenario.Action) int { return int(min(1, max(-1, a.At-b.At))) })
+			slices.SortStableFunc(actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
 			s.Actions = actions
 		}
 		for range rapid.IntRange(0, 3).Draw(t, "markers") {
@@ -204,7 +217,7 @@ func Script() *rapid.Generator[scenario.Script] {
 				s.Markers = append(s.Markers, m)
 			}
 		}
-		slices.SortStableFunc(s.Markers, func(a, b scenario.Marker) int { return int(min(1, max(-1, a.At-b.At))) })
+		slices.SortStableFunc(s.Markers, func(a, b scenario.Marker) int { return cmp.Compare(a.At, b.At) })
 		return s
 	})
 }
