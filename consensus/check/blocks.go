@@ -23,27 +23,27 @@ const (
 //   - Agreement: Node has decided another block at height B than Peer. The block begins at index A.
 //   - Validity: Node has executed a request at index A that no client has made.
 //
-// When agreement breaks, it compares the votes of that height that any node holds, and names the guilty nodes:
+// When agreement breaks, Blocks compares the votes of that height that any node holds, and names the guilty nodes:
 //
 //   - One Vote: Node has signed two different votes of the same kind in round Term.
 //   - Lock Respected: Node has precommitted a block in round A, and prevoted for another in round Term. No quorum has
-//     prevoted for that one in between.
+//     prevoted for the second block in between.
 //
 // It reports only the first violation of agreement and of validity, because the logs differ from there on.
 type Blocks struct {
-	protocol       *consensus.Protocol
-	nodes          int
-	holds, decides consensus.RuleID
+	protocol               *consensus.Protocol
+	nodes                  int
+	holdsRule, decidesRule consensus.RuleID // the rules that a node notes when it gets a vote and when it decides
 
-	faulty      consensus.NodeSet
-	off         consensus.RuleSet
-	decided     vector[decided] // by height
-	votes       vector[vote]    // each vote that a node has come to hold
+	faulty      consensus.NodeSet // the nodes that have lied or have lost their disk
+	off         consensus.RuleSet // the rules that were off at some time
+	decided     vector[decided]   // by height
+	votes       vector[vote]      // each vote that a node has come to hold
 	voteCount   uint32
 	lastRequest [consensus.ClientsMax + 1]uint32 // the highest number that a client used
 
-	disagreed, invalid bool // it has reported this
-	owner              *owner
+	reportedAgreement, reportedValidity bool
+	owner                               *owner
 }
 
 // decided is the block that an honest node has decided first at a height.
@@ -63,8 +63,8 @@ type vote struct {
 // NewBlocks returns a Blocks for a run of the protocol with the given number of nodes.
 func NewBlocks(p *consensus.Protocol, nodes int) *Blocks {
 	b := &Blocks{protocol: p, nodes: nodes, owner: new(owner)}
-	b.holds, _ = p.Rule(p.Byzantine.Holds)
-	b.decides, _ = p.Rule(p.Byzantine.Decides)
+	b.holdsRule, _ = p.Rule(p.Byzantine.Holds)
+	b.decidesRule, _ = p.Rule(p.Byzantine.Decides)
 	return b
 }
 
@@ -78,43 +78,46 @@ func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 	case e.Kind == trace.Invoke && sendsCommands(e.Node):
 		c := e.Node - consensus.ClientFirst
 		b.lastRequest[c] = max(b.lastRequest[c], e.B)
-	case e.Kind == trace.Rule && e.Rule == b.holds:
-		b.hold(e)
-	case b.faulty.Has(e.Node):
-	case e.Kind == trace.Rule && e.Rule == b.decides:
-		b.decide(e, out)
-	case e.Kind == trace.Apply && e.Peer != consensus.None && !b.invalid:
-		if b.invalid = !sendsCommands(e.Peer) || e.B > b.lastRequest[e.Peer-consensus.ClientFirst]; b.invalid {
-			b.report(BlockValidity, trace.Event{Node: e.Node, A: e.A}, out)
+	case e.Kind == trace.Rule && e.Rule == b.holdsRule:
+		b.recordVote(e)
+	case b.faulty.Has(e.Node): // Nothing is promised to this node.
+	case e.Kind == trace.Rule && e.Rule == b.decidesRule:
+		b.checkAgreement(e, out)
+	case e.Kind == trace.Apply && e.Peer != consensus.None && !b.reportedValidity:
+		if !sendsCommands(e.Peer) || e.B > b.lastRequest[e.Peer-consensus.ClientFirst] {
+			b.reportedValidity = true
+			b.reportViolation(BlockValidity, trace.Event{Node: e.Node, A: e.A}, out)
 		}
 	}
 }
 
-// hold keeps a vote. What a liar's engine holds of its own does not count: the liar may have sent something else.
-func (b *Blocks) hold(e *trace.Event) {
+// recordVote records a vote that a node has got. A liar's record of its own vote does not count, because the liar may
+// have sent another vote.
+func (b *Blocks) recordVote(e *trace.Event) {
 	signer := consensus.NodeID(e.A)
 	if e.Sub == consensus.Proposal || signer == e.Node && b.faulty.Has(signer) {
 		return
 	}
-	*b.votes.at(b.owner, b.voteCount) = vote{e.Term, e.C, signer, e.Sub == consensus.Precommit || e.Sub == consensus.PrecommitNil}
+	precommit := e.Sub == consensus.Precommit || e.Sub == consensus.PrecommitNil
+	*b.votes.at(b.owner, b.voteCount) = vote{e.Term, e.C, signer, precommit}
 	b.voteCount++
 }
 
-// decide checks Agreement.
-func (b *Blocks) decide(e *trace.Event, out func(trace.Event)) {
+// checkAgreement checks Agreement.
+func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
 	height := uint32(e.Term / consensus.TermRounds)
 	switch first := b.decided.get(height); {
 	case first.node == consensus.None:
 		*b.decided.at(b.owner, height) = decided{e.C, e.Node}
-	case first.value != e.C && !b.disagreed:
-		b.disagreed = true
-		b.report(BlockAgreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A, B: height}, out)
-		b.blame(height, out)
+	case first.value != e.C && !b.reportedAgreement:
+		b.reportedAgreement = true
+		b.reportViolation(BlockAgreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A, B: height}, out)
+		b.reportGuilty(height, out)
 	}
 }
 
-// blame reports each node that the votes of a height prove guilty.
-func (b *Blocks) blame(height uint32, out func(trace.Event)) {
+// reportGuilty reports each node that the votes of a height prove guilty.
+func (b *Blocks) reportGuilty(height uint32, out func(trace.Event)) {
 	distinct := map[vote]bool{}
 	b.votes.each(func(_ uint32, v vote) {
 		if uint32(v.term/consensus.TermRounds) == height {
@@ -125,9 +128,9 @@ func (b *Blocks) blame(height uint32, out func(trace.Event)) {
 	for id := consensus.NodeID(1); int(id) <= b.nodes; id++ {
 		own := slices.DeleteFunc(slices.Clone(votes), func(v vote) bool { return v.signer != id })
 		if term, found := doubleVote(own); found {
-			b.report(OneVote, trace.Event{Node: id, Term: term}, out)
-		} else if lock, term, found := b.brokenLock(own, votes); found && b.off == 0 { // without a rule, honest nodes do that too
-			b.report(LockRespected, trace.Event{Node: id, Term: term, A: uint32(lock)}, out)
+			b.reportViolation(OneVote, trace.Event{Node: id, Term: term}, out)
+		} else if lock, term, found := b.brokenLock(own, votes); found && b.off == 0 { // If a rule is off, honest nodes can break a lock too.
+			b.reportViolation(LockRespected, trace.Event{Node: id, Term: term, A: uint32(lock)}, out)
 		}
 	}
 }
@@ -142,13 +145,16 @@ func doubleVote(own []vote) (consensus.Term, bool) {
 	return 0, false
 }
 
-// brokenLock returns the round of a node's precommit, and that of a later prevote for another block which nothing
-// justifies.
+// brokenLock looks for a precommit of a node that is followed by its prevote for another block, without a quorum of
+// prevotes for that block in between. It returns the rounds of the two votes.
 func (b *Blocks) brokenLock(own, all []vote) (lock, term consensus.Term, found bool) {
 	for _, locked := range own {
+		if !locked.precommit || locked.value == 0 {
+			continue
+		}
 		for _, v := range own {
-			if locked.precommit && locked.value != 0 && !v.precommit && v.value != 0 && v.value != locked.value &&
-				v.term > locked.term && !b.hasQuorum(all, v.value, locked.term, v.term) {
+			prevotesOther := !v.precommit && v.value != 0 && v.value != locked.value
+			if prevotesOther && v.term > locked.term && !b.hasQuorum(all, v.value, locked.term, v.term) {
 				return locked.term, v.term, true
 			}
 		}
@@ -156,7 +162,7 @@ func (b *Blocks) brokenLock(own, all []vote) (lock, term consensus.Term, found b
 	return 0, 0, false
 }
 
-// hasQuorum reports whether a quorum has prevoted for a value in one round, from a round on and before another.
+// hasQuorum reports whether a quorum has prevoted for a value in a single round r with from <= r < before.
 func (b *Blocks) hasQuorum(all []vote, value uint32, from, before consensus.Term) bool {
 	prevotes := map[consensus.Term]int{}
 	for _, v := range all {
@@ -169,8 +175,9 @@ func (b *Blocks) hasQuorum(all []vote, value uint32, from, before consensus.Term
 	return false
 }
 
-func (b *Blocks) report(invariant string, v trace.Event, out func(trace.Event)) {
-	if i := slices.IndexFunc(b.protocol.Invariants, func(v consensus.Invariant) bool { return v.ID == invariant }); i >= 0 {
+// reportViolation reports a violation if the protocol has that invariant.
+func (b *Blocks) reportViolation(invariant string, v trace.Event, out func(trace.Event)) {
+	if i := indexOfInvariant(b.protocol, invariant); i >= 0 {
 		v.Kind, v.Sub = trace.Violation, uint8(i)
 		out(v)
 	}

@@ -31,7 +31,7 @@ const (
 	LeaderCompleteness = "raft.leader-completeness"
 	StateMachineSafety = "raft.state-machine-safety"
 	QuorumInForce      = "raft.quorum-in-force"
-	// NoTrap is about own engines: none crashes by a mistake of its own.
+	// NoTrap is an invariant of own engines: no engine crashes by its own mistake.
 	NoTrap = "own.no-panic"
 )
 
@@ -54,8 +54,8 @@ const (
 	// noted. A correct node notes the earlier entries first. Memory grows by index, so
 	// notes of entries further ahead are ignored.
 	AheadMax = 1 << 12
-	// stepsMax is the largest number of commitSteps that a Checker keeps.
-	stepsMax = 256
+	// commitStepsMax is the largest number of commitSteps that a Checker keeps.
+	commitStepsMax = 256
 	// ReportsMax is the largest number of reported violations. One mistake can cause many.
 	ReportsMax = 1000
 )
@@ -76,35 +76,34 @@ const (
 // Once a leader has noted a configuration, it also checks for each leader and term that Node was elected in Term,
 // and commits, with a quorum of that configuration.
 //
-// It trusts the trace. A log is what the Entry and Truncate notes since the last Boot
-// made of it; an entry that replaces another one removes all that followed it. An entry is
-// committed once a node that holds it notes a Commit beyond it, in the node's term at the
-// latest. An engine that steps down to take a newer term notes its role before its term.
-// Entries have a term of at least 1. Where a trace leaves out the beginning of a log (a
-// snapshot, a gap), that part is unknown and agrees with everything.
+// It trusts the trace. A log is the result of the Entry and Truncate notes since the last Boot. An entry that replaces
+// another one removes all entries after it. An entry counts as committed when a node that holds it notes a Commit of
+// this or a later index. It was then committed in the term of that node, or earlier. An engine that steps down for a
+// newer term notes its role before its term. Entries have a term of at least 1. If a trace leaves out the beginning of
+// a log, because of a snapshot or a gap, that part is unknown and agrees with everything.
 //
-// An event costs constant time on average, whatever a node notes: a loop only visits
-// entries that were noted, and visits each once.
+// An event costs constant time on average, whatever a node notes. Loops visit only entries that were noted, and visit
+// each of them once.
 type Checker struct {
-	leads          []bool // by role
-	invariantIndex [invariants]int
-	enabled        bool // the protocol has any of the invariants
+	roles          []consensus.RoleInfo
+	invariantIndex [invariants]int // the index of each invariant in Protocol.Invariants; -1: the protocol does not have it
+	enabled        bool            // the protocol has any of the invariants
 
 	nodes          []node // by NodeID-1
 	leaders        consensus.NodeSet
 	elected        map[consensus.Term]consensus.NodeID // the first leader of each term
-	held           vector[held]
-	heldOtherTerms map[place]held // entries of other terms than in held
-	committed      vector[entry]
-	commitSteps    []commitStep // ascending by upTo and by term, the last stepsMax of them
-	committedUpTo  uint32       // entries up to here are in committed
-	applied        vector[applied]
-	entryNotes     uint32 // Entry notes so far, of all nodes
-	entriesVisited int    // entries that were looked at because of a note about others
+	held           vector[held]                        // by index: an entry that some nodes have there
+	heldOtherTerms map[place]held                      // entries of other terms than in held
+	committed      vector[entry]                       // by index
+	commitSteps    []commitStep                        // ascending by upTo and by term, the last commitStepsMax of them
+	committedUpTo  uint32                              // entries up to here are in committed
+	applied        vector[applied]                     // by index
+	entryNotes     uint32                              // Entry notes so far, of all nodes
+	entriesVisited int                                 // entries visited in loops so far; tests bound it
 
 	restoring consensus.NodeID // the node that is noting its log after a Boot
 	reported  map[report]struct{}
-	shared    bool // a copy also uses elected, heldOtherTerms, commitSteps and reported
+	shared    bool // a clone also uses elected, heldOtherTerms, commitSteps and reported
 	owner     *owner
 }
 
@@ -137,16 +136,14 @@ type place struct {
 	term  consensus.Term
 }
 
-// held is an entry that nodes have in their logs, with the term of the entry before it. If
-// two logs agree on both at every place that they share, they are equal up to there, by
-// induction. Invariant: count nodes have exactly this entry, unless Log Matching was violated
-// at its place.
+// held is an entry that nodes have in their logs, with the term of the entry before it. If two logs agree on both at
+// every place that they share, then by induction they are equal up to there.
 type held struct {
 	entry
-	before consensus.Term // 0: unknown or none
-	count  uint8
-	knows  uint8 // how many of the count know the entry before it
-	more   bool  // Checker.heldOtherTerms has entries of other terms at this index
+	before          consensus.Term // 0: unknown or none
+	count           uint8          // the number of nodes that have exactly this entry, unless Log Matching was violated at its place
+	countWithBefore uint8          // how many of the count know the entry before it
+	hasOtherTerms   bool           // Checker.heldOtherTerms has entries of other terms at this index
 }
 
 // commitStep says that the entries after the previous step up to upTo were committed in the given
@@ -174,15 +171,12 @@ type report struct {
 // New returns a Checker for a run of the protocol with the given number of nodes.
 func New(p *consensus.Protocol, nodes int) *Checker {
 	c := &Checker{
-		nodes:   make([]node, max(0, min(nodes, consensus.NodesMax))),
+		roles: p.Roles, nodes: make([]node, max(0, min(nodes, consensus.NodesMax))),
 		elected: map[consensus.Term]consensus.NodeID{}, heldOtherTerms: map[place]held{}, reported: map[report]struct{}{},
 		owner: new(owner),
 	}
-	for _, r := range p.Roles {
-		c.leads = append(c.leads, r.Leads)
-	}
 	for i, id := range [...]string{ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, QuorumInForce, NoTrap} {
-		c.invariantIndex[i] = slices.IndexFunc(p.Invariants, func(v consensus.Invariant) bool { return v.ID == id })
+		c.invariantIndex[i] = indexOfInvariant(p, id)
 		c.enabled = c.enabled || c.invariantIndex[i] >= 0
 	}
 	return c
@@ -193,16 +187,8 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	if c.restoring != consensus.None && !isRestoreNote(c.restoring, e) {
 		c.finishRestore()
 	}
-	switch e.Kind {
-	case trace.Entry, trace.Truncate, trace.Commit, trace.Apply, trace.Role, trace.Term, trace.Boot, trace.Crash, trace.Compact,
-		trace.Members, trace.Tally:
-	case trace.Added:
-		if e.Node.IsNode() && int(e.Node) == len(c.nodes)+1 {
-			c.nodes = append(c.nodes, node{})
-		}
-		return
-	default:
-		return
+	if e.Kind == trace.Added && e.Node.IsNode() && int(e.Node) == len(c.nodes)+1 {
+		c.nodes = append(c.nodes, node{})
 	}
 	i := int(e.Node) - 1
 	if !c.enabled || i < 0 || i >= len(c.nodes) {
@@ -231,20 +217,7 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	case trace.Apply:
 		c.apply(e, out)
 	case trace.Role:
-		n.starting = false
-		lead := int(e.Sub) < len(c.leads) && c.leads[e.Sub]
-		if lead != n.leads {
-			c.setLead(n, e.Node, lead)
-			if lead {
-				if c.restoring != consensus.None {
-					c.finishRestore()
-				}
-				c.checkElection(n, e, out)
-				if n.reconfigured() {
-					c.checkQuorum(n, n.votes, e, out)
-				}
-			}
-		}
+		c.setRole(n, e, out)
 	case trace.Term:
 		if e.Term != n.term {
 			n.term = e.Term
@@ -253,13 +226,13 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 			}
 		}
 	case trace.Boot:
-		c.setLead(n, e.Node, false)
+		c.setLeads(n, e.Node, false)
 		n.members, n.votes, n.starting = consensus.Membership{}, consensus.NodeSet{}, true
 		c.boot(n, e.Node)
 	case trace.Crash:
-		c.setLead(n, e.Node, false)
+		c.setLeads(n, e.Node, false)
 		if e.Sub == trace.CrashTrapped {
-			c.violated(noTrap, report{node: e.Node}, trace.Event{T: e.T, Node: e.Node}, out)
+			c.reportViolation(noTrap, report{node: e.Node}, trace.Event{T: e.T, Node: e.Node}, out)
 		}
 	case trace.Compact:
 		if e.A > n.last && e.A <= IndexMax {
@@ -284,7 +257,7 @@ func (c *Checker) Clone() trace.Watcher {
 	return &d
 }
 
-// unshare copies the small tables before a write, if a copy uses them too.
+// unshare copies the small tables before a write, if a clone uses them too.
 func (c *Checker) unshare() {
 	if c.shared {
 		c.commitSteps = slices.Clone(c.commitSteps)
@@ -293,8 +266,8 @@ func (c *Checker) unshare() {
 	}
 }
 
-// violated reports a violation, but each only once.
-func (c *Checker) violated(invariant int, r report, v trace.Event, out func(trace.Event)) {
+// reportViolation reports a violation, unless r says that it was reported before.
+func (c *Checker) reportViolation(invariant int, r report, v trace.Event, out func(trace.Event)) {
 	if c.invariantIndex[invariant] < 0 || len(c.reported) >= ReportsMax {
 		return
 	}
@@ -307,3 +280,16 @@ func (c *Checker) violated(invariant int, r report, v trace.Event, out func(trac
 	v.Kind, v.Sub = trace.Violation, uint8(c.invariantIndex[invariant])
 	out(v)
 }
+
+// indexOfInvariant returns the index of an invariant in p.Invariants, or -1 if the protocol does not have it.
+func indexOfInvariant(p *consensus.Protocol, id string) int {
+	return slices.IndexFunc(p.Invariants, func(v consensus.Invariant) bool { return v.ID == id })
+}
+
+// roleLeads reports whether a node with that role is a leader.
+func roleLeads(roles []consensus.RoleInfo, role uint8) bool {
+	return int(role) < len(roles) && roles[role].Leads
+}
+
+// reach returns the highest index that is checked after a number of Entry notes, see AheadMax.
+func reach(entryNotes uint32) uint32 { return min(entryNotes+AheadMax, IndexMax) }

@@ -36,46 +36,45 @@ const (
 //
 // A request that no log ever had counts as a read.
 type Copies struct {
-	leads          []bool // by role
+	roles          []consensus.RoleInfo
 	invariantIndex [copyInvariants]int
 	nodes          []copyNode
 	held           [consensus.ClientsMax]vector[holders] // by client and number
 	atRisk         []request                             // acknowledged, not lost, and perhaps not in all logs
-	shared         bool                                  // a copy also uses atRisk
+	shared         bool                                  // a clone also uses atRisk
 	entryNotes     uint32                                // Entry notes so far
 	owner          *owner
 }
 
+// copyNode is the state of one node.
 type copyNode struct {
-	log       vector[request]
-	last      uint32
-	lead      bool
-	leader    consensus.NodeID // the primary that it followed last
-	takeovers int
-	followed  int // number of takeovers of that leader at that time
+	log             vector[request]
+	last            uint32 // the last index of its log
+	leads           bool
+	leader          consensus.NodeID // the primary that it followed last
+	takeovers       int              // how often it has become a primary
+	leaderTakeovers int              // the takeovers of that primary when this node began to follow it
 }
 
+// request identifies a request of a client.
 type request struct {
 	seq    uint32
 	client consensus.NodeID
 }
 
-// holders are the nodes that have a request in their logs.
+// holders is what the nodes and the client have done with one request.
 type holders struct {
-	nodes        consensus.NodeSet
-	applied      consensus.NodeSet // they have carried it out
+	nodes        consensus.NodeSet // the nodes that have it in their logs
+	applied      consensus.NodeSet // the nodes that have carried it out
 	acknowledged bool              // the client has its answer
 	listed       bool              // it is in Copies.atRisk, or was reported as lost
 }
 
 // NewCopies returns a Copies for a run of the protocol with the given number of nodes.
 func NewCopies(p *consensus.Protocol, nodes int) *Copies {
-	c := &Copies{nodes: make([]copyNode, max(0, min(nodes, consensus.NodesMax))), owner: new(owner)}
-	for _, r := range p.Roles {
-		c.leads = append(c.leads, r.Leads)
-	}
+	c := &Copies{roles: p.Roles, nodes: make([]copyNode, max(0, min(nodes, consensus.NodesMax))), owner: new(owner)}
 	for i, id := range [...]string{Durability, OnePrimary, NewestWins, AtMostOnce} {
-		c.invariantIndex[i] = slices.IndexFunc(p.Invariants, func(v consensus.Invariant) bool { return v.ID == id })
+		c.invariantIndex[i] = indexOfInvariant(p, id)
 	}
 	return c
 }
@@ -97,7 +96,7 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	switch e.Kind {
 	case trace.Entry:
 		c.entryNotes++
-		if e.A == 0 || e.A > min(c.entryNotes+AheadMax, IndexMax) {
+		if e.A == 0 || e.A > reach(c.entryNotes) {
 			return
 		}
 		r := request{e.B, e.Peer}
@@ -118,7 +117,7 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	case trace.Apply:
 		if h := c.holders(request{e.B, e.Peer}); h != nil && e.Sub == 0 {
 			if h.applied.Has(e.Node) {
-				c.violated(atMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: e.A, B: e.B}, out)
+				c.reportViolation(atMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: e.A, B: e.B}, out)
 			}
 			h.applied.Add(e.Node)
 		}
@@ -126,28 +125,15 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 		if e.Peer == consensus.None || e.Peer == e.Node || int(e.Peer) > len(c.nodes) {
 			return
 		}
-		if n.lead && n.leader == e.Peer && n.followed == c.nodes[e.Peer-1].takeovers {
-			c.violated(newestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
+		if n.leads && n.leader == e.Peer && n.leaderTakeovers == c.nodes[e.Peer-1].takeovers {
+			c.reportViolation(newestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
 		}
-		n.leader, n.followed = e.Peer, c.nodes[e.Peer-1].takeovers
+		n.leader, n.leaderTakeovers = e.Peer, c.nodes[e.Peer-1].takeovers
 	case trace.Role:
-		lead := int(e.Sub) < len(c.leads) && c.leads[e.Sub]
-		if lead && !n.lead {
-			n.takeovers++
-			for i := range c.nodes {
-				if c.nodes[i].lead {
-					c.violated(onePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(i + 1)}, out)
-					break
-				}
-			}
-		}
-		if n.lead != lead {
-			n.lead = lead
-			c.reportLost(e, out)
-		}
+		c.setRole(n, e, out)
 	case trace.Crash, trace.Boot:
-		n.lead = false
-		for i := uint32(1); i <= n.last && e.Kind == trace.Boot; i++ { // it carries out its log again
+		n.leads = false
+		for i := uint32(1); i <= n.last && e.Kind == trace.Boot; i++ { // After a start, the node carries out its log again.
 			if h := c.holders(n.log.get(i)); h != nil {
 				h.applied.Remove(e.Node)
 			}
@@ -156,7 +142,23 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	}
 }
 
-// holders returns who has a request, nil if it cannot exist.
+// setRole handles a new role of a node, and checks One Primary.
+func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
+	leads := roleLeads(c.roles, e.Sub)
+	if leads == n.leads {
+		return
+	}
+	if leads {
+		n.takeovers++
+		if other := slices.IndexFunc(c.nodes, func(m copyNode) bool { return m.leads }); other >= 0 {
+			c.reportViolation(onePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
+		}
+	}
+	n.leads = leads
+	c.reportLost(e, out)
+}
+
+// holders returns the holders of a request for a change, or nil if no such request can exist.
 func (c *Copies) holders(r request) *holders {
 	if !r.client.IsClient() || r.seq == 0 || r.seq > IndexMax {
 		return nil
@@ -164,7 +166,7 @@ func (c *Copies) holders(r request) *holders {
 	return c.held[r.client-consensus.ClientFirst].at(c.owner, r.seq)
 }
 
-// markAtRisk adds an acknowledged request to those that reportLost looks at.
+// markAtRisk adds a request to atRisk if it is acknowledged and not listed yet.
 func (c *Copies) markAtRisk(r request, h *holders) {
 	if h.acknowledged && !h.listed {
 		h.listed = true
@@ -178,7 +180,7 @@ func (c *Copies) markAtRisk(r request, h *holders) {
 func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
 	var leaders consensus.NodeSet
 	for i := range c.nodes {
-		if c.nodes[i].lead {
+		if c.nodes[i].leads {
 			leaders.Add(consensus.NodeID(i + 1))
 		}
 	}
@@ -192,7 +194,7 @@ func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
 		switch {
 		case h.nodes.Len() == len(c.nodes):
 			h.listed = false
-		case h.nodes[0]&leaders[0]|h.nodes[1]&leaders[1] != 0:
+		case h.nodes.Intersect(leaders).Len() > 0:
 			kept = append(kept, r)
 		default:
 			count, last = count+1, r
@@ -204,18 +206,19 @@ func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
 		if leaders.Has(e.Node) {
 			node = e.Node
 		}
-		c.violated(durability, trace.Event{Node: node, A: count, B: uint32(last.client), C: last.seq}, out)
+		c.reportViolation(durability, trace.Event{Node: node, A: count, B: uint32(last.client), C: last.seq}, out)
 	}
 }
 
-func (c *Copies) violated(invariant int, v trace.Event, out func(trace.Event)) {
+// reportViolation reports a violation if the protocol has that invariant.
+func (c *Copies) reportViolation(invariant int, v trace.Event, out func(trace.Event)) {
 	if c.invariantIndex[invariant] >= 0 {
 		v.Kind, v.Sub = trace.Violation, uint8(c.invariantIndex[invariant])
 		out(v)
 	}
 }
 
-// unshare copies atRisk before a write, if a copy uses it too.
+// unshare copies atRisk before a write, if a clone uses it too.
 func (c *Copies) unshare() {
 	if c.shared {
 		c.atRisk, c.shared = slices.Clone(c.atRisk), false

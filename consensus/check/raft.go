@@ -7,8 +7,28 @@ import (
 	"parley/consensus/trace"
 )
 
-func (c *Checker) setLead(n *node, id consensus.NodeID, lead bool) {
-	if n.leads = lead; lead {
+// setRole handles a new role of a node, and checks the election if the node becomes a leader.
+func (c *Checker) setRole(n *node, e *trace.Event, out func(trace.Event)) {
+	n.starting = false
+	leads := roleLeads(c.roles, e.Sub)
+	elected := leads && !n.leads
+	c.setLeads(n, e.Node, leads)
+	if !elected {
+		return
+	}
+	if c.restoring != consensus.None {
+		c.finishRestore()
+	}
+	c.checkElection(n, e, out)
+	if n.reconfigured() {
+		c.checkQuorum(n, n.votes, e, out)
+	}
+}
+
+// setLeads records whether a node is a leader.
+func (c *Checker) setLeads(n *node, id consensus.NodeID, leads bool) {
+	n.leads = leads
+	if leads {
 		c.leaders.Add(id)
 	} else {
 		c.leaders.Remove(id)
@@ -23,7 +43,7 @@ func (c *Checker) checkElection(n *node, e *trace.Event, out func(trace.Event)) 
 		c.unshare()
 		c.elected[n.term] = e.Node
 	case first != e.Node:
-		c.violated(electionSafety, report{node: e.Node, term: n.term},
+		c.reportViolation(electionSafety, report{node: e.Node, term: n.term},
 			trace.Event{T: e.T, Node: e.Node, Peer: first, Term: n.term}, out)
 	}
 	c.checkCompleteness(n, e.Node, e.T, out)
@@ -32,10 +52,10 @@ func (c *Checker) checkElection(n *node, e *trace.Event, out func(trace.Event)) 
 // reconfigured reports whether the node has noted a configuration since its start.
 func (n *node) reconfigured() bool { return n.members.Voters != consensus.NodeSet{} }
 
-// checkQuorum checks that the nodes behind a leader's decision are a quorum of its configuration.
-func (c *Checker) checkQuorum(n *node, behind consensus.NodeSet, e *trace.Event, out func(trace.Event)) {
-	if !n.members.IsQuorum(behind) {
-		c.violated(quorumInForce, report{node: e.Node, term: n.term}, trace.Event{T: e.T, Node: e.Node, Term: n.term}, out)
+// checkQuorum checks that the nodes that support a leader's decision are a quorum of its configuration.
+func (c *Checker) checkQuorum(n *node, supporters consensus.NodeSet, e *trace.Event, out func(trace.Event)) {
+	if !n.members.IsQuorum(supporters) {
+		c.reportViolation(quorumInForce, report{node: e.Node, term: n.term}, trace.Event{T: e.T, Node: e.Node, Term: n.term}, out)
 	}
 }
 
@@ -63,24 +83,24 @@ func (c *Checker) checkCompleteness(n *node, id consensus.NodeID, now consensus.
 	for n.committedUpTo < upTo {
 		c.entriesVisited++
 		i := n.committedUpTo + 1
-		if want := c.committed.get(i); i > n.last || i > n.base && differ(n.log.get(i), want) {
-			by := consensus.None
+		if want := c.committed.get(i); i > n.last || i > n.base && knownToDiffer(n.log.get(i), want) {
+			committer := consensus.None
 			for _, s := range c.commitSteps {
 				if s.upTo >= i {
-					by = s.node
+					committer = s.node
 					break
 				}
 			}
-			c.violated(leaderCompleteness, report{node: id, term: n.term},
-				trace.Event{T: now, Node: id, Peer: by, Term: n.term, A: i, B: uint32(want.term)}, out)
+			c.reportViolation(leaderCompleteness, report{node: id, term: n.term},
+				trace.Event{T: now, Node: id, Peer: committer, Term: n.term, A: i, B: uint32(want.term)}, out)
 			return
 		}
 		n.committedUpTo = i
 	}
 }
 
-// differ reports whether two entries are known to be different.
-func differ(a, b entry) bool { return a != b && a.term != 0 && b.term != 0 }
+// knownToDiffer reports whether two entries are known to be different.
+func knownToDiffer(a, b entry) bool { return a != b && a.term != 0 && b.term != 0 }
 
 // sameRequest reports whether two entries are equal except for their terms.
 func sameRequest(a, b entry) bool { return a.client == b.client && a.seq == b.seq && a.hash == b.hash }
@@ -98,35 +118,41 @@ func (c *Checker) commit(n *node, e *trace.Event, out func(trace.Event)) {
 	}
 	c.committedUpTo = max(c.committedUpTo, upTo)
 
-	// The new step replaces steps with a smaller index but no smaller term.
+	if !c.addCommitStep(commitStep{upTo, n.term, e.Node}) || c.leaders.Len() == 0 {
+		return
+	}
+	for i := range c.nodes {
+		if m := &c.nodes[i]; m.leads && m.term > n.term {
+			c.checkCompleteness(m, consensus.NodeID(i+1), e.T, out)
+		}
+	}
+}
+
+// addCommitStep adds a step. It replaces the steps that say less: those with no higher index and no lower term. It
+// returns false if the new step says nothing new.
+func (c *Checker) addCommitStep(step commitStep) bool {
 	to := len(c.commitSteps)
-	for to > 0 && c.commitSteps[to-1].upTo >= upTo {
+	for to > 0 && c.commitSteps[to-1].upTo >= step.upTo {
 		to--
 	}
 	if to < len(c.commitSteps) {
-		if c.commitSteps[to].term <= n.term {
-			return // this was known
+		if c.commitSteps[to].term <= step.term {
+			return false
 		}
-		if c.commitSteps[to].upTo == upTo {
+		if c.commitSteps[to].upTo == step.upTo {
 			to++
 		}
 	}
 	from := to
-	for from > 0 && c.commitSteps[from-1].term >= n.term {
+	for from > 0 && c.commitSteps[from-1].term >= step.term {
 		from--
 	}
 	c.unshare()
-	c.commitSteps = slices.Replace(c.commitSteps, from, to, commitStep{upTo, n.term, e.Node})
-	if len(c.commitSteps) > stepsMax { // the second step then covers its entries, with a later term
+	c.commitSteps = slices.Replace(c.commitSteps, from, to, step)
+	if len(c.commitSteps) > commitStepsMax { // The second step then covers the entries of the first, with a later term.
 		c.commitSteps = slices.Delete(c.commitSteps, 0, 1)
 	}
-	if c.leaders.Len() > 0 {
-		for i := range c.nodes {
-			if m := &c.nodes[i]; m.leads && m.term > n.term {
-				c.checkCompleteness(m, consensus.NodeID(i+1), e.T, out)
-			}
-		}
-	}
+	return true
 }
 
 // apply checks State Machine Safety.
@@ -134,15 +160,15 @@ func (c *Checker) apply(e *trace.Event, out func(trace.Event)) {
 	if !c.inReach(e.A) {
 		return
 	}
-	was, is := c.applied.get(e.A), entryOf(e)
+	first, current := c.applied.get(e.A), entryOf(e)
 	switch {
-	case was.node == consensus.None:
-		*c.applied.at(c.owner, e.A) = applied{is, e.Node}
-	case !sameRequest(was.entry, is) || differ(was.entry, is):
-		c.violated(stateMachineSafety, report{index: e.A},
-			trace.Event{T: e.T, Node: e.Node, Peer: was.node, Term: is.term, A: e.A, B: uint32(was.term)}, out)
-	case was.term == 0 && is.term != 0: // An own engine that notes no log does not say the term.
-		*c.applied.at(c.owner, e.A) = applied{is, e.Node}
+	case first.node == consensus.None:
+		*c.applied.at(c.owner, e.A) = applied{current, e.Node}
+	case !sameRequest(first.entry, current) || knownToDiffer(first.entry, current):
+		c.reportViolation(stateMachineSafety, report{index: e.A},
+			trace.Event{T: e.T, Node: e.Node, Peer: first.node, Term: current.term, A: e.A, B: uint32(first.term)}, out)
+	case first.term == 0 && current.term != 0: // An own engine that notes no log does not say the term.
+		*c.applied.at(c.owner, e.A) = applied{current, e.Node}
 	}
 }
 
@@ -177,12 +203,12 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 	n.last = i
 	c.hold(n, i, e, out)
 	if replaced {
-		c.leaderChanged(n, i, e, out)
+		c.checkAppendOnly(n, i, e, out)
 	}
 }
 
 // inReach reports whether an index is one that a log can have by now.
-func (c *Checker) inReach(i uint32) bool { return i > 0 && i <= min(c.entryNotes+AheadMax, IndexMax) }
+func (c *Checker) inReach(i uint32) bool { return i > 0 && i <= reach(c.entryNotes) }
 
 // truncate removes the end of a node's log.
 func (c *Checker) truncate(n *node, e *trace.Event, out func(trace.Event)) {
@@ -190,14 +216,14 @@ func (c *Checker) truncate(n *node, e *trace.Event, out func(trace.Event)) {
 		return
 	}
 	c.release(n, e.A)
-	c.leaderChanged(n, e.A, e, out)
+	c.checkAppendOnly(n, e.A, e, out)
 }
 
-// leaderChanged checks Leader Append-Only after an existing entry of the node was changed or
-// removed. The node may lack committed entries now.
-func (c *Checker) leaderChanged(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
+// checkAppendOnly checks Leader Append-Only after an entry of the node was changed or removed. A leader may lack
+// committed entries now, so it also checks Leader Completeness.
+func (c *Checker) checkAppendOnly(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
 	if n.leads {
-		c.violated(leaderAppendOnly, report{node: e.Node, term: n.term},
+		c.reportViolation(leaderAppendOnly, report{node: e.Node, term: n.term},
 			trace.Event{T: e.T, Node: e.Node, Term: n.term, A: i}, out)
 		c.checkCompleteness(n, e.Node, e.T, out)
 	}
@@ -257,53 +283,55 @@ func (n *node) before(i uint32) consensus.Term {
 // hold checks Log Matching for the entry that a node now has at index i.
 func (c *Checker) hold(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
 	x, before := n.log.get(i), n.before(i)
-	h, inMore := c.find(i, x.term)
+	h, inOtherTerms := c.find(i, x.term)
 	switch {
 	case h.count == 0:
-		h = held{entry: x, more: h.more}
-		if inMore {
-			c.held.at(c.owner, i).more = true
+		h = held{entry: x, hasOtherTerms: h.hasOtherTerms}
+		if inOtherTerms {
+			c.held.at(c.owner, i).hasOtherTerms = true
 		}
 	case !h.matches(x, before):
-		c.mismatch(n, i, e, out)
+		c.reportMismatch(n, i, e, out)
 		return
 	}
 	h.count++
 	if before != 0 {
 		h.before = before
-		h.knows++
+		h.countWithBefore++
 	}
-	c.put(i, h, inMore)
+	c.put(i, h, inOtherTerms)
 }
 
 // releaseAt is the reverse of hold.
 func (c *Checker) releaseAt(n *node, i uint32) {
 	x, before := n.log.get(i), n.before(i)
-	h, inMore := c.find(i, x.term)
+	h, inOtherTerms := c.find(i, x.term)
 	if h.count == 0 || !h.matches(x, before) {
-		return // it was a mismatch
+		return // hold has not counted it, because it violated Log Matching.
 	}
 	h.count--
 	if before != 0 {
-		if h.knows--; h.knows == 0 {
+		h.countWithBefore--
+		if h.countWithBefore == 0 {
 			h.before = 0
 		}
 	}
-	c.put(i, h, inMore)
+	c.put(i, h, inOtherTerms)
 }
 
+// matches reports whether an entry, after one of the term before, can be this one. An unknown term matches every term.
 func (h *held) matches(x entry, before consensus.Term) bool {
 	return h.entry == x && (h.before == before || h.before == 0 || before == 0)
 }
 
 // find returns the entry of a term at an index, and whether its place is in heldOtherTerms. If its
 // count is 0, no node has one.
-func (c *Checker) find(i uint32, term consensus.Term) (h held, inMore bool) {
+func (c *Checker) find(i uint32, term consensus.Term) (h held, inOtherTerms bool) {
 	h = c.held.get(i)
 	if h.count > 0 && h.term == term {
 		return h, false
 	}
-	if h.more {
+	if h.hasOtherTerms {
 		if m, ok := c.heldOtherTerms[place{i, term}]; ok {
 			return m, true
 		}
@@ -314,10 +342,10 @@ func (c *Checker) find(i uint32, term consensus.Term) (h held, inMore bool) {
 	return h, false
 }
 
-// put stores a held entry.
-func (c *Checker) put(i uint32, h held, inMore bool) {
+// put stores a held entry at the place that find has returned.
+func (c *Checker) put(i uint32, h held, inOtherTerms bool) {
 	switch {
-	case !inMore:
+	case !inOtherTerms:
 		*c.held.at(c.owner, i) = h
 	case h.count == 0:
 		c.unshare()
@@ -328,9 +356,9 @@ func (c *Checker) put(i uint32, h held, inMore bool) {
 	}
 }
 
-// mismatch reports a violation of Log Matching if another node still has a different entry at
+// reportMismatch reports a violation of Log Matching if another node still has a different entry at
 // index i.
-func (c *Checker) mismatch(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
+func (c *Checker) reportMismatch(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
 	x, before := n.log.get(i), n.before(i)
 	for j := range c.nodes {
 		m := &c.nodes[j]
@@ -339,7 +367,7 @@ func (c *Checker) mismatch(n *node, i uint32, e *trace.Event, out func(trace.Eve
 		}
 		y, prior := m.log.get(i), m.before(i)
 		if y.term == x.term && (y != x || prior != before && prior != 0 && before != 0) {
-			c.violated(logMatching, report{term: x.term, index: i},
+			c.reportViolation(logMatching, report{term: x.term, index: i},
 				trace.Event{T: e.T, Node: e.Node, Peer: consensus.NodeID(j + 1), Term: x.term, A: i}, out)
 			return
 		}

@@ -49,30 +49,30 @@ const (
 // than AheadMax is ignored.
 type Slots struct {
 	invariantIndex [slotInvariants]int
-	restart        consensus.RuleID // a node notes it at the end of its start
-	enabled        bool
+	restart        consensus.RuleID // the rule that a node notes at the end of its start
+	enabled        bool             // the protocol has any of the invariants
 
-	nodes        []slotNode // by NodeID-1
-	chosen       vector[applied]
-	ballots      vector[applied] // the value of the first ballot seen in each slot
-	otherBallots map[place]applied
+	nodes        []slotNode                               // by NodeID-1
+	chosen       vector[applied]                          // by slot: the value that was learned first
+	ballots      vector[applied]                          // the value of the first ballot seen in each slot
+	otherBallots map[place]applied                        // the values of all further ballots
 	commands     [consensus.ClientsMax + 1]vector[uint32] // by client and number: the hash of the command plus 1
 	lastRequest  [consensus.ClientsMax + 1]uint32         // the highest number that a client used
 	entryNotes   uint32                                   // Entry notes so far, of all nodes
-	slotsVisited int                                      // slots that were looked at because of a note about a later one
+	slotsVisited int                                      // slots visited in loops so far; tests bound it
 	reported     map[report]struct{}
-	shared       bool // a copy also uses otherBallots and reported
+	shared       bool // a clone also uses otherBallots and reported
 	owner        *owner
 }
 
 // slotNode is the state of one node. A Boot resets all of it but the promises.
 type slotNode struct {
 	log       vector[entry]
-	promises  vector[consensus.Term]
-	promised  consensus.Term // in all slots
+	promises  vector[consensus.Term] // by slot: the ballot promised for that slot alone
+	promised  consensus.Term         // the ballot promised for all slots
 	commit    uint32
 	executed  uint32       // all slots up to here are executed
-	ahead     vector[bool] // executed beyond that, out of order
+	ahead     vector[bool] // by slot: it was executed out of order
 	starts    int
 	restoring bool // it has started and is noting the state from its disk
 }
@@ -85,7 +85,7 @@ func NewSlots(p *consensus.Protocol, nodes int) *Slots {
 	}
 	s.restart, _ = p.Rule(p.Name + ".restart")
 	for i, id := range [...]string{Agreement, Validity, PromiseMonotonicity, OneValueABallot, NoGapExecuted} {
-		s.invariantIndex[i] = slices.IndexFunc(p.Invariants, func(v consensus.Invariant) bool { return v.ID == id })
+		s.invariantIndex[i] = indexOfInvariant(p, id)
 		s.enabled = s.enabled || s.invariantIndex[i] >= 0
 	}
 	return s
@@ -103,7 +103,7 @@ func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 			s.lastRequest[c] = max(s.lastRequest[c], e.B)
 		}
 		return
-	case trace.Entry, trace.Chosen, trace.Commit, trace.Apply, trace.Term, trace.Boot, trace.Rule:
+	case trace.Entry, trace.Chosen, trace.Commit, trace.Apply, trace.Term, trace.Boot, trace.Rule: // handled below
 	default:
 		return
 	}
@@ -125,14 +125,14 @@ func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 		if e.Kind == trace.Entry {
 			s.entryNotes++
 		}
-		if e.A > min(s.entryNotes+AheadMax, IndexMax) {
+		if e.A > reach(s.entryNotes) {
 			return
 		}
 		switch e.Kind {
 		case trace.Term:
 			s.promise(n, e, out)
 		case trace.Entry:
-			s.entry(n, e, out)
+			s.setEntry(n, e, out)
 		case trace.Chosen:
 			s.learn(n, e.Node, e.A, out)
 		case trace.Apply:
@@ -165,18 +165,18 @@ func (s *Slots) promise(n *slotNode, e *trace.Event, out func(trace.Event)) {
 		n.promised = e.Term
 	}
 	if e.Term < before {
-		s.violated(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(before)}, out)
+		s.reportViolation(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(before)}, out)
 	}
 }
 
-// entry handles a new value in a slot of a node.
-func (s *Slots) entry(n *slotNode, e *trace.Event, out func(trace.Event)) {
+// setEntry handles a new value in a slot of a node.
+func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	v := entryOf(e)
 	*n.log.at(s.owner, e.A) = v
 	if before := max(n.promised, n.promises.get(e.A)); e.Sub == 0 && e.Term < before {
-		s.violated(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(before)}, out)
+		s.reportViolation(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(before)}, out)
 	}
-	if n.restoring && n.starts == 1 && sendsCommands(v.client) {
+	if n.restoring && n.starts == 1 && sendsCommands(v.client) { // The value was on a disk when the run began.
 		c := v.client - consensus.ClientFirst
 		s.lastRequest[c] = max(s.lastRequest[c], v.seq)
 	}
@@ -186,14 +186,14 @@ func (s *Slots) entry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	}
 	switch {
 	case first.node == consensus.None:
-		s.remember(e)
-	case !sameValue(first.entry, v):
-		s.violated(oneValueABallot, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A}, out)
+		s.rememberBallot(e)
+	case !sameRequest(first.entry, v):
+		s.reportViolation(oneValueABallot, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A}, out)
 	}
 }
 
-// remember stores the first value of a ballot in a slot.
-func (s *Slots) remember(e *trace.Event) {
+// rememberBallot stores the first value of a ballot in a slot.
+func (s *Slots) rememberBallot(e *trace.Event) {
 	a := applied{entryOf(e), e.Node}
 	if s.ballots.get(e.A).node == consensus.None {
 		*s.ballots.at(s.owner, e.A) = a
@@ -207,9 +207,9 @@ func (s *Slots) remember(e *trace.Event) {
 func (s *Slots) learn(n *slotNode, id consensus.NodeID, slot uint32, out func(trace.Event)) {
 	v := n.log.get(slot)
 	if !s.isValid(v) {
-		s.violated(validity, trace.Event{Node: id, Term: v.term, A: slot}, out)
+		s.reportViolation(validity, trace.Event{Node: id, Term: v.term, A: slot}, out)
 	}
-	s.agree(v, id, slot, out)
+	s.checkAgreement(v, id, slot, out)
 }
 
 // isValid reports whether a value is a no-op or a command that a client has sent. A client's request number must have
@@ -222,7 +222,7 @@ func (s *Slots) isValid(v entry) bool {
 	if !sendsCommands(v.client) || v.seq == 0 || v.seq > s.lastRequest[c] {
 		return false
 	}
-	if v.seq > min(s.entryNotes+AheadMax, IndexMax) {
+	if v.seq > reach(s.entryNotes) { // Such numbers would need too much memory.
 		return true
 	}
 	hash := s.commands[c].get(v.seq)
@@ -239,23 +239,23 @@ func sendsCommands(id consensus.NodeID) bool { return id.IsClient() || id == con
 // emptyCommandHash is the hash of an empty command.
 var emptyCommandHash = uint32(consensus.Hash(nil))
 
-// agree checks Agreement for a value that a node has learned or executed.
-func (s *Slots) agree(v entry, id consensus.NodeID, slot uint32, out func(trace.Event)) {
+// checkAgreement checks Agreement for a value that a node has learned or executed.
+func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot uint32, out func(trace.Event)) {
 	first := s.chosen.get(slot)
 	if first.node == consensus.None {
 		*s.chosen.at(s.owner, slot) = applied{v, id}
 		return
 	}
-	if !sameValue(first.entry, v) {
-		s.violated(agreement, trace.Event{Node: id, Peer: first.node, Term: v.term, A: slot}, out)
+	if !sameRequest(first.entry, v) {
+		s.reportViolation(agreement, trace.Event{Node: id, Peer: first.node, Term: v.term, A: slot}, out)
 	}
 }
 
 // execute checks a slot that a node has executed.
 func (s *Slots) execute(n *slotNode, e *trace.Event, out func(trace.Event)) {
-	s.agree(entryOf(e), e.Node, e.A, out)
+	s.checkAgreement(entryOf(e), e.Node, e.A, out)
 	if e.A != n.executed+1 {
-		s.violated(noGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: n.executed + 1}, out)
+		s.reportViolation(noGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: n.executed + 1}, out)
 		if e.A > n.executed {
 			*n.ahead.at(s.owner, e.A) = true
 		}
@@ -265,9 +265,6 @@ func (s *Slots) execute(n *slotNode, e *trace.Event, out func(trace.Event)) {
 		s.slotsVisited++
 	}
 }
-
-// sameValue reports whether two entries have the same value, with any ballot.
-func sameValue(a, b entry) bool { return a.client == b.client && a.seq == b.seq && a.hash == b.hash }
 
 // Clone returns an independent copy for the same events so far. The two share their tables
 // until one of them writes.
@@ -288,7 +285,7 @@ func (s *Slots) Clone() trace.Watcher {
 	return &d
 }
 
-// unshare copies the small tables before a write, if a copy uses them too.
+// unshare copies the small tables before a write, if a clone uses them too.
 func (s *Slots) unshare() {
 	if s.shared {
 		s.otherBallots, s.reported = maps.Clone(s.otherBallots), maps.Clone(s.reported)
@@ -296,8 +293,8 @@ func (s *Slots) unshare() {
 	}
 }
 
-// violated reports a violation, but each only once.
-func (s *Slots) violated(invariant int, v trace.Event, out func(trace.Event)) {
+// reportViolation reports a violation, unless it was reported before.
+func (s *Slots) reportViolation(invariant int, v trace.Event, out func(trace.Event)) {
 	r := report{uint8(invariant), v.Node, v.Term, v.A}
 	if invariant == oneValueABallot || invariant == agreement {
 		r.term = 0

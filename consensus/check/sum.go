@@ -57,36 +57,18 @@ func (s *Slots) Sum() uint64 {
 	return h
 }
 
-// value returns what was applied without its ballot.
+// value returns the entry without its ballot. Its term is 1, because 0 would mean that the entry is missing.
 func (a applied) value() entry { return entry{client: a.client, seq: a.seq, hash: a.hash, term: 1} }
 
+// sum adds the entry to a hash.
 func (e entry) sum(h uint64) uint64 {
 	return mix(h, uint64(e.term)<<32|uint64(e.hash), uint64(e.seq)<<8|uint64(e.client))
 }
 
 // sum adds all values that are not zero to a hash.
-func (v *vector[T]) sum(h uint64, of func(T) uint64) uint64 {
-	v.each(func(i uint32, cell T) { h = mix(h, uint64(i), of(cell)) })
+func (v *vector[T]) sum(h uint64, hashOf func(T) uint64) uint64 {
+	v.each(func(i uint32, cell T) { h = mix(h, uint64(i), hashOf(cell)) })
 	return h
-}
-
-// each calls f for all values that are not zero.
-func (v *vector[T]) each(f func(i uint32, cell T)) {
-	for t, b := range v.root {
-		if b == nil {
-			continue
-		}
-		for l, leaf := range b.leaves {
-			if leaf == nil {
-				continue
-			}
-			for i, cell := range leaf.cells {
-				if cell != *new(T) {
-					f(uint32(t<<(2*leafBits)|l<<leafBits|i), cell)
-				}
-			}
-		}
-	}
 }
 
 // mix adds numbers to a hash.
@@ -97,6 +79,7 @@ func mix(h uint64, numbers ...uint64) uint64 {
 	return h
 }
 
+// bit returns 1 for true and 0 for false.
 func bit(b bool) uint64 {
 	if b {
 		return 1

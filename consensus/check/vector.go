@@ -14,8 +14,8 @@ const (
 	leafMask = leafLen - 1
 )
 
-// owner is the owner of a part of a tree; only the owner writes to it. It has a size so that
-// each owner has its own address.
+// owner identifies the checker that may write to a branch or leaf. All others must copy it first. The type has a size
+// so that each owner has its own address.
 type owner struct{ _ byte }
 
 type branch[T comparable] struct {
@@ -40,7 +40,7 @@ func (v *vector[T]) get(i uint32) (cell T) {
 	return cell
 }
 
-// at returns the address of the value at i, for a write by its owner me.
+// at returns the address of the value at i for a write. me is the owner that writes.
 func (v *vector[T]) at(me *owner, i uint32) *T {
 	if top := i >> (2 * leafBits); int(top) < len(v.root) {
 		if b := v.root[top]; b != nil && b.owner == me {
@@ -49,11 +49,11 @@ func (v *vector[T]) at(me *owner, i uint32) *T {
 			}
 		}
 	}
-	return v.own(me, i)
+	return v.copyOnWrite(me, i)
 }
 
-// own is the slow path of at. It allocates or copies the memory for an index.
-func (v *vector[T]) own(me *owner, i uint32) *T {
+// copyOnWrite is the slow path of at. It allocates or copies the memory for an index.
+func (v *vector[T]) copyOnWrite(me *owner, i uint32) *T {
 	top := int(i >> (2 * leafBits))
 	if v.shared || top >= len(v.root) {
 		root := make([]*branch[T], max(len(v.root), top+1))
@@ -77,4 +77,24 @@ func (v *vector[T]) own(me *owner, i uint32) *T {
 		*at = c
 	}
 	return &(*at).cells[i&leafMask]
+}
+
+// each calls f for all values that are not zero, in the order of their indexes.
+func (v *vector[T]) each(f func(i uint32, cell T)) {
+	var zero T
+	for top, b := range v.root {
+		if b == nil {
+			continue
+		}
+		for l, leaf := range b.leaves {
+			if leaf == nil {
+				continue
+			}
+			for i, cell := range leaf.cells {
+				if cell != zero {
+					f(uint32(top<<(2*leafBits)|l<<leafBits|i), cell)
+				}
+			}
+		}
+	}
 }

@@ -2,44 +2,41 @@
 // which carries out one command after the other, have answered like this? That is
 // linearizability, which package linear checks after a run and with a library.
 //
-// A [Judge] takes requests and answers in their order, and judges them with Run. First it tries the
-// order in which nodes applied the commands: if a single machine gives the same answers in that order,
-// the answers are right. Otherwise it keeps all states that the single machine can be in (Lowe, "Testing for
-// linearizability", 2017, calls this just-in-time linearization). When an answer fits none of them, the
-// Judge looks for an explanation: which acknowledged commands must have been lost, or whether an answer was
-// out of date.
+// A [Judge] takes requests and answers in their order, and judges them with Run. First it tries the order in which
+// nodes applied the commands. If a single machine gives the same answers in that order, the answers are right.
+// Otherwise the Judge keeps all states that the single machine can be in (Lowe, "Testing for linearizability", 2017,
+// calls this just-in-time linearization). When an answer fits none of them, the Judge looks for an explanation: which
+// acknowledged commands must have been lost, or whether an answer was stale.
 //
 // search.go keeps the states, and this file has the explanations.
 package answers
 
-import (
-	"parley/consensus"
-)
+import "parley/consensus"
 
 // Judge judges one run. Make one with New.
 type Judge struct {
-	// Anomalies are the answers that no single machine gives, in the order in which they were found. A
-	// later answer can change what is said about the last one.
+	// Anomalies are the answers that no single machine gives, in the order in which they were found. A later answer can
+	// change the explanation of an earlier anomaly.
 	Anomalies []Anomaly
-	// GaveUp says that there were too many possible states to go on: from here on nothing is known
-	// about some commands.
+	// GaveUp says that there were too many possible states or anomalies. Some later answers were not judged.
 	GaveUp bool
 
 	machine    consensus.MachineType
-	singlePart bool // the state has no independent parts
-	parts      map[string]*part
-	open       map[consensus.NodeID]*op
-	last       map[consensus.NodeID]*op
-	clock      map[uint32]*op // the commands of consensus.Clock
-	unjudged   []step         // the steps since the last Run
-	spent      int            // work for explanations that later steps have not earned back
+	singlePart bool                     // the state has no independent parts
+	parts      map[string]*part         // by name, see consensus.MachineInfo.Part
+	open       map[consensus.NodeID]*op // by client: the command whose answer it waits for
+	last       map[consensus.NodeID]*op // by client: its latest command
+	clock      map[uint32]*op           // the commands of consensus.Clock
+	unjudged   []step                   // the steps since the last Run
+	workSpent  int                      // work for explanations that later steps have not earned back
 }
 
-// Anomaly is an answer that no single machine gives. Events are named by the number that came with them.
+// Anomaly is an answer that no single machine gives. Its numbers are those of events, as the caller has passed them.
 type Anomaly struct {
-	Answer uint32
-	// Others are acknowledged commands. If Lost, the answer is as if they had never happened.
-	// Otherwise, it is older than them. If there are none, nothing explains the answer.
+	Answer uint32 // the event of the wrong answer
+	// Others are the answers of acknowledged commands that explain the anomaly. If Lost is set, the answer is as if
+	// these commands had never happened. Otherwise it is stale: it shows the state before them. Without Others, nothing
+	// explains the answer.
 	Others []uint32
 	Lost   bool
 }
@@ -47,12 +44,12 @@ type Anomaly struct {
 // op is a command of a client.
 type op struct {
 	command       string
-	reads         bool
+	reads         bool // it changes nothing
 	client        consensus.NodeID
 	seq           uint32
-	known         bool // result is the answer; Run may know it before it judges it
+	known         bool // result is set; Run may know it before it reaches the step of the answer
 	result        string
-	event         uint32 // of its answer
+	event         uint32 // the event of its answer or refusal
 	ended         bool   // it is a command of the clock, and has taken effect
 	unconstrained bool   // it has no answer that must fit: nobody got it, or the answer is an anomaly
 	lost          bool   // it was acknowledged, and never happened
@@ -63,15 +60,15 @@ type op struct {
 	appliedResult string // its answer in part.inApplyOrder
 }
 
-// part is a part of the state, with its own history.
+// part is an independent part of the state, such as one key. It has its own history.
 type part struct {
 	search                          // not used while inApplyOrder explains the answers
-	inApplyOrder  consensus.Machine // has carried out the commands in the order in which nodes applied them; nil: it gives other answers
+	inApplyOrder  consensus.Machine // a machine that follows the order in which nodes applied the commands; nil: that order gave a wrong answer
 	unapplied     int               // commands that have not taken effect in inApplyOrder, and still may
-	steps         []step
-	lastAnomaly   int // its last answer in Judge.Anomalies, from 1
-	lastAnomalous *op // the command of that answer
-	lostOps       []*op
+	steps         []step            // its history since search.base
+	lastAnomaly   int               // the position of its last anomaly in Judge.Anomalies, from 1
+	lastAnomalous *op               // the command of that anomaly
+	lostOps       []*op             // the commands whose loss explains that anomaly
 }
 
 // step is the beginning or the end of a command, or the moment when a node first applied it.
@@ -93,12 +90,12 @@ const (
 	lostMax = 12
 	// stepsMax bounds a history that is searched again for an explanation.
 	stepsMax = 2000
-	// anomaliesMax bounds the list of answers.
+	// anomaliesMax is the largest number of anomalies. After that, the Judge gives up.
 	anomaliesMax = 256
-	// spentMax bounds the work for explanations, and each step earns some of it back. Beyond it, anomalies get none. In a
-	// room, a stranger's engine can give any answers, and the Judge shares a thread with the visitor's own engine.
-	// The lesson about a lost payment needs about a third of it.
-	spentMax, earnedByStep = 1 << 26, 1 << 12
+	// workMax bounds the work for explanations, and each step earns a little of it back. Beyond the bound, anomalies
+	// get no explanation. The bound is needed in a live room, where a stranger's engine can give any answers and the
+	// Judge shares a thread with the visitor's own engine. The lesson about a lost payment needs about a third of it.
+	workMax, workEarnedByStep = 1 << 26, 1 << 12
 )
 
 // New returns a Judge of the answers of a machine.
@@ -113,7 +110,7 @@ func New(m consensus.MachineType) *Judge {
 // Ask takes a request. The commands of a client come one after the other.
 func (j *Judge) Ask(client consensus.NodeID, seq uint32, command string) {
 	if client == consensus.Clock && j.clock[seq] != nil {
-		return // several leaders may propose it
+		return // Several leaders may propose the same command.
 	}
 	name := ""
 	if !j.singlePart {
@@ -173,22 +170,22 @@ func (j *Judge) Refuse(client consensus.NodeID, seq uint32, event uint32) {
 	}
 }
 
-// Run judges what has happened since the last time. It is quicker if it knows the answers to most
-// requests.
+// Run judges the steps since its last call. It is quicker when it knows the answers to most requests, so call it
+// seldom.
 func (j *Judge) Run() {
-	for _, at := range j.unjudged {
-		p := at.op.part
-		j.spent = max(j.spent-earnedByStep, 0)
+	for _, next := range j.unjudged {
+		p := next.op.part
+		j.workSpent = max(j.workSpent-workEarnedByStep, 0)
 		switch {
 		case p.inApplyOrder == nil:
-			j.searchStep(at)
-		case p.follow(at):
-			p.steps = append(p.steps, at)
-		default:
-			all := append(p.steps, at)
+			j.searchStep(next)
+		case p.follow(next):
+			p.steps = append(p.steps, next)
+		default: // The order of the nodes gives a wrong answer, so the search takes the whole history.
+			all := append(p.steps, next)
 			p.search, p.inApplyOrder, p.steps = newSearch(p.base), nil, nil
-			for _, at := range all {
-				j.searchStep(at)
+			for _, next := range all {
+				j.searchStep(next)
 			}
 		}
 		j.GaveUp = j.GaveUp || p.tooMany
@@ -204,34 +201,34 @@ func (j *Judge) Run() {
 }
 
 // searchStep takes a step in the search, which keeps all possible states. It explains an answer that fits none.
-func (j *Judge) searchStep(at step) {
-	p := at.op.part
-	p.steps = append(p.steps, at)
+func (j *Judge) searchStep(next step) {
+	p := next.op.part
+	p.steps = append(p.steps, next)
 	switch {
-	case at.op.lost || at.kind == applied:
-	case at.kind == begins:
-		p.begin(at.op)
-	case !p.end(at.op):
-		j.explain(at.op)
+	case next.op.lost || next.kind == applied:
+	case next.kind == begins:
+		p.begin(next.op)
+	case !p.end(next.op):
+		j.explain(next.op)
 	}
 }
 
 // follow takes a step in the order in which nodes applied the commands. It returns false if that gives another answer.
-func (p *part) follow(at step) bool {
-	o := at.op
-	if at.kind == begins {
+func (p *part) follow(next step) bool {
+	o := next.op
+	if next.kind == begins {
 		p.unapplied++
 		return true
 	}
 	if o.refused {
 		p.unapplied--
-		return !o.applied && at.kind == ends
+		return !o.applied && next.kind == ends
 	}
-	if !o.applied && (at.kind == applied || !o.unconstrained || o.reads) {
+	if !o.applied && (next.kind == applied || !o.unconstrained || o.reads) {
 		o.applied, o.appliedResult = true, string(p.inApplyOrder.Apply([]byte(o.command)))
 		p.unapplied--
 	}
-	return at.kind == applied || o.unconstrained || o.client == consensus.Clock || o.appliedResult == o.result
+	return next.kind == applied || o.unconstrained || o.client == consensus.Clock || o.appliedResult == o.result
 }
 
 // takeOpen returns the open request of a client and closes it. It returns nil if that request is not open.
@@ -244,7 +241,8 @@ func (j *Judge) takeOpen(client consensus.NodeID, seq uint32) *op {
 	return o
 }
 
-// explain finds out what is wrong with an answer, and goes on with a history that explains it.
+// explain reports a wrong answer with its explanation. It changes the history so that later answers can still be
+// judged.
 func (j *Judge) explain(o *op) {
 	p := o.part
 	if len(j.Anomalies) == anomaliesMax {
@@ -256,28 +254,24 @@ func (j *Judge) explain(o *op) {
 	}
 	o.unconstrained = true
 	p.end(o)
-	j.report(o, nil, false)
+	j.report(o, nil)
 }
 
-// explainAsStale checks whether the last anomaly of a part was only out of date, because the commands that seemed lost
-// are visible again.
+// explainAsStale tries a new explanation for the last anomaly of a part: that answer was only stale, and no command was
+// lost. It keeps the explanation and returns true if all answers fit then.
 func (j *Judge) explainAsStale(p *part) bool {
 	if p.lastAnomalous == nil || len(p.lostOps) == 0 {
 		return false
 	}
 	p.lastAnomalous.unconstrained = true
-	for _, o := range p.lostOps {
-		o.lost = false
-	}
+	setLost(p.lostOps, false)
 	if j.replay(p) {
 		j.Anomalies[p.lastAnomaly-1].Lost = false
 		p.lostOps = nil
 		return true
 	}
 	p.lastAnomalous.unconstrained = false
-	for _, o := range p.lostOps {
-		o.lost = true
-	}
+	setLost(p.lostOps, true)
 	return false
 }
 
@@ -294,24 +288,26 @@ func (j *Judge) explainAsLost(o *op) bool {
 	for n := 1; n <= len(writes); n++ {
 		for from := 0; from+n <= len(writes); from++ {
 			lostOps := writes[from : from+n]
-			for _, w := range lostOps {
-				w.lost = true
-			}
+			setLost(lostOps, true)
 			if j.replay(p) {
-				j.report(o, lostOps, true)
+				j.report(o, lostOps)
 				return true
 			}
-			for _, w := range lostOps {
-				w.lost = false
-			}
+			setLost(lostOps, false)
 		}
 	}
 	return false
 }
 
-// report adds an anomaly.
-func (j *Judge) report(o *op, lostOps []*op, lost bool) {
-	anomaly := Anomaly{Answer: o.event, Lost: lost}
+func setLost(ops []*op, lost bool) {
+	for _, o := range ops {
+		o.lost = lost
+	}
+}
+
+// report adds an anomaly, with the lost commands that explain it, if there are any.
+func (j *Judge) report(o *op, lostOps []*op) {
+	anomaly := Anomaly{Answer: o.event, Lost: len(lostOps) > 0}
 	for _, w := range lostOps {
 		anomaly.Others = append(anomaly.Others, w.event)
 	}
@@ -319,18 +315,18 @@ func (j *Judge) report(o *op, lostOps []*op, lost bool) {
 	o.part.lastAnomaly, o.part.lastAnomalous, o.part.lostOps = len(j.Anomalies), o, lostOps
 }
 
-// replay goes through the history again, and reports whether it explains all answers now. It gives up at spentMax.
+// replay goes through the history again, and reports whether it explains all answers now. It gives up at workMax.
 func (j *Judge) replay(p *part) bool {
 	s := newSearch(p.base)
-	defer func() { j.spent += s.work }()
-	for _, at := range p.steps {
+	defer func() { j.workSpent += s.work }()
+	for _, next := range p.steps {
 		switch {
-		case j.spent+s.work >= spentMax:
+		case j.workSpent+s.work >= workMax:
 			return false
-		case at.op.lost || at.kind == applied:
-		case at.kind == begins:
-			s.begin(at.op)
-		case !s.end(at.op) || s.tooMany:
+		case next.op.lost || next.kind == applied:
+		case next.kind == begins:
+			s.begin(next.op)
+		case !s.end(next.op) || s.tooMany:
 			return false
 		}
 	}

@@ -1,6 +1,8 @@
 package answers
 
 import (
+	"slices"
+
 	"parley/consensus"
 )
 
@@ -9,13 +11,13 @@ type search struct {
 	base     consensus.Machine // the state at the beginning
 	open     []slot            // commands that may still take effect
 	possible []state
-	buf      []byte
-	work     int  // a rough measure of the time that it has taken
-	pruned   bool // there were more than can be kept, and possible has only the likely ones
-	tooMany  bool // an answer fits none of the likely states, so all later answers are accepted
+	buf      []byte // a buffer for the contents of a machine
+	work     int    // a rough measure of the time that it has taken
+	pruned   bool   // there were too many states, so possible has only the likely ones
+	tooMany  bool   // an answer fits none of the likely states, so all later answers are accepted
 }
 
-// slot holds an open command. Its number stands for the command in bit sets.
+// slot holds an open command. Bit sets name a command by the index of its slot.
 type slot struct {
 	op      *op      // nil: the slot is free
 	effects []effect // what the command does in the states in which it was tried
@@ -23,16 +25,16 @@ type slot struct {
 
 // effect is what a command does in a state.
 type effect struct {
-	in, hash uint64 // of the contents before and after
-	machine  consensus.Machine
-	result   string
+	before, after uint64            // the hashes of the machine's contents
+	machine       consensus.Machine // the machine afterwards
+	result        string
 }
 
 // state is one of the possible states of the machine.
 type state struct {
 	machine consensus.Machine
-	hash    uint64       // of the contents
-	done    uint64       // the open commands that have taken effect in it
+	hash    uint64       // the hash of its contents
+	done    uint64       // the open commands that have taken effect in it, as a bit set
 	held    []heldAnswer // the answers of those commands, if their clients still wait
 }
 
@@ -90,41 +92,30 @@ func (s *search) close(i int) {
 // end takes the end of a request. It returns false, and changes nothing, if no state explains the
 // answer.
 func (s *search) end(o *op) bool {
-	at := 0
-	for at < len(s.open) && s.open[at].op != o {
-		at++
-	}
-	if s.tooMany || at == len(s.open) {
+	index := slices.IndexFunc(s.open, func(open slot) bool { return open.op == o })
+	if s.tooMany || index < 0 {
 		return true
 	}
 	var fit []state
-	if o.unconstrained { // the answer does not matter
-		for _, v := range s.possible {
-			v.held = without(v.held, at)
-			if o.reads {
-				v.done &^= 1 << at
-			}
-			fit = append(fit, v)
-		}
-		if o.reads {
-			s.close(at)
-		}
-		s.possible = s.distinct(fit)
+	switch {
+	case o.unconstrained:
+		s.endWithoutAnswer(o, index)
 		return true
-	}
-	if o.refused {
-		fit = s.notDone(at)
-	} else if s.pruned && o.client != consensus.Clock {
-		fit = s.fitting(o, at, true)
-	}
-	if fit == nil && !o.refused {
-		fit = s.fitting(o, at, false)
+	case o.refused:
+		fit = s.statesBefore(index)
+	default:
+		if s.pruned && o.client != consensus.Clock { // The likely states come first.
+			fit = s.statesExplaining(o, index, true)
+		}
+		if fit == nil {
+			fit = s.statesExplaining(o, index, false)
+		}
 	}
 	if fit == nil {
-		s.tooMany = s.pruned
+		s.tooMany = s.pruned // The state that explains the answer may have been pruned.
 		return s.tooMany
 	}
-	s.close(at)
+	s.close(index)
 	s.possible = s.distinct(fit)
 	if s.pruned {
 		s.possible = s.possible[:min(len(s.possible), likelyMax)]
@@ -132,29 +123,44 @@ func (s *search) end(o *op) bool {
 	return true
 }
 
-// notDone returns the states in which an open command has not taken effect.
-func (s *search) notDone(at int) (fit []state) {
-	for _, v := range s.possible {
-		if v.done>>at&1 == 0 {
-			fit = append(fit, v)
+// endWithoutAnswer ends a command whose answer does not matter. A write stays open, because it may still take effect.
+func (s *search) endWithoutAnswer(o *op, index int) {
+	for i := range s.possible {
+		st := &s.possible[i]
+		st.held = withoutSlot(st.held, index)
+		if o.reads {
+			st.done &^= 1 << index
+		}
+	}
+	if o.reads {
+		s.close(index)
+	}
+	s.possible = s.distinct(s.possible)
+}
+
+// statesBefore returns the states in which an open command has not taken effect.
+func (s *search) statesBefore(index int) (fit []state) {
+	for _, st := range s.possible {
+		if st.done>>index&1 == 0 {
+			fit = append(fit, st)
 		}
 	}
 	return fit
 }
 
-// fitting returns the states that explain an answer. The command must have taken effect by now. Other open commands may
+// statesExplaining returns the states that explain an answer. The command must have taken effect by now. Other open commands may
 // take effect before it, unless alone is true.
-func (s *search) fitting(o *op, at int, alone bool) (fit []state) {
-	var tried states
-	for _, v := range s.possible {
-		tried.add(s, v)
+func (s *search) statesExplaining(o *op, index int, alone bool) (fit []state) {
+	var tried stateSet
+	for _, st := range s.possible {
+		tried.add(s, st)
 	}
 	for i := 0; i < len(tried.all); i++ {
-		v := tried.all[i]
-		if v.done>>at&1 != 0 {
-			if v.holds(at, o.result) {
-				v.done, v.held = v.done&^(1<<at), without(v.held, at)
-				fit = append(fit, v)
+		st := tried.all[i]
+		if st.done>>index&1 != 0 {
+			if st.gaveAnswer(index, o.result) {
+				st.done, st.held = st.done&^(1<<index), withoutSlot(st.held, index)
+				fit = append(fit, st)
 			}
 			continue
 		}
@@ -163,8 +169,8 @@ func (s *search) fitting(o *op, at int, alone bool) (fit []state) {
 			continue
 		}
 		for k := range s.open {
-			if other := s.open[k].op; other != nil && v.done>>k&1 == 0 && !other.takesEffectAtOnce() && (k == at || !alone) {
-				if next, ok := s.apply(&v, k); ok {
+			if other := s.open[k].op; other != nil && st.done>>k&1 == 0 && !other.takesEffectAtOnce() && (k == index || !alone) {
+				if next, ok := s.apply(&st, k); ok {
 					tried.add(s, next)
 				}
 			}
@@ -175,80 +181,82 @@ func (s *search) fitting(o *op, at int, alone bool) (fit []state) {
 
 // distinct returns the states without those that others make unnecessary, see states.add.
 func (s *search) distinct(all []state) []state {
-	var t states
-	for _, v := range all {
-		t.add(s, v)
+	var t stateSet
+	for _, st := range all {
+		t.add(s, st)
 	}
 	return t.all
 }
 
 // effect returns what an open command does in a state.
-func (s *search) effect(v *state, at int) *effect {
-	p := &s.open[at]
-	for i := range p.effects {
-		if p.effects[i].in == v.hash {
-			return &p.effects[i]
+func (s *search) effect(st *state, index int) *effect {
+	open := &s.open[index]
+	for i := range open.effects {
+		if open.effects[i].before == st.hash {
+			return &open.effects[i]
 		}
 	}
-	e := effect{in: v.hash, hash: v.hash, machine: v.machine}
-	if !p.op.reads {
-		e.machine = v.machine.Clone()
+	e := effect{before: st.hash, after: st.hash, machine: st.machine}
+	if !open.op.reads {
+		e.machine = st.machine.Clone()
 	}
-	e.result = string(e.machine.Apply([]byte(p.op.command)))
-	if !p.op.reads {
+	e.result = string(e.machine.Apply([]byte(open.op.command)))
+	if !open.op.reads {
 		s.buf = consensus.AppendContents(s.buf[:0], e.machine)
-		e.hash = consensus.Hash(s.buf)
+		e.after = consensus.Hash(s.buf)
 	}
-	p.effects = append(p.effects, e)
-	return &p.effects[len(p.effects)-1]
+	open.effects = append(open.effects, e)
+	return &open.effects[len(open.effects)-1]
 }
 
 // apply lets an open command take effect. It returns false if it would get another answer than
 // its client got.
-func (s *search) apply(v *state, at int) (next state, ok bool) {
-	o, e := s.open[at].op, s.effect(v, at)
+func (s *search) apply(st *state, index int) (next state, ok bool) {
+	o, e := s.open[index].op, s.effect(st, index)
 	if o.known && !o.unconstrained && e.result != o.result {
 		return next, false
 	}
-	next = state{machine: e.machine, hash: e.hash, done: v.done | 1<<at, held: v.held}
+	next = state{machine: e.machine, hash: e.after, done: st.done | 1<<index, held: st.held}
 	if !o.known && !o.unconstrained && o.client != consensus.Clock {
-		next.held = append(v.held[:len(v.held):len(v.held)], heldAnswer{at, e.result})
+		next.held = append(slices.Clip(st.held), heldAnswer{index, e.result})
 	}
 	return next, true
 }
 
-// holds reports whether a command that has taken effect got this answer. Only answers that were not
-// known then are held.
-func (v *state) holds(at int, result string) bool {
-	for _, h := range v.held {
-		if h.slot == at {
+// gaveAnswer reports whether a command that has taken effect got this answer in the state. If its answer was known at
+// that time, apply has already compared it.
+func (st *state) gaveAnswer(index int, result string) bool {
+	for _, h := range st.held {
+		if h.slot == index {
 			return h.result == result
 		}
 	}
 	return true
 }
 
-func without(all []heldAnswer, at int) []heldAnswer {
+// withoutSlot returns the answers without that of one slot. It does not change the list, because states share it.
+func withoutSlot(all []heldAnswer, index int) []heldAnswer {
 	for i := range all {
-		if all[i].slot == at {
+		if all[i].slot == index {
 			return append(all[:i:i], all[i+1:]...)
 		}
 	}
 	return all
 }
 
-// states is a set of states.
-type states struct {
+// stateSet is a set of states.
+type stateSet struct {
 	all  []state
 	seen []key
 }
 
-// key identifies a state. free has the unconstrained commands that have taken effect, and hash covers all the rest.
+// key identifies a state. free is the bit set of the unconstrained commands that have taken effect. hash covers
+// everything else.
 type key struct{ hash, free uint64 }
 
 // add adds a state, unless the set has a state that allows the same futures. That is an equal state in which only a
 // subset of the unconstrained commands have taken effect.
-func (t *states) add(s *search, v state) {
+func (t *stateSet) add(s *search, st state) {
 	s.work += stateWork + len(s.open) + len(t.seen)
 	free := uint64(0)
 	for i := range s.open {
@@ -256,12 +264,12 @@ func (t *states) add(s *search, v state) {
 		case o == nil:
 		case o.unconstrained:
 			free |= 1 << i
-		case o.takesEffectAtOnce() && v.done>>i&1 == 0 && s.effect(&v, i).result == o.result:
-			v.done |= 1 << i // a read that fits now gains nothing by taking effect later
+		case o.takesEffectAtOnce() && st.done>>i&1 == 0 && s.effect(&st, i).result == o.result:
+			st.done |= 1 << i // A read that fits now gains nothing by taking effect later.
 		}
 	}
-	k := key{consensus.Mix(v.hash ^ v.done&^free), v.done & free}
-	for _, h := range v.held {
+	k := key{consensus.Mix(st.hash ^ st.done&^free), st.done & free}
+	for _, h := range st.held {
 		k.hash += consensus.Mix(consensus.Hash([]byte(h.result)) + uint64(h.slot))
 	}
 	for _, other := range t.seen {
@@ -270,7 +278,7 @@ func (t *states) add(s *search, v state) {
 		}
 	}
 	t.seen = append(t.seen, k)
-	t.all = append(t.all, v)
+	t.all = append(t.all, st)
 }
 
 // takesEffectAtOnce reports whether a command takes effect as soon as its answer fits, because it changes

@@ -11,10 +11,11 @@ import (
 	"parley/consensus/trace"
 )
 
-// Jury judges one run.
+// Jury judges one run at a time. The zero value is ready to use.
 type Jury struct{ judge *answers.Judge }
 
-// Hear takes what happened to clients since the last time, and returns the verdict on all of it.
+// Hear takes the events of clients since its last call, and returns the verdict on the whole run so far. It returns an
+// error if the machine is unknown, or if the first call does not begin the run.
 func (j *Jury) Hear(f frame.Judge) (verdict frame.Judged, err error) {
 	if f.Anew || j.judge == nil {
 		m, err := registry.Machine(f.Machine)
@@ -42,8 +43,8 @@ func (j *Jury) Hear(f frame.Judge) (verdict frame.Judged, err error) {
 	}
 	j.judge.Run()
 	verdict.GaveUp = j.judge.GaveUp
-	for _, o := range j.judge.Anomalies {
-		verdict.Anomalies = append(verdict.Anomalies, frame.Anomaly(o))
+	for _, anomaly := range j.judge.Anomalies {
+		verdict.Anomalies = append(verdict.Anomalies, frame.Anomaly(anomaly))
 	}
 	return verdict, nil
 }

@@ -6,6 +6,8 @@
 package linear
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/trace"
 )
@@ -18,8 +20,8 @@ type Op struct {
 	// Done says that the client got Result as the answer. Otherwise it gave up or still
 	// waits, and the operation may happen at any time or never.
 	Done bool
-	// Own says that it is a command of the clock. Nobody gets its result, but it has happened by
-	// To if that is not 0.
+	// Own says that the command comes from consensus.Clock. Such a command has no answer. If To is not 0, it has
+	// happened by then.
 	Own    bool
 	Result string
 	// From and To are positions in the order of events: of the request and of the answer.
@@ -33,7 +35,7 @@ type Collector struct {
 	ops    []Op
 	open   map[consensus.NodeID]int // the operation that each client waits for
 	own    map[uint32]int           // the operations of the clock, by their numbers
-	events int
+	events int                      // the number of events so far
 }
 
 // Add handles the next event. The function text returns the texts of events.
@@ -46,7 +48,7 @@ func (c *Collector) Add(e *trace.Event, text func(uint32) string) {
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Peer == consensus.Service {
-			return // the cluster has nothing to do with it
+			return // A write to the service does not reach the cluster.
 		}
 		if c.open == nil {
 			c.open = map[consensus.NodeID]int{}
@@ -65,8 +67,8 @@ func (c *Collector) Add(e *trace.Event, text func(uint32) string) {
 	}
 }
 
-// addOwn takes a command of the clock: when the first node proposes it, and when the first node
-// applies it.
+// addOwn handles an event of a command of consensus.Clock. The command begins when the first node proposes it, and ends
+// when the first node applies it.
 func (c *Collector) addOwn(e *trace.Event, text func(uint32) string) {
 	i, known := c.own[e.B]
 	switch {
@@ -82,4 +84,4 @@ func (c *Collector) addOwn(e *trace.Event, text func(uint32) string) {
 }
 
 // Ops returns the operations so far, in the order of their requests.
-func (c *Collector) Ops() []Op { return c.ops[:len(c.ops):len(c.ops)] }
+func (c *Collector) Ops() []Op { return slices.Clip(c.ops) }

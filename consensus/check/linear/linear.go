@@ -35,7 +35,7 @@ func Of(m consensus.MachineType) Model {
 	return model
 }
 
-// Outcome is the result of a check.
+// Outcome says whether a history is linearizable.
 type Outcome = porcupine.CheckResult
 
 // The outcomes.
@@ -56,13 +56,13 @@ type Verdict struct {
 	Key string
 }
 
-// Check checks a history.
+// Check reports whether a history is linearizable for the model. It stops at the first key that is Broken.
 func Check(history []Op, m Model) Verdict {
 	var keys []string
 	groups := map[string][]porcupine.Operation{}
 	for _, o := range history {
 		if !o.Done && m.Reads != nil && m.Reads(o.Command) {
-			continue // it has no visible effect
+			continue // A read without an answer has no visible effect.
 		}
 		key := ""
 		if m.Key != nil {
@@ -97,6 +97,7 @@ type state struct {
 
 func newState(m consensus.Machine) state { return state{m, string(consensus.AppendContents(nil, m))} }
 
+// porcupine returns the model in the form that Porcupine needs.
 func (m Model) porcupine() porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return newState(m.New()) },
