@@ -30,4 +30,5 @@ func (f ActLine) Action(setup *scenario.Setup) (scenario.Action, error) {
 	return a, err
 }
 
+// timePrefix returns the beginning of an action's line: "at 1s ".
 func timePrefix(at consensus.Time) string { return "at " + scenario.FormatSpan(at) + " " }

@@ -6,8 +6,8 @@ import (
 	"parley/consensus"
 )
 
-// Decode refuses a frame that is not in its bounds (wire.Bounded). The frames in this file have texts that the relay
-// keeps, or numbers that their receiver uses as an index.
+// Decode refuses a frame that is out of its bounds (see wire.Bounded). A frame needs bounds if the relay keeps its
+// texts, or if its receiver uses its numbers as indexes.
 
 // InBounds reports whether the text is short enough.
 func (f ActLine) InBounds() bool { return len(f.Text) <= TextMax }

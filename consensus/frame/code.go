@@ -6,8 +6,7 @@ import (
 	"parley/consensus"
 )
 
-// codeLetters are those of short codes. None looks like another one, and without vowels they make no
-// words.
+// codeLetters are the letters of short codes. No two of them look alike, and without vowels they cannot form words.
 const codeLetters = "BCDFGHJKMNPRSTVWXYZ"
 
 // codeSize is the number of letters of a short code.
@@ -25,15 +24,10 @@ func Code(room string) string {
 	return string(code[:])
 }
 
-// CodeOf returns the short code that somebody has typed, in capitals and without spaces or hyphens; ""
-// if the text is not a code.
+// CodeOf returns the short code in a typed text, in capitals and without spaces or hyphens. It returns "" if the text
+// is not a code.
 func CodeOf(typed string) string {
-	code := strings.ToUpper(strings.Map(func(r rune) rune {
-		if r == ' ' || r == '-' {
-			return -1
-		}
-		return r
-	}, typed))
+	code := strings.ToUpper(strings.ReplaceAll(strings.ReplaceAll(typed, " ", ""), "-", ""))
 	if len(code) != codeSize || strings.Trim(code, codeLetters) != "" {
 		return ""
 	}

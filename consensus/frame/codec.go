@@ -10,7 +10,7 @@ import (
 	"parley/consensus/wire"
 )
 
-// types has all types of frames. There are fewer than 64, because package hosting uses the numbers from there on.
+// types lists all types of frames. There must be fewer than 64, because package hosting uses the numbers from 64 on.
 var types = wire.Union{
 	// Commands.
 	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, Judge{},

@@ -10,9 +10,9 @@ type (
 	// Examine is one task of the judge.
 	Examine struct {
 		Engine     string // a script with the engine, its options and the rules that are off
-		Script     string // for ShortenRun: that of a Fault
+		Script     string // for ShortenRun: the Script of a Fault
 		Task       ExamineTask
-		Trial, Run uint32 // for TryRun, from 0
+		Trial, Run uint32 // for TryRun: the indexes of the trial and of its run, from 0
 		Effort     uint32 // multiplies the number of runs; at least 1
 	}
 	// Examined answers Examine.
@@ -46,12 +46,12 @@ type Fault struct {
 	Broke  string // the ID of an invariant, or of another kind of fault
 	Title  string
 	Script string
-	Size   uint32 // how much there is to understand in the run
+	Size   uint32 // grows with the events and actions of the run; a smaller run is easier to understand
 
-	// Only a shortened run has the rest.
+	// The following fields are set only after ShortenRun.
 	Story  []StoryLine // the last line says what broke
 	Output string      // what the engine printed when it panicked, and where that was
-	Advice string      // what such a fault usually comes from
+	Advice string      // the usual cause of such a fault
 }
 
 // Unexplained is the Key of a broken promise whose cause was not seen.
@@ -74,12 +74,14 @@ func (l *StoryLine) Sentence(say func(string) string) string {
 	return consensus.Tell(say(l.Text), consensus.Telling{Node: l.Node, Peer: l.Peer, Term: l.Term, A: l.A, B: l.B})
 }
 
-// Marked returns the run with a marker for each line of the story that matters. The first marker is the moment to show.
+// Marked returns the script of the run, with a marker for each line of the story that matters. The first marker is the
+// moment to show. say translates a phrase. The error is that of scenario.Parse.
 func (f *Fault) Marked(say func(string) string) (scenario.Script, error) {
 	script, err := scenario.Parse(f.Script)
 	script.Title = say(f.Title)
-	for i := range f.Story {
-		if m := (scenario.Marker{At: f.Story[i].At, Caption: f.Story[i].Sentence(say)}); f.Story[i].Matters && m.Validate() == nil {
+	for _, line := range f.Story {
+		m := scenario.Marker{At: line.At, Caption: line.Sentence(say)}
+		if line.Matters && m.Validate() == nil {
 			script.Markers = append(script.Markers, m)
 		}
 	}

@@ -2,8 +2,18 @@
 // in one direction, events in the other. The page uses it with the engine in the Web Worker, and in
 // a live room the relay uses it with every tab. A frame is one encoded message.
 //
-// frame.go has the types of frames, action.go the one for actions, room.go and question.go those for live rooms.
-// source.go describes traces from files. codec.go has the encoding, bounds.go what Decode checks, and list.go files of frames.
+// # Where to look
+//
+//	frame.go     the frames of a run in a worker
+//	action.go    the frame for an action
+//	examine.go   the frames of the judge
+//	source.go    the frame that describes a trace from a file
+//	room.go      the frames of live rooms
+//	question.go  the questions that a room asks; game.go has the stages of its game
+//	rights.go    which actions a member may do
+//	code.go      the short code of a room
+//	codec.go     the encoding; bounds.go has what Decode checks
+//	list.go      files of frames
 //
 // # Encoding
 //
@@ -107,22 +117,22 @@ type (
 		Title   string
 		Markers []scenario.Marker
 	}
-	// Judge asks whether a single machine could have given the answers that clients got. The moments
-	// are those after the last Judge; Anew: from the beginning of the run.
+	// Judge asks whether a single machine could have given the answers that clients got. Moments has the events since
+	// the last Judge. If Anew is set, it has those from the beginning of the run.
 	Judge struct {
 		Machine string
 		Anew    bool
 		Moments []Moment
 	}
-	// Try asks how long clients wait when the node that serves them crashes, in a run of its own with
-	// this setup. The open run stays as it is.
+	// Try asks how long clients wait when the node that serves them crashes. The worker measures that in a separate run
+	// with the setup of Script. The open run does not change.
 	Try struct{ Script string }
 	// TryVariants runs several variants of algorithms under the same fault, in runs of their own.
 	TryVariants struct {
 		Fault scenario.PartialFault
 		Seed  uint64
 	}
-	// Foresee lets the run go on from a moment in many ways, with other faults each time.
+	// Foresee continues the run of Script from the moment At many times, each time with other faults.
 	Foresee struct {
 		Script string
 		At     consensus.Time
@@ -130,9 +140,9 @@ type (
 	// Explore visits states of a small cluster with this setup, for some hundredths of a second. With an empty
 	// Script, it continues the last search.
 	Explore struct{ Script string }
-	// Hunt looks for a run with this setup that breaks a promise, or in which nobody makes progress (Stalls).
-	// It does so for some hundredths of a second. With an empty Script, it continues the last search.
-	// If the Script has liars or wipes a disk, the runs do too.
+	// Hunt looks for a run with the setup of Script that breaks a promise. If Stalls is set, it looks for a run without
+	// progress instead. It searches for some hundredths of a second. With an empty Script, it continues the last
+	// search. If the Script has liars or wipes a disk, the runs do too.
 	Hunt struct {
 		Script string
 		Stalls bool
@@ -186,7 +196,8 @@ type (
 	// Refused says why a command was not carried out, in a sentence.
 	Refused struct {
 		Why string
-		// Script is set if Open or OpenLink lacks only the file of an own engine. Until is the end of a recording then.
+		// Script is set if an Open or OpenLink failed only because the file of an own engine is missing. For a
+		// recording, Until is then its end.
 		Script string
 		Until  consensus.Time
 	}
@@ -224,8 +235,8 @@ type (
 		SameUntil consensus.Time // up to this time, the run is the same
 		Events    uint32         // number of events in the comparison
 	}
-	// Judged answers Judge, with all answers so far that no single machine gives. GaveUp: there were
-	// too many possibilities, so some answers were not judged.
+	// Judged answers Judge with all anomalies so far. If GaveUp is set, there were too many possible states, and some
+	// answers were not judged.
 	Judged struct {
 		Anomalies []Anomaly
 		GaveUp    bool
@@ -267,9 +278,8 @@ type (
 		At           consensus.Time // when it goes wrong
 		Actions      uint32         // number of its actions
 	}
-	// Link is a recording as the code of a link and as text. Fits: the code is short enough for a
-	// link; otherwise offer the text as a file. Code is empty if it is too long even for a short
-	// link.
+	// Link is a recording, as the code of a link and as text. Fits says that the code is short enough for a link.
+	// Otherwise the page offers the text as a file. Code is empty if it is too long even for a short link.
 	Link struct {
 		Code string
 		Fits bool
@@ -320,13 +330,13 @@ const (
 	Stopped                      // the recording has more events than this program runs
 )
 
-// HeadState says whether a run can go on.
+// HeadState says whether a run can continue.
 type HeadState uint8
 
 // The states of a run.
 const (
 	Going HeadState = iota // more will happen
-	Idle                   // nothing more happens until somebody acts
+	Idle                   // nothing more happens without an action
 	Full                   // the run has reached its bound of events or time
 	Heavy                  // the run is full because its messages, disks and texts are too large
 )

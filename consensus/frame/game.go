@@ -1,7 +1,7 @@
 package frame
 
-// Game is the stage of the game "Who is it?" in a room. One member secretly is a traitor, whose node lies. The others
-// see only what their own node hears, and have to find out who it is.
+// Game is the stage of the game "Who is it?" in a room. One member is secretly a traitor, whose node lies. The other
+// members see only the messages of their own nodes, and have to find the traitor.
 type Game uint8
 
 // GameTurns is the number of turns of a game. In each turn a client sends one command.
@@ -11,13 +11,13 @@ const GameTurns = 4
 const (
 	NoGame    Game = iota
 	GameLobby      // the game has not begun
-	GameDealt      // the traitor knows their part
+	GameDealt      // the traitor has been chosen and informed
 
-	GameVote = GameDealt + GameTurns + 1 // everybody says who they think it is
+	GameVote = GameDealt + GameTurns + 1 // each member names a suspect
 	GameOver = GameVote + 1              // everybody gets the whole run
 )
 
-// Secret reports whether the relay keeps the run to itself. A tab then gets the events of its own node only.
+// Secret reports whether the relay hides the run. A tab then gets only the events of its own node.
 func (g Game) Secret() bool { return g != NoGame && g != GameOver }
 
 // Turn returns the number of the present turn, from 1. It is 0 before and after the turns.

@@ -13,7 +13,7 @@ func AppendList(file []byte, frames ...[]byte) []byte {
 	return file
 }
 
-// List returns the encoded frames of a file.
+// List returns the encoded frames of a file. They share its memory. It returns an error if the file is cut short.
 func List(file []byte) (frames [][]byte, err error) {
 	for len(file) > 0 {
 		size, n := binary.Uvarint(file)

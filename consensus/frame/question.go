@@ -1,8 +1,6 @@
 package frame
 
-import (
-	"parley/consensus"
-)
+import "parley/consensus"
 
 // QuestionsMax is the largest number of questions that a room asks at once.
 const QuestionsMax = 16
@@ -12,8 +10,8 @@ const AnswerTime = 20_000
 
 // Questions of a live room. The room derives them from the run, so nobody has to write any.
 type (
-	// Choose answers a question. With Choice 0, the member lets the World go on without an answer to this question and
-	// to later ones. The relay answers with Questions or Refused.
+	// Choose answers a question. Choice 0 means that the World need not wait for this member, at this question or at
+	// later ones. The relay answers with Questions or Refused.
 	Choose struct {
 		Question uint32
 		Choice   Choice
@@ -34,8 +32,8 @@ type (
 		Message uint32           // ToNode: the send number of the request
 		Term    consensus.Term   // WhoLeads: the term that the election is about
 		Index   consensus.Index  // WillSurvive: the index of the write; OfLesson: the step
-		Open    bool             // answers are taken
-		Right   Choice           // what the run has shown; 0: nothing yet
+		Open    bool             // the room still accepts answers
+		Right   Choice           // the right answer, as the run has shown it; 0: not known yet
 		Given   []Given
 	}
 	// Given is the answer of a member.
@@ -51,9 +49,9 @@ type Asking uint8
 // The levels.
 const (
 	AsksNever Asking = iota // it asks nothing
-	AsksOn                  // it asks, and the World runs on
+	AsksOn                  // it asks, and the World does not wait
 	AsksWaits               // the World waits for the answers, for AnswerTime at most
-	AsksObeys               // a node answers as its member says: if that breaks the rules, it lies
+	AsksObeys               // it waits, and a node answers as its member says, even if that is a lie
 )
 
 // QuestionKind is what a question is about.
@@ -61,11 +59,17 @@ type QuestionKind uint8
 
 // The kinds of questions.
 const (
-	ToNode      QuestionKind = iota + 1 // another node asks Node something: does it say yes? For the member who runs it.
-	WhoLeads                            // who wins the election? For everybody without a node.
-	WillSurvive                         // the leader has crashed: will the next one have the last write? For everybody without a node.
-	OfLesson                            // the question of step Index (from 1) of the room's lesson, for everybody. Choices count its answers from 1. The pages know which one is right
-	WhoLies                             // which node is the traitor of the Game? For everybody.
+	// ToNode asks the member who runs Node whether that node says yes to a request of another node.
+	ToNode QuestionKind = iota + 1
+	// WhoLeads asks all members without a node who wins the election.
+	WhoLeads
+	// WillSurvive asks all members without a node whether the next leader will have the last write of the crashed one.
+	WillSurvive
+	// OfLesson asks everybody the question of step Index, from 1, of the room's lesson. A Choice is the number of one of
+	// its answers, from 1. Only the pages know which answer is right.
+	OfLesson
+	// WhoLies asks everybody which node is the traitor of the Game.
+	WhoLies
 )
 
 // Choice is an answer: a node, or one of the following.
@@ -74,7 +78,7 @@ type Choice uint8
 // Answers that are not nodes.
 const (
 	Yes    Choice = 0xf0 + iota
-	No            // to WhoLeads: nobody
-	Moot          // only of Question.Right: the run will never show it
-	Hidden        // only of Given: another member has answered, and the answer is shown when the question is closed
+	No            // for WhoLeads, it means that no node wins
+	Moot          // only in Question.Right: the run will never show the answer
+	Hidden        // only in Given: the answer of another member, which is shown when the question is closed
 )

@@ -5,8 +5,8 @@ import (
 	"parley/consensus/scenario"
 )
 
-// Allows reports whether a member with these rights, who runs the nodes own, may do an action. The relay
-// enforces it, and the page shows only what it allows.
+// Allows reports whether a member with these rights may do an action. own has the nodes that the member runs. The relay
+// enforces the result, and the page offers only the allowed actions.
 func (r Rights) Allows(a *scenario.Action, own consensus.NodeSet) bool {
 	if r == MayAct {
 		return true

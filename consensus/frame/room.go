@@ -1,8 +1,6 @@
 package frame
 
-import (
-	"parley/consensus"
-)
+import "parley/consensus"
 
 // Bounds of a room's frames.
 const (
@@ -36,12 +34,12 @@ type (
 		Value  uint64
 		Text   string // at most NameMax bytes
 	}
-	// Load begins another run in the room, and keeps the earlier one. Everybody stays, and runs the same node
-	// if there is one with that number. Script may also be the address of a scenario
-	// or of a recording. The worker replaces that with its script.
+	// Load begins another run in the room, and keeps the earlier one. All members stay, and each keeps their node if
+	// the new run has one with that number. Script may also be the address of a scenario or of a recording. The worker
+	// replaces such an address with its script.
 	//
-	// Lesson is the name of the lesson that explains the run, "" if there is none: at most NameMax letters, digits
-	// and hyphens. A lesson can have several runs. Then "/" and the name of this one follow.
+	// Lesson is the name of the lesson that explains the run, or "". It has at most NameMax letters, digits and
+	// hyphens. If the lesson has several runs, "/" and the name of this run follow.
 	Load struct{ Script, Lesson string }
 	// GetRun asks for an earlier run of the room. The relay answers with Past, of which the worker makes a
 	// Link.
@@ -71,7 +69,7 @@ const (
 	Expect                    // the World waits at a moment for the next Pose, for AnswerTime at most. Value: the moment; 0: it does not
 	NewGame                   // begins another run, which is a Game
 	GameOn                    // the Game goes to its next stage
-	Bring                     // this tab runs its nodes with an own engine that its worker has loaded, and they restart. Value, Text: see File
+	Bring                     // this tab restarts its nodes with an own engine that its worker has loaded; Value and Text are its File
 	verbs
 )
 
@@ -90,13 +88,13 @@ type (
 	Room struct {
 		Run        uint32 // the number of the run, from 1
 		Title      string
-		Lesson     string // that explains the run, "" if there is none
+		Lesson     string // the lesson that explains the run, see Load; "" if there is none
 		Game       Game
 		OwnEngines bool   // each tab runs a file of its own, and the relay runs no node
-		Rights     Rights // of members other than owners
+		Rights     Rights // the rights of members other than owners
 		State      RoomState
 		Pace       uint64 // virtual nanoseconds in a second of real time
-		Hurry      bool
+		Hurry      bool   // times without messages pass quickly
 		Members    []Member
 		Seats      []Seat    // one for each node, N1 first
 		Runs       []Earlier // the runs before this one that are kept, the oldest first; at most RunsMax
@@ -122,16 +120,16 @@ type (
 	}
 )
 
-// Member is somebody in a room.
+// Member is a person in a room.
 type Member struct {
 	Number  uint32 // from 1; not given twice
 	Name    string
 	Here    bool // connected
 	Owner   bool // may do everything
-	Excused bool // the World waits for no answer of theirs: they only watch, or did not answer the last question
+	Excused bool // the World does not wait for their answers, because they only watch or did not answer the last question
 }
 
-// Earlier is a run that the room has had.
+// Earlier is an earlier run of the room.
 type Earlier struct {
 	Number uint32
 	Title  string // at most scenario.TitleMax bytes
@@ -155,7 +153,7 @@ type Seat struct {
 	Latency uint32 // recent response time of its tab in microseconds; 0: unknown
 
 	// In a run of own engines:
-	File    File   // that the tab of the member has
+	File    File   // the file that the member's tab has
 	Failure string // a phrase that says why the engine has crashed, until the node starts again
 }
 
@@ -192,7 +190,7 @@ type Reason uint8
 
 // The reasons.
 const (
-	Wish      Reason = iota // a member wanted it
+	Wish      Reason = iota // a member asked for it
 	TabGone                 // the node's tab was closed or reloaded
 	TabBack                 // the node's tab is back, with its disk
 	SeatMoved               // the node now runs somewhere else

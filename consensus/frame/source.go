@@ -2,35 +2,38 @@ package frame
 
 import "parley/consensus"
 
-// Source describes a trace that was read from a file and has no World. Its reader (package foreign) sends Opened, and
-// then Source, Events and Head again and again while it reads.
+// Source describes a trace that was read from a file and has no World. Its reader (package foreign) first sends Opened.
+// While it reads, it repeatedly sends Source, Events and Head.
 type Source struct {
 	Format string // "etcd"; "" in a run that has a World
 	Title  string
-	Note   string // a phrase that matters to every reader: the author's note, or why the file was not read to its end
+	Note   string // a phrase for the visitor: the author's note, or why the file was not read to its end
 	// Foreign says that Parley has not written the trace.
 	Foreign bool
-	// Real says that the trace was made of the records of a real system. Its protocol has no rules. In an Entry, C is
-	// the number of the text with its data. In a Send, D is that of its fields: a name, a tab and a value on each line.
-	// In a Violation, ID is that of its phrases, one on each line. Text 0 is empty.
+	// Real says that the trace was made from the logs of a real system. Its protocol has no rules. Some fields of its
+	// events are then numbers of texts, and text 0 is empty:
+	//
+	//   - C of an Entry: its data.
+	//   - D of a Send: its fields, with a name, a tab and a value on each line.
+	//   - ID of a Violation: its phrases, one on each line.
 	Real     bool
 	HasRoles bool // the trace has the roles of nodes
 
-	Nodes, Clients []string                // the names
-	Messages       []consensus.MessageInfo // they replace those of the protocol
-	IndexShift     int64                   // is added to the indexes in the events, because real ones may be too large for them
-	Latency        consensus.Duration      // of a typical message; 0: unknown
-	// Date is the day on which the trace begins, with its time zone, or "" if it has no wall-clock times. Clock is the time
-	// of day then.
+	Nodes, Clients []string                // the names of the nodes and clients
+	Messages       []consensus.MessageInfo // the kinds of messages, which replace those of the protocol
+	IndexShift     int64                   // add it to an index in an event to get the real one, which may be too large for events
+	Latency        consensus.Duration      // the latency of a typical message; 0: unknown
+	// Date is the day on which the trace begins, with its time zone. It is "" if the trace has no wall-clock times.
+	// Clock is the time of day at its beginning.
 	Date  string
 	Clock consensus.Duration
 
 	// The events are those from From to Until, and their times count from From. Length is how far the trace was read.
 	From, Until, Length consensus.Time
-	Cut                 bool // the trace goes on after Until
-	Growing             bool // the trace is still being written
-	Percent             uint8
-	Done                bool // all of it was read
+	Cut                 bool  // the trace continues after Until
+	Growing             bool  // the trace is still being written
+	Percent             uint8 // how much of the file was read, 0 to 100
+	Done                bool  // the whole file was read
 
 	Checks  []Check
 	Missing []string // phrases that say what the trace lacks
@@ -44,7 +47,7 @@ type Check struct {
 	At     consensus.Time // when it broke first, counted from the beginning of the trace
 }
 
-// TimeOfDay writes a time that counts from the beginning of the trace: "12:03:07.218". Without a Date, it writes
+// TimeOfDay formats a time that counts from the beginning of the trace: "12:03:07.218". Without a Date, it returns
 // seconds: "7.218s".
 func (s *Source) TimeOfDay(t consensus.Time) string {
 	if s.Date == "" {
@@ -52,6 +55,7 @@ func (s *Source) TimeOfDay(t consensus.Time) string {
 	}
 	const day = 24 * 3600 * consensus.Second
 	ms := (s.Clock + t%day + day) % day / consensus.Millisecond
+	// Each number gets a leading 1, which digits removes again. That keeps its leading zeros.
 	digits := func(v consensus.Time) string { return consensus.FormatDecimal(int64(v), 1)[1:] }
 	return digits(100+ms/3_600_000) + ":" + digits(100+ms/60_000%60) + ":" + digits(100+ms/1000%60) + "." + digits(1000+ms%1000)
 }

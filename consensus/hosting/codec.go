@@ -26,14 +26,14 @@ func HasOtherVersion(b []byte) bool { return len(b) > 0 && b[0] != Version }
 func Append(b []byte, f Frame) []byte {
 	if w, ok := f.(*Work); ok {
 		trimmed := *w
-		trimmed.Input = trim(&w.Input)
+		trimmed.Input = usedFields(&w.Input)
 		f = &trimmed
 	}
 	return types.Append(append(b, Version, firstType+types.Number(f)), f)
 }
 
-// trim returns an input with only the fields that its kind uses. A World leaves old values in the others.
-func trim(in *consensus.Input) consensus.Input {
+// usedFields returns an input with only the fields that its kind uses. A World leaves old values in the others.
+func usedFields(in *consensus.Input) consensus.Input {
 	out := consensus.Input{Kind: in.Kind, Now: in.Now}
 	switch in.Kind {
 	case consensus.InputStart:

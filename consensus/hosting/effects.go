@@ -11,8 +11,8 @@ import (
 // partMax is how many bytes of effects fit into one Done, beside the numbers before them.
 const partMax = SizeMax - 64
 
-// Answer returns the frames that answer the work at a place with the effects of the step. If these are longer than
-// EffectsMax, there is one frame without them.
+// Answer returns the Done frames that answer the work at a place with the effects of the step. If the effects are
+// longer than EffectsMax, it returns one frame that has only their size.
 func Answer(at Place, fx *consensus.Effects) [][]byte {
 	b := AppendEffects(nil, fx)
 	size := uint32(len(b))
@@ -48,8 +48,8 @@ func AppendEffects(b []byte, fx *consensus.Effects) []byte {
 	return c.Out
 }
 
-// DecodeEffects reads effects, which share their memory with b. Effects can take
-// fifty times the memory of their bytes, so bound untrusted ones first. An error wraps frame.ErrFrame and says what is wrong.
+// DecodeEffects reads effects, which share their memory with b. They can need fifty times as much memory as b, so the
+// caller must bound the length of untrusted bytes. An error is a frame.Malformed.
 func DecodeEffects(b []byte) (*consensus.Effects, error) {
 	c, fx := wire.Coder{In: b, Reading: true}, new(consensus.Effects)
 	codeEffects(&c, fx)
@@ -60,10 +60,11 @@ func DecodeEffects(b []byte) (*consensus.Effects, error) {
 	return fx, nil
 }
 
+// codeEffects encodes or decodes effects, depending on c.Reading. AppendEffects describes the form.
 func codeEffects(c *wire.Coder, fx *consensus.Effects) {
-	const most = 1 << 30 // The lengths have no bounds of their own.
-	code := func(c *wire.Coder, v *[]byte) {
-		n := c.Count(len(*v), most, 1)
+	const lengthMax = 1 << 30 // The lengths have no bounds of their own.
+	codeBytes := func(c *wire.Coder, v *[]byte) {
+		n := c.Count(len(*v), lengthMax, 1)
 		if !c.Reading {
 			c.Out = append(c.Out, *v...)
 			return
@@ -73,9 +74,9 @@ func codeEffects(c *wire.Coder, fx *consensus.Effects) {
 	c.Flag(&fx.Replace)
 	c.Flag(&fx.Loose)
 	c.Flag(&fx.Confirm)
-	code(c, &fx.Write)
+	codeBytes(c, &fx.Write)
 	var last []byte
-	wire.List(c, &fx.Messages, most, func(c *wire.Coder, m *consensus.Message) {
+	wire.List(c, &fx.Messages, lengthMax, func(c *wire.Coder, m *consensus.Message) {
 		c.Byte((*byte)(&m.To))
 		c.Byte((*byte)(&m.Kind))
 		c.Byte((*byte)(&m.Flags))
@@ -86,26 +87,26 @@ func codeEffects(c *wire.Coder, fx *consensus.Effects) {
 			m.Data = last
 			return
 		}
-		code(c, &m.Data)
+		codeBytes(c, &m.Data)
 		last = m.Data
 	})
-	wire.List(c, &fx.Timers, most, func(c *wire.Coder, t *consensus.TimerChange) {
+	wire.List(c, &fx.Timers, lengthMax, func(c *wire.Coder, t *consensus.TimerChange) {
 		c.Byte((*byte)(&t.Timer))
 		c.Signed((*int64)(&t.After))
 	})
-	wire.List(c, &fx.Replies, most, func(c *wire.Coder, r *consensus.Reply) {
+	wire.List(c, &fx.Replies, lengthMax, func(c *wire.Coder, r *consensus.Reply) {
 		c.Byte((*byte)(&r.Client))
 		c.Number(&r.Seq)
 		c.Byte((*byte)(&r.Status))
 		c.Byte((*byte)(&r.Leader))
-		code(c, &r.Result)
+		codeBytes(c, &r.Result)
 	})
-	wire.List(c, &fx.Own, most, func(c *wire.Coder, q *consensus.Request) {
+	wire.List(c, &fx.Own, lengthMax, func(c *wire.Coder, q *consensus.Request) {
 		c.Byte((*byte)(&q.Client))
 		c.Number(&q.Seq)
-		code(c, &q.Command)
+		codeBytes(c, &q.Command)
 	})
-	wire.List(c, &fx.Notes, most, func(c *wire.Coder, n *consensus.Note) {
+	wire.List(c, &fx.Notes, lengthMax, func(c *wire.Coder, n *consensus.Note) {
 		c.Byte((*byte)(&n.Kind))
 		c.Byte((*byte)(&n.Peer))
 		c.Byte(&n.Sub)
@@ -118,7 +119,8 @@ func codeEffects(c *wire.Coder, fx *consensus.Effects) {
 		c.Number(&n.C)
 		c.Number(&n.D)
 	})
-	if c.Byte((*byte)(&fx.Failure.Kind)); fx.Failure.Kind != consensus.NoFailure {
-		c.Text(&fx.Failure.Text, most)
+	c.Byte((*byte)(&fx.Failure.Kind))
+	if fx.Failure.Kind != consensus.NoFailure {
+		c.Text(&fx.Failure.Text, lengthMax)
 	}
 }

@@ -31,7 +31,7 @@
 //
 // Boot counts the starts of a node, and Seq its inputs since the start, which is number 1. After a
 // lost connection, the relay sends the open work again, and the tab repeats its last Done. The engine does
-// not take the same step twice. If NoReply is set, the World has gone on without the tab: the
+// not take the same step twice. If NoReply is set, the World has continued without the tab: the
 // engine takes the step, but the tab does not answer.
 //
 // The tab writes Effects.Write to its own storage before it sends Done. A start names the disk by
@@ -115,11 +115,11 @@ type (
 	// Work is one input for one node.
 	Work struct {
 		Place
-		NoReply bool           // the World has gone on without the tab, so the tab must not answer
+		NoReply bool           // the World has continued without the tab, so the tab must not answer
 		At      consensus.Time // the World's own time
 		Input   consensus.Input
-		Config  Config // for a start
-		Disk    Disk   // for a start; if it is Given, Input.Disk has the bytes
+		Config  Config // set only for a start
+		Disk    Disk   // set only for a start; if it is Given, Input.Disk has the bytes
 	}
 	// Config describes a new engine.
 	Config struct {
@@ -132,13 +132,13 @@ type (
 	// Disk identifies the durable bytes of a disk.
 	Disk struct {
 		Size  uint32
-		Hash  uint64 // consensus.Hash
+		Hash  uint64 // the consensus.Hash of the bytes
 		Given bool   // the bytes are sent with the work
 	}
 	// Done answers a Work with the effects of the step, as AppendEffects encodes them. A long answer takes several frames.
 	Done struct {
 		Place
-		Size    uint32 // of all effects, in bytes
+		Size    uint32 // the size of all effects, in bytes
 		First   uint32 // how many bytes came in the frames before
 		Effects []byte
 	}

@@ -8,22 +8,22 @@ import (
 	"parley/consensus/trace"
 )
 
-// field is a field of a line.
+// field describes one field of an event's line, and converts it in both directions.
 type field struct {
-	name, says string
-	write      func(e *trace.Event) any                     // nil as the value leaves the field out
-	read       func(e *trace.Event, v json.RawMessage) bool // false if the value is wrong; nil if the reader ignores the field
+	name, description string
+	write             func(e *trace.Event) any                     // nil as the value leaves the field out
+	read              func(e *trace.Event, v json.RawMessage) bool // false if the value is wrong; nil if the reader ignores the field
 }
 
-// reading returns a field.read that decodes a value of type T and gives it to set.
-func reading[T any](set func(e *trace.Event, v T) bool) func(*trace.Event, json.RawMessage) bool {
+// readerOf returns a field.read that decodes a value of type T and gives it to set.
+func readerOf[T any](set func(e *trace.Event, v T) bool) func(*trace.Event, json.RawMessage) bool {
 	return func(e *trace.Event, raw json.RawMessage) bool {
 		var v T
 		return json.Unmarshal(raw, &v) == nil && set(e, v)
 	}
 }
 
-// place is a number in an event.
+// place reads and writes one number in an event.
 type place struct {
 	get func(e *trace.Event) int64
 	set func(e *trace.Event, v int64)
@@ -35,6 +35,7 @@ func (p place) store(e *trace.Event, v int64) bool {
 	return p.get(e) == v
 }
 
+// placeOf returns the place of the field whose address at returns.
 func placeOf[T ~uint8 | ~uint16 | ~uint32 | ~int64](at func(*trace.Event) *T) place {
 	return place{func(e *trace.Event) int64 { return int64(*at(e)) }, func(e *trace.Event, v int64) { *at(e) = T(v) }}
 }
@@ -55,7 +56,7 @@ var (
 	inDrift = place{func(e *trace.Event) int64 { return int64(int32(e.C)) }, inC.set}
 )
 
-// wide is a number of 64 bits in two places.
+// wide returns the place of a 64-bit number whose halves are in two other places.
 func wide(lo, hi place) place {
 	return place{
 		func(e *trace.Event) int64 { return lo.get(e) | hi.get(e)<<32 },
@@ -63,7 +64,7 @@ func wide(lo, hi place) place {
 	}
 }
 
-// inFlags is a number in some adjacent flags of a message.
+// inFlags returns the place of a number in some adjacent flags of a message.
 func inFlags(mask consensus.MessageFlags) place {
 	lowest := mask & -mask
 	return place{
@@ -72,22 +73,22 @@ func inFlags(mask consensus.MessageFlags) place {
 	}
 }
 
-// number is a field with a number.
+// number returns a field whose value is the number at a place.
 func number(name, description string, at place) field {
-	return field{name, description, func(e *trace.Event) any { return at.get(e) }, reading(at.store)}
+	return field{name, description, func(e *trace.Event) any { return at.get(e) }, readerOf(at.store)}
 }
 
-// named is a field with the name of a number.
+// named returns a field whose value is the name of the number at a place.
 func named(name, description string, at place, all names) field {
 	return field{name, description,
 		func(e *trace.Event) any { return all.name(at.get(e)) },
-		reading(func(e *trace.Event, v string) bool {
+		readerOf(func(e *trace.Event, v string) bool {
 			n, ok := all.number(v)
 			return ok && at.store(e, n)
 		})}
 }
 
-// unlessZero returns the field, but it is left out if the number at a place is 0.
+// unlessZero returns a copy of the field that is left out if the number at a place is 0.
 func (f field) unlessZero(at place) field {
 	write := f.write
 	f.write = func(e *trace.Event) any {
@@ -99,31 +100,31 @@ func (f field) unlessZero(at place) field {
 	return f
 }
 
-// count is a number that is left out if it is 0.
+// count returns a field with a number, which is left out if it is 0.
 func count(name, description string, at place) field {
 	return number(name, description, at).unlessZero(at)
 }
 
-// endpoint is a node or a client. It is left out if there is none.
+// endpoint returns a field with the name of a node or client, which is left out if there is none.
 func endpoint(name, description string, at place) field {
 	return named(name, description, at, endpoints).unlessZero(at)
 }
 
-// flag is true, or left out.
+// flag returns a field that is true if the number at a place is not 0. Otherwise it is left out.
 func flag(name, description string, at place) field {
 	return field{name, description,
 		func(*trace.Event) any { return true },
-		reading(func(e *trace.Event, on bool) bool { return !on || at.store(e, 1) })}.unlessZero(at)
+		readerOf(func(e *trace.Event, on bool) bool { return !on || at.store(e, 1) })}.unlessZero(at)
 }
 
-// members is the NodeSet of the event.
-func members(text string) field {
-	return field{"nodes", text,
+// members returns the field "nodes", which lists the NodeSet of the event.
+func members(description string) field {
+	return field{"nodes", description,
 		func(e *trace.Event) any {
 			ids := e.NodeSet().Members()
 			return namesOf(len(ids), func(i int) string { return ids[i].String() })
 		},
-		reading(func(e *trace.Event, list []string) bool {
+		readerOf(func(e *trace.Event, list []string) bool {
 			var set consensus.NodeSet
 			for _, name := range list {
 				set.Add(consensus.NodeID(slices.Index(endpoints, name)))
@@ -133,7 +134,7 @@ func members(text string) field {
 		})}
 }
 
-// numbers has A to D of the event.
+// numbers is the field that lists A to D of the event.
 var numbers = field{"numbers", "the numbers in its sentence, without zeros at the end",
 	func(e *trace.Event) any {
 		for list := []uint32{e.A, e.B, e.C, e.D}; len(list) > 0; list = list[:len(list)-1] {
@@ -143,7 +144,7 @@ var numbers = field{"numbers", "the numbers in its sentence, without zeros at th
 		}
 		return nil
 	},
-	reading(func(e *trace.Event, list []uint32) bool {
+	readerOf(func(e *trace.Event, list []uint32) bool {
 		all := append(list, 0, 0, 0, 0)
 		e.A, e.B, e.C, e.D = all[0], all[1], all[2], all[3]
 		return len(list) <= 4
@@ -157,11 +158,11 @@ var group = field{"group", "the number of the group, from 1",
 		}
 		return int(e.Sub) + 1
 	},
-	reading(func(e *trace.Event, v int64) bool { return inSub.store(e, v-1) })}
+	readerOf(func(e *trace.Event, v int64) bool { return inSub.store(e, v-1) })}
 
-// derived is a text for people. It repeats what other fields say, so the reader ignores it.
-func derived(name, says string, text func(e *trace.Event) string) field {
-	return field{name: name, says: says, write: func(e *trace.Event) any {
+// derived returns a field with a text for people. It repeats what other fields say, so the reader ignores it.
+func derived(name, description string, text func(e *trace.Event) string) field {
+	return field{name: name, description: description, write: func(e *trace.Event) any {
 		if s := text(e); s != "" {
 			return s
 		}

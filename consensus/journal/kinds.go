@@ -22,9 +22,9 @@ func Kinds() []KindInfo {
 	var all []KindInfo
 	kinds := kindsOf(new(consensus.Protocol), nil)
 	for k := trace.None + 1; int(k) < trace.Kinds; k++ {
-		info := KindInfo{Kind: k, Description: kinds[k].says}
+		info := KindInfo{Kind: k, Description: kinds[k].description}
 		for _, f := range kinds[k].fields {
-			info.Fields = append(info.Fields, FieldInfo{f.name, f.says})
+			info.Fields = append(info.Fields, FieldInfo{f.name, f.description})
 		}
 		all = append(all, info)
 	}
@@ -33,8 +33,8 @@ func Kinds() []KindInfo {
 
 // kind describes the line of one kind of event.
 type kind struct {
-	says   string
-	fields []field
+	description string
+	fields      []field
 }
 
 // common are the fields of all events, after the kind and the number.
@@ -51,13 +51,13 @@ var (
 	size           = number("bytes", "the number of bytes", inA)
 	seq            = count("request", "the number that the client gave its request", inB)
 	hash           = number("hash", "the hash of the command, low half", inC)
-	tries          = number("attempts", "the number of attempts so far", inA)
+	attempts       = number("attempts", "the number of attempts so far", inA)
 	outcome        = count("outcome", "the number of the outcome, from 0", inSub)
 	textNumber     = number("text", "the number of that text; equal numbers mean equal texts", inD)
 )
 
-// kindsOf returns the line of each kind of event, with the names of an algorithm. texts returns the texts of the
-// trace by number. The reader needs none: it takes the text from the field before textNumber.
+// kindsOf describes the line of each kind of event, with the names of an algorithm. texts returns the texts of the
+// trace by number. The reader passes nil, because it takes each text from the field before textNumber.
 func kindsOf(p *consensus.Protocol, texts func(n uint32) string) *[trace.Kinds]kind {
 	roles := namesOf(len(p.Roles), func(n int) string { return p.Roles[n].Name })
 	options := namesOf(len(p.Options), func(n int) string { return p.Options[n].Name })
@@ -65,8 +65,8 @@ func kindsOf(p *consensus.Protocol, texts func(n uint32) string) *[trace.Kinds]k
 	timer := named("timer", "the name of the timer", inSub, namesOf(len(p.Timers), func(n int) string { return p.Timers[n].Name }))
 	rule := named("rule", "the ID of the rule", inRule, ruleNames(p))
 	sentence := func(e *trace.Event) string { return e.Sentence(p) }
-	text := func(name, says string) field {
-		return field{name: name, says: says, write: func(e *trace.Event) any { return phrase.English(texts(e.D)) }}
+	text := func(name, description string) field {
+		return field{name: name, description: description, write: func(e *trace.Event) any { return phrase.English(texts(e.D)) }}
 	}
 	verdict := inFlags(consensus.FlagYes | consensus.FlagNo)
 	message := func(more ...field) []field {
@@ -133,12 +133,12 @@ func kindsOf(p *consensus.Protocol, texts func(n uint32) string) *[trace.Kinds]k
 			number("index", "the index of the entry or snapshot that holds the configuration", inTerm)}},
 
 		trace.Invoke: {"a client has a new command; of the clock: peer proposes it, because a deadline has passed", []field{peer, seq, action, text("command", "the command"), textNumber}},
-		trace.Retry:  {"a client sends its command again, to peer", []field{peer, seq, tries}},
+		trace.Retry:  {"a client sends its command again, to peer", []field{peer, seq, attempts}},
 		trace.Answer: {"peer answered a client", []field{peer, seq, text("result", "the result"), textNumber}},
 		trace.Refuse: {"peer refused a client's request", []field{peer, seq,
 			named("status", "why", inSub, statuses),
 			endpoint("leader", "the leader that peer named", inA)}},
-		trace.GiveUp: {"a client got no answer; its command may or may not have been carried out", []field{seq, tries}},
+		trace.GiveUp: {"a client got no answer; its command may or may not have been carried out", []field{seq, attempts}},
 
 		trace.Boot: {"node started", []field{
 			named("disk", "used or new", inSub, names{"new", "used"}),

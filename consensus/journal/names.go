@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"math"
 	"slices"
 	"strconv"
 
@@ -22,6 +23,8 @@ func namesOf(count int, name func(n int) string) names {
 	return all
 }
 
+// name returns the name of a number. It returns the digits if the number has no name, or if a lower one has the same
+// name.
 func (all names) name(n int64) string {
 	if n < int64(len(all)) && all[n] != "" && slices.Index(all, all[n]) == int(n) {
 		return all[n]
@@ -29,6 +32,7 @@ func (all names) name(n int64) string {
 	return strconv.FormatInt(n, 10)
 }
 
+// number is the inverse of name. It returns false for an unknown name.
 func (all names) number(name string) (int64, bool) {
 	if n := slices.Index(all, name); n >= 0 && name != "" {
 		return int64(n), true
@@ -48,7 +52,7 @@ var (
 
 // messageNames returns the names of the kinds of messages of an algorithm.
 func messageNames(p *consensus.Protocol) names {
-	all := make(names, 256)
+	all := make(names, math.MaxUint8+1)
 	all[consensus.KindRequest], all[consensus.KindReply] = "request", "reply"
 	for _, m := range p.Messages {
 		all[m.Kind] = m.Name

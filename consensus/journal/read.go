@@ -3,6 +3,7 @@ package journal
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strconv"
 
@@ -20,7 +21,7 @@ func Read(b []byte, known func(engine string) *consensus.Protocol) (*Journal, er
 	}
 	r := reader{journal: new(Journal), known: known, texts: map[uint32]string{}}
 	for line := 1; len(b) > 0; line++ {
-		text, rest, whole := bytes.Cut(b, []byte{'\n'})
+		text, rest, complete := bytes.Cut(b, []byte{'\n'})
 		b = rest
 		if len(bytes.TrimSpace(text)) == 0 {
 			continue
@@ -28,11 +29,11 @@ func Read(b []byte, known func(engine string) *consensus.Protocol) (*Journal, er
 		if r.journal.End != nil {
 			return nil, &Error{line, "it comes after the last line of the journal"}
 		}
-		if why := r.line(text); why != "" {
-			if !whole && r.journal.Protocol != nil { // an incomplete last line
+		if err := r.readLine(text); err != nil {
+			if !complete && r.journal.Protocol != nil { // an incomplete last line
 				break
 			}
-			return nil, &Error{line, why}
+			return nil, &Error{line, phrase.Of(err)}
 		}
 	}
 	if r.journal.Protocol == nil {
@@ -45,13 +46,13 @@ func Read(b []byte, known func(engine string) *consensus.Protocol) (*Journal, er
 	return r.journal, nil
 }
 
-// reader reads the lines of a journal. Its methods return what is wrong with the line, or "".
+// reader reads the lines of a journal. The errors of its methods say what is wrong with the current line.
 type reader struct {
-	nodes   int // of the setup, and those that were added so far
+	nodes   int // the number of nodes, including the machines that were added so far
 	journal *Journal
 	known   func(engine string) *consensus.Protocol
 	kinds   *[trace.Kinds]kind
-	texts   map[uint32]string
+	texts   map[uint32]string // the texts so far, by number
 }
 
 // textsAhead is how much larger the number of a text may be than that of its event.
@@ -60,80 +61,83 @@ const textsAhead = 1 << 16
 // firstLineMax is the largest size of the first line. JSON needs at most six bytes for a byte of its script.
 const firstLineMax = LineMax + 6*scenario.TextMax
 
-func (r *reader) line(b []byte) string {
+// readLine reads a line that is not empty.
+func (r *reader) readLine(b []byte) error {
 	first := r.journal.Protocol == nil
 	if len(b) > LineMax && !first || len(b) > firstLineMax {
-		return phrase.Format("it is longer than {1} bytes", LineMax)
+		return phrase.Errorf("it is longer than {1} bytes", LineMax)
 	}
 	var fields map[string]json.RawMessage
 	if json.Unmarshal(b, &fields) != nil {
-		return "it is not a JSON object"
+		return errors.New("it is not a JSON object")
 	}
 	var kind string
 	switch err := json.Unmarshal(fields["kind"], &kind); {
 	case err != nil:
 		return wrongField("kind")
 	case first && kind == "begin":
-		return r.begin(b)
+		return r.readBegin(b)
 	case first:
-		return "the first line must have the kind \"begin\""
+		return errors.New("the first line must have the kind \"begin\"")
 	case kind == "begin":
-		return "only the first line can have the kind \"begin\""
+		return errors.New("only the first line can have the kind \"begin\"")
 	case kind == "end":
 		return decode(b, &r.journal.End)
 	}
 	k, ok := trace.KindNamed(kind)
 	if !ok {
-		return phrase.Format("there is no kind of event {1}; a later version may have written the journal", strconv.Quote(kind))
+		return phrase.Errorf("there is no kind of event {1}; a later version may have written the journal", strconv.Quote(kind))
 	}
-	return r.event(k, fields)
+	return r.readEvent(k, fields)
 }
 
 // decode reads a line that is valid JSON into a struct.
-func decode(b []byte, into any) string {
+func decode(b []byte, into any) error {
 	if problem, ok := json.Unmarshal(b, into).(*json.UnmarshalTypeError); ok {
 		return wrongField(problem.Field)
 	}
-	return ""
+	return nil
 }
 
-func wrongField(name string) string {
-	return phrase.Format("its field {1} has a wrong value", strconv.Quote(name))
+func wrongField(name string) error {
+	return phrase.Errorf("its field {1} has a wrong value", strconv.Quote(name))
 }
 
-func (r *reader) begin(b []byte) string {
+// readBegin reads the first line.
+func (r *reader) readBegin(b []byte) error {
 	j := r.journal
-	if why := decode(b, &j.Begin); why != "" {
-		return why
+	if err := decode(b, &j.Begin); err != nil {
+		return err
 	}
 	if j.Version > Version {
-		return phrase.Format("it has version {1}, this program reads version {2}", j.Version, Version)
+		return phrase.Errorf("it has version {1}, this program reads version {2}", j.Version, Version)
 	}
 	if j.Version < 1 {
-		return "it has no version"
+		return errors.New("it has no version")
 	}
 	s, err := scenario.Parse(j.Script)
 	if err != nil {
-		return phrase.Format("its script: {1}", err)
+		return phrase.Errorf("its script: {1}", err)
 	}
 	if s.Setup.Engine != j.Engine {
-		return phrase.Format("its script is for the engine {1}, but the journal is for {2}", strconv.Quote(s.Setup.Engine), strconv.Quote(j.Engine))
+		return phrase.Errorf("its script is for the engine {1}, but the journal is for {2}", strconv.Quote(s.Setup.Engine), strconv.Quote(j.Engine))
 	}
 	p := r.known(j.Engine)
 	if p == nil {
-		return phrase.Format("there is no algorithm {1}", strconv.Quote(j.Engine))
+		return phrase.Errorf("there is no algorithm {1}", strconv.Quote(j.Engine))
 	}
 	j.Setup, j.Protocol, r.kinds, r.nodes = s.Setup, p, kindsOf(p, nil), s.Setup.Nodes
-	return ""
+	return nil
 }
 
-func (r *reader) event(k trace.Kind, values map[string]json.RawMessage) string {
+// readEvent reads the fields of an event, and adds the event to the log.
+func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) error {
 	j := r.journal
 	if j.Log.Len() == EventsMax {
-		return phrase.Format("a journal has at most {1} events", EventsMax)
+		return phrase.Errorf("a journal has at most {1} events", EventsMax)
 	}
 	if number, given := values["event"]; given && string(number) != strconv.Itoa(j.Log.Len()) {
-		return phrase.Format("its number is not {1}", j.Log.Len())
+		return phrase.Errorf("its number is not {1}", j.Log.Len())
 	}
 	e, fields := trace.Event{Kind: k, T: -1}, slices.Concat(common, r.kinds[k].fields)
 	for _, f := range fields {
@@ -144,25 +148,26 @@ func (r *reader) event(k trace.Kind, values map[string]json.RawMessage) string {
 	if k == trace.Added && r.nodes < scenario.MachinesMax {
 		r.nodes++
 	}
-	if why := r.checkEvent(&e); why != "" {
-		return why
+	if err := r.checkEvent(&e); err != nil {
+		return err
 	}
-	if last := len(fields) - 1; fields[last].name == textNumber.name && fields[last].write(&e) != nil { // Most crashes have no text.
+	// An event with a text ends with two fields: the text and its number. Most crashes leave both out.
+	if last := len(fields) - 1; fields[last].name == textNumber.name && fields[last].write(&e) != nil {
 		var text string
 		if json.Unmarshal(values[fields[last-1].name], &text) != nil || values[textNumber.name] == nil {
-			return "it has a text without a number, or a number without a text"
+			return errors.New("it has a text without a number, or a number without a text")
 		}
-		if why := r.addText(e.D, text); why != "" {
-			return why
+		if err := r.addText(e.D, text); err != nil {
+			return err
 		}
 	}
 	j.Log.Append(e)
 	j.Digest = j.Digest.Add(&e)
-	return ""
+	return nil
 }
 
-// checkEvent returns what is wrong with an event at this place, or "".
-func (r *reader) checkEvent(e *trace.Event) string {
+// checkEvent returns an error if the event cannot follow the events so far.
+func (r *reader) checkEvent(e *trace.Event) error {
 	j := r.journal
 	last := consensus.Time(0)
 	if n := j.Log.Len(); n > 0 {
@@ -170,13 +175,13 @@ func (r *reader) checkEvent(e *trace.Event) string {
 	}
 	switch {
 	case e.T < last:
-		return "it is earlier than the event before it"
+		return errors.New("it is earlier than the event before it")
 	case e.T > scenario.RunMax:
-		return "it is later than any run can last"
+		return errors.New("it is later than any run can last")
 	case !r.exists(e.Node) || e.Kind != trace.Rule && !r.exists(e.Peer):
-		return "it names a node that the run does not have"
+		return errors.New("it names a node that the run does not have")
 	}
-	return ""
+	return nil
 }
 
 // exists reports whether the run has a node or client.
@@ -191,13 +196,13 @@ func (r *reader) exists(id consensus.NodeID) bool {
 }
 
 // addText stores the text of an event under its number.
-func (r *reader) addText(n uint32, text string) string {
+func (r *reader) addText(n uint32, text string) error {
 	if int64(n) > int64(r.journal.Log.Len())+textsAhead {
-		return "the number of its text is too high"
+		return errors.New("the number of its text is too high")
 	}
 	if before, ok := r.texts[n]; ok && before != text {
-		return phrase.Format("text {1} had another value before", int(n))
+		return phrase.Errorf("text {1} had another value before", int(n))
 	}
 	r.texts[n] = text
-	return ""
+	return nil
 }

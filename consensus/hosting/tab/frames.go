@@ -7,9 +7,9 @@ import (
 
 // tracePosition says how much of the room's trace the tab has.
 type tracePosition struct {
-	run                    uint32 // its number in the room
-	events, texts, actions uint32
-	digest                 trace.Digest
+	run                    uint32       // the number of the run in the room
+	events, texts, actions uint32       // how many of each the tab has
+	digest                 trace.Digest // the digest of those events
 }
 
 // handleFrame handles a frame from the relay and passes it on to the page. It reports and drops types that a relay must not send.
@@ -23,7 +23,7 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, b []byte) {
 	case frame.Wanted:
 		t.page(f, b)
 		t.platform.Close(codeLeft)
-		t.state = lineOut // Wanted says why
+		t.state = lineOut // The page gets no Line, because Wanted has told it why.
 		t.giveUpEngines()
 		return
 	case frame.Opened:
@@ -33,7 +33,7 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, b []byte) {
 		t.handleEvents(request, f, b)
 		return
 	case frame.Head:
-		if !t.fitsTrace(f) {
+		if !t.checkHead(f) {
 			return
 		}
 	case frame.Did:
@@ -48,13 +48,13 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, b []byte) {
 	t.page(f, b)
 }
 
-// handleJoined starts the pings.
+// handleJoined keeps the token, starts the pings, and tells the page that the tab is connected.
 func (t *Tab) handleJoined(f frame.Joined) {
 	t.state = lineJoined
 	t.join.Token = f.Token
 	t.pingTimer = pingTimer{every: int(f.Ping)}
 	t.platform.Alarm(t.pingTimer.next())
-	t.tellLineState(frame.Line{State: frame.Connected})
+	t.reportLineState(frame.Line{State: frame.Connected})
 }
 
 // handleOpened takes the description of the run, whose number was in the last Room. The trace begins again
@@ -75,15 +75,15 @@ func (t *Tab) handleOpened(f frame.Opened, b []byte) {
 
 // handleEvents passes on new events and drops those that the tab already has.
 func (t *Tab) handleEvents(request uint32, f frame.Events, b []byte) {
-	r := &t.position
-	if f.First > r.events || len(f.Texts) > 0 && f.FirstText > r.texts {
+	have := &t.position
+	if f.First > have.events || len(f.Texts) > 0 && f.FirstText > have.texts {
 		t.requestWholeTrace("the relay skipped a part of the trace")
 		return
 	}
-	knownEvents := min(int(r.events-f.First), len(f.Events))
+	knownEvents := min(int(have.events-f.First), len(f.Events))
 	knownTexts := 0
 	if len(f.Texts) > 0 {
-		knownTexts = min(int(r.texts-f.FirstText), len(f.Texts))
+		knownTexts = min(int(have.texts-f.FirstText), len(f.Texts))
 	}
 	if knownEvents > 0 || knownTexts > 0 {
 		f.First += uint32(knownEvents)
@@ -94,19 +94,17 @@ func (t *Tab) handleEvents(request uint32, f frame.Events, b []byte) {
 		}
 		b = frame.Append(nil, request, f)
 	}
-	for i := range f.Events {
-		r.digest = r.digest.Add(&f.Events[i])
-	}
-	r.events += uint32(len(f.Events))
-	r.texts += uint32(len(f.Texts))
+	have.digest = have.digest.AddAll(f.Events)
+	have.events += uint32(len(f.Events))
+	have.texts += uint32(len(f.Texts))
 	t.page(f, b)
 }
 
-// fitsTrace reports whether a Head fits the trace that the tab has. If not, the tab asks the relay
+// checkHead reports whether a Head fits the trace that the tab has. If not, the tab asks the relay
 // for the whole trace again.
-func (t *Tab) fitsTrace(f frame.Head) bool {
-	r := &t.position
-	if f.Events > r.events || f.Events == r.events && f.Digest == uint64(r.digest) {
+func (t *Tab) checkHead(f frame.Head) bool {
+	have := &t.position
+	if f.Events > have.events || f.Events == have.events && f.Digest == uint64(have.digest) {
 		return true
 	}
 	t.requestWholeTrace("the relay has another run than before")

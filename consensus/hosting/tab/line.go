@@ -20,9 +20,10 @@ const (
 
 // Times in milliseconds.
 const (
-	// answerMax is how long a relay may need to accept a socket and to answer Hello.
-	answerMax = 20_000
-	// steadyAfter is the age of a connection from which the tab connects again at once when it is lost.
+	// handshakeMax is how long a relay may need to accept a socket and to answer Hello.
+	handshakeMax = 20_000
+	// steadyAfter is the age at which a connection counts as steady. If a steady connection is lost, the tab connects
+	// again at once.
 	steadyAfter = 10_000
 	// waitMin is the wait before the second attempt. The first one is immediate.
 	waitMin = 500
@@ -32,17 +33,20 @@ const (
 	silenceMax = 60_000
 )
 
+// socketOpen reports whether the tab can send messages.
+func (t *Tab) socketOpen() bool { return t.state == lineHello || t.state == lineJoined }
+
 // connect opens a socket.
 func (t *Tab) connect() {
 	t.state = lineConnecting
 	t.socket++
-	t.tellLineState(frame.Line{State: frame.Connecting})
-	t.platform.Alarm(answerMax)
+	t.reportLineState(frame.Line{State: frame.Connecting})
+	t.platform.Alarm(handshakeMax)
 	t.platform.Connect(t.socket, t.join.Address)
 }
 
-// tellLineState tells the page the state of the connection.
-func (t *Tab) tellLineState(l frame.Line) { t.tellPage(0, l) }
+// reportLineState tells the page the state of the connection.
+func (t *Tab) reportLineState(l frame.Line) { t.sendToPage(0, l) }
 
 // Opened says that the socket is open.
 func (t *Tab) Opened(socket uint32) {
@@ -81,19 +85,19 @@ func isFinal(code int) bool {
 	switch code {
 	case hosting.CloseRate, hosting.CloseIdle:
 		return false
-	case codeLeft, codeProtocol, codeLarge:
+	case codeLeft, codeProtocol, codeTooLarge:
 		return true
 	}
-	return code >= codeOwn
+	return code >= codeFirstOfHosting
 }
 
-// Close codes of RFC 6455, section 7.4.1, that this package knows.
+// Close codes; see RFC 6455, section 7.4.
 const (
-	codeLeft     = 1000 // the tab has left the room
-	codeProtocol = 1002 // the other side could not read the bytes
-	codeLarge    = 1009 // a message was too large
-	codeAgain    = 3000 // the tab will connect again; a browser may not send 1006
-	codeOwn      = 4000 // the first code of package hosting
+	codeLeft           = 1000 // the tab has left the room
+	codeProtocol       = 1002 // the other side could not read the bytes
+	codeTooLarge       = 1009 // a message was too large
+	codeReconnect      = 3000 // the tab will connect again; a browser may not send 1006
+	codeFirstOfHosting = 4000 // the first code of package hosting
 )
 
 // leaveRoom gives up the room for good, and tells the page why.
@@ -101,23 +105,21 @@ func (t *Tab) leaveRoom(code int, why string) {
 	t.state = lineOut
 	t.refuseAwaited()
 	t.giveUpEngines()
-	t.tellLineState(frame.Line{State: frame.Closed, Code: uint32(code), Why: clip(why)})
+	t.reportLineState(frame.Line{State: frame.Closed, Code: uint32(code), Why: clip(why)})
 }
 
-// reconnectLater arranges for another attempt.
+// reconnectLater sets the alarm for another attempt. The wait doubles with each attempt, and half of it is random.
 func (t *Tab) reconnectLater() {
 	t.state = lineLost
 	t.refuseAwaited()
 	wait := 0
-	if t.tries > 0 {
-		wait = waitMax
-		if t.tries < 8 {
-			wait = min(waitMin<<(t.tries-1), waitMax)
-		}
+	if t.attempts > 0 {
+		const doublingsMax = 8 // enough to reach waitMax, and too few to overflow
+		wait = min(waitMin<<min(t.attempts-1, doublingsMax), waitMax)
 		wait = wait/2 + int(t.platform.Draw()%uint64(wait/2+1))
 	}
-	t.tries++
-	t.tellLineState(frame.Line{State: frame.Lost, Again: uint32(wait)})
+	t.attempts++
+	t.reportLineState(frame.Line{State: frame.Lost, Again: uint32(wait)})
 	t.platform.Alarm(wait)
 }
 
@@ -130,13 +132,13 @@ func (t *Tab) refuseAwaited() {
 	}
 }
 
-// Wake is the call that Platform.Alarm asks for.
+// Wake handles the alarm that the tab has set with Platform.Alarm.
 func (t *Tab) Wake() {
 	switch t.state {
 	case lineLost:
 		t.connect()
 	case lineConnecting, lineHello:
-		t.platform.Close(codeAgain)
+		t.platform.Close(codeReconnect)
 		t.reconnectLater()
 	case lineJoined:
 		t.sendPing()
@@ -145,13 +147,13 @@ func (t *Tab) Wake() {
 
 // pingTimer measures the time of a connection in milliseconds.
 type pingTimer struct {
-	every  int // between two pings; 0: no pings
-	wait   int // until the next alarm
+	every  int // the time between two pings; 0: no pings
+	wait   int // the time until the next alarm
 	lasted int // age of the connection
 	silent int // time since the last message of the relay
 }
 
-// next returns the time until the next alarm.
+// next returns the time until the next alarm. The first alarm comes after steadyAfter at the latest.
 func (p *pingTimer) next() int {
 	p.wait = p.every
 	if p.lasted == 0 && (p.every == 0 || p.every > steadyAfter) {
@@ -165,13 +167,13 @@ func (t *Tab) sendPing() {
 	timer := &t.pingTimer
 	timer.lasted += timer.wait
 	if timer.lasted >= steadyAfter {
-		t.tries = 0
+		t.attempts = 0
 	}
 	if timer.every == 0 {
 		return
 	}
 	if timer.silent += timer.wait; timer.silent >= silenceMax {
-		t.platform.Close(codeAgain)
+		t.platform.Close(codeReconnect)
 		t.reconnectLater()
 		return
 	}
@@ -189,15 +191,15 @@ func (t *Tab) Online() {
 // reconnect reports why, closes the connection, and opens another one later.
 func (t *Tab) reconnect(why string) {
 	t.platform.Report(why)
-	if t.state == lineHello || t.state == lineJoined {
-		t.platform.Close(codeAgain)
+	if t.socketOpen() {
+		t.platform.Close(codeReconnect)
 		t.reconnectLater()
 	}
 }
 
-// acceptsFrom reports whether messages of this socket count, and notes that the relay is not silent.
-func (t *Tab) acceptsFrom(socket uint32) bool {
-	if socket != t.socket || t.state != lineHello && t.state != lineJoined {
+// acceptMessage reports whether the tab handles a message from this socket. If so, it resets the time of silence.
+func (t *Tab) acceptMessage(socket uint32) bool {
+	if socket != t.socket || !t.socketOpen() {
 		return false
 	}
 	t.pingTimer.silent = 0
@@ -207,14 +209,14 @@ func (t *Tab) acceptsFrom(socket uint32) bool {
 // Said handles a text message from the socket. Only the answer to a ping is allowed; others are
 // reported.
 func (t *Tab) Said(socket uint32, s string) {
-	if t.acceptsFrom(socket) && s != hosting.Pong {
+	if t.acceptMessage(socket) && s != hosting.Pong {
 		t.platform.Report("the relay sent an unknown text message")
 	}
 }
 
 // Received handles a binary message from the socket. Malformed ones are reported.
 func (t *Tab) Received(socket uint32, b []byte) {
-	if !t.acceptsFrom(socket) {
+	if !t.acceptMessage(socket) {
 		return
 	}
 	switch {

@@ -19,7 +19,7 @@ func (m *Memory) Store(d Disk, offset int, b []byte) {
 
 // Discard removes all disks of a room.
 func (m *Memory) Discard(room string) {
-	for d := range m.disks { // any order: it only removes disks
+	for d := range m.disks { // in any order: the loop only removes disks
 		if d.Room == room {
 			delete(m.disks, d)
 		}

@@ -96,16 +96,16 @@ type Engine struct {
 // Tab is one tab, in a room or in none. It is not safe for concurrent use. Make one with New.
 type Tab struct {
 	platform Platform
-	page     func(frame.Frame, []byte)
+	page     func(frame.Frame, []byte) // takes each frame for the page, with its encoding
 	engines  []Engine
-	instance uint64 // random; a new one when the engines are given up
+	instance uint64 // a random number that changes when the tab drops its engines
 	join     frame.Join
-	file     frame.File // that the page has brought to this room
+	file     frame.File // the own engine that the page has brought to this room
 
 	state             lineState
-	socket            uint32    // number of the last one that was opened
-	tries             int       // attempts since the last steady connection
-	pingTimer         pingTimer // of the current connection
+	socket            uint32    // the number of the last socket that was opened
+	attempts          int       // attempts since the last steady connection
+	pingTimer         pingTimer // measures the current connection
 	awaited           []uint32  // request numbers of the page that have no answer yet
 	saidBye           bool      // the tab has sent Bye
 	reportedNoStorage bool      // the page knows that the storage does not work
@@ -114,10 +114,10 @@ type Tab struct {
 	engine    *Engine // the engine for that run; nil: this tab has none
 	run       uint32  // the number of the room's current run
 	position  tracePosition
-	earlyWork []*hosting.Work // work that came before Opened
-	nodes     []*node         // in the order of their first work
-	ticket    uint32          // number of the last request to the storage
-	fx        consensus.Effects
+	earlyWork []*hosting.Work   // work that came before Opened
+	nodes     []*node           // in the order of their first work
+	ticket    uint32            // number of the last request to the storage
+	fx        consensus.Effects // the effects of the current step; kept to reuse its memory
 }
 
 // New returns a tab that is in no room. It calls page with each frame for its page, and with
@@ -159,14 +159,15 @@ func (t *Tab) Bye() {
 	}
 }
 
-// Back says that the page is shown again after Bye.
+// Back connects again when the page is shown after Bye.
 func (t *Tab) Back() {
 	if t.saidBye {
-		t.saidBye, t.tries = false, 0
+		t.saidBye, t.attempts = false, 0
 		t.connect()
 	}
 }
 
+// sendBye closes the socket. If it is open, the relay gets a Bye first.
 func (t *Tab) sendBye() {
 	switch t.state {
 	case lineHello, lineJoined:
@@ -220,10 +221,10 @@ func (t *Tab) Ask(request uint32, f frame.Frame) {
 // awaitedMax is the largest number of commands without an answer.
 const awaitedMax = 256
 
-// tellPage sends a frame of the tab's own to the page.
-func (t *Tab) tellPage(request uint32, f frame.Frame) { t.page(f, frame.Append(nil, request, f)) }
+// sendToPage sends the page a frame that does not come from the relay.
+func (t *Tab) sendToPage(request uint32, f frame.Frame) { t.page(f, frame.Append(nil, request, f)) }
 
-func (t *Tab) refuse(request uint32, why string) { t.tellPage(request, frame.Refused{Why: why}) }
+func (t *Tab) refuse(request uint32, why string) { t.sendToPage(request, frame.Refused{Why: why}) }
 
 // removeAwaited removes a command from the list of those without an answer.
 func (t *Tab) removeAwaited(request uint32) {
@@ -235,7 +236,7 @@ func (t *Tab) removeAwaited(request uint32) {
 // forgetRoom drops everything that belongs to the last room.
 func (t *Tab) forgetRoom() {
 	t.giveUpEngines()
-	t.opened, t.engine, t.position, t.tries, t.reportedNoStorage = false, nil, tracePosition{}, 0, false
+	t.opened, t.engine, t.position, t.attempts, t.reportedNoStorage = false, nil, tracePosition{}, 0, false
 }
 
 // giveUpEngines drops all engines. The tab is then another instance.

@@ -1,6 +1,8 @@
 package tab
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/hosting"
@@ -10,23 +12,24 @@ import (
 type node struct {
 	id        consensus.NodeID
 	engine    consensus.Engine // nil: it is down
-	place     hosting.Place    // of the last input of the engine
+	place     hosting.Place    // the place of the engine's last input
 	inputHash uint64           // hash of that input
 	done      [][]byte         // the frames that answer it
 	doneDue   bool             // done must be sent when its write is durable
 
-	size   int      // of the disk in bytes
+	size   int      // the size of the disk in bytes
 	stored bool     // the storage has a complete copy of the disk
 	writes []uint32 // tickets of writes that are not durable yet
 
-	start   *hosting.Work // a start that waits for its disk; nil: there is none
-	loading uint32        // ticket of that disk; 0: the tab does not read it
-	queue   []*hosting.Work
+	start   *hosting.Work   // a start that waits for its disk; nil: there is none
+	loading uint32          // the ticket with which the storage loads that disk; 0: it does not
+	queue   []*hosting.Work // the work that has come after that start, in order
 }
 
 // queueMax is the largest number of inputs that can wait for a start.
 const queueMax = 1 << 20
 
+// node returns the node with that ID, and adds it if it is new.
 func (t *Tab) node(id consensus.NodeID) *node {
 	for _, n := range t.nodes {
 		if n.id == id {
@@ -65,10 +68,11 @@ func (t *Tab) takeWork(w *hosting.Work) {
 
 // takeWorkBeforeStart takes work for a node that waits for its disk.
 func (t *Tab) takeWorkBeforeStart(n *node, w *hosting.Work) {
+	nextSeq := len(n.queue) + 2 // The start has number 1.
 	switch {
-	case w.Seq > 1 && int(w.Seq) == len(n.queue)+2 && len(n.queue) < queueMax:
+	case int(w.Seq) == nextSeq && len(n.queue) < queueMax:
 		n.queue = append(n.queue, w)
-	case w.Seq > 1 && int(w.Seq) > len(n.queue)+2:
+	case int(w.Seq) > nextSeq:
 		t.restartInstance("the relay skipped work for " + w.Node.String())
 	case w.Seq > 1: // it is already in the queue
 	case w.Disk.Given || n.loading == 0:
@@ -77,7 +81,7 @@ func (t *Tab) takeWorkBeforeStart(n *node, w *hosting.Work) {
 	}
 }
 
-// answerAgain answers work again if it is the last one.
+// answerAgain handles work that the engine has already done. Only the last work gets its answer again.
 func (t *Tab) answerAgain(n *node, w *hosting.Work) {
 	switch {
 	case w.Seq < n.place.Seq || w.NoReply:
@@ -96,7 +100,7 @@ func hashInput(w *hosting.Work) uint64 {
 	return consensus.Hash(hosting.Append(nil, &k))
 }
 
-// startNode starts a node when its disk is there.
+// startNode starts a node. If the work does not have the disk, it first loads the disk from the storage.
 func (t *Tab) startNode(n *node, w *hosting.Work) {
 	queue := n.queue
 	if n.start == nil || n.start.Boot != w.Boot {
@@ -105,7 +109,7 @@ func (t *Tab) startNode(n *node, w *hosting.Work) {
 	*n = node{id: n.id, start: w, queue: queue}
 	switch d := w.Disk; {
 	case d.Given:
-		if !matches(w.Input.Disk, d) {
+		if !isDisk(w.Input.Disk, d) {
 			t.restartInstance("the relay sent a wrong disk for " + n.id.String())
 			return
 		}
@@ -121,14 +125,13 @@ func (t *Tab) startNode(n *node, w *hosting.Work) {
 
 func (t *Tab) disk(n *node) Disk { return Disk{Room: t.join.Room, Node: n.id} }
 
-// matches reports whether b is the disk d.
-func matches(b []byte, d hosting.Disk) bool {
+// isDisk reports whether b is the disk d.
+func isDisk(b []byte, d hosting.Disk) bool {
 	return len(b) == int(d.Size) && (len(b) == 0 || consensus.Hash(b) == d.Hash)
 }
 
 // Loaded answers Platform.Load with the bytes of a disk, which are empty if there is no such disk. The caller must not
-// change them afterwards.
-// If ok is false, the storage could not read it.
+// change them afterwards. If ok is false, the storage could not read the disk.
 func (t *Tab) Loaded(ticket uint32, b []byte, ok bool) {
 	for _, n := range t.nodes {
 		if n.loading != ticket {
@@ -139,7 +142,7 @@ func (t *Tab) Loaded(ticket uint32, b []byte, ok bool) {
 		if !ok {
 			t.reportNoStorage()
 		}
-		if ok && len(b) >= int(d.Size) && matches(b[:d.Size], d) {
+		if ok && len(b) >= int(d.Size) && isDisk(b[:d.Size], d) {
 			t.makeEngine(n, b[:d.Size], len(b) == int(d.Size))
 		} else {
 			t.send(hosting.Append(nil, hosting.WantDisk{Place: n.start.Place}))
@@ -198,7 +201,7 @@ func (t *Tab) step(n *node, w *hosting.Work) {
 	t.sendDone(n)
 }
 
-// store writes to the copy of the disk, if it is complete.
+// store writes to the storage, unless an earlier write of this disk has failed.
 func (t *Tab) store(n *node, offset int, b []byte) {
 	if n.stored {
 		t.ticket++
@@ -211,24 +214,23 @@ func (t *Tab) store(n *node, offset int, b []byte) {
 // to that disk until the next start of the node.
 func (t *Tab) Stored(ticket uint32, ok bool) {
 	for _, n := range t.nodes {
-		for i, w := range n.writes {
-			if w != ticket {
-				continue
-			}
-			n.writes = append(n.writes[:i], n.writes[i+1:]...)
-			if !ok {
-				n.stored = false
-				t.reportNoStorage()
-			}
-			t.sendDone(n)
-			return
+		i := slices.Index(n.writes, ticket)
+		if i < 0 {
+			continue
 		}
+		n.writes = slices.Delete(n.writes, i, i+1)
+		if !ok {
+			n.stored = false
+			t.reportNoStorage()
+		}
+		t.sendDone(n)
+		return
 	}
 }
 
 // sendDone sends the last Done of the node if that is due and everything is durable.
 func (t *Tab) sendDone(n *node) {
-	if n.doneDue && len(n.writes) == 0 && (t.state == lineHello || t.state == lineJoined) {
+	if n.doneDue && len(n.writes) == 0 && t.socketOpen() {
 		n.doneDue = false
 		for _, b := range n.done {
 			t.send(b)
@@ -236,8 +238,9 @@ func (t *Tab) sendDone(n *node) {
 	}
 }
 
+// send sends a message to the relay, or drops it if the socket is not open.
 func (t *Tab) send(b []byte) {
-	if t.state == lineHello || t.state == lineJoined {
+	if t.socketOpen() {
 		t.platform.Send(b)
 	}
 }
@@ -246,18 +249,13 @@ func (t *Tab) send(b []byte) {
 func (t *Tab) reportNoStorage() {
 	if !t.reportedNoStorage {
 		t.reportedNoStorage = true
-		t.tellLineState(frame.Line{State: frame.Connected, Why: "this browser does not store data for this page, so only the relay has the disks of your nodes"})
+		t.reportLineState(frame.Line{State: frame.Connected, Why: "this browser does not store data for this page, so only the relay has the disks of your nodes"})
 	}
 }
 
 // removeNode removes a node that has crashed.
 func (t *Tab) removeNode(id consensus.NodeID) {
-	for i, n := range t.nodes {
-		if n.id == id {
-			t.nodes = append(t.nodes[:i:i], t.nodes[i+1:]...)
-			return
-		}
-	}
+	t.nodes = slices.DeleteFunc(t.nodes, func(n *node) bool { return n.id == id })
 }
 
 // restartInstance drops all engines and connects again as a new instance. For the room, the nodes crash.
