@@ -10,9 +10,9 @@ import (
 // fingerprint returns a hash of everything that decides what an engine does next. Two engines with the
 // same fingerprint behave in the same way.
 //
-// It reads the fields of the engine, so no engine needs code for it, and no field can be forgotten. It leaves out
-// times, and the random numbers that only choose times, because the exploration has no time. The engine must be a fresh
-// clone, because what clones share is not a part of the state.
+// It reads the fields of the engine by reflection, so no engine needs code for it, and no field can be forgotten. The
+// exploration has no time. So it leaves out times and the random generator, which only chooses times. The engine must
+// be a fresh clone, because the marks of shared memory differ otherwise and are not part of the state.
 func fingerprint(e consensus.Engine) uint64 { return hashValue(17, reflect.ValueOf(e)) }
 
 var (
@@ -21,7 +21,7 @@ var (
 	typeInfo = reflect.TypeFor[*consensus.MachineInfo]()
 )
 
-// hashValue adds a value to a hash.
+// hashValue adds a value to a hash. The small constants are arbitrary, and only keep different cases apart.
 func hashValue(h uint64, v reflect.Value) uint64 {
 	switch v.Kind() {
 	case reflect.Bool:

@@ -14,27 +14,27 @@ import (
 type model struct {
 	nodeRunner
 	crashes    bool                    // nodes can crash, so the contents of disks matter
-	operations [][]consensus.Operation // all that an operator can ask for
+	operations [][]consensus.Operation // all requests that an operator can make
 
 	locals   []local
 	messages []message
 	steps    []step
-	sets     [][]uint32 // sets of messages, ascending
-	watches  []trace.Watcher
+	sets     [][]uint32      // sets of messages, ascending
+	watches  []trace.Watcher // the states of the checks
 
-	localOf, messageOf, setOf, watchOf map[uint64]uint32
-	judged                             map[uint64]uint32 // by watch and step: the next watch, or broken|invariant
-	joined                             map[uint64]uint32 // by set and step: the next set
+	localByHash, messageByHash, setByHash, watchByHash map[uint64]uint32
+	watchAfter                                         map[uint64]uint32 // by watch and step: the next watch, or brokenBit|invariant
+	setAfter                                           map[uint64]uint32 // by set and step: the next set
 
-	effects consensus.Effects
+	effects consensus.Effects // kept to reuse its memory
 }
 
-// local is the state of a node.
+// local is a state of one node, with the steps from it that are known so far.
 type local struct {
 	node
-	on       []uint32 // by message: the number of its step, see model.deliverStep
-	other    map[input]uint32
-	accepted []uint8 // see model.acceptedOperations; nil: not known yet
+	deliverSteps []uint32         // by message: the number of its step; 0: not known yet
+	inputSteps   map[input]uint32 // by input: the number of its step
+	accepted     []uint8          // see model.acceptedOperations; nil: not known yet
 }
 
 // input is what can happen to a node besides a message.
@@ -43,6 +43,7 @@ type input struct {
 	which uint8 // the timer, the client, or the index into model.operations
 }
 
+// message is a message with its messageHash.
 type message struct {
 	consensus.Message
 	hash uint64
@@ -51,16 +52,16 @@ type message struct {
 // step is what an input does to a node.
 type step struct {
 	to     uint32   // the next state of the node
-	sends  []uint32 // messages
+	sends  []uint32 // the numbers of the messages that the node sends
 	events []trace.Event
 }
 
 // hasher is a trace.Watcher that has a hash of its state.
 type hasher interface{ Sum() uint64 }
 
-// broken is set in a value of model.judged if an invariant is broken. The other bits are then the index of that
+// brokenBit is set in the number of a watcher if an invariant is broken. The other bits are then the index of that
 // invariant.
-const broken = 1 << 31
+const brokenBit = 1 << 31
 
 func newModel(setup scenario.Setup, crashes bool) (*model, error) {
 	r, err := newNodeRunner(setup)
@@ -68,10 +69,10 @@ func newModel(setup scenario.Setup, crashes bool) (*model, error) {
 		return nil, err
 	}
 	return &model{
-		nodeRunner: r, crashes: crashes, operations: allOperations(r.config.Algorithm.Protocol, r.kinds, setup.Nodes),
+		nodeRunner: r, crashes: crashes, operations: allOperations(r.config.Algorithm.Protocol, r.operationKinds, setup.Nodes),
 		steps: make([]step, 1), sets: make([][]uint32, 1), watches: []trace.Watcher{r.config.Watch},
-		localOf: map[uint64]uint32{}, messageOf: map[uint64]uint32{}, setOf: map[uint64]uint32{0: 0}, watchOf: map[uint64]uint32{},
-		judged: map[uint64]uint32{}, joined: map[uint64]uint32{},
+		localByHash: map[uint64]uint32{}, messageByHash: map[uint64]uint32{}, setByHash: map[uint64]uint32{0: 0}, watchByHash: map[uint64]uint32{},
+		watchAfter: map[uint64]uint32{}, setAfter: map[uint64]uint32{},
 	}, nil
 }
 
@@ -83,22 +84,22 @@ func (m *model) startStep(id consensus.NodeID, disk []byte) uint32 {
 // deliverStep returns the step in which a node receives a message.
 func (m *model) deliverStep(at, msg uint32) uint32 {
 	l := &m.locals[at]
-	if int(msg) < len(l.on) && l.on[msg] != 0 {
-		return l.on[msg]
+	if int(msg) < len(l.deliverSteps) && l.deliverSteps[msg] != 0 {
+		return l.deliverSteps[msg]
 	}
 	n := m.addStep(l.node, Move{Kind: Deliver}, m.messages[msg].Message)
-	l = &m.locals[at]
-	if int(msg) >= len(l.on) {
-		l.on = append(l.on, make([]uint32, len(m.messages)-len(l.on))...)
+	l = &m.locals[at] // addStep may have moved it
+	if int(msg) >= len(l.deliverSteps) {
+		l.deliverSteps = append(l.deliverSteps, make([]uint32, len(m.messages)-len(l.deliverSteps))...)
 	}
-	l.on[msg] = n
+	l.deliverSteps[msg] = n
 	return n
 }
 
-// inputStep returns the step for another input.
+// inputStep returns the step for an input that is not a message.
 func (m *model) inputStep(at uint32, in input) uint32 {
 	l := &m.locals[at]
-	if n, ok := l.other[in]; ok {
+	if n, ok := l.inputSteps[in]; ok {
 		return n
 	}
 	v := Move{Kind: in.kind, Timer: consensus.TimerID(in.which), Client: int(in.which)}
@@ -106,11 +107,11 @@ func (m *model) inputStep(at uint32, in input) uint32 {
 		v.Operations = m.operations[in.which]
 	}
 	n := m.addStep(l.node, v, consensus.Message{})
-	l = &m.locals[at]
-	if l.other == nil {
-		l.other = map[input]uint32{}
+	l = &m.locals[at] // addStep may have moved it
+	if l.inputSteps == nil {
+		l.inputSteps = map[input]uint32{}
 	}
-	l.other[in] = n
+	l.inputSteps[in] = n
 	return n
 }
 
@@ -153,11 +154,11 @@ func (m *model) local(n *node) uint32 {
 	if m.crashes || n.engine == nil {
 		h = mix(h, m.diskHash(n))
 	}
-	number, ok := m.localOf[h]
+	number, ok := m.localByHash[h]
 	if !ok {
 		number = uint32(len(m.locals))
 		m.locals = append(m.locals, local{node: *n})
-		m.localOf[h] = number
+		m.localByHash[h] = number
 	}
 	return number
 }
@@ -170,27 +171,27 @@ func (m *model) diskHash(n *node) uint64 {
 }
 
 // message returns the number of a message.
-func (m *model) message(q *consensus.Message) uint32 {
-	h := identity(q)
-	n, ok := m.messageOf[h]
+func (m *model) message(msg *consensus.Message) uint32 {
+	h := messageHash(msg)
+	n, ok := m.messageByHash[h]
 	if !ok {
 		n = uint32(len(m.messages))
-		kept := *q
-		kept.Data = slices.Clone(q.Data)
+		kept := *msg
+		kept.Data = slices.Clone(msg.Data)
 		m.messages = append(m.messages, message{kept, h})
-		m.messageOf[h] = n
+		m.messageByHash[h] = n
 	}
 	return n
 }
 
-// join returns the number of a set with the messages of a step added.
-func (m *model) join(set, by uint32) uint32 {
-	sends := m.steps[by].sends
+// nextSet returns the number of a set with the messages of a step added.
+func (m *model) nextSet(set, stepIndex uint32) uint32 {
+	sends := m.steps[stepIndex].sends
 	if len(sends) == 0 {
 		return set
 	}
-	place := uint64(set)<<32 | uint64(by)
-	if n, ok := m.joined[place]; ok {
+	key := uint64(set)<<32 | uint64(stepIndex)
+	if n, ok := m.setAfter[key]; ok {
 		return n
 	}
 	all := slices.Concat(m.sets[set], sends)
@@ -203,43 +204,43 @@ func (m *model) join(set, by uint32) uint32 {
 			h += m.messages[msg].hash
 		}
 		var ok bool
-		if n, ok = m.setOf[h]; !ok {
+		if n, ok = m.setByHash[h]; !ok {
 			n = uint32(len(m.sets))
 			m.sets = append(m.sets, all)
-			m.setOf[h] = n
+			m.setByHash[h] = n
 		}
 	}
-	m.joined[place] = n
+	m.setAfter[key] = n
 	return n
 }
 
-// judge returns the number of the watcher after a step. If the step breaks an invariant, it returns broken with the
-// index of that invariant.
-func (m *model) judge(watch, by uint32) uint32 {
-	place := uint64(watch)<<32 | uint64(by)
-	if n, ok := m.judged[place]; ok {
+// nextWatch returns the number of the watcher after a step. If the step breaks an invariant, it returns brokenBit with
+// the index of that invariant.
+func (m *model) nextWatch(watch, stepIndex uint32) uint32 {
+	key := uint64(watch)<<32 | uint64(stepIndex)
+	if n, ok := m.watchAfter[key]; ok {
 		return n
 	}
 	w := m.watches[watch].Clone()
 	n := uint32(0)
-	for i := range m.steps[by].events {
-		w.Observe(&m.steps[by].events[i], func(v trace.Event) { n = max(n, broken|uint32(v.Sub)) })
+	for i := range m.steps[stepIndex].events {
+		w.Observe(&m.steps[stepIndex].events[i], func(v trace.Event) { n = max(n, brokenBit|uint32(v.Sub)) })
 	}
 	if n == 0 {
 		h := w.(hasher).Sum()
 		var ok bool
-		if n, ok = m.watchOf[h]; !ok {
+		if n, ok = m.watchByHash[h]; !ok {
 			n = uint32(len(m.watches))
 			m.watches = append(m.watches, w)
-			m.watchOf[h] = n
+			m.watchByHash[h] = n
 		}
 	}
-	m.judged[place] = n
+	m.watchAfter[key] = n
 	return n
 }
 
-// identity returns a hash of a message.
-func identity(m *consensus.Message) uint64 {
+// messageHash returns a hash of a message.
+func messageHash(m *consensus.Message) uint64 {
 	data := uint32(consensus.Hash(m.Data))
 	return mix(uint64(m.From)<<16|uint64(m.To)<<8|uint64(m.Kind), uint64(m.Term)<<32|uint64(data))
 }

@@ -7,7 +7,8 @@ import (
 	"parley/consensus/scenario"
 )
 
-// WithNeededOptions returns the setup with the options switched on without which its rules that are off never fire.
+// WithNeededOptions returns the setup with more options switched on. Some rules fire only with an option. If such a
+// rule is off, that matters only while its option is on.
 func WithNeededOptions(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
 	for i := range p.Rules {
 		r := &p.Rules[i]
@@ -20,8 +21,8 @@ func WithNeededOptions(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
 	return s
 }
 
-// OperationKinds returns the kinds of operations that are worth trying, as indexes into Protocol.Operations. If rules
-// are off, those are the operations that make them fire. Otherwise they are all that keep the promises.
+// OperationKinds returns the kinds of operations that are worth trying, as indexes into Protocol.Operations. It leaves
+// out unsafe operations. If rules are off, it returns only the operations that make those rules fire.
 func OperationKinds(s *scenario.Setup, p *consensus.Protocol) (kinds []uint8) {
 	for kind, o := range p.Operations {
 		needs := func(r consensus.Rule) bool { return r.Operation == o.Name && slices.Contains(s.Off, r.ID) }
@@ -32,8 +33,8 @@ func OperationKinds(s *scenario.Setup, p *consensus.Protocol) (kinds []uint8) {
 	return kinds
 }
 
-// DrawOperations returns what an operator asks for at once: usually one operation of these kinds, sometimes several.
-// The cluster may well refuse them.
+// DrawOperations returns a random request of an operator. It usually has one operation of these kinds, and at most
+// four. The cluster may refuse it.
 func DrawOperations(rand *consensus.Rand, p *consensus.Protocol, kinds []uint8, nodes int) (list []consensus.Operation) {
 	for len(list) == 0 || len(list) < 4 && rand.Below(3) == 0 {
 		kind := kinds[rand.Below(int64(len(kinds)))]
@@ -42,7 +43,8 @@ func DrawOperations(rand *consensus.Rand, p *consensus.Protocol, kinds []uint8, 
 	return list
 }
 
-// allOperations returns all that an Explorer asks for at once: each kind of operation for one node, and for two.
+// allOperations returns the requests that an Explorer tries: each kind of operation for each node, and for each pair of
+// nodes.
 func allOperations(p *consensus.Protocol, kinds []uint8, nodes int) (lists [][]consensus.Operation) {
 	for _, kind := range kinds {
 		for a := consensus.NodeID(1); int(a) <= nodes; a++ {
@@ -55,7 +57,7 @@ func allOperations(p *consensus.Protocol, kinds []uint8, nodes int) (lists [][]c
 	return lists
 }
 
-// operation returns an operation about a node, unless its kind is about none.
+// operation returns an operation on a node. It leaves the node out if that kind of operation names none.
 func operation(p *consensus.Protocol, kind uint8, id consensus.NodeID) consensus.Operation {
 	if len(p.Operations[kind].For) == 0 {
 		id = consensus.None
@@ -63,7 +65,7 @@ func operation(p *consensus.Protocol, kind uint8, id consensus.NodeID) consensus
 	return consensus.Operation{Kind: kind, Node: id}
 }
 
-// accepts reports whether a node would carry out the operations now. A World asks in the same way.
+// accepts reports whether a node would carry out the operations now. A World does the same checks.
 func (r *nodeRunner) accepts(n *node, operations []consensus.Operation) bool {
 	if first := operations[0]; r.config.Algorithm.Protocol.Operations[first.Kind].Local && first.Node != n.id {
 		return false

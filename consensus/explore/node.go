@@ -20,10 +20,10 @@ type node struct {
 
 // nodeRunner lets nodes without time take steps. Both Explorer and Walker use it.
 type nodeRunner struct {
-	config   sim.Config
-	settings consensus.Settings
-	loose    bool    // a node has sent messages before its write was durable
-	kinds    []uint8 // see OperationKinds
+	config         sim.Config
+	settings       consensus.Settings
+	loose          bool    // a node has sent messages before its write was durable
+	operationKinds []uint8 // see OperationKinds
 }
 
 func newNodeRunner(setup scenario.Setup) (r nodeRunner, err error) {
@@ -31,18 +31,21 @@ func newNodeRunner(setup scenario.Setup) (r nodeRunner, err error) {
 		return r, err
 	}
 	p := r.config.Algorithm.Protocol
-	r.config.Setup, r.kinds = WithNeededOptions(setup, p), OperationKinds(&setup, p)
+	r.config.Setup, r.operationKinds = WithNeededOptions(setup, p), OperationKinds(&setup, p)
 	r.settings, err = r.config.Settings()
 	return r, err
 }
 
 // engine returns the engine of a node that has not started yet.
 func (r *nodeRunner) engine(id consensus.NodeID) consensus.Engine {
-	return r.config.Algorithm.New(consensus.Config{ID: id, Nodes: consensus.FirstNodes(r.config.Setup.Nodes), Settings: r.settings, Machine: r.config.Machine.New(), Info: r.config.Machine.Info})
+	return r.config.Algorithm.New(consensus.Config{
+		ID: id, Nodes: consensus.FirstNodes(r.config.Setup.Nodes), Settings: r.settings,
+		Machine: r.config.Machine.New(), Info: r.config.Machine.Info,
+	})
 }
 
-// step makes a move at a node. Deliver needs the message. The caller sends the messages in fx, which was empty
-// before. Each event goes to observe.
+// step makes a move at a node. m is the message of a Deliver. fx must be empty, and afterwards has the messages that
+// the caller must send. Each event goes to observe.
 func (r *nodeRunner) step(n *node, v Move, m consensus.Message, fx *consensus.Effects, observe func(trace.Event)) {
 	var in consensus.Input
 	switch v.Kind {
@@ -67,12 +70,15 @@ func (r *nodeRunner) step(n *node, v Move, m consensus.Message, fx *consensus.Ef
 		in = consensus.Input{Kind: consensus.InputMessage, Message: m}
 	}
 	n.engine.Step(&in, fx)
-	for r.write(n, fx); fx.Confirm; r.write(n, fx) { // a write that is confirmed takes no time
+	r.write(n, fx)
+	for fx.Confirm { // The write takes no time, so the engine gets its confirmation at once.
 		fx.Write, fx.Replace, fx.Loose, fx.Confirm = fx.Write[:0], false, false, false
 		n.engine.Step(&consensus.Input{Kind: consensus.InputDurable}, fx)
+		r.write(n, fx)
 	}
 	for _, t := range fx.Timers {
-		if n.timers &^= 1 << t.Timer; t.After >= 0 {
+		n.timers &^= 1 << t.Timer
+		if t.After >= 0 {
 			n.timers |= 1 << t.Timer
 		}
 	}
@@ -81,10 +87,10 @@ func (r *nodeRunner) step(n *node, v Move, m consensus.Message, fx *consensus.Ef
 	}
 }
 
-// write does the write of a step.
+// write applies the write of a step to the node's disk.
 func (r *nodeRunner) write(n *node, fx *consensus.Effects) {
 	switch {
-	case fx.Loose && !fx.Confirm: // the messages do not wait for the write: the disk is so slow that a crash loses it
+	case fx.Loose && !fx.Confirm: // The engine does not wait. In the worst case, the disk is so slow that a crash loses the write.
 		r.loose = true
 	case fx.Replace:
 		n.disk = slices.Clone(fx.Write)

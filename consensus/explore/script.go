@@ -11,12 +11,12 @@ import (
 	"parley/consensus/trace"
 )
 
-// The times in the script of a way. A link is cut one moment before a node sends. The node's earlier messages are more
+// The times in the script of a way. A link is cut one tick before a node sends. The node's earlier messages are more
 // than halfway by then, so the cut does not stop them.
 const (
 	messageTime = 10 * consensus.Millisecond // how long a message takes
-	movePause   = 6 * consensus.Millisecond  // between two moves of a node
-	moment      = 1 * consensus.Millisecond
+	movePause   = 6 * consensus.Millisecond  // the time between two moves of a node
+	tick        = 1 * consensus.Millisecond  // the smallest difference between two times
 )
 
 // Timeless returns a setup in which nothing happens by itself: timers are long, and clients wait. So the
@@ -45,12 +45,13 @@ type Move struct {
 	Kind       Kind
 	Node       consensus.NodeID
 	Timer      consensus.TimerID
-	Client     int                   // whose command arrives
+	Client     int                   // the number of the request that arrives, from 0; see request
 	Operations []consensus.Operation // what an operator asks for
 	Message    int                   // the message that arrives, as an index into all that were sent
 	Sends      []consensus.NodeID    // the receivers of the messages that the node sends in this move
 
-	hash uint64 // the message that arrives, see flight.hash
+	// These fields identify the message that arrives, see cluster.findMessage.
+	hash uint64
 	from consensus.NodeID
 	kind consensus.MessageKind
 }
@@ -66,137 +67,146 @@ type sentMessage struct {
 const never consensus.Time = -1
 
 // halfway returns when a cut cannot stop the message any more.
-func (l *sentMessage) halfway() consensus.Time { return l.sent + (l.due-l.sent)/2 }
+func (m *sentMessage) halfway() consensus.Time { return m.sent + (m.due-m.sent)/2 }
 
-// scriptOf returns the run of a way. Moves of different nodes happen at the same time if neither needs the
-// other.
+// scriptOf returns the run of a way. Moves of different nodes happen at the same time if neither depends on the other.
+// If loose is set, no write becomes durable during the run.
 func scriptOf(c sim.Config, moves []Move, loose bool) (scenario.Script, error) {
-	x := scenario.Script{Setup: Timeless(c.Setup, c.Algorithm.Protocol)}
+	script := scenario.Script{Setup: Timeless(c.Setup, c.Algorithm.Protocol)}
 	if loose {
-		x.Setup.Dials[scenario.DiskTime] = int64(scenario.LatencyMax)
+		script.Setup.Dials[scenario.DiskTime] = int64(scenario.LatencyMax)
 	}
-	x.Setup.Clients = 0
+	script.Setup.Clients = 0
 	clients := map[int]bool{}
 	var messages []*sentMessage
 	var last [NodesMax + 1]consensus.Time
 	for i := range moves {
 		v := &moves[i]
 		at := max(last[v.Node]+movePause, messageTime)
-		act := scenario.Action{Node: v.Node}
+		action := scenario.Action{Node: v.Node}
 		switch v.Kind {
 		case Deliver:
-			l := messages[v.Message]
-			at = max(at, l.sent+messageTime)
-			l.due = at
+			m := messages[v.Message]
+			at = max(at, m.sent+messageTime)
+			m.due = at
 		case Timeout:
-			act.Kind, act.Timer = scenario.Timeout, v.Timer
+			action.Kind, action.Timer = scenario.Timeout, v.Timer
 		case Request:
 			n := len(clients)
 			if clients[v.Client] {
-				return x, errors.New("a client asks several times")
+				return script, errors.New("a client asks several times")
 			}
 			clients[v.Client] = true
 			q := request(c.Machine.Info, n)
-			act = scenario.Action{Kind: scenario.Request, Node: q.Client, Peer: v.Node, Text: string(q.Command)}
-			x.Setup.Clients = max(x.Setup.Clients, min(n+1, consensus.ClientsMax))
+			action = scenario.Action{Kind: scenario.Request, Node: q.Client, Peer: v.Node, Text: string(q.Command)}
+			script.Setup.Clients = max(script.Setup.Clients, min(n+1, consensus.ClientsMax))
 		case Crash:
-			act.Kind = scenario.Crash
+			action.Kind = scenario.Crash
 		case Restart:
-			act.Kind = scenario.Restart
+			action.Kind = scenario.Restart
 		case Operate:
-			act = scenario.NewOperate(c.Algorithm.Protocol, v.Operations...)
-			act.Peer = v.Node
+			action = scenario.NewOperate(c.Algorithm.Protocol, v.Operations...)
+			action.Peer = v.Node
 		}
-		if act.At = at; v.Kind == Request {
-			act.At -= messageTime
+		action.At = at
+		if v.Kind == Request { // The client sends it earlier, so that it arrives in time.
+			action.At -= messageTime
 		}
-		if act.Kind != 0 {
-			x.Actions = append(x.Actions, act)
+		if action.Kind != 0 {
+			script.Actions = append(script.Actions, action)
 		}
 		last[v.Node] = at
-		x.For = max(x.For, at)
+		script.For = max(script.For, at)
 		for _, to := range v.Sends {
 			messages = append(messages, &sentMessage{from: v.Node, to: to, sent: at, due: never})
 		}
 	}
-	x.Actions = append(x.Actions, cutActions(messages, x.For)...)
-	slices.SortStableFunc(x.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
-	return x, addMessageActions(&x, c, messages)
+	script.Actions = append(script.Actions, cutActions(messages, script.For)...)
+	slices.SortStableFunc(script.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
+	return script, addMessageActions(&script, c, messages)
 }
 
-// cutActions returns the cuts of links that stop the messages which never arrive, where a cut stops no others.
-func cutActions(messages []*sentMessage, end consensus.Time) (acts []scenario.Action) {
+// cutActions returns cuts and heals that stop messages which never arrive. It sets lost in the messages that they stop.
+func cutActions(messages []*sentMessage, end consensus.Time) (actions []scenario.Action) {
 	var links [NodesMax + 1][NodesMax + 1][]*sentMessage
-	for _, l := range messages {
-		if l.sent+messageTime <= end {
-			links[l.from][l.to] = append(links[l.from][l.to], l)
+	for _, m := range messages {
+		if m.sent+messageTime <= end {
+			links[m.from][m.to] = append(links[m.from][m.to], m)
 		}
 	}
 	for from := range links {
-		for to, list := range links[from] {
-			cut := false
-			for i := 0; i < len(list); {
-				next, arrives := i, false // one step can send several messages
-				for ; next < len(list) && list[next].sent == list[i].sent; next++ {
-					arrives = arrives || list[next].due != never
-				}
-				act := scenario.Action{At: list[i].sent - moment, Kind: scenario.Heal, Node: consensus.NodeID(from), Peer: consensus.NodeID(to)}
-				switch {
-				case arrives && cut:
-					cut = false
-					acts = append(acts, act)
-				case !arrives && !cut && !slices.ContainsFunc(list[:i], func(l *sentMessage) bool { return l.due != never && l.halfway() > act.At }):
-					cut, act.Kind = true, scenario.Cut
-					acts = append(acts, act)
-				}
-				for ; i < next; i++ {
-					list[i].lost = cut
-				}
-			}
+		for _, onLink := range links[from] {
+			actions = append(actions, cutsOfLink(onLink)...)
 		}
 	}
-	return acts
+	return actions
 }
 
-// addMessageActions adds actions for the other messages that arrive late or never. They name a message by its number,
-// which is known when a World has sent it.
-func addMessageActions(x *scenario.Script, c sim.Config, messages []*sentMessage) error {
-	var sent [NodesMax + 1][]*sentMessage // by sender
-	for _, l := range messages {
-		sent[l.from] = append(sent[l.from], l)
+// cutsOfLink is cutActions for the messages of one link. It cuts the link only if that stops no message that must arrive.
+func cutsOfLink(messages []*sentMessage) (actions []scenario.Action) {
+	cut := false
+	for i := 0; i < len(messages); {
+		first := messages[i]
+		next, arrives := i, false // One step can send several messages, and a cut stops all or none of them.
+		for ; next < len(messages) && messages[next].sent == first.sent; next++ {
+			arrives = arrives || messages[next].due != never
+		}
+		action := scenario.Action{At: first.sent - tick, Kind: scenario.Heal, Node: first.from, Peer: first.to}
+		wouldBeStopped := func(m *sentMessage) bool { return m.due != never && m.halfway() > action.At }
+		switch {
+		case arrives && cut:
+			cut = false
+			actions = append(actions, action)
+		case !arrives && !cut && !slices.ContainsFunc(messages[:i], wouldBeStopped):
+			cut, action.Kind = true, scenario.Cut
+			actions = append(actions, action)
+		}
+		for ; i < next; i++ {
+			messages[i].lost = cut
+		}
 	}
-	c.Setup = x.Setup
+	return actions
+}
+
+// addMessageActions holds the messages that arrive late, and drops those that never arrive and that no cut stops. These
+// actions need the send numbers of the messages, so it plays the script in a World.
+func addMessageActions(script *scenario.Script, c sim.Config, messages []*sentMessage) error {
+	var sent [NodesMax + 1][]*sentMessage // by sender
+	for _, m := range messages {
+		sent[m.from] = append(sent[m.from], m)
+	}
+	c.Setup = script.Setup
 	w, err := sim.New(c)
 	if err != nil {
 		return err
 	}
-	if err := w.Schedule(x.Actions); err != nil {
+	if err := w.Schedule(script.Actions); err != nil {
 		return err
 	}
-	for at := consensus.Time(0); at <= x.For; at += moment {
+	for at := consensus.Time(0); at <= script.For; at += tick {
 		w.RunUntil(at, 0)
 		_, events := w.Drain()
-		var acts []scenario.Action
+		var actions []scenario.Action
 		for i := range events {
 			e := &events[i]
 			if e.Kind != trace.Send || !e.Node.IsNode() || !e.Peer.IsNode() || len(sent[e.Node]) == 0 {
 				continue
 			}
-			l := sent[e.Node][0]
+			m := sent[e.Node][0]
 			sent[e.Node] = sent[e.Node][1:]
-			switch due := l.sent + messageTime; {
-			case l.due == never && !l.lost && due <= x.For:
-				acts = append(acts, scenario.Action{Kind: scenario.Drop, Message: e.ID})
-			case l.due > due:
-				acts = append(acts, scenario.Action{Kind: scenario.Hold, Message: e.ID, Value: int64(l.due - due)})
+			switch due := m.sent + messageTime; {
+			case m.due == never && !m.lost && due <= script.For:
+				actions = append(actions, scenario.Action{Kind: scenario.Drop, Message: e.ID})
+			case m.due > due:
+				actions = append(actions, scenario.Action{Kind: scenario.Hold, Message: e.ID, Value: int64(m.due - due)})
 			}
 		}
-		for _, a := range acts {
+		for _, a := range actions {
 			if err := w.Act(a); err != nil {
 				return err
 			}
 		}
 	}
-	x.Actions = w.Actions()
+	script.Actions = w.Actions()
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// Way is a way through the states of a cluster that breaks a promise.
+// Way is a sequence of moves that breaks a promise.
 type Way struct {
 	*cluster
 	// The next attempt of Shorten leaves out moves[from:from+size]: those of one node, or all if node is None.
@@ -19,7 +19,7 @@ type Way struct {
 	shorter    bool     // the way has become shorter in this round
 }
 
-// Broke returns the ID of the promise.
+// Broke returns the ID of the invariant that breaks.
 func (w *Way) Broke() string { return w.config.Algorithm.Protocol.Invariants[w.broken-1].ID }
 
 // Len returns the number of moves.
@@ -31,28 +31,14 @@ func (w *Way) Script() (scenario.Script, error) { return scriptOf(w.config, w.mo
 // Shorten tries to leave out some moves, many at a time first, and keeps the shorter way if the same
 // promise breaks. It returns false when no single move can be left out any more.
 func (w *Way) Shorten() bool {
-	if w.before == nil || w.from >= len(w.moves) { // another round
-		switch {
-		case w.size == 0:
-			w.size = max(len(w.moves)/2, 1)
-		case int(w.node) < len(w.nodes) && w.size >= 4:
-			w.node++
-		case w.size == 1 && !w.shorter:
-			return false
-		default:
-			w.size = max(w.size/2, 1)
-			w.node, w.shorter = consensus.None, false
-		}
-		var err error
-		if w.before, err = newCluster(w.config.Setup); err != nil {
-			return false
-		}
-		w.from = 0
+	if (w.before == nil || w.from >= len(w.moves)) && !w.beginRound() {
+		return false
 	}
 	from, to := w.from, min(w.from+w.size, len(w.moves))
 	c := w.before.clone()
 	for i, v := range w.moves[from:] {
-		if (from+i >= to || w.node != consensus.None && w.node != v.Node) && c.broken == 0 {
+		leftOut := from+i < to && (w.node == consensus.None || w.node == v.Node)
+		if !leftOut && c.broken == 0 {
 			c.do(v)
 		}
 	}
@@ -67,25 +53,47 @@ func (w *Way) Shorten() bool {
 	return true
 }
 
+// beginRound begins another pass of Shorten over the moves: for the next node, or with half the size. It returns false
+// if the last pass has tried single moves without success.
+func (w *Way) beginRound() bool {
+	switch {
+	case w.size == 0:
+		w.size = max(len(w.moves)/2, 1)
+	case int(w.node) < len(w.nodes) && w.size >= 4:
+		w.node++
+	case w.size == 1 && !w.shorter:
+		return false
+	default:
+		w.size = max(w.size/2, 1)
+		w.node, w.shorter = consensus.None, false
+	}
+	var err error
+	w.before, err = newCluster(w.config.Setup)
+	w.from = 0
+	return err == nil
+}
+
 // Follow plays a run and returns the way that it takes. It returns nil if no promise breaks on that way, because the
-// fault depends on time. It also returns nil if the run has more than a way can have: many nodes, new machines or wipes.
-func Follow(x scenario.Script) (*Way, error) {
-	if x.Setup.Nodes > NodesMax || slices.ContainsFunc(x.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Add || a.Kind == scenario.Wipe }) {
+// fault depends on time. It also returns nil if a way cannot express the run, because it has too many nodes, new
+// machines or wipes.
+func Follow(script scenario.Script) (*Way, error) {
+	addsOrWipes := func(a scenario.Action) bool { return a.Kind == scenario.Add || a.Kind == scenario.Wipe }
+	if script.Setup.Nodes > NodesMax || slices.ContainsFunc(script.Actions, addsOrWipes) {
 		return nil, nil
 	}
-	c, err := newCluster(x.Setup)
+	c, err := newCluster(script.Setup)
 	if err != nil {
 		return nil, err
 	}
-	w, err := registry.Start(x)
+	w, err := registry.Start(script)
 	if err != nil {
 		return nil, err
 	}
-	var asked [consensus.ClientsMax]uint32       // the last command of each client
-	var written [consensus.NodesMax + 1][]flight // what a node has sent on the way, and not yet in the World
-	inWorld := map[uint32]flight{}               // by send number
+	var lastRequest [consensus.ClientsMax]uint32 // by client: the number of its last request
+	var unsent [consensus.NodesMax + 1][]flight  // by node: messages that it has sent on the way, but not yet in the World
+	inWorld := map[uint32]flight{}               // by send number in the World: the same message on the way
 	for c.broken == 0 {
-		w.RunUntil(x.For, followBatch)
+		w.RunUntil(script.For, followBatch)
 		_, events := w.Drain()
 		if len(events) == 0 {
 			return nil, nil
@@ -96,28 +104,28 @@ func Follow(x scenario.Script) (*Way, error) {
 			switch e.Kind {
 			case trace.Invoke:
 				if e.Node.IsClient() {
-					asked[e.Node-consensus.ClientFirst] = e.B
+					lastRequest[e.Node-consensus.ClientFirst] = e.B
 				}
 			case trace.Send:
-				if e.Node.IsNode() && e.Peer.IsNode() && len(written[e.Node]) > 0 {
-					inWorld[e.ID], written[e.Node] = written[e.Node][0], written[e.Node][1:]
+				if e.Node.IsNode() && e.Peer.IsNode() && len(unsent[e.Node]) > 0 {
+					inWorld[e.ID], unsent[e.Node] = unsent[e.Node][0], unsent[e.Node][1:]
 				}
 			case trace.Deliver:
 				if e.Peer.IsClient() {
 					from := int(e.Peer - consensus.ClientFirst)
-					v.Kind, v.Client = Request, int(asked[from]-1)*consensus.ClientsMax+from
+					v.Kind, v.Client = Request, int(lastRequest[from]-1)*consensus.ClientsMax+from
 				} else if f, ok := inWorld[e.ID]; ok {
 					v = f.move()
 				}
 			case trace.TimerFire:
 				v.Kind, v.Timer = Timeout, consensus.TimerID(e.Sub)
 			case trace.Boot:
-				v.Kind = Restart // of a node that is up: nothing happens
+				v.Kind = Restart // do ignores it if the node is up.
 			case trace.Crash:
-				v.Kind, written[e.Node] = Crash, nil
+				v.Kind, unsent[e.Node] = Crash, nil
 			case trace.Operate:
 				v.Kind = Operate
-				v.Operations, _ = x.Actions[e.ID-1].Operations(w.Protocol()) // the World has checked them
+				v.Operations, _ = script.Actions[e.ID-1].Operations(w.Protocol()) // the World has checked them
 			}
 			if v.Kind == 0 || !v.Node.IsNode() || c.broken != 0 {
 				continue
@@ -128,7 +136,7 @@ func Follow(x scenario.Script) (*Way, error) {
 				taken = 1
 			}
 			if c.do(v) {
-				written[v.Node] = append(written[v.Node], c.flights[before-taken:]...)
+				unsent[v.Node] = append(unsent[v.Node], c.flights[before-taken:]...)
 			}
 		}
 	}
@@ -144,22 +152,24 @@ type cluster struct {
 	nodes   []node // by NodeID-1
 	flights []flight
 	sent    int // number of messages sent so far
-	clients int // commands from this number on have not arrived
+	clients int // the number of the next request, from 0
 	watch   trace.Watcher
 	moves   []Move
 	broken  uint8 // the number of the broken invariant, from 1; 0: none is broken
-	// outcomes has the outcomes of rules as bits: all so far, and those since a rule that is off made a difference.
+	// outcomes has two sets of the outcomes of rules, with a bit for each outcome of each rule. The first set has all
+	// outcomes so far. The second has those since a rule that is off first made a difference.
 	outcomes   [2][64]uint16
-	newOutcome bool                  // the last move has added one
+	newOutcome bool                  // the last move has added an outcome
 	ruleMissed bool                  // a rule that is off has made a difference in the last move
-	at         consensus.NodeID      // of the last move
-	term       consensus.Term        // of the message that it delivered
+	at         consensus.NodeID      // the node of the last move
+	term       consensus.Term        // the term of the message that the last move delivered
 	logs       [8][NodesMax]logEntry // by index-1 and NodeID-1: the first entries of each log
 	// replacedByOlder says that the last move has replaced an entry by one of an older term.
 	replacedByOlder bool
-	leads           consensus.NodeSet
+	leads           consensus.NodeSet // the nodes that are leaders
 }
 
+// logEntry identifies an entry of a log.
 type logEntry struct {
 	term    consensus.Term
 	request uint32 // the client and the number of its request
@@ -168,7 +178,7 @@ type logEntry struct {
 // flight is a message in flight.
 type flight struct {
 	consensus.Message
-	number int    // among all messages, from 0
+	number int    // its position among all messages, from 0
 	hash   uint64 // moves name the message by its hash, so they mean the same when other moves are left out
 }
 
@@ -206,7 +216,7 @@ func (c *cluster) clone() *cluster {
 	return &d
 }
 
-// do makes a move, if it is possible.
+// do makes a move. It returns false if the move is impossible.
 func (c *cluster) do(v Move) bool {
 	n := &c.nodes[v.Node-1]
 	c.newOutcome, c.ruleMissed, c.replacedByOlder, c.at, c.term = false, false, false, v.Node, 0
@@ -240,7 +250,7 @@ func (c *cluster) do(v Move) bool {
 	v.Sends = nil
 	for i := range fx.Messages { // the effects are not used again, so the data stays
 		m := &fx.Messages[i]
-		c.flights = append(c.flights, flight{*m, c.sent, identity(m)})
+		c.flights = append(c.flights, flight{*m, c.sent, messageHash(m)})
 		c.sent++
 		v.Sends = append(v.Sends, m.To)
 	}
@@ -248,7 +258,7 @@ func (c *cluster) do(v Move) bool {
 	return true
 }
 
-// oldestMessage returns the message to a node with the lowest term, -1: there is none.
+// oldestMessage returns the index of the message to a node that has the lowest term, or -1 if there is none.
 func (c *cluster) oldestMessage(to consensus.NodeID) int {
 	best := -1
 	for i := range c.flights {
@@ -259,24 +269,26 @@ func (c *cluster) oldestMessage(to consensus.NodeID) int {
 	return best
 }
 
-// findMessage returns the message that a move delivers, -1 if there is none. After moves were left out, the message can
-// have another term. Then the first message of its kind on the same link is taken.
+// findMessage returns the index of the message that a move delivers, or -1 if there is none. After moves were left out,
+// the message can have another term. Then it takes the first message of the same kind on the same link.
 func (c *cluster) findMessage(v *Move) int {
-	like := -1
+	similar := -1
 	for i := range c.flights {
 		switch f := &c.flights[i]; {
 		case f.hash == v.hash:
 			return i
-		case like < 0 && f.From == v.from && f.To == v.Node && f.Kind == v.kind:
-			like = i
+		case similar < 0 && f.From == v.from && f.To == v.Node && f.Kind == v.kind:
+			similar = i
 		}
 	}
-	return like
+	return similar
 }
 
+// observe updates the cluster with an event of a move, and checks the invariants.
 func (c *cluster) observe(e trace.Event) {
 	if e.Kind == trace.Role {
-		if c.leads.Remove(e.Node); c.config.Algorithm.Protocol.Roles[e.Sub].Leads {
+		c.leads.Remove(e.Node)
+		if c.config.Algorithm.Protocol.Roles[e.Sub].Leads {
 			c.leads.Add(e.Node)
 		}
 	}

@@ -11,45 +11,9 @@ import (
 
 const ms = consensus.Millisecond
 
-// fault is a kind of fault. Each run has only some kinds, because a run with all of them never reaches rare states
-// (Groce et al., "Swarm testing", 2012).
-type fault func(s *Search, at consensus.Time, x *scenario.Script)
+// The probabilities and times in this file are heuristics. They change how soon a fault is found, not what counts as one.
 
-// faults are those of all algorithms. Wrong clocks come last, because a search for stalls leaves them out.
-var faults = [...]fault{
-	func(s *Search, at consensus.Time, x *scenario.Script) { // a node crashes, and restarts soon
-		n := s.drawNode(x)
-		x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Crash, Node: n}, scenario.Action{At: s.drawLaterTime(at), Kind: scenario.Restart, Node: n})
-	},
-	func(s *Search, at consensus.Time, x *scenario.Script) { // a timer of a node expires early
-		x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Timeout, Node: s.drawNode(x)})
-	},
-	func(s *Search, at consensus.Time, x *scenario.Script) { // a part of the cluster is cut off
-		group := []consensus.NodeID{s.drawNode(x)}
-		if x.Setup.Nodes > 3 {
-			group = append(group, s.drawNode(x))
-		}
-		x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Partition, Groups: []consensus.NodeSet{consensus.SetOf(group...)}}, scenario.Action{At: s.drawLaterTime(at), Kind: scenario.Heal})
-	},
-	func(s *Search, at consensus.Time, x *scenario.Script) { // messages get lost in one direction
-		a, b := s.drawLink(x)
-		x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Cut, Node: a, Peer: b}, scenario.Action{At: s.drawLaterTime(at), Kind: scenario.Heal, Node: a, Peer: b})
-	},
-	func(s *Search, at consensus.Time, x *scenario.Script) { // messages from one node to another are late
-		slow := scenario.Action{At: at, Kind: scenario.Turn, Dial: scenario.Latency, Value: int64(50*ms) + s.rand.Below(int64(800*ms))}
-		slow.Node, slow.Peer = s.drawLink(x)
-		again := slow
-		again.At, again.Value = at+s.drawSpan(80*ms), x.Setup.Dials[scenario.Latency]
-		x.Actions = append(x.Actions, slow, again)
-	},
-	func(s *Search, at consensus.Time, x *scenario.Script) { // the process of a node stands still
-		x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Pause, Node: s.drawNode(x), Value: int64(ms + s.drawSpan(800*ms))})
-	},
-	func(s *Search, at consensus.Time, x *scenario.Script) { // a clock is wrong
-		x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.SetClock, Node: s.drawNode(x), Value: s.rand.Below(int64(consensus.Second))})
-	},
-}
-
+// drawNode returns a random node of the setup.
 func (s *Search) drawNode(x *scenario.Script) consensus.NodeID {
 	return consensus.NodeID(1 + s.rand.Below(int64(x.Setup.Nodes)))
 }
@@ -69,8 +33,9 @@ func (s *Search) drawLink(x *scenario.Script) (from, to consensus.NodeID) {
 	return from, to
 }
 
-func (s *Search) drawLaterTime(at consensus.Time) consensus.Time {
-	return at + s.drawSpan(800*ms)
+// drawTime returns a time below a bound. All such times are equally frequent.
+func (s *Search) drawTime(bound consensus.Time) consensus.Time {
+	return consensus.Time(s.rand.Below(int64(bound)))
 }
 
 // drawSpan returns a length of time up to a bound. Each order of magnitude is about equally frequent.
@@ -98,13 +63,13 @@ func Storm(setup scenario.Setup, seed uint64) (scenario.Script, error) {
 	if err != nil {
 		return scenario.Script{}, err
 	}
-	s.faults, s.operations = faults[:len(faults)-1], nil
+	s.faults, s.operations = faultsWithRightClocks, nil
 	x := s.draw()
 	x.Setup.Options = setup.Options
 	return x, nil
 }
 
-// drawNew returns a run that is no copy of another one.
+// drawNew returns a run that is not a mutation of an earlier one.
 func (s *Search) drawNew() scenario.Script {
 	x := scenario.Script{Setup: s.setup, For: consensus.Time(1+s.rand.Below(4)) * consensus.Second}
 	x.Setup.Seed = s.drawSeed()
@@ -122,7 +87,7 @@ func (s *Search) drawNew() scenario.Script {
 		s.addStages(&x)
 	} else {
 		kinds := 1 + s.rand.Below(1<<len(s.faults)-1) // the faults of this run, as bits
-		for at := consensus.Time(s.rand.Below(int64(400 * ms))); at < x.For; at += consensus.Time(s.rand.Below(int64(500 * ms))) {
+		for at := s.drawTime(400 * ms); at < x.For; at += s.drawTime(500 * ms) {
 			if i := s.rand.Below(int64(len(s.faults))); kinds>>i&1 != 0 {
 				s.faults[i](s, at, &x)
 			}
@@ -130,7 +95,7 @@ func (s *Search) drawNew() scenario.Script {
 	}
 	switch {
 	case s.stalls:
-		s.calmDown(&x)
+		s.drawFaultsThenCalm(&x)
 	case s.protocol.IsByzantine() && s.rand.Below(3) == 0:
 		s.hideDecision(&x)
 	case s.needsClients && s.rand.Below(4) > 0:
@@ -143,8 +108,8 @@ func (s *Search) drawNew() scenario.Script {
 	return x
 }
 
-// addRequests replaces the built-in load. All clients ask for the same thing, and again when they get no answer
-// soon. So they notice a request that is carried out twice.
+// addRequests replaces the built-in load. All clients use the same part of the state, and repeat a request soon if it
+// has no answer. So their answers show a request that is carried out twice.
 func (s *Search) addRequests(x *scenario.Script) {
 	m, err := registry.Machine(x.Setup.Machine)
 	if err != nil {
@@ -173,18 +138,19 @@ func (s *Search) addRequests(x *scenario.Script) {
 	}
 }
 
-// hideDecision replaces the faults of a run. Gossip is slow, the second or third proposer misses what the one
-// before it says, and a node reaches nobody while the first requests are decided. Where nodes pass
-// everything on, only that keeps a decision from the others.
+// hideDecision replaces the faults of a run by some that hide a decision from most nodes. Gossip is slow. The second or
+// third proposer does not hear the proposer before it. One node reaches no other while the first requests are decided.
+// Where nodes forward all messages, a decision stays hidden only if all of this happens together.
 func (s *Search) hideDecision(x *scenario.Script) {
-	x.Setup.Dials, x.Setup.Options, x.Setup.Clients, x.For = scenario.Defaults().Dials, slices.Clone(s.setup.Options), 2, consensus.Second
+	x.Setup.Dials, x.Setup.Options = scenario.Defaults().Dials, slices.Clone(s.setup.Options)
+	x.Setup.Clients, x.For = 2, consensus.Second
 	for _, o := range s.protocol.Options {
 		if strings.HasSuffix(o.Name, "-interval") && !hasOption(&x.Setup, o.Name) {
 			x.Setup.Options = append(x.Setup.Options, scenario.Option{Name: o.Name, Value: int64(consensus.Second)})
 		}
 	}
 	x.Setup.Dials[scenario.Pace] = 100_000
-	unheard, mute, at := consensus.NodeID(1+s.rand.Below(2)), s.drawNode(x), consensus.Time(s.rand.Below(int64(100*ms)))
+	unheard, mute, at := consensus.NodeID(1+s.rand.Below(2)), s.drawNode(x), s.drawTime(100*ms)
 	x.Actions = []scenario.Action{{Kind: scenario.Cut, Node: unheard, Peer: unheard%consensus.NodeID(x.Setup.Nodes) + 1}}
 	for to := consensus.NodeID(1); int(to) <= x.Setup.Nodes; to++ {
 		if to != mute {
@@ -205,7 +171,7 @@ func (s *Search) loseAnswers(x *scenario.Script) {
 	x.Actions = x.Actions[:0]
 	x.Setup.Dials[scenario.Patience] = int64(100*ms) << s.rand.Below(2) // it must not give up before there is a new leader
 	for from := consensus.Time(300 * ms); from < x.For; from += 700 * ms {
-		restart := from + consensus.Time(s.rand.Below(int64(300*ms)))
+		restart := from + s.drawTime(300*ms)
 		for id := consensus.NodeID(1); int(id) <= x.Setup.Nodes; id++ {
 			x.Actions = append(x.Actions,
 				scenario.Action{At: from, Kind: scenario.Cut, Node: id, Peer: consensus.Client(1)},
@@ -216,12 +182,12 @@ func (s *Search) loseAnswers(x *scenario.Script) {
 	}
 }
 
-// addStages divides a run into short parts. In each one, other nodes reach each other, and one of them
-// tries to lead. So leaders change before they are done.
+// addStages divides a run into short stages. In each stage, another group of nodes can reach each other, and one of
+// them tries to lead. So leaders change before they have finished their work.
 func (s *Search) addStages(x *scenario.Script) {
 	longest := int64(20*ms) << s.rand.Below(5)
-	kind := s.rand.Below(int64(len(s.faults))) // besides, this run has one kind of fault
-	for at := consensus.Time(s.rand.Below(int64(100 * ms))); at < x.For; at += 5*ms + consensus.Time(s.rand.Below(longest)) {
+	kind := s.rand.Below(int64(len(s.faults))) // The run also has faults of this one kind.
+	for at := s.drawTime(100 * ms); at < x.For; at += 5*ms + consensus.Time(s.rand.Below(longest)) {
 		var group []consensus.NodeID
 		for n := consensus.NodeID(1); int(n) <= x.Setup.Nodes; n++ {
 			if s.rand.Below(3) > 0 {
@@ -255,10 +221,11 @@ func (s *Search) drawOptions(x *scenario.Setup) {
 		quorum := o.Name == p.Quorum.Lead || o.Name == p.Quorum.Decide
 		// Gossip repairs most faults before they matter, unless it is much slower than the timeouts.
 		fixedTime := o.Unit == "ms" && (!p.IsByzantine() || s.stalls)
-		if hasOption(x, o.Name) || fixedTime || o.Name == p.Quorum.Among || quorum && !noOverlap && !varyQuorums || !quorum && !varyOthers {
-			continue
+		varies := varyOthers
+		if quorum {
+			varies = noOverlap || varyQuorums
 		}
-		if !s.mayDraw(&o) {
+		if !varies || fixedTime || hasOption(x, o.Name) || o.Name == p.Quorum.Among || !s.mayDraw(&o) {
 			continue
 		}
 		v := o.Min + s.rand.Below(min(o.Max-o.Min, 3)+1)
@@ -288,7 +255,8 @@ var swarmDials = [...]struct {
 // drawDial gives one of swarmDials another value.
 func (s *Search) drawDial(d *scenario.Dials, i int) {
 	o := &swarmDials[i]
-	if d[o.dial] = s.rand.Below(o.most >> s.rand.Below(4)); o.dial == scenario.Reorder && s.rand.Below(2) == 0 {
+	d[o.dial] = s.rand.Below(o.most >> s.rand.Below(4))
+	if o.dial == scenario.Reorder && s.rand.Below(2) == 0 {
 		d[o.dial] = o.most // then every message can be late without holding up others
 	}
 }
@@ -308,7 +276,7 @@ func (s *Search) mutate(k keptRun) scenario.Script {
 		n := int64(len(x.Actions))
 		switch i := s.rand.Below(n); {
 		case n == 0 || s.rand.Below(3) == 0:
-			at := consensus.Time(s.rand.Below(int64(x.For)))
+			at := s.drawTime(x.For)
 			if s.rand.Below(4) > 0 {
 				at = max(0, k.moments[s.rand.Below(int64(len(k.moments)))]+s.drawSpan(80*ms)-s.drawSpan(40*ms))
 			}
@@ -316,7 +284,7 @@ func (s *Search) mutate(k keptRun) scenario.Script {
 		case s.rand.Below(2) == 0:
 			x.Actions = slices.Delete(x.Actions, int(i), int(i)+1)
 		default:
-			x.Actions[i].At = max(0, x.Actions[i].At+consensus.Time(s.rand.Below(int64(100*ms)))-50*ms)
+			x.Actions[i].At = max(0, x.Actions[i].At+s.drawTime(100*ms)-50*ms)
 		}
 	}
 	x.Setup.Nodes = k.Setup.Nodes

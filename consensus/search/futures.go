@@ -10,26 +10,27 @@ import (
 
 // Bounds of a future.
 const (
-	futureSpan   = consensus.Second
-	futureEvents = 3000
+	futureSpan   = consensus.Second // how long it runs at most
+	futureEvents = 3000             // how many events it has at most
 )
 
-// Futures runs a script up to a moment, and then continues it tries times, each time with other faults and other
-// random numbers. It returns in how many of them a promise about nodes is broken at the end.
+// Futures runs a script up to a moment. Then it continues from there tries times, each time with other faults and other
+// random numbers. It returns the number of these futures in which an invariant breaks. It does not judge the answers of
+// clients. If an invariant is already broken at that moment, all futures count.
 func Futures(x scenario.Script, at consensus.Time, tries int) (broken int, err error) {
-	now, err := registry.Start(x)
+	present, err := registry.Start(x)
 	if err != nil {
 		return 0, err
 	}
-	now.RunUntil(at, eventsMax)
-	if drainViolation(now, &x) {
+	present.RunUntil(at, eventsMax)
+	if drainViolation(present, &x) {
 		return tries, nil
 	}
 	s := Search{rand: consensus.Rand(at), faults: faults[:]}
 	for range tries {
-		w := now.Clone()
+		w := present.Clone()
 		w.Reseed(s.rand.Uint64())
-		future := scenario.Script{Setup: *now.PresentSetup(), For: futureSpan}
+		future := scenario.Script{Setup: *present.PresentSetup(), For: futureSpan}
 		s.addStages(&future)
 		normalizeActions(&future)
 		for i := range future.Actions {

@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// shortEnough is the size of a run that is worth showing at once. For a larger one, the hunt looks for others.
+	// shortEnough is the Found.Size up to which a run ends the hunt. After a larger run, the hunt looks for others.
 	shortEnough = 700
 	// findsMax is the number of runs that a hunt finds and shortens at most.
 	findsMax = 4
@@ -16,16 +16,16 @@ const (
 type Hunt struct {
 	Search
 	Best  *Found // nil: nothing was found yet
-	Tries int    // runs that were tried to shorten others
-	Done  bool
+	Tries int    // the number of attempts to shorten a run
+	Done  bool   // the hunt has ended
 
 	found    *Found       // the last run that was found, before it is shortened
 	way      *explore.Way // its order of events; it is shortened first, because that needs no World
 	shrinker *Shrinker    // shortens the run after that
-	finds    int
+	finds    int          // the number of runs that were found and shortened
 }
 
-// NewHunt begins a hunt, see New.
+// NewHunt begins a hunt. Its parameters and errors are those of New.
 func NewHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 	s, err := New(setup, seed)
 	if err != nil {
@@ -37,7 +37,8 @@ func NewHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 // Shortening reports whether a run was found and is being shortened.
 func (h *Hunt) Shortening() bool { return h.way != nil || h.shrinker != nil }
 
-// Next tries another run, unless the hunt is done.
+// Next does the next piece of work: it tries another run, or an attempt to shorten one. It does nothing if the hunt is
+// done.
 func (h *Hunt) Next() (err error) {
 	switch {
 	case h.Done:
@@ -50,21 +51,22 @@ func (h *Hunt) Next() (err error) {
 	case h.shrinker != nil:
 		h.shrink()
 	default:
-		if h.found, h.way, err = h.Search.Next(); h.found != nil && h.way == nil {
+		h.found, h.way, err = h.Search.Next()
+		if h.found != nil && h.way == nil {
 			h.shrinker = NewShrinker(*h.found)
 		}
 	}
 	return err
 }
 
-// beginShrinking begins to shrink the run of the way, which is as short as it can be. If that run shows no fault,
-// because the fault depends on timing, it shrinks the run that was found.
+// beginShrinking turns the shortened way into a run, and gives it to a Shrinker. That run may show no fault, because
+// the fault depends on timing. Then the Shrinker gets the run that was found.
 func (h *Hunt) beginShrinking() error {
 	script, err := h.way.Script()
 	h.way = nil
 	if err == nil {
 		var t trial
-		if t, err = try(script, false); err != nil {
+		if t, err = runTrial(script, false); err != nil {
 			return err
 		}
 		if t.found != nil && (h.found == nil || t.found.Size() < h.found.Size()) {
@@ -77,6 +79,7 @@ func (h *Hunt) beginShrinking() error {
 	return nil
 }
 
+// shrink lets the Shrinker try one run, and keeps the best run so far.
 func (h *Hunt) shrink() {
 	before := h.shrinker.Events
 	more := h.shrinker.Next()

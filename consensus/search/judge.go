@@ -15,7 +15,7 @@ type Judge struct {
 	*answers.Judge
 	world   *sim.World
 	applied [consensus.ClientsMax]uint32 // by client: its last request that a node applied
-	times   map[uint32]consensus.Time    // of answers, by event
+	times   map[uint32]consensus.Time    // by event: the time of each answer
 }
 
 // NewJudge returns a judge for a World that has just begun.
@@ -27,14 +27,14 @@ func NewJudge(w *sim.World) *Judge {
 // time. It returns nil if they break none, or if the algorithm promises nothing about answers.
 func (j *Judge) Broken() (promise *consensus.Invariant, event uint32, at consensus.Time) {
 	j.Run()
-	if i := linearizability(j.world.Protocol()); i >= 0 && len(j.Anomalies) > 0 {
+	if i := linearizabilityIndex(j.world.Protocol()); i >= 0 && len(j.Anomalies) > 0 {
 		event = j.Anomalies[0].Answer
 		return &j.world.Protocol().Invariants[i], event, j.times[event]
 	}
 	return nil, 0, 0
 }
 
-// Observe takes the next event.
+// Observe takes the next event, with its number in the trace.
 func (j *Judge) Observe(e *trace.Event, number uint32) {
 	if e.Peer == consensus.Service {
 		return // The service is outside the cluster, so the machine does not know its writes.
@@ -48,7 +48,7 @@ func (j *Judge) Observe(e *trace.Event, number uint32) {
 	case trace.Answer:
 		result := j.world.Text(e.D)
 		if j.world.Protocol().Leaderless && strings.HasPrefix(result, "chosen in slot ") {
-			j.Leave(e.Node, e.B) // from a node that has no machine
+			j.Leave(e.Node, e.B) // This answer comes from a node without a state machine.
 			return
 		}
 		j.times[number] = e.T
@@ -65,9 +65,9 @@ func (j *Judge) Observe(e *trace.Event, number uint32) {
 	}
 }
 
-// linearizability returns the index of the invariant that the answers of clients can break, -1 if the
+// linearizabilityIndex returns the index of the invariant that the answers of clients can break, -1 if the
 // algorithm does not promise it.
-func linearizability(p *consensus.Protocol) int {
+func linearizabilityIndex(p *consensus.Protocol) int {
 	return slices.IndexFunc(p.Invariants, func(i consensus.Invariant) bool { return isAboutAnswers(i.ID) })
 }
 

@@ -9,8 +9,8 @@ import (
 	"parley/consensus/scenario"
 )
 
-// Liars says how many nodes lie in the runs of a search, and which lies they may tell. With the zero value, an
-// algorithm that tolerates liars gets up to as many as it tolerates, and other algorithms get none.
+// Liars says how many nodes lie in the runs of a search, and which lies they may tell. With the zero value, only an
+// algorithm that tolerates liars gets any, and at most as many as it tolerates.
 type Liars struct {
 	Count int
 	Lies  []consensus.Lie // none: all lies of the algorithm
@@ -19,9 +19,10 @@ type Liars struct {
 // LiarsOf returns the liars of a script, and the lies that they tell.
 func LiarsOf(x *scenario.Script) (l Liars) {
 	var nodes consensus.NodeSet
-	for i := range x.Actions {
-		if a, lie := &x.Actions[i], consensus.Lie(x.Actions[i].Value); a.Kind == scenario.Liar && lie != consensus.Honest {
-			if nodes.Add(a.Node); !slices.Contains(l.Lies, lie) {
+	for _, a := range x.Actions {
+		if lie := consensus.Lie(a.Value); a.Kind == scenario.Liar && lie != consensus.Honest {
+			nodes.Add(a.Node)
+			if !slices.Contains(l.Lies, lie) {
 				l.Lies = append(l.Lies, lie)
 			}
 		}
@@ -43,8 +44,8 @@ func (s *Search) SetLiars(l Liars) error {
 			return phrase.Errorf("the lie {1} has no meaning in {2}", lie.String(), s.protocol.Title)
 		}
 	}
-	s.liars, s.walks = l, false             // a way has no liars
-	s.faults, s.operations = faults[:], nil // an operator would only distract from them
+	s.liars, s.walks = l, false             // A way cannot express lies.
+	s.faults, s.operations = faults[:], nil // An operator would only distract from the lies.
 	return nil
 }
 
@@ -52,7 +53,7 @@ func (s *Search) SetLiars(l Liars) error {
 func (s *Search) drawNodes() int {
 	switch small := s.rand.Below(2) == 0; {
 	case s.protocol.IsByzantine() && s.liars.Count == 0 && small:
-		return 4 + int(s.rand.Below(2)) // among four, a majority is more than two thirds too
+		return 4 + int(s.rand.Below(2)) // Among four nodes, a majority is also more than two thirds.
 	case !s.protocol.IsByzantine() && small:
 		return min(s.setup.Nodes, max(3, 2*s.liars.Count+1))
 	}
@@ -80,12 +81,13 @@ func (s *Search) addLiars(x *scenario.Script) {
 	}
 	lie, audience := lies[s.rand.Below(int64(len(lies)))], s.drawAudience(x, liars)
 	for _, id := range liars.Members() {
-		for at := consensus.Time(0); at < x.For; at += 1 + consensus.Time(s.rand.Below(int64(4*consensus.Second))) {
+		for at := consensus.Time(0); at < x.For; at += 1 + s.drawTime(4*consensus.Second) {
 			if at > 0 || s.rand.Below(4) == 0 {
 				lie, audience = lies[s.rand.Below(int64(len(lies)))], s.drawAudience(x, liars)
 			}
 			a := scenario.NewLiar(id, lie, audience)
-			if a.At = at; lie == consensus.Invent {
+			a.At = at
+			if lie == consensus.Invent {
 				a.Groups = nil
 			}
 			x.Actions = append(x.Actions, a)
@@ -93,7 +95,7 @@ func (s *Search) addLiars(x *scenario.Script) {
 	}
 }
 
-// drawAudience returns some honest nodes, or none, which stands for the usual audience of a lie.
+// drawAudience returns a random set of honest nodes. An empty set means the usual audience of a lie.
 func (s *Search) drawAudience(x *scenario.Script, liars consensus.NodeSet) (audience consensus.NodeSet) {
 	if s.rand.Below(3) == 0 {
 		return audience
@@ -106,8 +108,8 @@ func (s *Search) drawAudience(x *scenario.Script, liars consensus.NodeSet) (audi
 	return audience
 }
 
-// fewestNodes returns to how many nodes a run may shrink. With fewer, its liars would be too many for any algorithm
-// of that kind, and the run would show nothing.
+// fewestNodes returns the smallest number of nodes to which a run may shrink. Among fewer nodes, no algorithm of that
+// kind could tolerate the liars, so the run would prove nothing.
 func fewestNodes(x *scenario.Script) int {
 	liars := LiarsOf(x).Count
 	if a, err := registry.Algorithm(x.Setup.Engine); err == nil && a.Protocol.IsByzantine() {

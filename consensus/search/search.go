@@ -7,13 +7,14 @@
 //	search.go    the search
 //	draw.go      which runs are tried
 //	liars.go     nodes that lie in them
-//	machines.go  operators, new machines, wipes and mechanisms in them
-//	try.go       one run, until a promise breaks
+//	fault.go     the kinds of faults in them
+//	operator.go  operators, new machines and options in them
+//	trial.go     one run, until a promise breaks
 //	judge.go     whether clients got answers that a single machine could have given
 //	shrink.go    how a run becomes short
 //	hunt.go      search and shrink together
-//	stall.go     runs in which nobody makes progress
-//	futures.go   when it became inevitable that a promise breaks
+//	stall.go     runs in which the cluster makes no progress
+//	futures.go   how likely a promise is to break after a given moment
 package search
 
 import (
@@ -35,17 +36,17 @@ type Search struct {
 	protocol   *consensus.Protocol
 	rand       consensus.Rand
 	faults     []fault
-	operations []uint8 // the kinds that an operator asks for
+	operations []uint8 // the kinds of operations that an operator may ask for
 	liars      Liars
-	// novel are runs in which rules followed each other that had not done so before. A quarter of the new runs are
-	// changed copies of them.
+	// novel has the runs in which two rules followed each other for the first time. A quarter of the new runs are
+	// mutations of them.
 	novel []keptRun
-	seen  map[rulePair]struct{}
+	seen  map[rulePair]struct{} // the pairs of all runs so far
 	// nearMisses are runs in which a rule that is off would have made a difference.
 	nearMisses []keptRun
 	walker     *explore.Walker
 	walks      bool // most runs come from the walker; it has neither time nor liars
-	stalls     bool // see NewStalls
+	stalls     bool // it looks for runs without progress, see NewStalls
 	// needsClients says that a rule is off whose absence only clients can notice.
 	needsClients bool
 }
@@ -60,8 +61,8 @@ type keptRun struct {
 // keptMax bounds each list of kept runs.
 const keptMax = 256
 
-// New returns a search on a setup: its algorithm, machine and options, with its rules switched off. The
-// error says why the search cannot find anything.
+// New returns a search for runs with the algorithm, machine, options and switched-off rules of a setup. The error says
+// why such a search cannot find anything.
 func New(setup scenario.Setup, seed uint64) (*Search, error) {
 	s, err := newSearch(setup, seed)
 	if err != nil {
@@ -120,7 +121,7 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 		return nil, way, err
 	}
 	script := s.draw()
-	t, err := try(script, s.stalls)
+	t, err := runTrial(script, s.stalls)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -133,7 +134,8 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 			k.moments = append(k.moments, at)
 		}
 	}
-	if slices.Sort(k.moments); k.moments != nil {
+	slices.Sort(k.moments)
+	if k.moments != nil {
 		s.keep(&s.novel, k)
 	}
 	if t.missed != nil {
@@ -146,8 +148,7 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 	return t.found, way, err
 }
 
-// walk lets the network decide what happens next, instead of a clock. That finds orders of events for which
-// a run with random times needs much luck.
+// walk tries random orders of events, without time. That finds orders which a run with random times rarely has.
 func (s *Search) walk() (*explore.Way, error) {
 	setup := s.setup
 	setup.Nodes = min(setup.Nodes, 3+int(s.rand.Below(3)))
@@ -159,7 +160,7 @@ func (s *Search) walk() (*explore.Way, error) {
 	return way, err
 }
 
-// keep adds a run to a list, which has at most keptMax.
+// keep adds a run to a list. If the list has keptMax runs, the new one replaces a random one.
 func (s *Search) keep(list *[]keptRun, k keptRun) {
 	if len(*list) < keptMax {
 		*list = append(*list, k)

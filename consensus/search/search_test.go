@@ -45,7 +45,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 			}
 			with := h.Best.Script
 			with.Setup.Off = nil
-			if held, err := try(with, false); err != nil || held.found != nil {
+			if held, err := runTrial(with, false); err != nil || held.found != nil {
 				t.Errorf("with the rule: %+v, %v", held.found, err)
 			}
 		})

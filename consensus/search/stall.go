@@ -11,7 +11,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// The reasons why nobody makes progress. Found.Broke has one of them instead of an invariant. The data is still
+// The reasons why a cluster makes no progress. Found.Broke has one of them instead of an invariant. The data is still
 // correct, so they are warnings and not violations.
 const (
 	NoLeader   = "no leader"  // nodes stand for election again and again, and nobody wins
@@ -30,18 +30,18 @@ const (
 
 // progress tracks whether a cluster makes progress.
 type progress struct {
-	nodes        int
-	down         consensus.NodeSet  // crashed or paused
-	gone         int                // machines that are gone for good; a minority of them is no fault
-	cuts         int                // links that are cut
-	partitioned  bool               // there is a partition
-	changedDials map[dialPlace]bool // dials that are not as usual
-	lastFault    consensus.Time     // the last moment at which a fault was in effect
-	waits        bool               // a client has asked since the last answer
-	lastAnswer   consensus.Time     // the last answer
-	waitingSince consensus.Time     // when the first unanswered request was sent
-	leads        map[consensus.NodeID]bool
-	tries        int // attempts to lead since the last answer
+	nodes        int                       // the number of nodes at the beginning
+	down         consensus.NodeSet         // the nodes that have crashed or are paused
+	gone         int                       // machines that are gone for good; a minority of them is no fault
+	cuts         int                       // links that are cut
+	partitioned  bool                      // there is a partition
+	changedDials map[dialPlace]bool        // dials that are not as usual
+	lastFault    consensus.Time            // the last moment at which a fault was in effect
+	waits        bool                      // a client has asked since the last answer
+	lastAnswer   consensus.Time            // the time of the last answer
+	waitingSince consensus.Time            // when the first unanswered request was sent
+	leads        map[consensus.NodeID]bool // by node: whether it is a leader
+	tries        int                       // attempts to lead since the last answer
 }
 
 // dialPlace identifies a dial of one link, or of all links.
@@ -50,6 +50,7 @@ type dialPlace struct {
 	from, to consensus.NodeID
 }
 
+// observe takes the next event of the run.
 func (p *progress) observe(e *trace.Event, roles []consensus.RoleInfo) {
 	switch e.Kind {
 	case trace.Boot, trace.Wake:
@@ -95,9 +96,9 @@ func (p *progress) observe(e *trace.Event, roles []consensus.RoleInfo) {
 // recovered reports whether clients get answers although nothing has been broken for a while.
 func (p *progress) recovered() bool { return p.lastAnswer > p.lastFault+consensus.Second/2 }
 
-// stalled returns why nobody makes progress at the end of a run, "" if somebody does or if something was
-// broken shortly before.
-func (p *progress) stalled(now consensus.Time, protocol *consensus.Protocol) string {
+// stallReason returns why the cluster makes no progress at the end of a run. It returns "" if the cluster makes
+// progress, or if a fault was in effect shortly before.
+func (p *progress) stallReason(now consensus.Time, protocol *consensus.Protocol) string {
 	if !p.waits || p.waitingSince > now-stalledFor || p.lastFault > now-faultFreeTime {
 		return ""
 	}
@@ -114,8 +115,9 @@ func (p *progress) stalled(now consensus.Time, protocol *consensus.Protocol) str
 	return Unanswered
 }
 
-// NewStalls returns a search for runs in which nobody makes progress, although a majority of the nodes runs and
-// all that run reach each other. It switches rules on again if progress does not depend on them.
+// NewStalls returns a hunt for runs without progress, although a majority of the nodes is up and all of these reach
+// each other. It switches rules on again if progress does not depend on them. The error says why it cannot find
+// anything.
 func NewStalls(setup scenario.Setup, seed uint64) (*Hunt, error) {
 	a, err := registry.Algorithm(setup.Engine)
 	if err != nil {
@@ -141,24 +143,26 @@ func newStalls(setup scenario.Setup, seed uint64) (*Hunt, error) {
 	return &Hunt{Search: *s}, nil
 }
 
-// calmDown ends a run with a time without faults.
-func (s *Search) calmDown(x *scenario.Script) {
-	end := consensus.Time(s.rand.Below(int64(consensus.Second)))
+// drawFaultsThenCalm replaces the faults and the load of a run. The new faults begin in the first second, and a long
+// time without faults follows.
+func (s *Search) drawFaultsThenCalm(x *scenario.Script) {
+	end := s.drawTime(consensus.Second)
 	x.Actions = x.Actions[:0]
 	if s.rand.Below(4) > 0 {
-		count := int64(len(faults) - 1)       // all but wrong clocks
+		count := int64(len(faultsWithRightClocks))
 		kinds := 1 + s.rand.Below(1<<count-1) // the faults of this run, as bits
 		for at := consensus.Time(0); at < end; at += consensus.Time(1 + s.rand.Below(int64(200*ms))) {
 			if i := s.rand.Below(count); kinds>>i&1 != 0 {
-				faults[i](s, at, x)
+				faultsWithRightClocks[i](s, at, x)
 			}
 		}
 	}
 	if len(s.protocol.Operations) > 0 && s.rand.Below(2) == 0 {
 		s.loseMinority(x, end)
 	}
-	for _, a := range x.Actions { // each crash has its restart
-		if end = max(end, a.At); a.Kind == scenario.Pause {
+	for _, a := range x.Actions { // The calm begins after the last restart, and after the last pause.
+		end = max(end, a.At)
+		if a.Kind == scenario.Pause {
 			end = max(end, a.At+consensus.Time(a.Value))
 		}
 	}
@@ -187,6 +191,6 @@ func (s *Search) calmDown(x *scenario.Script) {
 func (s *Search) loseMinority(x *scenario.Script, at consensus.Time) {
 	x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Timeout, Node: s.drawNode(x)})
 	for range (x.Setup.Nodes - 1) / 2 {
-		x.Actions = append(x.Actions, scenario.Action{At: at + consensus.Time(s.rand.Below(int64(80*ms))), Kind: scenario.Remove, Node: s.drawNode(x)})
+		x.Actions = append(x.Actions, scenario.Action{At: at + s.drawTime(80*ms), Kind: scenario.Remove, Node: s.drawNode(x)})
 	}
 }

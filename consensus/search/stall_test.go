@@ -64,7 +64,7 @@ func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 	t.Logf("%s after %d runs, with %d actions", h.Best.Broke, h.Runs, len(h.Best.Script.Actions))
 	with := h.Best.Script
 	with.Setup.Off = nil
-	if held, err := try(with, true); err != nil || held.found != nil {
+	if held, err := runTrial(with, true); err != nil || held.found != nil {
 		t.Errorf("with the rule: %+v, %v", held.found, err)
 	}
 }
@@ -130,7 +130,7 @@ func TestWhenARunCountsAsStuck(t *testing.T) {
 		for i := range c.events {
 			p.observe(&c.events[i], []consensus.RoleInfo{{}, {Seeks: true}, {Leads: true}})
 		}
-		if got := p.stalled(end, &consensus.Protocol{Leaderless: c.leaderless}); got != c.want {
+		if got := p.stallReason(end, &consensus.Protocol{Leaderless: c.leaderless}); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}

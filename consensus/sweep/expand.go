@@ -20,13 +20,13 @@ type plan struct {
 	sweep        *Sweep
 	seed         int
 	lines        []scriptLine
-	bytes        int      // of the lines
-	windows      []window // by measure
+	bytes        int      // the size of all lines
+	windows      []window // by measure: the part of the run that it looks at
 	paper        []PaperValue
-	skipped      bool
-	untilElected bool
+	skipped      bool // a line "skip" applies
+	untilElected bool // the run ends at the first election after the beginning of the first window
 
-	values  map[string]string // of the axes, inputs and let lines, by name
+	values  map[string]string // by name: the values of the axes, inputs and let lines
 	random  consensus.Rand
 	nodes   int
 	regions int
@@ -35,7 +35,7 @@ type plan struct {
 // scriptLine is a line of a script. It may still name the leader and its followers.
 type scriptLine struct {
 	text   string
-	number int // of the sweep's line that it came from
+	number int // the number of the line of the sweep that it came from
 }
 
 // window is the part of a run that is measured. to is 0 for the end of the run.
@@ -64,6 +64,7 @@ func (s *Sweep) expand(values [2]string, seed int) (*plan, error) {
 	return p, nil
 }
 
+// expandLine adds what a line of the sweep means for this run. number is that of the line, from 1.
 func (p *plan) expandLine(line string, number int) (err error) {
 	word, rest, _ := strings.Cut(line, " ")
 	switch {
@@ -72,10 +73,11 @@ func (p *plan) expandLine(line string, number int) (err error) {
 	case word == "when":
 		return p.expandWhen(rest, number)
 	}
-	if rest, err = p.fill(rest); err != nil {
+	if rest, err = p.substitute(rest); err != nil {
 		return err
 	}
-	switch line = strings.TrimSpace(word + " " + rest); {
+	line = strings.TrimSpace(word + " " + rest)
+	switch {
 	case word == "let":
 		name, _, expression, partErr := parseNamed(rest)
 		p.values[name], err = p.evaluate(expression)
@@ -117,8 +119,8 @@ func (p *plan) expandWhen(text string, number int) error {
 	return nil
 }
 
-// fill replaces what stands in braces by its value.
-func (p *plan) fill(text string) (string, error) {
+// substitute replaces each expression in braces by its value.
+func (p *plan) substitute(text string) (string, error) {
 	before, rest, found := strings.Cut(text, "{")
 	if !found {
 		return text, nil
@@ -128,7 +130,7 @@ func (p *plan) fill(text string) (string, error) {
 		return "", errors.New("a closing bracket is missing")
 	}
 	value, partErr := p.evaluate(expression)
-	after, err := p.fill(after)
+	after, err := p.substitute(after)
 	if len(after) > textMax {
 		return "", errors.New("the line is too long")
 	}
@@ -163,7 +165,8 @@ func (p *plan) addPaperValue(words []string) error {
 	return cmp.Or(partErr, err)
 }
 
-// addRegions reads "3 latency 30ms". The nodes are dealt to the regions in turn, and links between regions get the latency.
+// addRegions reads "3 latency 30ms". It assigns the nodes to the regions in turn, and gives the links between regions
+// that latency.
 func (p *plan) addRegions(text string, number int) (err error) {
 	count, latency, found := strings.Cut(text, " latency ")
 	if p.regions, err = strconv.Atoi(count); !found || err != nil || p.regions < 1 {
@@ -172,7 +175,7 @@ func (p *plan) addRegions(text string, number int) (err error) {
 	for from := range p.nodes {
 		for to := range p.nodes {
 			if from%p.regions != to%p.regions {
-				p.keep("latency "+nodeName(from+1)+" > "+nodeName(to+1)+" "+latency, number)
+				p.appendLine("latency "+nodeName(from+1)+" > "+nodeName(to+1)+" "+latency, number)
 			}
 		}
 	}
@@ -202,7 +205,7 @@ func (p *plan) addPartialFault(text string, number int) error {
 	return nil
 }
 
-// addScriptLine adds a line of the script. One that names a region is added for each node of that region.
+// addScriptLine adds a line of the script. A line that names a region is added once for each node of that region.
 func (p *plan) addScriptLine(line string, number int) {
 	words := strings.Fields(line)
 	if count, err := strconv.Atoi(words[len(words)-1]); words[0] == "nodes" && err == nil {
@@ -212,16 +215,16 @@ func (p *plan) addScriptLine(line string, number int) {
 		if region := numberAfter("region", word); region > 0 && region <= p.regions {
 			for id := region; id <= p.nodes; id += p.regions {
 				words[i] = nodeName(id)
-				p.keep(strings.Join(words, " "), number)
+				p.appendLine(strings.Join(words, " "), number)
 			}
 			return
 		}
 	}
-	p.keep(line, number)
+	p.appendLine(line, number)
 }
 
-// keep adds a line as it is. If the script is too long, the line is only counted.
-func (p *plan) keep(text string, number int) {
+// appendLine adds a line as it is. If the script is too long, the line is only counted.
+func (p *plan) appendLine(text string, number int) {
 	if p.bytes += len(text); p.bytes <= scenario.TextMax {
 		p.lines = append(p.lines, scriptLine{text, number})
 	}
@@ -231,7 +234,7 @@ func (p *plan) keep(text string, number int) {
 func (p *plan) script(lines int, leader consensus.NodeID) (scenario.Script, error) {
 	var text strings.Builder
 	for _, l := range p.lines[:lines] {
-		text.WriteString(withNodes(l.text, leader) + "\n")
+		text.WriteString(withNodeNames(l.text, leader) + "\n")
 	}
 	script, err := scenario.ParseFor(text.String(), p.sweep.known)
 	if e, ok := err.(*scenario.Error); ok && e.Line > 0 {
@@ -241,9 +244,9 @@ func (p *plan) script(lines int, leader consensus.NodeID) (scenario.Script, erro
 	return script, err
 }
 
-// withNodes replaces the words leader, follower1, follower2 and so on in an action by names of nodes. Commands and
+// withNodeNames replaces the words leader, follower1, follower2 and so on in an action by names of nodes. Commands and
 // captions stay as they are.
-func withNodes(line string, leader consensus.NodeID) string {
+func withNodeNames(line string, leader consensus.NodeID) string {
 	action, command, hasCommand := strings.Cut(line, ":")
 	words := strings.Fields(action)
 	if len(words) < 3 || words[0] != "at" || words[2] == "mark" {

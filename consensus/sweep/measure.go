@@ -17,13 +17,13 @@ import (
 // and JavaScript can hold it exactly.
 const Never = 1 << 52
 
-// Measure is a number that a run has.
+// Measure is a quantity that can be measured in a run. Name is its word in the text of a sweep.
 type Measure struct {
 	Name, Label, Unit string
 	measure           func(*run, window) Point
 }
 
-// Measures lists all that can be measured. docs/experiments.md defines them.
+// Measures lists all measures. docs/experiments.md defines them.
 var Measures = []*Measure{
 	{"leaderless", "Time without a leader", "ms", (*run).leaderless},
 	{"elections", "Changes of leader", "", (*run).elections},
@@ -61,7 +61,8 @@ func (r *run) within(w window) []trace.Event {
 	return r.events[first:end]
 }
 
-// count returns how many events of a window match, and the time of the first. Without one, that is the window's beginning.
+// count returns how many events of a window match, and the time of the first match. Without a match, that time is the
+// beginning of the window.
 func (r *run) count(w window, matches func(*trace.Event) bool) (n int64, first consensus.Time) {
 	first = w.from
 	events := r.within(w)
@@ -82,14 +83,7 @@ func isSentBetweenNodes(e *trace.Event) bool {
 // leaderless adds up the times in which no leader reaches a quorum. The point is at the beginning of the longest.
 func (r *run) leaderless(w window) Point {
 	setup, protocol := &r.script.Setup, r.world.Protocol()
-	quorums := protocol.Quorums(setup.Nodes, func(i int) int64 {
-		for _, o := range setup.Options {
-			if o.Name == protocol.Options[i].Name {
-				return o.Value
-			}
-		}
-		return protocol.Options[i].Default
-	}, 0)
+	quorums := protocol.Quorums(setup.Nodes, func(i int) int64 { return setup.Option(protocol, protocol.Options[i].Name) }, 0)
 	state := trace.NewState(setup.Nodes, setup.Clients)
 	p, led := Point{At: w.from}, false
 	var since, longest consensus.Time
@@ -100,12 +94,14 @@ func (r *run) leaderless(w window) Point {
 		default:
 			continue
 		}
-		if r.isLed(state, quorums.Decide) == led {
+		if r.hasWorkingLeader(state, quorums.Decide) == led {
 			continue
 		}
-		if led = !led; led && e.T > w.from {
+		led = !led
+		if led && e.T > w.from {
 			since = max(since, w.from)
-			if p.Value += int64(e.T - since); e.T-since > longest {
+			p.Value += int64(e.T - since)
+			if e.T-since > longest {
 				longest, p.At = e.T-since, since
 			}
 		}
@@ -117,8 +113,8 @@ func (r *run) leaderless(w window) Point {
 	return p
 }
 
-// isLed reports whether some leader can exchange messages with a quorum, itself included.
-func (r *run) isLed(state *trace.State, quorum int) bool {
+// hasWorkingLeader reports whether some leader can exchange messages with a quorum, itself included.
+func (r *run) hasWorkingLeader(state *trace.State, quorum int) bool {
 	works := func(n *trace.Node) bool { return n.Up && !n.Pause.Running() }
 	for i := range state.Nodes {
 		leader, reached := &state.Nodes[i], 0
@@ -138,19 +134,21 @@ func (r *run) isLed(state *trace.State, quorum int) bool {
 	return false
 }
 
+// elections counts how often a node becomes the leader.
 func (r *run) elections(w window) Point {
 	n, first := r.count(w, r.isElection)
 	return Point{n * One, first}
 }
 
-// splitVote is 100% if nobody wins the first term that begins in the window, and otherwise 0%.
+// splitVote returns 100% if no node wins the first term that begins in the window, and otherwise 0%.
 func (r *run) splitVote(w window) Point {
 	p := Point{At: w.from}
 	var first consensus.Term
 	var terms [consensus.NodesMax + 1]consensus.Term
 	for _, e := range r.within(w) {
 		if e.Kind == trace.Term {
-			if terms[e.Node] = e.Term; first == 0 && e.Term > 0 {
+			terms[e.Node] = e.Term
+			if first == 0 && e.Term > 0 {
 				first, p = e.Term, Point{100 * One, e.T}
 			}
 		} else if r.isElection(&e) && terms[e.Node] == first {
@@ -160,7 +158,7 @@ func (r *run) splitVote(w window) Point {
 	return p
 }
 
-// electionBytes adds up the data of the messages that candidates send and are sent.
+// electionBytes adds up the sizes of the messages from and to candidates.
 func (r *run) electionBytes(w window) Point {
 	p := Point{At: w.from}
 	var seeks [consensus.NodesMax + 1]bool
@@ -206,7 +204,7 @@ func (r *run) waitPercentile(w window, until trace.Kind, percent int) Point {
 	return waits[Rank(len(waits), percent)]
 }
 
-// Rank returns the index of a percentile among n sorted values: the first with which that share of them is reached.
+// Rank returns the index of a percentile among n sorted values, by the nearest-rank method. percent is from 0 to 100.
 func Rank(n, percent int) int { return max((n*percent+99)/100-1, 0) }
 
 // outage returns the longest time between two answers. It is Never if the second half of the window has no answer.
@@ -248,6 +246,7 @@ func (r *run) answered(w window) Point {
 	return Point{min(scale(answers, 100*One, max(made, due, 1)), 100*One), r.outage(w).At}
 }
 
+// throughput returns the number of answers per second.
 func (r *run) throughput(w window) Point {
 	answers, first := r.count(w, isAnswer)
 	return Point{scale(answers*One, int64(consensus.Second), int64(w.to-w.from)), first}

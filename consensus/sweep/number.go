@@ -30,14 +30,15 @@ func (n Number) String() string {
 	return consensus.FormatDecimal(n.Value, One) + n.Unit
 }
 
-// ParseNumber reads a number with any unit, or with none.
+// ParseNumber reads a number that is not negative. Its unit is one of time, "%", "/s", "Mbit/s" or none. The error is a
+// sentence.
 func ParseNumber(text string) (Number, error) {
 	unit := strings.TrimLeft(text, "0123456789.")
 	digits := strings.TrimSuffix(text, unit)
 	if t, err := scenario.ParseSpan(text); err == nil && unit != "" && t >= 0 {
 		return Number{int64(t), "ms"}, nil
 	}
-	millionths, err := scenario.ParseSpan(digits + "ms")
+	millionths, err := scenario.ParseSpan(digits + "ms") // A nanosecond is a millionth of a millisecond.
 	if err != nil || !slices.Contains([]string{"", "%", "/s", "Mbit/s"}, unit) {
 		return Number{}, phrase.Errorf("{1} is neither a number nor a name; write spaces around + - * / and ^", strconv.Quote(text))
 	}
@@ -50,7 +51,7 @@ func (p *plan) evaluate(expression string) (string, error) {
 		return value, nil
 	}
 	c := calculation{plan: p, words: strings.Fields(strings.NewReplacer("(", " ( ", ")", " ) ").Replace(expression))}
-	n := c.operations(0)
+	n := c.expression(0)
 	if len(c.words) > 0 {
 		c.fail(phrase.Errorf("the line should end before {1}", strconv.Quote(c.words[0])))
 	}
@@ -64,7 +65,7 @@ type calculation struct {
 	err   error
 }
 
-// operators are in the order in which they bind, the weakest first.
+// operators has the levels of precedence, the lowest first.
 var operators = [][]string{{"+", "-"}, {"*", "/"}, {"^"}}
 
 func (c *calculation) fail(err error) { c.err = cmp.Or(c.err, err) }
@@ -76,26 +77,27 @@ func (c *calculation) next() (word string) {
 	return word
 }
 
-// operations reads operands that are joined by the operators of a level.
-func (c *calculation) operations(level int) Number {
+// expression reads operands that are joined by the operators of a level.
+func (c *calculation) expression(level int) Number {
 	if level == len(operators) {
 		return c.operand()
 	}
-	n := c.operations(level + 1)
+	n := c.expression(level + 1)
 	for len(c.words) > 0 && slices.Contains(operators[level], c.words[0]) {
 		operator := c.next()
-		n = c.apply(n, operator, c.operations(level+1))
+		n = c.apply(n, operator, c.expression(level+1))
 	}
 	return n
 }
 
+// operand reads a number, a name, "random" or an expression in brackets.
 func (c *calculation) operand() Number {
 	word := c.next()
 	switch word {
 	case "random":
 		return Number{Value: c.plan.random.Below(One)}
 	case "(":
-		n := c.operations(0)
+		n := c.expression(0)
 		if c.next() != ")" {
 			c.fail(errors.New("a closing bracket is missing"))
 		}
@@ -109,7 +111,7 @@ func (c *calculation) operand() Number {
 // apply computes one operation. Numbers are never negative, and have at most one unit.
 func (c *calculation) apply(a Number, operator string, b Number) Number {
 	same := a.Unit == b.Unit
-	n := Number{-1, cmp.Or(a.Unit, b.Unit)}
+	n := Number{-1, cmp.Or(a.Unit, b.Unit)} // It stays negative if no case applies.
 	switch {
 	case operator == "+" && same:
 		n.Value = a.Value + b.Value
@@ -133,12 +135,13 @@ func (c *calculation) apply(a Number, operator string, b Number) Number {
 	return n
 }
 
-// scale returns value*times/over, or a negative number if there is no such int64.
-func scale(value, times, over int64) int64 {
-	high, low := bits.Mul64(uint64(value), uint64(times))
-	if value < 0 || high >= uint64(over) {
+// scale returns value*factor/divisor without overflow in between. The result is negative if it does not fit into an
+// int64, if value is negative, or if divisor is 0.
+func scale(value, factor, divisor int64) int64 {
+	high, low := bits.Mul64(uint64(value), uint64(factor))
+	if value < 0 || high >= uint64(divisor) {
 		return -1
 	}
-	result, _ := bits.Div64(high, low, uint64(over))
+	result, _ := bits.Div64(high, low, uint64(divisor))
 	return int64(result)
 }

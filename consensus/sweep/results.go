@@ -63,7 +63,8 @@ func (r Results) CSV() string {
 	return b.String()
 }
 
-// csvField returns a value of a setting as a field. Those come from links, and a spreadsheet must not take them for formulas.
+// csvField returns the value of a setting as a CSV field. Such a value can come from a stranger's link, so a
+// spreadsheet must not take it for a formula.
 func csvField(text string) string {
 	if strings.ContainsAny(text[:1], "=+-@") {
 		text = "'" + text
@@ -74,6 +75,7 @@ func csvField(text string) string {
 	return text
 }
 
+// formatValue returns a value as a decimal number, or the text never if it is Never.
 func formatValue(v int64, never string) string {
 	if v == Never {
 		return never
@@ -81,15 +83,19 @@ func formatValue(v int64, never string) string {
 	return consensus.FormatDecimal(v, One)
 }
 
-// String returns complete results in a short form: a line for each seed. ReadResults reads it.
+// String returns the results in a short form, with a line for each seed. ReadResults reads it.
 func (r Results) String() string {
 	var b strings.Builder
 	for seed := range slices.Chunk(r.Values, len(r.Cells)*len(r.Measures)) {
 		var words []string
 		for _, v := range seed {
-			words = append(words, formatValue(v, "never"))
+			if v == Missing {
+				words = append(words, "-")
+			} else {
+				words = append(words, formatValue(v, "never"))
+			}
 		}
-		b.WriteString(strings.ReplaceAll(strings.Join(words, " "), formatValue(Missing, ""), "-") + "\n")
+		b.WriteString(strings.Join(words, " ") + "\n")
 	}
 	return b.String()
 }
@@ -105,9 +111,10 @@ func ReadResults(s *Sweep, text string) (Results, error) {
 			r.Values[i] = Never
 		} else if word != "-" {
 			n, err := ParseNumber(word)
-			if r.Values[i] = n.Value; err != nil {
+			if err != nil {
 				return r, err
 			}
+			r.Values[i] = n.Value
 		}
 	}
 	return r, nil

@@ -41,7 +41,8 @@ func (s *Sweep) Run(number int) ([]Point, error) {
 	return points, err
 }
 
-// Link returns the address of a run in the playground, from its #, at the moment of a measure's point.
+// Link returns the address of a run in the playground, beginning with #. It opens at the moment that explains the value
+// of a measure.
 func (s *Sweep) Link(number, measure int) (string, error) {
 	script, points, err := s.run(number)
 	if err != nil || measure < 0 || measure >= len(points) {
@@ -95,19 +96,21 @@ func (s *Sweep) run(number int) (scenario.Script, []Point, error) {
 		if w.to = min(cmp.Or(w.to, end), end); w.from >= w.to {
 			return r.script, nil, phrase.Errorf("the measure {1} begins when the run has ended; add a line such as for 20s", m.Name)
 		}
-		if points[i] = m.measure(r, w); points[i].Value != Never {
+		points[i] = m.measure(r, w)
+		if points[i].Value != Never {
 			points[i].Value -= points[i].Value % (One / 1000)
 		}
 	}
 	return r.script, points, nil
 }
 
-// start returns the run with all its actions scheduled. If a line names the leader or a follower, the run goes on to
-// the time of that line, because only then is it known who they are.
+// start returns the run with all its actions scheduled. If a line names the leader or a follower, start first runs to
+// the time of that line, because the leader is not known before.
 func (p *plan) start() (*run, error) {
-	before := slices.IndexFunc(p.lines, func(l scriptLine) bool { return withNodes(l.text, 1) != withNodes(l.text, consensus.NodesMax) })
-	lines := before + 1
-	if before < 0 {
+	dependsOnLeader := func(l scriptLine) bool { return withNodeNames(l.text, 1) != withNodeNames(l.text, consensus.NodesMax) }
+	firstDependent := slices.IndexFunc(p.lines, dependsOnLeader)
+	lines := firstDependent + 1
+	if firstDependent < 0 {
 		lines = len(p.lines)
 	}
 	script, err := p.script(lines, 1)
@@ -123,7 +126,7 @@ func (p *plan) start() (*run, error) {
 	if r.world, err = sim.New(config); err != nil {
 		return nil, err
 	}
-	if before < 0 {
+	if firstDependent < 0 {
 		return r, r.world.Schedule(script.Actions)
 	}
 	known := len(script.Actions) - 1
@@ -138,9 +141,10 @@ func (p *plan) start() (*run, error) {
 	return r, r.world.Schedule(r.script.Actions[known:])
 }
 
-// runUntil goes on for a few events, and reports whether the run has reached a time.
+// runUntil runs for a few events, at most to time t, and reports whether it has reached t.
 func (r *run) runUntil(t consensus.Time) bool {
-	reached := r.world.RunUntil(t, 64)
+	const batch = 64 // It is small, so that a run ends soon after the election that it waits for.
+	reached := r.world.RunUntil(t, batch)
 	_, events := r.world.Drain()
 	r.events = append(r.events, events...)
 	return reached

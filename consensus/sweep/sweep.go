@@ -27,8 +27,8 @@ import (
 
 // Bounds of a sweep.
 const (
-	textMax     = 16 << 10 // bytes
-	valuesMax   = 16       // of one setting
+	textMax     = 16 << 10 // bytes of its text
+	valuesMax   = 16       // values of one setting
 	measuresMax = 4
 	runsMax     = 2_000_000
 )
@@ -40,8 +40,8 @@ var Plots = []string{"distribution", "quantiles", "bars", "table"}
 type Sweep struct {
 	Title    string
 	Seeds    int     // each cell runs with the seeds from 1 to this
-	Axes     [2]Axis // an axis that the text does not have has no name, and one empty value
-	Cells    []Cell  // for each value of the first axis, those of the second
+	Axes     [2]Axis // an unused axis has no name and one empty value
+	Cells    []Cell  // all combinations of values, ordered by the first axis and then by the second
 	Measures []*Measure
 	Inputs   []Input
 	Plot     string // one of Plots
@@ -75,7 +75,7 @@ type Cell struct {
 type PaperValue struct {
 	Measure   *Measure
 	Statistic string // one of statistics
-	Value     int64
+	Value     int64  // in millionths of the measure's unit
 }
 
 // Parse reads a sweep. An error is a *scenario.Error.
@@ -131,7 +131,9 @@ func (s *Sweep) parseLine(line string) (err error) {
 	case "advice":
 		s.Advice = rest
 	case "seed", "seeds":
-		if s.Seeds, err = strconv.Atoi(rest); word == "seed" || err != nil || s.Seeds < 1 || s.Seeds > runsMax {
+		s.Seeds, err = strconv.Atoi(rest)
+		// "seed" is refused, because the sweep chooses the seed of each run.
+		if word == "seed" || err != nil || s.Seeds < 1 || s.Seeds > runsMax {
 			return errors.New("say how many seeds each combination gets: seeds 1000")
 		}
 	case "vary":
@@ -141,12 +143,14 @@ func (s *Sweep) parseLine(line string) (err error) {
 	case "measure":
 		name, _, _ := strings.Cut(rest, " ")
 		m, err := measureNamed(name)
-		if s.Measures = append(s.Measures, m); len(s.Measures) > measuresMax {
+		s.Measures = append(s.Measures, m)
+		if len(s.Measures) > measuresMax {
 			return phrase.Errorf("a sweep has at most {1} measures", measuresMax)
 		}
 		return err
 	case "plot":
-		if s.Plot, s.Log = strings.CutSuffix(rest, " log"); !slices.Contains(Plots, s.Plot) {
+		s.Plot, s.Log = strings.CutSuffix(rest, " log")
+		if !slices.Contains(Plots, s.Plot) {
 			return phrase.Errorf("the plots are {1}; log may follow", strings.Join(Plots, ", "))
 		}
 	}

@@ -20,17 +20,18 @@ type Found struct {
 	Other bool
 }
 
-// Size says how much there is to understand in the run.
+// Size estimates how hard the run is to understand, in events. A smaller run is easier.
 func (f *Found) Size() int {
-	n := f.Events + 20*len(f.Script.Actions)
+	const actionSize, otherPromiseSize = 20, 500
+	n := f.Events + actionSize*len(f.Script.Actions)
 	if f.Other {
-		n += 500
+		n += otherPromiseSize
 	}
 	return n
 }
 
-// newFound returns what broke in a script. It returns nil if rules are off and the invariant is neither promised nor
-// protected by one of them.
+// newFound describes a broken invariant of a script. It returns nil if the violation does not count: rules are off,
+// none of them protects the invariant, and the algorithm does not promise it.
 func newFound(s scenario.Script, p *consensus.Protocol, invariant int, at consensus.Time, events int) *Found {
 	i := &p.Invariants[invariant]
 	f := &Found{Script: s, Broke: i.ID, Number: uint8(invariant + 1), At: at, Events: events}
@@ -52,19 +53,36 @@ type trial struct {
 	events int
 	pairs  map[rulePair]consensus.Time // when they followed each other first
 	missed []consensus.Time            // when a rule that is off would have made a difference
+
+	off      consensus.RuleSet
+	lastRule [consensus.NodesMax + 1]consensus.RuleID // by node
+}
+
+// observeRule records the rule of an event in pairs and missed.
+func (t *trial) observeRule(e *trace.Event) {
+	pair := rulePair{t.lastRule[e.Node], e.Rule}
+	if _, ok := t.pairs[pair]; !ok {
+		t.pairs[pair] = e.T
+	}
+	t.lastRule[e.Node] = e.Rule
+	if t.off.Has(e.Rule) && len(t.missed) < missedMax {
+		t.missed = append(t.missed, e.T)
+	}
 }
 
 // missedMax bounds trial.missed.
 const missedMax = 32
 
-// eventsMax bounds the events of a run. judgeEvery says after how many events the answers of clients are judged.
 const (
-	eventsMax  = 200_000
+	// eventsMax is the number of events after which a trial stops.
+	eventsMax = 200_000
+	// judgeEvery is the number of events after which the answers of clients are judged.
 	judgeEvery = 4096
 )
 
-// try runs a script until a promise is broken. With stalls, it says only whether nobody makes progress at the end.
-func try(s scenario.Script, stalls bool) (t trial, err error) {
+// runTrial runs a script until a promise is broken. If stalls is set, it ignores promises, and looks only for a lack of
+// progress at the end.
+func runTrial(s scenario.Script, stalls bool) (t trial, err error) {
 	w, err := registry.Start(s)
 	if err != nil {
 		return t, err
@@ -72,14 +90,12 @@ func try(s scenario.Script, stalls bool) (t trial, err error) {
 	t.pairs = map[rulePair]consensus.Time{}
 	p := w.Protocol()
 	j := NewJudge(w)
-	var off consensus.RuleSet
 	for _, id := range s.Setup.Off {
 		if r, ok := p.Rule(id); ok {
-			off = off.With(r)
+			t.off = t.off.With(r)
 		}
 	}
 	liveness := progress{nodes: s.Setup.Nodes, leads: map[consensus.NodeID]bool{}, changedDials: map[dialPlace]bool{}}
-	var last [consensus.NodesMax + 1]consensus.RuleID
 	for {
 		w.RunUntil(s.For, judgeEvery)
 		first, events := w.Drain()
@@ -89,14 +105,7 @@ func try(s scenario.Script, stalls bool) (t trial, err error) {
 			case e.Kind == trace.Violation && !stalls:
 				t.found = newFound(s, p, int(e.Sub), e.T, first+i)
 			case e.Rule != 0 && e.Node.IsNode():
-				x := rulePair{last[e.Node], e.Rule}
-				if _, ok := t.pairs[x]; !ok {
-					t.pairs[x] = e.T
-				}
-				last[e.Node] = e.Rule
-				if off.Has(e.Rule) && len(t.missed) < missedMax {
-					t.missed = append(t.missed, e.T)
-				}
+				t.observeRule(e)
 			}
 			if t.found != nil {
 				t.events = first + i + 1
@@ -109,16 +118,17 @@ func try(s scenario.Script, stalls bool) (t trial, err error) {
 			}
 		}
 		t.events = first + len(events)
-		if j.Run(); len(j.Anomalies) > 0 {
-			if i := linearizability(p); i >= 0 {
+		j.Run()
+		if len(j.Anomalies) > 0 {
+			if i := linearizabilityIndex(p); i >= 0 {
 				t.found = newFound(s, p, i, j.times[j.Anomalies[0].Answer], int(j.Anomalies[0].Answer))
 			}
 			return t, nil
 		}
 		if stalls && w.Done() == len(w.Actions()) && liveness.recovered() {
-			return t, nil // the cluster has recovered
+			return t, nil
 		}
-		if why := liveness.stalled(w.Now(), p); stalls && w.Now() >= s.For && why != "" {
+		if why := liveness.stallReason(w.Now(), p); stalls && w.Now() >= s.For && why != "" {
 			t.found = &Found{Script: s, Broke: why, At: w.Now(), Events: t.events}
 		}
 		if w.Now() >= s.For || t.events > eventsMax || len(events) == 0 {

@@ -9,21 +9,12 @@ import (
 	"parley/consensus/scenario"
 )
 
-// AllowWipes lets the search erase disks. No algorithm keeps its promises then, so the search shows how they break.
-// Call it before the first run, and after SetLiars.
-func (s *Search) AllowWipes() {
-	s.faults, s.walks = append(s.faults, wipeDisk), false // a way has no wipes
-}
-
-func wipeDisk(s *Search, at consensus.Time, x *scenario.Script) {
-	x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Wipe, Node: s.drawNode(x)})
-}
-
-// askOperator lets an operator ask for something, whether it makes sense or not. Often the next request follows soon.
+// askOperator is a fault: an operator makes up to four random requests, shortly after each other.
 func askOperator(s *Search, at consensus.Time, x *scenario.Script) {
 	for range 1 + s.rand.Below(4) {
 		a := scenario.NewOperate(s.protocol, explore.DrawOperations(&s.rand, s.protocol, s.operations, x.Setup.Nodes)...)
-		if a.At = at; s.rand.Below(4) == 0 { // perhaps a leader that was replaced
+		a.At = at
+		if s.rand.Below(4) == 0 { // The operator asks a random node, which may be an old leader.
 			a.Peer = s.drawNode(x)
 		}
 		x.Actions = append(x.Actions, a)
@@ -31,25 +22,27 @@ func askOperator(s *Search, at consensus.Time, x *scenario.Script) {
 	}
 }
 
-// switchMechanism switches a mechanism on or off during the run.
+// switchMechanism is a fault: it switches a mechanism on or off during the run.
 func switchMechanism(s *Search, at consensus.Time, x *scenario.Script) {
-	if o := &s.protocol.Options[s.rand.Below(int64(len(s.protocol.Options)))]; isMechanism(s.protocol, o) && s.mayDraw(o) {
+	o := &s.protocol.Options[s.rand.Below(int64(len(s.protocol.Options)))]
+	if isMechanism(s.protocol, o) && s.mayDraw(o) {
 		x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.SetOption, Text: o.Name, Value: s.rand.Below(2)})
 	}
 }
 
-// isMechanism reports whether some rules fire only with the option.
+// isMechanism reports whether an option is a mechanism, such as PreVote: some rules fire only if it is on.
 func isMechanism(p *consensus.Protocol, o *consensus.OptionInfo) bool {
 	return slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool { return r.Option == o.Name })
 }
 
-// mayDraw reports whether the search may choose the value of an option. It never gives up a promise. If rules are off or
-// nodes lie, it adds no mechanism, because that would only distract from them.
+// mayDraw reports whether the search may choose the value of an option. It never changes an option that can break a
+// promise. If rules are off or nodes lie, it also leaves mechanisms alone, because they would distract from that fault.
 func (s *Search) mayDraw(o *consensus.OptionInfo) bool {
 	return o.Breaks == "" && (len(s.setup.Off) == 0 && s.liars.Count == 0 || !isMechanism(s.protocol, o))
 }
 
-// needsRightClocks reports whether the setup has an option with which a promise holds only while clocks and timers are right.
+// needsRightClocks reports whether the setup has an option, such as a lease, that is safe only while clocks and timers
+// are right.
 func (s *Search) needsRightClocks() bool {
 	return slices.ContainsFunc(s.protocol.Options, func(o consensus.OptionInfo) bool {
 		return o.NeedsClocks && s.setup.Option(s.protocol, o.Name) != 0
@@ -64,7 +57,7 @@ func (s *Search) addOperator(x *scenario.Script) (founders int) {
 		askOperator(s, at, x)
 	}
 	if s.rand.Below(4) == 0 {
-		x.Actions = append(x.Actions, scenario.Action{At: consensus.Time(s.rand.Below(int64(x.For))), Kind: scenario.Remove, Node: s.drawNode(x)})
+		x.Actions = append(x.Actions, scenario.Action{At: s.drawTime(x.For), Kind: scenario.Remove, Node: s.drawNode(x)})
 	}
 	if len(s.setup.Off) > 0 || len(s.setup.Disks) > 0 || x.Setup.Nodes > scenario.MachinesMax || s.rand.Below(2) == 0 {
 		return x.Setup.Nodes
