@@ -141,7 +141,7 @@ var (
 	// tellers are the functions whose arguments are sentences or parts of them.
 	tellers = regexp.MustCompile(`^(New|Say|refuse|Refuse|TooOften|Text|Number|Translate|closeConn|ballot|votes|boolean|askCode|Form|read)$`)
 	// writers are functions that write scripts, and not sentences.
-	writers = regexp.MustCompile(`^(String|text|engineLine|words|Usage|ParsePage)$`)
+	writers = regexp.MustCompile(`^(String|text|formatField|describeDisk|engineLine|words|Usage|ParsePage)$`)
 )
 
 // spoken adds the sentences in the Go files of a folder.
