@@ -3,6 +3,8 @@ package roomhttp
 import (
 	"errors"
 	"net/http"
+	"net/netip"
+	"net/url"
 	"strings"
 
 	"parley/consensus/frame"
@@ -27,8 +29,8 @@ func (h *Handler) join(w http.ResponseWriter, r *http.Request) error {
 		h.askCode(w, r, http.StatusNotFound, "This is not the code of a room: it has six letters. There are no vowels, digits, L or Q in it.")
 		return nil
 	}
-	guess := visitor.Wait(h.c.Guess, h.c.Client)
-	if wait := guess(r); wait > 0 {
+	countGuess := visitor.Wait(h.c.Guess, h.c.Client)
+	if wait := countGuess(r); wait > 0 {
 		return answer.TooOften(wait, "Too many codes were tried in a short time. Scan the QR code, or try again in {1} seconds.")
 	}
 	id, err := h.c.Rooms.FindByCode(r.Context(), code)
@@ -36,7 +38,7 @@ func (h *Handler) join(w http.ResponseWriter, r *http.Request) error {
 	case errors.Is(err, ErrNone):
 		if h.c.GuessAll != nil && h.c.GuessAll.Take("") > 0 {
 			for range wrongCodeCost - 1 {
-				guess(r)
+				countGuess(r)
 			}
 		}
 		h.askCode(w, r, http.StatusNotFound, "No room has this code now. Compare it with the code that your teacher shows.")
@@ -49,6 +51,7 @@ func (h *Handler) join(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// askCode answers with the form for a short code, and a sentence above it.
 func (h *Handler) askCode(w http.ResponseWriter, r *http.Request, status int, text string) {
 	answer.Form(w, r, status, "Join a live room", text, "Code of the room", "Join")
 }
@@ -59,7 +62,8 @@ func (h *Handler) sites(w http.ResponseWriter, r *http.Request) error {
 	all := []string{h.c.Address.Of(r)}
 	if h.c.Sites != nil && isLocal(all[0]) {
 		all = []string{}
-		if client := h.c.Client(r); strings.HasPrefix(client, "127.") || client == "::/56" { // strangers learn nothing about the machine
+		// Only a visitor on this machine gets its addresses. Package visitor names the client ::1 by its network.
+		if client := h.c.Client(r); strings.HasPrefix(client, "127.") || client == "::/56" {
 			all = append(all, h.c.Sites()...)
 		}
 	}
@@ -71,11 +75,12 @@ func (h *Handler) sites(w http.ResponseWriter, r *http.Request) error {
 
 // isLocal reports whether an origin can be reached only from this machine.
 func isLocal(origin string) bool {
-	_, host, _ := strings.Cut(origin, "://")
-	for _, name := range []string{"localhost", "127.", "[::1]", "0.0.0.0"} {
-		if strings.HasPrefix(host, name) {
-			return true
-		}
+	u, err := url.Parse(origin)
+	if err != nil {
+		return false
 	}
-	return false
+	if ip, err := netip.ParseAddr(u.Hostname()); err == nil {
+		return ip.IsLoopback() || ip.IsUnspecified()
+	}
+	return u.Hostname() == "localhost"
 }

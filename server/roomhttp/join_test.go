@@ -72,6 +72,7 @@ func TestSites(t *testing.T) {
 		{"localhost:8080", "192.0.2.9", "", "http://192.0.2.7:8080", `[]`}, // a stranger, who has invented the host
 		{"localhost:8080", "127.0.0.1", "https://parley.example", "", `["https://parley.example"]`},
 		{"parley.example", "192.0.2.9", "", "", `["http://parley.example"]`},
+		{"localhost.example", "192.0.2.9", "", "", `["http://localhost.example"]`},
 	} {
 		others := func() []string { return strings.Fields(c.others) }
 		h := mounted(t, Config{Sites: others, Address: visitor.Address{Origin: c.origin}, Client: visitor.ByForwarded})
