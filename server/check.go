@@ -67,19 +67,19 @@ func (o *checkOptions) run(ctx context.Context, c *call) error {
 
 // check checks one argument of the command.
 func (o *checkOptions) check(ctx context.Context, arg string, stdout io.Writer) error {
-	var texts io.Writer // for what readers see
+	var transcript io.Writer // for what readers see
 	if o.verbose {
-		texts = stdout
+		transcript = stdout
 	}
 	if folder, err := readLessons(arg); err == nil {
-		return &exitError{status: folder.check(ctx, stdout, texts)}
+		return &exitError{status: folder.check(ctx, stdout, transcript)}
 	}
 	pages, err := o.pages(ctx, arg)
 	if err != nil {
 		return err
 	}
 	status, mentions, mistakes := statusOK, 0, 0
-	checker := o.checker(ctx, texts)
+	checker := o.checker(ctx, transcript)
 	for _, p := range pages {
 		mentions += len(p.Mentions)
 		for _, m := range checker.Check(ctx, p) {
@@ -102,22 +102,23 @@ type lessonFolder struct {
 
 // readLessons reads a folder. It is an error if the folder has neither lessons nor pages for /why.
 func readLessons(dir string) (f lessonFolder, err error) {
-	if whole, err := filepath.Abs(dir); err == nil {
-		dir = whole
+	if absolute, err := filepath.Abs(dir); err == nil { // so that "." has a name
+		dir = absolute
 	}
 	if f.questions, err = why.Read(os.DirFS(dir)); err != nil {
 		return f, err
 	}
-	if f.lessons, err = lessons.Read(os.DirFS(dir), filepath.Base(dir)); len(f.questions.Pages) > 0 {
-		return f, nil
+	f.lessons, err = lessons.Read(os.DirFS(dir), filepath.Base(dir))
+	if len(f.questions.Pages) > 0 {
+		return f, nil // such a folder needs no lessons
 	}
 	return f, err
 }
 
-// check prints the mistakes of the folder, and returns the exit status. It writes what readers see to texts, if that
+// check prints the mistakes of the folder, and returns the exit status. It writes what readers see to transcript, if that
 // is not nil.
-func (f lessonFolder) check(ctx context.Context, stdout, texts io.Writer) (status int) {
-	mistakes := append(lessons.Check(ctx, f.lessons, texts), f.questions.Check(ctx, texts)...)
+func (f lessonFolder) check(ctx context.Context, stdout, transcript io.Writer) (status int) {
+	mistakes := append(lessons.Check(ctx, f.lessons, transcript), f.questions.Check(ctx, transcript)...)
 	for _, m := range mistakes {
 		fmt.Fprintln(stdout, m)
 		status = statusUsage
@@ -184,8 +185,8 @@ func pagesIn(dir string) (names []string, err error) {
 }
 
 // checker returns an article.Checker with the options of the command.
-func (o *checkOptions) checker(ctx context.Context, texts io.Writer) *article.Checker {
-	c := &article.Checker{Site: strings.TrimSuffix(o.site, "/"), Captions: texts}
+func (o *checkOptions) checker(ctx context.Context, transcript io.Writer) *article.Checker {
+	c := &article.Checker{Site: strings.TrimSuffix(o.site, "/"), Captions: transcript}
 	if o.posters != "" {
 		c.Figure = func(page, id string, run *article.Run) error { return o.writePosters(ctx, page, id, run) }
 	}

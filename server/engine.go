@@ -51,8 +51,8 @@ func chooseEngine(s *scenario.Setup, name string) error {
 	return nil
 }
 
-// withEngineFile adds the flag -engine to a command that runs what a link or a script says. They have only the
-// digest of an own engine.
+// withEngineFile adds the flag -engine to a command that runs a link or a script. Links and scripts name an own engine
+// only by its digest, so the user has to give the file.
 func withEngineFile(f *flag.FlagSet) *flag.FlagSet {
 	f.Func("engine", "`FILE` of WebAssembly, if the run has an own engine", func(name string) error {
 		_, err := loadEngine(name)

@@ -53,16 +53,16 @@ func (o *exploreOptions) run(ctx context.Context, c *call) error {
 	if err != nil {
 		return wrongUsage(err)
 	}
-	x, err := explore.New(setup, o.Bounds)
+	explorer, err := explore.New(setup, o.Bounds)
 	if err != nil {
 		return wrongUsage(err)
 	}
-	for ctx.Err() == nil && !x.Done {
-		x.Run(1)
+	for ctx.Err() == nil && !explorer.Done {
+		explorer.Run(1)
 	}
-	r := exploreResult{States: x.States, Moves: x.Moves, Depth: x.Depth, All: x.All()}
+	r := exploreResult{States: explorer.States, Moves: explorer.Moves, Depth: explorer.Depth, All: explorer.All()}
 	text := fmt.Sprintf("No promise broke in %d states, which are those within %d moves. There are more: allow less to happen, or more -states.", r.States, r.Depth)
-	found, err := x.Counterexample()
+	found, err := explorer.Counterexample()
 	if err != nil {
 		return err
 	}

@@ -38,7 +38,7 @@ func numberFlag(flags *flag.FlagSet, p *int, name string, unit, most int, usage 
 	}}, name, usage)
 }
 
-// durationFlag defines a flag for *p, which holds the default in nanoseconds.
+// durationFlag defines a flag for *p, which holds the default in nanoseconds. The flag takes a time from least to most.
 func durationFlag[T ~int64](flags *flag.FlagSet, p *T, name string, least, most time.Duration, usage string) {
 	flags.Var(&checkedFlag{time.Duration(*p).String(), func(text string) error {
 		d, err := time.ParseDuration(text)
@@ -50,7 +50,7 @@ func durationFlag[T ~int64](flags *flag.FlagSet, p *T, name string, least, most 
 	}}, name, usage)
 }
 
-// textFlag defines a flag for *p, which holds the default.
+// textFlag defines a flag for *p, which holds the default. The flag takes a text that check accepts.
 func textFlag(flags *flag.FlagSet, p *string, name string, check func(string) error, usage string) {
 	flags.Var(&checkedFlag{*p, func(text string) error {
 		*p = text
@@ -61,7 +61,9 @@ func textFlag(flags *flag.FlagSet, p *string, name string, check func(string) er
 // checkOrigin accepts an origin as browsers write it, and the empty text.
 func checkOrigin(s string) error {
 	u, err := url.Parse(s)
-	if s != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.Scheme+"://"+u.Host != s) {
+	isWeb := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
+	isOrigin := isWeb && u.Scheme+"://"+u.Host == s
+	if s != "" && !isOrigin {
 		return fmt.Errorf("%q is not the beginning of an address, for example https://parley.example", s)
 	}
 	return nil
@@ -79,7 +81,7 @@ func checkAddress(s string) error {
 	return nil
 }
 
-// variableName returns the variable of the environment that stands for a flag: PARLEY_ROOM_IDLE for room-idle.
+// variableName returns the name of the environment variable that sets a flag: PARLEY_ROOM_IDLE for room-idle.
 func variableName(flag string) string {
 	return "PARLEY_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }

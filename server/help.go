@@ -12,6 +12,7 @@ import (
 	"parley/docs"
 )
 
+// helpCommand prints the usage, or explains a topic or a command.
 func helpCommand(_ context.Context, c *call) error {
 	switch topic := strings.Join(c.flags.Args(), " "); topic {
 	case "":

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"strings"
 
+	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/judge"
 	"parley/consensus/judge/report"
@@ -56,33 +57,38 @@ type judgement struct {
 	Faults []judgedFault
 }
 
+// judgedTrial is the result of one trial.
 type judgedTrial struct {
 	ID, Name, Description string
 	Verdict               report.Verdict
-	Why                   string `json:",omitempty"` // it was not tried or not reached
+	Why                   string `json:",omitempty"` // why it was not tried or not reached
 	Runs, Reached         int
 	Fault                 int `json:",omitempty"` // its place in Faults, from 1
 }
 
+// judgedFault is a fault of the engine, with a short run that shows it.
 type judgedFault struct {
 	Title, Broke string
 	Story        []storyLine
-	Output       string `json:",omitempty"` // of a panic
+	Output       string `json:",omitempty"` // what a panic has printed
 	Advice       string
 	Script, Link string
 }
 
+// storyLine is a sentence about one moment of such a run.
 type storyLine struct {
 	At, Text string
-	Matters  bool `json:",omitempty"`
+	Matters  bool `json:",omitempty"` // the line is marked as a cause of the fault
 }
 
 func (o *judgeOptions) run(ctx context.Context, c *call) error {
 	switch file := c.flags.Arg(0); {
-	case c.flags.NArg() > 1 || file != "" && o.engine != "" || file+o.engine+o.off+o.options == "":
+	case c.flags.NArg() > 1,
+		file != "" && o.engine != "",
+		file == "" && o.engine == "" && o.off == "" && o.options == "":
 		return wrongUsage(errors.New("takes one FILE, behind its flags, or else -engine"))
 	case file != "" && !isEngineFile(file):
-		o.engine = "./" + file
+		o.engine = "./" + file // otherwise it would be the name of an algorithm
 	case file != "":
 		o.engine = file
 	}
@@ -162,6 +168,7 @@ func newProgressLine(stderr io.Writer) func(string) {
 	return func(string) {}
 }
 
+// judgementOf returns a finished report in English, with a link for each fault.
 func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
 	result := judgement{Faults: []judgedFault{}}
 	for _, t := range r.Trials {
@@ -179,18 +186,20 @@ func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
 			return result, err
 		}
 		address := replay.Address{Code: link[1:], Marker: min(1, len(script.Markers))}
-		told := judgedFault{
+		fault := judgedFault{
 			Title: script.Title, Broke: f.Broke, Output: phrase.English(f.Output), Advice: phrase.English(f.Advice),
 			Script: script.String(), Link: o.site + "/" + address.String(),
 		}
 		for _, line := range f.Story {
-			told.Story = append(told.Story, storyLine{fmt.Sprintf("%.3f s", float64(line.At)/1e9), line.Sentence(phrase.English), line.Matters})
+			at := fmt.Sprintf("%.3f s", float64(line.At)/float64(consensus.Second))
+			fault.Story = append(fault.Story, storyLine{at, line.Sentence(phrase.English), line.Matters})
 		}
-		result.Faults = append(result.Faults, told)
+		result.Faults = append(result.Faults, fault)
 	}
 	return result, nil
 }
 
+// text returns the judgement for a terminal: a line for each trial, and then the faults.
 func (j *judgement) text() string {
 	var b strings.Builder
 	for _, t := range j.Trials {

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// listenAt listens at the address of a flag.
+// listenAt listens at an address. If the port is taken, the error names the flag that chooses another one.
 func listenAt(address, flag string) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
 	if errors.Is(err, syscall.EADDRINUSE) {
@@ -22,19 +22,19 @@ func listenAt(address, flag string) (net.Listener, error) {
 	return l, err
 }
 
-// localURL returns where a browser on this machine finds a listener. The URL has the host of the flag and the port that
-// the system has given.
-func localURL(asked string, l net.Listener) string {
+// localURL returns where a browser on this machine finds a listener. It has the host of the requested address, and the
+// port that the listener really has.
+func localURL(requested string, l net.Listener) string {
 	address := l.Addr().(*net.TCPAddr)
-	host, _, _ := net.SplitHostPort(asked)
+	host, _, _ := net.SplitHostPort(requested)
 	if address.IP.IsUnspecified() {
 		host = "localhost"
 	}
 	return "http://" + net.JoinHostPort(host, strconv.Itoa(address.Port))
 }
 
-// urlsForOtherDevices returns where other devices find a listener: in the same network first, then by public IPv4 and
-// IPv6 addresses. It returns nothing for a listener that only this machine reaches.
+// urlsForOtherDevices returns the URLs at which other devices reach a listener: private addresses first, then public
+// IPv4 and IPv6 ones. It returns nothing for a listener that only this machine reaches.
 func urlsForOtherDevices(l net.Listener) []string {
 	here := l.Addr().(*net.TCPAddr)
 	addresses, _ := net.InterfaceAddrs()
@@ -65,6 +65,7 @@ const (
 	headerMax     = 16 << 10
 )
 
+// newServer returns an HTTP server with these bounds.
 func newServer(h http.Handler, log *slog.Logger) *http.Server {
 	return &http.Server{
 		Handler:           h,

@@ -82,7 +82,7 @@ func timeFlag(flags *flag.FlagSet, p *time.Duration, name string, unit time.Dura
 	flags.Var(&checkedFlag{strconv.Itoa(int(*p / unit)), func(text string) error {
 		d, err := time.ParseDuration(text)
 		if err != nil {
-			d, err = time.ParseDuration(text + strings.TrimPrefix(unit.String(), "1"))
+			d, err = time.ParseDuration(text + strings.TrimPrefix(unit.String(), "1")) // "1ms" gives the suffix "ms"
 		}
 		if err != nil || d < 0 || d > 24*time.Hour {
 			return errors.New("it is a number or a time such as 500ms, and at most 24h")
@@ -92,6 +92,7 @@ func timeFlag(flags *flag.FlagSet, p *time.Duration, name string, unit time.Dura
 	}}, name, usage)
 }
 
+// setFaults reads the value of -nemesis.
 func (o *maelstromOptions) setFaults(list string) error {
 	for name := range strings.SplitSeq(list, ",") {
 		if maelstrom.Faults[name] == nil {
@@ -114,7 +115,7 @@ func (o *maelstromOptions) complete(command []string) error {
 		return errors.New("name the program of a node, such as ./my-node")
 	case err != nil || clients < 1 || clients > consensus.ClientsMax:
 		return fmt.Errorf("-concurrency is a number from 1 to %d, or a number for each node, such as 2n", consensus.ClientsMax)
-	case !(o.Rate >= 0.01 && o.Rate <= 10_000):
+	case !(o.Rate >= 0.01 && o.Rate <= 10_000): // in this form it also refuses NaN
 		return errors.New("-rate is a number from 0.01 to 10000")
 	case o.FaultInterval < 100*time.Millisecond:
 		return errors.New("-nemesis-interval is at least 100ms")
@@ -147,12 +148,12 @@ func (o *maelstromOptions) run(ctx context.Context, c *call) error {
 		return err
 	}
 	defer file.Close()
-	trace := &spool{file: file, grown: make(chan struct{})}
+	trace := newSpool(file)
 	var page sync.WaitGroup
 	shown := false
 	o.Begun = func() {
 		if shown = !o.check; shown {
-			page.Go(func() { // If the page fails, the run goes on without it.
+			page.Go(func() { // If the page fails, the run continues without it.
 				reportError(c.stderr, "maelstrom", o.show(ctx, c, func(w http.ResponseWriter, r *http.Request) { trace.follow(ctx, w, r) }))
 			})
 		}

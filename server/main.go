@@ -166,8 +166,8 @@ func (s subcommand) parse(args []string) error {
 	s.flags.SetOutput(io.Discard) // reportError prints the errors
 	err := s.flags.Parse(args)
 	s.flags.Visit(func(f *flag.Flag) {
-		if kind, ok := f.Value.(flag.Getter); ok && err == nil && strings.HasPrefix(f.Value.String(), "-") {
-			if _, text := kind.Get().(string); !text {
+		if value, ok := f.Value.(flag.Getter); ok && err == nil && strings.HasPrefix(value.String(), "-") {
+			if _, isText := value.Get().(string); !isText {
 				err = fmt.Errorf("-%s cannot be negative, as %s is", f.Name, f.Value)
 			}
 		}
@@ -221,6 +221,7 @@ func reportError(stderr io.Writer, name string, err error) int {
 	return exit.status
 }
 
+// licensesCommand prints the licences of Parley and of everything that it contains.
 func licensesCommand(_ context.Context, c *call) error {
 	text, err := site.Content("licenses.txt")
 	if err == nil {
@@ -235,8 +236,8 @@ func versionCommand(_ context.Context, c *call) error {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {
 			switch {
-			case s.Key == "vcs.revision" && len(s.Value) >= 12:
-				commit = "commit " + s.Value[:12]
+			case s.Key == "vcs.revision":
+				commit = fmt.Sprintf("commit %.12s", s.Value)
 			case s.Key == "vcs.modified" && s.Value == "true":
 				commit += " with changes"
 			}

@@ -19,6 +19,7 @@ its language. No file is overwritten.
 "parley help engines" describes the interface, which any language that compiles to WebAssembly can use.
 `
 
+// newOptions are the flags of parley new.
 type newOptions struct{ language string }
 
 func newNewFlags(o *newOptions) *flag.FlagSet {

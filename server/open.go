@@ -70,7 +70,7 @@ func (o *openOptions) run(ctx context.Context, c *call) error {
 	return nil
 }
 
-// interruptible is a reader that ends with a context.
+// interruptible is a reader that fails once its context has ended.
 type interruptible struct {
 	ctx context.Context
 	io.Reader
@@ -83,7 +83,8 @@ func (r interruptible) Read(p []byte) (int, error) {
 	return r.Reader.Read(p)
 }
 
-// printVerdicts prints what holds in a trace and what it lacks. It reports whether an invariant is broken.
+// printVerdicts prints the verdict of each check, and what the trace lacks for further checks. It reports whether an
+// invariant is broken.
 func printVerdicts(w io.Writer, s *frame.Source) (broken bool) {
 	fmt.Fprintf(w, "Format: %s. Length: %s.", s.Format, s.Length/consensus.Millisecond*consensus.Millisecond)
 	if s.Nodes != nil {

@@ -18,9 +18,12 @@ import (
 // httpConnectionSize is roughly how many bytes a connection takes with a request that is not complete.
 const httpConnectionSize = 64 << 10
 
+// httpConnectionsMax is how many connections all visitors may have together, if there is enough memory.
+const httpConnectionsMax = 5000
+
 // publicServer returns an HTTP server with the limits for each visitor.
 func (o *serveOptions) publicServer(h http.Handler, log *slog.Logger) *http.Server {
-	affordable := int(min(o.memory/8/httpConnectionSize, 5000))
+	affordable := int(min(o.memory/8/httpConnectionSize, httpConnectionsMax)) // within an eighth of the memory
 	connections := &visitor.Connections{Max: o.httpConnections, Total: max(affordable, 2*o.httpConnections)}
 	if o.private {
 		h = o.refuseOtherHosts(h)

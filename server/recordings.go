@@ -34,6 +34,7 @@ Lists the scenarios that come with Parley, each with its name first. parley link
 script, and /#s=NAME opens the scenario on the site.
 `
 
+// replayCommand runs a recording again, and prints whether it gives the recorded run.
 func replayCommand(ctx context.Context, c *call) error {
 	s, err := c.onlySource(ctx)
 	if err != nil {
@@ -57,10 +58,12 @@ func replayCommand(ctx context.Context, c *call) error {
 	return play(ctx, s.rec.Script, "text", io.Discard, c.stderr) // verify does not check the promises, so play does
 }
 
+// errNotRecorded refuses a script where a recording is needed.
 func errNotRecorded(s *source) error {
 	return wrongInput(fmt.Errorf("%s is a script, which does not say what came of it: parley run -script FILE -format link records it", s.name))
 }
 
+// linkCommand prints the text of a link, or the link of a text.
 func linkCommand(ctx context.Context, c *call) error {
 	s, err := c.onlySource(ctx)
 	var text string
@@ -84,6 +87,7 @@ func linkCommand(ctx context.Context, c *call) error {
 	return err
 }
 
+// scenariosCommand lists the scenarios of the library.
 func scenariosCommand(_ context.Context, c *call) error {
 	for _, e := range library.All() {
 		fmt.Fprintf(c.stdout, "%-22s %s\n    %s\n", e.Name, e.Title, e.Summary)

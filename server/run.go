@@ -144,7 +144,7 @@ func play(ctx context.Context, s scenario.Script, format string, stdout, stderr 
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
 	out.Write(p.begin(s))
 	var notes runNotes
-	judge, violations := search.NewJudge(w), 0
+	answers, violations := search.NewJudge(w), 0
 	for done := false; !done; {
 		if ctx.Err() != nil {
 			return fmt.Errorf("stopped at %s of %s", w.Now(), s.For)
@@ -156,7 +156,7 @@ func play(ctx context.Context, s scenario.Script, format string, stdout, stderr 
 				violations++
 			}
 			notes.observe(&events[i])
-			judge.Observe(&events[i], uint32(first+i))
+			answers.Observe(&events[i], uint32(first+i))
 			out.Write(p.Event(out.AvailableBuffer(), &events[i]))
 		}
 		if err := out.Flush(); err != nil {
@@ -164,7 +164,7 @@ func play(ctx context.Context, s scenario.Script, format string, stdout, stderr 
 		}
 	}
 	verdict := fmt.Errorf("invariants broke %d times", violations)
-	if promise, event, at := judge.Broken(); promise != nil {
+	if promise, event, at := answers.Broken(); promise != nil {
 		violations++
 		verdict = fmt.Errorf("%s is broken: at %s, in event %d, a client got an answer that no single machine gives", promise.ID, at, event)
 	}
@@ -175,7 +175,8 @@ func play(ctx context.Context, s scenario.Script, format string, stdout, stderr 
 	return &exitError{status: statusViolated, err: verdict}
 }
 
-// checkComplete returns an error if a run was full before its end, or if an action still waits for its message.
+// checkComplete returns an error if a run has halted or was full before its end, or if an action still waits for its
+// message.
 func checkComplete(w *sim.World, end consensus.Time) error {
 	switch waiting := w.Waiting(); {
 	case w.Halted() != "":
@@ -202,7 +203,7 @@ type printer interface {
 type textPrinter struct {
 	world    *sim.World
 	lines    trace.Printer
-	commands map[request]string
+	commands map[request]string // the text of each request so far
 }
 
 // request identifies a command of a client.

@@ -11,12 +11,13 @@ import (
 	"parley/server/poster"
 )
 
-// runNotes collects what nobody should miss among the many events of a run: operations that were refused, and promises
+// runNotes collects what is easy to miss among the many events of a run: operations that were refused, and promises
 // that the algorithm no longer makes.
 type runNotes struct {
 	events []trace.Event // only those that these notes depend on
 }
 
+// observe keeps an event if the notes depend on it.
 func (n *runNotes) observe(e *trace.Event) {
 	switch e.Kind {
 	case trace.Boot, trace.Crash, trace.Role, trace.Term, trace.Added, trace.Wipe, trace.Operate, trace.Option, trace.Clock, trace.Refused:

@@ -51,18 +51,19 @@ var stallSentences = map[string]string{
 	search.Unanswered: "A node works on a request and never finishes.",
 }
 
-// clusterOptions are the flags that parley search and parley explore share.
+// clusterOptions are the flags that parley search, explore and judge share.
 type clusterOptions struct {
 	engine, machine, off, options, format string
 	nodes                                 int
 }
 
+// addFlags adds -machine and the flags of addEngineFlags.
 func (o *clusterOptions) addFlags(f *flag.FlagSet) {
 	f.StringVar(&o.machine, "machine", scenario.Defaults().Machine, "`NAME` of the state machine, see \"parley help machines\"")
 	o.addEngineFlags(f)
 }
 
-// addEngineFlags adds the flags that parley judge has too.
+// addEngineFlags adds the flags that choose the algorithm, its rules and options, and the format of the result.
 func (o *clusterOptions) addEngineFlags(f *flag.FlagSet) {
 	d := scenario.Defaults()
 	f.StringVar(&o.engine, "engine", "", "`NAME` of the algorithm, or the file of an own engine (default: that of the rules in -off, or "+d.Engine+")")
@@ -95,7 +96,7 @@ func (o *clusterOptions) setup() (scenario.Setup, error) {
 	return s, checkScript(&scenario.Script{Setup: s})
 }
 
-// finding is the part of a result that is about a run that was found.
+// finding describes the run that a command has found. It is empty if there is none.
 type finding struct {
 	Broke   string `json:",omitempty"` // ID of the invariant
 	Actions int    `json:",omitempty"`
@@ -178,7 +179,7 @@ func (o *searchOptions) run(ctx context.Context, c *call) error {
 		text = fmt.Sprintf("Clients got answers in all %d runs with %d events.", r.Runs, r.Events)
 	case best == nil:
 		text = fmt.Sprintf("No promise broke in %d runs with %d events.", r.Runs, r.Events)
-	case best.Number == 0:
+	case best.Number == 0: // no invariant is broken, so the run has stalled
 		r.Stalled = best.Broke
 		text, err = r.describe(best.Script, "Warning: nobody makes progress at the end of this run, although a majority runs and no message is lost. "+stallSentences[r.Stalled])
 	default:

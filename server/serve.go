@@ -59,26 +59,20 @@ func (o *serveOptions) serve(ctx context.Context, log *slog.Logger, stdout io.Wr
 	if err != nil {
 		return err
 	}
-	report := newReporter(rooms.WriteMetrics, log)
+	metrics := newMetricsHandler(rooms.WriteMetrics, log)
 	parts := append(o.parts, shortLinks, rooms, roomPages)
 	if strings.HasPrefix(o.metrics, "/") {
-		parts = append(parts, site.Route{Pattern: "GET " + o.metrics, Handler: report})
+		parts = append(parts, site.Route{Pattern: "GET " + o.metrics, Handler: metrics})
 	} else if o.metrics != "" {
-		own, err := listenAt(o.metrics, "-metrics")
+		metricsListener, err := listenAt(o.metrics, "-metrics")
 		if err != nil {
 			return err
 		}
-		defer own.Close()
-		go newServer(site.Handler(http.NotFoundHandler(), site.Route{Pattern: "GET /metrics", Handler: report}), log).Serve(own)
-		log.Info("serving metrics", "address", "http://"+own.Addr().String()+"/metrics")
+		defer metricsListener.Close()
+		go newServer(site.Handler(http.NotFoundHandler(), site.Route{Pattern: "GET /metrics", Handler: metrics}), log).Serve(metricsListener)
+		log.Info("serving metrics", "address", "http://"+metricsListener.Addr().String()+"/metrics")
 	}
-	// The limits keep heavy work off half of the processors. But Go lets a busy goroutine run for 10 ms, and the answer
-	// of a room waits for several goroutines. With more threads than processors, the system switches to them at once.
-	const spareThreads = 3
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + spareThreads))
-	// Go fills its limit with garbage, and goes beyond it when much is allocated at once. So it gets a lower one.
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(o.memory / 8 * 7))
-
+	defer tuneRuntime(o.memory)()
 	if url := localURL(o.addr, listener); o.announce != nil {
 		o.announce(url)
 	} else {
@@ -87,7 +81,21 @@ func (o *serveOptions) serve(ctx context.Context, log *slog.Logger, stdout io.Wr
 	for _, url := range urlsForOtherDevices(listener) {
 		fmt.Fprintf(stdout, "Other devices can open %s/\n", url)
 	}
-	return serveUntilDone(ctx, listener, o.publicServer(report.observe(site.Handler(files, parts...)), log), log, rooms.Stop)
+	return serveUntilDone(ctx, listener, o.publicServer(metrics.observe(site.Handler(files, parts...)), log), log, rooms.Stop)
+}
+
+// tuneRuntime adapts Go's runtime to a server with a limit of memory bytes. It returns a function that undoes this.
+func tuneRuntime(memory int64) (undo func()) {
+	// The limits keep heavy work off half of the processors. But Go lets a busy goroutine run for 10 ms, and the answer
+	// of a room waits for several goroutines. With more threads than processors, the system switches to them at once.
+	const spareThreads = 3
+	threads := runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + spareThreads)
+	// Go fills its limit with garbage, and goes beyond it when much is allocated at once. So it gets a lower one.
+	limit := debug.SetMemoryLimit(memory / 8 * 7)
+	return func() {
+		debug.SetMemoryLimit(limit)
+		runtime.GOMAXPROCS(threads)
+	}
 }
 
 // openLinks returns the handler of short links. Without a data folder no links are kept.
@@ -108,7 +116,7 @@ func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.H
 // openRooms starts the relay, and returns it with the handler of its pages. Without a data folder, rooms are in memory.
 func (o *serveOptions) openRooms(pages *site.Site, sites func() []string, log *slog.Logger) (rooms *relay.Relay, h *roomhttp.Handler, err error) {
 	c := relay.Config{Store: new(relay.Memory), Limits: o.limits, Origins: o.origins, Client: o.client, Log: log}
-	if o.url != "" { // behind a proxy, the server may know the site by another name
+	if o.url != "" { // behind a proxy, requests may have another host than the site's origin
 		c.Origins = append(c.Origins, o.url)
 	}
 	if o.data == "" {

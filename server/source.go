@@ -54,7 +54,7 @@ func (e *scriptError) Error() string {
 	return e.file + ": " + e.err.Error()
 }
 
-// sources reads the LINK|FILE behind the flags, or several of them if that is allowed.
+// sources reads the LINK|FILE after the flags. If several is set, there may be more than one.
 func (c *call) sources(ctx context.Context, several bool) (all []*source, err error) {
 	switch n := c.flags.NArg(); {
 	case n == 0:
@@ -72,7 +72,7 @@ func (c *call) sources(ctx context.Context, several bool) (all []*source, err er
 	return all, nil
 }
 
-// onlySource reads the one LINK|FILE behind the flags.
+// onlySource reads the one LINK|FILE after the flags.
 func (c *call) onlySource(ctx context.Context) (*source, error) {
 	all, err := c.sources(ctx, false)
 	if err != nil {
@@ -187,7 +187,7 @@ func (s *source) readJournal(content []byte) error {
 	}
 	script, err := scenario.ParseFor(j.Script, registry.Known())
 	if err != nil {
-		return fmt.Errorf("its script: %s", err)
+		return fmt.Errorf("its script: %v", err) // not wrapped, since the script's line is not a line of the file
 	}
 	s.rec, err = record(script, j.End.Time)
 	s.rec.Epochs.Engine, s.rec.Digest, s.recorded = j.Epoch, j.Digest, true
@@ -216,7 +216,7 @@ func linkOf(script scenario.Script) (string, error) {
 // verify runs a recording again, up to the given number of events (0: as many as a run can have). It returns
 // whether the run is the recorded one, as a state and as a sentence.
 func verify(ctx context.Context, rec *replay.Recording, events int) (rerun.State, string, error) {
-	verdict, here, err := article.Replay(ctx, rec, events)
+	verdict, present, err := article.Replay(ctx, rec, events)
 	if err != nil {
 		return 0, "", wrongInput(err)
 	}
@@ -224,8 +224,8 @@ func verify(ctx context.Context, rec *replay.Recording, events int) (rerun.State
 		return 0, "", fmt.Errorf("stopped at %s of %s", verdict.At, rec.End)
 	}
 	text := verdict.Sentence()
-	if here != rec.Epochs {
-		text += fmt.Sprintf("; it was recorded with %s, and this program has %s", rec.Epochs, here)
+	if present != rec.Epochs {
+		text += fmt.Sprintf("; it was recorded with %s, and this program has %s", rec.Epochs, present)
 	}
 	return verdict.State, text, nil
 }

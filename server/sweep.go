@@ -9,7 +9,6 @@ import (
 	"os"
 	"runtime"
 	"strings"
-	"sync/atomic"
 	"text/tabwriter"
 
 	"golang.org/x/sync/errgroup"
@@ -61,7 +60,8 @@ func (o *sweepOptions) run(ctx context.Context, c *call) error {
 	results, err := runSweep(ctx, s)
 	if ctx.Err() != nil {
 		return errors.New("it was stopped")
-	} else if err != nil {
+	}
+	if err != nil {
 		return wrongInput(&scriptError{name, err})
 	}
 	printTables(terminal{c.stdout}, results)
@@ -86,24 +86,16 @@ func (c *call) readSweep(arg string) (name, text string, err error) {
 
 // runSweep does all runs of a sweep, on all cores.
 func runSweep(ctx context.Context, s *sweep.Sweep) (sweep.Results, error) {
-	results, workers := sweep.NewResults(s), runtime.GOMAXPROCS(0)
+	results := sweep.NewResults(s)
 	group, ctx := errgroup.WithContext(ctx)
-	var next atomic.Int64
-	for range workers {
-		group.Go(func() (err error) {
-			for err == nil && ctx.Err() == nil {
-				run := int(next.Add(1)) - 1
-				if run >= s.Runs() {
-					break
-				}
-				err = results.Do(run)
-			}
-			return err
-		})
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	for run := 0; run < s.Runs() && ctx.Err() == nil; run++ {
+		group.Go(func() error { return results.Do(run) })
 	}
 	return results, group.Wait()
 }
 
+// printTables prints a table for each measure, and then the advice.
 func printTables(w io.Writer, r sweep.Results) {
 	for m, measure := range r.Measures {
 		fmt.Fprintln(w, measure.Label)

@@ -15,7 +15,8 @@ func (t terminal) Write(b []byte) (int, error) {
 	escaped := make([]byte, 0, len(b))
 	for rest := b; len(rest) > 0; {
 		c, n := utf8.DecodeRune(rest)
-		if c == '\n' || c == '\t' || unicode.IsGraphic(c) && (c != utf8.RuneError || n > 1) {
+		isValid := c != utf8.RuneError || n > 1
+		if c == '\n' || c == '\t' || isValid && unicode.IsGraphic(c) {
 			escaped = append(escaped, rest[:n]...)
 		} else {
 			quoted := strconv.Quote(string(rest[:n]))

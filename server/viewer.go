@@ -43,7 +43,7 @@ func (v *viewer) showStream(ctx context.Context, c *call, lines io.Reader) error
 	}
 	defer os.Remove(file.Name())
 	defer file.Close()
-	s := &spool{file: file, grown: make(chan struct{})}
+	s := newSpool(file)
 	go func() {
 		_, _ = io.Copy(s, lines) // an error ends the trace
 		s.end()
@@ -54,7 +54,7 @@ func (v *viewer) showStream(ctx context.Context, c *call, lines io.Reader) error
 // show serves the site, and a trace at an address that other users and other sites cannot guess.
 func (v *viewer) show(ctx context.Context, c *call, trace http.HandlerFunc) error {
 	var o serveOptions
-	newServeFlags(&o)
+	newServeFlags(&o) // sets the defaults
 	name := rand.Text()
 	o.addr, o.private = v.addr, true
 	o.requestRate = 1 << 20 // the bytes of a large trace count as many requests
@@ -95,6 +95,9 @@ type spool struct {
 	grown chan struct{} // is closed when size changes; nil after the end
 }
 
+func newSpool(file *os.File) *spool { return &spool{file: file, grown: make(chan struct{})} }
+
+// Write appends to the file, and wakes the readers. It must not be called after end.
 func (s *spool) Write(p []byte) (int, error) {
 	n, err := s.file.Write(p)
 	s.mu.Lock()
@@ -104,6 +107,7 @@ func (s *spool) Write(p []byte) (int, error) {
 	return n, err
 }
 
+// end marks the file as complete.
 func (s *spool) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -117,7 +121,7 @@ func (s *spool) state() (size int64, grown chan struct{}) {
 	return s.size, s.grown
 }
 
-// follow answers a request with all bytes, those that are still to come too.
+// follow answers a request with the whole file. If the file still grows, it also sends the new bytes as they come.
 func (s *spool) follow(ctx context.Context, w http.ResponseWriter, r *http.Request) {
 	size, grown := s.state()
 	if grown == nil {

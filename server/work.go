@@ -10,27 +10,27 @@ import (
 	"parley/server/visitor"
 )
 
-// workLimiter limits the requests that need much of the processor's time: how many are worked on at the
+// workLimiter limits the requests that need much of processor time: how many are worked on at the
 // same time, and how much time each visitor gets in a minute. When requests have to wait, the visitor
 // who has used least comes first, so a visitor with many requests does not slow others down.
 type workLimiter struct {
 	limit   visitor.Limit // its tokens are units of time
 	client  func(*http.Request) string
-	cpuTime func(f func()) time.Duration // calls f, and returns the processor's time that it took
+	cpuTime func(f func()) time.Duration // calls f, and returns processor time that it took
 	queue   *limit.Queue
 }
 
 const (
-	// workUnit is the time that one token stands for.
+	// workUnit is the processor time of one token.
 	workUnit = 100 * time.Microsecond
 	// workWaitMax is how long a request waits for others.
 	workWaitMax = 10 * time.Second
-	// workMax is how many requests are worked on at most. It bounds the memory that they use.
+	// workMax is the largest number of requests that are worked on at once. It bounds the memory that they use.
 	workMax = 4
 )
 
-// newWorkLimiter returns a limiter that gives each visitor a share of the processor's time a minute, and all
-// visitors together at most half of the processors. Client names who sends a request.
+// newWorkLimiter returns a limiter that gives each visitor share of processor time per minute, and all
+// visitors together at most half of the processors. The function client names the sender of a request.
 func newWorkLimiter(share time.Duration, client func(*http.Request) string) *workLimiter {
 	return &workLimiter{
 		limit:  visitor.Limit{Burst: int(share / workUnit), Every: time.Minute * workUnit / share},
@@ -44,9 +44,9 @@ func (w *workLimiter) do(r *http.Request, f func()) (wait time.Duration) {
 	if wait := w.limit.Take(client); wait > 0 {
 		return wait
 	}
-	patience, cancel := context.WithTimeout(r.Context(), workWaitMax)
+	waiting, cancel := context.WithTimeout(r.Context(), workWaitMax)
 	defer cancel()
-	if !w.queue.Enter(w.limit.Used(client), patience.Done()) {
+	if !w.queue.Enter(w.limit.Used(client), waiting.Done()) {
 		return workWaitMax
 	}
 	defer w.queue.Leave()

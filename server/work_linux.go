@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// cpuTime calls f, and returns the processor's time that it took. The time of other programs and other requests does
+// cpuTime calls f, and returns the processor time that it took. The time of other programs and other requests does
 // not count.
 func cpuTime(f func()) time.Duration {
 	runtime.LockOSThread()
@@ -16,7 +16,7 @@ func cpuTime(f func()) time.Duration {
 	return threadTime() - begun
 }
 
-// threadTime returns the processor's time that the current thread has used.
+// threadTime returns the processor time that the current thread has used.
 func threadTime() time.Duration {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_THREAD, &u) // it fails for a wrong address only

@@ -4,7 +4,7 @@ package main
 
 import "time"
 
-// cpuTime calls f, and returns how long it took. That is more than the processor's time when the
+// cpuTime calls f, and returns how long it took. That is more than the processor time when the
 // machine is busy.
 func cpuTime(f func()) time.Duration {
 	begun := time.Now()

@@ -15,7 +15,8 @@ import (
 	"time"
 )
 
-// Send answers with a body that nobody may cache, in one or more pieces. Its type is JSON unless the header has another.
+// Send answers with a body that must not be cached. The body may have several pieces. Its type is JSON unless the
+// caller has set Content-Type.
 func Send(w http.ResponseWriter, r *http.Request, status int, body ...[]byte) {
 	h, size := w.Header(), 0
 	for _, piece := range body {
@@ -54,7 +55,7 @@ func Serve(w http.ResponseWriter, r *http.Request, mediaType string, body []byte
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }
 
-// Accepts reports whether a request names an encoding, with a weight above 0.
+// Accepts reports whether the Accept-Encoding header of a request lists an encoding with a weight above 0.
 func Accepts(r *http.Request, encoding string) bool {
 	for item := range strings.SplitSeq(strings.ReplaceAll(r.Header.Get("Accept-Encoding"), " ", ""), ",") {
 		if name, weight, weighted := strings.Cut(item, ";q="); name == encoding {
@@ -70,7 +71,7 @@ func Share(h http.Header) {
 	h.Set("Cross-Origin-Resource-Policy", "cross-origin")
 }
 
-// Object returns a value as JSON. The value must be one that JSON can hold.
+// Object returns a value as JSON. It panics if the value cannot be encoded.
 func Object(v any) []byte {
 	b, err := json.Marshal(v) // escapes <, > and & too
 	if err != nil {

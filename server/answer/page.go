@@ -7,15 +7,14 @@ import (
 	"strings"
 )
 
-// Slot is a place in a page: whatever is between these two strings. The slots of a page are searched
-// in their order.
+// Slot is the part of a page between the strings Before and After. If After is empty, the slot is empty and directly
+// follows Before. Each slot is searched for after the previous one.
 type Slot struct{ Before, After string }
 
-// Page is a page with slots: the fixed pieces, and between them the original content of each
-// slot.
+// Page is an HTML page that is split at its slots.
 type Page struct {
-	fixed    [][]byte
-	original [][]byte
+	fixed    [][]byte // the pieces before, between and after the slots
+	original [][]byte // the content of each slot
 }
 
 // ParsePage finds the slots of a page. The error begins with name and says which slot is missing.
@@ -55,7 +54,8 @@ func (p Page) Fill(slots ...string) []byte {
 	return b
 }
 
-// Tag writes an element without content: its name, then attributes and their values.
+// Tag returns an HTML start tag as an indented line. The attributes are pairs of a name and a value. It escapes the
+// values.
 func Tag(name string, attributes ...string) string {
 	var b strings.Builder
 	b.WriteString("    <" + name)

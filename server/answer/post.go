@@ -9,9 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// Post receives texts that are sent to an address (POST). It checks which site they come from, how
-// large they are and how often a visitor sends one. The strings are the sentences with which it
-// refuses a request.
+// Post reads the text in the body of a POST request. It checks which site the text comes from, how large it is, and how
+// often the visitor sends one. The string fields are the sentences of its refusals.
 type Post struct {
 	// Max is the largest size of the text in bytes.
 	Max int
@@ -24,17 +23,16 @@ type Post struct {
 	Cut     string // the text did not arrive completely
 	Binary  string // the body is not UTF-8
 	Empty   string // the text is empty
-	// Often is for a visitor who has to wait. {1} in it stands for the seconds.
+	// Often refuses a visitor who has to wait. {1} in it is replaced by the number of seconds.
 	Often string
 
-	foreign http.CrossOriginProtection
+	crossOrigin http.CrossOriginProtection
 }
 
-// Trust lets the pages of these origins send texts, too. The error names the first that is not an
-// origin.
+// Trust lets the pages of these origins send texts, too. The error names the first invalid origin.
 func (p *Post) Trust(origins []string) error {
 	for _, o := range origins {
-		if err := p.foreign.AddTrustedOrigin(o); err != nil {
+		if err := p.crossOrigin.AddTrustedOrigin(o); err != nil {
 			return err
 		}
 	}
@@ -47,7 +45,7 @@ func (p *Post) Read(w http.ResponseWriter, r *http.Request) (string, error) {
 		w.Header().Set("Allow", http.MethodPost)
 		return "", Refuse(http.StatusMethodNotAllowed, p.Method)
 	}
-	if p.foreign.Check(r) != nil {
+	if p.crossOrigin.Check(r) != nil {
 		return "", Refuse(http.StatusForbidden, p.Foreign)
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(p.Max)))

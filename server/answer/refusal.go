@@ -17,28 +17,29 @@ import (
 type Refusal struct {
 	Status int
 	Why    string        // a phrase that says what is wrong and what to do
-	Wait   time.Duration // until it is worth trying again; 0 if it is not
+	Wait   time.Duration // when to try again, sent as Retry-After; 0 if waiting does not help
 }
 
 func (r *Refusal) Error() string { return phrase.English(r.Why) }
 
-// Refuse returns a Refusal.
+// Refuse returns a *Refusal with an HTTP status and a phrase.
 func Refuse(status int, why string) error { return &Refusal{Status: status, Why: why} }
 
-// TooOften returns a Refusal for a visitor who has to wait. {1} in the format stands for the seconds.
+// TooOften returns a Refusal for a visitor who has to wait. {1} in the format is replaced by the number of seconds.
 func TooOften(wait time.Duration, format string) error {
 	return &Refusal{http.StatusTooManyRequests, phrase.Format(format, seconds(wait)), wait}
 }
 
-// TooMuch returns a Refusal for a visitor who has to wait before any request.
+// TooMuch returns a Refusal for a visitor who has exceeded the limit for all requests.
 func TooMuch(wait time.Duration) error {
-	return &Refusal{Status: http.StatusTooManyRequests, Why: phrase.Format("Your network has asked this server for very much in a short time. Try again in {1} seconds.", seconds(wait)), Wait: wait}
+	why := phrase.Format("Your network has asked this server for very much in a short time. Try again in {1} seconds.", seconds(wait))
+	return &Refusal{Status: http.StatusTooManyRequests, Why: why, Wait: wait}
 }
 
 // seconds returns a duration in whole seconds, rounded up.
 func seconds(d time.Duration) string { return strconv.Itoa(int((d + time.Second - 1) / time.Second)) }
 
-// Handler answers a request, or returns why it does not.
+// Handler answers a request, or returns an error. Any error other than a *Refusal gets the status 500.
 type Handler func(http.ResponseWriter, *http.Request) error
 
 // ServeHTTP calls the handler and sends its error: as a page in the language of the visitor if the request accepts one, and
@@ -80,8 +81,8 @@ func Sentence(err error) string {
 	return strings.ToUpper(string(first)) + s[n:] + "."
 }
 
-// plainPage returns a page without the playground: a title and a sentence in the language of the visitor, and
-// markup behind them.
+// plainPage returns a page without the playground: a title and a sentence in the language of the visitor, followed by
+// markup.
 func plainPage(w http.ResponseWriter, r *http.Request, title, description, markup string) []byte {
 	w.Header().Set("Content-Type", HTML)
 	language := r.Header.Get("Accept-Language")

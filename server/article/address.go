@@ -14,15 +14,15 @@ import (
 
 // Address is where a run is, in any form that the site writes:
 //
-//	https://parley.example/s/ID?t=m3         a short link, also with .svg, .png or .json behind the ID
+//	https://parley.example/s/ID?t=m3         a short link, also with .svg, .png or .json after the ID
 //	https://parley.example/#1eJx…&t=1.84s    a full link
 //	https://parley.example/embed?s=ID&t=m3   a page for an iframe
 //	https://parley.example/embed?t=m3#1eJx…
 //
-// Each can begin with its path instead of the site: /s/ID, /#1eJx…, #s=raft-figure-8.
+// The site may be left out: /s/ID, /#1eJx…, #s=raft-figure-8.
 type Address struct {
 	Site string     // "https://parley.example"; "" if the address begins with its path
-	ID   string     // of a short link, or the name of a scenario; "" for a full link
+	ID   string     // the ID of a short link, or the name of a scenario; "" for a full link
 	Link string     // the full link, from its #; "" for a short one
 	Look url.Values // how the run is to be shown, see links.ParseLook
 }
@@ -34,7 +34,12 @@ const codeMin = 24
 func ParseAddress(text string) (Address, bool) {
 	text = strings.TrimSpace(text)
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "" && u.Scheme != "http" && u.Scheme != "https" || u.Scheme == "" && (u.Host != "" || !strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "#")) {
+	if err != nil {
+		return Address{}, false
+	}
+	isAbsolute := u.Scheme == "http" || u.Scheme == "https"
+	isOnSameSite := u.Host == "" && (strings.HasPrefix(text, "/") || strings.HasPrefix(text, "#"))
+	if !isAbsolute && !isOnSameSite {
 		return Address{}, false
 	}
 	a := Address{Look: u.Query()}
@@ -52,8 +57,7 @@ func ParseAddress(text string) (Address, bool) {
 	case u.Path == "/embed" && u.Query().Get("s") != "":
 		a.ID, a.Link = u.Query().Get("s"), ""
 	case u.Path == "/embed" || u.Path == "/" || u.Path == "":
-		// A page may have links to its own parts (#results). A full link has a form of its own.
-		if link, err := replay.ParseAddress(a.Link); err != nil || link.Scenario == "" && (len(link.Code) < codeMin || link.Code[0] != '1') {
+		if !isRunFragment(a.Link) {
 			return Address{}, false
 		}
 	default:
@@ -61,6 +65,13 @@ func ParseAddress(text string) (Address, bool) {
 	}
 	a.Look.Del("s")
 	return a, a.ID != "" || a.Link != ""
+}
+
+// isRunFragment reports whether a fragment holds a run. Other fragments, such as #results, lead to parts of a page.
+func isRunFragment(fragment string) bool {
+	link, err := replay.ParseAddress(fragment)
+	isRecording := len(link.Code) >= codeMin && link.Code[0] == '1'
+	return err == nil && (link.Scenario != "" || isRecording)
 }
 
 // Resolve returns the full link of a run, from its #. It asks the site of a short link, except for the

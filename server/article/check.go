@@ -1,10 +1,12 @@
 package article
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"path"
 	"slices"
@@ -36,9 +38,9 @@ type Run struct {
 	links.Run
 	Look links.Look
 
-	end   consensus.Time // of the recording or the scenario; 0: it has none
-	err   error
-	shown *poster.Run
+	end    consensus.Time // where the recording or the scenario ends; 0: it has no end
+	err    error          // why the run cannot be shown
+	played *poster.Run    // runs only as far as the checks need
 }
 
 // Mistake is something in a page that is wrong.
@@ -48,13 +50,13 @@ type Mistake struct {
 	Why  error // a sentence without a full stop
 }
 
-func (m *Mistake) Error() string { return report(m.Page, m.Line, m.Why.Error()) }
+func (m *Mistake) Error() string { return formatAtLine(m.Page, m.Line, m.Why.Error()) }
 
 // lineMax is the largest number of characters in a message about a line of a page.
 const lineMax = 1000
 
-// report returns a message about a line of a page. It is one line, whatever pages and sites have sent.
-func report(page string, number int, text string) string {
+// formatAtLine returns a message about a line of a page. It is one line, whatever pages and sites have sent.
+func formatAtLine(page string, number int, text string) string {
 	text = strings.Join(strings.Fields(text), " ")
 	if c := []rune(text); len(c) > lineMax {
 		text = string(c[:lineMax]) + "…"
@@ -79,7 +81,7 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
 		addMistake(1, fmt.Errorf("the page mentions runs %d times, and at most %d are checked", n, mentionsMax))
 		return mistakes
 	}
-	figures := map[string]*Run{} // nil: it cannot be checked
+	figures := map[string]*Run{} // by ID; nil for a figure whose run cannot be checked
 	for i := range p.Mentions {
 		m := &p.Mentions[i]
 		run, err := c.checkMention(ctx, p, m)
@@ -105,7 +107,7 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
 			caption, err := run.captionAt(ctx, g.Moment)
 			addMistake(g.Line, err)
 			if err == nil && c.Captions != nil {
-				fmt.Fprintln(c.Captions, report(p.Name, g.Line, g.Figure+"#"+g.Moment+": "+caption))
+				fmt.Fprintln(c.Captions, formatAtLine(p.Name, g.Line, g.Figure+"#"+g.Moment+": "+caption))
 			}
 		}
 	}
@@ -123,17 +125,10 @@ func (c *Checker) checkMention(ctx context.Context, p *Page, m *Mention) (*Run, 
 		return run, err
 	}
 	a := m.address
-	if a.Site == "" {
-		if a.Site = p.site; a.Site == "" {
-			a.Site = c.Site
-		}
-	}
+	a.Site = cmp.Or(a.Site, p.site, c.Site)
 	query := url.Values{}
-	for _, values := range []url.Values{a.Look, m.look} { // the attributes of a figure override its address
-		for name, value := range values {
-			query[name] = value
-		}
-	}
+	maps.Copy(query, a.Look)
+	maps.Copy(query, m.look) // the attributes of a figure override its address
 	look, err := links.ParseLook(query)
 	if err != nil {
 		return nil, err
@@ -192,18 +187,19 @@ func (c *Checker) checkLink(ctx context.Context, link string, look links.Look) (
 		return nil, err
 	}
 	key := a.Code + a.Scenario
-	known := c.runs[key]
-	if known == nil {
-		known = newRun(ctx, &a)
+	cached := c.runs[key]
+	if cached == nil {
+		cached = new(Run)
+		cached.err = cached.open(ctx, &a)
 		if c.runs == nil {
 			c.runs = map[string]*Run{}
 		}
-		c.runs[key] = known
+		c.runs[key] = cached
 	}
-	if known.err != nil {
-		return nil, known.err
+	if cached.err != nil {
+		return nil, cached.err
 	}
-	run := *known
+	run := *cached
 	run.Look = look.Or(a)
 	for _, moment := range []string{run.Look.T, run.Look.Until} {
 		if moment != "" {
@@ -215,37 +211,29 @@ func (c *Checker) checkLink(ctx context.Context, link string, look links.Look) (
 	return &run, nil
 }
 
-// newRun runs a recording again, or prepares a scenario.
-func newRun(ctx context.Context, a *replay.Address) *Run {
-	r := &Run{}
-	fail := func(err error) *Run {
-		r.err = err
-		return r
-	}
+// open prepares the run of a link. It runs a recording again, and returns an error if the result differs.
+func (r *Run) open(ctx context.Context, a *replay.Address) (err error) {
 	if a.Scenario != "" {
 		var ok bool
 		if r.Run, ok = links.Named(a.Scenario); !ok {
-			return fail(fmt.Errorf("there is no scenario %q (see `parley scenarios`)", a.Scenario))
+			return fmt.Errorf("there is no scenario %q (see `parley scenarios`)", a.Scenario)
 		}
 		r.end = r.Script.For
 	} else {
 		rec, err := replay.ReadLink(a.Code)
-		if err == nil {
-			r.Run, err = links.Read(a.Code)
-		}
-		if err == nil {
-			rec.Script = r.Script // with the engine of its epoch
-			r.end, err = rec.End, checkUnchanged(ctx, &rec)
-		}
 		if err != nil {
-			return fail(err)
+			return err
+		}
+		if r.Run, err = links.Read(a.Code); err != nil {
+			return err
+		}
+		rec.Script, r.end = r.Script, rec.End // this script names the engine of its epoch
+		if err := checkUnchanged(ctx, &rec); err != nil {
+			return err
 		}
 	}
-	var err error
-	if r.shown, err = poster.Open(&r.Script, poster.Owner); err != nil {
-		return fail(err)
-	}
-	return r
+	r.played, err = poster.Open(&r.Script, poster.Owner)
+	return err
 }
 
 // checkUnchanged returns an error unless a recording gives the run that was recorded.
@@ -274,12 +262,12 @@ func (r *Run) captionAt(ctx context.Context, moment string) (caption string, err
 	}
 	t := named.T
 	if named.Event >= 0 {
-		seen := func() bool { return r.shown.View.Includes(named, r.shown.World.Now()) }
-		if err := r.shown.Until(ctx, func() bool { return seen() || r.end > 0 && r.shown.World.Now() > r.end }); err != nil {
+		seen := func() bool { return r.played.View.Includes(named, r.played.World.Now()) }
+		if err := r.played.Until(ctx, func() bool { return seen() || r.end > 0 && r.played.World.Now() > r.end }); err != nil {
 			return "", err
 		}
-		if t = r.shown.View.Cursor(named).T; !seen() {
-			t = r.end + 1
+		if t = r.played.View.Cursor(named).T; !seen() {
+			t = r.end + 1 // the run ends before the event
 		}
 	}
 	if r.end > 0 && t > r.end {

@@ -10,8 +10,12 @@ import (
 	"strings"
 )
 
-// pagesMax is how many pages of a site are read at most.
-const pagesMax = 1000
+const (
+	// pagesMax is the largest number of pages that are read from a site.
+	pagesMax = 1000
+	// redirectsMax is the number of redirects at which a request fails, as in package http.
+	redirectsMax = 10
+)
 
 // IsFolder reports whether a name is the address of all pages below it: https://blog.example/raft/.
 func IsFolder(name string) bool {
@@ -26,23 +30,24 @@ func Crawl(ctx context.Context, address string) (all []*Page, err error) {
 		return nil, err
 	}
 	top = top.JoinPath("/")
-	below := func(u *url.URL) bool {
+	isBelow := func(u *url.URL) bool {
 		return u.Scheme == top.Scheme && u.Host == top.Host && strings.HasPrefix(u.Path, top.Path) && (path.Ext(u.Path) == "" || isHTML(u.Path))
 	}
-	site := client
-	site.CheckRedirect = func(r *http.Request, redirects []*http.Request) error {
-		if !below(r.URL) {
+	siteClient := client // a copy that follows only redirects below the address
+	siteClient.CheckRedirect = func(r *http.Request, redirects []*http.Request) error {
+		if !isBelow(r.URL) {
 			return http.ErrUseLastResponse
-		} else if len(redirects) > 9 {
+		}
+		if len(redirects) >= redirectsMax {
 			return errors.New("there are too many redirects")
 		}
 		return nil
 	}
-	todo, known := []*url.URL{top}, map[string]bool{top.String(): true}
+	todo, seen := []*url.URL{top}, map[string]bool{top.String(): true}
 	for len(todo) > 0 {
 		u := todo[0]
 		todo = todo[1:]
-		content, status, err := fetch(ctx, &site, u.String(), pageMax)
+		content, status, err := fetch(ctx, &siteClient, u.String(), pageMax)
 		switch {
 		case err != nil:
 			return nil, err
@@ -55,14 +60,14 @@ func Crawl(ctx context.Context, address string) (all []*Page, err error) {
 		all = append(all, p)
 		for _, link := range p.links {
 			to, err := u.Parse(link)
-			if _, isRun := ParseAddress(link); err != nil || isRun || !below(to) {
+			if _, isRun := ParseAddress(link); err != nil || isRun || !isBelow(to) {
 				continue
 			}
 			to.Fragment, to.RawFragment, to.RawQuery = "", "", ""
-			if known[to.String()] {
+			if seen[to.String()] {
 				continue
 			}
-			if known[to.String()] = true; len(known) > pagesMax {
+			if seen[to.String()] = true; len(seen) > pagesMax {
 				return nil, fmt.Errorf("%s leads to more than %d pages: check them in parts", address, pagesMax)
 			}
 			todo = append(todo, to)

@@ -1,5 +1,5 @@
 // Package article checks what the pages of authors say about runs: that each run is still the one that was
-// recorded, and that the moments exist to which links lead.
+// recorded, and that each link leads to a moment that exists.
 //
 //	page.go     finds runs in a page
 //	address.go  reads the addresses of runs

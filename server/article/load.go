@@ -18,6 +18,7 @@ const pageMax = 16 << 20
 // client fetches pages. It has a timeout, because an author may have written a wrong address.
 var client = http.Client{Timeout: 30 * time.Second}
 
+// isWeb reports whether a name is a web address, and not the name of a file.
 func isWeb(name string) bool {
 	return strings.HasPrefix(name, "http://") || strings.HasPrefix(name, "https://")
 }
@@ -60,13 +61,13 @@ func fetch(ctx context.Context, client *http.Client, address string, limit int64
 	if err != nil {
 		return nil, 0, err
 	}
-	answer, err := client.Do(r)
+	response, err := client.Do(r)
 	if err != nil {
 		return nil, 0, err
 	}
-	defer func() { _ = answer.Body.Close() }()
-	b, err = readAtMost(answer.Body, address, limit)
-	return b, answer.StatusCode, err
+	defer func() { _ = response.Body.Close() }()
+	b, err = readAtMost(response.Body, address, limit)
+	return b, response.StatusCode, err
 }
 
 // readAtMost reads everything. It returns an error if there are more than limit bytes.

@@ -18,7 +18,7 @@ type Page struct {
 	Mentions []Mention
 	Gotos    []Goto
 
-	links  []string // all of its links
+	links  []string // the href of each of its links
 	site   string   // the site from which the page loads embed.js; its figures come from there
 	onSite bool     // the page is on that site itself
 }
@@ -27,11 +27,11 @@ type Page struct {
 type Mention struct {
 	Line    int
 	Element string // "parley-play", "iframe", "a", "img", or "meta" for a page that `parley export` has made
-	ID      string // of the element
+	ID      string // the id attribute of the element
 	Text    string // the address as it is written
 
-	look    url.Values // of the attributes
-	address Address    // of Text; empty if that is another page
+	look    url.Values // the lookAttributes of the element
+	address Address    // Text as an address; empty if Text names another page
 }
 
 // isFigure reports whether a run is shown in this place, by Parley's own elements.
@@ -76,6 +76,7 @@ func Parse(name string, content []byte) *Page {
 	}
 }
 
+// addElement notes what a start tag says about runs, links and the site.
 func (p *Page) addElement(line int, t html.Token) {
 	attributes := map[string]string{}
 	for _, a := range t.Attr {
@@ -152,11 +153,11 @@ func withoutCode(text []byte) []byte {
 		text = code.ReplaceAllFunc(text, func(b []byte) []byte { return notLineEnd.ReplaceAll(b, []byte(" ")) })
 	}
 	lines := bytes.SplitAfter(text, []byte("\n"))
-	code := true
+	inCode := true
 	for i, line := range lines {
 		empty := len(bytes.TrimSpace(line)) == 0
-		code = empty || code && indentedCode.Match(line)
-		if code && !empty {
+		inCode = empty || inCode && indentedCode.Match(line)
+		if inCode && !empty {
 			lines[i] = notLineEnd.ReplaceAll(line, []byte(" "))
 		}
 	}

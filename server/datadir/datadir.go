@@ -34,7 +34,7 @@ func Lock(dir string) (unlock func() error, err error) {
 	return lock.Unlock, nil
 }
 
-// The endings of files that hold no data.
+// Files with these suffixes hold no valid data.
 const (
 	unfinishedSuffix = ".unfinished"
 	damagedSuffix    = ".damaged"

@@ -41,19 +41,19 @@ var papers = []paper{
 	{Name: "load", Source: "https://github.com/ongardie/dissertation", sweeps: []string{"pipelining"}},
 }
 
-// Widths of finished pictures in pixels: in a page, there beside several inputs, on a phone, and in an article.
+// The widths of the pictures that the build draws, in pixels.
 const (
-	wideWidth    = 1118
-	besideWidth  = 798
-	narrowWidth  = 364
-	articleWidth = 720
+	wideWidth    = 1118 // the whole width of a page
+	besideWidth  = 798  // beside a form with several inputs
+	narrowWidth  = 364  // on a phone
+	articleWidth = 720  // in an article
 )
 
 // experiment is a sweep with its finished picture.
 type experiment struct {
 	Name, Text                         string
 	Form, Advice, Wide, Narrow, Tables template.HTML
-	Own                                bool // it has the page to itself, and the address says what it runs
+	Own                                bool // it is the only experiment on its page, and the page's address holds its sweep
 	Embedded                           bool
 }
 
@@ -82,11 +82,11 @@ func Site(folder fs.FS) (pages, assets map[string][]byte, err error) {
 	defer texts.Use(texts.Language(), texts.File(texts.Language()))
 	pages, assets = map[string][]byte{"experiments/manual.txt": []byte(docs.Experiments + "\n" + docs.Scripts)}, map[string][]byte{}
 	for _, lang := range texts.Codes() {
-		own, err := textsOf(folder, lang)
+		pageTexts, err := textsOf(folder, lang)
 		if err != nil {
 			return nil, nil, err
 		}
-		all := texts.File(lang) + own
+		all := texts.File(lang) + pageTexts
 		assets["experiments."+lang+".txt"] = []byte(all)
 		texts.Use(lang, all)
 		b := builder{folder: folder, lang: lang, files: pages}
@@ -103,8 +103,8 @@ func textsOf(folder fs.FS, lang string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	own, err := fs.ReadFile(folder, "texts/"+lang+".txt")
-	return texts.Pack(string(own), string(english)), err
+	translated, err := fs.ReadFile(folder, "texts/"+lang+".txt")
+	return texts.Pack(string(translated), string(english)), err
 }
 
 // read returns the text of a sweep, and its stored results.
@@ -137,6 +137,7 @@ func address(lang, path string) string {
 // text returns a text of the pages. Their keys have a prefix, because they are used together with those of the playground.
 func text(key string) string { return texts.Get(keyPrefix + key) }
 
+// keyPrefix begins the keys of the texts in the folder experiments.
 const keyPrefix = "x."
 
 // builder makes the files of one language.
@@ -147,6 +148,7 @@ type builder struct {
 	files     map[string][]byte
 }
 
+// addAll adds all pages and pictures of the builder's language.
 func (b *builder) addAll() error {
 	b.templates = template.Must(template.New("").Funcs(template.FuncMap{
 		"text": text, "address": address, "lang": func() string { return b.lang },
@@ -190,7 +192,10 @@ func (b *builder) addExperiment(name, key string) (experiment, error) {
 		Name: name, Text: script, Form: template.HTML(plot.Form(r.Sweep)), Advice: template.HTML(plot.AdviceHTML(r)),
 		Wide: template.HTML(plot.SVG(r, width)), Narrow: template.HTML(plot.SVG(r, narrowWidth)), Tables: template.HTML(plot.HTML(r)),
 	}
-	p := page{Path: "experiments/" + name, Title: text(key + ".title"), About: text(key + ".about"), Limits: text(key + ".limits"), Menu: menu, Experiment: e}
+	p := page{
+		Path: "experiments/" + name, Menu: menu, Experiment: e,
+		Title: text(key + ".title"), About: text(key + ".about"), Limits: text(key + ".limits"),
+	}
 	p.Experiment.Own = true
 	b.files[address(b.lang, p.Path)[1:]+".svg"] = []byte(plot.SVG(r, articleWidth))
 	if err = b.add("page", p); err == nil && name == menu[0] {
@@ -201,9 +206,9 @@ func (b *builder) addExperiment(name, key string) (experiment, error) {
 }
 
 // add adds a page that a template makes.
-func (b *builder) add(template string, p page) error {
+func (b *builder) add(templateName string, p page) error {
 	var html bytes.Buffer
-	err := b.templates.ExecuteTemplate(&html, template, p)
+	err := b.templates.ExecuteTemplate(&html, templateName, p)
 	name := address(b.lang, p.Path)[1:]
 	if !strings.Contains(name, "/") {
 		name += "/index"

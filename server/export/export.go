@@ -36,7 +36,7 @@ type Options struct {
 	View   string // one of Views; "": ring
 	Theme  string // one of Themes; "": auto
 	Width  int    // of a picture, in pixels; 0: a size that suits the view
-	Height int
+	Height int    // the same for the height
 }
 
 // Check returns an error if an option is invalid. The error is a sentence without a full stop.
@@ -67,7 +67,7 @@ func Make(ctx context.Context, s *scenario.Script, end consensus.Time, o Options
 	if o.Format == "svg" && o.Until == "" && o.Width == 0 && o.Height == 0 {
 		return poster.Draw(ctx, s, poster.Options{T: o.From, View: o.View, Theme: o.Theme}, poster.Owner)
 	}
-	moments := [2]*view.NamedMoment{}
+	var moments [2]*view.NamedMoment // From and Until; nil if the option is empty
 	for i, text := range []string{o.From, o.Until} {
 		if text == "" {
 			continue
@@ -96,11 +96,11 @@ func Make(ctx context.Context, s *scenario.Script, end consensus.Time, o Options
 			}
 		}
 	}
-	return o.write(run, s, moments[0], moments[1], min(end, run.World.Now()))
+	return o.encode(run, s, moments[0], moments[1], min(end, run.World.Now()))
 }
 
-// write returns the file for a run that has come to its end. from and until are nil where the options name no moment.
-func (o *Options) write(r *poster.Run, s *scenario.Script, from, until *view.NamedMoment, end consensus.Time) ([]byte, error) {
+// encode returns the file for a run that has come to its end. from and until are nil where the options name no moment.
+func (o *Options) encode(r *poster.Run, s *scenario.Script, from, until *view.NamedMoment, end consensus.Time) ([]byte, error) {
 	run := &r.View
 	at, times := run.FigureStart(s.Markers), web.Range{Until: end}
 	if from != nil {
@@ -120,26 +120,32 @@ func (o *Options) write(r *poster.Run, s *scenario.Script, from, until *view.Nam
 	case o.Format == "json":
 		return web.Journal(run, s.String(), times.Until), nil
 	}
+	return o.picture(r, at, times, from != nil, until != nil)
+}
+
+// picture draws the moment at. If the options name the end of a time range, the diagram shows that range, and the ring moves.
+func (o *Options) picture(r *poster.Run, at view.Cursor, times web.Range, hasFrom, hasUntil bool) ([]byte, error) {
+	run := &r.View
 	picture, part, scheme := r.Scene(at), cmp.Or(o.View, "ring"), poster.Schemes[o.Theme]
 	picture.Dark = o.Theme == "dark"
 	size := o.size(part, run)
 	switch {
-	case until == nil || part == "logs":
+	case !hasUntil || part == "logs":
 	case part == "diagram":
-		if from == nil {
+		if !hasFrom {
 			times.From = max(0, times.Until-picture.Span)
 		}
 		picture.Left, picture.Span = times.From, max(times.Until-times.From, consensus.Millisecond)
 		picture.Cursor, picture.Frontier = run.Moment(times.Until), times.Until // so that all of it is in the past
 	case o.Format == "png":
 		return nil, errors.New("only an svg can move: leave out -until for a png")
-	case from == nil:
+	case !hasFrom:
 		return nil, errors.New("a moving picture needs -t as well as -until")
 	default:
 		return web.Moving(picture, times, size, scheme)
 	}
 	if o.Format == "png" {
-		return raster.PNG(scene.Draw(part, picture, size.W, size.H), size.W, size.H, 2)
+		return raster.PNG(scene.Draw(part, picture, size.W, size.H), size.W, size.H, raster.SharpScale)
 	}
 	return web.Picture(part, picture, size, scheme), nil
 }

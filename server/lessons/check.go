@@ -31,7 +31,7 @@ func Check(ctx context.Context, all map[string]lesson.Files, transcript io.Write
 		c := checker{ctx: ctx, files: all[name], transcript: transcript}
 		for _, lang := range languages {
 			if all[name][lang+".txt"] == "" && lang != texts.English {
-				c.mistake(lang+".txt", 0, "the file is missing; other lessons have it")
+				c.addMistake(lang+".txt", 0, "the file is missing; other lessons have it")
 				continue
 			}
 			c.check(name, lang)
@@ -60,7 +60,8 @@ func (c *checker) print(format string, args ...any) {
 	}
 }
 
-func (c *checker) mistake(file string, line int, why string) {
+// addMistake notes a mistake. Line 0 means the whole file.
+func (c *checker) addMistake(file string, line int, why string) {
 	c.mistakes = append(c.mistakes, lesson.Mistake{File: file, Line: line, Why: why})
 }
 
@@ -69,45 +70,51 @@ func (c *checker) check(name, lang string) {
 	l, problems := lesson.Parse(name, c.files, lang)
 	c.mistakes = append(c.mistakes, problems...)
 	if len(l.Steps) == 0 {
-		c.mistake("lesson.txt", 0, "the lesson has no steps")
+		c.addMistake("lesson.txt", 0, "the lesson has no steps")
 	}
 	if len(problems) > 0 {
 		return
 	}
 	c.print("\n%s (%s)\n%s", l.Text.Title, l.Text.File, l.Text.About)
-	for first := 0; first < len(l.Steps); {
-		end := first + 1
-		for end < len(l.Steps) && l.Steps[end].Run == l.Steps[first].Run {
-			end++
-		}
-		c.checkRun(l, l.Steps[first:end])
-		first = end
+	for _, steps := range StepsByRun(l) {
+		c.checkRun(l, steps)
 	}
 	c.print("\nUnderstood: %s\nRead: %s", l.Text.Learned, l.Text.Read)
+}
+
+// StepsByRun returns the steps of a lesson, with one list for each run.
+func StepsByRun(l *lesson.Lesson) (runs [][]lesson.Step) {
+	for i, s := range l.Steps {
+		if i == 0 || s.Run != l.Steps[i-1].Run {
+			runs = append(runs, nil)
+		}
+		runs[len(runs)-1] = append(runs[len(runs)-1], s)
+	}
+	return runs
 }
 
 // checkRun checks the steps of one run.
 func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 	file := steps[0].Run + ".txt"
 	if c.files[file] == "" {
-		c.mistake("lesson.txt", steps[0].Line, "the file "+file+" with the script of the run is missing")
+		c.addMistake("lesson.txt", steps[0].Line, "the file "+file+" with the script of the run is missing")
 		return
 	}
-	script, ok := c.script(file, c.files[file], 0)
+	script, ok := c.parseScript(file, c.files[file], 0)
 	if !ok {
 		return
 	}
 	end := lesson.ScriptLength(c.files[file])
 	r, err := Play(c.ctx, script, end)
 	if err != nil {
-		c.mistake(file, 0, err.Error())
+		c.addMistake(file, 0, err.Error())
 		return
 	}
 	mistakesBefore := len(c.mistakes)
 	for i := range steps {
 		for f, line := range steps[i].Facts() {
 			if err := f.Fits(&r.View); err != nil {
-				c.mistake("lesson.txt", line, err.Error())
+				c.addMistake("lesson.txt", line, err.Error())
 			}
 		}
 	}
@@ -127,7 +134,7 @@ func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 		case "until":
 			why = "the run never shows the answer: \"" + s.Until.String() + "\" is not true after the question"
 		}
-		c.mistake("lesson.txt", s.Line, why+", until the run ends at "+scenario.FormatSpan(end))
+		c.addMistake("lesson.txt", s.Line, why+", until the run ends at "+scenario.FormatSpan(end))
 	}
 }
 
@@ -138,11 +145,11 @@ func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []less
 	c.print("\n%s %s at %s, after %s", s.Kind, s.ID, view.FormatTime(p.At), wait)
 	wait = c.checkWait(s, r, p.At, p.Until, "between the question and its answer")
 	for _, a := range s.Answers {
-		switch is := slices.Contains(p.True, a.Key); {
-		case a.Right && !is:
-			c.mistake("lesson.txt", a.Line, "this answer is not right: when the run has shown the answer, \""+a.Fact.String()+"\" is not true")
-		case !a.Right && is:
-			c.mistake("lesson.txt", a.Line, "this answer is not wrong: when the run has shown the answer, \""+a.Fact.String()+"\" is true")
+		switch isTrue := slices.Contains(p.True, a.Key); {
+		case a.Right && !isTrue:
+			c.addMistake("lesson.txt", a.Line, "this answer is not right: when the run has shown the answer, \""+a.Fact.String()+"\" is not true")
+		case !a.Right && isTrue:
+			c.addMistake("lesson.txt", a.Line, "this answer is not wrong: when the run has shown the answer, \""+a.Fact.String()+"\" is true")
 		}
 	}
 	before, after := lesson.ValuesAt(&r.View, steps, places, i, false), lesson.ValuesAt(&r.View, steps, places, i, true)
@@ -161,8 +168,7 @@ func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []less
 	case lesson.Decide:
 		c.print("  %s asks %s; yes is %t. %s", p.Asked.Peer, p.Asked.Node, p.Asked.Yes, p.Asked.Reasons(&r.View))
 		c.printFilled(l, &after, t.Line, "    ", t.Why)
-	}
-	if s.Kind == lesson.Do {
+	case lesson.Do:
 		c.checkSolution(l, s, p, after)
 	}
 }
@@ -171,13 +177,13 @@ func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []less
 func (c *checker) checkWait(s *lesson.Step, r *poster.Run, from, to consensus.Time, where string) string {
 	legs, ok := lesson.PlanLegs(&r.View, from, to)
 	if !ok {
-		c.mistake("lesson.txt", s.Line, "too much happens "+where+" for 6 seconds; put a step between them")
+		c.addMistake("lesson.txt", s.Line, "too much happens "+where+" for 6 seconds; put a step between them")
 	}
-	var real consensus.Duration
-	for _, l := range legs {
-		real += l.Real
+	var wait consensus.Duration
+	for _, leg := range legs {
+		wait += leg.Real
 	}
-	return strconv.FormatFloat(float64(real)/float64(consensus.Second), 'f', 1, 64) + " s"
+	return strconv.FormatFloat(float64(wait)/float64(consensus.Second), 'f', 1, 64) + " s"
 }
 
 // printFilled prints texts with their placeholders filled in, and reports placeholders that have no value.
@@ -185,7 +191,7 @@ func (c *checker) printFilled(l *lesson.Lesson, v *lesson.Values, line int, mark
 	for _, text := range all {
 		filled, unknown := v.Fill(text)
 		if unknown != nil {
-			c.mistake(l.Text.File, line, "nothing has the name {"+strings.Join(unknown, "}, {")+"} here; docs/lessons.md lists the names")
+			c.addMistake(l.Text.File, line, "nothing has the name {"+strings.Join(unknown, "}, {")+"} here; docs/lessons.md lists the names")
 		}
 		if text != "" {
 			c.print("%s%s", mark, filled)
@@ -200,11 +206,11 @@ func (c *checker) checkSolution(l *lesson.Lesson, s *lesson.Step, p *lesson.Plac
 	for _, line := range s.Solution {
 		at, err := lesson.ResolveSolutionLine(line.Text, p.At)
 		if err != nil {
-			c.mistake("lesson.txt", line.Number, err.Error())
+			c.addMistake("lesson.txt", line.Number, err.Error())
 			return
 		}
 		text += at + "\n"
-		script, ok := c.script("lesson.txt", text, line.Number)
+		script, ok := c.parseScript("lesson.txt", text, line.Number)
 		if !ok {
 			return
 		}
@@ -213,34 +219,32 @@ func (c *checker) checkSolution(l *lesson.Lesson, s *lesson.Step, p *lesson.Plac
 	script, _ := scenario.ParseFor(text, registry.Known())
 	r, err := Play(c.ctx, script, last+solveWithin)
 	if err != nil {
-		c.mistake("lesson.txt", s.Line, err.Error())
+		c.addMistake("lesson.txt", s.Line, err.Error())
 		return
 	}
 	j := lesson.NewJudge(&r.View, s.Goal, r.View.Moment(p.At))
 	at, ok := j.When(last + solveWithin)
 	switch {
 	case !ok:
-		c.mistake("lesson.txt", s.Solution[0].Number, "the solution does not reach the goal: \""+s.Goal.String()+"\" is not true within "+scenario.FormatSpan(solveWithin))
+		c.addMistake("lesson.txt", s.Solution[0].Number, "the solution does not reach the goal: \""+s.Goal.String()+"\" is not true within "+scenario.FormatSpan(solveWithin))
 		return
 	case at == p.At:
-		c.mistake("lesson.txt", s.Line, "the goal is already reached at the beginning: \""+s.Goal.String()+"\"")
+		c.addMistake("lesson.txt", s.Line, "the goal is already reached at the beginning: \""+s.Goal.String()+"\"")
 	}
 	c.print("  The solution reaches the goal %s after the last action.", view.FormatTime(at-last))
 	v.Run, v.Now, v.Node, v.Actions, v.Best = &r.View, at, j.Who, len(s.Solution), len(s.Solution)
 	c.printFilled(l, &v, s.Text.Line, "  = ", s.Text.Done)
 }
 
-// script reads a script. For a solution, line is its line in lesson.txt. For other scripts it is 0.
-func (c *checker) script(file, text string, line int) (scenario.Script, bool) {
+// parseScript parses a script, and notes its mistake if it has one. For a solution, line is its line in lesson.txt. For
+// other scripts it is 0.
+func (c *checker) parseScript(file, text string, line int) (scenario.Script, bool) {
 	script, err := scenario.ParseFor(text, registry.Known())
 	var problem *scenario.Error
 	if errors.As(err, &problem) {
-		if line == 0 {
-			line = problem.Line
-		}
-		inLine := *problem
-		inLine.Line = 0
-		c.mistake(file, line, inLine.Error())
+		withoutLine := *problem
+		withoutLine.Line = 0
+		c.addMistake(file, cmp.Or(line, problem.Line), withoutLine.Error())
 	}
 	return script, err == nil
 }

@@ -33,11 +33,7 @@ func Read(dir fs.FS, name string) (map[string]lesson.Files, error) {
 		all[folder][path.Base(file)] = scenario.TrimByteOrderMark(string(text))
 		return err
 	})
-	for folder, files := range all {
-		if files["lesson.txt"] == "" {
-			delete(all, folder)
-		}
-	}
+	maps.DeleteFunc(all, func(_ string, files lesson.Files) bool { return files["lesson.txt"] == "" })
 	if len(all) == 0 && err == nil {
 		err = errors.New("the folder has no lesson: no lesson.txt is in it or in a folder in it")
 	}

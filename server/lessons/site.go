@@ -2,6 +2,7 @@ package lessons
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	_ "embed"
 	"fmt"
@@ -89,10 +90,7 @@ func parse(all map[string]lesson.Files, lang string) (course []*lesson.Lesson) {
 		}
 	}
 	slices.SortStableFunc(course, func(a, b *lesson.Lesson) int {
-		if d := slices.Index(lesson.Parts, a.Part) - slices.Index(lesson.Parts, b.Part); d != 0 {
-			return d
-		}
-		return a.Number - b.Number
+		return cmp.Or(slices.Index(lesson.Parts, a.Part)-slices.Index(lesson.Parts, b.Part), a.Number-b.Number)
 	})
 	return course
 }
@@ -128,7 +126,7 @@ func addPages(ctx context.Context, site map[string][]byte, l *lesson.Lesson, ind
 	return moments, err
 }
 
-// addCover adds the pictures that stand for a lesson in the catalogue and in chats.
+// addCover adds the pictures that represent a lesson in the catalogue and in chats.
 func addCover(ctx context.Context, site map[string][]byte, name string, runs *lessonRuns) error {
 	l := runs.lesson
 	step := coverStep(l)
@@ -141,7 +139,11 @@ func addCover(ctx context.Context, site map[string][]byte, name string, runs *le
 		at = lastPlace(r, places, 4*consensus.Millisecond)
 	}
 	for _, lang := range texts.Codes() {
-		site[strings.Replace(name+"."+lang+".svg", ".en.", ".", 1)] = r.Ring(at, lang, plain, poster.Width, poster.Height)
+		file := name + "." + lang + ".svg"
+		if lang == texts.English {
+			file = name + ".svg"
+		}
+		site[file] = r.Ring(at, lang, plain, poster.Width, poster.Height)
 	}
 	card := r.Moment(at, l.Text.Title, l.Text.About)
 	card.Scene.Plain, card.Scene.Staged = plain, true
@@ -202,10 +204,16 @@ func pageOf(l *lesson.Lesson, index string, files lesson.Files, r *poster.Run, p
 		versions, titles[lang] = append(versions, entry), translated.Text.Title
 	}
 	var card bytes.Buffer
-	task := l.Steps[0].Kind == lesson.Do // a task hides the buttons, since going on would give the answer away
-	if err := pages.ExecuteTemplate(&card, "card", map[string]any{"Versions": versions, "Task": task}); err != nil {
+	task := l.Steps[0].Kind == lesson.Do // a task hides the buttons, since continuing would give the answer away
+	if err := templates.ExecuteTemplate(&card, "card", map[string]any{"Versions": versions, "Task": task}); err != nil {
 		return nil, err
 	}
+	return adaptIndex(index, l, card.String(), titles, task)
+}
+
+// adaptIndex turns index.html into the page of a lesson. card is the HTML of its first step, and titles are its titles by
+// language.
+func adaptIndex(index string, l *lesson.Lesson, card string, titles map[string]string, task bool) ([]byte, error) {
 	escape := template.HTMLEscapeString
 	page := translatable.ReplaceAllStringFunc(index, func(element string) string {
 		m := translatable.FindStringSubmatch(element)
@@ -224,7 +232,7 @@ func pageOf(l *lesson.Lesson, index string, files lesson.Files, r *poster.Run, p
 		{`<script src=`, `<meta name="parley-lesson" content="` + l.Name + `" data-task="` + strconv.FormatBool(task) + `">` + "\n    <script src="},
 		{`data-mode=""`, `data-lesson data-mode="lesson"`},
 		{between(page, `<p class="headline" id="headline"`, `</p>`), ">" + inAllLanguages(func(lang string) string { return titles[lang] })},
-		{`<aside class="panels"`, card.String() + `<aside class="panels"`},
+		{`<aside class="panels"`, card + `<aside class="panels"`},
 		{between(page, `<div id="ring" class="surface" tabindex="-1">`, `</div>`), `<i class="static first" style="` + picture + `"></i>`},
 	} {
 		if change[0] == "" || !strings.Contains(page, change[0]) {
@@ -238,7 +246,7 @@ func pageOf(l *lesson.Lesson, index string, files lesson.Files, r *poster.Run, p
 // translatable finds the elements of index.html whose texts boot.js translates.
 var translatable = regexp.MustCompile(`(<[a-z][^>]*) data-text="([^"]+)"([^>]*)>[^<]*`)
 
-// inAllLanguages returns a text in all languages.
+// inAllLanguages returns HTML with a text in all languages. The style sheet shows one of them.
 func inAllLanguages(text func(lang string) string) (all string) {
 	for _, lang := range texts.Codes() {
 		all += `<span data-in="` + lang + `">` + template.HTMLEscapeString(text(lang)) + "</span>"
@@ -255,7 +263,7 @@ func numberLabel(l *lesson.Lesson, lang string) string {
 	return say(lang, key, "n", l.Number, "part", say(lang, "learn.part."+l.Part))
 }
 
-// between returns the text between two others.
+// between returns the part of text that follows before and ends at after.
 func between(text, before, after string) string {
 	_, rest, _ := strings.Cut(text, before)
 	inside, _, _ := strings.Cut(rest, after)
@@ -302,12 +310,15 @@ func (p *lessonRuns) until(ctx context.Context, step int) (*poster.Run, []lesson
 //go:embed pages.html
 var pagesTemplate string
 
-var pages = template.Must(template.New("").Funcs(template.FuncMap{"say": say, "name": func(lang string) string { return languageNames[lang] }, "translate": translate}).Parse(pagesTemplate))
+var templates = template.Must(template.New("").Funcs(template.FuncMap{
+	"say": say, "translate": translate, "name": func(lang string) string { return languageNames[lang] },
+}).Parse(pagesTemplate))
 
 // languageNames are the names of the languages, each in its own language.
 var languageNames = map[string]string{"en": "English", "zh": "中文"}
 
-// say returns a text of the page in a language, with {name} replaced by a value.
+// say returns a text of the page in a language, or the key if there is no such text. The values are pairs of a name and
+// what replaces {name}.
 func say(lang, key string, values ...any) string {
 	_, rest, found := strings.Cut("\n"+texts.File(lang), "\n"+key+" = ")
 	if !found {
@@ -342,7 +353,7 @@ func catalogue(course []*lesson.Lesson, lang string) ([]byte, error) {
 		last.Lessons = append(last.Lessons, l)
 	}
 	var page bytes.Buffer
-	err := pages.ExecuteTemplate(&page, "catalogue", map[string]any{
+	err := templates.ExecuteTemplate(&page, "catalogue", map[string]any{
 		"Lang": lang, "Languages": texts.Codes(), "Parts": parts, "Scenarios": library.All(),
 	})
 	return page.Bytes(), err

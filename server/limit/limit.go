@@ -10,19 +10,19 @@ package limit
 
 import "maps"
 
-// Rate allows Burst tokens at once, and then one in each interval of Every nanoseconds.
+// Rate allows Burst tokens at once, and then one token every Every nanoseconds.
 type Rate struct {
 	Burst int
 	Every int64
 }
 
-// PerSecond returns a rate of n tokens a second.
+// PerSecond returns a rate of n tokens a second. n must be positive.
 func PerSecond(n, burst int) Rate { return Rate{Burst: burst, Every: 1_000_000_000 / int64(n)} }
 
 // Bucket is a token bucket for a Rate, kept as the moment at which it is full again. The zero value is full.
 type Bucket int64
 
-// Take takes n tokens. If fewer are left, it takes nothing and returns how long to wait.
+// Take takes n tokens. If fewer are left, it takes nothing and returns how many nanoseconds to wait.
 func (b *Bucket) Take(now int64, r Rate, n int) (wait int64) {
 	after := b.after(now, r, n)
 	if wait = int64(after) - now - int64(r.Burst)*r.Every; wait > 0 {
@@ -59,9 +59,9 @@ const bucketsMax = 300_000
 // Take takes n tokens for a visitor. If the visitor or a network has fewer, it takes nothing and returns how long to
 // wait.
 func (t *Table) Take(now int64, v Visitor, r Rate, n int) (wait int64) {
-	for _, w := range v.Networks() {
-		b := t.buckets[w]
-		wait = max(wait, b.Take(now, w.rate(r), n))
+	for _, network := range v.Networks() {
+		b := t.buckets[network]
+		wait = max(wait, b.Take(now, network.rate(r), n))
 	}
 	if wait == 0 {
 		t.Spend(now, v, r, n)
@@ -80,17 +80,17 @@ func (t *Table) Spend(now int64, v Visitor, r Rate, n int) {
 	if t.buckets == nil {
 		t.buckets = map[Network]Bucket{}
 	}
-	for _, w := range v.Networks() {
-		b := t.buckets[w]
-		b.Spend(now, w.rate(r), n)
-		t.buckets[w] = b
+	for _, network := range v.Networks() {
+		b := t.buckets[network]
+		b.Spend(now, network.rate(r), n)
+		t.buckets[network] = b
 	}
 }
 
-// Used returns how long it takes until the buckets of a visitor and of their networks are full again.
+// Used returns how many nanoseconds it takes until the buckets of a visitor and of their networks are full again.
 func (t *Table) Used(now int64, v Visitor) (used int64) {
-	for _, w := range v.Networks() {
-		used = max(used, int64(t.buckets[w])-now)
+	for _, network := range v.Networks() {
+		used = max(used, int64(t.buckets[network])-now)
 	}
 	return used
 }

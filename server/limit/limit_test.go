@@ -127,8 +127,8 @@ func TestShares(t *testing.T) {
 	for i := range 200 {
 		s.Add(VisitorOf(fmt.Sprintf("2001:db8:0:%x00::1", i)), -1)
 	}
-	if len(s.have) != 0 {
-		t.Errorf("%d networks are left", len(s.have))
+	if len(s.amounts) != 0 {
+		t.Errorf("%d networks are left", len(s.amounts))
 	}
 }
 

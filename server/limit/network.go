@@ -9,14 +9,14 @@ import (
 
 // Visitor says where somebody comes from: an IPv4 address, or an IPv6 network of 56 bits, which a household has. So a
 // class behind one router is one visitor. Its bits are hashes: 16 bits of the widest network, 16 of the next one
-// within it, and 32 of the rest. 0 stands for an unknown address.
+// within it, and 32 of the rest. 0 means an unknown address.
 type Visitor uint64
 
 // levels are a visitor and the two networks around it. One person can have all addresses of an IPv6 network of 48 or 32
 // bits, and a few hundred of IPv4. Smaller networks need no limits of their own, since they are a part of a visitor.
 var levels = [...]struct {
-	bits4, bits6 int
-	shift        int
+	bits4, bits6 int // the length of the prefix in IPv4 and IPv6
+	shift        int // how many low bits of a Visitor do not belong to it
 	times        int // how many times as much as one visitor the network may have
 }{
 	{32, 56, 0, 1},
@@ -26,7 +26,7 @@ var levels = [...]struct {
 
 // Network is a visitor, or a network around one.
 type Network struct {
-	level uint8
+	level uint8 // an index into levels
 	hash  uint64
 }
 
@@ -74,15 +74,16 @@ func (v Visitor) Networks() (all [len(levels)]Network) {
 // counts them in this order, and stops at the first one that refuses. A network has Times counters, and each use goes to
 // a random one. So the network gets Times as much, and one visitor cannot use up any of them.
 func (v Visitor) Keys() (keys []string) {
-	for _, w := range v.Networks() {
-		keys = append(keys, strconv.Itoa(int(w.level))+" "+strconv.FormatUint(w.hash, 36)+" "+strconv.Itoa(rand.IntN(w.Times())))
+	for _, n := range v.Networks() {
+		keys = append(keys, strconv.Itoa(int(n.level))+" "+strconv.FormatUint(n.hash, 36)+" "+strconv.Itoa(rand.IntN(n.Times())))
 	}
 	return keys
 }
 
 // Times returns how many times as much as one visitor a network may have.
-func (w Network) Times() int { return levels[w.level].times }
+func (n Network) Times() int { return levels[n.level].times }
 
-func (w Network) rate(r Rate) Rate {
-	return Rate{Burst: r.Burst * w.Times(), Every: max(r.Every/int64(w.Times()), 1)}
+// rate returns the rate of a network, given the rate of one visitor.
+func (n Network) rate(r Rate) Rate {
+	return Rate{Burst: r.Burst * n.Times(), Every: max(r.Every/int64(n.Times()), 1)}
 }

@@ -6,14 +6,15 @@ import (
 	"sync"
 )
 
-// Queue lets a few goroutines work at a time. Of those that wait, the one that has used least goes first. So somebody who
-// needs little waits for one piece of work only, however much others ask for. It is safe for concurrent use.
+// Queue lets a few goroutines work at a time. The waiting goroutine that has used least goes first. So a light user
+// waits for one piece of work only, however much others ask for. It is safe for concurrent use.
 type Queue struct {
 	mu      sync.Mutex
 	free    int       // how many more can work now
 	waiting []*waiter // empty unless free is 0
 }
 
+// waiter is a goroutine that waits in Enter.
 type waiter struct {
 	used func() int64
 	turn chan struct{} // closed when it can work
@@ -23,7 +24,8 @@ type waiter struct {
 func NewQueue(n int) *Queue { return &Queue{free: n} }
 
 // Enter waits until the caller can work. It returns false if cancel is closed before that. Otherwise the caller has to
-// call Leave. The queue calls used whenever it chooses who is next, so work that was done meanwhile counts.
+// call Leave. The queue calls used whenever it chooses the next goroutine, so work that was done meanwhile counts. The
+// smallest value goes first.
 func (q *Queue) Enter(used func() int64, cancel <-chan struct{}) bool {
 	q.mu.Lock()
 	if q.free > 0 {

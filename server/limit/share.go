@@ -3,30 +3,30 @@ package limit
 // Shares counts how much of a resource each visitor has. When the resource runs out, callers take it from the visitor
 // who has most. The zero value is ready to use.
 type Shares struct {
-	have  map[Network]int
-	total int
+	amounts map[Network]int
+	total   int
 }
 
 // Total returns what all visitors have together.
 func (s *Shares) Total() int { return s.total }
 
-// Add adds to what a visitor has.
+// Add adds n to what a visitor has. n may be negative.
 func (s *Shares) Add(v Visitor, n int) {
-	if s.have == nil {
-		s.have = map[Network]int{}
+	if s.amounts == nil {
+		s.amounts = map[Network]int{}
 	}
 	s.total += n
-	for _, w := range v.Networks() {
-		if s.have[w] += n; s.have[w] == 0 {
-			delete(s.have, w)
+	for _, network := range v.Networks() {
+		if s.amounts[network] += n; s.amounts[network] == 0 {
+			delete(s.amounts, network)
 		}
 	}
 }
 
 // Of returns how much a visitor has, or their part of what a network around them has if that is more.
 func (s *Shares) Of(v Visitor) (n int) {
-	for _, w := range v.Networks() {
-		n = max(n, (s.have[w]+w.Times()-1)/w.Times())
+	for _, network := range v.Networks() {
+		n = max(n, (s.amounts[network]+network.Times()-1)/network.Times())
 	}
 	return n
 }
@@ -39,7 +39,7 @@ func (s *Shares) More(a, b Visitor) bool { return s.Compare(a, b) > 0 }
 func (s *Shares) Compare(a, b Visitor) int {
 	aroundA, aroundB := a.Networks(), b.Networks()
 	for i := len(aroundA) - 1; i >= 0; i-- {
-		if n, m := s.have[aroundA[i]], s.have[aroundB[i]]; n != m {
+		if n, m := s.amounts[aroundA[i]], s.amounts[aroundB[i]]; n != m {
 			return n - m
 		}
 	}

@@ -8,17 +8,19 @@ const cacheMax = 16 << 20
 // cache keeps the pictures that were drawn last. The zero value is empty and ready.
 type cache struct {
 	mu       sync.Mutex
-	pictures map[string][]byte // by the address of the picture
+	pictures map[string][]byte // the key is the address of the picture
 	order    []string          // the oldest first
-	size     int               // of all addresses and pictures
+	size     int               // bytes of all keys and pictures
 }
 
+// get returns a picture, or nil if it is not in the cache.
 func (c *cache) get(key string) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.pictures[key]
 }
 
+// put adds a picture, and removes the oldest ones beyond cacheMax.
 func (c *cache) put(key string, b []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

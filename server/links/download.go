@@ -55,7 +55,7 @@ func Figure(ctx context.Context, site offline.Files, run Run, look Look, home st
 	if run.needsFile() {
 		return f, errNoFigure
 	}
-	run, look = run.in(look.Lang), look.For(&run)
+	run, look = run.translated(look.Lang), look.For(&run)
 	f = offline.Figure{Site: site, Home: home, Title: run.Title}
 	embed, err := site("embed.html")
 	if err != nil {
@@ -66,14 +66,14 @@ func Figure(ctx context.Context, site offline.Files, run Run, look Look, home st
 		return f, err
 	}
 	f.Page = run.figure(page, look.Query().Encode(), "/#"+run.Link, "data:,")
-	drawn := look.Poster()
-	drawn.Width = 0 // the picture inside the page shows one part
-	if f.Still, err = poster.Draw(ctx, &run.Script, drawn, budget); err != nil {
+	options := look.Poster()
+	options.Width = 0 // the picture inside the page shows one part
+	if f.Still, err = poster.Draw(ctx, &run.Script, options, budget); err != nil {
 		return f, err
 	}
 	for width, p := range map[int]*offline.Picture{320: &f.Narrow, 640: &f.Wide} {
-		drawn.Width, p.Height = width, poster.FigureHeight(&run.Script, look.View, drawn.Acts, width)
-		if p.SVG, err = poster.Draw(ctx, &run.Script, drawn, budget); err != nil {
+		options.Width, p.Height = width, poster.FigureHeight(&run.Script, look.View, options.Acts, width)
+		if p.SVG, err = poster.Draw(ctx, &run.Script, options, budget); err != nil {
 			return f, err
 		}
 	}

@@ -34,7 +34,7 @@ type Config struct {
 	Card func(ctx context.Context, run Run, look Look) ([]byte, error)
 	// Plain is a picture that shows no particular run.
 	Plain []byte
-	// Site returns the files of the site, of which pages are made that need no server.
+	// Site returns the files of the site. Pages for download are made of them.
 	Site offline.Files
 	// Page is the playground, and Embed the page for iframes on other sites (see page.go).
 	Page, Embed []byte
@@ -42,15 +42,14 @@ type Config struct {
 	Address visitor.Address
 	// Limit says how often a client may make a link; nil means no limit.
 	Limit visitor.Limiter
-	// Work calls f, which needs much of the processor's time, or returns how long the visitor
+	// Work calls f, which needs much processor time, or returns how long the visitor
 	// has to wait before the next try. If Work is nil, f is called at once.
 	Work func(r *http.Request, f func()) (wait time.Duration)
-	// Failed gets the errors that the operator should know of, such as a full disk; nil: they
-	// are dropped.
+	// Failed gets the errors that concern the operator, such as a full disk. If it is nil, they are dropped.
 	Failed func(error)
 	// Client names the visitor who sent a request; nil: by the connection's address.
 	Client func(*http.Request) string
-	// Gzip compresses an answer; nil: something in front of the server does.
+	// Gzip compresses an answer. It is nil if a proxy in front of the server does that.
 	Gzip func([]byte) []byte
 }
 
@@ -128,14 +127,13 @@ func (h *Handler) create(w http.ResponseWriter, r *http.Request) error {
 	case err != nil:
 		h.reportFailure("keep a short link", err)
 		return answer.Refuse(http.StatusInternalServerError, "The server could not keep the link. That is not your fault. The full link works everywhere.")
-	default:
-		address := h.c.Address.Of(r) + "/s/" + id
-		w.Header().Set("Location", address)
-		answer.Send(w, r, http.StatusCreated, answer.Object(struct {
-			ID  string `json:"id"`
-			URL string `json:"url"`
-		}{id, address}))
 	}
+	address := h.c.Address.Of(r) + "/s/" + id
+	w.Header().Set("Location", address)
+	answer.Send(w, r, http.StatusCreated, answer.Object(struct {
+		ID  string `json:"id"`
+		URL string `json:"url"`
+	}{id, address}))
 	return nil
 }
 
@@ -187,7 +185,7 @@ func busy(wait time.Duration) error {
 	return &answer.Refusal{Status: http.StatusServiceUnavailable, Why: "This server is busy, or has worked much for you in the last minute. Try again a little later.", Wait: wait}
 }
 
-// work calls f, which needs much of the processor's time. The error is an *answer.Refusal.
+// work calls f, which needs much processor time. The error is an *answer.Refusal.
 func (h *Handler) work(r *http.Request, f func()) error {
 	if h.c.Work == nil {
 		f()
@@ -221,7 +219,7 @@ func (h *Handler) findRun(r *http.Request, id string) (found Run, err error) {
 // workTimeMax ends the work on a run whose steps cost more than poster.Stranger assumes. Others wait meanwhile.
 const workTimeMax = 5 * time.Second
 
-// workOnRun calls f, which needs much of the processor's time, with the run of a short link. It reads the run in the same
+// workOnRun calls f, which needs much processor time, with the run of a short link. It reads the run in the same
 // turn, because a run can take megabytes, and many requests may wait for their turn. The error is an *answer.Refusal.
 func (h *Handler) workOnRun(r *http.Request, id string, f func(context.Context, Run)) error {
 	use := func(run Run) {

@@ -41,10 +41,10 @@ const (
 
 // Store keeps bytes under IDs. It is safe for concurrent use.
 type Store interface {
-	// Put keeps content under an ID. When it returns nil, the content survives a crash as far
-	// as the store can do that. If the ID has other content, Put returns ErrTaken. A
-	// full store removes links that nobody has opened before it returns ErrFull. Maker names
-	// the visitor, so that a store can protect the links of one visitor from all others.
+	// Put keeps content under an ID. When it returns nil, the content survives a crash as far as the store can do that.
+	// If the ID has other content, Put returns ErrTaken. A full store removes links that nobody has opened before it
+	// returns ErrFull. The argument maker names the visitor, so that a store can protect the links of one visitor from
+	// all others.
 	Put(ctx context.Context, id string, content []byte, maker string) error
 	// Get returns the content of an ID, or ErrNone. The link then counts as opened. The caller
 	// may change the bytes.
@@ -58,13 +58,13 @@ var (
 	ErrFull  = errors.New("the store is full")
 )
 
-// Keep keeps content in a store and returns its ID: the beginning of its hash, long enough to
-// differ from all other IDs.
+// Keep keeps content in a store and returns its ID: the beginning of its hash, long enough to differ from all other
+// IDs. The error is that of Store.Put.
 func Keep(ctx context.Context, s Store, content []byte, maker string) (id string, err error) {
-	all := longestID(content)
+	hash := longestID(content)
 	for n := idMin; n <= idMax; n++ {
-		if err = s.Put(ctx, all[:n], content, maker); !errors.Is(err, ErrTaken) {
-			return all[:n], err
+		if err = s.Put(ctx, hash[:n], content, maker); !errors.Is(err, ErrTaken) {
+			return hash[:n], err
 		}
 	}
 	return "", err

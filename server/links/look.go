@@ -27,7 +27,7 @@ func (l *Look) fields() []snippet.Field {
 	return append(l.Fields(), snippet.Field{Name: "width", Value: &l.Width})
 }
 
-// The known values.
+// The values that the parameters may have.
 var (
 	modes  = []string{"watch", "play"}
 	themes = []string{"light", "dark"}
@@ -42,14 +42,15 @@ const (
 	viewMax = 64
 )
 
-// ParseLook reads the parameters of an address and ignores those that it does not know. The error is a sentence without a full stop.
+// ParseLook reads the parameters of an address and ignores unknown ones.  The error is a sentence without a full stop.
 func ParseLook(q url.Values) (Look, error) {
 	var l Look
 	for _, f := range l.fields() {
 		*f.Value = q.Get(f.Name)
 	}
+	const wordLetters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-µ"
 	for _, word := range []string{l.T, l.Until, l.Lang} {
-		if len(word) > wordMax || strings.Trim(word, "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-µ") != "" {
+		if len(word) > wordMax || strings.Trim(word, wordLetters) != "" {
 			return Look{}, errors.New("a moment is written as 1.84s, e40 or m2, and a language as en")
 		}
 	}
@@ -84,9 +85,7 @@ func (l Look) Or(a replay.Address) Look {
 	if l.Until == "" && a.Until > 0 {
 		l.Until = scenario.FormatSpan(a.Until)
 	}
-	if l.View == "" {
-		l.View = strings.Join(a.View, ",")
-	}
+	l.View = cmp.Or(l.View, strings.Join(a.View, ","))
 	return l
 }
 
@@ -96,7 +95,7 @@ func (l Look) For(run *Run) Look {
 	return l
 }
 
-// Poster returns what a picture shows of the look.
+// Poster returns the options for a picture with this look.
 func (l Look) Poster() poster.Options {
 	width, _ := strconv.Atoi(l.Width)
 	return poster.Options{T: l.T, View: l.View, Theme: l.Theme, Lang: l.Lang, Width: width, Acts: l.Mode == "play"}

@@ -13,11 +13,10 @@ import (
 	"parley/server/poster"
 )
 
-// The sizes of an embedded figure in CSS pixels. It is as high as its parts need, unless the request
-// asks for less.
+// The sizes of an embedded figure in CSS pixels. Its height is what its parts need, unless the request asks for less.
 const (
 	embedWidth = 640
-	embedMin   = 120
+	embedMin   = 120 // the smallest maxwidth and maxheight
 )
 
 // richAnswer is an oEmbed answer (oembed.com, section 2.3.4.4).
@@ -64,49 +63,51 @@ func (h *Handler) oembed(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return answer.Refuse(http.StatusNotFound, answer.Sentence(err))
 	}
-	var run Run
-	params, fragment := look.Query(), ""
-	thumbnail := origin + "/poster.svg"
-	if id, ok := strings.CutPrefix(address.Path, "/s/"); ok {
-		run, err = h.findRun(r, id)
-		if err != nil {
-			return err
-		}
-		thumbnail = origin + "/s/" + id + ".svg"
-		if len(params) > 0 {
-			thumbnail += "?" + params.Encode()
-		}
-		params.Set("s", id)
-	} else {
-		link := address.Fragment
-		if address.Path != "/" && address.Path != "" || link == "" || strings.ContainsAny(link, " \n") {
-			return answer.Refuse(http.StatusNotFound, "There is no run at this address that could be embedded.")
-		}
-		if run, err = h.runOfLink(r, link); err != nil {
-			return err
-		}
-		fragment = "#" + run.Link
-		if name := run.name(); name != "" {
-			thumbnail = origin + "/s/" + name + ".svg"
-		}
+	e, err := h.embeddingOf(r, address, look)
+	if err != nil {
+		return err
 	}
+	run := e.run.translated(look.Lang)
 	if run.needsFile() {
 		return answer.Refuse(http.StatusNotFound, phrase.Format("This run cannot be embedded: {1}.", errNoFigure))
 	}
-	run = run.in(look.Lang)
-	size[1] = min(size[1], poster.FigureHeight(&run.Script, look.For(&run).View, look.Mode == "play", size[0]))
-	iframe := origin + "/embed"
-	if len(params) > 0 {
-		iframe += "?" + params.Encode()
-	}
+	width := size[0]
+	height := min(size[1], poster.FigureHeight(&run.Script, look.For(&run).View, look.Mode == "play", width))
+	iframe := answer.Tag("iframe", "src", origin+e.page, "title", run.Title,
+		"width", strconv.Itoa(width), "height", strconv.Itoa(height), "loading", "lazy", "style", "border:0;max-width:100%")
 	answer.Share(w.Header())
 	return h.serve(w, r, answer.JSON, answer.Object(richAnswer{
 		Version: "1.0", Type: "rich", Title: run.Title, ProviderName: "Parley", ProviderURL: origin + "/", CacheAge: 86400,
-		HTML: strings.TrimSpace(answer.Tag("iframe", "src", iframe+fragment, "title", run.Title,
-			"width", strconv.Itoa(size[0]), "height", strconv.Itoa(size[1]), "loading", "lazy", "style", "border:0;max-width:100%")) + "</iframe>",
-		Width: size[0], Height: size[1],
-		ThumbnailURL: thumbnail, ThumbnailWidth: poster.Width, ThumbnailHeight: poster.Height,
+		HTML: strings.TrimSpace(iframe) + "</iframe>", Width: width, Height: height,
+		ThumbnailURL: origin + e.thumbnail, ThumbnailWidth: poster.Width, ThumbnailHeight: poster.Height,
 	}), "public, max-age=3600")
+}
+
+// embedding is a run, with the paths of its page for iframes and of its picture.
+type embedding struct {
+	run             Run
+	page, thumbnail string
+}
+
+// embeddingOf finds the run of a short or a full link of this site. The error is an *answer.Refusal.
+func (h *Handler) embeddingOf(r *http.Request, address *url.URL, look Look) (embedding, error) {
+	params := look.Query()
+	if id, ok := strings.CutPrefix(address.Path, "/s/"); ok {
+		run, err := h.findRun(r, id)
+		thumbnail := withQuery("/s/"+id+".svg", params)
+		params.Set("s", id)
+		return embedding{run, withQuery("/embed", params), thumbnail}, err
+	}
+	link := address.Fragment
+	if address.Path != "/" && address.Path != "" || link == "" || strings.ContainsAny(link, " \n") {
+		return embedding{}, answer.Refuse(http.StatusNotFound, "There is no run at this address that could be embedded.")
+	}
+	run, err := h.runOfLink(r, link)
+	e := embedding{run, withQuery("/embed", params) + "#" + run.Link, "/poster.svg"}
+	if name := run.name(); name != "" {
+		e.thumbnail = "/s/" + name + ".svg"
+	}
+	return e, err
 }
 
 // runOfLink returns the run of a full link; the error is an *answer.Refusal.

@@ -15,7 +15,11 @@ import (
 var (
 	// pageSlots are the places in the playground that are filled: the title, the description,
 	// and what chats show of the front page.
-	pageSlots = []answer.Slot{{Before: "<title>", After: "</title>"}, {Before: `<meta name="description" content="`, After: `"`}, {Before: ">", After: `<meta name="theme-color"`}}
+	pageSlots = []answer.Slot{
+		{Before: "<title>", After: "</title>"},
+		{Before: `<meta name="description" content="`, After: `"`},
+		{Before: ">", After: `<meta name="theme-color"`},
+	}
 	// embedSlots are the places in the page for iframes that are filled: the title, the rest of
 	// the head, the run's name, the link to the playground, the poster and its description.
 	embedSlots = []answer.Slot{
@@ -35,12 +39,9 @@ func (h *Handler) playground(w http.ResponseWriter, r *http.Request, id string, 
 	if err != nil {
 		look = Look{} // the run is more important than how it looks
 	}
-	run = run.in(look.Lang) // chats show the title in the language of the link
+	run = run.translated(look.Lang) // chats show the title in the language of the link
 	here := h.c.Address.Of(r) + "/s/" + id
-	address, picture := here, here+".png"
-	if q := look.Query().Encode(); q != "" {
-		address, picture = address+"?"+q, picture+"?"+q
-	}
+	address, picture := withQuery(here, look.Query()), withQuery(here+".png", look.Query())
 	meta := func(name, content string) string {
 		kind := "property"
 		if !strings.HasPrefix(name, "og:") {
@@ -61,7 +62,8 @@ func (h *Handler) playground(w http.ResponseWriter, r *http.Request, id string, 
 		meta("og:image:width", strconv.Itoa(raster.CardWidth)) + meta("og:image:height", strconv.Itoa(raster.CardHeight)) + meta("og:image:alt", run.Title) +
 		meta("twitter:card", "summary_large_image") +
 		robots + run.recording()
-	return h.serve(w, r, answer.HTML, h.page.Fill(html.EscapeString(run.Title)+" – Parley", html.EscapeString(run.Description), head), "no-cache")
+	page := h.page.Fill(html.EscapeString(run.Title)+" – Parley", html.EscapeString(run.Description), head)
+	return h.serve(w, r, answer.HTML, page, "no-cache")
 }
 
 // lessonStep finds a lesson, or a step of it, in an address: leader-crash/3.
@@ -88,16 +90,22 @@ func (h *Handler) embedPage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	run = run.in(look.Lang)
-	q := look.Query().Encode()
-	if q != "" {
-		q = "?" + q
+	run = run.translated(look.Lang)
+	defaults := Look{}.For(&run).Query().Encode()
+	page := run.figure(h.embed, defaults, withQuery("/s/"+id, look.Query()), withQuery("/s/"+id+".svg", look.Query()))
+	return h.serve(w, r, answer.HTML, page, "no-cache")
+}
+
+// withQuery returns an address with parameters, if there are any.
+func withQuery(address string, q url.Values) string {
+	if len(q) == 0 {
+		return address
 	}
-	return h.serve(w, r, answer.HTML, run.figure(h.embed, Look{}.For(&run).Query().Encode(), "/s/"+id+q, "/s/"+id+".svg"+q), "no-cache")
+	return address + "?" + q.Encode()
 }
 
 // figure returns the page for iframes with the run in it. look has the defaults for parameters that the page's address
-// lacks.
+// lacks. open and picture are the addresses of the playground and of the poster.
 func (r *Run) figure(embed answer.Page, look, open, picture string) []byte {
 	recording := r.recording()
 	if look != "" {

@@ -10,6 +10,7 @@ import (
 	"parley/server/poster"
 )
 
+// pictureTypes are the media types of pictures, by their extension.
 var pictureTypes = map[string]string{"svg": "image/svg+xml", "png": "image/png"}
 
 // lookOf returns the look that a request asks for. The error is an *answer.Refusal.
@@ -45,7 +46,7 @@ func (h *Handler) drawPicture(r *http.Request, id, form string, look Look) (pict
 		case form == "png":
 			picture, err = h.c.Card(ctx, run, look)
 		case run.OtherEpoch:
-			picture = h.c.Plain // it shows no particular run
+			picture = h.c.Plain // this version might draw what did not happen
 		default:
 			picture, err = h.c.Poster(ctx, run, look)
 		}

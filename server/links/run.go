@@ -1,6 +1,7 @@
 package links
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strconv"
@@ -18,13 +19,13 @@ import (
 	"parley/web/texts"
 )
 
-// Run is what the handler needs to know about a recording.
+// Run describes a recording or a scenario.
 type Run struct {
-	Title       string        // by its author, or a phrase made of the setup
-	Description string        // a phrase about it
+	Title       string        // the author's title, or a phrase made of the setup
+	Description string        // a phrase that describes the run
 	Engine      string        // its algorithm's name
-	Link        string        // as the fragment of an address, without #; this is what is kept
-	JSON        func() []byte // as an object, for programs
+	Link        string        // the fragment of its full link, without #; a Store keeps this
+	JSON        func() []byte // returns the document of /s/ID.json
 	Script      scenario.Script
 	// OtherEpoch says that the algorithm behaved differently when this was recorded. Then a picture
 	// that is drawn here could show what did not happen.
@@ -46,8 +47,8 @@ func (r *Run) needsFile() bool { return r.Script.Setup.File != 0 }
 // errNoFigure says why a run of an own engine cannot be shown on other pages.
 var errNoFigure = errors.New("a figure cannot run an own engine, because its readers do not have the file")
 
-// in returns the run with its title and its description in a language, if there are translations.
-func (r Run) in(lang string) Run {
+// translated returns the run with its title and its description in a language, if there are translations.
+func (r Run) translated(lang string) Run {
 	r.Title, _ = texts.Translate(lang, r.Title)
 	r.Description, _ = texts.Translate(lang, r.Description)
 	return r
@@ -65,10 +66,7 @@ func Read(text string) (Run, error) {
 		return Run{}, err
 	}
 	hasEngine := registry.Pin(&rec.Script.Setup, rec.Epochs)
-	title := rec.Script.Title
-	if title == "" {
-		title = defaultTitle(&rec.Script.Setup, a.Protocol)
-	}
+	title := cmp.Or(rec.Script.Title, defaultTitle(&rec.Script.Setup, a.Protocol))
 	return Run{
 		Title: title, Description: describe(&rec, a.Protocol), Engine: a.Protocol.Name, Link: code,
 		JSON:   func() []byte { return toJSON(&rec, phrase.English(title), code) },
@@ -76,7 +74,7 @@ func Read(text string) (Run, error) {
 	}, nil
 }
 
-// Named returns a scenario that comes with Parley.
+// Named returns a scenario that comes with Parley, and whether there is one with this name.
 func Named(name string) (Run, bool) {
 	link := replay.Address{Scenario: name}.String()[1:]
 	e, _, ok := library.Find(name)
@@ -156,7 +154,7 @@ func toJSON(rec *replay.Recording, title, code string) []byte {
 		markers[i] = marker{int64(m.At), m.Caption}
 	}
 	return answer.Object(struct {
-		Format  int      `json:"format"` // of this object
+		Format  int      `json:"format"` // the version of this format
 		Title   string   `json:"title"`
 		Engine  string   `json:"engine"`
 		Epoch   uint32   `json:"epoch"`
@@ -165,7 +163,7 @@ func toJSON(rec *replay.Recording, title, code string) []byte {
 		Clients int      `json:"clients"`
 		Seed    string   `json:"seed"` // more digits than a number has in JavaScript
 		Actions int      `json:"actions"`
-		End     int64    `json:"end"` // ns
+		End     int64    `json:"end"` // nanoseconds
 		Digest  string   `json:"digest"`
 		Markers []marker `json:"markers"`
 		Link    string   `json:"link"`
@@ -190,18 +188,18 @@ func drawPoster(ctx context.Context, run Run, l Look) ([]byte, error) {
 
 // drawCard draws the picture that chats show for a run. If the run cannot be drawn, the picture has its title.
 func drawCard(ctx context.Context, run Run, look Look) ([]byte, error) {
-	p, err := registry.Algorithm(run.Engine)
+	algorithm, err := registry.Algorithm(run.Engine)
 	if err != nil {
 		return nil, err
 	}
 	if run.OtherEpoch || run.needsFile() {
-		return raster.Card(poster.Unknown(phrase.English(run.Title), phrase.English(run.Description)), p.Protocol.Title)
+		return raster.Card(poster.Unknown(phrase.English(run.Title), phrase.English(run.Description)), algorithm.Protocol.Title)
 	}
-	asked := look.Poster()
-	m, err := poster.Find(ctx, &run.Script, asked, poster.Stranger)
-	if err == nil && asked.Lang != "" && !raster.Readable(m.Title+m.Description) { // this machine has no Chinese font
-		asked.Lang = ""
-		m, err = poster.Find(ctx, &run.Script, asked, poster.Stranger)
+	options := look.Poster()
+	m, err := poster.Find(ctx, &run.Script, options, poster.Stranger)
+	if err == nil && options.Lang != "" && !raster.Readable(m.Title+m.Description) { // this machine has no Chinese font
+		options.Lang = ""
+		m, err = poster.Find(ctx, &run.Script, options, poster.Stranger)
 	}
 	switch {
 	case errors.Is(err, poster.ErrBudget):
@@ -209,5 +207,5 @@ func drawCard(ctx context.Context, run Run, look Look) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	}
-	return raster.Card(m, p.Protocol.Title)
+	return raster.Card(m, algorithm.Protocol.Title)
 }

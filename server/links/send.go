@@ -9,16 +9,17 @@ import (
 	"parley/server/limit"
 )
 
-// How many bytes of large answers may be on their way to one visitor, and to all. An answer stays in memory until its
-// visitor has read it, which may take minutes.
+// An answer stays in memory until its visitor has read it, which may take minutes. So the bytes of large answers that
+// are being sent are limited.
 const (
-	largeAnswer       = 64 << 10
-	sendingPerVisitor = 8 << 20
-	sendingMax        = 32 << 20
-	// sendingLittle is what a visitor gets even if others have used up sendingMax. It is enough for pages, pictures and downloads.
-	sendingLittle = 512 << 10
+	largeAnswer       = 64 << 10 // answers up to this size are not counted
+	sendingPerVisitor = 8 << 20  // for one visitor
+	sendingMax        = 32 << 20 // for all visitors together
+	// sendingGuaranteed is what a visitor gets even if others have used up sendingMax. It is enough for pages, pictures and downloads.
+	sendingGuaranteed = 512 << 10
 )
 
+// compressedTypes are the media types that are sent with gzip.
 var compressedTypes = []string{answer.HTML, answer.JSON, pictureTypes["svg"]}
 
 // serve compresses an answer and calls answer.Serve, unless too many bytes of large answers are being sent.
@@ -64,5 +65,5 @@ func (h *Handler) countSending(to limit.Visitor, bytes int) bool {
 	defer h.mu.Unlock()
 	h.sending.Add(to, bytes)
 	own := h.sending.Of(to)
-	return own <= sendingLittle || own <= sendingPerVisitor && h.sending.Total() <= sendingMax
+	return own <= sendingGuaranteed || own <= sendingPerVisitor && h.sending.Total() <= sendingMax
 }

@@ -56,7 +56,7 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 func TestSmallSharesAreAlwaysSent(t *testing.T) {
 	var h Handler
 	h.countSending(1, sendingMax)
-	if pupil := limit.VisitorOf("192.0.2.1"); !h.countSending(pupil, sendingLittle) || h.countSending(pupil, 1) {
+	if pupil := limit.VisitorOf("192.0.2.1"); !h.countSending(pupil, sendingGuaranteed) || h.countSending(pupil, 1) {
 		t.Error("when all is used up, a visitor does not get exactly their small share")
 	}
 }

@@ -22,7 +22,9 @@ const cover = `<style>a{position:fixed;inset:0;font:14px system-ui}a>svg{positio
 // loads nothing before a click.
 func (f *Figure) embedding(file string) string {
 	title := html.EscapeString(f.Title)
-	page := strings.NewReplacer("{file}", html.EscapeString(file), "{title}", title, "{pictures}", base64.StdEncoding.EncodeToString(pack(slices.Concat(f.Narrow.SVG, f.Wide.SVG)))).Replace(cover)
-	return `<div style="position:relative;padding-top:` + snippet.Height(strconv.Itoa(f.Narrow.Height), strconv.Itoa(f.Wide.Height), "100%") + `">` +
+	pictures := base64.StdEncoding.EncodeToString(pack(slices.Concat(f.Narrow.SVG, f.Wide.SVG)))
+	page := strings.NewReplacer("{file}", html.EscapeString(file), "{title}", title, "{pictures}", pictures).Replace(cover)
+	height := snippet.Height(strconv.Itoa(f.Narrow.Height), strconv.Itoa(f.Wide.Height), "100%")
+	return `<div style="position:relative;padding-top:` + height + `">` +
 		`<iframe title="` + title + `" style="position:absolute;inset:0;width:100%;height:100%;border:0" srcdoc="` + snippet.Escape(page) + `"></iframe></div>`
 }

@@ -45,6 +45,7 @@ type Picture struct {
 //go:embed serve.js
 var serveScript []byte
 
+// These patterns find references to assets, and the elements of embed.html that are replaced.
 var (
 	reference  = regexp.MustCompile(`/assets/[A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9]`)
 	styleSheet = regexp.MustCompile(`<link rel="stylesheet" href="(/assets/[^"]+)">`)
@@ -58,7 +59,8 @@ var (
 // worker for its program or its pictures, joins no room, reads no trace, runs no own engine, and shows no recorded first run.
 var unusedAsset = regexp.MustCompile(`^/assets/(?:files|qr|draft|rehearse|canvas|room|traces|first[a-z-]*)\.|^/assets/example\.[0-9a-f]+\.wasm`)
 
-// policy forbids the page every connection, so that it cannot come to depend on one.
+// policy is the Content-Security-Policy of a page. It forbids all connections, so the page cannot depend on one by
+// mistake. %s is replaced by further sources of scripts.
 const policy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob: data: %s; worker-src blob:; style-src 'unsafe-inline'; img-src data:"
 
 // Whole returns the page as one file. A comment at its beginning has the HTML for an article, which expects the file under
@@ -128,7 +130,7 @@ func (f *Figure) Programs() ([]byte, error) {
 			files[name] = file{packed: pack(content)}
 		}
 	}
-	return script("self.parleyFiles = ", files, ";\n"+escapeScript(serveScript)), nil
+	return encodeFiles("self.parleyFiles = ", files, ";\n"+escapeScript(serveScript)), nil
 }
 
 // file is a file of the site in a page: a script, or anything else compressed with gzip.
@@ -143,9 +145,10 @@ func pack(content []byte) []byte {
 	return packed.Bytes()
 }
 
-// script returns a script with files as an object, between two texts. Each < in the files is escaped, so none can end
-// the script. Compressed files are in Base64. They do not pass through package json, which would keep buffers of their size.
-func script(before string, files map[string]file, after string) []byte {
+// encodeFiles returns the files as a JavaScript object, between the texts before and after. Each < in the files is
+// escaped, so none can end the script. Compressed files are in Base64. They do not pass through package json, which
+// would keep buffers of their size.
+func encodeFiles(before string, files map[string]file, after string) []byte {
 	size := len(before) + len(after)
 	for name, f := range files {
 		size += len(name) + 2*len(f.script) + base64.StdEncoding.EncodedLen(len(f.packed)) + len(`"":"",`)
@@ -166,28 +169,28 @@ func script(before string, files map[string]file, after string) []byte {
 
 // inlined returns the figure's page with its styles, scripts and pictures in it.
 func (f *Figure) inlined() (string, error) {
-	var problem error
+	var firstErr error
 	read := func(name string) []byte {
 		b, err := f.Site(name[1:])
-		if err != nil && problem == nil {
-			problem = fmt.Errorf("read a file of the site: %w", err)
+		if err != nil && firstErr == nil {
+			firstErr = fmt.Errorf("read a file of the site: %w", err)
 		}
 		return b
 	}
 	picture := func(svg []byte) string { return "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg) }
 	page := string(f.Page)
 	for _, r := range []struct {
-		found   *regexp.Regexp
-		replace func(found []string) string
+		pattern *regexp.Regexp
+		replace func(match []string) string
 	}{
 		{iconLink, func(m []string) string { return m[1] + picture(read(m[2])) + `"` }},
 		{stillImage, func(m []string) string { return m[1] + picture(f.Still) + `"` }},
 		{styleSheet, func(m []string) string { return "<style>\n" + string(read(m[1])) + "</style>" }},
 		{scriptTag, func(m []string) string { return "<script>" + escapeScript(read(m[1])) + "</script>" }},
 	} {
-		page = r.found.ReplaceAllStringFunc(page, func(s string) string { return r.replace(r.found.FindStringSubmatch(s)) })
+		page = r.pattern.ReplaceAllStringFunc(page, func(s string) string { return r.replace(r.pattern.FindStringSubmatch(s)) })
 	}
-	return page, problem
+	return page, firstErr
 }
 
 // aroundScripts returns the page before and after the place for its first scripts. sources are where scripts may come from.

@@ -1,6 +1,6 @@
-// Gives the files of the site to a page that has no server. Browsers load nothing beside a page that
-// was opened from a disk, so this takes the place of the ways in which the site's scripts load files:
-// fetch, script elements, workers, and importScripts in workers.
+// This script gives the files of the site to a page that has no server. A page that was opened from a disk cannot load
+// other files. So the script replaces each way in which the site's scripts load them: fetch, script elements, workers,
+// and importScripts in workers.
 //
 // parleyFiles holds the files by their paths: scripts as text, all others compressed with gzip, in
 // Base64.
@@ -19,20 +19,19 @@
         return new Response(unpacked, {headers: {"Content-Type": types[path.split(".").pop()] || "text/plain"}});
     };
 
-    // In a worker of a page from a disk, Safari's engine reads no blobs. There it takes data: addresses.
-    const address = (text) => URL.createObjectURL(new Blob([text], {type: types.js}));
-
+    // Safari reads no blobs in a worker of a page from a disk. So importScripts gets data: addresses.
     if (self.importScripts) {
         const load = self.importScripts;
         self.importScripts = (path) => load.call(self, `data:${types.js},${encodeURIComponent(files[path])}`);
         return;
     }
 
+    const blobURL = (text) => URL.createObjectURL(new Blob([text], {type: types.js}));
     const src = Object.getOwnPropertyDescriptor(HTMLScriptElement.prototype, "src");
     Object.defineProperty(HTMLScriptElement.prototype, "src", {
         ...src,
         set(path) {
-            src.set.call(this, Object.hasOwn(files, path) ? address(files[path]) : path);
+            src.set.call(this, Object.hasOwn(files, path) ? blobURL(files[path]) : path);
         },
     });
 
@@ -42,7 +41,7 @@
             const [name, fragment] = path.split("#");
             const script = files[name];
             const named = Object.fromEntries(Object.entries(files).filter(([path]) => script.includes(path)));
-            super(address(`self.parleyFiles = ${JSON.stringify(named)};\n(${serve})();\n${script}`) + (fragment ? "#" + fragment : ""));
+            super(blobURL(`self.parleyFiles = ${JSON.stringify(named)};\n(${serve})();\n${script}`) + (fragment ? "#" + fragment : ""));
         }
     };
 })();

@@ -20,7 +20,7 @@ import (
 const (
 	// nodesMax is the largest cluster that is drawn.
 	nodesMax = 16
-	// Ahead is how far the run goes on beyond the moment: a message that is under way is drawn
+	// Ahead is how far the run continues beyond the moment: a message that is under way is drawn
 	// according to when it arrives.
 	Ahead = consensus.Second
 	// defaultLength is how far the run goes if the look names no moment.
@@ -44,20 +44,23 @@ type Options struct {
 	// Width is that of a figure in an article, which is then drawn with all its parts and the caption, as in
 	// scene.FigureSVG. 0: one part is drawn.
 	Width int
-	Acts  bool // the reader of the figure may act
+	Acts  bool // the figure has controls with which its reader can act
 }
 
 // languageLock is locked while a picture is drawn, because package texts has one language at a time.
 var languageLock sync.Mutex
 
-// useLanguage makes the language of a look the current one.
-func useLanguage(lang string) {
+// useLanguage makes lang the language of package texts, or English if there is no such language. It holds languageLock
+// until the caller calls release.
+func useLanguage(lang string) (release func()) {
+	languageLock.Lock()
 	if !slices.Contains(texts.Codes(), lang) {
 		lang = texts.English
 	}
 	if lang != texts.Language() {
 		texts.Use(lang, texts.File(lang))
 	}
+	return languageLock.Unlock
 }
 
 // LookError says what is wrong with the look that was asked for, and not with the run.
@@ -110,11 +113,9 @@ func runToMoment(ctx context.Context, script *scenario.Script, look Options, bud
 	return r, r.View.FigureStart(script.Markers), nil
 }
 
-// draw draws the moment.
+// draw returns the SVG of a moment: a whole figure if the look has a width, and otherwise one part.
 func (r *Run) draw(script *scenario.Script, look Options, at view.Cursor) ([]byte, error) {
-	languageLock.Lock()
-	defer languageLock.Unlock()
-	useLanguage(look.Lang)
+	defer useLanguage(look.Lang)()
 	s := r.Scene(at)
 	part, err := r.choosePart(look, &s)
 	if err != nil {
@@ -132,12 +133,10 @@ func (r *Run) draw(script *scenario.Script, look Options, at view.Cursor) ([]byt
 	return scene.SVG(part, s, Width, Height, p), nil
 }
 
-// Ring draws the cluster of a lesson at a moment, in a language and a size. If it is plain, nodes have
-// their names in them instead of their terms. As in lessons, the dials of single links are not shown.
+// Ring draws the cluster of a lesson at a moment, in a language and a size. If plain is set, nodes show their names
+// instead of their terms. As in lessons, the dials of single links are not shown.
 func (r *Run) Ring(at view.Cursor, lang string, plain bool, width, height float64) []byte {
-	languageLock.Lock()
-	defer languageLock.Unlock()
-	useLanguage(lang)
+	defer useLanguage(lang)()
 	s := r.Scene(at)
 	s.Plain, s.Staged = plain, true
 	return scene.SVG("ring", s, width, height, scene.Picture{Title: r.World.Protocol().Title, Description: r.View.Headline(at)})
@@ -146,9 +145,7 @@ func (r *Run) Ring(at view.Cursor, lang string, plain bool, width, height float6
 // Beginning returns a moving picture of how a run begins on the page, at its usual speed. It lasts for
 // view.BeginningTime, and the run must have reached that time. boot.js puts it into the page, and lets visitors steer it.
 func (r *Run) Beginning(theme, lang string, width, height float64) ([]byte, error) {
-	languageLock.Lock()
-	defer languageLock.Unlock()
-	useLanguage(lang)
+	defer useLanguage(lang)()
 	at := r.View.Opening()
 	return scene.RingMoving(r.Scene(at), width, height, scene.Moving{
 		Picture: scene.Picture{Title: r.World.Protocol().Title, Scheme: Schemes[theme], Transparent: true},
@@ -208,9 +205,7 @@ type Moment struct {
 
 // Draw draws the moment on w by h pixels.
 func (m *Moment) Draw(w, h float64) scene.Drawing {
-	languageLock.Lock()
-	defer languageLock.Unlock()
-	useLanguage(m.lang)
+	defer useLanguage(m.lang)()
 	return scene.Draw(m.Part, m.Scene, w, h)
 }
 
@@ -219,7 +214,7 @@ func (r *Run) Moment(at view.Cursor, title, description string) *Moment {
 	return &Moment{Title: title, Description: description, Scene: r.Scene(at), Part: "ring"}
 }
 
-// Find returns the moment that a look asks for. The errors are those of Draw.
+// Find returns the moment that a look asks for. It returns the same errors as Draw.
 func Find(ctx context.Context, script *scenario.Script, look Options, budget Budget) (*Moment, error) {
 	if look.T == "" && len(script.Markers) > 0 {
 		look.T = "m1" // the picture shows the caption of the first marker
@@ -228,9 +223,7 @@ func Find(ctx context.Context, script *scenario.Script, look Options, budget Bud
 	if err != nil {
 		return nil, err
 	}
-	languageLock.Lock()
-	defer languageLock.Unlock()
-	useLanguage(look.Lang)
+	defer useLanguage(look.Lang)()
 	m := &Moment{Title: texts.Say(script.Title), Description: r.View.Headline(at), Scene: r.Scene(at), lang: look.Lang}
 	m.Scene.Dark = look.Theme == "dark"
 	for _, marker := range script.Markers {
@@ -257,7 +250,7 @@ func Unknown(title, description string) *Moment {
 	return r.Moment(at, title, description)
 }
 
-// Schemes are the themes that a look may ask for.
+// Schemes are the colour schemes, by the names that Options.Theme may have.
 var Schemes = map[string]scene.Scheme{"": scene.Both, "auto": scene.Both, "light": scene.Light, "dark": scene.Dark}
 
 // Plain returns a picture that shows no particular run.

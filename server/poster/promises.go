@@ -10,18 +10,16 @@ import (
 // LostPromises returns what the page would say, in English, about each promise that the algorithm no longer makes in a
 // World. It needs the World's events about actions, starts, roles and terms.
 func LostPromises(w *sim.World, events []trace.Event) (lost []string, err error) {
-	all := make([]string, w.Texts())
-	for i := range all {
-		all[i] = w.Text(uint32(i))
+	worldTexts := make([]string, w.Texts())
+	for i := range worldTexts {
+		worldTexts[i] = w.Text(uint32(i))
 	}
 	var run view.Run
 	run.Open(w.Protocol(), w.Machine(), *w.Setup())
-	if err := run.Add(0, events, 0, all); err != nil {
+	if err := run.Add(0, events, 0, worldTexts); err != nil {
 		return nil, err
 	}
-	languageLock.Lock()
-	defer languageLock.Unlock()
-	useLanguage(texts.English)
+	defer useLanguage(texts.English)()
 	for _, promise := range run.LostPromises(run.Moment(w.Now())) {
 		lost = append(lost, promise.Label+". "+promise.Why)
 	}

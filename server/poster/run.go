@@ -16,12 +16,11 @@ import (
 // amount.
 type Budget struct {
 	Events   int // events of the run
-	Bytes    int // that nodes read and write, in messages and on disks; and that the World holds
+	Bytes    int // bytes that the nodes read and write in all; also the most that the World may hold
 	InFlight int // messages that are under way at the same time
 	Lines    int // events in the window of a diagram
 }
 
-// The budgets.
 var (
 	// Stranger is for requests to a server. It allows a fraction of a second of work.
 	Stranger = Budget{Events: 100_000, Bytes: 32 << 20, InFlight: 500, Lines: 1500}
@@ -38,11 +37,11 @@ type Run struct {
 	View  view.Run
 
 	budget Budget
-	bytes  int
-	texts  int
+	bytes  int // how many bytes the engines have read and written
+	texts  int // how many of the World's texts the view has
 }
 
-// Open begins to run a script.
+// Open returns the run of a script, at its beginning. Until and Reach advance it.
 func Open(script *scenario.Script, budget Budget) (*Run, error) {
 	c, err := registry.Config(script.Setup)
 	if err != nil {
@@ -91,10 +90,10 @@ const (
 	timePerCheck   = 250 * consensus.Millisecond
 )
 
-// Until lets the World run until enough returns true, or until it is full. The error is a sentence
+// Until lets the World run until isDone returns true, or until the World is full. The error is a sentence
 // without a full stop. It wraps ErrBudget if the run costs too much, or goes beyond the deadline of ctx.
-func (r *Run) Until(ctx context.Context, enough func() bool) error {
-	for !enough() && !r.World.Full() && r.World.Now() < scenario.RunMax {
+func (r *Run) Until(ctx context.Context, isDone func() bool) error {
+	for !isDone() && !r.World.Full() && r.World.Now() < scenario.RunMax {
 		until, bound := min(r.World.Now()+timePerCheck, scenario.RunMax), r.World.Events()+eventsPerCheck
 		for ctx.Err() == nil && max(r.bytes, r.World.Held()) <= r.budget.Bytes && r.World.Events() < bound {
 			if !r.World.StepUntil(until) {
@@ -125,12 +124,12 @@ func (r *Run) Until(ctx context.Context, enough func() bool) error {
 
 // Reach lets the World run until it has come to a moment. The error is a sentence without a full
 // stop. It is a *LookError if the run ends before that moment.
-func (r *Run) Reach(ctx context.Context, p view.NamedMoment) error {
-	seen := func() bool { return r.View.Includes(p, r.World.Now()) }
-	if err := r.Until(ctx, seen); err != nil || seen() {
+func (r *Run) Reach(ctx context.Context, moment view.NamedMoment) error {
+	reached := func() bool { return r.View.Includes(moment, r.World.Now()) }
+	if err := r.Until(ctx, reached); err != nil || reached() {
 		return err
 	}
-	return &LookError{fmt.Errorf("the run has %d events, numbered from 0: there is no event %d", r.View.Len(), p.Event)}
+	return &LookError{fmt.Errorf("the run has %d events, numbered from 0: there is no event %d", r.View.Len(), moment.Event)}
 }
 
 // drainEvents moves the new events from the World to the view.

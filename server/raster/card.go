@@ -14,9 +14,10 @@ const (
 	CardHeight = 630
 )
 
+// The layout of a card, in pixels. The text is on the left, and the scene on the right.
 const (
 	margin    = 56.
-	textWidth = 500. // the width of the text
+	textWidth = 500.
 	sceneLeft = margin + textWidth + 24
 	zoom      = 1.3 // pixels for each pixel of the scene
 )
@@ -41,11 +42,11 @@ func Card(m *poster.Moment, fallbackTitle string) ([]byte, error) {
 	}
 	y := margin - 8
 	for _, block := range []struct {
-		text   string
-		sizes  []float64 // the first with which the text fits
-		most   int       // lines
-		look   typeface
-		colour scene.RGBA
+		text     string
+		sizes    []float64 // the first size with which the text fits is used
+		linesMax int
+		style    typeface
+		colour   scene.RGBA
 	}{
 		{title, []float64{60, 48, 38}, 4, typeface{bold: true}, d.Theme.Text},
 		{description, []float64{30, 26}, 6, typeface{}, d.Theme.Dim},
@@ -53,16 +54,16 @@ func Card(m *poster.Moment, fallbackTitle string) ([]byte, error) {
 		var lines []string
 		var size float64
 		for _, size = range block.sizes {
-			if lines = c.wrap(block.text, size, block.look, textWidth); len(lines) <= block.most {
+			if lines = c.wrap(block.text, size, block.style, textWidth); len(lines) <= block.linesMax {
 				break
 			}
 		}
-		if len(lines) > block.most {
-			lines = append(lines[:block.most-1], strings.TrimRight(lines[block.most-1], " .,")+" …")
+		if len(lines) > block.linesMax {
+			lines = append(lines[:block.linesMax-1], strings.TrimRight(lines[block.linesMax-1], " .,")+" …")
 		}
 		for _, line := range lines {
 			y += size * 1.25
-			c.write(c.image, line, margin, y, size, block.look, withAlpha(block.colour, 1))
+			c.write(c.image, line, margin, y, size, block.style, withAlpha(block.colour, 1))
 		}
 		y += 20
 	}
@@ -70,18 +71,25 @@ func Card(m *poster.Moment, fallbackTitle string) ([]byte, error) {
 	return c.encode()
 }
 
-// wrap breaks a text into lines. Chinese has no spaces: there a line can end behind each character.
-func (w *writer) wrap(text string, size float64, l typeface, most float64) (lines []string) {
+const (
+	// firstCJK is the first code point of Chinese characters and their punctuation.
+	firstCJK = 0x2e80
+	// closingMarks are the Chinese punctuation marks with which no line begins.
+	closingMarks = "，。、；：？！）》”"
+)
+
+// wrap breaks a text into lines. Chinese has no spaces, so a line can end after each Chinese character.
+func (w *writer) wrap(text string, size float64, style typeface, widthMax float64) (lines []string) {
 	line, word := "", ""
 	flush := func() {
-		if line != "" && w.width(line+word, size, l) > most {
+		if line != "" && w.width(line+word, size, style) > widthMax {
 			lines, line = append(lines, strings.TrimSpace(line)), ""
 		}
 		line, word = line+word, ""
 	}
 	for _, c := range text {
-		wide := c >= 0x2e80 // Chinese characters, and what stands between them
-		if wide && !strings.ContainsRune("，。、；：？！）》”", c) || w.width(word+string(c), size, l) > most {
+		mayBeginLine := c >= firstCJK && !strings.ContainsRune(closingMarks, c)
+		if mayBeginLine || w.width(word+string(c), size, style) > widthMax {
 			flush()
 		}
 		word += string(c)

@@ -28,7 +28,7 @@ var builtinFonts = sync.OnceValue(func() map[typeface]*sfnt.Font {
 	for style, b := range map[typeface][]byte{{}: goregular.TTF, {bold: true}: gobold.TTF, {mono: true}: gomono.TTF, {true, true}: gomonobold.TTF} {
 		f, err := opentype.Parse(b)
 		if err != nil {
-			panic(err) // it is in the program, and a test has read it
+			panic(err) // the fonts are compiled in, so they are valid
 		}
 		all[style] = f
 	}
@@ -48,10 +48,12 @@ var (
 	systemBold    = sync.OnceValue(func() *sfnt.Font { return findSystemFont("Bold") })
 )
 
-// cjkFontFiles are the files in which systems have fonts with Chinese, Japanese and Korean letters.
+// cjkFontFiles are the files in which systems have fonts with Chinese, Japanese and Korean letters. WEIGHT is replaced
+// by Regular or Bold.
 var cjkFontFiles = []string{
-	"NotoSansCJK-WEIGHT.ttc", "NotoSansCJK*-WEIGHT.otf", "NotoSansSC*.[ot]tf", "SourceHanSans*-WEIGHT.*", "wqy-*.ttc", // Linux: fonts-noto-cjk
-	"Hiragino Sans GB.ttc", "STHeiti Medium.ttc", "msyh.tt[cf]",
+	"NotoSansCJK-WEIGHT.ttc", "NotoSansCJK*-WEIGHT.otf", "NotoSansSC*.[ot]tf", "SourceHanSans*-WEIGHT.*", "wqy-*.ttc", // Linux
+	"Hiragino Sans GB.ttc", "STHeiti Medium.ttc", // macOS
+	"msyh.tt[cf]", // Windows
 }
 
 // findSystemFont returns the first of cjkFontFiles that the system has, or nil.
@@ -89,8 +91,8 @@ func openFont(name string) *sfnt.Font {
 	return simplifiedChinese(all)
 }
 
-// simplifiedChinese returns the font of a collection for simplified Chinese, which writes some characters in
-// another way than Japanese.
+// simplifiedChinese returns the font of a collection for simplified Chinese, or else its first font. Japanese fonts
+// write some characters differently.
 func simplifiedChinese(all *opentype.Collection) *sfnt.Font {
 	var best *sfnt.Font
 	for i := range all.NumFonts() {
@@ -132,7 +134,13 @@ func fontOf(b *sfnt.Buffer, c rune, style typeface) *sfnt.Font {
 // writer draws texts. It is not safe for concurrent use.
 type writer struct {
 	buffer sfnt.Buffer
-	faces  map[*sfnt.Font]map[float64]font.Face
+	faces  map[faceKey]font.Face
+}
+
+// faceKey is a font in a size.
+type faceKey struct {
+	font *sfnt.Font
+	size float64
 }
 
 // eachGlyph calls f with each character and its face. It skips characters that no font has.
@@ -143,24 +151,21 @@ func (w *writer) eachGlyph(text string, size float64, style typeface, f func(fon
 			continue
 		}
 		if w.faces == nil {
-			w.faces = map[*sfnt.Font]map[float64]font.Face{}
+			w.faces = map[faceKey]font.Face{}
 		}
-		if w.faces[from] == nil {
-			w.faces[from] = map[float64]font.Face{}
-		}
-		face := w.faces[from][size]
+		face := w.faces[faceKey{from, size}]
 		if face == nil {
 			var err error
 			if face, err = opentype.NewFace(from, &opentype.FaceOptions{Size: size, DPI: 72}); err != nil {
 				continue
 			}
-			w.faces[from][size] = face
+			w.faces[faceKey{from, size}] = face
 		}
 		f(face, c)
 	}
 }
 
-// width returns how wide a text is.
+// width returns the width of a text in pixels.
 func (w *writer) width(text string, size float64, style typeface) float64 {
 	var all fixed.Int26_6
 	w.eachGlyph(text, size, style, func(face font.Face, c rune) {

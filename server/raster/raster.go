@@ -33,6 +33,7 @@ func newCanvas(w, h int, background scene.RGBA) *canvas {
 	return c
 }
 
+// withAlpha returns a colour whose opacity is multiplied by alpha, from 0 to 1.
 func withAlpha(c scene.RGBA, alpha float64) color.Color {
 	return color.NRGBA{uint8(c >> 24), uint8(c >> 16), uint8(c >> 8), uint8(float64(c&0xff)*alpha + .5)}
 }
@@ -44,9 +45,12 @@ func PNG(d scene.Drawing, w, h, scale float64) ([]byte, error) {
 	return c.encode()
 }
 
-// Poster draws a moment of a run in twice the size of its poster.
+// SharpScale is the scale at which a picture looks sharp on a screen of high density.
+const SharpScale = 2
+
+// Poster draws a moment of a run as its poster, at SharpScale.
 func Poster(m *poster.Moment) ([]byte, error) {
-	return PNG(m.Draw(poster.Width, poster.Height), poster.Width, poster.Height, 2)
+	return PNG(m.Draw(poster.Width, poster.Height), poster.Width, poster.Height, SharpScale)
 }
 
 func (c *canvas) encode() ([]byte, error) {
@@ -55,21 +59,24 @@ func (c *canvas) encode() ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// paletted returns a picture with the most frequent colours of another one. The others are at the edges of
-// lines and letters, where the nearest colour is good enough. So the file is half as large, and made in half
-// the time.
+// paletted reduces a picture to its 256 most frequent colours. Rarer colours are at the edges of lines and letters,
+// where the nearest colour is good enough. So the file is half as large, and is made in half the time.
 func paletted(from *image.RGBA) *image.Paletted {
-	type run struct { // of pixels with the same colour
+	type run struct { // a sequence of pixels with the same colour
 		color.RGBA
 		end int
 	}
 	var runs []run
 	counts := map[color.RGBA]int{}
-	for start, i := 0, 0; i < len(from.Pix); start = i {
-		c := color.RGBA{from.Pix[i], from.Pix[i+1], from.Pix[i+2], from.Pix[i+3]}
-		for i += 4; i < len(from.Pix) && (color.RGBA{from.Pix[i], from.Pix[i+1], from.Pix[i+2], from.Pix[i+3]}) == c; i += 4 {
+	pixel := func(i int) color.RGBA {
+		return color.RGBA{from.Pix[4*i], from.Pix[4*i+1], from.Pix[4*i+2], from.Pix[4*i+3]}
+	}
+	for i, n := 0, len(from.Pix)/4; i < n; {
+		c, start := pixel(i), i
+		for i < n && pixel(i) == c {
+			i++
 		}
-		runs = append(runs, run{c, i / 4})
+		runs = append(runs, run{c, i})
 		counts[c] += i - start
 	}
 	order := slices.SortedFunc(maps.Keys(counts), func(a, b color.RGBA) int {
@@ -92,7 +99,7 @@ func paletted(from *image.RGBA) *image.Paletted {
 	return to
 }
 
-// draw draws shapes with their origin at x, y.
+// draw draws shapes with their origin at x, y. The meaning of a shape's numbers depends on its scene.Op.
 func (c *canvas) draw(shapes []scene.Shape, x, y, scale float64) {
 	c.Push()
 	c.Translate(x, y)
@@ -149,8 +156,8 @@ func (c *canvas) draw(shapes []scene.Shape, x, y, scale float64) {
 // begins millions of pixels to the left. Each of its dashes would cost time and memory, also outside of the picture.
 const lineMargin = 16
 
-// partBetween returns which part of the way from a to b lies between low and high. 0 stands for a, and 1 for b. If no part
-// does, from is larger than to.
+// partBetween returns which part of the way from a to b lies between low and high. 0 means a, and 1 means b. If no part
+// lies there, from is larger than to.
 func partBetween(a, b, low, high float64) (from, to float64) {
 	if a == b {
 		return 0, 1
@@ -161,20 +168,20 @@ func partBetween(a, b, low, high float64) (from, to float64) {
 
 // paint fills and strokes the current path.
 func (c *canvas) paint(s *scene.Shape, scale float64) {
-	t := &s.Style
-	if t.Fill != 0 && s.Op != scene.OpLine {
-		c.SetColor(withAlpha(t.Fill, s.Alpha))
+	style := &s.Style
+	if style.Fill != 0 && s.Op != scene.OpLine {
+		c.SetColor(withAlpha(style.Fill, s.Alpha))
 		c.FillPreserve()
 	}
-	if t.Stroke != 0 && t.Width > 0 {
-		c.SetColor(withAlpha(t.Stroke, s.Alpha))
-		c.SetLineWidth(float64(t.Width) * scale)
+	if style.Stroke != 0 && style.Width > 0 {
+		c.SetColor(withAlpha(style.Stroke, s.Alpha))
+		c.SetLineWidth(float64(style.Width) * scale)
 		c.SetDash()
-		if t.DashOn > 0 {
-			c.SetDash(float64(t.DashOn)*scale, float64(t.DashOff)*scale)
+		if style.DashOn > 0 {
+			c.SetDash(float64(style.DashOn)*scale, float64(style.DashOff)*scale)
 		}
 		c.SetLineCapButt()
-		if t.Round {
+		if style.Round {
 			c.SetLineCapRound()
 		}
 		c.StrokePreserve()
@@ -184,21 +191,21 @@ func (c *canvas) paint(s *scene.Shape, scale float64) {
 
 // label writes a text. Its stroke is a halo behind the letters.
 func (c *canvas) label(to *image.RGBA, s *scene.Shape, x, y, scale float64) {
-	t := &s.Style
-	l, size := typeface{t.Mono, t.Bold}, float64(t.Size)*scale
-	switch t.Align {
+	style := &s.Style
+	face, size := typeface{style.Mono, style.Bold}, float64(style.Size)*scale
+	switch style.Align {
 	case scene.Middle:
-		x -= c.width(s.Text, size, l) / 2
+		x -= c.width(s.Text, size, face) / 2
 	case scene.End:
-		x -= c.width(s.Text, size, l)
+		x -= c.width(s.Text, size, face)
 	}
-	if t.Stroke != 0 {
+	if style.Stroke != 0 {
 		const directions = 8
 		for i := range directions {
 			sin, cos := math.Sincos(2 * math.Pi * float64(i) / directions)
-			r := float64(t.Width) / 2 * scale
-			c.write(to, s.Text, x+r*cos, y+r*sin, size, l, withAlpha(t.Stroke, s.Alpha))
+			r := float64(style.Width) / 2 * scale
+			c.write(to, s.Text, x+r*cos, y+r*sin, size, face, withAlpha(style.Stroke, s.Alpha))
 		}
 	}
-	c.write(to, s.Text, x, y, size, l, withAlpha(t.Fill, s.Alpha))
+	c.write(to, s.Text, x, y, size, face, withAlpha(style.Fill, s.Alpha))
 }

@@ -1,5 +1,5 @@
 // Package roomhttp answers the HTTP requests for live rooms: POST /rooms makes a room of a script, GET /r/ID is the
-// page that joins one, and GET /join finds a room by its short code. It knows no socket, so it works with every relay that
+// page that joins one, and GET /join finds a room by its short code. It has no sockets, so it works with every relay that
 // implements [Rooms].
 package roomhttp
 
@@ -26,10 +26,10 @@ type Rooms interface {
 	// Create makes a room of a script and keeps it for a client (Config.Client). The error is one of those below, or a
 	// *ScriptError. Any other error is the server's fault.
 	Create(ctx context.Context, client, script string) (Created, error)
-	// Find says what a room is about; ErrNone if there is none of that ID.
+	// Find returns what a page needs before it joins a room, or ErrNone if no room has this ID.
 	Find(ctx context.Context, id string) (room.About, error)
-	// FindByCode returns the ID of the room with that short code (frame.Code), in which somebody is now;
-	// ErrNone if there is none.
+	// FindByCode returns the ID of the room with that short code (frame.Code). It finds only rooms that are in use, and
+	// otherwise returns ErrNone.
 	FindByCode(ctx context.Context, code string) (id string, err error)
 }
 
@@ -56,7 +56,7 @@ func (e *ScriptError) Error() string { return e.Why.Error() }
 // Config configures a Handler.
 type Config struct {
 	Rooms Rooms
-	// Kept says that rooms are still there after a restart of the server.
+	// Kept says that rooms survive a restart of the server.
 	Kept bool
 	// Page is the playground.
 	Page []byte
@@ -67,10 +67,10 @@ type Config struct {
 	// Limit says how often a client may make a room; nil means no limit.
 	Limit visitor.Limiter
 	// Guess says whether a client may try one more short code. GuessAll counts the wrong codes of all clients together:
-	// above its limit, each wrong code counts many times. Nil stands for no limit.
+	// above its limit, each wrong code counts many times. Nil means no limit.
 	Guess, GuessAll visitor.Limiter
-	// Sites returns the addresses of the site for other devices. It is asked when a visitor came by an address
-	// that only this machine finds; nil: there are no others.
+	// Sites returns the addresses of the site for other devices. It is called when a visitor has used an address that
+	// only this machine can reach. It may be nil.
 	Sites func() []string
 	// Client names the visitor who sent a request, for Limit and Guess; nil: by the connection's address.
 	Client func(*http.Request) string
@@ -128,7 +128,7 @@ func (h *Handler) create(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	made, err := h.c.Rooms.Create(r.Context(), h.c.Client(r), script)
+	created, err := h.c.Rooms.Create(r.Context(), h.c.Client(r), script)
 	var problem *ScriptError
 	switch {
 	case errors.As(err, &problem):
@@ -141,16 +141,15 @@ func (h *Handler) create(w http.ResponseWriter, r *http.Request) error {
 		return &answer.Refusal{Status: http.StatusServiceUnavailable, Why: "The server restarts. Try again in a few seconds.", Wait: 5 * time.Second}
 	case err != nil:
 		return answer.Refuse(http.StatusInternalServerError, "The server could not make the room. Try again.")
-	default:
-		address := h.c.Address.Of(r) + "/r/" + made.ID
-		w.Header().Set("Location", address)
-		answer.Send(w, r, http.StatusCreated, answer.Object(struct {
-			ID    string `json:"id"`
-			Token string `json:"token"`
-			URL   string `json:"url"`
-			Kept  bool   `json:"kept"` // the room survives a restart of the server
-		}{made.ID, made.Token, address, h.c.Kept}))
 	}
+	address := h.c.Address.Of(r) + "/r/" + created.ID
+	w.Header().Set("Location", address)
+	answer.Send(w, r, http.StatusCreated, answer.Object(struct {
+		ID    string `json:"id"`
+		Token string `json:"token"`
+		URL   string `json:"url"`
+		Kept  bool   `json:"kept"` // the room survives a restart of the server
+	}{created.ID, created.Token, address, h.c.Kept}))
 	return nil
 }
 

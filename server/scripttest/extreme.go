@@ -27,7 +27,7 @@ func Extreme(seed uint64) string {
 	}
 	d.machine = pick(d, known.Machines...).Name
 	script := fmt.Sprintf("engine %s\nmachine %s\nnodes %d\nclients 2\nseed %d\npace 30/s\n", d.protocol.Name, d.machine, d.nodes, seed)
-	add := func(line string) bool {
+	add := func(line string) bool { // adds a line if the script stays valid
 		_, err := scenario.ParseFor(script+line, known)
 		if err == nil {
 			script += line + "\n"
@@ -59,6 +59,7 @@ type dice struct {
 	nodes    int
 }
 
+// pick returns a random one of its arguments, or the zero value if there are none.
 func pick[T any](d dice, all ...T) (one T) {
 	if len(all) == 0 {
 		return one
@@ -70,11 +71,13 @@ func (d dice) node() string { return fmt.Sprint("n", 1+d.IntN(d.nodes)) }
 
 func (d dice) rule() string { return pick(d, d.protocol.Rules...).ID }
 
+// option returns a line that sets an option to its default, or to a value at its bounds.
 func (d dice) option() string {
 	o := pick(d, d.protocol.Options...)
 	return "option " + o.Name + " " + scenario.FormatOption(&o, pick(d, o.Min, o.Min+1, o.Min+2, o.Max, o.Default))
 }
 
+// operation returns a request of an operator.
 func (d dice) operation() string {
 	o := pick(d, d.protocol.Operations...)
 	if len(o.For) == 0 {
@@ -83,6 +86,7 @@ func (d dice) operation() string {
 	return o.Name + " " + d.node()
 }
 
+// action returns an action of any kind, without its time. Kinds that are listed twice are more likely.
 func (d dice) action() string {
 	dial := pick(d, scenario.DialTable[1:]...)
 	value := scenario.FormatDial(dial.Dial, pick(d, dial.Min, dial.Min+1, dial.Max, dial.Default, dial.Default))
@@ -103,7 +107,7 @@ func (d dice) action() string {
 	)
 }
 
-// members returns any configuration. It can name machines that do not exist.
+// members returns a random configuration. It can name machines that do not exist.
 func (d dice) members() (m consensus.Membership) {
 	for _, set := range m.Sets() {
 		for range pick(d, 0, 0, 1, 4) {
@@ -116,7 +120,7 @@ func (d dice) members() (m consensus.Membership) {
 
 // raftDisk returns a well-formed disk that no run has written, with a snapshot and configurations.
 func (d dice) raftDisk() []byte {
-	const (
+	const ( // the format of Raft's disk
 		mark                        record.Mark = 0xa5
 		recordEntry, recordSnapshot             = 2, 5
 	)
@@ -144,7 +148,7 @@ func (d dice) raftDisk() []byte {
 	return disk
 }
 
-// entry returns an entry that no client has asked for. Its client may not exist.
+// entry returns an entry that no client has requested. Its client may not exist.
 func (d dice) entry(term consensus.Term) consensus.Entry {
 	return consensus.Entry{
 		Term: term, Client: pick(d, consensus.Client(1), consensus.Client(2), consensus.Client(consensus.ClientsMax), consensus.Clock),
@@ -170,7 +174,7 @@ func (d dice) paxosDisk() []byte {
 
 // copyingDisk returns a well-formed disk that no run has written, with any takeovers and any watermark.
 func (d dice) copyingDisk() []byte {
-	const (
+	const ( // the format of the disk in package copying
 		mark                                         record.Mark = 0xc0
 		recordTakeover, recordEntry, recordWatermark             = 1, 2, 4
 	)

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Bounds of the file that EdgeHeaders writes, as Cloudflare publishes them (static assets,
+// Cloudflare's limits for the file that EdgeHeaders writes (static assets,
 // "Headers", 2026).
 const (
 	edgeRulesMax = 100
@@ -21,7 +21,7 @@ func EdgeHeaders(names []string) (string, error) {
 	var b strings.Builder
 	b.WriteString("# Made by the build from server/site/headers.go.\n")
 	rules := 0
-	write := func(pattern string, headers []header, replace bool) {
+	addRule := func(pattern string, headers []header, replace bool) {
 		rules++
 		b.WriteString("\n" + pattern + "\n")
 		for _, h := range headers {
@@ -32,20 +32,20 @@ func EdgeHeaders(names []string) (string, error) {
 		}
 	}
 	common := headersOf("index.html")
-	write("/*", append(slices.Clone(securityHeaders), common...), false)
-	write("/"+assetsFolder+"*", headersOf(assetsFolder), true)
-	own := func(name string) []header {
+	addRule("/*", append(slices.Clone(securityHeaders), common...), false)
+	addRule("/"+assetsFolder+"*", headersOf(assetsFolder), true)
+	specialHeaders := func(name string) []header {
 		return slices.DeleteFunc(headersOf(name), func(h header) bool { return slices.Contains(common, h) })
 	}
 	for _, folder := range pagesFolders {
-		write("/"+folder+"/*", own(folder+"/index.html"), true)
+		addRule("/"+folder+"/*", specialHeaders(folder+"/index.html"), true)
 	}
 	for _, name := range names {
-		if immutable(name) || inPagesFolder(name) && !mayBeFramed(name) {
+		if isImmutable(name) || inPagesFolder(name) && !mayBeFramed(name) {
 			continue
 		}
-		if own := own(name); len(own) > 0 {
-			write("/"+name, own, true)
+		if headers := specialHeaders(name); len(headers) > 0 {
+			addRule("/"+name, headers, true)
 		}
 	}
 	if rules > edgeRulesMax {

@@ -7,10 +7,9 @@ import (
 	"strings"
 )
 
-// policy is the Content-Security-Policy: what a page of this site may load and do. It loads
-// nothing from other sites and runs no script but the site's own files. 'wasm-unsafe-eval' allows
-// WebAssembly to be compiled, and no JavaScript to be evaluated. Style attributes are allowed,
-// because the scene uses them for positions; they cannot run anything.
+// policy is the Content-Security-Policy: what a page of this site may load and do. It loads nothing from other sites
+// and runs no script but the site's own files. 'wasm-unsafe-eval' allows compiling WebAssembly, but not evaluating
+// JavaScript. Style attributes are allowed, because the scene uses them for positions; they cannot run anything.
 var policy = strings.Join([]string{
 	"default-src 'self'",
 	"script-src 'self' 'wasm-unsafe-eval'",
@@ -46,15 +45,15 @@ func Secure(next http.Handler) http.Handler {
 	})
 }
 
-// How long browsers and caches may keep a file: for ever if its name carries a hash of its
-// content, and otherwise they have to ask each time whether it has changed.
+// The values of Cache-Control. A file whose name has a hash of its content is cached for ever. For all others, browsers
+// have to ask each time whether the file has changed.
 const (
 	cacheForever    = "public, max-age=31536000, immutable"
 	cacheRevalidate = "no-cache"
 )
 
-// immutable reports whether a file's name carries a hash of its content.
-func immutable(name string) bool { return strings.HasPrefix(name, assetsFolder) }
+// isImmutable reports whether a file's name carries a hash of its content.
+func isImmutable(name string) bool { return strings.HasPrefix(name, assetsFolder) }
 
 // assetsFolder is the folder of files whose names carry a hash of their content.
 const assetsFolder = "assets/"
@@ -65,7 +64,7 @@ const lessonsFolder = "learn"
 // pagesFolders are the folders of pages whose addresses have no .html, and of their pictures.
 var pagesFolders = []string{lessonsFolder, "why", "experiments", "papers"}
 
-// inPagesFolder reports whether a file is in one of these folders.
+// inPagesFolder reports whether a file is in one of pagesFolders.
 func inPagesFolder(name string) bool {
 	folder, _, _ := strings.Cut(name, "/")
 	return slices.Contains(pagesFolders, folder)
@@ -80,7 +79,7 @@ func mayBeFramed(name string) bool {
 // of the same name.
 func headersOf(name string) []header {
 	caching := cacheRevalidate
-	if immutable(name) {
+	if isImmutable(name) {
 		caching = cacheForever
 	}
 	all := []header{{"Cache-Control", caching}}

@@ -62,8 +62,8 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set("Content-Encoding", "gzip")
 		content = f.gzip
 	}
-	for _, own := range headersOf(f.name) {
-		h.Set(own.name, own.value)
+	for _, fileHeader := range headersOf(f.name) {
+		h.Set(fileHeader.name, fileHeader.value)
 	}
 	h.Add("Vary", "Accept-Encoding")
 	h.Set("ETag", `"`+f.tag+h.Get("Content-Encoding")+`"`)
@@ -72,8 +72,8 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(content()))
 }
 
-// mediaTypes are those of the files by their extension. Package mime would read the table of the system, which differs
-// from machine to machine.
+// mediaTypes are the media types of the files, by extension. Package mime would read the table of the system, which
+// differs from machine to machine.
 var mediaTypes = map[string]string{
 	".html": answer.HTML, ".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".txt": "text/plain; charset=utf-8",
 	".wasm": "application/wasm", ".json": answer.JSON, ".webmanifest": "application/manifest+json",

@@ -144,8 +144,8 @@ func (s *Site) Names() []string {
 	return slices.Sorted(maps.Keys(s.files))
 }
 
-// File returns the content of a file, nil if there is none of that name. With .gz behind its name, a file that can be
-// compressed is returned compressed with gzip.
+// File returns the content of a file, nil if there is none of that name. If name ends with .gz, File returns the gzip
+// form of the file, if it has one.
 func (s *Site) File(name string) []byte {
 	name, packed := strings.CutSuffix(name, ".gz")
 	switch f := s.files[name]; {
@@ -157,38 +157,38 @@ func (s *Site) File(name string) []byte {
 	return nil
 }
 
-// With returns a site with other files in addition, or in the place of files of the same name. Pages
-// among them may name assets without their hashes: /assets/learn.css.
+// With returns a copy of the site with more files. They replace files of the same name. Pages among them may name
+// assets without their hashes: /assets/learn.css.
 func (s *Site) With(files map[string][]byte) *Site {
-	all := &Site{files: maps.Clone(s.files)}
+	site := &Site{files: maps.Clone(s.files)}
 	for name, content := range files {
 		if path.Ext(name) == ".html" {
-			for p := range s.files {
-				if m := hashedFile.FindStringSubmatch("/" + p); m != nil {
-					content = bytes.ReplaceAll(content, []byte(`"`+m[1]+m[2]+`"`), []byte(`"/`+p+`"`))
+			for asset := range s.files {
+				if m := hashedFile.FindStringSubmatch("/" + asset); m != nil {
+					content = bytes.ReplaceAll(content, []byte(`"`+m[1]+m[2]+`"`), []byte(`"/`+asset+`"`))
 				}
 			}
 		}
-		all.add(name, content)
+		site.add(name, content)
 	}
-	return all
+	return site
 }
 
-// At returns the site with the address under which visitors reach it. Some chats show the picture of a page only if
-// its address is complete.
+// At returns a copy of the site in which the addresses in meta elements begin with origin. Some chats show the picture
+// of a page only if its address is complete.
 func (s *Site) At(origin string) *Site {
-	all := &Site{files: maps.Clone(s.files)}
-	for p, f := range s.files {
-		if path.Ext(p) != ".html" {
+	site := &Site{files: maps.Clone(s.files)}
+	for name, f := range s.files {
+		if path.Ext(name) != ".html" {
 			continue
 		}
 		before := f.plain()
 		content := bytes.ReplaceAll(before, []byte(` content="/`), []byte(` content="`+origin+`/`))
 		if len(content) > len(before) {
-			all.add(p, content).gzip = lazyGzip(func() []byte { return content })
+			site.add(name, content).gzip = lazyGzip(func() []byte { return content })
 		}
 	}
-	return all
+	return site
 }
 
 // hashedFile finds the parts of an asset's path around its hash.

@@ -24,7 +24,7 @@ func (a Address) Of(r *http.Request) string {
 	return "http://" + r.Host
 }
 
-// Strict tells browsers that reach the site by https to never use http for it again (HSTS, RFC
+// Strict returns a handler that forbids browsers to use http once they have reached the site by https (HSTS, RFC
 // 6797).
 func (a Address) Strict(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -14,7 +14,8 @@ import (
 type Connections struct {
 	// Max is how many a client may have; the networks around it have a limit too.
 	Max int
-	// Total is how many all clients may have. Then a new connection replaces one of a client who has more.
+	// Total is how many all clients may have. At that limit, a new connection replaces a connection of a client who has
+	// more.
 	Total int
 
 	mu      sync.Mutex
@@ -22,7 +23,7 @@ type Connections struct {
 	open    limit.Shares
 }
 
-// State is an http.Server's ConnState.
+// State counts the connections of an http.Server. Use it as its ConnState.
 func (c *Connections) State(conn net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
@@ -50,7 +51,7 @@ func (c *Connections) Enter(conn io.Closer, client string) bool {
 	return true
 }
 
-// sampleSize is how many connections evictFor compares. Whoever has many is nearly always among them.
+// sampleSize is how many connections evictFor compares. A client with many connections is nearly always in the sample.
 const sampleSize = 64
 
 // evictFor closes a connection of a client who has more than a newcomer, and reports whether there was one.
@@ -87,11 +88,13 @@ func (c *Connections) forget(conn io.Closer) {
 	}
 }
 
-// TooManyConnections is what a client is told whose connection is refused.
+// TooManyConnections is the message for a client whose connection is refused.
 const TooManyConnections = "Your address has too many connections to this server. Close some pages of it, or try again in a minute."
 
 // refuseConnection says why, without waiting for a request, and closes the connection.
 func refuseConnection(conn net.Conn) {
-	_, _ = io.WriteString(conn, "HTTP/1.1 503 Service Unavailable\r\nContent-Type: text/plain; charset=utf-8\r\nRetry-After: 60\r\nConnection: close\r\n\r\n"+TooManyConnections+"\n")
+	const head = "HTTP/1.1 503 Service Unavailable\r\n" +
+		"Content-Type: text/plain; charset=utf-8\r\nRetry-After: 60\r\nConnection: close\r\n\r\n"
+	_, _ = io.WriteString(conn, head+TooManyConnections+"\n")
 	_ = conn.Close()
 }

@@ -20,7 +20,7 @@ func (f *Folder) Check(ctx context.Context, transcript io.Writer) (mistakes []le
 	for _, p := range f.Pages {
 		found := slices.Clone(p.mistakes)
 		for _, m := range lessons.Check(ctx, map[string]lesson.Files{p.Name: p.files}, transcript) {
-			if part := path.Base(m.File); m.Line == 0 || p.changes[part] != nil { // a variant has lines of another part
+			if part := path.Base(m.File); m.Line == 0 || p.changes[part] != nil { // the lines of a variant come from another part
 				m.Line = p.lines[part]
 			}
 			found = append(found, m)
@@ -41,7 +41,8 @@ func (f *Folder) Check(ctx context.Context, transcript io.Writer) (mistakes []le
 	return mistakes
 }
 
-// missing says what a page lacks that is a correct lesson.
+// missing returns what a page lacks. It checks the rules for pages beyond those for lessons, so the page must be a
+// correct lesson.
 func (f *Folder) missing(p *Page) (all []string) {
 	need := func(has bool, why string) {
 		if !has {
@@ -68,11 +69,13 @@ func (f *Folder) missing(p *Page) (all []string) {
 		}
 	}
 	l, _ := lesson.Parse(p.Name, p.files, texts.English)
-	runs, variants := stepsByRun(l), 0
+	runs, variants := lessons.StepsByRun(l), 0
 	for i, steps := range runs {
 		if steps[0].Run != cureRun {
 			need(steps[0].Kind == lesson.Predict, "the run "+steps[0].Run+" must begin with a prediction")
-			variants += min(i, 1)
+			if i > 0 {
+				variants++
+			}
 		}
 		for _, s := range steps {
 			need(s.Kind == lesson.Tell || s.Kind == lesson.Predict && s.ID == steps[0].ID, "the step "+s.ID+" must be of the kind tell")
@@ -105,15 +108,4 @@ func labelOf(p *consensus.Protocol, id string) string {
 		return p.Operations[i].Label
 	}
 	return ""
-}
-
-// stepsByRun returns the steps of a lesson, with one list for each run.
-func stepsByRun(l *lesson.Lesson) (runs [][]lesson.Step) {
-	for i, s := range l.Steps {
-		if i == 0 || s.Run != l.Steps[i-1].Run {
-			runs = append(runs, nil)
-		}
-		runs[len(runs)-1] = append(runs[len(runs)-1], s)
-	}
-	return runs
 }

@@ -20,15 +20,15 @@ type Folder struct {
 
 // Page is a question or a failure.
 type Page struct {
-	Name     string   // of its file, and the end of its address
+	Name     string   // the name of its file without .txt, which also ends its address
 	Kind     string   // one of kinds
 	Number   int      // its place among the questions, or among the failures
-	Readers  []string // some of readers
+	Readers  []string // the groups of the overview in which it appears, see readers
 	Sources  []Link
 	Explains []string // IDs of rules, and names of options and operations
 	See      []string // names of related pages
 
-	files    lesson.Files                   // the parts of the file; empty lines before each keep the numbers of its lines
+	files    lesson.Files                   // the parts of the file; each begins with empty lines, so that line numbers are those of the file
 	lines    map[string]int                 // by part: the line on which it begins
 	changes  map[string][]string            // by part: the lines with + and - of a variant
 	notes    map[string]map[string][]string // by language and by one of noteNames
@@ -89,6 +89,7 @@ func (p *Page) section() int {
 	return 0
 }
 
+// report notes a mistake in a line of the page's file.
 func (p *Page) report(line int, why string) {
 	p.mistakes = append(p.mistakes, lesson.Mistake{Line: line, Why: why})
 }

@@ -18,7 +18,7 @@ import (
 	"parley/web/snippet"
 )
 
-// cureRun is the name of the run of a failure that has the same faults, and the cure.
+// cureRun is the name of the run that repeats the faults of a failure, with the cure switched on.
 const cureRun = "cure"
 
 // run is one run of a page in one language, as the templates show it.
@@ -56,7 +56,7 @@ type figure struct {
 	ID, Lang, Title, Code, From, Until, View string
 	Picture                                  string // the address of its pictures, without their width and extension
 	Shown                                    string // the moment of these pictures
-	Narrow, Wide                             int    // its heights
+	Narrow, Wide                             int    // its heights in pixels, at the two widths
 }
 
 // Style reserves the space of the figure, so nothing jumps when it starts.
@@ -67,10 +67,10 @@ func (f figure) Style() template.CSS {
 // Playground returns the address that opens the playground at the moment that the picture shows.
 func (f figure) Playground() string { return "/#" + f.Code + "&t=" + f.Shown }
 
-// The widths of the pictures of a figure.
+// The widths of the pictures of a figure, in pixels.
 const (
-	narrow = 320
-	wide   = 640
+	narrowWidth = 320
+	wideWidth   = 640
 )
 
 // play plays the steps of one run, and fills their texts with the numbers of the run.
@@ -99,8 +99,8 @@ func (p *Page) play(ctx context.Context, l *lesson.Lesson, steps []lesson.Step, 
 		ID: "run-" + r.Name, Lang: lang, Title: r.script.Markers[0].Caption, View: viewOf(l),
 		From: scenario.FormatSpan(places[0].At), Until: scenario.FormatSpan(places[len(places)-1].Until),
 	}
-	r.Figure.Narrow = poster.FigureHeight(&r.script, r.Figure.View, false, narrow)
-	r.Figure.Wide = poster.FigureHeight(&r.script, r.Figure.View, false, wide)
+	r.Figure.Narrow = poster.FigureHeight(&r.script, r.Figure.View, false, narrowWidth)
+	r.Figure.Wide = poster.FigureHeight(&r.script, r.Figure.View, false, wideWidth)
 	r.Figure.Code, err = link(r.script, end)
 	return r, err
 }
@@ -156,7 +156,7 @@ func link(script scenario.Script, end consensus.Time) (string, error) {
 func (r *run) draw(ctx context.Context, site map[string][]byte, name, at string) (err error) {
 	f := &r.Figure
 	f.Picture, f.Shown = "/"+name, at
-	for _, width := range []int{narrow, wide} {
+	for _, width := range []int{narrowWidth, wideWidth} {
 		look := poster.Options{T: at, View: f.View, Lang: f.Lang, Width: width}
 		if site[fmt.Sprintf("%s.%d.svg", name, width)], err = poster.Draw(ctx, &r.script, look, poster.Owner); err != nil {
 			return err

@@ -19,7 +19,7 @@ import (
 	"parley/web/texts"
 )
 
-// The labels of these pages are not in package texts, because each visitor of the playground downloads that.
+// The labels of these pages are not in package texts, because every visitor of the playground would then download them.
 //
 //go:embed pages.html en.txt zh.txt
 var embedded embed.FS
@@ -57,7 +57,7 @@ type pageView struct {
 	Notes        map[string][]string // by one of noteNames
 	Seen         []moment            // what people saw of a failure, or would see
 	First        *run
-	Pair         []run // of a failure: the first run and the cure
+	Pair         []run // for a failure: the first run and the cure
 	Variants     []*run
 	Controls     []Link // the rules, options and operations in the playground
 	Related      []Link
@@ -66,7 +66,7 @@ type pageView struct {
 // Site returns the files of all pages by their paths. It does not judge their claims; Check does that.
 //
 //	why/index.html, why/zh.html            the overview in each language
-//	why/words.html, why/zh/words.html      Words
+//	why/words.html, why/zh/words.html      what other systems call each thing
 //	why/wipe.html, why/zh/wipe.html        a page
 //	why/wipe.png                           what chats show of a link to it
 //	why/wipe.run.640.svg                   one of its runs before the figure starts, also 320 pixels wide
@@ -105,7 +105,7 @@ func (f *Folder) addPage(ctx context.Context, site map[string][]byte, p *Page, l
 		head: head{lang, p.Name, l.Text.Title, l.Text.About, "/" + file + ".png"},
 		Page: p, Name: p.Name, Answer: l.Text.Learned, Read: l.Text.Read, Notes: p.notes[lang],
 	}
-	for _, steps := range stepsByRun(l) {
+	for _, steps := range lessons.StepsByRun(l) {
 		r, err := p.play(ctx, l, steps, lang)
 		if err == nil {
 			err = v.addRun(ctx, site, r)
@@ -149,7 +149,7 @@ func (p *Page) title(lang string) string {
 func (v *pageView) addRun(ctx context.Context, site map[string][]byte, r *run) error {
 	file := address(v.Lang, v.Name)[1:] + "." + r.Name
 	if v.IsFailure() && (v.First == nil || r.Name == cureRun) {
-		// The failure and its cure stand side by side. Their pictures show how they end.
+		// The failure and its cure are shown side by side. Their pictures show how they end.
 		ended := *r
 		ended.Figure.ID += "-end"
 		if r.Choices != nil {
@@ -171,7 +171,7 @@ func (v *pageView) addRun(ctx context.Context, site map[string][]byte, r *run) e
 	return r.draw(ctx, site, file, r.Figure.From)
 }
 
-// addLists adds the overview and Words.
+// addLists adds the overview, and the page with the words of other systems.
 func (f *Folder) addLists(site map[string][]byte, views []*pageView, lang string) error {
 	type group struct {
 		Name  string
@@ -199,9 +199,9 @@ func (f *Folder) addLists(site map[string][]byte, views []*pageView, lang string
 }
 
 // render adds an HTML page to the site. Its template gets the head, and the content as Body.
-func render(site map[string][]byte, template string, h head, content any) error {
+func render(site map[string][]byte, templateName string, h head, content any) error {
 	var page bytes.Buffer
-	err := templates.ExecuteTemplate(&page, template, struct {
+	err := templates.ExecuteTemplate(&page, templateName, struct {
 		head
 		Body any
 	}{h, content})

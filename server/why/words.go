@@ -11,7 +11,7 @@ import (
 // wordsFile is the file that says what other systems call each thing. Its own comment explains its columns.
 const wordsFile = "words.txt"
 
-// wordTable is a table of the page Words.
+// wordTable is a table of the page /why/words.
 type wordTable struct {
 	Title   string
 	Systems []Link // the columns, with the documentation that has these words
@@ -38,15 +38,17 @@ func (f *Folder) wordTables(lang string) (tables []wordTable, err error) {
 		}
 	}
 	head := rows[0]
-	own, systems := slices.Index(head, lang), slices.IndexFunc(head[1:], func(name string) bool { return len(name) > 2 })+1
-	if own < 0 {
+	langColumn := slices.Index(head, lang)
+	// The columns of the systems follow those of the languages, whose codes have two letters.
+	firstSystem := 1 + slices.IndexFunc(head[1:], func(name string) bool { return len(name) > 2 })
+	if langColumn < 0 {
 		return nil, errors.New("the first row has no column " + lang)
 	}
 	for _, row := range rows[1:] {
 		switch {
 		case row[0] == "table":
-			t := wordTable{Title: row[own]}
-			for i := systems; i < len(row); i++ {
+			t := wordTable{Title: row[langColumn]}
+			for i := firstSystem; i < len(row); i++ {
 				t.Systems = append(t.Systems, Link{head[i], row[i]})
 			}
 			tables = append(tables, t)
@@ -54,7 +56,7 @@ func (f *Folder) wordTables(lang string) (tables []wordTable, err error) {
 			return nil, errors.New(`a row begins with "table", or after that with the name of a page, not with ` + row[0])
 		default:
 			t := &tables[len(tables)-1]
-			t.Rows = append(t.Rows, wordRow{Link{row[own], address(lang, row[0])}, row[systems:]})
+			t.Rows = append(t.Rows, wordRow{Link{row[langColumn], address(lang, row[0])}, row[firstSystem:]})
 		}
 	}
 	return tables, nil

@@ -1,9 +1,9 @@
-// Runs the Worker on this machine, on workerd, with everything that wrangler.jsonc binds kept
-// in a folder. It asks nothing of the network and needs no account.
+// This script runs the Worker on this machine, on workerd. The data of the bindings in wrangler.jsonc is kept in a
+// folder. It needs no network and no account.
 //
 //   node local.mjs [--address HOST:PORT] [--data FOLDER] [--until-eof]
 //
-// With --until-eof it stops when its input ends, and so with the program that started it.
+// With --until-eof it stops when its input ends, so it ends with the program that started it.
 import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
@@ -14,27 +14,27 @@ const here = dirname(fileURLToPath(import.meta.url));
 const require = createRequire(import.meta.url);
 const { Miniflare, Log, LogLevel } = createRequire(require.resolve("wrangler"))("miniflare");
 
-const { values: asked } = parseArgs({
+const { values: flags } = parseArgs({
   options: {
     address: { type: "string", default: "localhost:8787" },
     data: { type: "string", default: join(here, "state") },
     "until-eof": { type: "boolean", default: false },
   },
 });
-const colon = asked.address.lastIndexOf(":");
-const workerOptions = settings();
+const colon = flags.address.lastIndexOf(":");
+const workerOptions = readSettings();
 
-// settings reads wrangler.jsonc as Wrangler does. Wrangler itself takes seconds to load, so
-// what it says is kept beside the file, together with what it was said of.
-function settings() {
-  const file = join(here, "wrangler.jsonc"), kept = join(here, "settings.json");
-  const of = here + "\n" + readFileSync(file, "utf8");
+// readSettings reads wrangler.jsonc as Wrangler does. Wrangler takes seconds to load, so its result is cached in
+// settings.json. The key of the cache is the folder and the content of wrangler.jsonc.
+function readSettings() {
+  const file = join(here, "wrangler.jsonc"), cacheFile = join(here, "settings.json");
+  const key = here + "\n" + readFileSync(file, "utf8");
   try {
-    const known = JSON.parse(readFileSync(kept, "utf8"));
-    if (known.of === of) return known.options;
-  } catch {} // there is none
+    const cached = JSON.parse(readFileSync(cacheFile, "utf8"));
+    if (cached.key === key) return cached.options;
+  } catch {} // there is no cache yet
   const { workerOptions: options } = require("wrangler").unstable_getMiniflareWorkerOptions(file);
-  writeFileSync(kept, JSON.stringify({ of, options }));
+  writeFileSync(cacheFile, JSON.stringify({ key, options }));
   return options;
 }
 
@@ -44,9 +44,9 @@ const server = new Miniflare({
   scriptPath: join(here, "worker.mjs"),
   modules: true,
   modulesRules: [{ type: "ESModule", include: ["**/*.js", "**/*.mjs"] }, ...workerOptions.modulesRules],
-  host: asked.address.slice(0, colon),
-  port: Number(asked.address.slice(colon + 1)),
-  defaultPersistRoot: resolve(asked.data),
+  host: flags.address.slice(0, colon),
+  port: Number(flags.address.slice(colon + 1)),
+  defaultPersistRoot: resolve(flags.data),
   cf: false,
   log: new Log(LogLevel.WARN),
 });
@@ -56,7 +56,7 @@ async function stop() {
   process.exit(0);
 }
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, stop);
-if (asked["until-eof"]) process.stdin.on("end", stop).resume();
+if (flags["until-eof"]) process.stdin.on("end", stop).resume();
 
 try {
   const url = await server.ready;

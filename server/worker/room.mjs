@@ -1,39 +1,38 @@
-// A live room as a Durable Object: it gives sockets, a clock and a storage to the rules, which are
-// written in Go (rules.mjs, and package room). Nothing here decides anything.
+// Room is a live room as a Durable Object. It gives sockets, a clock and storage to the rules, which are written in Go
+// (rules.mjs, and package room). It makes no decisions of its own.
 //
-// The object may be evicted at any time when nothing happens, and Go may fail. So each record
-// is stored before what follows from it is sent (the runtime holds back what is sent until
-// writes are durable), and what Go wants to know of a connection again is attached to its
-// socket, which the runtime keeps.
+// The runtime may evict an idle object at any time, and Go may fail. So each record is stored before the frames that
+// follow from it are sent. The runtime holds frames back until the writes are durable. The state of each connection is
+// attached to its socket, which the runtime keeps.
 import { DurableObject } from "cloudflare:workers";
-import { rules, Trap } from "./rules.mjs";
+import { Closure, rules, Trap } from "./rules.mjs";
 
-// Why connections are closed; see closures in room/main.go.
-const noRoom = 0, failed = 1, foreign = 2, restarts = 3, tooLarge = 5;
+// A timer waits for what is due within timerMaxMs, and keeps the object in memory. An alarm waits for anything later.
+const timerMaxMs = 10_000;
+// alarmSlackMs is how far the alarm may be off before it is set again.
+const alarmSlackMs = 1000;
 
-// Milliseconds. What is due within near is waited for with a timer, which keeps the object in
-// memory; what is later with an alarm. Who is behind with reading is looked at again soon if
-// there is more to be sent, and later if not.
-const near = 10_000, soon = 5, later = 1000;
+// A socket with unsent bytes is checked again after drainPollMs if more of the trace waits for it, and else after queuePollMs.
+const drainPollMs = 5, queuePollMs = 1000;
 
-// lowWater is below how many waiting bytes a connection takes more of the trace.
+// A socket gets more of the trace when at most lowWater bytes are unsent.
 const lowWater = 64 << 10;
 
 // partMax is how many bytes of a record are stored under one key.
 const partMax = 1 << 20;
 
-// codeEvery is after how many milliseconds the object of a short code looks whether its room still exists.
-const codeEvery = 24 * 3600 * 1000;
+// codeCheckMs is how often the object of a short code checks whether its room still exists.
+const codeCheckMs = 24 * 3600 * 1000;
 
 export class Room extends DurableObject {
   #go = null; // the instance of Go that has the room
-  #handle = 0;
+  #handle = 0; // identifies the room in that instance
   #sockets = new Map(); // by number
-  #last = 0; // the number that was given last
-  #draining = new Set(); // numbers of sockets of whose frames Go wants to know when they are written
-  #behind = Infinity; // after how many milliseconds sockets are to be looked at again
-  #clock;
-  #alarm = 0;
+  #lastNumber = 0; // the number of the newest socket
+  #draining = new Set(); // the numbers of the sockets for which Go waits for a call of drained
+  #pollAfterMs = Infinity; // after how many milliseconds the sockets are checked again
+  #timer; // the timer for the next tick
+  #alarmAt = 0; // when the alarm is due; 0 if this instance has set none
 
   constructor(ctx, env) {
     super(ctx, env);
@@ -41,13 +40,14 @@ export class Room extends DurableObject {
     ctx.setWebSocketAutoResponse(new WebSocketRequestResponsePair("ping", "pong"));
   }
 
+  // fetch answers the requests of the API (api/rooms.go). Any other request opens a socket.
   async fetch(request) {
     switch (new URL(request.url).pathname) {
       case "/create":
         return this.#create(await request.json());
       case "/code":
-        return this.#code(request.method, await request.text());
-      case "/here": // is anybody in this room?
+        return this.#serveCode(request.method, await request.text());
+      case "/occupied":
         return new Response(null, { status: this.ctx.getWebSockets().length > 0 ? 200 : 404 });
       case "/about": {
         const about = this.ctx.storage.kv.get("about");
@@ -57,7 +57,7 @@ export class Room extends DurableObject {
     const [client, server] = Object.values(new WebSocketPair());
     this.ctx.acceptWebSocket(server);
     this.#callRules((go) => {
-      const number = ++this.#last;
+      const number = ++this.#lastNumber;
       this.#sockets.set(number, server);
       server.serializeAttachment([number, null]);
       go.call("connect", this.#handle, Date.now(), number, ...go.put(request.headers.get("CF-Connecting-IP") ?? ""));
@@ -67,7 +67,7 @@ export class Room extends DurableObject {
 
   webSocketMessage(socket, message) {
     this.#onSocket(socket, (go, number) => {
-      if (typeof message === "string") go.call("text", this.#handle, Date.now(), number);
+      if (typeof message === "string") go.call("receiveText", this.#handle, Date.now(), number);
       else go.call("receive", this.#handle, Date.now(), number, go.putMessage(message));
     });
   }
@@ -80,7 +80,7 @@ export class Room extends DurableObject {
     });
     try {
       socket.close(1000);
-    } catch {} // the runtime has answered already
+    } catch {} // the runtime has closed it already
   }
 
   webSocketError(socket) {
@@ -89,38 +89,38 @@ export class Room extends DurableObject {
 
   alarm() {
     const id = this.ctx.storage.kv.get("code");
-    if (id !== undefined) return this.#release(id);
-    this.#alarm = 0;
+    if (id !== undefined) return this.#releaseCode(id);
+    this.#alarmAt = 0;
     this.#callRules((go) => go.call("tick", this.#handle, Date.now()));
   }
 
-  // A short code has an object, too: it knows the ID of the room with that code.
-  #code(method, id) {
+  // Each short code has an object too, which stores the ID of its room. GET returns the ID, and POST sets it once.
+  #serveCode(method, id) {
     const { kv } = this.ctx.storage;
-    const known = kv.get("code");
-    if (method === "GET") return new Response(known ?? null, { status: known === undefined ? 404 : 200 });
-    if (known !== undefined) return new Response(null, { status: 409 });
+    const storedID = kv.get("code");
+    if (method === "GET") return new Response(storedID ?? null, { status: storedID === undefined ? 404 : 200 });
+    if (storedID !== undefined) return new Response(null, { status: 409 });
     kv.put("code", id);
-    this.ctx.storage.setAlarm(Date.now() + codeEvery);
+    this.ctx.storage.setAlarm(Date.now() + codeCheckMs);
     return new Response(null, { status: 201 });
   }
 
-  // Frees a short code when its room has ended.
-  async #release(id) {
+  // #releaseCode frees a short code if its room has ended, and otherwise checks again later.
+  async #releaseCode(id) {
     const { status } = await this.env.ROOMS.get(this.env.ROOMS.idFromName(id)).fetch("https://room/about");
     if (status === 404) await this.ctx.storage.deleteAll();
-    else await this.ctx.storage.setAlarm(Date.now() + codeEvery);
+    else await this.ctx.storage.setAlarm(Date.now() + codeCheckMs);
   }
 
-  // Makes the room of this object.
+  // #create makes the room of this object. It answers 422 with the reason if the script is wrong.
   #create({ id, token, script }) {
     try {
       const go = rules();
-      const handle = go.call("fresh", Date.now(), this.env.OWN_ENGINES !== "false", ...go.put(id, token, script));
+      const handle = go.call("create", Date.now(), this.env.OWN_ENGINES !== "false", ...go.put(id, script, token));
       if (!handle) return new Response(go.text(), { status: 422 });
       this.#go = go;
       this.#handle = handle;
-      go.hold(id, handle);
+      go.register(id, handle);
       go.call("about", handle);
       this.ctx.storage.kv.put("id", id);
       this.ctx.storage.kv.put("about", go.text());
@@ -132,126 +132,128 @@ export class Room extends DurableObject {
     }
   }
 
-  // Passes an event of a socket to Go, unless the room has closed that socket.
-  #onSocket(socket, what) {
+  // #onSocket passes an event of a socket to Go, unless the room has closed that socket.
+  #onSocket(socket, callback) {
     const attached = socket.deserializeAttachment();
-    if (attached) this.#callRules((go) => this.#sockets.has(attached[0]) && what(go, attached[0]), socket);
+    if (attached) this.#callRules((go) => this.#sockets.has(attached[0]) && callback(go, attached[0]), socket);
   }
 
-  // Lets Go do something, and carries out what follows. When Go fails in it, this room's
-  // connections are ended; those of others go on when their rooms are needed next.
-  #callRules(what, socket) {
+  // #callRules calls Go, and carries out the results. If Go fails, it closes the connections of this room. Other
+  // rooms keep their connections, and are restored when they are needed next.
+  #callRules(callback, socket) {
     try {
-      const refusal = this.#wake();
+      const refusal = this.#ensureLoaded();
       if (refusal !== undefined) {
-        if (socket) this.#dismiss(socket, rules().farewell(refusal));
-        return this.#end(refusal);
+        if (socket) this.#closeSocket(socket, rules().closure(refusal));
+        return this.#closeAll(refusal);
       }
-      what(this.#go);
+      callback(this.#go);
       this.#flush();
     } catch (err) {
       if (!(err instanceof Trap)) throw err;
-      this.#end(failed);
+      this.#closeAll(Closure.bug);
     }
   }
 
-  // Makes sure that Go has the room, or returns why its connections have to be closed.
-  #wake() {
+  // #ensureLoaded restores the room unless Go has it in memory. If that fails, it returns the Closure for its
+  // connections.
+  #ensureLoaded() {
     const go = rules();
     const id = this.ctx.storage.kv.get("id");
-    if (id === undefined) return noRoom;
-    if (this.#go === go && go.holds(id, this.#handle)) return;
+    if (id === undefined) return Closure.noRoom;
+    if (this.#go === go && go.has(id, this.#handle)) return;
     const { parts, saved, first } = this.ctx.storage.kv.get("record");
     const rest = Array.from({ length: parts - 1 }, (_, i) => this.ctx.storage.kv.get("record" + (i + 1)));
     const sizes = go.put(id, first, ...rest);
     this.#handle = go.call("restore", saved, this.env.OWN_ENGINES !== "false", sizes[0], sizes.slice(1).reduce((n, size) => n + size, 0));
-    if (this.#handle < 0) return tooLarge;
+    if (this.#handle < 0) return Closure.tooLarge;
     if (!this.#handle) {
       console.error(`room ${id.slice(0, 6)} cannot be restored: ${go.text()}`);
-      return foreign;
+      return Closure.otherVersion;
     }
     this.#go = go;
-    go.hold(id, this.#handle);
+    go.register(id, this.#handle);
     this.#reattach();
     console.log(`room ${id.slice(0, 6)} restored, with ${this.#sockets.size} connections`);
     go.call("tick", this.#handle, Date.now());
   }
 
-  // Brings the sockets that are open back into the room.
+  // #reattach passes the open sockets to a room that was restored.
   #reattach() {
     this.#sockets.clear();
     this.#draining.clear();
     for (const socket of this.ctx.getWebSockets()) {
       const attached = socket.deserializeAttachment();
       if (!attached) continue;
-      const [number, kept] = attached;
-      if (kept && this.#go.call("reattach", this.#handle, Date.now(), number, ...this.#go.put(kept))) {
+      const [number, attachment] = attached;
+      if (attachment && this.#go.call("reattach", this.#handle, Date.now(), number, ...this.#go.put(attachment))) {
         this.#sockets.set(number, socket);
-        this.#last = Math.max(this.#last, number);
+        this.#lastNumber = Math.max(this.#lastNumber, number);
       } else {
-        this.#dismiss(socket, this.#go.farewell(restarts));
+        this.#closeSocket(socket, this.#go.closure(Closure.restart));
       }
     }
   }
 
-  // Stores what is to be stored, sends what is to be sent, and sets the clock.
+  // #flush stores the room, sends its frames, and schedules the next tick.
   #flush() {
     const go = this.#go, handle = this.#handle;
     for (let more = true; more; ) {
       if (go.call("unsaved", handle)) this.#store(go.bytes());
-      more = this.#send();
+      more = this.#sendOuts();
       if (this.#checkQueues()) more = true;
     }
     for (const [number, socket] of this.#sockets) {
       if (go.call("attachment", handle, number)) socket.serializeAttachment([number, new Uint8Array(go.bytes())]);
     }
-    if (go.call("over", handle, Date.now())) return this.#remove();
-    this.#wait();
-    go.call("trim", handle);
+    if (go.call("isOver", handle, Date.now())) return this.#remove();
+    this.#scheduleTick();
+    go.call("limitMemory", handle);
   }
 
-  // Does what Go has to do for connections, and returns whether there was anything.
-  #send() {
+  // #sendOuts carries out each room.Out, and returns whether there was one.
+  #sendOuts() {
     const go = this.#go, handle = this.#handle;
-    let any = false;
-    for (let o; (o = go.out(handle)); any = true) {
-      const socket = this.#sockets.get(o.peer);
+    let hasWork = false;
+    for (let out; (out = go.nextOut(handle)); hasWork = true) {
+      const socket = this.#sockets.get(out.peer);
       if (!socket) continue;
-      if (o.frame.byteLength > 0 && go.call("waits", handle, Date.now(), o.peer, socket.bufferedAmount, 1)) socket.send(o.frame);
-      if (o.more) this.#draining.add(o.peer);
-      if (o.doubt) {
+      if (out.frame.byteLength > 0 && go.call("checkQueue", handle, Date.now(), out.peer, socket.bufferedAmount, 1)) socket.send(out.frame);
+      if (out.reportDrained) this.#draining.add(out.peer);
+      if (out.queryPing) {
         const last = this.ctx.getWebSocketAutoResponseTimestamp(socket);
-        if (last) go.call("heard", handle, Date.now(), o.peer, last.getTime());
+        if (last) go.call("pinged", handle, Date.now(), out.peer, last.getTime());
       }
-      if (o.close[0] !== 0) {
-        this.#sockets.delete(o.peer);
-        this.#draining.delete(o.peer);
-        this.#dismiss(socket, o.close);
+      if (out.close[0] !== 0) {
+        this.#sockets.delete(out.peer);
+        this.#draining.delete(out.peer);
+        this.#closeSocket(socket, out.close);
       }
     }
-    return any;
+    return hasWork;
   }
 
-  // Looks at what waits for connections, and returns whether something follows from it.
+  // #checkQueues reports the unsent bytes of each socket to Go. It returns whether Go may have new frames to send.
   #checkQueues() {
     const go = this.#go, handle = this.#handle, now = Date.now();
-    let any = false;
-    this.#behind = Infinity;
+    let hasWork = false;
+    this.#pollAfterMs = Infinity;
     for (const [number, { bufferedAmount: waiting }] of this.#sockets) {
       const drains = this.#draining.has(number);
       if (drains && waiting <= lowWater) {
         this.#draining.delete(number);
         go.call("drained", handle, now, number);
-        any = true;
-      } else if (!go.call("waits", handle, now, number, waiting, 0)) {
-        any = true;
+        hasWork = true;
+      } else if (!go.call("checkQueue", handle, now, number, waiting, 0)) {
+        hasWork = true;
       } else if (waiting > 0) {
-        this.#behind = Math.min(this.#behind, drains ? soon : later);
+        this.#pollAfterMs = Math.min(this.#pollAfterMs, drains ? drainPollMs : queuePollMs);
       }
     }
-    return any;
+    return hasWork;
   }
 
+  // #store writes a record, in parts if it is large.
   #store(record) {
     const kv = this.ctx.storage.kv;
     this.#go.call("about", this.#handle); // an owner may have loaded another run
@@ -260,45 +262,46 @@ export class Room extends DurableObject {
     const part = (i) => new Uint8Array(record.slice(i * partMax, (i + 1) * partMax));
     const parts = Math.max(1, Math.ceil(record.byteLength / partMax));
     for (let i = 1; i < parts; i++) kv.put("record" + i, part(i));
-    kv.put("record", { parts, saved: Date.now(), first: part(0) }); // nearly always all of it
+    kv.put("record", { parts, saved: Date.now(), first: part(0) }); // most records have one part
   }
 
-  // Waits for what is due next. A room in which that is not soon is at rest: the object may be
-  // evicted, and Go may forget the room.
-  #wait() {
+  // #scheduleTick sets the timer or the alarm. If nothing is due soon, the room rests: the runtime may evict the
+  // object, and Go may drop the room from memory.
+  #scheduleTick() {
     const go = this.#go, now = Date.now();
     const at = go.call("next", this.#handle);
-    const after = Math.min(this.#behind, at < 0 ? Infinity : Math.max(0, at - now));
-    clearTimeout(this.#clock);
-    if (after < near) {
-      this.#clock = setTimeout(() => this.#callRules((go) => go.call("tick", this.#handle, Date.now())), after);
+    const after = Math.min(this.#pollAfterMs, at < 0 ? Infinity : Math.max(0, at - now));
+    clearTimeout(this.#timer);
+    if (after < timerMaxMs) {
+      this.#timer = setTimeout(() => this.#callRules((go) => go.call("tick", this.#handle, Date.now())), after);
     } else {
-      if (go.call("settle", this.#handle, now)) this.#store(go.bytes());
-      if (at >= 0 && Math.abs(at - this.#alarm) > 1000) this.ctx.storage.setAlarm((this.#alarm = at));
+      if (go.call("finalRecord", this.#handle, now)) this.#store(go.bytes());
+      if (at >= 0 && Math.abs(at - this.#alarmAt) > alarmSlackMs) this.ctx.storage.setAlarm((this.#alarmAt = at));
     }
-    go.rest(this.ctx.storage.kv.get("id"), after >= near);
+    go.setResting(this.ctx.storage.kv.get("id"), after >= timerMaxMs);
   }
 
-  // Removes a room that is over.
+  // #remove deletes a room that is over.
   #remove() {
     this.#go.forget(this.ctx.storage.kv.get("id"));
-    this.#end(noRoom);
+    this.#closeAll(Closure.noRoom);
     this.ctx.storage.deleteAlarm();
     this.ctx.storage.deleteAll();
   }
 
-  // Ends all connections. The room is as it is stored.
-  #end(why) {
-    clearTimeout(this.#clock);
+  // #closeAll closes all connections. The next visitor gets the room as it is stored.
+  #closeAll(why) {
+    clearTimeout(this.#timer);
     this.#go = null;
     this.#sockets.clear();
     this.#draining.clear();
     for (const socket of this.ctx.getWebSockets()) {
-      if (socket.deserializeAttachment()) this.#dismiss(socket, rules().farewell(why));
+      if (socket.deserializeAttachment()) this.#closeSocket(socket, rules().closure(why));
     }
   }
 
-  #dismiss(socket, [code, reason]) {
+  // #closeSocket closes a socket. Without its attachment, later events of the socket are ignored.
+  #closeSocket(socket, [code, reason]) {
     socket.serializeAttachment(null);
     socket.close(code, reason);
   }

@@ -1,40 +1,47 @@
-// The rules of live rooms: one instance of Go, which all rooms of this isolate share (one each
-// would take six times the memory). It starts when the first room needs it. A panic in it ends
-// it, and with it what it knows of all its rooms; the next call starts another one, and each
-// room goes on from its storage (room.mjs).
+// This module runs the rules of live rooms (room/main.go). All rooms of an isolate share one instance of Go, because an
+// instance for each room would take six times the memory. The instance starts when the first room needs it. A panic
+// ends it, and all its rooms are lost. The next call starts another instance, and each room is restored from its
+// storage (room.mjs).
 import module from "./room.wasm";
 
 // Trap is thrown when the instance has ended in the middle of a call.
 export class Trap extends Error {}
 
-// The places of what Go leaves behind; see room/main.go.
-const bytesAt = 0, bytesLength = 1, peerAt = 2, moreAt = 3, doubtAt = 4, closeAt = 5, reasonAt = 6, reasonLength = 7, places = 8;
+// Closure has the reasons for closing a connection, as indexes of closures in room/main.go.
+export const Closure = { noRoom: 0, bug: 1, otherVersion: 2, restart: 3, tooOften: 4, tooLarge: 5 };
 
-// restingMax is how many rooms are remembered in which nothing happens for now. Each of them
-// may be forgotten at any time.
+// The indexes of the array output in room/main.go, and its length.
+const Output = { bytes: 0, length: 1, peer: 2, reportDrained: 3, queryPing: 4, close: 5, reason: 6, reasonLength: 7 };
+const outputSize = 8;
+
+// messageMax is the largest size of a message in bytes: hosting.SizeMax.
+const messageMax = 32 << 10;
+
+// restingMax is how many resting rooms stay in memory. A room rests when nothing is due soon.
 const restingMax = 50;
 
 let current = null;
 
-// rules returns the instance.
+// rules returns the instance, and starts one if there is none.
 export function rules() {
   return (current ??= new Rules());
 }
 
+// Rules is an instance of Go, with the rooms that it has in memory.
 class Rules {
-  #go;
-  #said;
-  #handles = new Map(); // by the ID of the room; those at rest longest come first
-  #resting = new Set(); // IDs
+  #go; // the exports of the instance
+  #outputAddress; // the address of the array output
+  #handles = new Map(); // by the ID of the room
+  #resting = new Set(); // the IDs of resting rooms; the room that has rested longest comes first
 
   constructor() {
-    const instance = new WebAssembly.Instance(module, { wasi_snapshot_preview1: system(() => this.#go.memory.buffer) });
+    const instance = new WebAssembly.Instance(module, { wasi_snapshot_preview1: wasi(() => this.#go.memory.buffer) });
     this.#go = instance.exports;
     this.call("_initialize");
-    this.#said = this.call("result");
+    this.#outputAddress = this.call("result");
   }
 
-  // call calls a function of Go.
+  // call calls a function of Go. It throws a Trap if the instance ends.
   call(name, ...numbers) {
     try {
       return this.#go[name](...numbers);
@@ -45,7 +52,7 @@ class Rules {
     }
   }
 
-  // put writes strings and bytes to where Go reads them, and returns how long each is.
+  // put writes strings and bytes into Go's input buffer, and returns their lengths in bytes.
   put(...parts) {
     const encoded = parts.map((p) => (typeof p === "string" ? new TextEncoder().encode(p) : p));
     const size = encoded.reduce((n, b) => n + b.byteLength, 0);
@@ -58,57 +65,65 @@ class Rules {
     return encoded.map((b) => b.byteLength);
   }
 
-  // putMessage writes a message. Of one that is too large no more is written than shows that.
+  // putMessage writes a message, and returns its length. It cuts a message that is too large after one byte too many,
+  // which is enough for Go to refuse it.
   putMessage(message) {
-    const most = (32 << 10) + 1;
-    return this.put(new Uint8Array(message, 0, Math.min(message.byteLength, most)))[0];
+    return this.put(new Uint8Array(message, 0, Math.min(message.byteLength, messageMax + 1)))[0];
   }
 
-  #number(place) {
-    return new Uint32Array(this.#go.memory.buffer, this.#said, places)[place];
+  // #number returns an element of the array output.
+  #number(index) {
+    return new Uint32Array(this.#go.memory.buffer, this.#outputAddress, outputSize)[index];
   }
 
-  #bytes(at, length) {
-    const from = this.#number(at);
-    return this.#go.memory.buffer.slice(from, from + this.#number(length));
+  // #bytes returns a copy of the bytes whose address and length are at two indexes of output.
+  #bytes(addressIndex, lengthIndex) {
+    const from = this.#number(addressIndex);
+    return this.#go.memory.buffer.slice(from, from + this.#number(lengthIndex));
   }
 
-  // bytes returns what the last call has left behind.
+  // bytes returns the bytes that the last call has output.
   bytes() {
-    return this.#bytes(bytesAt, bytesLength);
+    return this.#bytes(Output.bytes, Output.length);
   }
 
+  // text returns the output of the last call as a string.
   text() {
     return new TextDecoder().decode(this.bytes());
   }
 
-  // close returns the code and the reason of a close.
-  close() {
-    return [this.#number(closeAt), new TextDecoder().decode(this.#bytes(reasonAt, reasonLength))];
+  // #closeFrame returns the close code and the reason that the last call has output.
+  #closeFrame() {
+    return [this.#number(Output.close), new TextDecoder().decode(this.#bytes(Output.reason, Output.reasonLength))];
   }
 
-  // out returns the next thing to do for a room, null if there is none.
-  out(handle) {
-    if (!this.call("out", handle)) return null;
-    const [more, doubt] = [moreAt, doubtAt].map((place) => this.#number(place) === 1);
-    return { peer: this.#number(peerAt), frame: this.bytes(), more, doubt, close: this.close() };
+  // nextOut returns the next room.Out of a room, or null if there is none.
+  nextOut(handle) {
+    if (!this.call("nextOut", handle)) return null;
+    return {
+      peer: this.#number(Output.peer), frame: this.bytes(), close: this.#closeFrame(),
+      reportDrained: this.#number(Output.reportDrained) === 1, queryPing: this.#number(Output.queryPing) === 1,
+    };
   }
 
-  farewell(why) {
-    this.call("farewell", why);
-    return this.close();
+  // closure returns the close code and the reason for a value of Closure.
+  closure(why) {
+    this.call("closure", why);
+    return this.#closeFrame();
   }
 
-  // hold takes the handle of a room down; another one that the room had is forgotten.
-  hold(id, handle) {
+  // register notes the handle of a room. It drops an older copy of the same room.
+  register(id, handle) {
     this.forget(id);
     this.#handles.set(id, handle);
   }
 
-  holds(id, handle) {
+  // has reports whether this copy of a room is still in memory.
+  has(id, handle) {
     return this.#handles.get(id) === handle && this.call("has", handle) === 1;
   }
 
+  // forget drops a room from memory.
   forget(id) {
     const handle = this.#handles.get(id);
     this.#handles.delete(id);
@@ -116,37 +131,38 @@ class Rules {
     if (handle !== undefined) this.call("forget", handle);
   }
 
-  // rest says whether a room is at rest, and so may be forgotten. (Nobody tells when an object
-  // is evicted: its room would stay here for ever.)
-  rest(id, quiet) {
+  // setResting notes whether a room rests, and drops the room that has rested longest if too many do. The runtime
+  // does not report when it evicts an object, so its room would otherwise stay in memory for ever.
+  setResting(id, resting) {
     this.#resting.delete(id);
-    if (quiet) this.#resting.add(id);
+    if (resting) this.#resting.add(id);
     if (this.#resting.size > restingMax) this.forget(this.#resting.values().next().value);
   }
 }
 
-// system is what Go asks of a system (WASI, preview 1): a clock, random numbers, and a place
-// for what it writes when it fails. It has no files, arguments or other threads.
-function system(memory) {
+// wasi returns the system calls that Go imports (WASI, preview 1): a clock, random numbers, and output for panics.
+// There are no files, arguments or threads.
+function wasi(memory) {
   const view = () => new DataView(memory());
   const ok = () => 0;
   const bad = () => 8; // EBADF
-  const none = (count, size) => {
+  const emptyList = (count, size) => {
     view().setUint32(count, 0, true);
     view().setUint32(size, 0, true);
     return 0;
   };
   return {
-    args_sizes_get: none, args_get: ok, environ_sizes_get: none, environ_get: ok,
-    sched_yield: ok, poll_oneoff: ok, // Go asks to be woken; whoever calls next does that
+    args_sizes_get: emptyList, args_get: ok, environ_sizes_get: emptyList, environ_get: ok,
+    sched_yield: ok, poll_oneoff: ok, // Go never sleeps: it runs again with the next call
     fd_close: ok, fd_read: bad, fd_fdstat_get: bad, fd_fdstat_set_flags: bad, fd_prestat_get: bad, fd_prestat_dir_name: bad,
     clock_time_get(id, precision, at) {
       view().setBigUint64(at, BigInt(Date.now()) * 1000000n, true);
       return 0;
     },
     random_get(at, size) {
-      for (let from = 0; from < size; from += 65536) {
-        crypto.getRandomValues(new Uint8Array(memory(), at + from, Math.min(65536, size - from)));
+      const chunk = 65536; // the most that getRandomValues fills at once
+      for (let from = 0; from < size; from += chunk) {
+        crypto.getRandomValues(new Uint8Array(memory(), at + from, Math.min(chunk, size - from)));
       }
       return 0;
     },

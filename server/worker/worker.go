@@ -5,6 +5,7 @@ package worker
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -28,7 +29,7 @@ type Local struct {
 	logFile string
 	killed  bool
 	ended   chan struct{}
-	err     error // of cmd, once it has ended
+	err     error // the result of cmd; set before ended is closed
 }
 
 // Options say how a Worker is started.
@@ -47,16 +48,12 @@ const (
 // readyPrefix begins the line in which the Worker prints its address.
 const readyPrefix = "Parley is at "
 
-// Start starts a Worker, and returns when it answers. The error is a sentence; ErrNotBuilt
-// if it was not built.
+// Start starts a Worker, and returns when it answers. The error is ErrNotBuilt if the folder has no built Worker.
 func Start(o Options) (*Local, error) {
 	for _, need := range []string{"local.mjs", "api/app.wasm", "node_modules/wrangler/package.json"} {
 		if _, err := os.Stat(filepath.Join(o.Folder, filepath.FromSlash(need))); err != nil {
 			return nil, ErrNotBuilt
 		}
-	}
-	if o.Address == "" {
-		o.Address = "127.0.0.1:0"
 	}
 	data, err := filepath.Abs(o.Data)
 	if err = errors.Join(err, os.MkdirAll(data, 0o755)); err != nil {
@@ -67,7 +64,7 @@ func Start(o Options) (*Local, error) {
 		return nil, err
 	}
 	l := &Local{logFile: log.Name(), ended: make(chan struct{})}
-	l.cmd = exec.Command("node", "local.mjs", "--address", o.Address, "--data", data, "--until-eof")
+	l.cmd = exec.Command("node", "local.mjs", "--address", cmp.Or(o.Address, "127.0.0.1:0"), "--data", data, "--until-eof")
 	l.cmd.Dir, l.cmd.Stderr = o.Folder, log
 	if l.input, err = l.cmd.StdinPipe(); err != nil {
 		return nil, err
@@ -91,7 +88,7 @@ func Start(o Options) (*Local, error) {
 	}
 }
 
-// follow reads the output of the Worker until it ends.
+// follow copies the output of the Worker to the log until the Worker ends. It sends the Worker's URL to address.
 func (l *Local) follow(output io.Reader, log *os.File, address chan<- string) {
 	lines := bufio.NewScanner(output)
 	for lines.Scan() {
@@ -147,7 +144,7 @@ func (l *Local) Runtime() (pid int, err error) {
 			return strconv.Atoi(child)
 		}
 	}
-	return 0, errors.New("the process of workerd is not to be found")
+	return 0, errors.New("the process of workerd was not found")
 }
 
 // Log returns the warnings and errors that the Worker has written.

@@ -27,6 +27,7 @@ type link struct {
 	opened bool
 }
 
+// nameFormat is the name of a link's file: number, maker, size, opened and ID.
 const nameFormat = "%d_%x_%d_%t_%s"
 
 func (l *link) fileName() string {
@@ -36,7 +37,8 @@ func (l *link) fileName() string {
 // blockSize is the unit in which file systems give out space.
 const blockSize = 4096
 
-// weight is what a link counts for when space is shared out. Links that nobody has opened count more.
+// weight is what a link counts for when space is shared out. Links that nobody has opened count eight times, so a flood
+// of new links evicts its own links first.
 func (l *link) weight() int {
 	if l.opened {
 		return l.size
@@ -53,7 +55,7 @@ type Store struct {
 	byID    map[string]*link
 	byMaker map[limit.Visitor][]*link // the oldest first
 	weights limit.Shares
-	size    int // of all links
+	size    int // bytes of all links
 	last    int // the highest number of a link
 }
 
@@ -82,11 +84,12 @@ func Open(dir string, sizeMax int, log *slog.Logger) (*Store, error) {
 	return s, s.importDatabase(filepath.Join(dir, "links.db"), log)
 }
 
-// Put stores content under an ID, and returns when it is on the disk.
+// Put implements links.Store. It returns when the content is on the disk.
 func (s *Store) Put(_ context.Context, id string, content []byte, maker string) error {
 	return s.put(&link{id: id, maker: limit.VisitorOf(maker).Anonymous()}, content)
 }
 
+// put stores a link unless its ID exists, and evicts others until it fits.
 func (s *Store) put(l *link, content []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -156,12 +159,14 @@ func (s *Store) nextToEvict() *link {
 	return heaviest[max(0, slices.IndexFunc(heaviest, func(l *link) bool { return !l.opened }))]
 }
 
+// add adds a link to the index. Links are added in the order of their numbers.
 func (s *Store) add(l *link) {
 	s.byID[l.id], s.byMaker[l.maker] = l, append(s.byMaker[l.maker], l)
 	s.weights.Add(l.maker, l.weight())
 	s.size, s.last = s.size+l.size, l.number
 }
 
+// forget removes a link from the index, but not from the disk.
 func (s *Store) forget(l *link) {
 	delete(s.byID, l.id)
 	s.byMaker[l.maker] = slices.DeleteFunc(s.byMaker[l.maker], func(other *link) bool { return other == l })

@@ -20,8 +20,8 @@ type Namespace interface {
 
 // The prefixes of keys. The number is the version of the format.
 const (
-	openedPrefix   = "link:1:"     // of links that were opened
-	unopenedPrefix = "link:1:new:" // of links that nobody has opened
+	openedPrefix   = "link:1:"     // for links that were opened
+	unopenedPrefix = "link:1:new:" // for links that nobody has opened
 )
 
 // Lifetime is how long a link is kept if nobody opens it. A Namespace reports neither how full it is
@@ -55,6 +55,7 @@ func (s Store) Get(_ context.Context, id string) ([]byte, error) {
 	return []byte(value), err
 }
 
+// get looks for an ID among the opened links, and then among the others.
 func (s Store) get(id string) (value string, unopened bool, err error) {
 	if value, err = s.Namespace.Get(openedPrefix + id); !errors.Is(err, links.ErrNone) {
 		return value, false, err

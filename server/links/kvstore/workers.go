@@ -20,6 +20,7 @@ func Workers(binding string) (Namespace, error) {
 	return workers{ns}, nil
 }
 
+// workers is a Namespace in Workers KV.
 type workers struct{ ns *kv.Namespace }
 
 // missing is what the library returns if there is no value. No link looks like that.
@@ -37,7 +38,7 @@ func (w workers) Get(key string) (string, error) {
 // Put writes the value under a key.
 func (w workers) Put(key, value string, lifetime time.Duration) error {
 	err := w.ns.PutString(key, value, &kv.PutOptions{ExpirationTTL: int(lifetime / time.Second)})
-	if err != nil && strings.Contains(err.Error(), "limit exceeded") { // the limit of writes a day
+	if err != nil && strings.Contains(err.Error(), "limit exceeded") { // the daily quota of writes
 		return links.ErrFull
 	}
 	return err

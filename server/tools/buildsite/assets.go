@@ -54,17 +54,17 @@ func (s *source) addLessons(folder fs.FS) error {
 	if err != nil {
 		return err
 	}
-	made, err := lessons.Site(context.Background(), all, string(s.Pages["index.html"]))
+	pages, err := lessons.Site(context.Background(), all, string(s.Pages["index.html"]))
 	if err != nil {
 		return err
 	}
-	maps.Copy(s.Pages, made)
+	maps.Copy(s.Pages, pages)
 	questions, err := why.Read(folder)
 	if err != nil {
 		return err
 	}
-	made, err = questions.Site(context.Background())
-	maps.Copy(s.Pages, made)
+	pages, err = questions.Site(context.Background())
+	maps.Copy(s.Pages, pages)
 	return err
 }
 
@@ -76,7 +76,7 @@ func (s *source) addExperiments(folder fs.FS) error {
 	return err
 }
 
-// isText reports whether references inside the file are replaced.
+// isText reports whether a file is text, so that it can refer to assets.
 func isText(name string) bool {
 	switch path.Ext(name) {
 	case ".html", ".js", ".css", ".svg", ".json", ".webmanifest":
@@ -88,16 +88,13 @@ func isText(name string) bool {
 // reference finds the address of an asset in a text.
 var reference = regexp.MustCompile(`/assets/([A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9])`)
 
-// firstPicture matches the names of the moving pictures of the first run.
-var firstPicture = regexp.MustCompile(`^first-([a-z-]+)\.svg$`)
-
 // link replaces the references and returns the files of the site by their paths, including
 // assets that nothing refers to.
 func (s *source) link() (map[string][]byte, error) {
 	l := linker{source: s, site: map[string][]byte{}, paths: map[string]string{}}
 	var problems []error
 	for _, name := range sortedKeys(s.Assets) {
-		_, err := l.asset(name)
+		_, err := l.linkAsset(name)
 		problems = append(problems, err)
 	}
 	for _, name := range sortedKeys(s.Pages) {
@@ -105,7 +102,7 @@ func (s *source) link() (map[string][]byte, error) {
 			problems = append(problems, fmt.Errorf("%s: the folder assets of the site is for hashed names", name))
 			continue
 		}
-		text, err := l.text(name, s.Pages[name])
+		text, err := l.replaceReferences(name, s.Pages[name])
 		problems = append(problems, err)
 		l.site[name] = text
 	}
@@ -120,8 +117,9 @@ type linker struct {
 	open   []string          // the assets that are being linked; each refers to the next
 }
 
-// asset returns the hashed path of an asset, from the root of the site.
-func (l *linker) asset(name string) (string, error) {
+// linkAsset adds an asset to the site, after the assets that it refers to. It returns the hashed path, from the root of
+// the site.
+func (l *linker) linkAsset(name string) (string, error) {
 	if p, ok := l.paths[name]; ok {
 		return p, nil
 	}
@@ -134,7 +132,7 @@ func (l *linker) asset(name string) (string, error) {
 	}
 	l.open = append(l.open, name)
 	defer func() { l.open = l.open[:len(l.open)-1] }()
-	content, err := l.text(name, content)
+	content, err := l.replaceReferences(name, content)
 	if err != nil {
 		return "", err
 	}
@@ -143,8 +141,8 @@ func (l *linker) asset(name string) (string, error) {
 	return p, nil
 }
 
-// text returns the content of a file with its references replaced.
-func (l *linker) text(name string, content []byte) ([]byte, error) {
+// replaceReferences returns the content of a file with its references replaced.
+func (l *linker) replaceReferences(name string, content []byte) ([]byte, error) {
 	if !isText(name) {
 		return content, nil
 	}
@@ -152,7 +150,7 @@ func (l *linker) text(name string, content []byte) ([]byte, error) {
 	lines := strings.Split(string(content), "\n")
 	for i, line := range lines {
 		lines[i] = reference.ReplaceAllStringFunc(line, func(m string) string {
-			p, err := l.asset(strings.TrimPrefix(m, "/assets/"))
+			p, err := l.linkAsset(strings.TrimPrefix(m, "/assets/"))
 			if err != nil {
 				problems = append(problems, fmt.Errorf("%s:%d: %w", name, i+1, err))
 			}

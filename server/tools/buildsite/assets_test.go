@@ -162,7 +162,7 @@ func TestInstall(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	site := []built{{Path: "index.html", Content: []byte("page"), Brotli: []byte("br")}, {Path: "assets/a.js", Content: []byte("a")}}
+	site := []builtFile{{Path: "index.html", Content: []byte("page"), Brotli: []byte("br")}, {Path: "assets/a.js", Content: []byte("a")}}
 	if err := install(out, site); err != nil {
 		t.Fatal(err)
 	}

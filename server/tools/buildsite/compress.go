@@ -19,11 +19,11 @@ import (
 const compressMin = 256
 
 // compressAll compresses the files on all processors, and returns them with the largest first.
-func compressAll(site map[string][]byte, c cache) (files []built, err error) {
+func compressAll(site map[string][]byte, c cache) (files []builtFile, err error) {
 	for _, name := range sortedKeys(site) {
-		files = append(files, built{Path: name, Content: site[name]})
+		files = append(files, builtFile{Path: name, Content: site[name]})
 	}
-	slices.SortStableFunc(files, func(a, b built) int { return len(b.Content) - len(a.Content) })
+	slices.SortStableFunc(files, func(a, b builtFile) int { return len(b.Content) - len(a.Content) })
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, f := range files {

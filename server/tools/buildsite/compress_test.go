@@ -21,7 +21,7 @@ func TestCompressed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := map[string]built{}
+	got := map[string]builtFile{}
 	for _, f := range files {
 		got[f.Path] = f
 	}
@@ -79,10 +79,10 @@ func TestCache(t *testing.T) {
 
 // TestBudgets shows that a download that is too large fails the build, and says why.
 func TestBudgets(t *testing.T) {
-	file := func(name string, brotli int) built {
-		return built{Path: "assets/" + strings.Replace(name, ".wasm", ".0123456789ab.wasm", 1), Content: make([]byte, 2_000_000), Brotli: make([]byte, brotli)}
+	file := func(name string, brotli int) builtFile {
+		return builtFile{Path: "assets/" + strings.Replace(name, ".wasm", ".0123456789ab.wasm", 1), Content: make([]byte, 2_000_000), Brotli: make([]byte, brotli)}
 	}
-	var files []built
+	var files []builtFile
 	for name, budget := range budgets {
 		files = append(files, file(name, budget))
 	}
@@ -97,7 +97,7 @@ func TestBudgets(t *testing.T) {
 	if _, err = sizeTable(files); err == nil || !strings.Contains(err.Error(), "1 above its budget of "+strconv.Itoa(budgets[assetName(files[0].Path)])) {
 		t.Errorf("above the budget: %v", err)
 	}
-	if _, err = sizeTable([]built{file("engine.wasm", 1)}); err == nil || !strings.Contains(err.Error(), "ui.wasm has a budget, but was not built") {
+	if _, err = sizeTable([]builtFile{file("engine.wasm", 1)}); err == nil || !strings.Contains(err.Error(), "ui.wasm has a budget, but was not built") {
 		t.Errorf("not built: %v", err)
 	}
 }

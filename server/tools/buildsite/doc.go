@@ -11,6 +11,7 @@
 //
 //   - the programs: engine.wasm, ui.wasm, files.wasm, sweeps.wasm and traces.wasm
 //   - wasm_exec.js, Go's loader
+//   - example.wasm, an own engine that visitors can try
 //   - first.bin, the beginning of the run that a first visitor sees, and moving pictures of it
 //   - en.txt and so on, the texts of each language (see package texts), and experiments.en.txt with those of experiments
 //   - every file directly in web/static, and the other files below it that are not scripts
@@ -24,6 +25,7 @@
 //	site.texts           the files of texts by language: {"en": "/assets/en.txt"}
 //	site.bytes           the sizes of the uncompressed programs: {"ui.wasm": 4000000}
 //	site.firstPictures   the moving pictures of the first run: {"wide-dark-en": "/assets/first-wide-dark-en.svg"}
+//	site.exampleDigest   the digest of example.wasm, as a script names it
 //
 // # References to assets
 //

@@ -36,15 +36,15 @@ func main() {
 	}
 }
 
-// built is a file of the site.
-type built struct {
+// builtFile is a file of the finished site.
+type builtFile struct {
 	Path    string // from the root of the site
 	Content []byte
 	Brotli  []byte // the content compressed; nil if that would not be smaller
 }
 
 // build makes the site and returns its files, the largest first.
-func build(out, work string, quick bool) ([]built, error) {
+func build(out, work string, quick bool) ([]builtFile, error) {
 	if _, err := os.Stat("go.mod"); err != nil {
 		return nil, errors.New("run this in the top folder of the project, where go.mod is")
 	}
@@ -85,7 +85,7 @@ func build(out, work string, quick bool) ([]built, error) {
 }
 
 // install makes the folder contain its README.md and exactly these files, each in its smallest form.
-func install(out string, files []built) error {
+func install(out string, files []builtFile) error {
 	old, _ := filepath.Glob(filepath.Join(out, "*"))
 	for _, file := range old {
 		if filepath.Base(file) == "README.md" {

@@ -36,38 +36,37 @@ var programs = []struct {
 // exampleEngine is the asset that visitors can try as an own engine.
 const exampleEngine = "example.wasm"
 
-// addPrograms adds the WebAssembly files to the assets, and what belongs to them: Go's loader, the
-// beginning of the run that a first
-// visitor sees, and the texts of each language.
+// addPrograms adds the WebAssembly programs to the assets. It also adds what they need: Go's loader, the beginning of
+// the first run, and the texts of each language.
 func (s *source) addPrograms(work string) error {
-	made, err := firstRun()
+	assets, err := firstRun()
 	if err != nil {
 		return fmt.Errorf("record the first run: %w", err)
 	}
 	for _, code := range texts.Codes() {
-		made[code+".txt"] = []byte(texts.File(code))
+		assets[code+".txt"] = []byte(texts.File(code))
 	}
 	goroot, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {
 		return fmt.Errorf("ask for Go's folder: %w", err)
 	}
-	if made["wasm_exec.js"], err = os.ReadFile(filepath.Join(strings.TrimSpace(string(goroot)), "lib", "wasm", "wasm_exec.js")); err != nil {
+	if assets["wasm_exec.js"], err = os.ReadFile(filepath.Join(strings.TrimSpace(string(goroot)), "lib", "wasm", "wasm_exec.js")); err != nil {
 		return err
 	}
-	if made[exampleEngine], err = os.ReadFile("examples/raft-rust/raft.wasm"); err != nil {
+	if assets[exampleEngine], err = os.ReadFile("examples/raft-rust/raft.wasm"); err != nil {
 		return err
 	}
 	for _, p := range programs {
 		program := wasm.Program{System: "js", Package: p.pkg, Flags: p.flags}
-		if made[p.name+".wasm"], err = program.Build(filepath.Join(work, "linked")); err != nil {
+		if assets[p.name+".wasm"], err = program.Build(filepath.Join(work, "linked")); err != nil {
 			return err
 		}
 	}
-	for _, name := range sortedKeys(made) {
+	for _, name := range sortedKeys(assets) {
 		if s.Assets[name] != nil {
 			return fmt.Errorf("rename the file under web that is served as %q: the build makes an asset of that name", name)
 		}
-		s.Assets[name] = made[name]
+		s.Assets[name] = assets[name]
 	}
 	return nil
 }
@@ -75,28 +74,28 @@ func (s *source) addPrograms(work string) error {
 // firstRun returns what a first visitor sees while the programs load: the beginning of the default run, as frames of
 // the engine and as moving pictures.
 func firstRun() (map[string][]byte, error) {
-	const recorded = consensus.Second
+	const length = consensus.Second
 	script := scenario.Script{Setup: scenario.Defaults()}
-	frames, err := runner.Record(script.Setup.Text(), recorded)
+	frames, err := runner.Record(script.Setup.Text(), length)
 	if err != nil {
 		return nil, err
 	}
-	made := map[string][]byte{"first.bin": frames}
+	assets := map[string][]byte{"first.bin": frames}
 	run, err := poster.Open(&script, poster.Owner)
 	if err != nil {
 		return nil, err
 	}
-	if err := run.Until(context.Background(), func() bool { return run.World.Now() >= recorded }); err != nil {
+	if err := run.Until(context.Background(), func() bool { return run.World.Now() >= length }); err != nil {
 		return nil, err
 	}
 	for _, size := range scene.FirstPictures {
 		for _, theme := range []string{"light", "dark"} {
 			for _, lang := range texts.Codes() {
-				if made["first-"+size.Name+"-"+theme+"-"+lang+".svg"], err = run.Beginning(theme, lang, size.W, size.H); err != nil {
+				if assets["first-"+size.Name+"-"+theme+"-"+lang+".svg"], err = run.Beginning(theme, lang, size.W, size.H); err != nil {
 					return nil, err
 				}
 			}
 		}
 	}
-	return made, nil
+	return assets, nil
 }

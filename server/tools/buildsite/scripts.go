@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/evanw/esbuild/pkg/api"
@@ -25,23 +26,23 @@ func (s *source) addScripts(folder string) error {
 		}
 		entries = append(entries, files...)
 	}
-	defined, err := s.defined()
+	facts, err := s.siteFacts()
 	if err != nil {
 		return err
 	}
-	out, err := filepath.Abs("build") // esbuild only names the files
+	out, err := filepath.Abs("build") // esbuild needs it for the names, and writes nothing
 	if err != nil {
 		return err
 	}
-	made := api.Build(api.BuildOptions{
+	result := api.Build(api.BuildOptions{
 		EntryPoints: entries, Outbase: folder, Outdir: out,
-		Bundle: true, Format: api.FormatIIFE, External: []string{"/assets/*"}, Define: defined,
+		Bundle: true, Format: api.FormatIIFE, External: []string{"/assets/*"}, Define: facts,
 		MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true, LegalComments: api.LegalCommentsNone, Charset: api.CharsetUTF8,
 	})
-	if len(made.Errors) > 0 {
-		return errors.New(strings.Join(api.FormatMessages(made.Errors, api.FormatMessagesOptions{}), ""))
+	if len(result.Errors) > 0 {
+		return errors.New(strings.Join(api.FormatMessages(result.Errors, api.FormatMessagesOptions{}), ""))
 	}
-	for _, file := range made.OutputFiles {
+	for _, file := range result.OutputFiles {
 		name, err := filepath.Rel(out, file.Path)
 		if err != nil {
 			return err
@@ -56,8 +57,12 @@ func (s *source) addScripts(folder string) error {
 	return nil
 }
 
-// defined returns what the scripts know about other assets, as esbuild wants it: an expression and its value as JSON.
-func (s *source) defined() (map[string]string, error) {
+// firstPicture matches the names of the moving pictures of the first run.
+var firstPicture = regexp.MustCompile(`^first-([a-z-]+)\.svg$`)
+
+// siteFacts returns the object site that scripts can read (see the package comment), in the form of esbuild's Define: each
+// expression with its value as JSON.
+func (s *source) siteFacts() (map[string]string, error) {
 	languages, pictures, sizes := map[string]string{}, map[string]string{}, map[string]int{}
 	for _, code := range texts.Codes() {
 		languages[code] = "/assets/" + code + ".txt"
@@ -70,13 +75,13 @@ func (s *source) defined() (map[string]string, error) {
 			sizes[name] = len(content)
 		}
 	}
-	defined, example := map[string]string{}, scenario.FormatFile(consensus.FileDigest(s.Assets[exampleEngine]))
+	facts, example := map[string]string{}, scenario.FormatFile(consensus.FileDigest(s.Assets[exampleEngine]))
 	for name, value := range map[string]any{"texts": languages, "firstPictures": pictures, "bytes": sizes, "exampleDigest": example} {
 		b, err := json.Marshal(value)
 		if err != nil {
 			return nil, fmt.Errorf("write site.%s for scripts: %w", name, err)
 		}
-		defined["site."+name] = string(b)
+		facts["site."+name] = string(b)
 	}
-	return defined, nil
+	return facts, nil
 }

@@ -12,11 +12,12 @@ import (
 var budgets = map[string]int{
 	"engine.wasm": 1_106_000,
 	"ui.wasm":     1_192_000,
-	"files.wasm":  759_000,   // for those who save a file, or make a figure
-	"sweeps.wasm": 982_000,   // for those who change or repeat an experiment
-	"traces.wasm": 1_200_000, // for those who open a trace or a journal
+	"files.wasm":  759_000,   // for visitors who save a file, or make a figure
+	"sweeps.wasm": 982_000,   // for visitors who change or repeat an experiment
+	"traces.wasm": 1_200_000, // for visitors who open a trace or a journal
 }
 
+// hashPart matches the hash in the name of an asset, and the extension after it.
 var hashPart = regexp.MustCompile(`\.[0-9a-f]{12}(\.[^.]*)?$`)
 
 // assetName undoes hashedName for a path of the site.
@@ -30,7 +31,7 @@ func assetName(p string) string {
 
 // sizeTable returns a table of the files. The error names the budgets that are exceeded, and
 // those without a file.
-func sizeTable(files []built) (string, error) {
+func sizeTable(files []builtFile) (string, error) {
 	var b strings.Builder
 	var problems []error
 	fmt.Fprintf(&b, "%-28s %10s %10s %10s\n", "file", "bytes", "brotli", "budget")
@@ -38,21 +39,21 @@ func sizeTable(files []built) (string, error) {
 	plain, sent := 0, 0
 	for _, f := range files {
 		name := assetName(f.Path)
-		br := len(f.Content)
+		compressed := len(f.Content)
 		if f.Brotli != nil {
-			br = len(f.Brotli)
+			compressed = len(f.Brotli)
 		}
-		budget, limited := budgets[name]
-		limit := ""
-		if limited {
+		budget, hasBudget := budgets[name]
+		budgetColumn := ""
+		if hasBudget {
 			seen[name] = true
-			limit = fmt.Sprint(budget)
-			if br > budget {
-				problems = append(problems, fmt.Errorf("%s is %d bytes with brotli, %d above its budget of %d: look for packages that it need not import", name, br, br-budget, budget))
+			budgetColumn = fmt.Sprint(budget)
+			if compressed > budget {
+				problems = append(problems, fmt.Errorf("%s is %d bytes with brotli, %d above its budget of %d: look for packages that it need not import", name, compressed, compressed-budget, budget))
 			}
 		}
-		fmt.Fprintf(&b, "%-28s %10d %10d %10s\n", name, len(f.Content), br, limit)
-		plain, sent = plain+len(f.Content), sent+br
+		fmt.Fprintf(&b, "%-28s %10d %10d %10s\n", name, len(f.Content), compressed, budgetColumn)
+		plain, sent = plain+len(f.Content), sent+compressed
 	}
 	fmt.Fprintf(&b, "%-28s %10d %10d\n", "all", plain, sent)
 	for _, name := range sortedKeys(budgets) {

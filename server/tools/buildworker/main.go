@@ -25,7 +25,7 @@ func main() {
 	}
 }
 
-// Where the parts are, from the top of the project and in the folder that is built.
+// sources is relative to the top folder of the project. The other paths are relative to the folder that is built.
 const (
 	sources    = "server/worker"
 	apiFolder  = "api"
@@ -37,9 +37,10 @@ const (
 // scripts are copied as they are.
 var scripts = []string{"worker.mjs", "room.mjs", "rules.mjs", "local.mjs", "wrangler.jsonc", "package.json", "package-lock.json"}
 
-// pages are files of the site that the Worker itself has to know: the API fills them.
+// pages are files of the site that the Worker imports, because the API fills their slots.
 var pages = []string{"index.html", "embed.html"}
 
+// build writes everything that Wrangler deploys into the folder out.
 func build(out string, files *site.Site) error {
 	if err := writeSite(filepath.Join(out, siteFolder), files); err != nil {
 		return fmt.Errorf("write the files of the site: %w", err)
@@ -58,7 +59,12 @@ func build(out string, files *site.Site) error {
 			return err
 		}
 	}
-	// The scripts around the API come from the library that it is built with.
+	return buildPrograms(out)
+}
+
+// buildPrograms compiles the API and the rules of rooms into the folder out.
+func buildPrograms(out string) error {
+	// The library that the API is built with generates the scripts around it.
 	scriptsOfAPI := exec.Command("go", "run", "github.com/syumai/workers/cmd/workers-assets-gen", "-mode=go", "-o", filepath.Join(out, apiFolder))
 	scriptsOfAPI.Stdout, scriptsOfAPI.Stderr = os.Stderr, os.Stderr
 	if err := scriptsOfAPI.Run(); err != nil {
@@ -81,7 +87,7 @@ func build(out string, files *site.Site) error {
 }
 
 // writeSite makes a folder hold the site's files and nothing else, and the headers that they
-// have. The edge compresses by itself. Only the assets that package offline puts into its pages are also written
+// have. Cloudflare compresses them itself. Only the assets that package offline puts into its pages are also written
 // compressed.
 func writeSite(folder string, files *site.Site) error {
 	if err := os.RemoveAll(folder); err != nil {
@@ -105,6 +111,7 @@ func writeSite(folder string, files *site.Site) error {
 	return write(filepath.Join(folder, "_headers"), []byte(headers))
 }
 
+// write writes a file, and creates its folder if needed.
 func write(file string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err

@@ -8,7 +8,6 @@ import (
 	"go/format"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -20,12 +19,12 @@ func main() {
 	}
 }
 
+// generate writes library_gen.go for the scripts in a folder.
 func generate(dir string) error {
 	files, err := filepath.Glob(filepath.Join(dir, "*.txt"))
 	if err != nil {
 		return err
 	}
-	slices.Sort(files)
 	b := bytes.NewBufferString(header)
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -34,7 +33,8 @@ func generate(dir string) error {
 		}
 		summary, script := cutSummary(string(text))
 		name := strings.TrimSuffix(filepath.Base(file), ".txt")
-		fmt.Fprintf(b, "\t{Entry{%q, %q, %q, %q, %q}, %s},\n", name, setupValue(script, "engine"), setupValue(script, "machine"), setupValue(script, "title"), summary, literal(script))
+		engine, machine, title := setupValue(script, "engine"), setupValue(script, "machine"), setupValue(script, "title")
+		fmt.Fprintf(b, "\t{Entry{%q, %q, %q, %q, %q}, %s},\n", name, engine, machine, title, summary, literal(script))
 	}
 	b.WriteString("}\n")
 	code, err := format.Source(b.Bytes())

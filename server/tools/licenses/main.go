@@ -19,6 +19,7 @@ import (
 
 const licensesFile = "web/static/root/licenses.txt"
 
+// licenseName matches the names of files that hold a licence or a notice.
 var licenseName = regexp.MustCompile(`(?i)^(LICEN[SC]E|COPYING|NOTICE)(\.txt|\.md)?$`)
 
 // shipped are the programs, with the platform that decides what they import.
@@ -38,6 +39,7 @@ func main() {
 	}
 }
 
+// write writes licensesFile.
 func write() error {
 	mod, err := exec.Command("go", "env", "GOMOD", "GOROOT").Output()
 	if err != nil {
@@ -45,40 +47,45 @@ func write() error {
 	}
 	paths := strings.Split(string(mod), "\n")
 	top, goroot := filepath.Dir(paths[0]), paths[1]
-	modules := map[string]string{} // the folder of each, by its name
-	for _, s := range shipped {
-		list := exec.Command("go", append([]string{"list", "-deps", "-f",
-			"{{with .Module}}{{if not (or .Main .Replace)}}{{.Path}} {{.Version}}\t{{.Dir}}{{end}}{{end}}"}, s.programs...)...)
-		list.Dir, list.Stderr = top, os.Stderr
-		list.Env = append(os.Environ(), "GOOS="+s.goos, "GOARCH="+s.goarch)
-		out, err := list.Output()
-		if err != nil {
-			return fmt.Errorf("list the modules in %q: %w", s.programs, err)
-		}
-		for line := range strings.Lines(string(out)) {
-			name, dir, _ := strings.Cut(strings.TrimSpace(line), "\t")
-			if name != "" {
-				modules[name] = dir
-			}
-		}
+	modules, err := shippedModules(top)
+	if err != nil {
+		return err
 	}
 	modules["lean-qr 2.7.4"] = filepath.Join(top, "web", "lean-qr")
-	text, err := notices(append([]component{{"Parley", top}, {"Go: the runtime and the standard library", goroot}}, sorted(modules)...))
+	components := []component{{"Parley", top}, {"Go: the runtime and the standard library", goroot}}
+	for _, name := range slices.Sorted(maps.Keys(modules)) {
+		components = append(components, component{name, modules[name]})
+	}
+	text, err := notices(components)
 	if err != nil {
 		return err
 	}
 	return os.WriteFile(filepath.Join(top, licensesFile), []byte(text), 0o644)
 }
 
+// shippedModules returns the folder of each module that a shipped program imports. The keys are "path version".
+func shippedModules(top string) (map[string]string, error) {
+	const format = "{{with .Module}}{{if not (or .Main .Replace)}}{{.Path}} {{.Version}}\t{{.Dir}}{{end}}{{end}}"
+	modules := map[string]string{}
+	for _, s := range shipped {
+		list := exec.Command("go", append([]string{"list", "-deps", "-f", format}, s.programs...)...)
+		list.Dir, list.Stderr = top, os.Stderr
+		list.Env = append(os.Environ(), "GOOS="+s.goos, "GOARCH="+s.goarch)
+		out, err := list.Output()
+		if err != nil {
+			return nil, fmt.Errorf("list the modules in %q: %w", s.programs, err)
+		}
+		for line := range strings.Lines(string(out)) {
+			if name, dir, ok := strings.Cut(strings.TrimSpace(line), "\t"); ok {
+				modules[name] = dir
+			}
+		}
+	}
+	return modules, nil
+}
+
 // component is something with a licence of its own.
 type component struct{ name, dir string }
-
-func sorted(modules map[string]string) (all []component) {
-	for _, name := range slices.Sorted(maps.Keys(modules)) {
-		all = append(all, component{name, modules[name]})
-	}
-	return all
-}
 
 // chosenLicenses are the files of the licence that Parley uses, for modules that offer several.
 var chosenLicenses = map[string]string{"github.com/golang/freetype": "licenses/ftl.txt"}

@@ -21,11 +21,12 @@ type Program struct {
 	Flags   []string // of go build
 }
 
-// Build compiles a program and returns it. What go build made stays in a folder, so that the next build
+// Build compiles a program and returns it. The output of go build stays in folder, so that the next build
 // links only what has changed.
 //
-// A step that does not know the form of the program leaves it as it is, and Build logs that. So each release
-// of Go makes a program that works. With the variable PLAIN in the environment, Build leaves out all steps.
+// Three steps then rewrite the program. A step that does not recognize its form leaves it unchanged, and Build logs
+// that. So every release of Go gives a program that works. With the variable PLAIN in the environment, Build leaves out
+// all steps.
 func (p Program) Build(folder string) ([]byte, error) {
 	// A package may be built with several sets of flags.
 	file := filepath.Join(folder, fmt.Sprintf("%s-%08x.wasm", path.Base(p.Package), crc32.ChecksumIEEE(fmt.Append(nil, p))))

@@ -36,35 +36,46 @@ func withFunctions(module []byte, rewrite func(body []byte) []byte) (out []byte,
 type instruction struct {
 	op    byte
 	bytes []byte
-	arg   int64 // block type, depth, local or constant, for the instructions that are named below
+	arg   int64 // the block type, depth, index or constant, if the instruction has one
 }
 
-// The codes of the instructions that the rewrites look at.
+// The codes of the instructions that the rewrites have to recognize.
 const (
-	opNop       = 0x01
-	opBlock     = 0x02
-	opLoop      = 0x03
-	opIf        = 0x04
-	opEnd       = 0x0b
-	opBr        = 0x0c
-	opBrIf      = 0x0d
-	opBrTable   = 0x0e
-	opReturn    = 0x0f
-	opLocalGet  = 0x20
-	opLocalSet  = 0x21
-	opLocalTee  = 0x22
-	opGlobalGet = 0x23
-	opGlobalSet = 0x24
-	opI64Store  = 0x37
-	opI32Const  = 0x41
-	opI64Const  = 0x42
-	opI32Eqz    = 0x45
-	opI64Eqz    = 0x50
-	opI32Add    = 0x6a
-	opI64Add    = 0x7c
-	opI64Rotr   = 0x8a // the last of the operations on two i64, which begin with opI64Add
-	opWrap      = 0xa7 // i32.wrap_i64
-	opExtend    = 0xad // i64.extend_i32_u
+	opNop          = 0x01
+	opBlock        = 0x02
+	opLoop         = 0x03
+	opIf           = 0x04
+	opElse         = 0x05
+	opEnd          = 0x0b
+	opBr           = 0x0c
+	opBrIf         = 0x0d
+	opBrTable      = 0x0e
+	opReturn       = 0x0f
+	opCall         = 0x10
+	opCallIndirect = 0x11
+	opDrop         = 0x1a
+	opSelect       = 0x1b
+	opLocalGet     = 0x20
+	opLocalSet     = 0x21
+	opLocalTee     = 0x22
+	opGlobalGet    = 0x23
+	opGlobalSet    = 0x24
+	opI64Store     = 0x37
+	opMemorySize   = 0x3f
+	opMemoryGrow   = 0x40
+	opI32Const     = 0x41
+	opI64Const     = 0x42
+	opF32Const     = 0x43
+	opF64Const     = 0x44
+	opI32Eqz       = 0x45
+	opI64Eqz       = 0x50
+	opI32Add       = 0x6a
+	opI64Add       = 0x7c
+	opI64Rotr      = 0x8a // the last of the operations on two i64, which begin with opI64Add
+	opWrap         = 0xa7 // i32.wrap_i64
+	opExtend       = 0xad // i64.extend_i32_u
+	opLastNumeric  = 0xc4 // the numeric instructions begin with opI32Eqz, and have no arguments
+	opPrefix       = 0xfc // a second byte selects the instruction
 
 	void    = 0x40 // the type of a block without a result
 	typeI32 = 0x7f
@@ -92,9 +103,9 @@ func startsWith(code []instruction, ops ...byte) bool {
 	return len(code) >= len(ops) && slices.EqualFunc(code[:len(ops)], ops, func(i instruction, op byte) bool { return i.op == op })
 }
 
-// readCode reads the body of a function: the types of its locals, undecoded, and its
-// instructions. Table is the table of its br_table; Go writes one at most. It returns false when there is an
-// instruction that Go 1.26 does not write.
+// readCode reads the body of a function: the types of its locals, undecoded, and its instructions. The result table has
+// the targets of its br_table. Go writes at most one of these. It returns false when there is an instruction that Go
+// 1.26 does not write.
 func readCode(body []byte) (locals []byte, code []instruction, table []int, ok bool) {
 	r := Reader{body}
 	for n := r.Number(); n > 0; n-- {
@@ -108,7 +119,7 @@ func readCode(body []byte) (locals []byte, code []instruction, table []int, ok b
 		switch op := i.op; {
 		case op >= opBlock && op <= opIf:
 			i.arg = int64(r.Byte())
-		case op == opBr, op == opBrIf, op == 0x10, op >= opLocalGet && op <= opGlobalSet: // call; locals and globals
+		case op == opBr, op == opBrIf, op == opCall, op >= opLocalGet && op <= opGlobalSet:
 			i.arg = int64(r.Number())
 		case op == opI32Const, op == opI64Const:
 			i.arg = r.Signed()
@@ -116,16 +127,16 @@ func readCode(body []byte) (locals []byte, code []instruction, table []int, ok b
 			for n := r.Number() + 1; n > 0; n-- {
 				table = append(table, int(r.Number()))
 			}
-		case op == 0x11, isLoad(op), isStore(op): // call_indirect
+		case op == opCallIndirect, isLoad(op), isStore(op):
 			r.Number()
 			r.Number()
-		case op == 0x3f, op == 0x40: // memory.size, memory.grow
+		case op == opMemorySize, op == opMemoryGrow:
 			r.Byte()
-		case op == 0x43: // f32.const
+		case op == opF32Const:
 			r.B = r.B[4:]
-		case op == 0x44: // f64.const
+		case op == opF64Const:
 			r.B = r.B[8:]
-		case op == 0xfc:
+		case op == opPrefix:
 			switch r.Byte() {
 			case 0, 1, 2, 3, 4, 5, 6, 7: // truncations that saturate
 			case 10: // memory.copy
@@ -135,7 +146,7 @@ func readCode(body []byte) (locals []byte, code []instruction, table []int, ok b
 			default:
 				return nil, nil, nil, false
 			}
-		case op <= opNop, op == 0x05, op == opEnd, op == opReturn, op == 0x1a, op == 0x1b, op >= 0x45 && op <= 0xc4:
+		case op <= opNop, op == opElse, op == opEnd, op == opReturn, op == opDrop, op == opSelect, op >= opI32Eqz && op <= opLastNumeric:
 		default:
 			return nil, nil, nil, false
 		}

@@ -33,13 +33,14 @@ func Direct(module []byte) ([]byte, error) {
 	return withFunctions(module, func(body []byte) []byte {
 		if locals, code, table, ok := readCode(body); ok {
 			if f, ok := newFunction(code, table); ok {
-				return f.direct(bytes.Clone(locals))
+				return f.appendDirect(bytes.Clone(locals))
 			}
 		}
 		return body
 	})
 }
 
+// appendBytes appends a length and as many bytes.
 func appendBytes(b, bytes []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(bytes))), bytes...)
 }
@@ -87,12 +88,12 @@ func newFunction(code []instruction, table []int) (f function, ok bool) {
 		}
 	}
 	f.loop = depth - f.pieces
-	return f, !f.readsLocal0(code[f.start:])
+	return f, !readsLocal0(code[f.start:])
 }
 
 // readsLocal0 reports whether code reads local 0 anywhere but right after writing it. (Go keeps a
 // function's address there while it orders the arguments of a call.)
-func (f *function) readsLocal0(code []instruction) bool {
+func readsLocal0(code []instruction) bool {
 	for n, i := range code {
 		if i.op == opLocalGet && i.arg == 0 && (code[n-1].op != opI32Const || code[n-2].op != opLocalSet || code[n-2].arg != 0) {
 			return true
@@ -101,8 +102,9 @@ func (f *function) readsLocal0(code []instruction) bool {
 	return false
 }
 
-// direct appends the function's code to out.
-func (f *function) direct(out []byte) []byte {
+// appendDirect appends the function's code to out, with each forward jump replaced by one instruction. A jump has three
+// instructions, or five with the if and the end around it.
+func (f *function) appendDirect(out []byte) []byte {
 	for n := 0; n < len(f.code); n++ {
 		i := &f.code[n]
 		if n > f.start {
@@ -110,7 +112,7 @@ func (f *function) direct(out []byte) []byte {
 			if i.op == opIf && i.arg == void && n+4 < len(f.code) && f.code[n+4].op == opEnd {
 				op, at = opBrIf, n+1
 			}
-			if depth, ok := f.forward(at, at-n); ok {
+			if depth, ok := f.forwardDepth(at, at-n); ok {
 				out = binary.AppendUvarint(append(out, op), uint64(depth))
 				n = at + 2
 				if op == opBrIf {
@@ -125,7 +127,7 @@ func (f *function) direct(out []byte) []byte {
 	return out
 }
 
-// enter updates open for the instruction at n.
+// enter updates f.open for the instruction at n.
 func (f *function) enter(n int) {
 	switch f.code[n].op {
 	case opBlock, opLoop, opIf:
@@ -135,15 +137,15 @@ func (f *function) enter(n int) {
 		}
 		f.open = append(f.open, piece)
 	case opEnd:
-		if len(f.open) > 0 { // the last one is the function's own
+		if len(f.open) > 0 { // the last end closes the function itself
 			f.open = f.open[:len(f.open)-1]
 		}
 	}
 }
 
-// forward returns the depth of the block that ends where the jump at n goes to. It returns
+// forwardDepth returns the depth of the block that ends at the target of the jump at n. It returns
 // false when there is no jump at n, or a jump back. deeper is the number of ifs around the jump that are not in f.open.
-func (f *function) forward(n, deeper int) (depth int, ok bool) {
+func (f *function) forwardDepth(n, deeper int) (depth int, ok bool) {
 	if n+2 >= len(f.code) {
 		return 0, false
 	}

@@ -5,6 +5,9 @@ import (
 	"encoding/binary"
 )
 
+// addressMax is the highest address at which data is accepted. It bounds the memory that a damaged file can cost.
+const addressMax = 1 << 30
+
 // imageOf returns the initial memory of a program.
 func imageOf(program []byte) (image []byte, err error) {
 	defer func() {
@@ -28,7 +31,7 @@ func imageOf(program []byte) (image []byte, err error) {
 				return nil, ErrModule
 			}
 			address := s.Signed()
-			if s.Byte() != opEnd || address < 0 || address > 1<<30 {
+			if s.Byte() != opEnd || address < 0 || address > addressMax {
 				return nil, ErrModule
 			}
 			content := s.Bytes()
@@ -44,9 +47,9 @@ func imageOf(program []byte) (image []byte, err error) {
 // withImage returns a program with another initial memory. Memory is zero before the start, so the file leaves out long
 // runs of zeros.
 func withImage(program, image []byte) []byte {
-	zeros := make([]byte, 64)
+	zeros := make([]byte, 64) // a run of this length ends a segment
 	var segments []byte
-	n := uint64(0)
+	count := uint64(0)
 	for at := 0; at < len(image); {
 		if image[at] == 0 {
 			at++
@@ -59,14 +62,14 @@ func withImage(program, image []byte) []byte {
 		segments = append(appendSigned(append(segments, 0, opI32Const), at), opEnd)
 		segments = appendBytes(segments, image[at:at+size])
 		at += size
-		n++
+		count++
 	}
 	r, _ := Sections(program)
 	out := bytes.Clone(program[:headSize])
 	for len(r.B) > 0 {
 		id, content := r.Byte(), r.Bytes()
 		if id == SectionData {
-			content = append(binary.AppendUvarint(nil, n), segments...)
+			content = append(binary.AppendUvarint(nil, count), segments...)
 		}
 		out = appendBytes(append(out, id), content)
 	}

@@ -82,21 +82,23 @@ func clearLines(image []byte) (err error) {
 // lineTables are the tables about functions that the runtime uses.
 type lineTables struct {
 	files  []byte // names of files, and which of them each package uses
-	tables []byte // of all functions, one after the other; functions may share one
+	tables []byte // the tables of all functions, one after the other; functions may share one
 	funcs  []funcRecord
 }
 
 // funcRecord is a _func with the lists that follow it.
 type funcRecord []byte
 
-// table returns the record from the offset of its table i on.
+// table returns the rest of the record, beginning at the field with the offset of table i.
 func (f funcRecord) table(i int) []byte { return f[funcSize+4*i:] }
 
-// data returns the record from the offset of its data i on.
+// data returns the rest of the record, beginning at the field with the offset of data i.
 func (f funcRecord) data(i int) []byte { return f.table(f.tables() + i) }
 
+// tables returns how many tables the function has.
 func (f funcRecord) tables() int { return int(binary.LittleEndian.Uint32(f[funcTables:])) }
 
+// readLineTables finds the tables in memory that begins with a pcHeader.
 func readLineTables(b []byte) (t lineTables, err error) {
 	offset := func(at int) uint64 { return binary.LittleEndian.Uint64(b[at:]) }
 	n, files, tables, entries := offset(headerFuncs), offset(headerFiles), offset(headerTables), offset(headerEntries)
@@ -107,11 +109,11 @@ func readLineTables(b []byte) (t lineTables, err error) {
 	last := uint32(0)
 	for i := range n {
 		entry := b[entries+8*i:]
-		if code := binary.LittleEndian.Uint32(entry); code < last {
+		address := binary.LittleEndian.Uint32(entry)
+		if address < last { // the functions are sorted by their addresses
 			return t, errLines
-		} else {
-			last = code
 		}
+		last = address
 		f := funcRecord(b[entries+uint64(binary.LittleEndian.Uint32(entry[4:])):])
 		t.funcs = append(t.funcs, f[:funcSize+4*(f.tables()+int(f[funcData]))])
 	}

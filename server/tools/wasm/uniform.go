@@ -106,8 +106,8 @@ func withOffset(access instruction, more int64) instruction {
 	return access
 }
 
-// returnToUnwind changes how a function gives way to another goroutine. After each call, Go may branch out of the
-// outermost block, behind which the function returns 1. The depth of that branch differs from call to call. A return
+// returnToUnwind changes how a function yields to another goroutine. After each call, Go may branch out of the
+// outermost block, after which the function returns 1. The depth of that branch differs from call to call. A return
 // has no depth.
 func returnToUnwind(code []instruction) (out []instruction) {
 	if tail := code[max(0, len(code)-3):]; !startsWith(tail, opEnd, opI32Const, opEnd) || tail[1].arg != 1 ||

@@ -12,19 +12,19 @@ import (
 	"github.com/syumai/workers/cloudflare/fetch"
 )
 
-// file returns the content of a file of the site. It is an offline.Files.
-func file(name string) ([]byte, error) {
+// siteFile returns the content of a file of the site. It is an offline.Files.
+func siteFile(name string) ([]byte, error) {
 	request, err := fetch.NewRequest(context.Background(), http.MethodGet, "https://site/"+name, nil)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := fetch.NewClient(fetch.WithBinding(cloudflare.GetBinding(bindingFiles))).Do(request, nil)
+	response, err := fetch.NewClient(fetch.WithBinding(cloudflare.GetBinding(bindingFiles))).Do(request, nil)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
-	defer func() { _ = answer.Body.Close() }()
-	if answer.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("read %s: the status is %d", name, answer.StatusCode)
+	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("read %s: the status is %d", name, response.StatusCode)
 	}
-	return io.ReadAll(answer.Body)
+	return io.ReadAll(response.Body)
 }

@@ -39,26 +39,25 @@ func (l rateLimit) work(r *http.Request, f func()) (wait time.Duration) {
 	return wait
 }
 
-func (l rateLimit) take(client string) time.Duration {
+// take counts one use of the counter with this key.
+func (l rateLimit) take(key string) time.Duration {
 	b := cloudflare.GetBinding(l.binding)
 	if !b.Truthy() {
 		return 0
 	}
-	key := js.Global().Get("Object").New()
-	key.Set("key", client)
-	answer := make(chan bool, 1)
+	allowed := make(chan bool, 1)
 	done := js.FuncOf(func(_ js.Value, args []js.Value) any {
-		answer <- args[0].Get("success").Bool()
+		allowed <- args[0].Get("success").Bool()
 		return nil
 	})
 	defer done.Release()
 	failed := js.FuncOf(func(js.Value, []js.Value) any {
-		answer <- true
+		allowed <- true
 		return nil
 	})
 	defer failed.Release()
-	b.Call("limit", key).Call("then", done, failed)
-	if <-answer {
+	b.Call("limit", map[string]any{"key": key}).Call("then", done, failed)
+	if <-allowed {
 		return 0
 	}
 	return limitWait

@@ -48,13 +48,14 @@ func main() {
 	workers.Serve(adapt(h))
 }
 
+// handler returns the handler for all requests that worker.mjs passes on.
 func handler() (http.Handler, error) {
 	namespace, err := kvstore.Workers(bindingLinks)
 	if err != nil {
 		return nil, err
 	}
 	shortLinks, err := links.New(links.Config{
-		Store: kvstore.Store{Namespace: namespace}, Site: file,
+		Store: kvstore.Store{Namespace: namespace}, Site: siteFile,
 		Page: []byte(cloudflare.Getenv(pageIndex)), Embed: []byte(cloudflare.Getenv(pageEmbed)),
 		Address: address(),
 		Limit:   rateLimit{bindingLinkLimit},
@@ -79,9 +80,9 @@ func address() visitor.Address {
 	return visitor.Address{Origin: cloudflare.Getenv(variableURL), Forwarded: true}
 }
 
-// adapt corrects what the library does to a request: it splits the values of headers at commas, and
-// leaves the host in the address. It also handles what the library cannot: answers to HEAD with a
-// length, and panics.
+// adapt corrects what the library does to a request: it splits the values of headers at commas, and leaves the host in
+// the address. It also handles two cases that the library cannot: an answer to HEAD that has a Content-Length, and a
+// panic.
 func adapt(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for name, parts := range r.Header {

@@ -20,7 +20,7 @@ import (
 	"parley/server/roomhttp"
 )
 
-// rooms are roomhttp.Rooms, each of which is a Durable Object (room.mjs).
+// rooms implements roomhttp.Rooms. Each room is a Durable Object (room.mjs).
 type rooms struct{ binding string }
 
 // answerMax is the largest answer of an object in bytes.
@@ -28,31 +28,31 @@ const answerMax = 64 << 10
 
 // Create makes a room of a script; see roomhttp.Rooms.
 func (r rooms) Create(_ context.Context, _, script string) (roomhttp.Created, error) {
-	made := roomhttp.Created{Token: room.NewToken()}
-	for made.ID == "" {
+	created := roomhttp.Created{Token: room.NewToken()}
+	for created.ID == "" {
 		id := room.NewID()
 		status, _, err := r.request(codeObject(frame.Code(id)), http.MethodPost, "code", []byte(id))
 		switch {
 		case err != nil:
-			return made, err
-		case status != http.StatusConflict: // another room has this short code: that is rare
-			made.ID = id
+			return created, err
+		case status != http.StatusConflict: // in a conflict, another room has the same short code
+			created.ID = id
 		}
 	}
-	body, err := json.Marshal(map[string]string{"id": made.ID, "token": made.Token, "script": script})
+	body, err := json.Marshal(map[string]string{"id": created.ID, "token": created.Token, "script": script})
 	if err != nil {
-		return made, err
+		return created, err
 	}
-	status, text, err := r.request(made.ID, http.MethodPost, "create", body)
+	status, text, err := r.request(created.ID, http.MethodPost, "create", body)
 	switch {
 	case err != nil:
-		return made, err
+		return created, err
 	case status == http.StatusUnprocessableEntity:
-		return made, &roomhttp.ScriptError{Why: phrase.Error(text)}
+		return created, &roomhttp.ScriptError{Why: phrase.Error(text)}
 	case status != http.StatusCreated:
-		return made, fmt.Errorf("make a room: the object answers %d", status)
+		return created, fmt.Errorf("make a room: the object answers %d", status)
 	}
-	return made, nil
+	return created, nil
 }
 
 // Find says what a room is about; see roomhttp.Rooms.
@@ -79,7 +79,7 @@ func (r rooms) Find(_ context.Context, id string) (room.About, error) {
 func (r rooms) FindByCode(_ context.Context, code string) (string, error) {
 	status, id, err := r.request(codeObject(code), http.MethodGet, "code", nil)
 	if err == nil && status == http.StatusOK {
-		status, _, err = r.request(id, http.MethodGet, "here", nil)
+		status, _, err = r.request(id, http.MethodGet, "occupied", nil)
 	}
 	switch {
 	case err != nil:
@@ -90,31 +90,31 @@ func (r rooms) FindByCode(_ context.Context, code string) (string, error) {
 	return id, nil
 }
 
-// codeObject names the object of a short code, which knows the room.
+// codeObject returns the name of the object that stores the ID of the room with a short code.
 func codeObject(code string) string { return "code " + code }
 
 // request sends a request to the object of a room, or of a short code.
-func (r rooms) request(id, method, what string, body []byte) (status int, text string, err error) {
-	all, err := cloudflare.NewDurableObjectNamespace(r.binding)
+func (r rooms) request(name, method, path string, body []byte) (status int, text string, err error) {
+	namespace, err := cloudflare.NewDurableObjectNamespace(r.binding)
 	if err != nil {
 		return 0, "", err
 	}
-	object, err := all.Get(all.IdFromName(id))
+	object, err := namespace.Get(namespace.IdFromName(name))
 	if err != nil {
 		return 0, "", err
 	}
-	req, err := http.NewRequest(method, "https://room/"+what, bytes.NewReader(body))
+	req, err := http.NewRequest(method, "https://room/"+path, bytes.NewReader(body))
 	if err != nil {
 		return 0, "", err
 	}
 	if body == nil {
 		req.Body = nil
 	}
-	answer, err := object.Fetch(req)
+	response, err := object.Fetch(req)
 	if err != nil {
 		return 0, "", fmt.Errorf("request the object of a room: %w", err)
 	}
-	defer func() { _ = answer.Body.Close() }()
-	b, err := io.ReadAll(io.LimitReader(answer.Body, answerMax))
-	return answer.StatusCode, string(b), err
+	defer func() { _ = response.Body.Close() }()
+	b, err := io.ReadAll(io.LimitReader(response.Body, answerMax))
+	return response.StatusCode, string(b), err
 }

@@ -34,17 +34,17 @@ func main() {}
 // WebAssembly never gives memory back, and an isolate has 128 MB. So this trades time for memory.
 func init() {
 	debug.SetGCPercent(50)
-	debug.SetMemoryLimit(roomsMemory + 24<<20)
+	debug.SetMemoryLimit(roomsMemory + 24<<20) // the rest is for Go's runtime and for garbage
 }
 
 // hosted is a room, and what it still has to pass to JavaScript.
 type hosted struct {
 	*room.Room
 	outs    []room.Out
-	stored  uint64 // the hash of the record that was handed out last
-	queues  map[uint32]queue
-	memory  int  // bytes, when trim was called last
-	resting bool // nothing is due soon, see settle
+	stored  uint64           // the hash of the record that was output last
+	queues  map[uint32]queue // by connection
+	memory  int              // bytes, when limitMemory was called last
+	resting bool             // nothing is due soon, see finalRecord
 }
 
 var (
@@ -54,19 +54,19 @@ var (
 
 	// output is the result of the last call: numbers, and addresses of bytes.
 	output [outputSize]uint32
-	// outputData keeps the bytes of output from being collected.
-	outputData []byte
+	// outputData and outputWhy keep the bytes that output points to from being collected.
+	outputData, outputWhy []byte
 )
 
 // The indexes of output.
 const (
 	outputBytes         = iota // the address of the bytes
 	outputLength               // their length
-	outputPeer                 // out: the connection
-	outputReportDrained        // out: 1 if drained is to be called when the bytes were written
-	outputQueryPing            // out: 1 if heard is to be called
-	outputClose                // out: the close code, 0 to leave it open
-	outputReason               // out: the address of the close reason
+	outputPeer                 // nextOut: the connection
+	outputReportDrained        // nextOut: 1 if drained is to be called when the bytes were written
+	outputQueryPing            // nextOut: 1 if pinged is to be called
+	outputClose                // nextOut: the close code, 0 to leave it open
+	outputReason               // nextOut: the address of the close reason
 	outputReasonLength         // its length
 	outputSize
 )
@@ -112,8 +112,10 @@ func inputStrings(sizes ...int32) []string {
 	return all
 }
 
+// moment converts milliseconds since 1970.
 func moment(ms float64) room.Moment { return room.Moment(ms) * room.Millisecond }
 
+// register keeps a room, and returns its new handle.
 func register(r *room.Room) int32 {
 	lastHandle++
 	rooms[lastHandle] = &hosted{Room: r, queues: map[uint32]queue{}}
@@ -127,12 +129,12 @@ func config(ownEngines bool) room.Config {
 	return c
 }
 
-// fresh makes a room. The input is its ID, its key and a script. It returns the handle, or 0 with the error as output.
+// create makes a room. The input is its ID, its script and its key. It returns the handle, or 0 with the error as output.
 //
-//go:wasmexport fresh
-func fresh(now float64, ownEngines bool, id, token, script int32) int32 {
-	p := inputStrings(id, token, script)
-	r, err := room.New(config(ownEngines), p[0], p[2], p[1], moment(now))
+//go:wasmexport create
+func create(now float64, ownEngines bool, idSize, scriptSize, keySize int32) int32 {
+	in := inputStrings(idSize, scriptSize, keySize)
+	r, err := room.New(config(ownEngines), in[0], in[1], in[2], moment(now))
 	if err != nil {
 		setOutput([]byte(phrase.Of(err)))
 		return 0
@@ -144,11 +146,11 @@ func fresh(now float64, ownEngines bool, id, token, script int32) int32 {
 // into the memory, or 0 with the error as output.
 //
 //go:wasmexport restore
-func restore(stored float64, ownEngines bool, id, record int32) int32 {
-	p := inputStrings(id, record)
+func restore(storedAt float64, ownEngines bool, idSize, recordSize int32) int32 {
+	in := inputStrings(idSize, recordSize)
 	c := config(ownEngines)
 	c.Restoring = func(_, memory int) bool { return makeSpace(memory) }
-	r, err := room.Restore(c, p[0], []byte(p[1]), moment(stored))
+	r, err := room.Restore(c, in[0], []byte(in[1]), moment(storedAt))
 	if errors.Is(err, room.ErrLarge) {
 		return -1
 	}
@@ -159,26 +161,33 @@ func restore(stored float64, ownEngines bool, id, record int32) int32 {
 	return register(r)
 }
 
-// admits returns 0 if a socket may be opened, 1 if the ID is not valid, and 2 if the page may not open one. The input
-// is the ID, the page's origin, the site's host, and the other allowed origins with commas.
+// The results of checkSocket. worker.mjs has the same numbers.
+const (
+	socketAllowed = iota
+	socketNoRoom
+	socketWrongOrigin
+)
+
+// checkSocket decides whether a socket may be opened. The input is the ID of the room, the page's origin, the site's host,
+// and the other allowed origins with commas.
 //
-//go:wasmexport admits
-func admits(id, origin, host, others int32) int32 {
-	p := inputStrings(id, origin, host, others)
+//go:wasmexport checkSocket
+func checkSocket(idSize, originSize, hostSize, othersSize int32) int32 {
+	in := inputStrings(idSize, originSize, hostSize, othersSize)
 	switch {
-	case !room.AllowsOrigin(p[1], p[2], strings.Split(p[3], ",")):
-		return 2
-	case !room.ValidID(p[0]):
-		return 1
+	case !room.AllowsOrigin(in[1], in[2], strings.Split(in[3], ",")):
+		return socketWrongOrigin
+	case !room.ValidID(in[0]):
+		return socketNoRoom
 	}
-	return 0
+	return socketAllowed
 }
 
-// counters outputs the keys of the rate limits for the address in the input, one on each line.
+// rateLimitKeys outputs the keys of the rate limits for the address in the input, one on each line.
 //
-//go:wasmexport counters
-func counters(address int32) {
-	setOutput([]byte(strings.Join(limit.VisitorOf(inputStrings(address)[0]).Keys(), "\n")))
+//go:wasmexport rateLimitKeys
+func rateLimitKeys(addressSize int32) {
+	setOutput([]byte(strings.Join(limit.VisitorOf(inputStrings(addressSize)[0]).Keys(), "\n")))
 }
 
 // forget drops a room.
@@ -197,12 +206,12 @@ func about(h int32) {
 // connect is called for a new connection. The input is the address of its visitor.
 //
 //go:wasmexport connect
-func connect(h int32, now float64, peer uint32, address int32) {
-	rooms[h].Connect(moment(now), room.Peer(peer), limit.VisitorOf(inputStrings(address)[0]))
+func connect(h int32, now float64, peer uint32, addressSize int32) {
+	rooms[h].Connect(moment(now), room.Peer(peer), limit.VisitorOf(inputStrings(addressSize)[0]))
 }
 
 // reattach is called for a connection that was open before the room was restored. The input is its attachment. It
-// reports whether the connection can go on.
+// reports whether the connection can continue.
 //
 //go:wasmexport reattach
 func reattach(h int32, now float64, peer uint32, size int32) bool {
@@ -226,25 +235,25 @@ func receive(h int32, now float64, peer uint32, size int32) {
 	rooms[h].Receive(moment(now), room.Peer(peer), inputBuffer[:size])
 }
 
-// heard is called with the time of the last ping of a connection.
+// pinged is called with the time of the last ping of a connection.
 //
-//go:wasmexport heard
-func heard(h int32, now float64, peer uint32, last float64) {
+//go:wasmexport pinged
+func pinged(h int32, now float64, peer uint32, last float64) {
 	rooms[h].Pinged(moment(now), room.Peer(peer), moment(last))
 }
 
-// text is called for a text message other than a ping.
+// receiveText is called for a text message other than a ping.
 //
-//go:wasmexport text
-func text(h int32, now float64, peer uint32) {
-	dismiss(rooms[h], now, peer, room.CloseText)
+//go:wasmexport receiveText
+func receiveText(h int32, now float64, peer uint32) {
+	closeConn(rooms[h], now, peer, room.CloseText)
 }
 
-// waits is called with the number of bytes that wait for a connection. More says that another frame is about to be
-// sent. If the connection is too slow, waits closes it and returns false.
+// checkQueue is called with the number of bytes that wait for a connection. If more is set, another frame is about to be
+// sent. If the connection is too slow, checkQueue closes it and returns false.
 //
-//go:wasmexport waits
-func waits(h int32, now float64, peer uint32, size float64, more bool) bool {
+//go:wasmexport checkQueue
+func checkQueue(h int32, now float64, peer uint32, size float64, more bool) bool {
 	r := rooms[h]
 	q, known := r.queues[peer]
 	if !known || size == 0 || size < q.size {
@@ -252,7 +261,7 @@ func waits(h int32, now float64, peer uint32, size float64, more bool) bool {
 	}
 	if more && size > queueMax || now-q.moved > writeWithin {
 		delete(r.queues, peer)
-		dismiss(r, now, peer, room.CloseTooSlow)
+		closeConn(r, now, peer, room.CloseTooSlow)
 		return false
 	}
 	q.size = size
@@ -260,7 +269,7 @@ func waits(h int32, now float64, peer uint32, size float64, more bool) bool {
 	return true
 }
 
-// queue is what waits for a connection.
+// queue is the state of a socket's send buffer.
 type queue struct {
 	size  float64 // bytes
 	moved float64 // when it last became shorter
@@ -269,25 +278,31 @@ type queue struct {
 // queueMax is how many bytes may wait for one connection when more come for it.
 const queueMax = 1 << 20
 
-// writeWithin is how long a connection may take nothing, in milliseconds.
+// writeWithin is how long a send buffer may stay full without shrinking, in milliseconds.
 const writeWithin = 10_000
 
-// dismiss closes a connection that the rules would keep open.
-func dismiss(r *hosted, now float64, peer uint32, c *room.Closure) {
+// closeConn closes a connection that the rules would keep open.
+func closeConn(r *hosted, now float64, peer uint32, c *room.Closure) {
 	r.Disconnect(moment(now), room.Peer(peer), false)
 	r.outs = append(r.outs, room.Out{Peer: room.Peer(peer), Close: c.Code, Why: c.Reason})
 }
 
+// drained is called when the frames of a connection have been written, see room.Out.ReportDrained.
+//
 //go:wasmexport drained
 func drained(h int32, now float64, peer uint32) { rooms[h].Drained(moment(now), room.Peer(peer)) }
 
+// disconnect is called when a connection has ended with a close code.
+//
 //go:wasmexport disconnect
 func disconnect(h int32, now float64, peer uint32, code int32) {
-	const normal, going = 1000, 1001
+	const normal, goingAway = 1000, 1001
 	delete(rooms[h].queues, peer)
-	rooms[h].Disconnect(moment(now), room.Peer(peer), code == normal || code == going)
+	rooms[h].Disconnect(moment(now), room.Peer(peer), code == normal || code == goingAway)
 }
 
+// tick is called at the time that next has returned.
+//
 //go:wasmexport tick
 func tick(h int32, now float64) { rooms[h].Tick(moment(now)) }
 
@@ -313,15 +328,16 @@ func unsaved(h int32) bool {
 	return outputRecord(r, b)
 }
 
-// settle outputs the last record of a room that may be evicted from now on. It returns false if that is stored
+// finalRecord outputs the last record of a room that may be evicted from now on. It returns false if that is stored
 // already.
 //
-//go:wasmexport settle
-func settle(h int32, now float64) bool {
+//go:wasmexport finalRecord
+func finalRecord(h int32, now float64) bool {
 	rooms[h].resting = true
 	return outputRecord(rooms[h], rooms[h].Stop(moment(now)))
 }
 
+// outputRecord outputs a record, unless it is nil or was output last. It reports whether it did.
 func outputRecord(r *hosted, b []byte) bool {
 	hash := consensus.Hash(b)
 	if b == nil || hash == r.stored {
@@ -332,15 +348,15 @@ func outputRecord(r *hosted, b []byte) bool {
 	return true
 }
 
-// over reports whether a room is over, and is to be removed.
+// isOver reports whether a room is over, and is to be removed.
 //
-//go:wasmexport over
-func over(h int32, now float64) bool { return rooms[h].Over(moment(now)) }
+//go:wasmexport isOver
+func isOver(h int32, now float64) bool { return rooms[h].Over(moment(now)) }
 
-// out outputs the next room.Out of those that unsaved has collected. It returns false if there is none.
+// nextOut outputs the next room.Out of those that unsaved has collected. It returns false if there is none.
 //
-//go:wasmexport out
-func out(h int32) bool {
+//go:wasmexport nextOut
+func nextOut(h int32) bool {
 	r := rooms[h]
 	if len(r.outs) == 0 {
 		return false
@@ -363,18 +379,16 @@ func boolToNumber(v bool) uint32 {
 	return 0
 }
 
+// outputClosure outputs the code and the reason with which a connection is closed.
 func outputClosure(c *room.Closure) {
-	reason = []byte(c.ShortReason())
-	output[outputClose], output[outputReason], output[outputReasonLength] = uint32(c.Code), addressOf(reason), uint32(len(reason))
+	outputWhy = []byte(c.ShortReason())
+	output[outputClose], output[outputReason], output[outputReasonLength] = uint32(c.Code), addressOf(outputWhy), uint32(len(outputWhy))
 }
 
-// closures are those that room.mjs and worker.mjs name by their index.
+// closures are the reasons for closing that the scripts name by their index, see Closure in rules.mjs.
 var closures = [...]*room.Closure{room.CloseNoRoom, room.CloseBug, room.CloseOtherVersion, room.CloseRestart, room.CloseTooOften, room.CloseTooLarge}
 
-// farewell outputs the code and the reason of one of the closures.
+// closure outputs the code and the reason of one of the closures.
 //
-//go:wasmexport farewell
-func farewell(why int32) { outputClosure(closures[why]) }
-
-// reason keeps the reason of a close from being collected.
-var reason []byte
+//go:wasmexport closure
+func closure(why int32) { outputClosure(closures[why]) }

@@ -41,9 +41,9 @@ type serveOptions struct {
 	logFormat          string
 	logLevel           slog.Level
 
-	memory             int64 // GOMEMLIMIT
+	memory             int64 // GOMEMLIMIT, in bytes
 	httpConnections    int
-	requestRate        int           // of each visitor in a second
+	requestRate        int           // requests per second of each visitor
 	clientWork         time.Duration // processor time for each visitor in a minute
 	linkSpace          int           // bytes
 	newLinks, newRooms visitor.Limit
@@ -52,14 +52,15 @@ type serveOptions struct {
 	// Other commands that serve the site set these.
 	parts    []site.Part      // further addresses
 	private  bool             // answer only requests for this machine, see refuseOtherHosts
-	announce func(url string) // tells the user where the site is; nil: as parley serve does
+	announce func(url string) // prints where the site is; nil: the message of parley serve
 }
 
 // newServeFlags sets the options to their defaults, and returns the flags that change them.
 func newServeFlags(o *serveOptions) *flag.FlagSet {
 	const kib, mib, million, day = 1 << 10, 1 << 20, 1_000_000, 24 * time.Hour
 	*o = serveOptions{
-		addr: "localhost:8080", logFormat: "text", httpConnections: 300, requestRate: 200, clientWork: 5 * time.Second, linkSpace: 1024 * mib,
+		addr: "localhost:8080", logFormat: "text",
+		httpConnections: 300, requestRate: 200, clientWork: 5 * time.Second, linkSpace: 1024 * mib,
 		newLinks: visitor.Limit{Burst: 20, Every: 30 * time.Second},
 		newRooms: visitor.Limit{Burst: 40, Every: 30 * time.Second},
 		memory:   debug.SetMemoryLimit(-1),
@@ -105,6 +106,7 @@ func newServeFlags(o *serveOptions) *flag.FlagSet {
 	return f
 }
 
+// setOrigins reads the value of -origins.
 func (o *serveOptions) setOrigins(list string) (err error) {
 	o.origins = strings.Fields(strings.ReplaceAll(list, ",", " "))
 	for _, origin := range o.origins {
@@ -120,6 +122,7 @@ func checkLogFormat(s string) error {
 	return nil
 }
 
+// simplePath matches a path with one segment.
 var simplePath = regexp.MustCompile(`^/[\w-]+$`)
 
 // checkMetrics accepts HOST:PORT, or a path that no handler uses.

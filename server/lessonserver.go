@@ -15,7 +15,8 @@ import (
 	"parley/server/site"
 )
 
-// lessonServer serves the site with the lessons of somebody who is writing them.
+// lessonServer serves the site with the lessons of a folder, for their author. It makes their pages again when a file
+// changes.
 type lessonServer struct {
 	dir    string
 	pages  *site.Site // the site as it was built
@@ -23,16 +24,18 @@ type lessonServer struct {
 
 	mu      sync.Mutex
 	site    *site.Site // with the lessons
-	version string     // the names and modification times of the files in dir
+	version string     // see folderVersion
 }
 
-// reloadScript is a script that loads the page again when a file has changed. The server does not answer its request
-// before that.
+// reloadScript loads the page again when a file has changed. The server answers its request only after a change.
 const reloadScript = `(function wait() {
     const again = () => setTimeout(wait, 1000);
     fetch("/learn/changes").then((r) => r.ok ? location.reload() : again(), again);
 })();
 `
+
+// changesPollEvery is how often the files are checked while a page waits for a change.
+const changesPollEvery = 300 * time.Millisecond
 
 // withLessons returns the handler of the site's files: with the lessons of -lessons, if that is given.
 func (o *serveOptions) withLessons(ctx context.Context, pages *site.Site, stdout io.Writer) (http.Handler, error) {
@@ -47,17 +50,7 @@ func (o *serveOptions) withLessons(ctx context.Context, pages *site.Site, stdout
 func (s *lessonServer) reloadIfChanged(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	version := ""
-	err := filepath.WalkDir(s.dir, func(file string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		info, err := d.Info()
-		if err == nil {
-			version += file + info.ModTime().String()
-		}
-		return err
-	})
+	version, err := folderVersion(s.dir)
 	if err != nil || version == s.version {
 		return err
 	}
@@ -86,6 +79,21 @@ func (s *lessonServer) reloadIfChanged(ctx context.Context) error {
 	return nil
 }
 
+// folderVersion returns a text that changes when a file in a folder is changed, added or removed.
+func folderVersion(dir string) (version string, err error) {
+	err = filepath.WalkDir(dir, func(file string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		info, err := d.Info()
+		if err == nil {
+			version += file + info.ModTime().String()
+		}
+		return err
+	})
+	return version, err
+}
+
 // ServeHTTP answers requests for files. It answers /learn/changes as soon as a file of a lesson has changed.
 func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
@@ -99,7 +107,7 @@ func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		select {
 		case <-r.Context().Done():
 			return
-		case <-time.After(300 * time.Millisecond):
+		case <-time.After(changesPollEvery):
 		}
 		if err := s.reloadIfChanged(context.WithoutCancel(r.Context())); err != nil {
 			fmt.Fprintln(s.stdout, err)

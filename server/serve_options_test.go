@@ -49,7 +49,7 @@ func TestEnvironment(t *testing.T) {
 // TestRequests asks for addresses, and reads what the log and the metrics say about the answers.
 func TestRequests(t *testing.T) {
 	var logged strings.Builder
-	q := newReporter(func(io.Writer) {}, newLog(&logged, "json", slog.LevelDebug))
+	q := newMetricsHandler(func(io.Writer) {}, newLog(&logged, "json", slog.LevelDebug))
 	h := q.observe(site.Handler(http.NotFoundHandler()))
 	for _, path := range []string{"/healthz", "/healthz", "/secret"} {
 		h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", path, nil))

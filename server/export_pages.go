@@ -37,30 +37,30 @@ func (o *exportOptions) exportPages(ctx context.Context, c *call) error {
 		if err := s.checkUnchanged(ctx); err != nil {
 			return err
 		}
-		made, err := s.page(ctx, *o)
+		figure, err := s.page(ctx, *o)
 		if err != nil {
 			return wrongInput(err)
 		}
-		name := cmp.Or(s.address.Scenario, fileName(made.Title), "figure")
+		name := cmp.Or(s.address.Scenario, fileName(figure.Title), "figure")
 		if o.dir == "" {
-			page, err := made.Whole(name + ".html")
+			page, err := figure.Whole(name + ".html")
 			if err == nil {
 				_, err = c.stdout.Write(page)
 			}
 			return err
 		}
-		free := name
-		for n := 2; taken[free]; n++ {
-			free = name + "-" + strconv.Itoa(n)
+		unique := name
+		for n := 2; taken[unique]; n++ {
+			unique = name + "-" + strconv.Itoa(n)
 		}
-		taken[free] = true
-		if err := savePage(&made, o.dir, free); err != nil {
+		taken[unique] = true
+		if err := savePage(&figure, o.dir, unique); err != nil {
 			return err
 		}
 		folder := filepath.Base(o.dir)
 		f := snippet.Figure{
-			Site: folder, Title: made.Title, Address: folder + "/" + free + ".html", Picture: folder + "/" + free + ".svg",
-			Attributes: []snippet.Attribute{{Name: "height", Value: fmt.Sprint(made.Narrow.Height, made.Wide.Height)}},
+			Site: folder, Title: figure.Title, Address: folder + "/" + unique + ".html", Picture: folder + "/" + unique + ".svg",
+			Attributes: []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
 		}
 		fmt.Fprintln(c.stdout, f.Snippet("html"))
 	}
@@ -99,16 +99,16 @@ func (s *source) page(ctx context.Context, o exportOptions) (offline.Figure, err
 	if err != nil {
 		return offline.Figure{}, err
 	}
-	run, err := s.run()
+	run, err := s.describe()
 	if err != nil {
 		return offline.Figure{}, err
 	}
 	return links.Figure(ctx, site.Content, run, look, strings.TrimSuffix(o.site, "/"), poster.Owner)
 }
 
-// run returns the source as package links describes a run. A script is run first. A recording was compared
-// (checkUnchanged), so it gets the present epochs: the page has no other engine.
-func (s *source) run() (links.Run, error) {
+// describe returns the source as a links.Run. A script is run first. A recording gets the present epochs, because the
+// page has no other engine. The caller has checked that it still gives the same run (checkUnchanged).
+func (s *source) describe() (links.Run, error) {
 	if s.address.Scenario != "" {
 		run, _ := links.Named(s.address.Scenario)
 		return run, nil
@@ -117,25 +117,25 @@ func (s *source) run() (links.Run, error) {
 	if err != nil {
 		return links.Run{}, err
 	}
-	switch here := c.Epochs(); {
+	switch present := c.Epochs(); {
 	case !s.recorded:
 		if s.rec, err = rerun.Record(s.rec.Script, c, s.end(), 0); err != nil {
 			return links.Run{}, err
 		}
-	case s.address.Code != "" && s.rec.Epochs == here:
+	case s.address.Code != "" && s.rec.Epochs == present:
 		return links.Read("#" + s.address.Code) // making a link takes much longer than reading it
 	default:
-		s.rec.Epochs = here
+		s.rec.Epochs = present
 	}
 	return links.Read(s.rec.Text())
 }
+
+// fileNameMax is the largest length of a name that is made of a title, in bytes.
+const fileNameMax = 60
 
 // fileName returns a name for the file of a run that has this title.
 func fileName(title string) string {
 	words := strings.FieldsFunc(strings.ToLower(title), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
 	name := strings.Join(words, "-")
-	if len(name) > 60 {
-		name = strings.ToValidUTF8(name[:60], "")
-	}
-	return name
+	return strings.ToValidUTF8(name[:min(len(name), fileNameMax)], "")
 }
