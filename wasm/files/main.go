@@ -62,8 +62,8 @@ func main() {
 // editorState returns the state of the editor as an object for draft.js.
 func editorState(d *draft.Draft) any {
 	return map[string]any{
-		"form": d.Form(), "preview": d.Preview(), "shown": d.Shown(), "focus": d.Focus(), "known": d.Known(), "code": d.Code(),
-		"whole": d.Whole(),
+		"form": d.Form(), "preview": d.Preview(), "shown": d.PreviewMoment(), "focus": d.Focus(), "known": d.HasCompleteSnippet(), "code": d.Code(),
+		"whole": d.OfflineAddress(),
 	}
 }
 

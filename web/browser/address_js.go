@@ -34,7 +34,7 @@ func (b *browser) startAddress() {
 		case "engine":
 			b.page.OpenEngine(args[1].String(), fileOf(args[2]))
 		case "large engine":
-			b.page.EngineRefused(args[1].String(), texts.Get("own.large"))
+			b.page.RefuseEngine(args[1].String(), texts.Get("own.large"))
 		case "reading":
 			b.page.BeginReading()
 		case "frame":
@@ -42,9 +42,9 @@ func (b *browser) startAddress() {
 			b.wake()
 			return
 		case "refused":
-			b.page.TraceRefused(texts.Sentence(args[1].String()))
+			b.page.RefuseTrace(texts.Sentence(args[1].String()))
 		default:
-			b.page.TraceRefused(texts.Get("link.file." + kind))
+			b.page.RefuseTrace(texts.Get("link.file." + kind))
 		}
 		b.afterInput()
 	}))
@@ -97,7 +97,7 @@ func (b *browser) listenAddress() {
 			cursor, frontier = state.Get("cursor").Float(), state.Get("frontier").Float()
 			history.Call("replaceState", js.Null(), "") // the run is open again, so the saved copy will be out of date
 		}
-		b.page.Return(address, script, consensus.Time(cursor), consensus.Time(frontier))
+		b.page.RestoreHistoryEntry(address, script, consensus.Time(cursor), consensus.Time(frontier))
 		b.afterInput()
 	})
 	js.Global().Call("addEventListener", "popstate", follow)

@@ -12,8 +12,8 @@ import (
 	"parley/web/snippet"
 )
 
-// framed reports whether the page is in an iframe of an article. In that case embedded.js has defined parleyFrame.
-func framed() bool { return js.Global().Get("parleyFrame").Truthy() }
+// isFramed reports whether the page is in an iframe of an article. In that case embedded.js has defined parleyFrame.
+func isFramed() bool { return js.Global().Get("parleyFrame").Truthy() }
 
 // article is a figure or a lesson that exchanges messages with the article around it.
 type article interface {
@@ -56,7 +56,7 @@ func (b *browser) frameLesson() bool {
 	}
 	b.outside = &outside{js.Global().Get("parley").Get("outside"), b}
 	b.page.SetOutside(b.outside)
-	b.article = b.page.FrameLesson(name, articleSender(bridge))
+	b.article = b.page.EnterFramedLesson(name, articleSender(bridge))
 	b.listenArticle(bridge)
 	return true
 }
@@ -69,7 +69,7 @@ func (b *browser) frameFigure() {
 	for _, f := range look.Fields() {
 		*f.Value = options.Get(f.Name).String()
 	}
-	b.figure = b.page.Frame(bridge.Get("code").String(), look, articleSender(bridge))
+	b.figure = b.page.EnterFigure(bridge.Get("code").String(), look, articleSender(bridge))
 	b.article = b.figure
 	b.figure.OnEdit = func(code string) {
 		b.document.Call("getElementById", "open").Set("href", "/#"+code)
@@ -104,10 +104,10 @@ const reportEvery = 100
 
 // report tells the article what is shown.
 func (b *browser) report(now float64) {
-	if b.article == nil || b.page.Player.Playing && now-b.reported < reportEvery {
+	if b.article == nil || b.page.Player.Playing && now-b.reportedAt < reportEvery {
 		return
 	}
-	b.reported = now
+	b.reportedAt = now
 	if b.figure != nil {
 		b.showFigure()
 	}

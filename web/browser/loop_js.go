@@ -29,30 +29,30 @@ type browser struct {
 	html     js.Value
 	painters painters
 
-	frame          js.Func           // for requestAnimationFrame
-	frameRequested bool              // an animation frame has been requested
-	lastFrame      float64           // the time of the last animation frame, in ms; 0 after an idle period
-	rendered       float64           // the time of the last render, in ms
-	skipped        bool              // the last frame only rendered, and did not create the first painter
-	reported       float64           // the time of the last report to the article, in ms
-	shownFold      string            // the folded parts, as they were last written to the document
-	shownTab       string            // the tab of the last render
-	shownCard      string            // the place of the lesson that the card shows
-	shownLit       string            // which lines of the pseudocode were lit
-	shownTop       consensus.RuleSet // the rules that stand at the top of the list
-	shownWanted    string            // the option that a link has named
-	shownRule      consensus.RuleID  // the rule whose text is open
-	shownOffers    string            // the rule whose replay buttons are shown
-	shownNow       view.Cursor       // the moment whose lines of the feed were scrolled into view
-	popShown       string            // the kind of the small panel that is shown
-	popFrom        js.Value          // the element that had the focus when the small panel was opened
-	handledKey     string            // the last key that the page handled
-	byPointer      bool              // the pointer was used more recently than the Tab key
-	address        string            // the address of the run that the address bar showed last
-	firstPath      string            // the path that the page was opened at
-	dialog         string            // the dialog that is shown: "sharing", "rooming", "loader" or ""
-	beforeLoader   string            // the id of the element that had the focus before the dialog of own engines; a drop opens it too
-	qrText         string            // the text of the QR code that was drawn last
+	frame            js.Func           // for requestAnimationFrame
+	frameRequested   bool              // an animation frame has been requested
+	lastFrame        float64           // the time of the last animation frame, in ms; 0 after an idle period
+	renderedAt       float64           // the time of the last render, in ms
+	paintSkipped     bool              // the last frame only rendered, and did not create the first painter
+	reportedAt       float64           // the time of the last report to the article, in ms
+	shownFold        string            // the folded parts, as they were last written to the document
+	shownTab         string            // the tab of the last render
+	shownCard        string            // the place of the lesson that the card shows
+	shownLit         string            // which lines of the pseudocode were lit
+	shownTop         consensus.RuleSet // the rules that stand at the top of the list
+	shownNamedByLink string            // the option that a link has named
+	shownRule        consensus.RuleID  // the rule whose text is open
+	shownOffers      string            // the rule whose replay buttons are shown
+	shownNow         view.Cursor       // the moment whose lines of the feed were scrolled into view
+	shownPopover     string            // the kind of the small panel that is shown
+	popoverOpener    js.Value          // the element that had the focus when the small panel was opened
+	handledKey       string            // the last key that the page handled
+	byPointer        bool              // the pointer was used more recently than the Tab key
+	address          string            // the address of the run that the address bar showed last
+	firstPath        string            // the path that the page was opened at
+	dialog           string            // the dialog that is shown: "sharing", "rooming", "loader" or ""
+	beforeLoader     string            // the id of the element that had the focus before the dialog of own engines; a drop opens it too
+	qrText           string            // the text of the QR code that was drawn last
 }
 
 // Run starts the page and does not return.
@@ -80,7 +80,7 @@ func start() {
 	b.page = page.New(links, storage{})
 	b.page.Fold = page.ReadFolds(b.html.Get("dataset").Get("fold").String()) // boot.js has set it
 	switch {
-	case !framed():
+	case !isFramed():
 		b.startAddress()
 	case !b.frameLesson():
 		b.frameFigure()
@@ -138,21 +138,21 @@ func (b *browser) onFrame(now float64) {
 	b.lastFrame = now
 	b.page.Tick(real)
 	busy := false
-	if p.Urgent || p.Changed && now-b.rendered >= renderEvery {
+	if p.Urgent || p.Changed && now-b.renderedAt >= renderEvery {
 		p.Changed, p.Urgent = false, false
-		b.rendered = now
+		b.renderedAt = now
 		b.render()
-		busy = b.painters.sides[0].ring == nil && !b.skipped // never skip twice: a slow device renders in every frame
+		busy = b.painters.sides[0].ring == nil && !b.paintSkipped // never skip twice: a slow device renders in every frame
 		if !p.Playing {
 			b.page.Keep()
 		}
 	}
-	b.skipped = busy
+	b.paintSkipped = busy
 	if p.Moved && !busy { // the first painter is made in an animation frame of its own
 		p.Moved = b.paint()
 	}
 	b.report(now)
-	if p.Moved || b.page.Moves() || p.Changed || b.page.Fades() {
+	if p.Moved || b.page.Moves() || p.Changed || b.page.HasFadingNotices() {
 		b.wake()
 	} else {
 		b.lastFrame = 0
@@ -188,7 +188,7 @@ func (b *browser) afterRender() {
 		b.document.Set("title", screen.Top.Headline+" · "+texts.Get("page.name"))
 	}
 	b.showCard()
-	b.showLit()
+	b.showLitLines()
 	b.showCurrentLines()
 }
 
@@ -212,8 +212,8 @@ func (b *browser) showRules() {
 		b.shownTop = top
 		b.document.Call("getElementById", "panel").Set("scrollTop", 0)
 	}
-	if wanted := b.page.Wanted; wanted != b.shownWanted {
-		b.shownWanted = wanted
+	if wanted := b.page.NamedByLink; wanted != b.shownNamedByLink {
+		b.shownNamedByLink = wanted
 		if row := b.document.Call("querySelector", ".dial[data-wanted]"); row.Truthy() {
 			row.Call("scrollIntoView", map[string]any{"block": "center"})
 		}
@@ -236,7 +236,7 @@ func (b *browser) showRules() {
 // showCard scrolls the card when its content has changed: to the explanation of an answer, or else to the top. For the
 // teacher and the wall it always scrolls to the top, where the question is.
 func (b *browser) showCard() {
-	place := b.screen.Card.Place
+	place := b.screen.Card.ContentKey
 	if place == b.shownCard {
 		return
 	}
@@ -257,8 +257,8 @@ func (b *browser) showCard() {
 	}
 }
 
-// showLit scrolls the highlighted lines of the pseudocode into view when they have changed.
-func (b *browser) showLit() {
+// showLitLines scrolls the highlighted lines of the pseudocode into view when they have changed.
+func (b *browser) showLitLines() {
 	lit := b.screen.LitLines()
 	if lit == b.shownLit {
 		return
@@ -311,7 +311,7 @@ func (b *browser) watchPreferences() {
 		}))
 	}
 	watch("(prefers-color-scheme: dark)", b.page.SetSystemDark)
-	watch("(prefers-reduced-motion: reduce)", func(still bool) { b.page.Player.Still = still })
+	watch("(prefers-reduced-motion: reduce)", func(still bool) { b.page.Player.ReducedMotion = still })
 	watch("(max-width: 719px)", func(narrow bool) { b.page.Narrow = narrow && b.figure == nil })
 	b.page.OnTheme = func(theme string) {
 		if theme == "" {

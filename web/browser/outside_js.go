@@ -21,7 +21,7 @@ type outside struct {
 func (o *outside) Site() string { return js.Global().Get("location").Get("origin").String() }
 
 func (o *outside) Show(address string, replace bool) {
-	if framed() { // the author has chosen the address of the iframe, so only the link to Parley changes
+	if isFramed() { // the author has chosen the address of the iframe, so only the link to Parley changes
 		o.browser.document.Call("getElementById", "open").Set("href", "/"+address)
 		return
 	}
@@ -76,14 +76,14 @@ func (o *outside) ReadTrace(name string, from consensus.Time) {
 func (o *outside) StopTrace() { o.Call("stopTrace") }
 
 func (o *outside) Make(frames [][]byte, order share.Order, done func(why string)) {
-	o.call("make", func(args []js.Value) { done(texts.Sentence(args[0].String())) }, arrays(frames), map[string]any{
+	o.call("make", func(args []js.Value) { done(texts.Sentence(args[0].String())) }, arraysOf(frames), map[string]any{
 		"kind": order.Kind, "from": order.From, "until": order.Until, "at": int64(order.Scene.Cursor.T),
 		"events": order.Scene.Cursor.Events, "frontier": int64(order.Scene.Frontier), "dark": order.Scene.Dark,
 	}, order.File, order.Type, texts.Get("boot.load"))
 }
 
 func (o *outside) Draft(frames [][]byte, site, code, example string, own bool) {
-	o.Call("draft", arrays(frames), site, code, example, own, map[string]any{
+	o.Call("draft", arraysOf(frames), site, code, example, own, map[string]any{
 		"loading": texts.Get("figure.not-yet"), "failed": texts.Get("boot.load"), "close": texts.Get("pop.close"),
 	})
 }
@@ -113,8 +113,8 @@ func fileOf(array js.Value) []byte {
 	return file
 }
 
-// arrays returns frames as an array of Uint8Arrays.
-func arrays(frames [][]byte) []any {
+// arraysOf returns frames as an array of Uint8Arrays.
+func arraysOf(frames [][]byte) []any {
 	list := make([]any, len(frames))
 	for i, b := range frames {
 		list[i] = arrayOf(b)
@@ -136,7 +136,7 @@ func (o *outside) call(name string, done func(args []js.Value), args ...any) {
 // receiveTrace passes a frame of the worker that reads a trace to the page.
 func (b *browser) receiveTrace(array js.Value) {
 	if _, f, err := frame.Decode(bytesOf(array)); err != nil {
-		b.page.Malformed(err)
+		b.page.ReportMalformed(err)
 	} else {
 		b.page.ReceiveTrace(f)
 	}

@@ -18,10 +18,10 @@ func (b *browser) ringSurface() js.Value {
 func (b *browser) placePopover() {
 	pop := b.document.Call("getElementById", "pop")
 	if !pop.Truthy() {
-		if b.popShown != "" && b.popFrom.Truthy() && b.document.Get("activeElement").Equal(b.document.Get("body")) {
-			b.popFrom.Call("focus", map[string]any{"preventScroll": true})
+		if b.shownPopover != "" && b.popoverOpener.Truthy() && b.document.Get("activeElement").Equal(b.document.Get("body")) {
+			b.popoverOpener.Call("focus", map[string]any{"preventScroll": true})
 		}
-		b.popShown = ""
+		b.shownPopover = ""
 		return
 	}
 	surface := b.ringSurface()
@@ -51,11 +51,11 @@ func (b *browser) placePopover() {
 	style := pop.Get("style")
 	style.Set("left", px(left))
 	style.Set("top", px(top))
-	if word := pop.Get("dataset").Get("kind").String(); word != b.popShown {
-		if b.popShown == "" {
-			b.popFrom = b.document.Get("activeElement")
+	if word := pop.Get("dataset").Get("kind").String(); word != b.shownPopover {
+		if b.shownPopover == "" {
+			b.popoverOpener = b.document.Get("activeElement")
 		}
-		b.popShown = word
+		b.shownPopover = word
 		pop.Set("scrollTop", 0)
 		if !b.byPointer {
 			if first := pop.Call("querySelector", ".choices button:not(:disabled)"); first.Truthy() {
@@ -106,7 +106,7 @@ func (b *browser) showDialog() {
 		surface, text = "card-qr", screen.Card.QR
 	}
 	focus := dialog
-	if dialog == "rooming" && screen.Room.Asks && screen.Room.Link == "" {
+	if dialog == "rooming" && screen.Room.AsksName && screen.Room.Link == "" {
 		focus = "room-name"
 	}
 	if dialog != b.dialog {

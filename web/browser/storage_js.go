@@ -20,14 +20,14 @@ func (storage) area(key string) js.Value {
 
 func (s storage) Keep(key, value string) {
 	defer func() { _ = recover() }() // the storage may be full or forbidden
-	if !framed() {
+	if !isFramed() {
 		s.area(key).Call("setItem", "parley."+key, value)
 	}
 }
 
 func (s storage) Kept(key string) (value string) {
 	defer func() { _ = recover() }() // the storage may be forbidden
-	if framed() {
+	if isFramed() {
 		return ""
 	}
 	if v := s.area(key).Call("getItem", "parley."+key); v.Type() == js.TypeString {

@@ -106,7 +106,7 @@ func (b *browser) newRing(side int, surface js.Value) *scene.RingPainter {
 // painters may be missing.
 func (b *browser) paint() bool {
 	p := b.page
-	if phase := p.Player.Phase; !p.Side().Known() || phase == player.Opening || phase == player.Waiting {
+	if phase := p.Player.Phase; !p.Side().HasRun() || phase == player.Opening || phase == player.Waiting {
 		return false
 	}
 	made := b.makePainter()

@@ -40,7 +40,7 @@ func (w *worker) listen() {
 				js.Global().Get("console").Call("warn", "parley: the engine has panicked: "+failed.Why+"\n"+failed.Stack)
 			}
 			if err != nil {
-				w.browser.page.Malformed(err)
+				w.browser.page.ReportMalformed(err)
 			} else {
 				w.browser.page.Receive(w.side, f, number)
 			}

@@ -19,14 +19,14 @@ type Acts struct {
 	HasCaptions         bool   // the run has captions
 	Barred              bool   // this member of a live room may not act now
 	Limited             bool   // this member of a live room may act on their own node only
-	Only                string // the buttons that a task needs, with spaces between them; "" for all
+	TaskButtons         string // the buttons that a task needs, with spaces between them; "" for all
 	CanRequest, CanDuel bool
 	CanCrash, CanSplit  bool
 	CanHeal, CanRestart bool
 	CanQuiz             bool
 	Traced              bool // the run is a trace from a file
 	GoOnClass, GoOnHint string
-	Opened              string // the kind of the menu that is open, as in Popover.Word
+	OpenMenu            string // the kind of the menu that is open, as in Popover.Word
 	Next                string // the label of the button that plays to the next caption; "" if there is none
 	Sequel, SequelTitle string // the scenario that follows one that has ended; "" if there is none
 	RequestHint         string
@@ -38,17 +38,17 @@ type Acts struct {
 
 const popoverActs = page.PopoverActs
 
-// Minority separates a minority, with the leader in it, from the others.
-func (c *Acts) Minority() { c.SplitBy(player.SplitMinority) }
+// SplitMinority separates a minority, with the leader in it, from the others.
+func (c *Acts) SplitMinority() { c.SplitBy(player.SplitMinority) }
 
-// Partition opens the panel in which the visitor divides the nodes into groups.
-func (c *Acts) Partition() { c.OpenPopover(page.PopoverPartition) }
+// AskPartition opens the panel in which the visitor divides the nodes into groups.
+func (c *Acts) AskPartition() { c.OpenPopover(page.PopoverPartition) }
 
 // CrashMine crashes or restarts the node that this member of a live room runs.
 func (c *Acts) CrashMine() { c.CrashOrRestart(c.Room().Seat()) }
 
-// New opens the panel that starts a new run.
-func (c *Acts) New() { c.OpenPopover(page.PopoverNew) }
+// AskNewRun opens the panel that starts a new run.
+func (c *Acts) AskNewRun() { c.OpenPopover(page.PopoverNew) }
 
 // ShowBranches opens the list of the run's branches.
 func (c *Acts) ShowBranches() { c.OpenPopover(page.PopoverBranches) }
@@ -70,7 +70,7 @@ func newActs(p *page.Page) Acts {
 		c.Title = texts.Say(p.Share.Title)
 	}
 	if s.Traced {
-		c.inTrace(s)
+		c.adaptToTrace(s)
 	}
 	if p.Player.Phase != player.Running {
 		return c
@@ -128,7 +128,7 @@ func caption(p *page.Page) string {
 	if i := p.CaptionMarker(); i >= 0 && p.Player.Markers[i].Caption != "" {
 		return texts.Say(p.Player.Markers[i].Caption)
 	}
-	if s.Known() && (p.HasActed || len(p.Player.Markers) > 0 || (s.Leaderless() || s.Run.Protocol.IsByzantine()) && s.Requests() > 0) {
+	if s.HasRun() && (p.HasActed || len(p.Player.Markers) > 0 || (s.Leaderless() || s.Run.Protocol.IsByzantine()) && s.RequestCount() > 0) {
 		if last := s.Run.Feed(s.Cursor, view.FeedQuery{Before: 1}); len(last) > 0 {
 			return last[0].Text
 		}
@@ -138,7 +138,7 @@ func caption(p *page.Page) string {
 		return ""
 	case s.Leaderless():
 		return texts.Get("acts.hint-leaderless")
-	case s.Known() && s.Run.Protocol.IsByzantine():
+	case s.HasRun() && s.Run.Protocol.IsByzantine():
 		return texts.Get("acts.hint-liars")
 	case p.Narrow:
 		return texts.Get("acts.hint-tap")
@@ -150,7 +150,7 @@ func caption(p *page.Page) string {
 
 // leaderlessKey returns the key of a text, or that of its variant for algorithms without a lasting leader.
 func leaderlessKey(s *player.Side, key string) string {
-	if s.Leaderless() || s.Known() && s.Run.Protocol.IsByzantine() && key != "why.empty" {
+	if s.Leaderless() || s.HasRun() && s.Run.Protocol.IsByzantine() && key != "why.empty" {
 		return "leaderless." + key
 	}
 	return key

@@ -92,7 +92,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "buttons"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "toolbar"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", T("acts.title"))
-			vgn.AddAttrInterface("data-only", c.Only)
+			vgn.AddAttrInterface("data-only", c.TaskButtons)
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -207,20 +207,20 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn.SetInnerHTML(T("acts.minority"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.Minority() },
+					Func:      func(event vugu.DOMEvent) { c.SplitMinority() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "partition"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("aria-expanded", yes(c.Opened == "partition"))
+				vgn.AddAttrInterface("aria-expanded", ariaBool(c.OpenMenu == "partition"))
 				vgn.AddAttrInterface("disabled", !c.CanSplit)
 				vgn.AddAttrInterface("hidden", c.Limited)
 				vgn.SetInnerHTML(T("acts.partition"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.Partition() },
+					Func:      func(event vugu.DOMEvent) { c.AskPartition() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -278,7 +278,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "branches"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("aria-expanded", yes(c.Opened == "branches"))
+				vgn.AddAttrInterface("aria-expanded", ariaBool(c.OpenMenu == "branches"))
 				vgn.AddAttrInterface("hidden", !c.HasBranches())
 				vgn.AddAttrInterface("title", T("acts.branches.says"))
 				vgn.SetInnerHTML(T("acts.branches"))
@@ -291,7 +291,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "quiz"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("aria-pressed", yes(c.Quiz() != nil))
+				vgn.AddAttrInterface("aria-pressed", ariaBool(c.Quiz() != nil))
 				vgn.AddAttrInterface("hidden", !c.CanQuiz)
 				vgn.AddAttrInterface("title", T("quiz.says"))
 				vgn.SetInnerHTML(T("quiz.button"))
@@ -304,7 +304,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "scenarios"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("aria-expanded", yes(c.Opened == "scenarios"))
+				vgn.AddAttrInterface("aria-expanded", ariaBool(c.OpenMenu == "scenarios"))
 				vgn.AddAttrInterface("hidden", !c.Traits().Compare || c.Traced)
 				vgn.AddAttrInterface("title", T("acts.scenarios.says"))
 				vgn.SetInnerHTML(T("acts.scenarios"))
@@ -317,13 +317,13 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "new"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("aria-expanded", yes(c.Opened == "new"))
+				vgn.AddAttrInterface("aria-expanded", ariaBool(c.OpenMenu == "new"))
 				vgn.AddAttrInterface("hidden", !c.Traits().Own || c.Traced)
 				vgn.AddAttrInterface("title", T("acts.new.says"))
 				vgn.SetInnerHTML(T("acts.new"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.New() },
+					Func:      func(event vugu.DOMEvent) { c.AskNewRun() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -333,7 +333,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "more"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-expanded", yes(c.Popover.Kind == popoverActs))
+			vgn.AddAttrInterface("aria-expanded", ariaBool(c.Popover.Kind == popoverActs))
 			vgn.SetInnerHTML(T("acts.more"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",

@@ -25,46 +25,46 @@ type Bar struct {
 	Seats                      []SeatRow
 }
 
-// inRoom adapts the screen to a live room, and adds the strip.
-func (c *Screen) inRoom(p *page.Page, r *live.Room) {
+// adaptToRoom adapts the screen to a live room, and adds the strip.
+func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 	c.Top.CanRoom, c.Top.RoomHint = true, texts.Get("room.button.inside")
-	if r.Synced && r.Now.State == frame.Lobby && p.Side().Known() {
+	if r.Synced && r.Now.State == frame.Lobby && p.Side().HasRun() {
 		key := "room.headline"
 		if c.Acts.Title != "" {
 			key = "room.headline-titled"
 		}
 		c.Top.Headline = texts.Get(key, "title", c.Acts.Title, "algorithm", p.Side().Title(), "n", strconv.Itoa(len(r.Now.Seats)))
 	}
-	switch why := r.CannotAct(); {
+	switch why := r.WhyCannotAct(); {
 	case r.Phase != player.Running:
-	case r.Behind && r.Now.OwnEngines:
+	case r.LooksBack && r.Now.OwnEngines:
 		c.Acts.Caption = texts.Get("room.no-fork")
-	case r.Behind:
+	case r.LooksBack:
 		c.Acts.Caption = texts.Get("room.fork-hint")
 	case why != "":
 		c.Acts = Acts{Page: p, Barred: true, Caption: why, Crash: c.Acts.Crash, CrashHint: why, SplitHint: why}
 		c.Popover.disableAll(why)
-	case !r.Owns() && r.Now.Rights < frame.MayAct:
+	case !r.IsOwner() && r.Now.Rights < frame.MayAct:
 		c.Acts.limit(p, r)
 		c.Popover.limit(p, r)
 	}
 	if text := p.LessonStatus(); text != "" {
 		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.ByAuthor = text, true, true
 	}
-	c.Time.inRoom(r)
+	c.Time.adaptToRoom(r)
 	if r.Synced {
 		c.Bar = newBar(p, r)
 	}
 }
 
 func newBar(p *page.Page, r *live.Room) Bar {
-	c := Bar{Page: p, Shown: true, Status: r.State(), State: "live", News: r.News, Mine: texts.Get("room.you-watch")}
+	c := Bar{Page: p, Shown: true, Status: r.StatusText(), State: "live", News: r.News, Mine: texts.Get("room.you-watch")}
 	switch {
-	case r.Line.State == frame.Closed:
+	case r.Connection.State == frame.Closed:
 		c.State = "closed"
-	case r.Line.State != frame.Connected:
+	case r.Connection.State != frame.Connected:
 		c.State = "lost"
-	case r.Now.State != frame.Playing || r.Behind:
+	case r.Now.State != frame.Playing || r.LooksBack:
 		c.State = "wait"
 	}
 	for i := range r.Now.Seats {
@@ -73,7 +73,7 @@ func newBar(p *page.Page, r *live.Room) Bar {
 	if own := r.Seats(r.Me); own.Len() > 0 {
 		s := p.Side()
 		c.Mine = texts.Get("room.you-are", "nodes", view.Members(own))
-		if line, ok := s.Run.Refusal(s.Cursor, own); ok && s.Known() {
+		if line, ok := s.Run.Refusal(s.Cursor, own); ok && s.HasRun() {
 			c.Refused = texts.Get("room.refused", "text", line.Text)
 			c.RefusedHint, c.RefusedAt = texts.Get("why.jump"), line.Event
 			if line.Rule != 0 {
@@ -81,7 +81,7 @@ func newBar(p *page.Page, r *live.Room) Bar {
 			}
 		}
 	}
-	if r.CannotPlay() == "" && !r.Behind {
+	if r.WhyCannotPlay() == "" && !r.LooksBack {
 		c.Acts = playButtons(r)
 	}
 	if id := r.Seat(); r.Now.OwnEngines && id != consensus.None && r.Now.Seats[id-1].File.Digest == 0 {
@@ -102,14 +102,14 @@ func Marks(p *page.Page) []scene.Mark {
 		mark := &marks[i]
 		mark.Own = s.Member == r.Me
 		if s.Member != 0 {
-			mark.Who = r.Who(s.Member)
+			mark.Who = r.NameOrYou(s.Member)
 		}
-		if !r.Behind && s.State == frame.SeatAway {
+		if !r.LooksBack && s.State == frame.SeatAway {
 			mark.Away = texts.Get("room.mark-away")
 		}
-		if !r.Behind && s.State == frame.SeatGone {
+		if !r.LooksBack && s.State == frame.SeatGone {
 			mark.Gone = texts.Get("room.mark-gone")
-		} else if !r.Behind && r.Now.OwnEngines && s.File.Digest == 0 {
+		} else if !r.LooksBack && r.Now.OwnEngines && s.File.Digest == 0 {
 			mark.Gone = texts.Get("room.mark-no-file")
 		} else if r.Now.Game.Secret() { // without its events, the node looks as if it were down
 			mark.Gone = texts.Get("game.secret")

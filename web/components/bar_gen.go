@@ -100,7 +100,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain icon i-fold"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "fold-room"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-expanded", yes(!c.Fold.Room))
+			vgn.AddAttrInterface("aria-expanded", ariaBool(!c.Fold.Room))
 			vgn.AddAttrInterface("aria-label", foldLabel(c.Fold.Room, "room.seats"))
 			vgn.AddAttrInterface("title", foldLabel(c.Fold.Room, "room.seats"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -135,7 +135,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.AddAttrInterface("data-own", s.Own)
 					vgn.AddAttrInterface("data-seat", s.Name)
 					vgn.AddAttrInterface("data-state", s.State)
-					vgn.AddAttrInterface("title", s.All)
+					vgn.AddAttrInterface("title", s.Summary)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
 						Func:      func(event vugu.DOMEvent) { c.ChooseNode(s.Node) },

@@ -15,32 +15,32 @@ import (
 // Card shows a step of a lesson, or a question of the quiz or of a live room.
 type Card struct {
 	*page.Page
-	Open, Moving       bool
-	Number, Progress   string
-	Place              string   // identifies the content, so that a change of it can be detected
-	Steps              []string // for each step: "done", "now" or ""
-	Title              string
-	Paragraphs         [][]Word
-	QR                 string // on the wall, before the run: the address of the room
-	State              [][3]string
-	Settings           []Setting // what the traitor of a game tells whom
-	Question           string
-	Answers            []Answer
-	Task, MoreHints    bool
-	Hints              []string
-	Verdict            string // compares the solution of a challenge with the shortest known one
-	Done               []Word
-	Again, CanShow     bool   // the task can begin again; a solution can be shown
-	Copy               string // the label of the button that copies a link to the solution
-	Read, Link         string // a suggestion for further reading, and its address if it has one
-	Asks               bool   // a question waits for its answer
-	CanReturn, CanGoOn bool
-	Back, On           string
-	Decided            string // what decided the run of a story; "" if that is not known
-	DecidedAt          consensus.Time
-	Compare            string // the label of the button that compares with all rules on; "" hides it
-	Leave              string // the label of the button that leaves a story; "" in other lessons
-	Last               bool   // the card has no button that goes on
+	Open, Moving         bool
+	Number, Progress     string
+	ContentKey           string   // identifies the content, so that a change of it can be detected
+	Steps                []string // for each step: "done", "now" or ""
+	Title                string
+	Paragraphs           [][]Word
+	QR                   string // on the wall, before the run: the address of the room
+	Table                [][3]string
+	Settings             []Setting // what the traitor of a game tells whom
+	Question             string
+	Answers              []Answer
+	Task, MoreHints      bool
+	Hints                []string
+	Verdict              string // compares the solution of a challenge with the shortest known one
+	Done                 []Word
+	CanRestart, CanSolve bool   // the task can begin again; a solution can be shown
+	Copy                 string // the label of the button that copies a link to the solution
+	ReadMore, Link       string // a suggestion for further reading, and its address if it has one
+	Asks                 bool   // a question waits for its answer
+	CanReturn, CanGoOn   bool
+	BackLabel, NextLabel string
+	Decided              string // what decided the run of a story; "" if that is not known
+	DecidedAt            consensus.Time
+	Compare              string // the label of the button that compares with all rules on; "" hides it
+	Leave                string // the label of the button that leaves a story; "" in other lessons
+	HidesNext            bool   // the card has no button that goes on
 }
 
 // Word is a part of a paragraph.
@@ -48,34 +48,34 @@ type Word struct{ Text, Class string }
 
 // Answer is an answer that can be chosen.
 type Answer struct {
-	Key, Text   string
-	Why         []Word
-	State       string // "right" or "wrong" once the run has shown it, otherwise ""
-	Chosen, Off bool
-	Count, Of   int // Count of Of members gave this answer; Of is 0 while that is hidden
+	Key, Text        string
+	Why              []Word
+	State            string // "right" or "wrong" once the run has shown it, otherwise ""
+	Chosen, Disabled bool
+	Count, Of        int // Count of Of members gave this answer; Of is 0 while that is hidden
 }
 
-// inLesson adapts the screen to a lesson.
-func (c *Screen) inLesson(p *page.Page, l *page.Lesson) {
+// adaptToLesson adapts the screen to a lesson.
+func (c *Screen) adaptToLesson(p *page.Page, l *page.Lesson) {
 	c.Mode = "lesson"
 	if l.HasTask() {
 		c.Mode = "task"
 	}
-	c.Card = Card{Page: p, Open: true, Title: l.Failure, Number: texts.Get("learn.title"), Back: texts.Get("learn.back"), On: texts.Get("learn.on")}
+	c.Card = Card{Page: p, Open: true, Title: l.Failure, Number: texts.Get("learn.title"), BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on")}
 	card := &c.Card
 	if l.Plan == nil {
 		return
 	}
 	c.Top.Headline = l.Plan.Text.Title
-	card.lesson(p, l)
+	card.fillLesson(p, l)
 	if l.Failure == "" && l.Current < len(l.Plan.Steps) {
-		c.Acts.Only = strings.Join(l.Plan.Steps[l.Current].Buttons, " ")
-		card.step(l, &l.Plan.Steps[l.Current])
+		c.Acts.TaskButtons = strings.Join(l.Plan.Steps[l.Current].Buttons, " ")
+		card.fillStep(l, &l.Plan.Steps[l.Current])
 	}
 }
 
-// lesson fills in the fields that all steps share, and the summary after the last step.
-func (c *Card) lesson(p *page.Page, l *page.Lesson) {
+// fillLesson fills in the fields that all steps share, and the summary after the last step.
+func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 	plan, n := l.Plan, len(l.Plan.Steps)
 	key := "learn.lesson"
 	if plan.Challenge {
@@ -85,7 +85,7 @@ func (c *Card) lesson(p *page.Page, l *page.Lesson) {
 	if l.Name == "" {
 		c.Leave = texts.Get("story.back")
 	}
-	c.Place = strconv.Itoa(l.Current) + " " + yes(l.Revealed)
+	c.ContentKey = strconv.Itoa(l.Current) + " " + ariaBool(l.Revealed)
 	c.Progress = texts.Get("learn.progress", "n", strconv.Itoa(min(l.Current+1, n)), "all", strconv.Itoa(n))
 	for i := range n {
 		state := ""
@@ -99,9 +99,9 @@ func (c *Card) lesson(p *page.Page, l *page.Lesson) {
 	}
 	c.CanReturn, c.CanGoOn, c.Moving, c.Asks = l.Current > 0 && l.Phase == player.Running, l.Phase == player.Running, l.IsMoving(), l.AwaitsAnswer()
 	if c.Moving {
-		c.On = texts.Get("learn.skip")
+		c.NextLabel = texts.Get("learn.skip")
 	} else if c.Asks {
-		c.On = texts.Get("learn.show")
+		c.NextLabel = texts.Get("learn.show")
 	}
 	if tolerant := l.Tolerant(); tolerant != "" && l.Current >= n-1 && !c.Moving {
 		c.Compare = texts.Get("story.compare.liar", "algorithm", player.AlgorithmTitle(tolerant))
@@ -114,22 +114,22 @@ func (c *Card) lesson(p *page.Page, l *page.Lesson) {
 	}
 	if l.Current == n {
 		c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Word{boldParts(plan.Text.Learned)}
-		if c.Decided, c.DecidedAt = p.Futures.Decisive(); c.Decided != "" {
+		if c.Decided, c.DecidedAt = p.Futures.DecisiveMoment(); c.Decided != "" {
 			c.Paragraphs = append(c.Paragraphs, boldParts(c.Decided))
 		}
 		if plan.Text.Read != "" {
-			c.Read, c.Link = texts.Get("learn.read", "section", plan.Text.Read), plan.Read
+			c.ReadMore, c.Link = texts.Get("learn.read", "section", plan.Text.Read), plan.Read
 		}
-		_, next := l.Next()
-		c.On, c.Last = texts.Get("learn.next", "title", next), next == "" && l.Name != ""
+		_, next := l.NextLesson()
+		c.NextLabel, c.HidesNext = texts.Get("learn.next", "title", next), next == "" && l.Name != ""
 		if c.Leave != "" {
-			c.On = c.Leave
+			c.NextLabel = c.Leave
 		}
 	}
 }
 
-// step fills in the text, the question or the task of the current step.
-func (c *Card) step(l *page.Lesson, s *lesson.Step) {
+// fillStep fills in the text, the question or the task of the current step.
+func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
 	text := &s.Text
 	c.Title = l.Fill(text.Title)
 	for _, paragraph := range text.Paragraphs {
@@ -140,17 +140,17 @@ func (c *Card) step(l *page.Lesson, s *lesson.Step) {
 	}
 	switch s.Kind {
 	case lesson.Predict, lesson.Decide:
-		c.ask(l.Question(), l.Chosen[l.Current], !l.Revealed && !c.Moving)
+		c.showQuestion(l.Question(), l.Chosen[l.Current], !l.Revealed && !c.Moving)
 	case lesson.Do:
 		c.Task, c.MoreHints = true, l.Hints < len(text.Hints) && !l.Revealed
 		for _, h := range text.Hints[:l.Hints] {
 			c.Hints = append(c.Hints, l.Fill(h))
 		}
 		if !l.Revealed && !c.Moving {
-			c.On, c.Asks = texts.Get("learn.skip-task"), true
+			c.NextLabel, c.Asks = texts.Get("learn.skip-task"), true
 		}
-		c.Again = l.Revealed || l.Actions > 0
-		c.CanShow = !c.MoreHints && !l.Revealed || l.Solution != ""
+		c.CanRestart = l.Revealed || l.Actions > 0
+		c.CanSolve = !c.MoreHints && !l.Revealed || l.Solution != ""
 		if l.Revealed {
 			c.Done = boldParts(l.Explain(text.Done))
 		}
@@ -176,13 +176,13 @@ func (c *Card) compareSolution(actions, best int) {
 	c.Verdict = texts.Join(texts.Count("learn.actions", actions), texts.Get(key, "n", strconv.Itoa(best)))
 }
 
-// ask shows a question. chosen is the key of the visitor's answer, and open is true while they can still answer. Once
+// showQuestion shows a question. chosen is the key of the visitor's answer, and open is true while they can still answer. Once
 // the right answer is known, the card explains the chosen answer, or the right one if none was chosen.
-func (c *Card) ask(q lesson.Question, chosen string, open bool) {
-	c.Question, c.State = q.Text, q.Facts
+func (c *Card) showQuestion(q lesson.Question, chosen string, open bool) {
+	c.Question, c.Table = q.Text, q.Facts
 	explained := cmp.Or(q.Option(chosen).Key, q.Right)
 	for _, o := range q.Options {
-		a := Answer{Key: o.Key, Text: o.Text, Chosen: o.Key == chosen, Off: !open}
+		a := Answer{Key: o.Key, Text: o.Text, Chosen: o.Key == chosen, Disabled: !open}
 		if q.Right != "" && o.Key == explained {
 			a.State, a.Why = "wrong", boldParts(o.Why)
 		}
@@ -196,12 +196,12 @@ func (c *Card) ask(q lesson.Question, chosen string, open bool) {
 	}
 }
 
-// inQuiz shows the question of the quiz.
-func (c *Screen) inQuiz(p *page.Page, q *page.Quiz) {
+// adaptToQuiz shows the question of the quiz.
+func (c *Screen) adaptToQuiz(p *page.Page, q *page.Quiz) {
 	c.Quiz = true
 	c.Card = Card{
-		Page: p, Open: true, CanReturn: true, CanGoOn: q.Revealed, Back: texts.Get("quiz.end"), On: texts.Get("quiz.next"), Number: texts.Get("learn.title"),
-		Title: texts.Get("quiz.title"), Place: strconv.Itoa(q.All) + " " + yes(q.Asking) + yes(q.Revealed),
+		Page: p, Open: true, CanReturn: true, CanGoOn: q.Revealed, BackLabel: texts.Get("quiz.end"), NextLabel: texts.Get("quiz.next"), Number: texts.Get("learn.title"),
+		Title: texts.Get("quiz.title"), ContentKey: strconv.Itoa(q.All) + " " + ariaBool(q.Asking) + ariaBool(q.Revealed),
 	}
 	card := &c.Card
 	if q.All > 0 {
@@ -212,7 +212,7 @@ func (c *Screen) inQuiz(p *page.Page, q *page.Quiz) {
 		return
 	}
 	card.Moving = q.Chosen != "" && !q.Revealed
-	card.ask(q.Request.Question(&p.Side().Run, "", q.Revealed), q.Chosen, q.Chosen == "")
+	card.showQuestion(q.Request.Question(&p.Side().Run, "", q.Revealed), q.Chosen, q.Chosen == "")
 }
 
 // boldParts returns the parts of a paragraph. Those between ** are bold.

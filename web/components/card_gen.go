@@ -76,7 +76,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "card-text"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-moving", yes(c.Moving))
+		vgn.AddAttrInterface("data-moving", ariaBool(c.Moving))
 		{
 			vgparent := vgn
 			_ = vgparent
@@ -136,7 +136,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "table", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "state"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("hidden", len(c.State) == 0)
+			vgn.AddAttrInterface("hidden", len(c.Table) == 0)
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -149,7 +149,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 					vgparent.AppendChild(vgn)
-					for vgiterkeyt, row := range c.State {
+					for vgiterkeyt, row := range c.Table {
 						var vgiterkey interface{} = vgiterkeyt
 						_ = vgiterkey
 						row := row
@@ -257,10 +257,10 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = a
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("aria-pressed", yes(a.Chosen))
+					vgn.AddAttrInterface("aria-pressed", ariaBool(a.Chosen))
 					vgn.AddAttrInterface("data-key", a.Key)
 					vgn.AddAttrInterface("data-state", a.State)
-					vgn.AddAttrInterface("disabled", a.Off)
+					vgn.AddAttrInterface("disabled", a.Disabled)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
 						Func:      func(event vugu.DOMEvent) { c.Answer(a.Key) },
@@ -362,14 +362,14 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn.SetInnerHTML(T("learn.hint"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.Lesson().Hint() },
+					Func:      func(event vugu.DOMEvent) { c.Lesson().ShowHint() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "solve"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", !c.CanShow)
+				vgn.AddAttrInterface("hidden", !c.CanSolve)
 				vgn.SetInnerHTML(T("learn.solve"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
@@ -380,11 +380,11 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "again"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", !c.Again)
+				vgn.AddAttrInterface("hidden", !c.CanRestart)
 				vgn.SetInnerHTML(T("learn.again"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.Lesson().Again() },
+					Func:      func(event vugu.DOMEvent) { c.Lesson().RestartTask() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -438,7 +438,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "read"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("hidden", c.Read == "")
+			vgn.AddAttrInterface("hidden", c.ReadMore == "")
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -446,11 +446,11 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("data-link", c.Link)
 				vgn.AddAttrInterface("hidden", c.Link == "")
-				vgn.SetInnerHTML(c.Read)
+				vgn.SetInnerHTML(c.ReadMore)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("hidden", c.Link != "")
-				vgn.SetInnerHTML(c.Read)
+				vgn.SetInnerHTML(c.ReadMore)
 			}
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 			vgparent.AppendChild(vgn)
@@ -467,7 +467,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "card-back"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("disabled", !c.CanReturn)
-			vgn.SetInnerHTML(c.Back)
+			vgn.SetInnerHTML(c.BackLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.GoBack() },
@@ -477,10 +477,10 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "card-on"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "main"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("data-asks", yes(c.Asks))
+			vgn.AddAttrInterface("data-asks", ariaBool(c.Asks))
 			vgn.AddAttrInterface("disabled", !c.CanGoOn)
-			vgn.AddAttrInterface("hidden", c.Last)
-			vgn.SetInnerHTML(c.On)
+			vgn.AddAttrInterface("hidden", c.HidesNext)
+			vgn.SetInnerHTML(c.NextLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.GoOn() },
@@ -490,7 +490,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "a", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "main"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "card-all"}, vugu.VGAttribute{Namespace: "", Key: "href", Val: "/learn"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("hidden", !c.Last)
+			vgn.AddAttrInterface("hidden", !c.HidesNext)
 			vgn.SetInnerHTML(T("learn.all"))
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 			vgparent.AppendChild(vgn)

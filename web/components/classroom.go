@@ -31,56 +31,56 @@ type Entry struct{ Index, Term, Text, State string } // State: "committed" or ""
 // entriesShown is the number of log entries that Mine shows at most.
 const entriesShown = 6
 
-// inPlay shows the questions of a room. Members see their choices; the teacher and the wall see everybody's answers.
-func (c *Screen) inPlay(p *page.Page, r *live.Room) {
+// adaptToClass shows the questions of a room. Members see their choices; the teacher and the wall see everybody's answers.
+func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
 	part := r.Part()
-	if part == live.NoPart || !p.Side().Known() || r.Phase != player.Running {
+	if part == live.NoPart || !p.Side().HasRun() || r.Phase != player.Running {
 		return
 	}
-	c.Play = string(part)
+	c.Part = string(part)
 	c.Quiz = part != live.Leads || p.Narrow // the card has the layout of the quiz
-	c.Card = Card{Page: p, Open: true, Number: texts.Get("learn.title"), Last: true}
+	c.Card = Card{Page: p, Open: true, Number: texts.Get("learn.title"), HidesNext: true}
 	card := &c.Card
 	switch part {
 	case live.IsWall:
 		c.WallLogs = p.ShowsLogs()
 		card.Title = c.Top.Headline
-		card.CanReturn, card.Back = true, texts.Get("play.wall-end")
+		card.CanReturn, card.BackLabel = true, texts.Get("play.wall-end")
 	case live.IsNode:
-		card.CanReturn, card.Back = true, texts.Get("play.cluster")
+		card.CanReturn, card.BackLabel = true, texts.Get("play.cluster")
 		if p.SeesCluster {
-			card.Back = texts.Get("play.node")
+			card.BackLabel = texts.Get("play.node")
 		}
 		c.Mine = newMine(p, r.Seat())
 		c.Mine.Shown = !p.SeesCluster
 	}
 	if r.Now.Game != frame.NoGame {
-		c.inGame(p, r)
+		c.adaptToGame(p, r)
 		return
 	}
-	if part.Answers() && r.Now.State == frame.Lobby {
-		card.lobby(p, r)
+	if part.AnswersQuestions() && r.Now.State == frame.Lobby {
+		card.showLobby(p, r)
 		return
 	}
 	q := r.Question()
 	if q != nil && (part == live.Leads || !p.IsOutdated(q)) { // the teacher reads the lesson below the cluster
-		card.Place = strconv.Itoa(int(q.Number)) + yes(q.Open)
-		card.roomQuestion(p, r, q)
+		card.ContentKey = strconv.Itoa(int(q.Number)) + ariaBool(q.Open)
+		card.showRoomQuestion(p, r, q)
 	} else if says := p.LessonStatus(); says != "" {
 		card.Paragraphs = append(card.Paragraphs, boldParts(says))
 	} else if !r.Wall {
 		card.Paragraphs = append(card.Paragraphs, boldParts(texts.Get("play.nothing."+string(part))))
 	}
-	if !part.Answers() {
-		card.classOverview(p, r)
-	} else if !p.LessonRuns() && (q == nil || !q.Open || live.Chosen(q, r.Me) != 0) { // the question comes first
-		card.memberActions(p, r)
+	if !part.AnswersQuestions() {
+		card.addClassOverview(p, r)
+	} else if !p.LessonRuns() && (q == nil || !q.Open || live.ChoiceOf(q, r.Me) != 0) { // the question comes first
+		card.addMemberActions(p, r)
 	}
 }
 
-// lobby tells members what they wait for, and what they will do.
-func (c *Card) lobby(p *page.Page, r *live.Room) {
-	c.Title = r.State()
+// showLobby tells members what they wait for, and what they will do.
+func (c *Card) showLobby(p *page.Page, r *live.Room) {
+	c.Title = r.StatusText()
 	if id := r.Seat(); id != consensus.None {
 		c.Paragraphs = append(c.Paragraphs, boldParts(texts.Get("play.lobby.node", "node", id.String())))
 		if r.Now.Lesson == "" {
@@ -94,23 +94,23 @@ func (c *Card) lobby(p *page.Page, r *live.Room) {
 	}
 }
 
-// roomQuestion shows a question of the room.
-func (c *Card) roomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
-	if q.Open && r.Asked.Left > 0 {
-		c.Title = texts.Get("play.left", "n", strconv.Itoa(int(r.Asked.Left+999)/1000))
+// showRoomQuestion shows a question of the room.
+func (c *Card) showRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
+	if q.Open && r.Questions.Left > 0 {
+		c.Title = texts.Get("play.left", "n", strconv.Itoa(int(r.Questions.Left+999)/1000))
 	}
-	chosen := page.ChoiceKey(live.Chosen(q, r.Me))
-	c.ask(p.RoomQuestion(q), chosen, q.Open && r.Part().Answers() && r.Concerns(q))
+	chosen := page.ChoiceKey(live.ChoiceOf(q, r.Me))
+	c.showQuestion(p.RoomQuestion(q), chosen, q.Open && r.Part().AnswersQuestions() && r.Concerns(q))
 	if chosen != "" || !q.Open {
-		c.State = nil // the facts are needed only to answer
+		c.Table = nil // the facts are needed only to answer
 	}
-	c.answerCounts(r, q)
+	c.addAnswerCounts(r, q)
 }
 
-// answerCounts shows the number of answers while a question is open, and their distribution afterwards.
-func (c *Card) answerCounts(r *live.Room, q *frame.Question) {
+// addAnswerCounts shows the number of answers while a question is open, and their distribution afterwards.
+func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
 	switch n := len(q.Given); {
-	case q.Open && !r.Part().Answers():
+	case q.Open && !r.Part().AnswersQuestions():
 		c.Done = boldParts(texts.Count("play.answered", n))
 		return
 	case q.Open || q.Kind == frame.ToNode:
@@ -139,20 +139,20 @@ func (c *Card) answerCounts(r *live.Room, q *frame.Question) {
 	}
 }
 
-// classOverview adds the overview for the teacher and the wall. Before the run it shows how to join. During the run it
+// addClassOverview adds the overview for the teacher and the wall. Before the run it shows how to join. During the run it
 // shows the answers that were given for the nodes, and who has not answered yet. Between questions it shows what
 // clients saw.
-func (c *Card) classOverview(p *page.Page, r *live.Room) {
+func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 	run := &p.Side().Run
-	c.howToJoin(p, r)
+	c.addJoinAddress(p, r)
 	q := r.Question()
 	if !p.LessonRuns() && (q == nil || !q.Open) {
 		for _, violation := range run.Violations(p.Side().Cursor, 1) { // perhaps because a node has lied
 			c.Paragraphs = append(c.Paragraphs, boldParts("**"+violation.Name+"**: "+violation.Text))
 		}
 	}
-	for i := range r.Asked.List {
-		asked := &r.Asked.List[i]
+	for i := range r.Questions.List {
+		asked := &r.Questions.List[i]
 		if asked.Kind != frame.ToNode || asked.Right == frame.Moot || asked.Open || q.Open && q.Kind == frame.OfLesson { // an open question of the lesson comes first
 			continue
 		}
@@ -166,20 +166,20 @@ func (c *Card) classOverview(p *page.Page, r *live.Room) {
 		if len(asked.Given) > 0 {
 			given = asked.Given[0].Choice
 		}
-		if len(c.State) == 0 {
+		if len(c.Table) == 0 {
 			message := ""
 			if sent, _ := run.Message(asked.Message); sent >= 0 {
 				message = run.MessageName(run.Event(sent).Sub)
 			}
-			c.State = append(c.State, [3]string{message, texts.Get("play.people"), texts.Get("play.rules")})
+			c.Table = append(c.Table, [3]string{message, texts.Get("play.people"), texts.Get("play.rules")})
 		}
-		at := len(c.State)
+		at := len(c.Table)
 		if given != 0 && given != asked.Right { // a low projector has no room for all rows, so mistakes come first
 			at = 1
 		}
-		c.State = slices.Insert(c.State, at, [3]string{r.NodeAndWho(asked.Node), word(given), word(asked.Right)})
+		c.Table = slices.Insert(c.Table, at, [3]string{r.NodeAndWho(asked.Node), word(given), word(asked.Right)})
 	}
-	if who := r.Missing(); r.Asked.Left > 0 && len(who) > 0 {
+	if who := r.AwaitedNames(); r.Questions.Left > 0 && len(who) > 0 {
 		if more := len(who) - missingShown; more > 1 {
 			who = append(who[:missingShown:missingShown], texts.Get("play.more", "n", strconv.Itoa(more)))
 		}
@@ -191,9 +191,9 @@ func (c *Card) classOverview(p *page.Page, r *live.Room) {
 		return
 	}
 	if n, all := p.NextRun(); n > 0 && r.Part() == live.Leads {
-		c.Last, c.CanGoOn, c.On = false, true, texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
+		c.HidesNext, c.CanGoOn, c.NextLabel = false, true, texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
 	} else if r.Part() == live.Leads && len(r.Results) > 0 && !p.LessonRuns() {
-		c.Last, c.CanGoOn, c.On = false, true, texts.Get("room.results")
+		c.HidesNext, c.CanGoOn, c.NextLabel = false, true, texts.Get("room.results")
 	}
 	if seen := run.ClientHistory(p.Side().Cursor, 1); c.Question == "" && !p.LessonRuns() && seen.Answered+seen.Gone+seen.Unanswered > 0 {
 		c.Hints = []string{
@@ -203,9 +203,9 @@ func (c *Card) classOverview(p *page.Page, r *live.Room) {
 	}
 }
 
-// howToJoin shows the address of the room before its run begins.
-func (c *Card) howToJoin(p *page.Page, r *live.Room) {
-	if r.Now.State == frame.Lobby && p.Share.Unreachable() == "" {
+// addJoinAddress shows the address of the room before its run begins.
+func (c *Card) addJoinAddress(p *page.Page, r *live.Room) {
+	if r.Now.State == frame.Lobby && p.Share.WhyUnreachable() == "" {
 		address, code := joinAt(p, r)
 		c.Paragraphs = append(c.Paragraphs, boldParts(texts.Get("play.join", "address", address, "code", code)))
 		c.QR = p.RoomAddress()
@@ -215,30 +215,30 @@ func (c *Card) howToJoin(p *page.Page, r *live.Room) {
 // missingShown is the number of names in the list of those who have yet to answer.
 const missingShown = 6
 
-// memberActions offers what members can do besides answering.
-func (c *Card) memberActions(p *page.Page, r *live.Room) {
+// addMemberActions offers what members can do besides answering.
+func (c *Card) addMemberActions(p *page.Page, r *live.Room) {
 	if id := r.Seat(); id != consensus.None {
-		c.ownNode(p, r, id)
+		c.addNodeButton(p, r, id)
 	} else {
-		c.ownWrites(p, r)
+		c.addOwnWrites(p, r)
 	}
 }
 
-// ownNode adds the button that crashes or restarts the member's node.
-func (c *Card) ownNode(p *page.Page, r *live.Room, id consensus.NodeID) {
+// addNodeButton adds the button that crashes or restarts the member's node.
+func (c *Card) addNodeButton(p *page.Page, r *live.Room, id consensus.NodeID) {
 	n := p.Side().Node(id)
-	if n == nil || r.Forbids(scenario.Action{Kind: scenario.Crash, Node: id}) != "" {
+	if n == nil || r.WhyForbidden(scenario.Action{Kind: scenario.Crash, Node: id}) != "" {
 		return
 	}
 	name := "pop.restart.mine"
 	if n.Up {
 		name = "pop.crash.mine"
 	}
-	c.Last, c.CanGoOn, c.On = false, true, texts.Get(name, "node", id.String())
+	c.HidesNext, c.CanGoOn, c.NextLabel = false, true, texts.Get(name, "node", id.String())
 }
 
-// ownWrites shows what the member has written, and offers to write more.
-func (c *Card) ownWrites(p *page.Page, r *live.Room) {
+// addOwnWrites shows what the member has written, and offers to write more.
+func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
 	done, next := p.OwnWrites()
 	if next == "" {
 		return
@@ -251,9 +251,9 @@ func (c *Card) ownWrites(p *page.Page, r *live.Room) {
 		}
 		c.Hints = append(c.Hints, texts.Get(key, "command", run.Machine.Short(op.Command)))
 	}
-	why := r.Forbids(scenario.Action{Kind: scenario.Request, Node: r.Client()})
-	c.Last, c.CanGoOn = why != "", why == ""
-	c.On = texts.Get("play.write", "command", run.Machine.Short(next))
+	why := r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: r.Client()})
+	c.HidesNext, c.CanGoOn = why != "", why == ""
+	c.NextLabel = texts.Get("play.write", "command", run.Machine.Short(next))
 }
 
 func newMine(p *page.Page, id consensus.NodeID) Mine {

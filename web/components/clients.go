@@ -57,7 +57,7 @@ const (
 func newClients(p *page.Page) Clients {
 	s := p.Side()
 	history := s.Run.ClientHistory(s.Cursor, barsShown)
-	c := Clients{Page: p, Verdict: history.Verdict, State: "fine", SuspectAnswers: history.SuspectAnswers[:min(len(history.SuspectAnswers), suspectsShown)], Ops: operations(p, opsShown)}
+	c := Clients{Page: p, Verdict: history.Verdict, State: "fine", SuspectAnswers: history.SuspectAnswers[:min(len(history.SuspectAnswers), suspectsShown)], Ops: lastOperations(p, opsShown)}
 	if s.Run.Source.Real && s.Run.Machine.Name == "" {
 		c.Verdict = texts.Get("trace.not-judged")
 	}
@@ -93,7 +93,7 @@ func opBar(run *view.Run, b *view.Bar) OpBar {
 		result = b.Word
 	}
 	bar := OpBar{
-		X: percent(b.From), Width: percent(max(b.To-b.From, 0.01)), Event: b.Invoked, State: opStates[b.State],
+		X: formatPercent(b.From), Width: formatPercent(max(b.To-b.From, 0.01)), Event: b.Invoked, State: opStates[b.State],
 		Description: texts.Get("seen.bar", "client", run.Name(b.Client), "command", b.Command, "result", result, "latency", b.Latency),
 	}
 	if b.Ended >= 0 {
@@ -108,13 +108,13 @@ func opBar(run *view.Run, b *view.Bar) OpBar {
 	return bar
 }
 
-func percent(part float64) string { return strconv.FormatFloat(100*part, 'f', 2, 64) + "%" }
+func formatPercent(part float64) string { return strconv.FormatFloat(100*part, 'f', 2, 64) + "%" }
 
 // opStates are the names of the states of an operation, as the style sheet and the texts use them.
 var opStates = [...]string{"waiting", "done", "unknown", "refused"}
 
-// operations returns the last operations, the latest first.
-func operations(p *page.Page, limit int) (list []Operation) {
+// lastOperations returns the last operations, the latest first.
+func lastOperations(p *page.Page, limit int) (list []Operation) {
 	s := p.Side()
 	ops := s.Run.Operations(s.Cursor, limit)
 	for i := len(ops) - 1; i >= 0; i-- {

@@ -18,8 +18,8 @@ func (c *Commands) Submit(event vugu.DOMEvent) {
 	c.SendCommand()
 }
 
-// Word returns the label of a command's button.
-func (c *Commands) Word(o Choice) string {
+// ButtonLabel returns the label of a command's button.
+func (c *Commands) ButtonLabel(o Choice) string {
 	if o.Name == page.AnyCommand {
 		return o.Title
 	}
@@ -30,19 +30,19 @@ func (c *Commands) Word(o Choice) string {
 // the latest requests of clients.
 type Commands struct {
 	*page.Page
-	On          bool // commands can be sent
-	Machines    []Choice
-	Description string   // what the machine is for
-	Stories     []Button // scenarios that are about the machine
-	Commands    []Choice
-	Params      []Param
-	Typing      bool     // any command can be typed
-	What        string   // what the command does, and what it refuses
-	Reads       []Choice // the ways in which the algorithm can answer reads
-	ReadsCost   string   // what the chosen way cures and costs
-	HoldsWhat   string   // the heading of Holds, which names the node
-	Holds       []view.RowGroup
-	Ops         []Operation
+	CanSend       bool // commands can be sent
+	Machines      []Choice
+	Description   string   // what the machine is for
+	Stories       []Button // scenarios that are about the machine
+	Commands      []Choice
+	Params        []Param
+	Typing        bool     // any command can be typed
+	CommandHelp   string   // what the command does, and what it refuses
+	Reads         []Choice // the ways in which the algorithm can answer reads
+	ReadsCost     string   // what the chosen way cures and costs
+	ContentsTitle string   // the heading of Holds, which names the node
+	Contents      []view.RowGroup
+	Ops           []Operation
 }
 
 // Param is a parameter of the command.
@@ -55,7 +55,7 @@ type Param struct {
 func newCommands(p *page.Page) Commands {
 	s := p.Side()
 	machine, chosen := s.Run.Machine, p.Command()
-	c := Commands{Page: p, On: p.Player.Phase == player.Running && len(s.State().Clients) > 0, Machines: machines(p), Description: texts.Say(machine.Description)}
+	c := Commands{Page: p, CanSend: p.Player.Phase == player.Running && len(s.State().Clients) > 0, Machines: machineChoices(p), Description: texts.Say(machine.Description)}
 	for _, e := range p.Library {
 		if e.Machine == machine.Name && p.Player.Offers(e.Engine) {
 			c.Stories = append(c.Stories, Button{Name: e.Name, Label: player.AlgorithmTitle(e.Engine), Description: texts.Say(e.Summary)})
@@ -68,11 +68,11 @@ func newCommands(p *page.Page) Commands {
 	}
 	c.Commands = append(c.Commands, Choice{page.AnyCommand, texts.Get("store.other"), chosen == nil})
 	if c.Typing = chosen == nil; c.Typing {
-		c.What = texts.Or("store.other.says."+s.Run.Protocol.Name, texts.Get("store.other.says"))
+		c.CommandHelp = texts.Or("store.other.says."+s.Run.Protocol.Name, texts.Get("store.other.says"))
 	} else {
-		c.What = texts.Say(chosen.Description)
+		c.CommandHelp = texts.Say(chosen.Description)
 		if chosen.Refuses != "" {
-			c.What = texts.Get("store.refuses", "says", c.What, "what", texts.Say(chosen.Refuses))
+			c.CommandHelp = texts.Get("store.refuses", "says", c.CommandHelp, "what", texts.Say(chosen.Refuses))
 		}
 		for i := range chosen.Params {
 			info := &chosen.Params[i]
@@ -84,13 +84,13 @@ func newCommands(p *page.Page) Commands {
 		}
 	}
 	c.offerReads(s)
-	if id := s.Shown(); id != consensus.None {
+	if id := s.ShownNode(); id != consensus.None {
 		s.Examine(id, 0) // the answer is shown with the next render
 		if s.Detail.Node == id {
-			c.HoldsWhat, c.Holds = texts.Get("store.holds", "node", id.String()), s.Run.MachineState(&s.Detail)
+			c.ContentsTitle, c.Contents = texts.Get("store.holds", "node", id.String()), s.Run.MachineState(&s.Detail)
 		}
 	}
-	c.Ops = operations(p, opsFew)
+	c.Ops = lastOperations(p, opsFew)
 	return c
 }
 
@@ -121,8 +121,8 @@ func (c *Commands) ChooseReads(name string) {
 	c.SetOptions(s.Run.OptionsWith(s.State(), option, value))
 }
 
-// machines returns the state machines that can be chosen.
-func machines(p *page.Page) (list []Choice) {
+// machineChoices returns the state machines that can be chosen.
+func machineChoices(p *page.Page) (list []Choice) {
 	current := p.Side().Run.Machine
 	if p.Room() != nil || len(p.Player.Machines) == 0 {
 		return []Choice{{current.Name, texts.Say(current.Title), true}}

@@ -130,10 +130,10 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = o
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "toggle"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("aria-pressed", yes(o.Chosen))
+				vgn.AddAttrInterface("aria-pressed", ariaBool(o.Chosen))
 				vgn.AddAttrInterface("data-command", o.Name)
 				vgn.AddAttrInterface("title", o.Title)
-				vgn.SetInnerHTML(c.Word(o))
+				vgn.SetInnerHTML(c.ButtonLabel(o))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
 					Func:      func(event vugu.DOMEvent) { c.ChooseCommand(o.Name) },
@@ -187,7 +187,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "maxlength", Val: "1024"}, vugu.VGAttribute{Namespace: "", Key: "autocomplete", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "autocapitalize", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "spellcheck", Val: "false"}}}
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("aria-describedby", p.ID+"-wrong")
-							vgn.AddAttrInterface("aria-invalid", yes(p.Problem != ""))
+							vgn.AddAttrInterface("aria-invalid", ariaBool(p.Problem != ""))
 							vgn.AddAttrInterface("id", p.ID)
 							vgn.AddAttrInterface("placeholder", p.Example)
 							vgn.AddAttrInterface("title", p.Description)
@@ -266,14 +266,14 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "submit"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "main"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "send"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("disabled", !c.On)
+				vgn.AddAttrInterface("disabled", !c.CanSend)
 				vgn.SetInnerHTML(T("store.send"))
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "code", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "line"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("hidden", c.Typing)
-				vgn.SetInnerHTML(c.Page.Line())
+				vgn.SetInnerHTML(c.Page.CommandLine())
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
 			}
@@ -342,7 +342,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "command-says"}, vugu.VGAttribute{Namespace: "", Key: "data-shown", Val: ""}}}
 			vgparent.AppendChild(vgn)
-			vgn.SetInnerHTML(c.What)
+			vgn.SetInnerHTML(c.CommandHelp)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 			vgparent.AppendChild(vgn)
 		}
@@ -368,8 +368,8 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "h3", Attr: []vugu.VGAttribute(nil)}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-shown", c.HoldsWhat != "")
-		vgn.SetInnerHTML(c.HoldsWhat)
+		vgn.AddAttrInterface("data-shown", c.ContentsTitle != "")
+		vgn.SetInnerHTML(c.ContentsTitle)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "groups"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "holds"}}}
@@ -379,7 +379,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			_ = vgparent
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			for vgiterkeyt, g := range c.Holds {
+			for vgiterkeyt, g := range c.Contents {
 				var vgiterkey interface{} = vgiterkeyt
 				_ = vgiterkey
 				g := g

@@ -12,10 +12,10 @@ import (
 	"parley/web/view"
 )
 
-// compare adapts the screen to a comparison of two runs.
-func (c *Screen) compare(p *page.Page) {
+// adaptToComparison adapts the screen to a comparison of two runs.
+func (c *Screen) adaptToComparison(p *page.Page) {
 	one := p.Player.Sides[0]
-	c.With = texts.Get("compare.with", "side", one.Title())
+	c.PartnersHint = texts.Get("compare.with", "side", one.Title())
 	two := p.Player.Sides[1]
 	if two.Algorithm() == one.Algorithm() {
 		c.Partners = append(c.Partners, Choice{two.Algorithm(), two.Title(), true})
@@ -28,7 +28,7 @@ func (c *Screen) compare(p *page.Page) {
 	// Each headline has a line of its own.
 	var headlines []string
 	for _, s := range p.Player.Sides {
-		if s.Known() {
+		if s.HasRun() {
 			headlines = append(headlines, p.Player.WithSideTitle(s, firstSentence(s.Run.Headline(s.Cursor))))
 		}
 		if p.Player.Phase == player.Running && s.Leader() != consensus.None {
@@ -64,7 +64,7 @@ type Numbers struct {
 func newNumbers(p *page.Page) Numbers {
 	a, b := p.Player.Sides[0], p.Player.Sides[1]
 	c := Numbers{Page: p, One: a.Title(), Other: b.Title()}
-	if a.Known() && b.Known() {
+	if a.HasRun() && b.HasRun() {
 		one, other := a.Run.Metrics(a.Cursor), b.Run.Metrics(b.Cursor)
 		c.Verdict, c.Metrics = verdict(c.One, c.Other, one, other), view.Compare(one, other)
 		c.Difference = difference(a, b)

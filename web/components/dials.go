@@ -104,7 +104,7 @@ func optionGroups(p *page.Page) []DialGroup {
 			}
 		}
 		groups[k].Dials = append(groups[k].Dials, dial)
-		groups[k].Wanted = groups[k].Wanted || o.Name == p.Wanted
+		groups[k].Wanted = groups[k].Wanted || o.Name == p.NamedByLink
 	}
 	return groups
 }
@@ -116,7 +116,7 @@ func newDial(p *page.Page, d scenario.Dial) Dial {
 	value := s.Dial(d)
 	dial := Dial{ID: "dial-" + d.String(), Label: label, Description: description, Text: field.Text, Problem: field.Problem}
 	if !field.Dirty {
-		dial.Text = readable(scenario.FormatDial(d, value))
+		dial.Text = formatForPeople(scenario.FormatDial(d, value))
 	} else if typed, problem := view.ParseDial(d, field.Text); problem == "" {
 		value = typed
 	}
@@ -125,7 +125,7 @@ func newDial(p *page.Page, d scenario.Dial) Dial {
 	dial.Edit = p.Forms.Dials[d].Edit
 	dial.Set = func(text string) { p.TurnDial(d, text) }
 	// While the slider moves, the field shows its value. The value is set when the visitor releases the slider.
-	dial.Slide = func(stop string) { dial.Edit(readable(scenario.FormatDial(d, stops[stopOf(stops, stop)]))) }
+	dial.Slide = func(stop string) { dial.Edit(formatForPeople(scenario.FormatDial(d, stops[stopOf(stops, stop)]))) }
 	dial.TurnTo = func(stop string) { dial.Set(scenario.FormatDial(d, stops[stopOf(stops, stop)])) }
 	return dial
 }
@@ -143,7 +143,7 @@ func newOption(p *page.Page, i int) Dial {
 		dial.Choices = append(dial.Choices, Choice{strconv.FormatInt(v, 10), s.Run.FormatOption(i, v), v == s.Option(i)})
 	}
 	if !field.Dirty {
-		dial.Text = readable(scenario.FormatOption(info, s.Option(i)))
+		dial.Text = formatForPeople(scenario.FormatOption(info, s.Option(i)))
 		if dial.Problem == "" {
 			dial.Problem = s.Run.QuorumIssue(s.State(), i)
 		}
@@ -154,8 +154,8 @@ func newOption(p *page.Page, i int) Dial {
 	return dial
 }
 
-// readable formats a value of a script for people: with a narrow space before its unit, and µ for micro.
-func readable(value string) string {
+// formatForPeople formats a value of a script for people: with a narrow space before its unit, and µ for micro.
+func formatForPeople(value string) string {
 	for i := range len(value) {
 		if c := value[i]; c != '-' && c != '.' && (c < '0' || c > '9') {
 			if i == 0 {

@@ -75,7 +75,7 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = b
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "toggle"}}}
 							vgparent.AppendChild(vgn)
-							vgn.AddAttrInterface("aria-pressed", yes(b.Pressed))
+							vgn.AddAttrInterface("aria-pressed", ariaBool(b.Pressed))
 							vgn.AddAttrInterface("data-preset", b.Name)
 							vgn.AddAttrInterface("title", b.Description)
 							vgn.SetInnerHTML(b.Label)
@@ -110,7 +110,7 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = d
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "li", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "dial"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("data-wanted", d.ID == "option-"+c.Wanted)
+						vgn.AddAttrInterface("data-wanted", d.ID == "option-"+c.NamedByLink)
 						{
 							vgparent := vgn
 							_ = vgparent
@@ -185,7 +185,7 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "maxlength", Val: "24"}, vugu.VGAttribute{Namespace: "", Key: "autocomplete", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "spellcheck", Val: "false"}}}
 								vgparent.AppendChild(vgn)
 								vgn.AddAttrInterface("aria-describedby", d.ID+"-wrong")
-								vgn.AddAttrInterface("aria-invalid", yes(d.Problem != ""))
+								vgn.AddAttrInterface("aria-invalid", ariaBool(d.Problem != ""))
 								vgn.AddAttrInterface("id", d.ID)
 								vgn.AddAttrInterface("title", d.Description)
 								{

@@ -14,8 +14,8 @@ import (
 // traitorLies are the traitor's choices for each other node.
 var traitorLies = []consensus.Lie{consensus.Honest, consensus.TwoFaced, consensus.Silent}
 
-// inGame shows the present stage of the game "Who is it?". The teacher's card says what to do, and for how long.
-func (c *Screen) inGame(p *page.Page, r *live.Room) {
+// adaptToGame shows the present stage of the game "Who is it?". The teacher's card says what to do, and for how long.
+func (c *Screen) adaptToGame(p *page.Page, r *live.Room) {
 	game, part, card := r.Now.Game, r.Part(), &c.Card
 	stage := "turn"
 	switch game {
@@ -33,28 +33,28 @@ func (c *Screen) inGame(p *page.Page, r *live.Room) {
 	say := func(key string) {
 		card.Paragraphs = append(card.Paragraphs, boldParts(texts.Get("game."+key, args...)))
 	}
-	card.Title, card.Place = texts.Get("game."+stage, args...), "game "+strconv.Itoa(int(game))
+	card.Title, card.ContentKey = texts.Get("game."+stage, args...), "game "+strconv.Itoa(int(game))
 	if game.Secret() {
 		c.Top.Headline, c.Mine.NoMail, c.Mine.Description = texts.Get("game.headline"), "", ""
 	}
 	c.Mine.Shown = part == live.IsNode && game.Secret()
 	if !r.Wall {
-		card.CanReturn, card.Back = !game.Secret(), texts.Get("game.play-back")
+		card.CanReturn, card.BackLabel = !game.Secret(), texts.Get("game.play-back")
 	}
 	if part == live.Leads {
-		card.Last, card.CanGoOn, card.On = false, true, texts.Get("game."+stage+".on", args...)
+		card.HidesNext, card.CanGoOn, card.NextLabel = false, true, texts.Get("game."+stage+".on", args...)
 		if turn == frame.GameTurns {
-			card.On = texts.Get("game.last-turn.on")
+			card.NextLabel = texts.Get("game.last-turn.on")
 		}
 	}
 	switch {
 	case game == frame.GameLobby && r.Wall:
-		card.howToJoin(p, r)
+		card.addJoinAddress(p, r)
 	case game == frame.GameLobby:
 		say("rules")
 	case game == frame.GameOver || game == frame.GameVote:
 		if q := r.Question(); q != nil {
-			card.roomQuestion(p, r, q)
+			card.showRoomQuestion(p, r, q)
 			if !q.Open {
 				args = append(args, "traitor", r.NodeAndWho(consensus.NodeID(q.Right)))
 				say(gameResult(q))
@@ -63,14 +63,14 @@ func (c *Screen) inGame(p *page.Page, r *live.Room) {
 		}
 	case part != live.IsNode:
 		say(stage + ".all")
-	case r.Asked.Traitor:
+	case r.Questions.Traitor:
 		say("traitor")
-		card.betray(p, r)
+		card.addLieSettings(p, r)
 	default:
 		say(stage + ".honest")
 	}
 	if part == live.IsNode && turn > 0 {
-		card.heard(p, r)
+		card.addHeardTable(p, r)
 	} else if part == live.Leads {
 		say(stage + ".lead")
 	}
@@ -90,17 +90,17 @@ func gameResult(q *frame.Question) string {
 	return "escaped"
 }
 
-// heard shows what the member's node has heard from each node in this turn.
-func (c *Card) heard(p *page.Page, r *live.Room) {
+// addHeardTable shows what the member's node has heard from each node in this turn.
+func (c *Card) addHeardTable(p *page.Page, r *live.Room) {
 	s := p.Side()
-	c.State = [][3]string{{texts.Get("game.from"), texts.Get("game.proposes"), texts.Get("game.votes")}}
+	c.Table = [][3]string{{texts.Get("game.from"), texts.Get("game.proposes"), texts.Get("game.votes")}}
 	for i, said := range s.Run.Heard(s.Cursor, r.Seat()) {
-		c.State = append(c.State, [3]string{r.NodeAndWho(consensus.NodeID(i + 1)), said[0], said[1]})
+		c.Table = append(c.Table, [3]string{r.NodeAndWho(consensus.NodeID(i + 1)), said[0], said[1]})
 	}
 }
 
-// betray lets the traitor choose what to tell each other node.
-func (c *Card) betray(p *page.Page, r *live.Room) {
+// addLieSettings lets the traitor choose what to tell each other node.
+func (c *Card) addLieSettings(p *page.Page, r *live.Room) {
 	lies := p.Side().Node(r.Seat()).Lies
 	for i := range r.Now.Seats {
 		to := consensus.NodeID(i + 1)

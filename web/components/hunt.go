@@ -18,36 +18,36 @@ type Hunt struct {
 	Status                  string
 	Shortest                string // the name of the library's shortest such run; "" if there is none
 
-	EveryStatus string // the progress of the exhaustive search, or why it is not possible
-	Every       string // the label of the button that starts or stops it, or opens its result; "" hides it
-	Explore     func() // the action of that button
-	Busy        string // "true" while orders are tried, so that a screen reader does not read each number
+	ExploreStatus string // the progress of the exhaustive search, or why it is not possible
+	ExploreLabel  string // the label of the button that starts or stops it, or opens its result; "" hides it
+	Explore       func() // the action of that button
+	Busy          string // "true" while orders are tried, so that a screen reader does not read each number
 }
 
 func newHunt(p *page.Page) Hunt {
 	c := Hunt{Page: p}
 	if e := p.Explorer.Exploration(); e != nil {
-		c.explore(e)
+		c.fillExploration(e)
 	} else if s := p.Side(); s.HasOwnEngine() && p.Traits().Own {
-		c.EveryStatus = texts.Get("every.own")
-	} else if s.Known() && p.Traits().Own && s.Run.Protocol.Clocks {
-		c.EveryStatus = texts.Get("every.clocks")
-	} else if s.Known() && p.Traits().Own && s.Run.Protocol.IsByzantine() {
-		c.EveryStatus = texts.Get("every.gossip")
+		c.ExploreStatus = texts.Get("every.own")
+	} else if s.HasRun() && p.Traits().Own && s.Run.Protocol.Clocks {
+		c.ExploreStatus = texts.Get("every.clocks")
+	} else if s.HasRun() && p.Traits().Own && s.Run.Protocol.IsByzantine() {
+		c.ExploreStatus = texts.Get("every.gossip")
 	}
 	h := p.Hunter.Hunt()
 	if h == nil {
 		return c
 	}
-	c.Shown, c.Running, c.CanOpen, c.Shortest = true, h.Running, h.Script != "" && !h.Running, p.Hunter.Shortest()
-	promise, progress, speed := p.Hunter.Missing()
+	c.Shown, c.Running, c.CanOpen, c.Shortest = true, h.Running, h.Script != "" && !h.Running, p.Hunter.ShortestExample()
+	promise, progress, speed := p.Hunter.RulesOff()
 	if liars := view.Liars(p.Side().State()); liars.Len() > 0 && progress == nil && speed == nil {
 		c.Start, c.Status = texts.Get("hunt.start.disaster"), texts.Count("hunt.says.liars", liars.Len())
 	}
 	if p.Side().HasOwnEngine() {
 		c.Start, c.Stall, c.Status = texts.Get("hunt.start.own"), texts.Get("hunt.start.stalls"), texts.Get("hunt.says.own")
 	}
-	if p.Hunter.Wipes() {
+	if p.Hunter.WipesDisks() {
 		c.Start, c.Status = texts.Get("hunt.start.disaster"), texts.Get("hunt.says.wipes")
 	}
 	if speed != nil {
@@ -79,31 +79,31 @@ func newHunt(p *page.Page) Hunt {
 	return c
 }
 
-// explore fills in the progress or the result of the exhaustive search, which tries every order of events.
-func (c *Hunt) explore(e *search.Exploration) {
+// fillExploration fills in the progress or the result of the exhaustive search, which tries every order of events.
+func (c *Hunt) fillExploration(e *search.Exploration) {
 	c.Busy = strconv.FormatBool(e.Running)
 	states := view.FormatInt(int64(e.States))
 	switch {
 	case e.States == 0:
-		c.EveryStatus = texts.Get("every.says")
+		c.ExploreStatus = texts.Get("every.says")
 	case e.Script != "":
-		c.EveryStatus = texts.Get("every.broken", "events", strconv.Itoa(int(e.Moves)))
+		c.ExploreStatus = texts.Get("every.broken", "events", strconv.Itoa(int(e.Moves)))
 	case e.All:
-		c.EveryStatus = texts.Get("every.all", "states", states)
+		c.ExploreStatus = texts.Get("every.all", "states", states)
 	default:
-		c.EveryStatus = texts.Get("every.safe", "states", states, "events", strconv.Itoa(int(e.Depth)))
+		c.ExploreStatus = texts.Get("every.safe", "states", states, "events", strconv.Itoa(int(e.Depth)))
 	}
-	if e.Done && e.Script == "" && c.Hunter.Shortest() != "" {
-		c.EveryStatus = texts.Join(c.EveryStatus, texts.Get("every.longer"))
+	if e.Done && e.Script == "" && c.Hunter.ShortestExample() != "" {
+		c.ExploreStatus = texts.Join(c.ExploreStatus, texts.Get("every.longer"))
 	}
 	switch {
 	case e.Running:
-		c.Every, c.Explore = texts.Get("trials.stop"), c.Explorer.Stop
+		c.ExploreLabel, c.Explore = texts.Get("trials.stop"), c.Explorer.Stop
 	case e.Script != "":
-		c.Every, c.Explore = texts.Get("hunt.open"), c.Explorer.Open
+		c.ExploreLabel, c.Explore = texts.Get("hunt.open"), c.Explorer.Open
 	case e.States == 0:
-		c.Every, c.Explore = texts.Get("every.start"), c.Explorer.Start
+		c.ExploreLabel, c.Explore = texts.Get("every.start"), c.Explorer.Start
 	case !e.Done:
-		c.Every, c.Explore = texts.Get("every.go-on"), c.Explorer.Start
+		c.ExploreLabel, c.Explore = texts.Get("every.go-on"), c.Explorer.Start
 	}
 }

@@ -15,11 +15,11 @@ type Lexicon struct {
 	Words              []view.LexiconRow
 }
 
-// Alone returns the words if a single run is shown, and nil otherwise.
-func (c *Lexicon) Alone() []view.LexiconRow { return c.rows(false) }
+// SingleRows returns the words if a single run is shown, and nil otherwise.
+func (c *Lexicon) SingleRows() []view.LexiconRow { return c.rows(false) }
 
-// Both returns the words if two runs are compared, and nil otherwise.
-func (c *Lexicon) Both() []view.LexiconRow { return c.rows(true) }
+// PairedRows returns the words if two runs are compared, and nil otherwise.
+func (c *Lexicon) PairedRows() []view.LexiconRow { return c.rows(true) }
 
 func (c *Lexicon) rows(both bool) []view.LexiconRow {
 	if both != (c.Other != "") {
@@ -32,7 +32,7 @@ func newLexicon(p *page.Page) Lexicon {
 	c := Lexicon{Page: p, Description: texts.Get("words.says")}
 	var all []*consensus.Protocol
 	for _, s := range p.Player.Sides {
-		if s.Known() {
+		if s.HasRun() {
 			all = append(all, s.Run.Protocol)
 		}
 	}

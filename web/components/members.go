@@ -13,12 +13,12 @@ import (
 
 // SeatRow is a node of the room, and who runs it.
 type SeatRow struct {
-	Node                  consensus.NodeID
-	Name, Who, State      string // State: "here", "away", "gone" or "relay"
-	StateText, Aside, All string // All: the whole row as a sentence
-	Own                   bool
-	Acts                  []Button
-	To                    []Choice // the members to whom an owner can give the node; empty for others
+	Node                      consensus.NodeID
+	Name, Who, State          string // State: "here", "away", "gone" or "relay"
+	StateText, Aside, Summary string // All: the whole row as a sentence
+	Own                       bool
+	Acts                      []Button
+	Assignees                 []Choice // the members to whom an owner can give the node; empty for others
 }
 
 // MemberRow is a row in the list of the room's members.
@@ -35,11 +35,11 @@ func seatRow(r *live.Room, i int) SeatRow {
 	row.State = [...]string{"relay", "here", "away", "gone"}[s.State]
 	row.StateText = texts.Get("room.seat." + row.State)
 	if s.Member != 0 {
-		row.Who = r.Who(s.Member)
+		row.Who = r.NameOrYou(s.Member)
 	}
 	switch {
 	case s.State == frame.SeatHere && s.Latency > 0:
-		row.Aside = latency(s.Latency)
+		row.Aside = formatLatency(s.Latency)
 	case s.State == frame.SeatAway:
 		row.Aside = texts.Get("room.mark-away")
 	case s.State == frame.SeatGone:
@@ -48,9 +48,9 @@ func seatRow(r *live.Room, i int) SeatRow {
 	if r.Now.OwnEngines {
 		row.showEngine(s)
 	}
-	row.All = texts.Get("room.seat", "node", row.Name, "who", row.Who, "state", row.StateText)
+	row.Summary = texts.Get("room.seat", "node", row.Name, "who", row.Who, "state", row.StateText)
 	if s.Latency > 0 {
-		row.All = texts.Join(row.All, texts.Get("room.latency", "time", latency(s.Latency)))
+		row.Summary = texts.Join(row.Summary, texts.Get("room.latency", "time", formatLatency(s.Latency)))
 	}
 	return row
 }
@@ -72,8 +72,8 @@ func (row *SeatRow) showEngine(s frame.Seat) {
 	}
 }
 
-// latency formats the time that a tab took to answer, given in microseconds.
-func latency(us uint32) string {
+// formatLatency formats the time that a tab took to answer, given in microseconds.
+func formatLatency(us uint32) string {
 	return view.FormatSpan(max(1, (consensus.Duration(us)+500)/1000) * consensus.Millisecond)
 }
 
@@ -82,7 +82,7 @@ func (row *SeatRow) offer(r *live.Room, s frame.Seat) {
 	add := func(name string, verb frame.Verb) {
 		button := roomButton(name, "", func() { r.Conduct(frame.Conduct{Verb: verb, Node: row.Node}) })
 		button.Description = ""
-		if r.Crashes() && !r.Now.OwnEngines {
+		if r.CrashesWithTab() && !r.Now.OwnEngines {
 			button.Description = texts.Get("room.moves", "node", row.Name)
 		}
 		row.Acts = append(row.Acts, button)
@@ -93,11 +93,11 @@ func (row *SeatRow) offer(r *live.Room, s frame.Seat) {
 	case r.Me:
 		add("release", frame.Release)
 	}
-	if r.Owns() {
-		row.To = append(row.To, Choice{"0", texts.Get("room.to-relay"), s.Member == 0})
+	if r.IsOwner() {
+		row.Assignees = append(row.Assignees, Choice{"0", texts.Get("room.to-relay"), s.Member == 0})
 		for _, member := range r.Now.Members {
 			if member.Here || member.Number == s.Member {
-				row.To = append(row.To, Choice{strconv.Itoa(int(member.Number)), member.Name, member.Number == s.Member})
+				row.Assignees = append(row.Assignees, Choice{strconv.Itoa(int(member.Number)), member.Name, member.Number == s.Member})
 			}
 		}
 	}
@@ -120,7 +120,7 @@ func memberRow(p *page.Page, r *live.Room, member *frame.Member) MemberRow {
 		row.State = "away"
 		also("room.is-away")
 	}
-	if !r.Owns() || member.Number == r.Me || !r.Here() {
+	if !r.IsOwner() || member.Number == r.Me || !r.IsConnected() {
 		return row
 	}
 	number := member.Number

@@ -13,28 +13,28 @@ type Notices struct{ All []Notice }
 
 // Notice is a message over the scene. If it has a button, Label is its text and Do is its action.
 type Notice struct {
-	Kind, ARIA, Text, Label string
+	Kind, Role, Text, Label string
 	CanClose                bool // if false, the notice stays as long as its cause does
 	Do, Close               func()
 	Hold                    func(on bool)
 }
 
-func notices(p *page.Page) (list []Notice) {
+func newNotices(p *page.Page) (list []Notice) {
 	switch {
 	case p.Player.Phase == player.Lost:
 		list = append(list, Notice{
-			Kind: "lost", ARIA: "alert", Text: texts.Join(texts.Get("lost."+p.LossReason), texts.Get("lost.kept")),
+			Kind: "lost", Role: "alert", Text: texts.Join(texts.Get("lost."+p.LossReason), texts.Get("lost.kept")),
 			Label: texts.Get("lost.again"), Do: p.StartAgain,
 		})
 	case p.Reading.Waiting:
-		list = append(list, Notice{Kind: "note", ARIA: "status", Text: readingState(false, p.Reading.Percent), CanClose: true, Close: p.StopReading})
-	case p.Player.WaitsForWorker(), p.Player.Phase == player.Opening && p.Player.Sides[0].Loading():
-		list = append(list, Notice{Kind: "note", ARIA: "status", Text: texts.Get("notice.coming")})
+		list = append(list, Notice{Kind: "note", Role: "status", Text: readingState(false, p.Reading.Percent), CanClose: true, Close: p.StopReading})
+	case p.Player.WaitsForWorker(), p.Player.Phase == player.Opening && p.Player.Sides[0].IsLoading():
+		list = append(list, Notice{Kind: "note", Role: "status", Text: texts.Get("notice.coming")})
 	case p.Player.Phase == player.Opening && p.Player.Goal != nil && p.Player.Goal.Frontier > 0:
-		list = append(list, Notice{Kind: "note", ARIA: "status", Text: texts.Get("notice.restoring")})
+		list = append(list, Notice{Kind: "note", Role: "status", Text: texts.Get("notice.restoring")})
 	}
 	for _, s := range p.Player.Sides {
-		if !s.Known() {
+		if !s.HasRun() {
 			continue
 		}
 		if violation, ok := p.Alarm(s); ok {
@@ -44,7 +44,7 @@ func notices(p *page.Page) (list []Notice) {
 			}
 			text := texts.Get("notice.violation", "name", violation.Name, "text", violation.Text, "time", s.Run.FormatTime(violation.T))
 			list = append(list, Notice{
-				Kind: "violation", ARIA: "alert",
+				Kind: "violation", Role: "alert",
 				Text:  p.Player.WithSideTitle(s, cmp.Or(violation.Trap.Sentence, text)),
 				Label: jump, Do: func() { p.JumpToEvent(s.Number, violation.Event) },
 				CanClose: true, Close: func() { p.CloseAlarm(s) }, Hold: func(on bool) { p.HoldAlarm(s, on) },
@@ -53,21 +53,21 @@ func notices(p *page.Page) (list []Notice) {
 	}
 	if cure, ok := p.Cure(); ok {
 		list = append(list, Notice{
-			Kind: "cure", ARIA: "status", Text: cure.Text, Label: cure.Label, Do: func() { p.ApplyCure(cure) },
+			Kind: "cure", Role: "status", Text: cure.Text, Label: cure.Label, Do: func() { p.ApplyCure(cure) },
 			CanClose: true, Close: func() { p.DeclineCure(cure) },
 		})
 	}
 	for i, n := range p.Player.List {
 		list = append(list, Notice{
-			Kind: [...]string{"note", "fork", "wrong"}[n.Kind], ARIA: "status", Text: n.Text,
+			Kind: [...]string{"note", "fork", "wrong"}[n.Kind], Role: "status", Text: n.Text,
 			Label: n.Label, Do: n.Do, CanClose: true, Close: func() { p.Player.Dismiss(i) }, Hold: func(on bool) { p.Player.Hold(i, on) },
 		})
 	}
 	return list
 }
 
-// Point keeps the notice open while the pointer is on it.
-func (n Notice) Point(on bool) {
+// SetHovered keeps the notice open while the pointer is on it.
+func (n Notice) SetHovered(on bool) {
 	if n.Hold != nil {
 		n.Hold(on)
 	}

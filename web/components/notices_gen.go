@@ -32,15 +32,15 @@ func (c *Notices) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "notice"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("data-kind", n.Kind)
-			vgn.AddAttrInterface("role", n.ARIA)
+			vgn.AddAttrInterface("role", n.Role)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "mouseenter",
-				Func:      func(event vugu.DOMEvent) { n.Point(true) },
+				Func:      func(event vugu.DOMEvent) { n.SetHovered(true) },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "mouseleave",
-				Func:      func(event vugu.DOMEvent) { n.Point(false) },
+				Func:      func(event vugu.DOMEvent) { n.SetHovered(false) },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			{

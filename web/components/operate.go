@@ -10,8 +10,8 @@ import (
 	"parley/web/view"
 )
 
-// nodeTabs divides a node's menu into faults and operations, if the algorithm has operations.
-func (c *Popover) nodeTabs(p *page.Page) {
+// addNodeTabs divides a node's menu into faults and operations, if the algorithm has operations.
+func (c *Popover) addNodeTabs(p *page.Page) {
 	if len(p.Side().Run.Protocol.Operations) == 0 || p.Lesson() != nil {
 		return
 	}
@@ -26,8 +26,8 @@ func (c *Popover) nodeTabs(p *page.Page) {
 func (c *Popover) beginOperating(p *page.Page, word string) bool {
 	s := p.Side()
 	if c.Open = s.Node(s.Selected.Node) != nil; c.Open {
-		c.Word, c.Title = word, page.NodeTitle(s, s.Selected.Node)
-		c.nodeTabs(p)
+		c.Kind, c.Title = word, page.NodeTitle(s, s.Selected.Node)
+		c.addNodeTabs(p)
 		c.Question = questionLink(p, questionOfPage[word])
 	}
 	return c.Open
@@ -37,8 +37,8 @@ func (c *Popover) beginOperating(p *page.Page, word string) bool {
 // question about one operation.
 var questionOfPage = map[string]string{"operate": "operating", "add": "add-learner", "voters": "leave-joint"}
 
-// operation adds the button for an operation of the algorithm.
-func (c *Popover) operation(kind int, id consensus.NodeID) *Button {
+// addOperation adds the button for an operation of the algorithm.
+func (c *Popover) addOperation(kind int, id consensus.NodeID) *Button {
 	p := c.Page
 	info := &p.Side().Run.Protocol.Operations[kind]
 	b := Button{
@@ -52,8 +52,8 @@ func (c *Popover) operation(kind int, id consensus.NodeID) *Button {
 	return &c.Acts[len(c.Acts)-1]
 }
 
-// operate lists what an operator can do with the selected node, and with the cluster.
-func (c *Popover) operate(p *page.Page) {
+// fillOperate lists what an operator can do with the selected node, and with the cluster.
+func (c *Popover) fillOperate(p *page.Page) {
 	if !c.beginOperating(p, "operate") {
 		return
 	}
@@ -62,22 +62,22 @@ func (c *Popover) operate(p *page.Page) {
 	offer := func(wanted func(*consensus.OperationInfo) bool) {
 		for i := range table {
 			if wanted(&table[i]) && slices.Contains(table[i].For, members.Kind(id)) {
-				c.operation(i, id)
+				c.addOperation(i, id)
 			}
 		}
 	}
 	for i := range table {
 		switch {
 		case len(table[i].For) == 0 && members.Joint():
-			c.operation(i, consensus.None)
+			c.addOperation(i, consensus.None)
 		case table[i].Leads && members.Kind(id) != consensus.NonMember: // the refusal says why a learner cannot lead
 			to := successor(p, id, members)
-			b := c.operation(i, to)
+			b := c.addOperation(i, to)
 			b.Label = texts.Get("pop.hand-over", "label", b.Label, "node", to.String())
 		}
 	}
-	c.act("add", "", func() { p.TurnPopover(page.PopoverAdd) }).Aside = texts.Get("pop.add.says")
-	c.act("voters", "", func() { p.TurnPopover(page.PopoverVoters) }).Aside = texts.Get("pop.voters.says")
+	c.addButton("add", "", func() { p.TurnPopover(page.PopoverAdd) }).Aside = texts.Get("pop.add.says")
+	c.addButton("voters", "", func() { p.TurnPopover(page.PopoverVoters) }).Aside = texts.Get("pop.voters.says")
 	offer(func(o *consensus.OperationInfo) bool { return o.Changes })
 	offer(func(o *consensus.OperationInfo) bool { return !o.Changes && !o.Leads })
 }
@@ -94,8 +94,8 @@ func successor(p *page.Page, id consensus.NodeID, members consensus.Membership) 
 	return id
 }
 
-// add asks what a new node should be.
-func (c *Popover) add(p *page.Page) {
+// fillAdd asks what a new node should be.
+func (c *Popover) fillAdd(p *page.Page) {
 	if !c.beginOperating(p, "add") {
 		return
 	}
@@ -103,13 +103,13 @@ func (c *Popover) add(p *page.Page) {
 	c.Title = texts.Get("pop.add.title", "node", id.String())
 	for i, o := range p.Side().Run.Protocol.Operations {
 		if slices.Contains(o.For, consensus.NonMember) {
-			c.operation(i, id)
+			c.addOperation(i, id)
 		}
 	}
 }
 
-// voters lets the visitor choose the new voters, among the machines that exist and those that can be added.
-func (c *Popover) voters(p *page.Page) {
+// fillVoters lets the visitor choose the new voters, among the machines that exist and those that can be added.
+func (c *Popover) fillVoters(p *page.Page) {
 	if !c.beginOperating(p, "voters") {
 		return
 	}
@@ -118,15 +118,15 @@ func (c *Popover) voters(p *page.Page) {
 	offered := max(len(s.State().Nodes)+2, len(s.State().Nodes)+p.Popover.Group.Minus(consensus.FirstNodes(len(s.State().Nodes))).Len()+1)
 	for _, id := range consensus.FirstNodes(min(offered, scenario.MachinesMax)).Members() {
 		b := Button{Name: "voter", Label: id.String(), Class: "toggle", Pressed: p.Popover.Group.Has(id), Do: func() { p.ToggleGroup(id) }}
-		b.Off = s.State().Removed.Has(id) && !b.Pressed
+		b.Disabled = s.State().Removed.Has(id) && !b.Pressed
 		if s.Node(id) == nil {
 			b.Label = "+" + b.Label
 		}
 		c.Acts = append(c.Acts, b)
 	}
 	changes := p.VoterChanges()
-	b := c.act("change-now", "", func() { p.Operate(changes...) })
-	b.Class, b.Off = "main", len(changes) == 0
+	b := c.addButton("change-now", "", func() { p.Operate(changes...) })
+	b.Class, b.Disabled = "main", len(changes) == 0
 	if i := s.Run.Protocol.OptionFor(consensus.LeavesJoint); i >= 0 {
 		label, description := s.Run.OptionLabel(i)
 		addSetting(c, "option", []int64{1, 0}, s.Option(i), func(v int64) (string, scenario.Action) {

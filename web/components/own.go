@@ -62,7 +62,7 @@ func newEngine(p *page.Page) Engine {
 	s := p.Side()
 	c := Engine{Page: p, Name: s.Title(), Digest: texts.Get("own.digest", "digest", scenario.FormatFile(s.Run.Setup.File)), Hunt: newHunt(p), Judging: newJudging(p)}
 	if p.HasRoomEngines() {
-		c.inRoom(p.Room())
+		c.adaptToRoom(p.Room())
 		return c
 	}
 	if p.Traits().Own {
@@ -75,8 +75,8 @@ func newEngine(p *page.Page) Engine {
 	return c
 }
 
-// inRoom lists the engines of the nodes as they are now, beginning with the member's own ones.
-func (c *Engine) inRoom(r *live.Room) {
+// adaptToRoom lists the engines of the nodes as they are now, beginning with the member's own ones.
+func (c *Engine) adaptToRoom(r *live.Room) {
 	c.Digest = ""
 	var others []NodeEngine
 	for i, s := range r.Now.Seats {

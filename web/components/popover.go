@@ -20,7 +20,7 @@ import (
 type Popover struct {
 	*page.Page
 	Open                     bool
-	Word, Title, Description string
+	Kind, Title, Description string
 	Waits                    []string // what the selected object waits for
 	Tabs                     []Button // the pages of a node's menu
 	Acts                     []Button
@@ -55,43 +55,43 @@ func newPopover(p *page.Page) Popover {
 	c.Open = true
 	switch p.Popover.Kind {
 	case page.PopoverNode:
-		c.node(p)
+		c.fillNode(p)
 	case page.PopoverOperate:
-		c.operate(p)
+		c.fillOperate(p)
 	case page.PopoverAdd:
-		c.add(p)
+		c.fillAdd(p)
 	case page.PopoverVoters:
-		c.voters(p)
+		c.fillVoters(p)
 	case page.PopoverClient:
-		c.client(p)
+		c.fillClient(p)
 	case page.PopoverService:
-		c.service(p)
+		c.fillService(p)
 	case page.PopoverEntry:
-		c.entry(p)
+		c.fillEntry(p)
 	case page.PopoverMessage:
-		c.message(p)
+		c.fillMessage(p)
 	case page.PopoverLink:
-		c.link(p)
+		c.fillLink(p)
 	case page.PopoverLinkTo:
-		c.linkTo(p)
+		c.fillLinkTo(p)
 	case page.PopoverPartition:
-		c.partition(p)
+		c.fillPartition(p)
 	case page.PopoverLie:
-		c.lie(p)
+		c.fillLie(p)
 	case page.PopoverVariants:
-		c.variants(p)
+		c.fillVariants(p)
 	case page.PopoverNew:
-		c.Word, c.Title, c.Description = "new", texts.Get("setup.title"), texts.Get("setup.says", "seed", seed(p))
+		c.Kind, c.Title, c.Description = "new", texts.Get("setup.title"), texts.Get("setup.says", "seed", seedText(p))
 	case page.PopoverBranches:
-		c.branches(p)
+		c.fillBranches(p)
 	case page.PopoverScenarios:
-		c.scenarios(p)
+		c.fillScenarios(p)
 	case page.PopoverTraces:
-		c.traces(p)
+		c.fillTraces(p)
 	case page.PopoverHelp:
-		c.Word, c.Title, c.Description, c.Keys = "help", texts.Get("help.title"), texts.Get("help.says"), page.Keys()
+		c.Kind, c.Title, c.Description, c.Keys = "help", texts.Get("help.title"), texts.Get("help.says"), page.Keys()
 	case page.PopoverLegend:
-		c.legend(p)
+		c.fillLegend(p)
 	default:
 		c.Open = false
 	}
@@ -101,10 +101,10 @@ func newPopover(p *page.Page) Popover {
 	return c
 }
 
-// legend lists what the symbols on the scene mean, and leads to the words and the keys.
-func (c *Popover) legend(p *page.Page) {
+// fillLegend lists what the symbols on the scene mean, and leads to the words and the keys.
+func (c *Popover) fillLegend(p *page.Page) {
 	s := p.Scene(p.Side())
-	c.Word, c.Title, c.Description, c.Legend = "legend", texts.Get("legend.title"), texts.Get("legend.says"), scene.Legend(&s, p.IsVisible(page.TabLogs))
+	c.Kind, c.Title, c.Description, c.Legend = "legend", texts.Get("legend.title"), texts.Get("legend.says"), scene.Legend(&s, p.IsVisible(page.TabLogs))
 	if len(p.Futures.RiskPoints()) > 0 {
 		c.Description = texts.Join(c.Description, texts.Get("futures.curve"))
 	}
@@ -116,11 +116,11 @@ func (c *Popover) legend(p *page.Page) {
 	}
 }
 
-// seed returns the seed of the run that is shown.
-func seed(p *page.Page) string { return strconv.FormatUint(p.Side().Run.Setup.Seed, 10) }
+// seedText returns the seed of the run that is shown.
+func seedText(p *page.Page) string { return strconv.FormatUint(p.Side().Run.Setup.Seed, 10) }
 
-// act adds a button whose label is pop.NAME and whose explanation is pop.NAME.says.
-func (c *Popover) act(name, key string, do func(), args ...string) *Button {
+// addButton adds a button whose label is pop.NAME and whose explanation is pop.NAME.says.
+func (c *Popover) addButton(name, key string, do func(), args ...string) *Button {
 	c.Acts = append(c.Acts, Button{
 		Name: name, Label: texts.Get("pop."+name, args...), Description: texts.Get("pop."+name+".says", args...), Key: key, Do: do,
 	})
@@ -136,7 +136,7 @@ func (c *Popover) disableAll(why string) {
 	c.disableSettings(why)
 	for i := range c.Acts {
 		if a := &c.Acts[i]; a.Name != "inspect" {
-			a.Off, a.Description = true, why
+			a.Disabled, a.Description = true, why
 		}
 	}
 }
@@ -144,7 +144,7 @@ func (c *Popover) disableAll(why string) {
 // nodePause is how long the menu pauses a node. It is longer than the election timeouts of all presets.
 const nodePause = 3 * consensus.Second
 
-func (c *Popover) node(p *page.Page) {
+func (c *Popover) fillNode(p *page.Page) {
 	s := p.Side()
 	id := s.Selected.Node
 	n := s.Node(id)
@@ -153,91 +153,91 @@ func (c *Popover) node(p *page.Page) {
 		return
 	}
 	name := id.String()
-	c.Word, c.Title, c.Waits = "node", page.NodeTitle(s, id), s.Run.WaitsFor(s.Cursor, s.Selected)
-	if l := p.Lesson(); l != nil && l.Plain() && n.Up {
+	c.Kind, c.Title, c.Waits = "node", page.NodeTitle(s, id), s.Run.WaitsFor(s.Cursor, s.Selected)
+	if l := p.Lesson(); l != nil && l.IsPlain() && n.Up {
 		c.Title = texts.Get("pop.node-plain", "node", id.String(), "role", s.Run.RoleName(n.Role))
 	}
-	c.nodeTabs(p)
+	c.addNodeTabs(p)
 	if s.State().Removed.Has(id) {
 		return
 	}
 	if !n.Up {
-		c.act("restart", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "main"
+		c.addButton("restart", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "main"
 	} else {
-		c.act("crash", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "danger"
+		c.addButton("crash", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "danger"
 		if n.Pause.Running() {
-			c.act("wake", "", func() { p.WakeProcess(id) }, "client", name).Class = "main"
+			c.addButton("wake", "", func() { p.WakeProcess(id) }, "client", name).Class = "main"
 		} else if p.Lesson() == nil {
-			c.act("pause", "", func() { p.PauseProcess(id, nodePause) }, "client", name, "time", view.FormatSpan(nodePause))
+			c.addButton("pause", "", func() { p.PauseProcess(id, nodePause) }, "client", name, "time", view.FormatSpan(nodePause))
 		}
 		timer := texts.Get("pop.no-timer")
-		t, ok := s.Timer(n)
+		t, ok := s.RunningTimer(n)
 		if ok {
 			timer = s.Run.TimerName(uint8(t))
 		}
-		c.act("timeout", "t", func() { p.TimeOut(id) }, "node", name, "timer", timer).Off = !ok
-		c.act("request", "r", func() { p.Request(id) }, "node", name).Off = len(s.State().Clients) == 0
+		c.addButton("timeout", "t", func() { p.TimeOut(id) }, "node", name, "timer", timer).Disabled = !ok
+		c.addButton("request", "r", func() { p.Request(id) }, "node", name).Disabled = len(s.State().Clients) == 0
 	}
 	if len(s.State().Nodes) > 1 {
-		c.act("cut-to", "x", func() { p.AskLinkTo(id) }, "node", name)
-		c.act("isolate", "", func() { p.Isolate(id) }, "node", name)
+		c.addButton("cut-to", "x", func() { p.AskLinkTo(id) }, "node", name)
+		c.addButton("isolate", "", func() { p.Isolate(id) }, "node", name)
 		if len(s.Run.Protocol.Lies) > 0 && (p.Lesson() == nil || s.Run.Protocol.IsByzantine()) { // a lie would solve the tasks of other lessons
-			c.act("lie", "", func() { p.AskLie(id) }, "node", name)
+			c.addButton("lie", "", func() { p.AskLie(id) }, "node", name)
 		}
 	}
 	if p.Lesson() == nil {
-		c.act("wipe", "", func() { p.Act(scenario.Action{Kind: scenario.Wipe, Node: id}) }, "node", name)
-		c.act("destroy", "", func() { p.Act(scenario.Action{Kind: scenario.Remove, Node: id}) }, "node", name)
+		c.addButton("wipe", "", func() { p.Act(scenario.Action{Kind: scenario.Wipe, Node: id}) }, "node", name)
+		c.addButton("destroy", "", func() { p.Act(scenario.Action{Kind: scenario.Remove, Node: id}) }, "node", name)
 	}
-	c.act("inspect", "", p.Inspect)
-	c.nodeSettings(id)
+	c.addButton("inspect", "", p.Inspect)
+	c.addNodeSettings(id)
 }
 
-// entry describes a log entry. There are no actions on entries.
-func (c *Popover) entry(p *page.Page) {
-	c.inspected(p)
-	c.act("inspect", "", p.Inspect)
+// fillEntry describes a log entry. There are no actions on entries.
+func (c *Popover) fillEntry(p *page.Page) {
+	c.describeSelection(p)
+	c.addButton("inspect", "", p.Inspect)
 }
 
-// inspected fills in the inspector's description of the selected object, and returns it.
-func (c *Popover) inspected(p *page.Page) view.Inspection {
+// describeSelection fills in the inspector's description of the selected object, and returns it.
+func (c *Popover) describeSelection(p *page.Page) view.Inspection {
 	inspection := p.Side().Run.Inspect(p.Side().Cursor, p.Side().Selected, nil)
-	c.Word, c.Title, c.Description, c.Waits = "looked", inspection.Title, inspection.Description, inspection.Waits
+	c.Kind, c.Title, c.Description, c.Waits = "looked", inspection.Title, inspection.Description, inspection.Waits
 	return inspection
 }
 
 // pauses are the durations for which a client can be paused.
 var pauses = [...]consensus.Duration{consensus.Second, 3 * consensus.Second, 10 * consensus.Second}
 
-func (c *Popover) client(p *page.Page) {
-	c.inspected(p)
+func (c *Popover) fillClient(p *page.Page) {
+	c.describeSelection(p)
 	id := p.Side().Selected.Node
 	if client := p.Side().State().Client(id); client != nil && client.Pause.Running() {
-		c.act("wake", "", func() { p.WakeProcess(id) }, "client", id.String()).Class = "main"
+		c.addButton("wake", "", func() { p.WakeProcess(id) }, "client", id.String()).Class = "main"
 	} else if client != nil {
 		for _, d := range pauses {
-			c.act("pause", "", func() { p.PauseProcess(id, d) }, "client", id.String(), "time", view.FormatSpan(d))
+			c.addButton("pause", "", func() { p.PauseProcess(id, d) }, "client", id.String(), "time", view.FormatSpan(d))
 		}
 	}
-	c.act("inspect", "", p.Inspect)
+	c.addButton("inspect", "", p.Inspect)
 }
 
-// service shows what the service outside the cluster holds, and lets it check fencing tokens.
-func (c *Popover) service(p *page.Page) {
-	if groups := c.inspected(p).Groups; len(groups) > 0 { // the service may not exist at this moment
+// fillService shows what the service outside the cluster holds, and lets it check fencing tokens.
+func (c *Popover) fillService(p *page.Page) {
+	if groups := c.describeSelection(p).Groups; len(groups) > 0 { // the service may not exist at this moment
 		for _, row := range groups[0].Rows {
 			c.Waits = append(c.Waits, texts.Get("list.value", "name", row.Name, "value", row.Value))
 		}
 	}
 	_, fenced := p.Side().Run.HasService(p.Side().State())
-	c.act("fencing", "", func() { p.SetFencing(!fenced) }).Pressed = fenced
-	c.act("inspect", "", p.Inspect)
+	c.addButton("fencing", "", func() { p.SetFencing(!fenced) }).Pressed = fenced
+	c.addButton("inspect", "", p.Inspect)
 }
 
-func (c *Popover) message(p *page.Page) {
+func (c *Popover) fillMessage(p *page.Page) {
 	s := p.Side()
 	id := s.Selected.Message
-	c.Word, c.Title = "message", page.MessageTitle(s, id)
+	c.Kind, c.Title = "message", page.MessageTitle(s, id)
 	if f := s.State().Flight(id); f == nil {
 		c.Description = texts.Get("pop.message-gone.says")
 	} else {
@@ -247,17 +247,17 @@ func (c *Popover) message(p *page.Page) {
 				c.Waits = append(c.Waits, texts.Get("pop.awaited", "client", end.String(), "command", command))
 			}
 		}
-		c.act("drop", "d", func() { p.Drop(id) }).Class = "danger"
-		c.act("duplicate", "", func() { p.Duplicate(id) })
-		c.act("delay", "", func() { p.Delay(id) }, "time", view.FormatSpan(page.MessageDelay))
+		c.addButton("drop", "d", func() { p.Drop(id) }).Class = "danger"
+		c.addButton("duplicate", "", func() { p.Duplicate(id) })
+		c.addButton("delay", "", func() { p.Delay(id) }, "time", view.FormatSpan(page.MessageDelay))
 	}
-	c.act("inspect", "", p.Inspect)
+	c.addButton("inspect", "", p.Inspect)
 }
 
-func (c *Popover) link(p *page.Page) {
+func (c *Popover) fillLink(p *page.Page) {
 	a, b := p.Side().Selected.Link[0], p.Side().Selected.Link[1]
 	st := p.Side().State()
-	c.Word = "link"
+	c.Kind = "link"
 	c.Title = texts.Get("pop.link", "one", a.String(), "other", b.String())
 	for _, way := range [...][2]consensus.NodeID{{a, b}, {b, a}} {
 		from, to := way[0], way[1]
@@ -268,49 +268,49 @@ func (c *Popover) link(p *page.Page) {
 		if st.Cuts[from].Has(to) {
 			name = "heal-link"
 		}
-		c.act(name, "", func() { p.ToggleLink(from, to) }, "from", from.String(), "to", to.String())
+		c.addButton(name, "", func() { p.ToggleLink(from, to) }, "from", from.String(), "to", to.String())
 	}
 	if !a.IsNode() || !b.IsNode() {
 		return
 	}
-	c.linkSettings(a, b)
+	c.addLinkSettings(a, b)
 	if cut := st.Cuts[a].Has(b); cut == st.Cuts[b].Has(a) {
 		name := "cut-both"
 		if cut {
 			name = "heal-both"
 		}
-		c.act(name, "", func() {
+		c.addButton(name, "", func() {
 			p.ToggleLink(a, b)
 			p.ToggleLink(b, a)
 		}, "one", a.String(), "other", b.String())
 	}
 }
 
-func (c *Popover) linkTo(p *page.Page) {
+func (c *Popover) fillLinkTo(p *page.Page) {
 	from := p.Popover.From
-	c.Word = "link-to"
+	c.Kind = "link-to"
 	c.Title, c.Description = texts.Get("pop.link-to", "node", from.String()), texts.Get("pop.link-to.says", "node", from.String())
 	for i := range p.Side().State().Nodes {
 		if id := consensus.NodeID(i + 1); id != from {
-			a := c.act("to", "", func() { p.ChooseLinkTo(id) }, "from", from.String(), "to", id.String())
+			a := c.addButton("to", "", func() { p.ChooseLinkTo(id) }, "from", from.String(), "to", id.String())
 			a.Label = id.String()
 		}
 	}
 }
 
-func (c *Popover) partition(p *page.Page) {
+func (c *Popover) fillPartition(p *page.Page) {
 	s := p.Side()
-	c.Word = "partition"
-	one, other := p.Groups()
+	c.Kind = "partition"
+	one, other := p.ChosenGroups()
 	c.Title = texts.Get("pop.partition")
 	c.Description = texts.Get("pop.partition.says", "one", view.Members(one), "other", view.Members(other))
 	for i := range s.State().Nodes {
 		id := consensus.NodeID(i + 1)
-		a := c.act("side", "", func() { p.ToggleGroup(id) }, "node", id.String())
+		a := c.addButton("side", "", func() { p.ToggleGroup(id) }, "node", id.String())
 		a.Label, a.Pressed, a.Class = id.String(), one.Has(id), "toggle"
 	}
-	a := c.act("partition-now", "", p.PartitionGroups)
-	a.Class, a.Off = "main", one.Len() == 0 || other.Len() == 0
+	a := c.addButton("partition-now", "", p.PartitionGroups)
+	a.Class, a.Disabled = "main", one.Len() == 0 || other.Len() == 0
 	for _, preset := range [...]struct {
 		name string
 		by   player.Split
@@ -319,27 +319,27 @@ func (c *Popover) partition(p *page.Page) {
 		if g == nil || preset.by == player.SplitLeader && s.Leader() == consensus.None {
 			continue
 		}
-		c.act(preset.name, "", func() { p.SplitBy(preset.by) }, "groups", groupNames(g...)).Aside = groupNames(g...)
+		c.addButton(preset.name, "", func() { p.SplitBy(preset.by) }, "groups", groupNames(g...)).Aside = groupNames(g...)
 	}
-	c.partialFaults(p)
+	c.addPartialFaults(p)
 }
 
-// lie offers the lies of the algorithm, and the nodes to which they can be told.
-func (c *Popover) lie(p *page.Page) {
+// fillLie offers the lies of the algorithm, and the nodes to which they can be told.
+func (c *Popover) fillLie(p *page.Page) {
 	s, id := p.Side(), p.Popover.From
 	n := s.Node(id)
 	if n == nil {
 		c.Open = false
 		return
 	}
-	c.Word, c.Title = "lie", texts.Get("pop.lie.title", "node", id.String())
+	c.Kind, c.Title = "lie", texts.Get("pop.lie.title", "node", id.String())
 	c.Description = texts.Get("pop.lie.usual")
 	if p.Popover.Group.Len() > 0 {
 		c.Description = texts.Get("pop.lie.chosen", "names", view.Members(p.Popover.Group))
 	}
 	for i := range s.State().Nodes {
 		if to := consensus.NodeID(i + 1); to != id {
-			a := c.act("audience", "", func() { p.ToggleGroup(to) }, "node", to.String())
+			a := c.addButton("audience", "", func() { p.ToggleGroup(to) }, "node", to.String())
 			a.Pressed, a.Class = p.Popover.Group.Has(to), "toggle"
 		}
 	}
@@ -358,8 +358,8 @@ func (c *Popover) lie(p *page.Page) {
 	c.Sections = []Section{lies}
 }
 
-func (c *Popover) branches(p *page.Page) {
-	c.Word, c.Title, c.Description = "branches", texts.Get("acts.branches"), texts.Get("acts.branches.says")
+func (c *Popover) fillBranches(p *page.Page) {
+	c.Kind, c.Title, c.Description = "branches", texts.Get("acts.branches"), texts.Get("acts.branches.says")
 	for i, b := range p.Branches() {
 		c.Acts = append(c.Acts, Button{
 			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", formatSpan(b.Until)), Aside: b.LastAct,
@@ -368,8 +368,8 @@ func (c *Popover) branches(p *page.Page) {
 	}
 }
 
-func (c *Popover) scenarios(p *page.Page) {
-	c.Word, c.Title, c.Description = "scenarios", texts.Get("acts.scenarios"), texts.Get("acts.scenarios.says")
+func (c *Popover) fillScenarios(p *page.Page) {
+	c.Kind, c.Title, c.Description = "scenarios", texts.Get("acts.scenarios"), texts.Get("acts.scenarios.says")
 	c.Acts = []Button{{Name: "traces", Label: texts.Get("trace.invite"), Do: func() { p.OpenPopover(page.PopoverTraces) }}}
 	for _, e := range p.Library {
 		heading, label := scenarioTitles(p, e)

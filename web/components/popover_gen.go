@@ -28,7 +28,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "pop"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "pop"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "dialog"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", c.Title)
-			vgn.AddAttrInterface("data-kind", c.Word)
+			vgn.AddAttrInterface("data-kind", c.Kind)
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -75,7 +75,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = t
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain"}}}
 							vgparent.AppendChild(vgn)
-							vgn.AddAttrInterface("aria-pressed", yes(t.Pressed))
+							vgn.AddAttrInterface("aria-pressed", ariaBool(t.Pressed))
 							vgn.AddAttrInterface("data-page", t.Name)
 							vgn.SetInnerHTML(t.Label)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -122,7 +122,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
-				if c.Word == "new" {
+				if c.Kind == "new" {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "form", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "setup"}, vugu.VGAttribute{Namespace: "", Key: "novalidate", Val: ""}}}
 					vgparent.AppendChild(vgn)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -142,7 +142,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "number"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "nodes"}, vugu.VGAttribute{Namespace: "", Key: "min", Val: "1"}, vugu.VGAttribute{Namespace: "", Key: "step", Val: "1"}, vugu.VGAttribute{Namespace: "", Key: "aria-describedby", Val: "nodes-wrong"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-invalid", yes(c.Forms.Nodes.Problem != ""))
+						vgn.AddAttrInterface("aria-invalid", ariaBool(c.Forms.Nodes.Problem != ""))
 						vgn.AddAttrInterface("max", nodesShown)
 						{
 							b, err := vjson.Marshal(c.Forms.Nodes.Text)
@@ -165,7 +165,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "seed"}, vugu.VGAttribute{Namespace: "", Key: "inputmode", Val: "numeric"}, vugu.VGAttribute{Namespace: "", Key: "maxlength", Val: "20"}, vugu.VGAttribute{Namespace: "", Key: "autocomplete", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "aria-describedby", Val: "seed-wrong"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-invalid", yes(c.Forms.Seed.Problem != ""))
+						vgn.AddAttrInterface("aria-invalid", ariaBool(c.Forms.Seed.Problem != ""))
 						vgn.AddAttrInterface("placeholder", T("setup.seed.new"))
 						{
 							b, err := vjson.Marshal(c.Forms.Seed.Text)
@@ -236,10 +236,10 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = a
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-pressed", yes(a.Pressed))
+						vgn.AddAttrInterface("aria-pressed", ariaBool(a.Pressed))
 						vgn.AddAttrInterface("class", a.Class)
 						vgn.AddAttrInterface("data-act", a.Name)
-						vgn.AddAttrInterface("disabled", a.Off)
+						vgn.AddAttrInterface("disabled", a.Disabled)
 						vgn.AddAttrInterface("title", a.Description)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
@@ -293,9 +293,9 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = a
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}}}
 							vgparent.AppendChild(vgn)
-							vgn.AddAttrInterface("aria-pressed", yes(a.Pressed))
+							vgn.AddAttrInterface("aria-pressed", ariaBool(a.Pressed))
 							vgn.AddAttrInterface("data-act", a.Name)
-							vgn.AddAttrInterface("disabled", a.Off)
+							vgn.AddAttrInterface("disabled", a.Disabled)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
 								Func:      func(event vugu.DOMEvent) { a.Do() },
@@ -502,7 +502,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "select", Attr: []vugu.VGAttribute(nil)}
 								vgparent.AppendChild(vgn)
 								vgn.AddAttrInterface("data-setting", s.Name)
-								vgn.AddAttrInterface("disabled", s.Off)
+								vgn.AddAttrInterface("disabled", s.Disabled)
 								vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 									EventType: "change",
 									Func:      func(event vugu.DOMEvent) { s.Set(event.PropString("target", "value")) },

@@ -51,7 +51,7 @@ func (c *Popover) limit(p *page.Page, r *live.Room) {
 	default:
 		return
 	}
-	if why := r.Forbids(scenario.Action{Kind: scenario.Turn, Node: node, Peer: peer}); why != "" {
+	if why := r.WhyForbidden(scenario.Action{Kind: scenario.Turn, Node: node, Peer: peer}); why != "" {
 		c.disableSettings(why)
 	}
 	for i := range c.Acts {
@@ -64,8 +64,8 @@ func (c *Popover) limit(p *page.Page, r *live.Room) {
 		case "lie":
 			kind = scenario.Liar
 		}
-		if why := r.Forbids(scenario.Action{Kind: kind, Node: node, Peer: peer}); why != "" && a.Name != "inspect" {
-			a.Off, a.Description = true, why
+		if why := r.WhyForbidden(scenario.Action{Kind: kind, Node: node, Peer: peer}); why != "" && a.Name != "inspect" {
+			a.Disabled, a.Description = true, why
 			c.Description = why
 		}
 	}

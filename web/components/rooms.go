@@ -36,12 +36,12 @@ func (c *Rooms) Slide(value string) {
 type Rooms struct {
 	*page.Page
 	Kind, Title, Description string // Kind: "create", "join", "wait", "lobby", "room", "results" or "closed"
-	Asks                     bool   // the dialog has a field for the visitor's name
-	Owns                     bool   // the member is an owner of the room
+	AsksName                 bool   // the dialog has a field for the visitor's name
+	IsOwner                  bool   // the member is an owner of the room
 	Hurry                    bool
 	Rights                   []Choice      // what the others may do
 	Asking                   []Choice      // how the room asks questions
-	Again                    []Choice      // the first choices for the next run: none, or the current run again
+	FirstChoices             []Choice      // the first choices for the next run: none, or the current run again
 	Next                     []ChoiceGroup // what else can run next
 	Runs                     []Button      // the runs before this one
 	Link, Copy, QR           string
@@ -77,36 +77,36 @@ func newRooms(p *page.Page) Rooms {
 	c.Title = texts.Get("room.title." + c.Kind)
 	switch c.Kind {
 	case "create":
-		c.Description, c.Asks = texts.Get("room.says-create"), true
-		if s.Known() && dialog.OwnEngines {
+		c.Description, c.AsksName = texts.Get("room.says-create"), true
+		if s.HasRun() && dialog.OwnEngines {
 			c.Description = texts.Get("room.says-engines", "n", strconv.Itoa(s.Run.Setup.Nodes))
-		} else if s.Known() {
+		} else if s.HasRun() {
 			c.Description = texts.Join(c.Description, texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes)))
 		}
 		create := roomButton("create", "main", p.CreateRoom)
-		create.Off = dialog.Asking || p.Player.Phase != player.Running
+		create.Disabled = dialog.Asking || p.Player.Phase != player.Running
 		c.Acts = append(c.Acts, create)
 	case "join":
-		c.Description, c.Asks, c.Places = texts.Get("room.says-join"), true, places(r.Nodes, r.Place)
+		c.Description, c.AsksName, c.Places = texts.Get("room.says-join"), true, seatChoices(r.Nodes, r.WantedSeat)
 		c.Acts = append(c.Acts, roomButton("join", "main", func() { p.JoinRoom(true) }), roomButton("watch", "", func() { p.JoinRoom(false) }))
 	case "results":
 		c.Description = texts.Get("results.says")
 		c.Acts = append(c.Acts, roomButton("save-results", "main", p.SaveResults), roomButton("back", "", func() { dialog.Results = false }))
 	case "wait":
-		c.Description = r.State()
+		c.Description = r.StatusText()
 	case "closed":
-		c.Description = r.State()
-		c.closedChoices(p, r)
+		c.Description = r.StatusText()
+		c.addClosedChoices(p, r)
 		c.offerResults(p, r)
 	default:
-		c.forMember(p, r)
+		c.fillForMember(p, r)
 	}
 	return c
 }
 
-// places returns the nodes that a visitor can ask for when joining, with "any" first. It lists all of them, because
+// seatChoices returns the nodes that a visitor can ask for when joining, with "any" first. It lists all of them, because
 // only members know which are free.
-func places(nodes int, chosen consensus.NodeID) (list []Choice) {
+func seatChoices(nodes int, chosen consensus.NodeID) (list []Choice) {
 	if nodes == 0 {
 		return nil
 	}
@@ -117,10 +117,10 @@ func places(nodes int, chosen consensus.NodeID) (list []Choice) {
 	return list
 }
 
-// closedChoices adds the buttons for a room that has closed this tab's connection. The tab still has the run so far.
-func (c *Rooms) closedChoices(p *page.Page, r *live.Room) {
-	code := r.Line.Code
-	again := roomButton("again", "", func() { r.Again(p.Site()) })
+// addClosedChoices adds the buttons for a room that has closed this tab's connection. The tab still has the run so far.
+func (c *Rooms) addClosedChoices(p *page.Page, r *live.Room) {
+	code := r.Connection.Code
+	again := roomButton("again", "", func() { r.Rejoin(p.Site()) })
 	switch code {
 	case hosting.CloseVersion:
 		c.Acts = append(c.Acts, roomButton("reload", "main", p.Reload))
@@ -144,9 +144,9 @@ func (c *Rooms) closedChoices(p *page.Page, r *live.Room) {
 	}
 }
 
-// forMember fills in the dialog for a member of the room.
-func (c *Rooms) forMember(p *page.Page, r *live.Room) {
-	c.Description, c.Asks = r.State(), true
+// fillForMember fills in the dialog for a member of the room.
+func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
+	c.Description, c.AsksName = r.StatusText(), true
 	c.Link, c.Copy = p.RoomAddress(), texts.Get("share.copy")
 	if p.Rooms.Copied {
 		c.Copy = texts.Get("share.copied")
@@ -154,7 +154,7 @@ func (c *Rooms) forMember(p *page.Page, r *live.Room) {
 	c.invite(p, r)
 	for i := range r.Now.Seats {
 		row := seatRow(r, i)
-		if r.Here() {
+		if r.IsConnected() {
 			row.offer(r, r.Now.Seats[i])
 		}
 		c.Seats = append(c.Seats, row)
@@ -163,10 +163,10 @@ func (c *Rooms) forMember(p *page.Page, r *live.Room) {
 		c.Members = append(c.Members, memberRow(p, r, &r.Now.Members[i]))
 	}
 	c.Speed, c.Hurry = view.SpeedOf(r.Now.Pace), r.Now.Hurry
-	if r.Now.State == frame.Lobby && r.Owns() && r.Asked.Asking != frame.AsksNever && !r.Now.OwnEngines {
+	if r.Now.State == frame.Lobby && r.IsOwner() && r.Questions.Asking != frame.AsksNever && !r.Now.OwnEngines {
 		c.Description = texts.Join(c.Description, texts.Get("room.asking.lobby"))
 	}
-	if c.Owns = r.Owns(); c.Owns {
+	if c.IsOwner = r.IsOwner(); c.IsOwner {
 		c.offerRuns(p)
 		for i := range frame.MayAct + 1 {
 			n := strconv.Itoa(int(i))
@@ -174,26 +174,26 @@ func (c *Rooms) forMember(p *page.Page, r *live.Room) {
 		}
 		for i := frame.AsksNever; i <= frame.AsksObeys; i++ {
 			n := strconv.Itoa(int(i))
-			c.Asking = append(c.Asking, Choice{n, texts.Get("room.asking." + n), i == r.Asked.Asking})
+			c.Asking = append(c.Asking, Choice{n, texts.Get("room.asking." + n), i == r.Questions.Asking})
 		}
 	}
 	for _, e := range r.Now.Runs {
 		c.Runs = append(c.Runs, Button{Name: strconv.Itoa(int(e.Number)), Label: texts.Get("room.earlier", "n", strconv.Itoa(int(e.Number)), "title", texts.Say(e.Title)), Do: func() { p.OpenEarlier(e.Number) }})
 	}
-	if r.CannotPlay() == "" {
+	if r.WhyCannotPlay() == "" {
 		c.Acts = append(c.Acts, playButtons(r)...)
 	}
 	c.offerResults(p, r)
 	c.Acts = append(c.Acts, roomButton("wall", "", p.ShowWall))
 	leave := confirmedButton(p, "leave", "leave", p.LeaveRoom)
-	if own := r.Seats(r.Me); p.Rooms.Confirming == "leave" && own.Len() > 0 && r.Crashes() {
+	if own := r.Seats(r.Me); p.Rooms.Confirming == "leave" && own.Len() > 0 && r.CrashesWithTab() {
 		leave.Label = texts.Get("room.sure-leave-node", "nodes", view.Members(own))
 	}
 	if r.Now.OwnEngines && leave.Class == "" {
 		leave.Description = texts.Get("room.leave.engines")
 	}
 	c.Acts = append(c.Acts, leave)
-	if c.Owns {
+	if c.IsOwner {
 		if link := p.OwnersAddress(); link != "" {
 			c.Acts = append(c.Acts, roomButton("owners-link", "", func() { p.CopyRoom(link) }))
 		}
@@ -211,8 +211,8 @@ func (c *Rooms) offerResults(p *page.Page, r *live.Room) {
 // Results shows what a class has answered, by question and by pupil.
 type Results struct{ All live.Results }
 
-// score formats how many answers were right.
-func score(s live.Score) string {
+// formatScore formats how many answers were right.
+func formatScore(s live.Score) string {
 	if s.All == 0 {
 		return "–"
 	}
@@ -221,12 +221,12 @@ func score(s live.Score) string {
 
 // offerRuns lists what can run in the room next: the same once more, a lesson, a scenario, or another algorithm.
 func (c *Rooms) offerRuns(p *page.Page) {
-	c.Again = []Choice{{Title: texts.Get("room.next-choose"), Chosen: true}, {Name: page.SameAgain, Title: texts.Get("room.next-same")}}
+	c.FirstChoices = []Choice{{Title: texts.Get("room.next-choose"), Chosen: true}, {Name: page.SameAgain, Title: texts.Get("room.next-same")}}
 	if now := &p.Room().Now; now.State == frame.Lobby && now.Title != "" { // the next run has been chosen already
-		c.Again = []Choice{{Title: texts.Say(now.Title), Chosen: true}}
+		c.FirstChoices = []Choice{{Title: texts.Say(now.Title), Chosen: true}}
 	}
 	if p.Player.Tolerant != "" {
-		c.Again = append(c.Again, Choice{Name: page.NextGame, Title: texts.Get("game.offer")})
+		c.FirstChoices = append(c.FirstChoices, Choice{Name: page.NextGame, Title: texts.Get("game.offer")})
 	}
 	for _, part := range lesson.Parts {
 		g := ChoiceGroup{Title: texts.Get("learn.part." + part)}
@@ -257,8 +257,8 @@ func (c *Rooms) offerRuns(p *page.Page) {
 
 // invite shows how others join: by a short code or a QR code, at an address that phones reach.
 func (c *Rooms) invite(p *page.Page, r *live.Room) {
-	if why := p.Share.Unreachable(); why != "" {
-		if r.Owns() { // only an owner can fix that
+	if why := p.Share.WhyUnreachable(); why != "" {
+		if r.IsOwner() { // only an owner can fix that
 			c.Unreachable = why
 		}
 		return
@@ -287,10 +287,10 @@ func joinAt(p *page.Page, r *live.Room) (address, code string) {
 func playButtons(r *live.Room) []Button {
 	switch r.Now.State {
 	case frame.Lobby:
-		return []Button{{Name: "start", Label: texts.Count("room.start", r.Present()), Description: texts.Get("room.start.says"), Class: "main", Do: func() { r.Play(true) }}}
+		return []Button{{Name: "start", Label: texts.Count("room.start", r.PresentCount()), Description: texts.Get("room.start.says"), Class: "main", Do: func() { r.Play(true) }}}
 	case frame.Playing:
-		if r.Asked.Left > 0 {
-			return []Button{roomButton("go-on", "main", func() { r.Play(true) }, "n", strconv.Itoa(int(r.Asked.Left+999)/1000))}
+		if r.Questions.Left > 0 {
+			return []Button{roomButton("go-on", "main", func() { r.Play(true) }, "n", strconv.Itoa(int(r.Questions.Left+999)/1000))}
 		}
 		return []Button{roomButton("pause", "", func() { r.Play(false) }), roomButton("step", "", func() { stepRoom(r) })}
 	case frame.Paused:

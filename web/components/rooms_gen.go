@@ -31,7 +31,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.AddAttrInterface("aria-label", c.Title)
 			vgn.AddAttrInterface("data-kind", c.Kind)
 			vgn.AddAttrInterface("data-large", c.Large)
-			vgn.AddAttrInterface("data-owns", c.Owns)
+			vgn.AddAttrInterface("data-owns", c.IsOwner)
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -75,7 +75,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "form", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "named"}, vugu.VGAttribute{Namespace: "", Key: "novalidate", Val: ""}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.Asks)
+				vgn.AddAttrInterface("data-shown", c.AsksName)
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "submit",
 					Func:      func(event vugu.DOMEvent) { c.Submit(event) },
@@ -93,7 +93,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-name"}, vugu.VGAttribute{Namespace: "", Key: "maxlength", Val: "64"}, vugu.VGAttribute{Namespace: "", Key: "autocomplete", Val: "nickname"}, vugu.VGAttribute{Namespace: "", Key: "spellcheck", Val: "false"}, vugu.VGAttribute{Namespace: "", Key: "aria-describedby", Val: "room-name-wrong"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("aria-invalid", yes(c.Page.Rooms.Name.Problem != ""))
+					vgn.AddAttrInterface("aria-invalid", ariaBool(c.Page.Rooms.Name.Problem != ""))
 					{
 						b, err := vjson.Marshal(c.Page.Rooms.Name.Text)
 						if err != nil {
@@ -130,7 +130,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "change",
-							Func:      func(event vugu.DOMEvent) { c.Room().Choose(event.PropString("target", "value")) },
+							Func:      func(event vugu.DOMEvent) { c.Room().ChooseSeat(event.PropString("target", "value")) },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 						{
@@ -357,7 +357,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "owners"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.Owns)
+				vgn.AddAttrInterface("data-shown", c.IsOwner)
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -462,7 +462,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = vgparent
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						for vgiterkeyt, o := range c.Again {
+						for vgiterkeyt, o := range c.FirstChoices {
 							var vgiterkey interface{} = vgiterkeyt
 							_ = vgiterkey
 							o := o
@@ -645,7 +645,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								}
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                    "}
 								vgparent.AppendChild(vgn)
-								if len(s.To) > 0 {
+								if len(s.Assignees) > 0 {
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "select", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "to"}}}
 									vgparent.AppendChild(vgn)
 									vgn.AddAttrInterface("aria-label", T("room.give"))
@@ -660,7 +660,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 										_ = vgparent
 										vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                        "}
 										vgparent.AppendChild(vgn)
-										for vgiterkeyt, o := range s.To {
+										for vgiterkeyt, o := range s.Assignees {
 											var vgiterkey interface{} = vgiterkeyt
 											_ = vgiterkey
 											o := o
@@ -821,7 +821,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("class", a.Class)
 						vgn.AddAttrInterface("data-act", a.Name)
-						vgn.AddAttrInterface("disabled", a.Off)
+						vgn.AddAttrInterface("disabled", a.Disabled)
 						vgn.AddAttrInterface("title", a.Description)
 						vgn.SetInnerHTML(a.Label)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{

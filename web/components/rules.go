@@ -46,7 +46,7 @@ func ruleRows(p *page.Page) []RuleRow {
 		}
 		r.RuleView, r.Lit = s.Run.RuleView(s.Cursor, id), lit.Has(id)
 		r.Open, r.Question = id == p.Rules.Open, questionLink(p, r.Key)
-		if p.Replay.Can(id) {
+		if p.Replay.CanStart(id) {
 			key := "on"
 			if r.Off {
 				key = "off"

@@ -14,13 +14,13 @@ import (
 // Screen is the root component, which contains everything that is shown.
 type Screen struct {
 	*page.Page
-	Mode     string // "lesson", "task" (of a lesson) or ""
-	Quiz     bool
-	Play     string   // a live.Part
-	WallLogs bool     // the wall shows the logs too
-	Panel    page.Tab // the panel beside the scene; "" for none
-	Partners []Choice // the algorithms with which the first run can be compared
-	With     string   // the tooltip of that list
+	Mode         string // "lesson", "task" (of a lesson) or ""
+	Quiz         bool
+	Part         string   // a live.Part
+	WallLogs     bool     // the wall shows the logs too
+	Panel        page.Tab // the panel beside the scene; "" for none
+	Partners     []Choice // the algorithms with which the first run can be compared
+	PartnersHint string   // the tooltip of that list
 
 	Top       Top
 	Bar       Bar
@@ -49,8 +49,8 @@ type Screen struct {
 	Loader    Loader
 }
 
-// given returns the value of an attribute, or nil if it is empty. Vugu omits an attribute only if its value is nil.
-func given(value string) any {
+// omitEmpty returns the value of an attribute, or nil if it is empty. Vugu omits an attribute only if its value is nil.
+func omitEmpty(value string) any {
 	if value == "" {
 		return nil
 	}
@@ -67,30 +67,30 @@ func Show(p *page.Page) Screen {
 		s.Examine(s.Selected.Node, s.Selected.Message) // the answer is shown with the next render
 	}
 	for _, s := range p.Player.Sides {
-		if s.Known() && p.Player.Phase == player.Running {
+		if s.HasRun() && p.Player.Phase == player.Running {
 			s.Judge()
 		}
 	}
 	c := Screen{
-		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: notices(p), Why: Why{Page: p},
+		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: newNotices(p), Why: Why{Page: p},
 		Time: newTransport(p), Sharing: newSharing(p), Room: newRooms(p), Loader: newLoader(p), Bar: Bar{Page: p},
 	}
-	c.Acts.Opened = c.Popover.Word
-	if p.Side().Known() {
+	c.Acts.OpenMenu = c.Popover.Kind
+	if p.Side().HasRun() {
 		c.showPanels(p, panel)
 	}
 	if p.Player.Comparing() {
-		c.compare(p)
+		c.adaptToComparison(p)
 	}
 	if r := p.Room(); r != nil {
-		c.inRoom(p, r)
-		c.inPlay(p, r)
+		c.adaptToRoom(p, r)
+		c.adaptToClass(p, r)
 	}
 	if l := p.Lesson(); l != nil {
-		c.inLesson(p, l)
+		c.adaptToLesson(p, l)
 	}
 	if q := p.Quiz(); q != nil {
-		c.inQuiz(p, q)
+		c.adaptToQuiz(p, q)
 	}
 	return c
 }
@@ -185,8 +185,8 @@ func foldLabel(folded bool, part string) string {
 // T returns a text of the catalogue.
 func T(key string) string { return texts.Get(key) }
 
-// yes formats a boolean for an ARIA attribute.
-func yes(on bool) string { return strconv.FormatBool(on) }
+// ariaBool formats a boolean for an ARIA attribute.
+func ariaBool(on bool) string { return strconv.FormatBool(on) }
 
 // Choice is an option in a list.
 type Choice struct {
@@ -203,6 +203,6 @@ type ChoiceGroup struct {
 // Button is a button of a list that depends on the state of the run or room.
 type Button struct {
 	Name, Label, Aside, Description, Key, Class string
-	Pressed, Off                                bool
+	Pressed, Disabled                           bool
 	Do                                          func()
 }

@@ -25,7 +25,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	vgn.AddAttrInterface("data-look", c.Player.Focused)
 	vgn.AddAttrInterface("data-mode", c.Mode)
 	vgn.AddAttrInterface("data-phase", phases[c.Player.Phase])
-	vgn.AddAttrInterface("data-play", given(c.Play))
+	vgn.AddAttrInterface("data-play", omitEmpty(c.Part))
 	vgn.AddAttrInterface("data-quiz", c.Quiz)
 	vgn.AddAttrInterface("data-tab", string(c.Page.Panel()))
 	vgn.AddAttrInterface("data-traced", c.Side().Traced)
@@ -238,7 +238,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain icon i-fold"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-expanded", yes(!c.Fold.Logs))
+						vgn.AddAttrInterface("aria-expanded", ariaBool(!c.Fold.Logs))
 						vgn.AddAttrInterface("aria-label", foldLabel(c.Fold.Logs, "logs.title"))
 						vgn.AddAttrInterface("title", foldLabel(c.Fold.Logs, "logs.title"))
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -317,7 +317,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain icon i-fold"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-expanded", yes(!c.Fold.Diagram))
+						vgn.AddAttrInterface("aria-expanded", ariaBool(!c.Fold.Diagram))
 						vgn.AddAttrInterface("aria-label", foldLabel(c.Fold.Diagram, "diagram.title"))
 						vgn.AddAttrInterface("title", foldLabel(c.Fold.Diagram, "diagram.title"))
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -399,13 +399,13 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = s
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "toggle"}}}
 							vgparent.AppendChild(vgn)
-							vgn.AddAttrInterface("aria-pressed", yes(s == c.Side()))
+							vgn.AddAttrInterface("aria-pressed", ariaBool(s == c.Side()))
 							vgn.AddAttrInterface("data-side", s.Number)
 							vgn.AddAttrInterface("title", T("compare.look"))
 							vgn.SetInnerHTML(s.Title())
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
-								Func:      func(event vugu.DOMEvent) { c.LookAt(s.Number) },
+								Func:      func(event vugu.DOMEvent) { c.FocusSide(s.Number) },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
 						}
@@ -416,7 +416,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "label", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "chooser"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("title", c.With)
+					vgn.AddAttrInterface("title", c.PartnersHint)
 					{
 						vgparent := vgn
 						_ = vgparent
@@ -427,7 +427,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "select", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "beside"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-label", c.With)
+						vgn.AddAttrInterface("aria-label", c.PartnersHint)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "change",
 							Func:      func(event vugu.DOMEvent) { c.ChooseBeside(event.PropString("target", "value")) },
@@ -481,7 +481,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = t
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "tab"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "tab"}, vugu.VGAttribute{Namespace: "", Key: "aria-controls", Val: "panel"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-selected", yes(t == c.Page.Panel()))
+						vgn.AddAttrInterface("aria-selected", ariaBool(t == c.Page.Panel()))
 						vgn.AddAttrInterface("id", "tab-"+string(t))
 						vgn.AddAttrInterface("tabindex", tabIndex(t == c.Page.Panel()))
 						vgn.SetInnerHTML(T("tab." + string(t)))
@@ -617,7 +617,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					if c.MoreRules != "" {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "more-rules"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-expanded", yes(c.Page.Rules.All))
+						vgn.AddAttrInterface("aria-expanded", ariaBool(c.Page.Rules.All))
 						vgn.SetInnerHTML(c.MoreRules)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",

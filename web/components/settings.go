@@ -14,7 +14,7 @@ import (
 type Setting struct {
 	Name, Label, Description string
 	Choices                  []Choice
-	Off                      bool
+	Disabled                 bool
 	Set                      func(choice string)
 }
 
@@ -29,28 +29,28 @@ var clockChoices = []clockChoice{
 	{drift: 10_000}, {drift: scenario.DriftMax}, {drift: -10_000}, {drift: -scenario.DriftMax},
 }
 
-// nodeSettings adds the settings of a node: its latency to the others, its disk, and its clock.
-func (c *Popover) nodeSettings(id consensus.NodeID) {
+// addNodeSettings adds the settings of a node: its latency to the others, its disk, and its clock.
+func (c *Popover) addNodeSettings(id consensus.NodeID) {
 	n := c.Side().Node(id)
 	if len(c.Side().State().Nodes) > 1 {
-		c.dial("distance", scenario.Latency, id, consensus.None)
+		c.addDial("distance", scenario.Latency, id, consensus.None)
 	}
-	c.dial("disk", scenario.DiskTime, id, consensus.None)
+	c.addDial("disk", scenario.DiskTime, id, consensus.None)
 	addSetting(c, "clock", clockChoices, clockChoice{int64(n.Offset), n.Drift}, func(choice clockChoice) (string, scenario.Action) {
 		return view.FormatSkew(consensus.Duration(choice.offset), choice.drift), scenario.Action{Kind: scenario.SetClock, Node: id, Value: choice.offset, Drift: choice.drift}
 	}, "node", id.String())
 }
 
-// linkSettings adds the dials of both directions of a link.
-func (c *Popover) linkSettings(a, b consensus.NodeID) {
+// addLinkSettings adds the dials of both directions of a link.
+func (c *Popover) addLinkSettings(a, b consensus.NodeID) {
 	for _, d := range [...]scenario.Dial{scenario.Latency, scenario.Jitter, scenario.LossRate} {
-		c.dial("way", d, a, b)
-		c.dial("way", d, b, a)
+		c.addDial("way", d, a, b)
+		c.addDial("way", d, b, a)
 	}
 }
 
-// dial adds the setting for a dial of a link, or of a node if to is None.
-func (c *Popover) dial(name string, d scenario.Dial, from, to consensus.NodeID) {
+// addDial adds the setting for a dial of a link, or of a node if to is None.
+func (c *Popover) addDial(name string, d scenario.Dial, from, to consensus.NodeID) {
 	label, description := view.DialLabel(d)
 	current := c.Side().Run.Dial(c.Side().State(), d, from, to)
 	addSetting(c, name, dialStops(d), current, func(value int64) (string, scenario.Action) {
@@ -82,6 +82,6 @@ func addSetting[T comparable](c *Popover, name string, values []T, current T, de
 // disableSettings disables all settings, and says why.
 func (c *Popover) disableSettings(why string) {
 	for i := range c.Settings {
-		c.Settings[i].Off, c.Settings[i].Description = true, why
+		c.Settings[i].Disabled, c.Settings[i].Description = true, why
 	}
 }

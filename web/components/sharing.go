@@ -54,7 +54,7 @@ func newSharing(p *page.Page) Sharing {
 	if p.HasRoomEngines() {
 		c.NeedsFile = texts.Get("room.share-trace")
 	}
-	if !s.Made || s.Outside == nil {
+	if !s.HasLink || s.Outside == nil {
 		return c
 	}
 	switch {
@@ -64,7 +64,7 @@ func newSharing(p *page.Page) Sharing {
 		c.Description = texts.Get("share.says-example")
 	default:
 		c.Description = texts.Count("share.says", len(s.Link.Code))
-		if s.Unreachable() == "" && !first.HasOwnEngine() {
+		if s.WhyUnreachable() == "" && !first.HasOwnEngine() {
 			c.Description = texts.Join(c.Description, texts.Get("share.same"))
 		}
 	}
@@ -99,7 +99,7 @@ func (c *Sharing) addRows(s *share.Share) {
 		r.CopyHint = texts.Get("share.copy.says", "what", r.Label)
 		c.Rows = append(c.Rows, r)
 	}
-	if best != "" && s.Unreachable() == "" {
+	if best != "" && s.WhyUnreachable() == "" {
 		c.QR, c.CopyQR = best, copyLabel(s, "qr")
 	}
 }

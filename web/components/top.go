@@ -18,7 +18,7 @@ type Top struct {
 	Fixed                bool   // another algorithm cannot be chosen here
 	Explore              string // the label of the button between a lesson and the playground; "" without a lesson
 	Headline             string
-	Off, OffHint         string // which rules are switched off, or which promise is gone; "": none
+	Warning, WarningHint string // which rules are switched off, or which promise is gone; "": none
 	whyLost              string // why promises are gone, apart from rules
 	Origin               Origin
 	CanCompare, CanShare bool
@@ -53,8 +53,8 @@ func newTop(p *page.Page) Top {
 	s, traits := p.Side(), p.Traits()
 	running := p.Player.Phase == player.Running
 	c := Top{
-		Page: p, Fixed: s.Traced || !traits.Own && (p.Room() == nil || !p.Room().Owns()),
-		Headline: texts.Get("status.starting"), Theme: texts.Get("top.to-dark"), Language: texts.Language(), Origin: origin(p),
+		Page: p, Fixed: s.Traced || !traits.Own && (p.Room() == nil || !p.Room().IsOwner()),
+		Headline: texts.Get("status.starting"), Theme: texts.Get("top.to-dark"), Language: texts.Language(), Origin: newOrigin(p),
 		CanCompare: running && traits.Compare && !p.Player.Sides[0].Traced && len(p.Player.Offered) > 1, CompareHint: texts.Get("compare.off.says"),
 		CanRoom: running && traits.Room, RoomHint: texts.Get("room.button.says"),
 		CanShare: running && (traits.Share || p.Lesson() != nil),
@@ -78,10 +78,10 @@ func newTop(p *page.Page) Top {
 	if traits.Own {
 		c.Algorithms = append(c.Algorithms, Choice{page.ChooseOwn, texts.Get("own.entry"), p.Own.Open})
 	}
-	if !s.Known() {
+	if !s.HasRun() {
 		return c
 	}
-	c.Machines = machines(p)
+	c.Machines = machineChoices(p)
 	if !p.Player.Comparing() {
 		c.CompareHint = texts.Get("compare.on.says", "side", player.AlgorithmTitle(p.Partner()))
 	}
@@ -109,14 +109,14 @@ func (c *Top) showLostPromises(s *player.Side) {
 		}
 	}
 	if len(off) > 0 {
-		c.Off = texts.Count("top.rules-off", len(off), "name", off[0])
+		c.Warning = texts.Count("top.rules-off", len(off), "name", off[0])
 		hints = append(hints, texts.Get("top.rules-off.says"))
 	}
 	for _, lost := range s.Run.LostPromises(s.Cursor) {
-		c.Off, c.whyLost = cmp.Or(c.Off, lost.Label), texts.Join(c.whyLost, lost.Why)
+		c.Warning, c.whyLost = cmp.Or(c.Warning, lost.Label), texts.Join(c.whyLost, lost.Why)
 		hints = append(hints, lost.Why)
 	}
-	c.OffHint = strings.Join(hints, "\n")
+	c.WarningHint = strings.Join(hints, "\n")
 }
 
 // Origin says where a run came from.
@@ -125,10 +125,10 @@ type Origin struct {
 	CanReturn                 bool
 }
 
-func origin(p *page.Page) (label Origin) {
+func newOrigin(p *page.Page) (label Origin) {
 	o, phase := p.Share.Origin, p.Player.Phase
 	switch {
-	case o == nil || !p.Side().Known() || !p.Traits().Share || phase == player.Opening:
+	case o == nil || !p.Side().HasRun() || !p.Traits().Share || phase == player.Opening:
 	case p.Share.Changed():
 		label = Origin{"changed", texts.Get("link.changed"), texts.Get("link.changed.says"), phase == player.Running}
 		if o.Title != "" {

@@ -119,7 +119,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "icon i-compare"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "compare"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("aria-pressed", yes(c.Player.Comparing()))
+		vgn.AddAttrInterface("aria-pressed", ariaBool(c.Player.Comparing()))
 		vgn.AddAttrInterface("disabled", !c.CanCompare)
 		vgn.AddAttrInterface("hidden", !c.Traits().Own)
 		vgn.AddAttrInterface("title", c.CompareHint)
@@ -145,9 +145,9 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "rules-off"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-shown", c.Off != "")
-		vgn.AddAttrInterface("title", c.OffHint)
-		vgn.SetInnerHTML(c.Off)
+		vgn.AddAttrInterface("data-shown", c.Warning != "")
+		vgn.AddAttrInterface("title", c.WarningHint)
+		vgn.SetInnerHTML(c.Warning)
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 			EventType: "click",
 			Func:      func(event vugu.DOMEvent) { c.ShowRules() },
@@ -171,7 +171,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "icon i-room"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("aria-expanded", yes(c.Rooms.Open))
+		vgn.AddAttrInterface("aria-expanded", ariaBool(c.Rooms.Open))
 		vgn.AddAttrInterface("disabled", !c.CanRoom)
 		vgn.AddAttrInterface("title", c.RoomHint)
 		vgn.SetInnerHTML(T("room.button"))
@@ -184,7 +184,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "icon i-share"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "share"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("aria-expanded", yes(c.Share.Open))
+		vgn.AddAttrInterface("aria-expanded", ariaBool(c.Share.Open))
 		vgn.AddAttrInterface("disabled", !c.CanShare)
 		vgn.AddAttrInterface("title", T("share.says-button"))
 		vgn.SetInnerHTML(T("share.button"))
@@ -221,14 +221,14 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.AddAttrInterface("title", T("learn.large"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.Enlarge() },
+				Func:      func(event vugu.DOMEvent) { c.ToggleFullScreen() },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain icon i-dials wide-only"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "fold-drawer"}, vugu.VGAttribute{Namespace: "", Key: "aria-controls", Val: "drawer"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-expanded", yes(!c.Fold.Drawer))
+			vgn.AddAttrInterface("aria-expanded", ariaBool(!c.Fold.Drawer))
 			vgn.AddAttrInterface("aria-label", T("dials.title"))
 			vgn.AddAttrInterface("title", T("dials.title"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -240,7 +240,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain icon i-panels wide-only"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "fold-panels"}, vugu.VGAttribute{Namespace: "", Key: "aria-controls", Val: "panels"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-expanded", yes(!c.Fold.Panels))
+			vgn.AddAttrInterface("aria-expanded", ariaBool(!c.Fold.Panels))
 			vgn.AddAttrInterface("aria-label", T("panels.title"))
 			vgn.AddAttrInterface("title", T("panels.title"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -323,7 +323,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain bare"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "help"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", T("top.help"))
-			vgn.AddAttrInterface("aria-pressed", yes(c.Popover.Kind == popoverLegend))
+			vgn.AddAttrInterface("aria-pressed", ariaBool(c.Popover.Kind == popoverLegend))
 			vgn.AddAttrInterface("title", T("top.help"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",

@@ -84,23 +84,23 @@ func readingState(growing bool, percent uint8) string {
 	return texts.Get("trace.reading", "percent", strconv.Itoa(int(percent)))
 }
 
-// traces explains how to watch a real system.
-func (c *Popover) traces(p *page.Page) {
-	c.Word, c.Title, c.Description = "traces", texts.Get("trace.invite"), texts.Get("trace.invite.says")
-	c.act("choose-file", "", p.ChooseFile)
-	c.act("example-trace", "", func() { p.OpenTrace(page.ExampleTrace) })
+// fillTraces explains how to watch a real system.
+func (c *Popover) fillTraces(p *page.Page) {
+	c.Kind, c.Title, c.Description = "traces", texts.Get("trace.invite"), texts.Get("trace.invite.says")
+	c.addButton("choose-file", "", p.ChooseFile)
+	c.addButton("example-trace", "", func() { p.OpenTrace(page.ExampleTrace) })
 }
 
 // ShowTraces opens the panel that explains how to watch a real system.
 func (c *Screen) ShowTraces() { c.OpenPopover(page.PopoverTraces) }
 
-// inTrace replaces the acts, which need a World, with what can be done with a trace.
-func (c *Acts) inTrace(s *player.Side) {
+// adaptToTrace replaces the acts, which need a World, with what can be done with a trace.
+func (c *Acts) adaptToTrace(s *player.Side) {
 	c.Traced, c.Limited, c.Caption = true, true, texts.Get("trace.says")
 	switch {
 	case !s.Run.Source.Foreign:
 		c.GoOnClass, c.GoOnHint = "main", texts.Get("trace.go-on.own")
-	case s.CanGoOn():
+	case s.CanContinue():
 		c.GoOnClass, c.GoOnHint = "main", texts.Get("trace.go-on.says")
 	default: // a click says why, because a phone shows no tooltip
 		c.GoOnHint = texts.Get("trace.go-on.cannot")

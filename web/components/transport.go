@@ -35,8 +35,8 @@ func (c *Transport) Slide(value string) {
 	}
 }
 
-// New opens the panel that starts a new run.
-func (c *Transport) New() { c.OpenPopover(page.PopoverNew) }
+// AskNewRun opens the panel that starts a new run.
+func (c *Transport) AskNewRun() { c.OpenPopover(page.PopoverNew) }
 
 func newTransport(p *page.Page) Transport {
 	c := Transport{
@@ -52,11 +52,11 @@ func newTransport(p *page.Page) Transport {
 		c.Pace = f.Pace()
 		c.PaceHint = texts.Get("time.pace.now", "speed", c.Pace)
 	}
-	if p.Side().Known() && p.Traits().Own && !p.Side().Traced {
-		c.Seed = texts.Get("time.seed", "seed", seed(p))
+	if p.Side().HasRun() && p.Traits().Own && !p.Side().Traced {
+		c.Seed = texts.Get("time.seed", "seed", seedText(p))
 	}
 	if len(p.Futures.RiskPoints()) > 0 {
-		decisive, _ := p.Futures.Decisive()
+		decisive, _ := p.Futures.DecisiveMoment()
 		c.Curve = texts.Join(texts.Get("futures.curve"), decisive)
 	}
 	if p.Player.Playing {
@@ -65,16 +65,16 @@ func newTransport(p *page.Page) Transport {
 	return c
 }
 
-// inRoom adapts the bar to a live room. While a member follows the room, play and speed apply to everybody. While they
+// adaptToRoom adapts the bar to a live room. While a member follows the room, play and speed apply to everybody. While they
 // look at the past, play and speed apply to them alone.
-func (c *Transport) inRoom(r *live.Room) {
-	c.AtEnd = !r.Behind && r.Phase == player.Running
+func (c *Transport) adaptToRoom(r *live.Room) {
+	c.AtEnd = !r.LooksBack && r.Phase == player.Running
 	c.AtEndHint = texts.Get("room.live-says")
-	why := r.CannotPlay()
+	why := r.WhyCannotPlay()
 	switch playing := r.Now.State == frame.Playing; {
-	case r.Behind && r.Playing:
+	case r.LooksBack && r.Playing:
 		c.PlayHint = texts.Get("room.pause-own")
-	case r.Behind:
+	case r.LooksBack:
 		c.PlayHint = texts.Get("room.play-own")
 	case why == "" && playing:
 		c.PlayHint = texts.Get("room.pause-all")
@@ -85,11 +85,11 @@ func (c *Transport) inRoom(r *live.Room) {
 	default:
 		c.PlayHint = why
 	}
-	if r.Behind || !r.Synced {
+	if r.LooksBack || !r.Synced {
 		return
 	}
 	c.Speed, c.SpeedText = view.SpeedOf(r.Now.Pace), texts.Get("room.speed-all")
-	if why := r.OwnersOnly(); why != "" {
+	if why := r.WhyOwnersOnly(); why != "" {
 		c.SpeedOff, c.SpeedText = true, why
 	}
 }

@@ -20,14 +20,14 @@ type Outages struct {
 	Bars  []BarOfParts
 	Parts []PartRow
 
-	Plots             []PlotView // empty if no seeds were tried
-	Running           bool
-	Run, Progress     string // the label of the button that starts the trials; their progress
-	Done, Most        int
-	Begin, End        string // the times at the edges of the plots
-	RulesOff          string // says which rules are off in the trials
-	Picked            int
-	PickedText, Opens string
+	Plots                 []PlotView // empty if no seeds were tried
+	Running               bool
+	StartLabel, Progress  string // the label of the button that starts the trials; their progress
+	Done, Total           int
+	Begin, End            string // the times at the edges of the plots
+	RulesOff              string // says which rules are off in the trials
+	Picked                int
+	PickedText, OpenLabel string
 }
 
 // BarOfParts is the outage of one side, drawn as a bar with one part for each phase.
@@ -75,14 +75,14 @@ func newOutages(p *page.Page, titles [2]string, x, y *view.Metrics) Outages {
 		for i, d := range o.Parts {
 			if d > 0 {
 				bar.Parts = append(bar.Parts, PartView{
-					Kind: outageParts[i], X: percent(float64(at) / float64(longest)), Width: percent(float64(d) / float64(longest)),
+					Kind: outageParts[i], X: formatPercent(float64(at) / float64(longest)), Width: formatPercent(float64(d) / float64(longest)),
 				})
 			}
 			at += d
 		}
 		c.Bars = append(c.Bars, bar)
 	}
-	c.trials(p.Trials.Tried(), titles)
+	c.addTrials(p.Trials.Results(), titles)
 	return c
 }
 
@@ -93,17 +93,17 @@ func partSpan(d consensus.Duration) string {
 	return formatSpan(d)
 }
 
-// trials adds the progress of the trials, and a plot of the results for each side.
-func (c *Outages) trials(t *search.Tried, titles [2]string) {
-	c.Running, c.Done, c.Most = t.Running, t.Done(), search.SeedsMax
-	total := strconv.Itoa(c.Most)
+// addTrials adds the progress of the trials, and a plot of the results for each side.
+func (c *Outages) addTrials(t *search.TrialResults, titles [2]string) {
+	c.Running, c.Done, c.Total = t.Running, t.Done(), search.SeedsMax
+	total := strconv.Itoa(c.Total)
 	switch {
 	case c.Running:
 		c.Progress = texts.Get("trials.progress", "n", strconv.Itoa(c.Done), "all", total)
 	case c.Done == 0:
-		c.Run = texts.Get("trials.run", "all", total)
-	case c.Done < c.Most:
-		c.Run = texts.Get("trials.go-on", "n", strconv.Itoa(c.Done))
+		c.StartLabel = texts.Get("trials.run", "all", total)
+	case c.Done < c.Total:
+		c.StartLabel = texts.Get("trials.go-on", "n", strconv.Itoa(c.Done))
 	}
 	if c.Done == 0 {
 		return
@@ -144,7 +144,7 @@ func (c *Outages) trials(t *search.Tried, titles [2]string) {
 	}
 	seed := strconv.Itoa(c.Picked + 1)
 	c.PickedText = texts.Get("trials.seed", "seed", seed, "one", servedAfter(t.Runs[0][c.Picked]), "other", servedAfter(t.Runs[1][c.Picked]))
-	c.Opens = texts.Get("trials.open", "seed", seed)
+	c.OpenLabel = texts.Get("trials.open", "seed", seed)
 }
 
 func servedAfter(f frame.Tried) string {
@@ -154,8 +154,8 @@ func servedAfter(f frame.Tried) string {
 	return formatSpan(f.Served)
 }
 
-// Point opens the run whose dot was clicked.
-func (c *Outages) Point(p *PlotView, event vugu.DOMEvent) {
+// OpenDot opens the run whose dot was clicked.
+func (c *Outages) OpenDot(p *PlotView, event vugu.DOMEvent) {
 	if wide := event.PropFloat64("target", "clientWidth"); wide > 0 {
 		scale := view.PlotWidth / wide
 		c.Page.OpenTrial(p.Nearest(event.PropFloat64("offsetX")*scale, event.PropFloat64("offsetY")*scale))

@@ -16,8 +16,8 @@ type VariantRow struct {
 	Stuck                          bool // clients are never served again
 }
 
-// partialFaults adds the faults of partial connectivity to the menu of partitions, and the way to their table.
-func (c *Popover) partialFaults(p *page.Page) {
+// addPartialFaults adds the faults of partial connectivity to the menu of partitions, and the way to their table.
+func (c *Popover) addPartialFaults(p *page.Page) {
 	if !p.Traits().Compare {
 		return
 	}
@@ -25,7 +25,7 @@ func (c *Popover) partialFaults(p *page.Page) {
 	for i, name := range scenario.PartialFaults {
 		section.Acts = append(section.Acts, Button{
 			Name: name, Label: texts.Get("partial." + name), Aside: texts.Get("partial." + name + ".says"),
-			Off: !p.CanCutPartly(), Do: func() { p.CutPartly(scenario.PartialFault(i)) },
+			Disabled: !p.CanCutPartly(), Do: func() { p.CutPartly(scenario.PartialFault(i)) },
 		})
 	}
 	section.Acts = append(section.Acts, Button{
@@ -34,10 +34,10 @@ func (c *Popover) partialFaults(p *page.Page) {
 	c.Sections = append(c.Sections, section)
 }
 
-// variants shows how variants of the algorithms fare under a fault of partial connectivity.
-func (c *Popover) variants(p *page.Page) {
+// fillVariants shows how variants of the algorithms fare under a fault of partial connectivity.
+func (c *Popover) fillVariants(p *page.Page) {
 	key := "partial." + scenario.PartialFaults[p.Variants.Fault]
-	c.Word, c.Title, c.Description = "variants", texts.Get("partial.title"), texts.Get(key+".says")
+	c.Kind, c.Title, c.Description = "variants", texts.Get("partial.title"), texts.Get(key+".says")
 	for i, name := range scenario.PartialFaults {
 		fault := scenario.PartialFault(i)
 		c.Tabs = append(c.Tabs, Button{Name: name, Label: texts.Get("partial." + name), Pressed: fault == p.Variants.Fault, Do: func() { p.ShowVariants(fault) }})

@@ -18,8 +18,8 @@ const (
 	feedBoth  = 10 // in place of feedLines when runs are compared: their lines are longer
 )
 
-// Read shows the moment after the event of a line. The lines stay where they are.
-func (c *Why) Read(line Line) {
+// ShowLine shows the moment after the event of a line. The lines stay where they are.
+func (c *Why) ShowLine(line Line) {
 	c.JumpToEvent(line.Side, line.Event)
 	later := 0
 	for _, l := range c.Lines {
@@ -27,7 +27,7 @@ func (c *Why) Read(line Line) {
 			later++
 		}
 	}
-	c.Page.Read(later)
+	c.Page.PinFeed(later)
 }
 
 // Why is the feed: what happened, and by which rule.
@@ -50,11 +50,11 @@ func newWhy(p *page.Page) Why {
 	if p.Player.Comparing() {
 		size = feedBoth
 	}
-	q := view.FeedQuery{Before: size + 1, After: max(feedAhead, p.Later()), Level: p.Player.Level, Until: p.Player.Frontier}
-	if p.Back > 0 {
-		q.Before, q.After = size*(p.Back+1)+1, 0
+	q := view.FeedQuery{Before: size + 1, After: max(feedAhead, p.PinnedLines()), Level: p.Player.Level, Until: p.Player.Frontier}
+	if p.FeedPagesBack > 0 {
+		q.Before, q.After = size*(p.FeedPagesBack+1)+1, 0
 	}
-	lines := feed(p, q)
+	lines := mergedFeed(p, q)
 	c := Why{Page: p}
 	if p.Narrow && p.OffersFirstLesson() {
 		c.Empty = texts.Get("page.about") // a phone has no room for it beside the ring
@@ -69,13 +69,13 @@ func newWhy(p *page.Page) Why {
 		c.CanOlder = true
 		lines = lines[more:]
 	}
-	if p.Back > 0 {
-		lines = lines[:max(0, len(lines)-size*p.Back)]
+	if p.FeedPagesBack > 0 {
+		lines = lines[:max(0, len(lines)-size*p.FeedPagesBack)]
 	}
 	if len(lines) == 0 && p.Player.Phase == player.Running {
 		c.Empty = texts.Get(leaderlessKey(p.Side(), "why.empty"))
-		if r := p.Room(); r != nil && r.CannotPlay() != "" {
-			c.Empty = r.State()
+		if r := p.Room(); r != nil && r.WhyCannotPlay() != "" {
+			c.Empty = r.StatusText()
 		}
 	}
 	for i := len(lines) - 1; i >= 0; i-- {
@@ -90,12 +90,12 @@ type feedLine struct {
 	side *player.Side
 }
 
-// feed returns the lines of all sides around the cursor, in the order of time. Lines about events after the cursor come
+// mergedFeed returns the lines of all sides around the cursor, in the order of time. Lines about events after the cursor come
 // last.
-func feed(p *page.Page, q view.FeedQuery) []feedLine {
+func mergedFeed(p *page.Page, q view.FeedQuery) []feedLine {
 	var all []feedLine
 	for _, s := range p.Player.Sides {
-		if s.Known() {
+		if s.HasRun() {
 			for _, l := range s.Run.Feed(s.Cursor, q) {
 				all = append(all, feedLine{l, s})
 			}

@@ -56,17 +56,17 @@ var (
 
 func newEvent(env vugu.EventEnv, live, current js.Value) event {
 	summary := map[string]any{}
-	read(summary, live, eventProperties[:])
+	copyProperties(summary, live, eventProperties[:])
 	if target := live.Get("target"); target.Truthy() {
 		properties := map[string]any{}
-		read(properties, target, targetProperties[:])
+		copyProperties(properties, target, targetProperties[:])
 		summary["target"] = properties
 	}
 	return event{vugu.NewDOMEvent(env, summary), live, current}
 }
 
-// read copies the named properties of an object to a map, if they are strings, numbers or booleans.
-func read(to map[string]any, object js.Value, names []string) {
+// copyProperties copies the named properties of an object to a map, if they are strings, numbers or booleans.
+func copyProperties(to map[string]any, object js.Value, names []string) {
 	for _, name := range names {
 		switch v := object.Get(name); v.Type() {
 		case js.TypeString:

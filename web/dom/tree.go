@@ -23,12 +23,12 @@ import (
 
 // Tree is what was rendered last. The zero value is an empty page.
 type Tree struct {
-	root    node // its children are what the root component has rendered
-	nodes   map[int]*node
-	last    int     // the last number that was given to a node
-	removed []*node // the nodes that the last rendering removed
-	results *vugu.BuildResults
-	changes []byte
+	root       node // its children are what the root component has rendered
+	nodes      map[int]*node
+	lastNumber int     // the last number that was given to a node
+	removed    []*node // the nodes that the last rendering removed
+	results    *vugu.BuildResults
+	changes    []byte
 }
 
 // node is an element or a text that was rendered.
@@ -41,8 +41,8 @@ type node struct {
 	kept      bool // the current rendering reuses it
 }
 
-// wanted is a node that the components ask for.
-type wanted struct {
+// wantedNode is a node that the components ask for.
+type wantedNode struct {
 	component any
 	vg        *vugu.VGNode
 }
@@ -73,7 +73,7 @@ func (t *Tree) Handle(number int, event string, e vugu.DOMEvent) {
 }
 
 // collect appends the nodes of the page that a node of Vugu's tree stands for.
-func (t *Tree) collect(list []wanted, component any, vg *vugu.VGNode) []wanted {
+func (t *Tree) collect(list []wantedNode, component any, vg *vugu.VGNode) []wantedNode {
 	switch {
 	case vg.Component != nil:
 		for _, n := range t.results.ResultFor(vg.Component).Out {
@@ -84,7 +84,7 @@ func (t *Tree) collect(list []wanted, component any, vg *vugu.VGNode) []wanted {
 			list = t.collect(list, nil, n)
 		}
 	case vg.Type == vugu.ElementNode || vg.Type == vugu.TextNode && !isIndentation(vg.Data):
-		list = append(list, wanted{component, vg})
+		list = append(list, wantedNode{component, vg})
 	}
 	return list
 }
@@ -95,11 +95,11 @@ func isIndentation(text string) bool {
 }
 
 // updateChildren makes the children of a node those that are wanted.
-func (t *Tree) updateChildren(parent *node, want []wanted) {
+func (t *Tree) updateChildren(parent *node, want []wantedNode) {
 	found := match(parent.children, want)
 	for _, n := range parent.children {
 		if !n.kept {
-			t.change("remove", n.number)
+			t.addChange("remove", n.number)
 			t.forget(n)
 		}
 	}
@@ -118,7 +118,7 @@ func (t *Tree) updateChildren(parent *node, want []wanted) {
 			furthest = max(furthest, n.index)
 		}
 		if !stays {
-			t.change("place", n.number, parent.number, previous)
+			t.addChange("place", n.number, parent.number, previous)
 		}
 		n.index, n.kept = i, false
 		previous = n.number
@@ -130,7 +130,7 @@ func (t *Tree) updateChildren(parent *node, want []wanted) {
 
 // match returns the rendered node that can be reused for each wanted node, or nil. Both must belong to the same
 // component and have the same tag and id. A node with the same class is preferred.
-func match(rendered []*node, want []wanted) []*node {
+func match(rendered []*node, want []wantedNode) []*node {
 	found := make([]*node, len(want))
 	for _, class := range [...]string{"class", ""} {
 		first := 0
@@ -141,7 +141,7 @@ func match(rendered []*node, want []wanted) []*node {
 				if found[i] != nil {
 					break
 				}
-				if !n.kept && n.component == w.component && alike(n.vg, w.vg, class) {
+				if !n.kept && n.component == w.component && canUpdate(n.vg, w.vg, class) {
 					found[i], n.kept = n, true
 				}
 			}
@@ -150,8 +150,8 @@ func match(rendered []*node, want []wanted) []*node {
 	return found
 }
 
-// alike reports whether node a can be updated to node b. class names an attribute that must be equal too, or is "".
-func alike(a, b *vugu.VGNode, class string) bool {
+// canUpdate reports whether node a can be updated to node b. class names an attribute that must be equal too, or is "".
+func canUpdate(a, b *vugu.VGNode, class string) bool {
 	if a.Type != b.Type || a.Type == vugu.TextNode {
 		return a.Type == b.Type
 	}
@@ -185,7 +185,7 @@ func innerHTML(vg *vugu.VGNode) string {
 
 // forget tells dom.js to drop a removed node and its descendants. Their handlers are kept until the next rendering.
 func (t *Tree) forget(n *node) {
-	t.change("forget", n.number)
+	t.addChange("forget", n.number)
 	t.removed = append(t.removed, n)
 	for _, c := range n.children {
 		t.forget(c)
@@ -193,14 +193,14 @@ func (t *Tree) forget(n *node) {
 }
 
 // create makes a node with everything in it.
-func (t *Tree) create(w wanted) *node {
-	t.last++
-	n := &node{number: t.last, component: w.component, vg: &vugu.VGNode{Type: w.vg.Type}}
+func (t *Tree) create(w wantedNode) *node {
+	t.lastNumber++
+	n := &node{number: t.lastNumber, component: w.component, vg: &vugu.VGNode{Type: w.vg.Type}}
 	t.nodes[n.number] = n
 	if w.vg.Type == vugu.TextNode {
-		t.change("text", n.number)
+		t.addChange("text", n.number)
 	} else {
-		t.change("element", n.number, w.vg.Namespace, w.vg.Data)
+		t.addChange("element", n.number, w.vg.Namespace, w.vg.Data)
 	}
 	t.update(n, w.vg)
 	return n
@@ -212,7 +212,7 @@ func (t *Tree) update(n *node, vg *vugu.VGNode) {
 	n.vg = vg
 	if vg.Type == vugu.TextNode {
 		if vg.Data != was.Data {
-			t.change("write", n.number, vg.Data)
+			t.addChange("write", n.number, vg.Data)
 		}
 		return
 	}
@@ -222,10 +222,10 @@ func (t *Tree) update(n *node, vg *vugu.VGNode) {
 		t.updateChildren(n, nil)
 	}
 	if now := innerHTML(vg); now != innerHTML(was) {
-		t.change("fill", n.number, now)
+		t.addChange("fill", n.number, now)
 	}
 	if vg.InnerHTML == nil {
-		var want []wanted
+		var want []wantedNode
 		for c := vg.FirstChild; c != nil; c = c.NextSibling {
 			want = t.collect(want, nil, c)
 		}
@@ -234,7 +234,7 @@ func (t *Tree) update(n *node, vg *vugu.VGNode) {
 	// A visitor can change properties too, so dom.js compares each with its value on the page. They are set last,
 	// because a select element needs its options before its value.
 	for _, p := range vg.Prop {
-		t.change("property", n.number, p.Key, vjson.RawMessage(p.JSONVal))
+		t.addChange("property", n.number, p.Key, vjson.RawMessage(p.JSONVal))
 	}
 }
 
@@ -242,12 +242,12 @@ func (t *Tree) updateAttributes(n *node, was *vugu.VGNode) {
 	for _, a := range n.vg.Attr {
 		now, _ := attribute(n.vg, a.Namespace, a.Key)
 		if before, had := attribute(was, a.Namespace, a.Key); !had || before != now {
-			t.change("set", n.number, a.Namespace, a.Key, now)
+			t.addChange("set", n.number, a.Namespace, a.Key, now)
 		}
 	}
 	for _, a := range was.Attr {
 		if _, has := attribute(n.vg, a.Namespace, a.Key); !has {
-			t.change("unset", n.number, a.Namespace, a.Key)
+			t.addChange("unset", n.number, a.Namespace, a.Key)
 		}
 	}
 }
@@ -255,23 +255,23 @@ func (t *Tree) updateAttributes(n *node, was *vugu.VGNode) {
 // updateHandlers changes which events the browser reports. [Tree.Handle] finds the handlers themselves.
 func (t *Tree) updateHandlers(n *node, was *vugu.VGNode) {
 	for _, h := range n.vg.DOMEventHandlerSpecList {
-		if !handles(was, h.EventType) {
-			t.change("listen", n.number, h.EventType)
+		if !hasHandler(was, h.EventType) {
+			t.addChange("listen", n.number, h.EventType)
 		}
 	}
 	for _, h := range was.DOMEventHandlerSpecList {
-		if !handles(n.vg, h.EventType) {
-			t.change("unlisten", n.number, h.EventType)
+		if !hasHandler(n.vg, h.EventType) {
+			t.addChange("unlisten", n.number, h.EventType)
 		}
 	}
 }
 
-func handles(vg *vugu.VGNode, event string) bool {
+func hasHandler(vg *vugu.VGNode, event string) bool {
 	return slices.ContainsFunc(vg.DOMEventHandlerSpecList, func(h vugu.DOMEventHandlerSpec) bool { return h.EventType == event })
 }
 
-// change adds a change: its name, the number of the node, and other values.
-func (t *Tree) change(name string, number int, values ...any) {
+// addChange adds a change: its name, the number of the node, and other values.
+func (t *Tree) addChange(name string, number int, values ...any) {
 	b := append(t.changes, `,["`...)
 	b = append(append(b, name...), `",`...)
 	b = strconv.AppendInt(b, int64(number), 10)

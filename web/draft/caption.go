@@ -48,8 +48,8 @@ func (d *Draft) includes(at consensus.Time) bool {
 	return at >= from && at <= until
 }
 
-// check returns an error if the title or a caption is not valid.
-func (d *Draft) check() error {
+// validate returns an error if the title or a caption is not valid.
+func (d *Draft) validate() error {
 	rec := d.recording()
 	return rec.Validate()
 }
@@ -61,7 +61,7 @@ func (d *Draft) insertCaption(caption scenario.Marker) int {
 		i++
 	}
 	d.captions = slices.Insert(slices.Clone(d.captions), i, caption)
-	d.shown = scenario.FormatSpan(caption.At)
+	d.previewMoment = scenario.FormatSpan(caption.At)
 	return i
 }
 
@@ -81,7 +81,7 @@ func (d *Draft) addCaption(_ int, ns string) error {
 		caption.Caption = last[0].Text
 	}
 	d.focus = captionID(d.insertCaption(caption))
-	return d.check()
+	return d.validate()
 }
 
 func captionID(n int) string { return "draft-caption-" + strconv.Itoa(n) }
@@ -93,7 +93,7 @@ func (d *Draft) suggestCaptions(int, string) error {
 			d.insertCaption(caption)
 		}
 	}
-	return d.check()
+	return d.validate()
 }
 
 func (d *Draft) editCaption(n int, text string) error {
@@ -103,12 +103,12 @@ func (d *Draft) editCaption(n int, text string) error {
 	caption := d.removeCaption(n)
 	caption.Caption = text
 	d.insertCaption(caption)
-	return d.check()
+	return d.validate()
 }
 
 func (d *Draft) deleteCaption(n int, _ string) error {
 	if n < len(d.captions) {
-		d.shown = scenario.FormatSpan(d.removeCaption(n).At)
+		d.previewMoment = scenario.FormatSpan(d.removeCaption(n).At)
 	}
 	return nil
 }

@@ -26,16 +26,16 @@ type Draft struct {
 	figure           // the current state
 	history []figure // the state before each change, the latest last
 
-	phone     bool   // the preview is as narrow as a phone
-	form      string // the form of the snippet: one of snippet.Forms, or script
-	copied    string // the ID of the field that was copied last, if nothing was changed since
-	short     string // the ID of the short link, "" if there is none
-	shortCode string // the code of the full link for which short was made
-	saved     string // the HTML for an article that came with the file that was saved last
-	file      string // the address of that file
-	shown     string // the moment that the preview jumps to, written as in snippet.Look; "" for the beginning
-	focus     string // the ID of the field that gets the focus; "" leaves the focus where it is
-	problem   string // why the last edit was refused
+	phone         bool   // the preview is as narrow as a phone
+	form          string // the form of the snippet: one of snippet.Forms, or script
+	copied        string // the ID of the field that was copied last, if nothing was changed since
+	shortID       string // the ID of the short link, "" if there is none
+	shortCode     string // the code of the full link for which short was made
+	savedHTML     string // the HTML for an article that came with the file that was saved last
+	savedAddress  string // the address of that file
+	previewMoment string // the moment that the preview jumps to, written as in snippet.Look; "" for the beginning
+	focus         string // the ID of the field that gets the focus; "" leaves the focus where it is
+	problem       string // why the last edit was refused
 }
 
 // figure is the part of a draft that Undo restores.
@@ -92,15 +92,15 @@ func (d *Draft) Do(what, value string) {
 	case name == "part":
 		d.setPart(argument, value != "")
 	case name == "show" && n < len(d.captions):
-		d.shown = scenario.FormatSpan(d.captions[n].At)
+		d.previewMoment = scenario.FormatSpan(d.captions[n].At)
 	case name == "phone":
 		d.phone = value != ""
 	case name == "form":
 		d.form = value
 	case name == "short":
-		d.short, d.shortCode = value, d.Code()
+		d.shortID, d.shortCode = value, d.Code()
 	case name == "saved":
-		d.saved, d.file = value, d.Whole()
+		d.savedHTML, d.savedAddress = value, d.OfflineAddress()
 	case name == "copied":
 		d.copied = value
 	case name == "refused":
@@ -112,13 +112,13 @@ func (d *Draft) Do(what, value string) {
 	}
 	if err != nil {
 		d.figure, d.problem = old, texts.Error(err)
-	} else if !d.same(&old) {
+	} else if !d.equals(&old) {
 		d.history = append(d.history, old)
 	}
 }
 
-// same reports whether the figure equals an earlier state.
-func (d *Draft) same(old *figure) bool {
+// equals reports whether the figure equals an earlier state.
+func (d *Draft) equals(old *figure) bool {
 	return d.title == old.title && d.look == old.look && slices.Equal(d.captions, old.captions)
 }
 
@@ -132,7 +132,7 @@ func (d *Draft) set(name, value string) error {
 	if name != "t" && name != "until" {
 		return nil
 	}
-	d.shown = value
+	d.previewMoment = value
 	if from, until := d.timeRange(); from >= until {
 		return errors.New(texts.Get("draft.empty"))
 	}
@@ -185,5 +185,5 @@ func (d *Draft) setTitle(_ int, value string) error {
 	if value != texts.Say(d.title) { // a title that comes with Parley keeps its translations
 		d.title = strings.TrimSpace(value)
 	}
-	return d.check()
+	return d.validate()
 }

@@ -41,8 +41,8 @@ func markup(html string, args ...string) string {
 // choice is an option of a list.
 type choice struct{ value, title string }
 
-// list returns the HTML of a drop-down list. If the chosen value is not among the choices, it is added.
-func list(name, label, chosen string, all []choice) string {
+// dropDown returns the HTML of a drop-down list. If the chosen value is not among the choices, it is added.
+func dropDown(name, label, chosen string, all []choice) string {
 	html := markup(`<label class="row"><span>{label}</span><select id="draft-{name}" data-do="{name}">`, "name", name, "label", label)
 	found := false
 	for _, c := range all {
@@ -134,7 +134,7 @@ func (d *Draft) rangeSection() string {
 		from, to = append(from, c), append(to, c)
 	}
 	return markup(`<section><h3>{draft.where}</h3>`) +
-		list("t", texts.Get("draft.from"), d.look.T, from) + list("until", texts.Get("draft.to"), d.look.Until, to) + `</section>`
+		dropDown("t", texts.Get("draft.from"), d.look.T, from) + dropDown("until", texts.Get("draft.to"), d.look.Until, to) + `</section>`
 }
 
 // captionsSection returns the fields for the title and the captions.
@@ -168,7 +168,7 @@ func (d *Draft) lookSection() string {
 			all = append(all, choice{c.value, texts.Get(c.title)})
 		}
 		chosen := fields[slices.IndexFunc(fields, func(f snippet.Field) bool { return f.Name == l.name })].Value
-		html += list(l.name, texts.Get("draft."+l.name), *chosen, all)
+		html += dropDown(l.name, texts.Get("draft."+l.name), *chosen, all)
 	}
 	return html + `</section>`
 }
@@ -176,7 +176,7 @@ func (d *Draft) lookSection() string {
 // exportSection returns the snippets that the author can copy, and the button that saves the figure.
 func (d *Draft) exportSection() string {
 	html := markup(`<section><h3>{draft.copy}</h3><div class="forms" role="group" aria-label="{draft.form}">`)
-	for _, f := range append(snippet.Forms[:], script) {
+	for _, f := range append(snippet.Forms[:], scriptForm) {
 		html += markup(`<button type="button" data-do="form" value="{form}" aria-pressed="{on}">{title}</button>`,
 			"form", f, "on", strconv.FormatBool(f == d.form), "title", texts.Get("share."+f))
 	}
@@ -189,10 +189,10 @@ func (d *Draft) exportSection() string {
 	}
 	html += markup(`<h3 class="links">{draft.whole}</h3><p class="aside">{draft.whole.says}</p>
 <button type="button" data-page="save">{draft.whole.save}</button>`)
-	if d.saved != "" && d.file == d.Whole() {
+	if d.savedHTML != "" && d.savedAddress == d.OfflineAddress() {
 		html += markup(`<p class="aside">{draft.whole.saved}</p>
 <textarea id="draft-saved" readonly rows="4" spellcheck="false" aria-label="{draft.whole.saved}">{saved}</textarea>
-<button type="button" data-page="copy draft-saved">{copy}</button>`, "saved", d.saved, "copy", d.copyLabel("draft-saved", "share.copy"))
+<button type="button" data-page="copy draft-saved">{copy}</button>`, "saved", d.savedHTML, "copy", d.copyLabel("draft-saved", "share.copy"))
 	}
 	return html + `</section>`
 }
@@ -205,10 +205,10 @@ func (d *Draft) copyLabel(field, otherwise string) string {
 	return texts.Get(otherwise)
 }
 
-// Shown returns the moment that the preview jumps to.
-func (d *Draft) Shown() string {
+// PreviewMoment returns the moment that the preview jumps to.
+func (d *Draft) PreviewMoment() string {
 	from, _ := d.timeRange()
-	return cmp.Or(d.shown, scenario.FormatSpan(from))
+	return cmp.Or(d.previewMoment, scenario.FormatSpan(from))
 }
 
 // Focus returns the ID of the field in which the author will want to type next, "" for none.

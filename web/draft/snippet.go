@@ -9,8 +9,8 @@ import (
 	"parley/web/texts"
 )
 
-// script is the form in which the author gets the recording as text. The other forms are in package snippet.
-const script = "script"
+// scriptForm is the form in which the author gets the recording as text. The other forms are in package snippet.
+const scriptForm = "script"
 
 // recording returns the run with the title and the captions of the figure.
 func (d *Draft) recording() replay.Recording {
@@ -30,23 +30,23 @@ func (d *Draft) Code() string {
 func (d *Draft) address() (address, id string) {
 	code := d.Code()
 	switch {
-	case d.example != "" && d.same(&figure{d.original.Script.Title, d.original.Script.Markers, d.look}):
+	case d.example != "" && d.equals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look}):
 		return d.site + "/s/" + d.example, d.example
-	case d.short != "" && d.shortCode == code:
-		return d.site + "/s/" + d.short, d.short
+	case d.shortID != "" && d.shortCode == code:
+		return d.site + "/s/" + d.shortID, d.shortID
 	}
 	return d.site + "/#" + code, ""
 }
 
-// Known reports whether the snippet is complete. The HTML forms need a short link and a picture, so the server
+// HasCompleteSnippet reports whether the snippet is complete. The HTML forms need a short link and a picture, so the server
 // must know the run.
-func (d *Draft) Known() bool {
+func (d *Draft) HasCompleteSnippet() bool {
 	_, id := d.address()
-	return id != "" || d.form == script
+	return id != "" || d.form == scriptForm
 }
 
-// Whole returns the address of the figure as a page that needs no server, "" if this server does not know the run.
-func (d *Draft) Whole() string {
+// OfflineAddress returns the address of the figure as a page that needs no server, "" if this server does not know the run.
+func (d *Draft) OfflineAddress() string {
 	_, id := d.address()
 	if id == "" {
 		return ""
@@ -94,7 +94,7 @@ func (d *Draft) id() string {
 
 // Snippet returns what the author puts into the article.
 func (d *Draft) Snippet() string {
-	if d.form == script {
+	if d.form == scriptForm {
 		rec := d.recording()
 		return rec.Text()
 	}

@@ -11,23 +11,23 @@ import (
 	"parley/web/view"
 )
 
-// Here reports whether this tab is connected to the relay and knows the state of the room.
-func (r *Room) Here() bool { return r.Synced && r.Line.State == frame.Connected }
+// IsConnected reports whether this tab is connected to the relay and knows the state of the room.
+func (r *Room) IsConnected() bool { return r.Synced && r.Connection.State == frame.Connected }
 
 // Conduct sends a request to the relay. Without a connection it shows a notice instead.
 func (r *Room) Conduct(f frame.Conduct) {
-	if r.Here() {
+	if r.IsConnected() {
 		r.Sides[0].Send(f)
 	} else {
-		r.Fail(r.State())
+		r.Fail(r.StatusText())
 	}
 }
 
 // askAsOwner sends a request that only an owner may make. Other members get a notice instead.
 func (r *Room) askAsOwner(f frame.Frame) {
-	switch why := r.OwnersOnly(); {
-	case !r.Here():
-		r.Fail(r.State())
+	switch why := r.WhyOwnersOnly(); {
+	case !r.IsConnected():
+		r.Fail(r.StatusText())
 	case why != "":
 		r.Fail(why)
 	default:
@@ -67,30 +67,30 @@ func (r *Room) takeSeat() {
 	if r.Now.Game > frame.GameLobby { // the parts have been dealt
 		return
 	}
-	if i := int(r.Place) - 1; i >= 0 && i < len(r.Now.Seats) {
+	if i := int(r.WantedSeat) - 1; i >= 0 && i < len(r.Now.Seats) {
 		holder := r.Now.Seats[i].Member
 		if holder == 0 {
-			r.Conduct(frame.Conduct{Verb: frame.Claim, Node: r.Place})
+			r.Conduct(frame.Conduct{Verb: frame.Claim, Node: r.WantedSeat})
 			return
 		}
-		r.note(texts.Get("room.seat-taken", "node", r.Place.String(), "who", r.NameOf(holder)))
-		if r.Crashes() {
+		r.showNote(texts.Get("room.seat-taken", "node", r.WantedSeat.String(), "who", r.NameOf(holder)))
+		if r.CrashesWithTab() {
 			return // another note would replace this one
 		}
 	}
 	switch {
 	case !slices.ContainsFunc(r.Now.Seats, func(s frame.Seat) bool { return s.Member == 0 }):
 		if r.Now.Lesson == "" { // a lesson has a part for everybody, and the note would cover its text
-			r.note(texts.Get("room.all-taken"))
+			r.showNote(texts.Get("room.all-taken"))
 		}
-	case r.Crashes() && !r.Now.OwnEngines: // there, a free node is down
-		r.note(texts.Get("room.late"))
+	case r.CrashesWithTab() && !r.Now.OwnEngines: // there, a free node is down
+		r.showNote(texts.Get("room.late"))
 	default:
 		r.Conduct(frame.Conduct{Verb: frame.Claim})
 	}
 }
 
-func (r *Room) note(text string) {
+func (r *Room) showNote(text string) {
 	r.Notify(player.Notice{Kind: player.NoticeNote, Text: text})
 }
 

@@ -28,7 +28,7 @@ func (r *Room) Tick(real consensus.Duration) {
 	}
 	r.tickQuestions(real)
 	r.Frontier = max(r.Frontier, r.T())
-	if r.Behind {
+	if r.LooksBack {
 		r.Frontier = max(r.Frontier, r.head())
 		if r.Playing {
 			r.replay(real)
@@ -39,7 +39,7 @@ func (r *Room) Tick(real consensus.Duration) {
 	switch {
 	case gap <= 0:
 		return
-	case !r.Still:
+	case !r.ReducedMotion:
 		// Floating point is needed, because a pace times a time can exceed 64 bits.
 		pace := float64(r.Now.Pace) / float64(consensus.Second)
 		move := pace*float64(real) + (float64(gap)-pace*float64(followLag))*float64(real)/float64(followTime)
@@ -52,18 +52,18 @@ func (r *Room) Tick(real consensus.Duration) {
 
 // replay plays the past. When it reaches the time of the room, it follows the room again.
 func (r *Room) replay(real consensus.Duration) {
-	if t := r.T() + max(r.Pace(real), 1); t < r.head() {
+	if t := r.T() + max(r.VirtualSpan(real), 1); t < r.head() {
 		r.Show(t)
 	} else {
 		r.GoLive()
 	}
 }
 
-// headMoved is called when the relay has reported a new time.
-func (r *Room) headMoved() {
+// handleHead is called when the relay has reported a new time.
+func (r *Room) handleHead() {
 	s := r.Sides[0]
 	switch {
-	case r.Phase == player.Running && r.Behind:
+	case r.Phase == player.Running && r.LooksBack:
 		r.Frontier = max(r.Frontier, r.head())
 	case r.Phase == player.Running:
 		if r.T() >= r.head() { // show actions that were done while time stands still
@@ -72,28 +72,28 @@ func (r *Room) headMoved() {
 				r.Spoken = s.Run.Announcement(from, s.Cursor.Events)
 			}
 		}
-	case s.Known() && r.Phase != player.Lost:
-		r.Phase, r.Behind, r.News = player.Running, false, ""
+	case s.HasRun() && r.Phase != player.Lost:
+		r.Phase, r.LooksBack, r.News = player.Running, false, ""
 		r.Playing = r.Now.State == frame.Playing
 		r.Show(r.head())
 		r.Follow, r.Urgent = true, true
-		if r.revealed {
-			r.revealed = false
+		if r.playBackPending {
+			r.playBackPending = false
 			r.PlayBack()
 		}
 	}
 }
 
-// cursorMoved is called when the viewer has moved the cursor. At the relay's head, the viewer follows the room again.
+// updateFollowing is called when the viewer has moved the cursor. At the relay's head, the viewer follows the room again.
 // At any earlier moment, they look back.
-func (r *Room) cursorMoved() {
+func (r *Room) updateFollowing() {
 	if r.Phase != player.Running {
 		return
 	}
 	s := r.Sides[0]
 	if r.T() >= r.head() && s.Cursor.Events >= int(s.Head.Events) {
-		r.Behind, r.Playing = false, r.Now.State == frame.Playing
-	} else if !r.Behind {
+		r.LooksBack, r.Playing = false, r.Now.State == frame.Playing
+	} else if !r.LooksBack {
 		r.lookBack()
 	}
 	r.Frontier = max(r.Frontier, r.head())
@@ -101,17 +101,17 @@ func (r *Room) cursorMoved() {
 
 // lookBack stops following the relay.
 func (r *Room) lookBack() {
-	r.Behind, r.Playing = true, false
+	r.LooksBack, r.Playing = true, false
 	r.Spoken = texts.Get("room.looks-back")
 }
 
 // Live reports whether the cursor follows the relay.
-func (r *Room) Live() bool { return !r.Behind }
+func (r *Room) Live() bool { return !r.LooksBack }
 
 // Moves reports whether the next animation frame changes the picture, because the cursor moves or the time for answers
 // runs down.
 func (r *Room) Moves() bool {
-	return r.Phase == player.Running && (r.Asked.Left > 1 || r.Behind && r.Playing || !r.Behind && r.T() < r.head())
+	return r.Phase == player.Running && (r.Questions.Left > 1 || r.LooksBack && r.Playing || !r.LooksBack && r.T() < r.head())
 }
 
 // End returns the time that the room's run has reached.
@@ -121,28 +121,28 @@ func (r *Room) End() consensus.Time { return r.head() }
 func (r *Room) GoLive() {
 	r.Frontier = r.head()
 	r.Player.GoLive()
-	r.cursorMoved()
+	r.updateFollowing()
 }
 
 // JumpTo shows a moment of the past.
 func (r *Room) JumpTo(t consensus.Time) {
 	r.Player.JumpTo(t)
-	r.cursorMoved()
+	r.updateFollowing()
 }
 
 // JumpToEvent shows the moment after event i.
 func (r *Room) JumpToEvent(side, i int) {
 	r.Player.JumpToEvent(side, i)
-	r.cursorMoved()
+	r.updateFollowing()
 }
 
 // Step advances the room to its next interesting event. A step back, or a step in the past, moves only this
 // viewer.
 func (r *Room) Step(n int) {
-	if r.Behind || n < 0 {
+	if r.LooksBack || n < 0 {
 		r.Walk(n)
-		r.cursorMoved()
-	} else if why := r.CannotPlay(); why != "" {
+		r.updateFollowing()
+	} else if why := r.WhyCannotPlay(); why != "" {
 		r.Fail(why)
 	} else {
 		r.Conduct(frame.Conduct{Verb: frame.Step})
@@ -152,9 +152,9 @@ func (r *Room) Step(n int) {
 // Toggle plays or pauses. It does so for everybody if this member follows the room and is an owner. Otherwise it
 // affects this viewer alone.
 func (r *Room) Toggle() {
-	switch why, playing := r.CannotPlay(), r.Now.State == frame.Playing; {
+	switch why, playing := r.WhyCannotPlay(), r.Now.State == frame.Playing; {
 	case r.Phase != player.Running:
-	case r.Behind:
+	case r.LooksBack:
 		r.Playing = !r.Playing
 	case why == "":
 		r.Play(!playing)
@@ -167,7 +167,7 @@ func (r *Room) Toggle() {
 
 // SetSpeed sets the speed of the room. While the viewer looks back, it sets their own speed instead.
 func (r *Room) SetSpeed(s view.Speed) {
-	if r.Behind {
+	if r.LooksBack {
 		r.Player.SetSpeed(s)
 	} else {
 		r.SetPace(s)

@@ -9,8 +9,8 @@ import (
 // NewGame begins the game "Who is it?" for everybody, if this member is an owner.
 func (r *Room) NewGame() { r.askAsOwner(frame.Conduct{Verb: frame.NewGame}) }
 
-// GameOn takes the game to its next stage. When it is over, it begins another one.
-func (r *Room) GameOn() {
+// AdvanceGame takes the game to its next stage. When it is over, it begins another one.
+func (r *Room) AdvanceGame() {
 	if r.Now.Game == frame.GameOver {
 		r.NewGame()
 	} else {

@@ -23,7 +23,7 @@ func TestTheKeysOfTwentyRoomsAreKept(t *testing.T) {
 }
 
 func TestFiveHundredResultsAreKept(t *testing.T) {
-	r := &Room{keep: storage{}}
+	r := &Room{storage: storage{}}
 	for n := range uint32(501) {
 		r.Record(Result{Number: n})
 	}

@@ -23,9 +23,9 @@ func (r *Room) Restart() {
 	}
 }
 
-// Earlier asks for a link to an earlier run of the room.
-func (r *Room) Earlier(number uint32, done func(frame.Link)) {
-	if r.Here() {
+// AskEarlierRun asks for a link to an earlier run of the room.
+func (r *Room) AskEarlierRun(number uint32, done func(frame.Link)) {
+	if r.IsConnected() {
 		player.Ask(r.Sides[0], frame.GetRun{Number: number}, done, r.Fail)
 	}
 }

@@ -23,15 +23,15 @@ func (r *Room) concerns(q *frame.Question, member uint32) bool {
 	return own == consensus.NodeSet{}
 }
 
-// Missing returns the people whose answers the run waits for: first the nodes with the names of their members, then the
+// AwaitedNames returns the people whose answers the run waits for: first the nodes with the names of their members, then the
 // others. Owners without a node need not answer.
-func (r *Room) Missing() (who []string) {
+func (r *Room) AwaitedNames() (who []string) {
 	var others []string
 	for i := range r.Now.Members {
 		m := &r.Now.Members[i]
-		for j := range r.Asked.List {
-			q := &r.Asked.List[j]
-			if !m.Here || m.Excused || !q.Open || !r.concerns(q, m.Number) || Chosen(q, m.Number) != 0 {
+		for j := range r.Questions.List {
+			q := &r.Questions.List[j]
+			if !m.Here || m.Excused || !q.Open || !r.concerns(q, m.Number) || ChoiceOf(q, m.Number) != 0 {
 				continue
 			}
 			if q.Kind == frame.ToNode {
@@ -44,8 +44,8 @@ func (r *Room) Missing() (who []string) {
 	return append(who, others...)
 }
 
-// Chosen returns what a member has answered, 0 for nothing.
-func Chosen(q *frame.Question, member uint32) frame.Choice {
+// ChoiceOf returns what a member has answered, 0 for nothing.
+func ChoiceOf(q *frame.Question, member uint32) frame.Choice {
 	for _, g := range q.Given {
 		if g.Member == member {
 			return g.Choice
@@ -54,20 +54,20 @@ func Chosen(q *frame.Question, member uint32) frame.Choice {
 	return 0
 }
 
-// forEverybody reports whether a question is for the whole class.
-func forEverybody(q frame.Question) bool { return q.Kind != frame.ToNode }
+// isForEverybody reports whether a question is for the whole class.
+func isForEverybody(q frame.Question) bool { return q.Kind != frame.ToNode }
 
 // Question returns the question that this tab shows, or nil. A question that this member still has to answer comes
 // first, then the latest one. The wall and the teacher prefer questions for the whole class.
 func (r *Room) Question() *frame.Question {
 	var last *frame.Question
-	overview := !r.Part().Answers()
-	for i := range r.Asked.List {
-		q := &r.Asked.List[i]
-		if overview && q.Kind == frame.ToNode && slices.ContainsFunc(r.Asked.List, forEverybody) || !overview && !r.Concerns(q) && !r.Owns() { // an owner with a node sees what the class answers
+	overview := !r.Part().AnswersQuestions()
+	for i := range r.Questions.List {
+		q := &r.Questions.List[i]
+		if overview && q.Kind == frame.ToNode && slices.ContainsFunc(r.Questions.List, isForEverybody) || !overview && !r.Concerns(q) && !r.IsOwner() { // an owner with a node sees what the class answers
 			continue
 		}
-		if !overview && r.Concerns(q) && q.Open && Chosen(q, r.Me) == 0 {
+		if !overview && r.Concerns(q) && q.Open && ChoiceOf(q, r.Me) == 0 {
 			return q
 		}
 		if last == nil || q.Open && !last.Open || q.Open == last.Open && q.Number > last.Number {
@@ -79,7 +79,7 @@ func (r *Room) Question() *frame.Question {
 
 // Reply answers the question that is shown.
 func (r *Room) Reply(c frame.Choice) {
-	if q := r.Question(); q != nil && q.Open && r.Here() {
+	if q := r.Question(); q != nil && q.Open && r.IsConnected() {
 		r.Sides[0].Send(frame.Choose{Question: q.Number, Choice: c})
 	}
 }
@@ -101,21 +101,21 @@ const (
 	IsStudent Part = "student" // without a node
 )
 
-// Answers reports whether the member answers questions.
-func (p Part) Answers() bool { return p == IsNode || p == IsStudent }
+// AnswersQuestions reports whether the member answers questions.
+func (p Part) AnswersQuestions() bool { return p == IsNode || p == IsStudent }
 
 // Part returns what this tab does.
 func (r *Room) Part() Part {
 	switch {
 	case r.Wall:
 		return IsWall
-	case r.Now.Game != frame.NoGame && r.Owns():
+	case r.Now.Game != frame.NoGame && r.IsOwner():
 		return Leads
-	case !r.Synced || r.Now.OwnEngines || r.Asked.Asking == frame.AsksNever && r.Now.Game == frame.NoGame:
+	case !r.Synced || r.Now.OwnEngines || r.Questions.Asking == frame.AsksNever && r.Now.Game == frame.NoGame:
 		return NoPart
 	case r.Seat() != consensus.None:
 		return IsNode
-	case !r.Owns():
+	case !r.IsOwner():
 		return IsStudent
 	case r.Now.State == frame.Lobby:
 		return NoPart
@@ -141,8 +141,8 @@ func (r *Room) Client() consensus.NodeID {
 
 // tickQuestions counts down the time for answers. It stops at 1 ms, because only the relay closes a question.
 func (r *Room) tickQuestions(real consensus.Duration) {
-	if left := r.Asked.Left; left > 0 {
-		r.Asked.Left = left - min(left-1, uint32(real/consensus.Millisecond))
-		r.Urgent = r.Urgent || r.Asked.Left/1000 != left/1000
+	if left := r.Questions.Left; left > 0 {
+		r.Questions.Left = left - min(left-1, uint32(real/consensus.Millisecond))
+		r.Urgent = r.Urgent || r.Questions.Left/1000 != left/1000
 	}
 }

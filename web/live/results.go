@@ -61,7 +61,7 @@ func (r *Room) Record(q Result) {
 	default:
 		old.Right = q.Right
 	}
-	r.keep.Keep(keptResults, r.ID+"\n"+r.Results.encode())
+	r.storage.Keep(keptResults, r.ID+"\n"+r.Results.encode())
 }
 
 // encode writes a line for each question, with tabs between its fields. Names and texts have no control characters.

@@ -19,8 +19,8 @@ func (r *Room) member(number uint32) *frame.Member {
 	return nil
 }
 
-// Owns reports whether this tab's member is an owner.
-func (r *Room) Owns() bool {
+// IsOwner reports whether this tab's member is an owner.
+func (r *Room) IsOwner() bool {
 	m := r.member(r.Me)
 	return r.Synced && m != nil && m.Owner
 }
@@ -37,33 +37,33 @@ func (r *Room) Owner() (number uint32) {
 	return number
 }
 
-// OwnersOnly says why only an owner may do something, or "" if this member is an owner.
-func (r *Room) OwnersOnly() string {
-	if !r.Owns() {
+// WhyOwnersOnly says why only an owner may do something, or "" if this member is an owner.
+func (r *Room) WhyOwnersOnly() string {
+	if !r.IsOwner() {
 		return texts.Get("room.owner-only", "who", r.NameOf(r.Owner()))
 	}
 	return ""
 }
 
-// CannotPlay says why this member may not play or pause the room, "" if they may.
-func (r *Room) CannotPlay() string {
-	if !r.Here() || !r.Owns() && r.Now.State == frame.Lobby {
-		return r.State()
+// WhyCannotPlay says why this member may not play or pause the room, "" if they may.
+func (r *Room) WhyCannotPlay() string {
+	if !r.IsConnected() || !r.IsOwner() && r.Now.State == frame.Lobby {
+		return r.StatusText()
 	}
-	return r.OwnersOnly()
+	return r.WhyOwnersOnly()
 }
 
-// CannotAct says why this member cannot act on the room's run at all now, or "" if they can. It also returns "" while
+// WhyCannotAct says why this member cannot act on the room's run at all now, or "" if they can. It also returns "" while
 // the viewer looks back, because an action then offers a fork and leaves the room's run alone.
-func (r *Room) CannotAct() string {
+func (r *Room) WhyCannotAct() string {
 	switch {
 	case r.Now.Game.Secret():
 		return texts.Get("game.no-acts")
-	case r.Behind:
+	case r.LooksBack:
 		return ""
-	case !r.Here():
-		return r.State()
-	case !r.Owns() && (r.Now.Rights == frame.MayWatch || r.Now.Rights == frame.MayNode && r.Seat() == consensus.None):
+	case !r.IsConnected():
+		return r.StatusText()
+	case !r.IsOwner() && (r.Now.Rights == frame.MayWatch || r.Now.Rights == frame.MayNode && r.Seat() == consensus.None):
 		return texts.Get("room.not-allowed", "who", r.NameOf(r.Owner()))
 	case r.Now.State == frame.Lobby:
 		return texts.Get("room.not-started")
@@ -71,10 +71,10 @@ func (r *Room) CannotAct() string {
 	return ""
 }
 
-// Forbids says why this member may not do an action, "" if they may.
-func (r *Room) Forbids(a scenario.Action) string {
+// WhyForbidden says why this member may not do an action, "" if they may.
+func (r *Room) WhyForbidden(a scenario.Action) string {
 	switch own := r.Seats(r.Me); {
-	case r.Owns() || r.Now.Rights.Allows(&a, own):
+	case r.IsOwner() || r.Now.Rights.Allows(&a, own):
 		return ""
 	case own.Len() > 0 && r.Now.Rights >= frame.MayNode:
 		return texts.Get("room.own-only", "who", r.NameOf(r.Owner()))

@@ -20,33 +20,33 @@ type Room struct {
 	Key         string           // makes the visitor an owner; "" if they have none
 	Name        string           // the name under which the visitor joins
 	Nodes       int              // how many nodes there are to choose from when joining; 0: not known
-	Place       consensus.NodeID // the node that the visitor wants to run; None: any
+	WantedSeat  consensus.NodeID // the node that the visitor wants to run; None: any
 	WantsNode   bool             // the visitor wants to run a node
 	JustCreated bool             // the visitor has just made the room, so this tab switches its questions on
 
-	Joining bool // the visitor wants to be a member, and is not one yet
-	Synced  bool // the relay has sent the state of the room (Now)
-	Behind  bool // the viewer looks back: the cursor does not follow the relay
+	Joining   bool // the visitor wants to be a member, and is not one yet
+	Synced    bool // the relay has sent the state of the room (Now)
+	LooksBack bool // the viewer looks back: the cursor does not follow the relay
 
-	Me    uint32 // the member number of this tab
-	Now   frame.Room
-	Line  frame.Line
-	Asked frame.Questions
-	Wall  bool   // this tab is the wall, which is the view for the projector
-	News  string // what was done last, and by whom
+	Me         uint32 // the member number of this tab
+	Now        frame.Room
+	Connection frame.Line
+	Questions  frame.Questions
+	Wall       bool   // this tab is the wall, which is the view for the projector
+	News       string // what was done last, and by whom
 
 	Results Results // the answers in all runs; only owners have them
 
-	revealed      bool   // the game has just ended: the run is played back when it has arrived
-	borrowedToken bool   // Token belongs to another tab of this browser, which may still be open
-	joinRequest   uint32 // the request number of the latest Join; 0 if none was sent yet
-	keep          player.Keeper
+	playBackPending bool   // the game has just ended: the run is played back when it has arrived
+	borrowedToken   bool   // Token belongs to another tab of this browser, which may still be open
+	joinRequest     uint32 // the request number of the latest Join; 0 if none was sent yet
+	storage         player.Keeper
 }
 
 // New returns the room with an ID. This tab has not joined it yet.
 func New(p *player.Player, keep player.Keeper, id string) *Room {
 	return &Room{
-		Player: p, keep: keep, ID: id, Token: keep.Kept(keptRoom + id), Key: listedToken(keep, keptKeys, id),
+		Player: p, storage: keep, ID: id, Token: keep.Kept(keptRoom + id), Key: listedToken(keep, keptKeys, id),
 		Results: decodeResults(keep.Kept(keptResults), id),
 	}
 }
@@ -54,7 +54,7 @@ func New(p *player.Player, keep player.Keeper, id string) *Room {
 // BorrowToken lets a tab without a token use the token of a closed tab of this browser.
 func (r *Room) BorrowToken() {
 	if r.Token == "" {
-		r.Token = listedToken(r.keep, keptPlaces, r.ID)
+		r.Token = listedToken(r.storage, keptPlaces, r.ID)
 		r.borrowedToken = r.Token != ""
 	}
 }
@@ -63,7 +63,7 @@ func (r *Room) BorrowToken() {
 // again later.
 func (r *Room) Join(site string) {
 	s := r.Sides[0]
-	r.Joining, r.Line = true, frame.Line{}
+	r.Joining, r.Connection = true, frame.Line{}
 	if !s.Ready || site == "" {
 		r.Phase = player.Waiting
 		return
@@ -76,8 +76,8 @@ func (r *Room) Join(site string) {
 	r.joinRequest = s.Send(frame.Join{Address: site + "/rooms/" + r.ID + "/socket", Room: r.ID, Token: token, Name: r.Name})
 }
 
-// Again joins once more after the connection was closed.
-func (r *Room) Again(site string) {
+// Rejoin joins once more after the connection was closed.
+func (r *Room) Rejoin(site string) {
 	r.Synced = false
 	r.Join(site)
 }
@@ -86,7 +86,7 @@ func (r *Room) Again(site string) {
 // not started), "room" or "closed".
 func (r *Room) Stage() string {
 	switch {
-	case r.Line.State == frame.Closed:
+	case r.Connection.State == frame.Closed:
 		return "closed"
 	case r.Synced && r.Now.State == frame.Lobby:
 		return "lobby"
@@ -98,12 +98,12 @@ func (r *Room) Stage() string {
 	return "join"
 }
 
-// Choose sets the node that the visitor wants to run: a name, "" for any.
-func (r *Room) Choose(name string) {
-	r.Place = consensus.None
+// ChooseSeat sets the node that the visitor wants to run: a name, "" for any.
+func (r *Room) ChooseSeat(name string) {
+	r.WantedSeat = consensus.None
 	for id := consensus.NodeID(1); int(id) <= r.Nodes; id++ {
 		if id.String() == name {
-			r.Place = id
+			r.WantedSeat = id
 		}
 	}
 }
@@ -119,15 +119,15 @@ func (r *Room) Accepts(number uint32) bool {
 func (r *Room) Receive(f frame.Frame) bool {
 	switch f := f.(type) {
 	case frame.Line:
-		r.lineChanged(f)
+		r.handleLine(f)
 	case frame.Joined:
 		r.Me, r.Token, r.Joining, r.borrowedToken = f.Member, f.Token, false, false
-		r.Line = frame.Line{State: frame.Connected}
-		KeepToken(r.keep, r.ID, f.Token)
+		r.Connection = frame.Line{State: frame.Connected}
+		KeepToken(r.storage, r.ID, f.Token)
 	case frame.Room:
-		r.roomChanged(f)
+		r.handleRoom(f)
 	case frame.Questions:
-		r.Asked, r.Urgent = f, true
+		r.Questions, r.Urgent = f, true
 	case frame.Did:
 		r.News = r.describeAction(f)
 		if f.Member != r.Me {
@@ -135,20 +135,20 @@ func (r *Room) Receive(f frame.Frame) bool {
 		}
 	case frame.Head:
 		r.Sides[0].Head = f
-		r.headMoved()
+		r.handleHead()
 	case frame.Acted:
 		r.Drop(player.NoticeWrong)
 	case frame.Wanted:
-		r.lineChanged(frame.Line{State: frame.Closed, Code: hosting.CloseVersion}) // This page has the algorithm, but in another epoch.
+		r.handleLine(frame.Line{State: frame.Closed, Code: hosting.CloseVersion}) // This page has the algorithm, but in another epoch.
 	default:
 		return false
 	}
 	return true
 }
 
-// lineChanged handles the new state of the connection.
-func (r *Room) lineChanged(f frame.Line) {
-	r.Line, r.Urgent = f, true
+// handleLine handles the new state of the connection.
+func (r *Room) handleLine(f frame.Line) {
+	r.Connection, r.Urgent = f, true
 	if f.State == frame.Connected && f.Why != "" {
 		r.Notify(player.Notice{Kind: player.NoticeNote, Text: texts.Get("room.no-disk")})
 		return
@@ -157,36 +157,36 @@ func (r *Room) lineChanged(f frame.Line) {
 		r.Joining = false
 		if r.borrowedToken && (f.Code == hosting.CloseTwice || f.Code == hosting.CloseToken) {
 			if f.Code == hosting.CloseToken {
-				removeToken(r.keep, keptPlaces, r.ID, r.Token)
+				removeToken(r.storage, keptPlaces, r.ID, r.Token)
 			}
-			r.Token, r.borrowedToken, r.Line = "", false, frame.Line{} // the visitor is asked for a name
+			r.Token, r.borrowedToken, r.Connection = "", false, frame.Line{} // the visitor is asked for a name
 			return
 		}
 		if f.Code == hosting.CloseRemoved || f.Code == hosting.CloseToken && r.Token == "" {
 			r.forgetKey()
 		}
 		if f.Code == hosting.CloseToken || f.Code == hosting.CloseRemoved {
-			removeToken(r.keep, keptPlaces, r.ID, r.Token)
-			KeepToken(r.keep, r.ID, "")
+			removeToken(r.storage, keptPlaces, r.ID, r.Token)
+			KeepToken(r.storage, r.ID, "")
 		}
 	}
-	r.Spoken = r.State()
+	r.Spoken = r.StatusText()
 }
 
 // forgetKey forgets the room's key, which becomes invalid when an owner is removed.
 func (r *Room) forgetKey() {
-	removeToken(r.keep, keptKeys, r.ID, r.Key)
+	removeToken(r.storage, keptKeys, r.ID, r.Key)
 	r.Key = ""
 }
 
-// roomChanged handles the new state of the room.
-func (r *Room) roomChanged(f frame.Room) {
+// handleRoom handles the new state of the room.
+func (r *Room) handleRoom(f frame.Room) {
 	before, first := r.Now, !r.Synced
 	r.Now, r.Synced = f, true
 	if !first && f.Run != before.Run {
-		r.Asked.List = nil // the questions belong to the previous run
+		r.Questions.List = nil // the questions belong to the previous run
 	}
-	r.revealed = f.Game == frame.GameOver && (r.revealed || before.Game.Secret())
+	r.playBackPending = f.Game == frame.GameOver && (r.playBackPending || before.Game.Secret())
 	for i := range before.Members {
 		if m := &before.Members[i]; m.Owner && r.member(m.Number) == nil {
 			r.forgetKey()
@@ -214,9 +214,9 @@ func (r *Room) roomChanged(f frame.Room) {
 		r.Sides[0].Send(frame.Choose{}) // nobody answers on the wall
 	}
 	if f.State != before.State {
-		r.Spoken = r.State()
+		r.Spoken = r.StatusText()
 	}
-	if !r.Behind {
+	if !r.LooksBack {
 		r.Playing = f.State == frame.Playing
 	}
 	r.Urgent = r.Urgent || f.State != before.State
@@ -243,8 +243,8 @@ func (r *Room) Seat() consensus.NodeID {
 	return consensus.None
 }
 
-// Present returns how many members are connected, without owners and projectors.
-func (r *Room) Present() (n int) {
+// PresentCount returns how many members are connected, without owners and projectors.
+func (r *Room) PresentCount() (n int) {
 	for _, m := range r.Now.Members {
 		if m.Here && !m.Owner && m.Name != texts.Get("room.wall") {
 			n++
@@ -253,9 +253,9 @@ func (r *Room) Present() (n int) {
 	return n
 }
 
-// Crashes reports whether a node crashes when its tab is closed, or when it moves to another tab. Nodes do not crash in
+// CrashesWithTab reports whether a node crashes when its tab is closed, or when it moves to another tab. Nodes do not crash in
 // the lobby, or during a lesson or a game, whose run must follow its plan.
-func (r *Room) Crashes() bool {
+func (r *Room) CrashesWithTab() bool {
 	return r.Now.State != frame.Lobby && r.Now.Lesson == "" && r.Now.Game == frame.NoGame
 }
 
@@ -263,7 +263,7 @@ func (r *Room) Crashes() bool {
 // crash, because their tab is gone.
 func (r *Room) Leave() {
 	s := r.Sides[0]
-	if r.Here() && r.Now.State == frame.Lobby {
+	if r.IsConnected() && r.Now.State == frame.Lobby {
 		for i, seat := range r.Now.Seats {
 			if seat.Member == r.Me {
 				s.Send(frame.Conduct{Verb: frame.Release, Node: consensus.NodeID(i + 1)})
@@ -273,7 +273,7 @@ func (r *Room) Leave() {
 	if r.joinRequest != 0 {
 		s.Send(frame.Leave{})
 	}
-	removeToken(r.keep, keptPlaces, r.ID, r.Token)
-	KeepToken(r.keep, r.ID, "")
+	removeToken(r.storage, keptPlaces, r.ID, r.Token)
+	KeepToken(r.storage, r.ID, "")
 	s.Forget()
 }

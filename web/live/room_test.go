@@ -61,14 +61,16 @@ func TestWhoMayAct(t *testing.T) {
 	} {
 		r, _ := joined(c.me, storage{})
 		r.Now.Rights = c.rights
-		crash := func(id consensus.NodeID) string { return r.Forbids(scenario.Action{Kind: scenario.Crash, Node: id}) }
-		if got := [3]string{r.CannotAct(), crash(1), crash(2)}; got != [3]string{c.atAll, c.onN1, c.onN2} {
+		crash := func(id consensus.NodeID) string {
+			return r.WhyForbidden(scenario.Action{Kind: scenario.Crash, Node: id})
+		}
+		if got := [3]string{r.WhyCannotAct(), crash(1), crash(2)}; got != [3]string{c.atAll, c.onN1, c.onN2} {
 			t.Errorf("member %d with rights %d reads %q", c.me, c.rights, got)
 		}
 	}
 	r, _ := joined(anna, storage{})
-	if r.Now.State = frame.Lobby; r.CannotAct() != texts.Get("room.not-started") || r.CannotPlay() != "" {
-		t.Errorf("in the lobby the owner reads %q and %q", r.CannotAct(), r.CannotPlay())
+	if r.Now.State = frame.Lobby; r.WhyCannotAct() != texts.Get("room.not-started") || r.WhyCannotPlay() != "" {
+		t.Errorf("in the lobby the owner reads %q and %q", r.WhyCannotAct(), r.WhyCannotPlay())
 	}
 }
 
@@ -101,9 +103,9 @@ func TestWhatTheRelayIsAskedFor(t *testing.T) {
 		"a guest plays":   {ben, func(r *Room) { r.Now.State = frame.Paused; r.Toggle() }, nil},
 		"a guest's speed": {ben, func(r *Room) { r.SetSpeed(1) }, nil},
 		"a guest's quiz":  {ben, func(r *Room) { r.SetAsking(frame.AsksOn) }, nil},
-		"load offline":    {anna, func(r *Room) { r.Line.State = frame.Lost; r.Load("nodes 3") }, nil},
-		"give offline":    {anna, func(r *Room) { r.Line.State = frame.Lost; r.Give(1, "3") }, nil},
-		"an earlier run":  {ben, func(r *Room) { r.Earlier(7, nil) }, frame.GetRun{Number: 7}},
+		"load offline":    {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Load("nodes 3") }, nil},
+		"give offline":    {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Give(1, "3") }, nil},
+		"an earlier run":  {ben, func(r *Room) { r.AskEarlierRun(7, nil) }, frame.GetRun{Number: 7}},
 		"leave the lobby": {ben, func(r *Room) { r.Now.State = frame.Lobby; r.Leave() }, frame.Conduct{Verb: frame.Release, Node: 2}},
 	} {
 		r, link := joined(c.me, storage{})
@@ -151,13 +153,13 @@ func TestWhoHasYetToAnswer(t *testing.T) {
 		"[N2 Ben Ben Cleo]": func(*Room) {},
 		"[N2 Ben Ben]":      func(r *Room) { r.Now.Members[2].Here = false },
 		"[Cleo]":            func(r *Room) { r.Now.Members[1].Excused = true },
-		"[Ben Cleo]":        func(r *Room) { r.Asked.List[2].Open = false },
-		"[N2 Ben Cleo]":     func(r *Room) { r.Asked.List[1].Given = []frame.Given{{Member: ben, Choice: 1}} },
+		"[Ben Cleo]":        func(r *Room) { r.Questions.List[2].Open = false },
+		"[N2 Ben Cleo]":     func(r *Room) { r.Questions.List[1].Given = []frame.Given{{Member: ben, Choice: 1}} },
 	} {
 		r, _ := joined(anna, storage{})
-		r.Asked.List = []frame.Question{{Kind: frame.WhoLeads, Open: true}, {Kind: frame.OfLesson, Open: true}, {Kind: frame.ToNode, Node: 2, Open: true}}
-		if change(r); fmt.Sprint(r.Missing()) != want {
-			t.Errorf("the run waits for %v, want %s", r.Missing(), want)
+		r.Questions.List = []frame.Question{{Kind: frame.WhoLeads, Open: true}, {Kind: frame.OfLesson, Open: true}, {Kind: frame.ToNode, Node: 2, Open: true}}
+		if change(r); fmt.Sprint(r.AwaitedNames()) != want {
+			t.Errorf("the run waits for %v, want %s", r.AwaitedNames(), want)
 		}
 	}
 }
@@ -175,10 +177,10 @@ func TestQuestionsEndWithTheirRun(t *testing.T) {
 
 func TestOnlyTheRelayEndsTheTimeForAnswers(t *testing.T) {
 	r, _ := joined(cleo, storage{})
-	r.Asked.Left = 1500
+	r.Questions.Left = 1500
 	for _, want := range []uint32{500, 1, 1} {
-		if r.tickQuestions(consensus.Second); r.Asked.Left != want {
-			t.Errorf("%d ms are left, want %d", r.Asked.Left, want)
+		if r.tickQuestions(consensus.Second); r.Questions.Left != want {
+			t.Errorf("%d ms are left, want %d", r.Questions.Left, want)
 		}
 	}
 }
@@ -194,7 +196,7 @@ func TestThePartOfEachMember(t *testing.T) {
 		{cleo, frame.AsksOn, frame.Lobby, IsStudent}, {ben, frame.AsksNever, frame.Playing, NoPart},
 	} {
 		r, _ := joined(c.me, storage{})
-		if r.Asked.Asking, r.Now.State = c.asking, c.state; r.Part() != c.want {
+		if r.Questions.Asking, r.Now.State = c.asking, c.state; r.Part() != c.want {
 			t.Errorf("%+v: the part is %q", c, r.Part())
 		}
 	}
@@ -249,16 +251,16 @@ func TestFramesOfAnEarlierRunAreNotAccepted(t *testing.T) {
 
 func TestWhatTheRoomSaysAboutItself(t *testing.T) {
 	for want, change := range map[string]func(r *Room){
-		"Too busy.":                  func(r *Room) { r.Line = frame.Line{State: frame.Closed, Code: closeTryLater, Why: "Too busy."} },
-		texts.Count("room.lost", 1):  func(r *Room) { r.Line = frame.Line{State: frame.Lost, Again: 1000} },
-		texts.Count("room.lost", 2):  func(r *Room) { r.Line = frame.Line{State: frame.Lost, Again: 1001} },
+		"Too busy.":                  func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: closeTryLater, Why: "Too busy."} },
+		texts.Count("room.lost", 1):  func(r *Room) { r.Connection = frame.Line{State: frame.Lost, Again: 1000} },
+		texts.Count("room.lost", 2):  func(r *Room) { r.Connection = frame.Line{State: frame.Lost, Again: 1001} },
 		texts.Get("room.over"):       func(r *Room) { r.Now.State = frame.Over },
-		texts.Get("room.waits"):      func(r *Room) { r.Asked.Left = 1 },
-		texts.Get("room.looks-back"): func(r *Room) { r.Now.State, r.Behind = frame.Paused, true },
+		texts.Get("room.waits"):      func(r *Room) { r.Questions.Left = 1 },
+		texts.Get("room.looks-back"): func(r *Room) { r.Now.State, r.LooksBack = frame.Paused, true },
 	} {
 		r, _ := joined(cleo, storage{})
-		if change(r); r.State() != want {
-			t.Errorf("the room says %q, want %q", r.State(), want)
+		if change(r); r.StatusText() != want {
+			t.Errorf("the room says %q, want %q", r.StatusText(), want)
 		}
 	}
 }
@@ -315,7 +317,7 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 	} {
 		link, state := new(relay), class()
 		r := New(player.New([]player.Link{link}), storage{}, "abc")
-		r.WantsNode, r.Place = true, c.place
+		r.WantsNode, r.WantedSeat = true, c.place
 		c.change(&state)
 		r.Receive(frame.Joined{Member: cleo})
 		r.Receive(state)
@@ -360,8 +362,8 @@ func TestAGameIsPlayedBackOnlyForThoseWhoSawItEnd(t *testing.T) {
 		over := class()
 		r.Now.Game, over.Game = before, frame.GameOver
 		r.Receive(over)
-		if r.Receive(over); r.revealed != want {
-			t.Errorf("after stage %d it is played back: %t", before, r.revealed)
+		if r.Receive(over); r.playBackPending != want {
+			t.Errorf("after stage %d it is played back: %t", before, r.playBackPending)
 		}
 	}
 }

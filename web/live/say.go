@@ -22,8 +22,8 @@ func (r *Room) NameOf(member uint32) string {
 	return texts.Get("room.somebody")
 }
 
-// Who returns the name of a member, or "You" for this tab's member.
-func (r *Room) Who(member uint32) string {
+// NameOrYou returns the name of a member, or "You" for this tab's member.
+func (r *Room) NameOrYou(member uint32) string {
 	if member == r.Me {
 		return texts.Get("room.you")
 	}
@@ -41,7 +41,7 @@ func (r *Room) NodeAndWho(id consensus.NodeID) string {
 // cleanName removes invisible characters from a name, so that it can stand in a sentence.
 func cleanName(name string) string {
 	name = strings.Map(func(r rune) rune {
-		if invisible(r) {
+		if isInvisible(r) {
 			return -1
 		}
 		return r
@@ -52,8 +52,8 @@ func cleanName(name string) string {
 	return name
 }
 
-// invisible reports whether a rune is invisible, or changes how other characters are shown.
-func invisible(r rune) bool {
+// isInvisible reports whether a rune is invisible, or changes how other characters are shown.
+func isInvisible(r rune) bool {
 	return r < ' ' || r >= 0x7f && r <= 0x9f || r == 0xad || r == 0x200b || r == 0x200e || r == 0x200f ||
 		r >= 0x2028 && r <= 0x202e || r >= 0x2060 && r <= 0x206f || r == 0xfeff || r >= 0xfff9 && r <= 0xfffd
 }
@@ -65,7 +65,7 @@ func CheckName(name string) string {
 		return texts.Get("room.name-empty")
 	case len(name) > frame.NameMax:
 		return texts.Get("room.name-long", "max", strconv.Itoa(frame.NameMax))
-	case strings.ContainsFunc(name, invisible):
+	case strings.ContainsFunc(name, isInvisible):
 		return texts.Get("room.name-odd")
 	}
 	return ""
@@ -81,38 +81,38 @@ func (r *Room) describeAction(f frame.Did) string {
 		return ""
 	}
 	if f.Why == frame.Wish {
-		return texts.Get("room.did", "who", r.Who(f.Member), "line", strings.Join(words, " "))
+		return texts.Get("room.did", "who", r.NameOrYou(f.Member), "line", strings.Join(words, " "))
 	}
 	if f.Why == frame.Against {
-		return texts.Get("room.did-against", "who", r.Who(f.Member))
+		return texts.Get("room.did-against", "who", r.NameOrYou(f.Member))
 	}
 	key := [...]string{"", "room.did-gone", "room.did-back", "room.did-moved", "room.did-wrong", frame.NewFile: "room.did-file"}[f.Why]
 	return texts.Get(key, "node", strings.ToUpper(words[len(words)-1]))
 }
 
-// State describes the state of the connection or of the room in one sentence.
-func (r *Room) State() string {
+// StatusText describes the state of the connection or of the room in one sentence.
+func (r *Room) StatusText() string {
 	switch {
-	case r.Line.State == frame.Closed:
-		if r.Line.Why != "" && r.Line.Code == closeTryLater {
-			return texts.Sentence(r.Line.Why)
+	case r.Connection.State == frame.Closed:
+		if r.Connection.Why != "" && r.Connection.Code == closeTryLater {
+			return texts.Sentence(r.Connection.Why)
 		}
-		return texts.Or("room.closed."+strconv.Itoa(int(r.Line.Code)), texts.Get("room.closed"))
-	case r.Line.State == frame.Lost:
-		return texts.Count("room.lost", int((r.Line.Again+999)/1000))
-	case !r.Synced || r.Line.State == frame.Connecting:
+		return texts.Or("room.closed."+strconv.Itoa(int(r.Connection.Code)), texts.Get("room.closed"))
+	case r.Connection.State == frame.Lost:
+		return texts.Count("room.lost", int((r.Connection.Again+999)/1000))
+	case !r.Synced || r.Connection.State == frame.Connecting:
 		return texts.Get("room.connecting")
-	case r.Now.State == frame.Lobby && r.Owns():
+	case r.Now.State == frame.Lobby && r.IsOwner():
 		return texts.Get("room.lobby-owner")
 	case r.Now.State == frame.Lobby:
 		return texts.Get("room.lobby", "who", r.NameOf(r.Owner()))
-	case r.Behind && r.Phase == player.Running:
+	case r.LooksBack && r.Phase == player.Running:
 		return texts.Get("room.looks-back")
 	case r.Now.State == frame.Paused:
 		return texts.Get("room.paused")
 	case r.Now.State == frame.Over:
 		return texts.Get("room.over")
-	case r.Asked.Left > 0:
+	case r.Questions.Left > 0:
 		return texts.Get("room.waits")
 	}
 	return texts.Get("room.playing", "speed", view.SpeedOf(r.Now.Pace).String())

@@ -31,8 +31,8 @@ func (p *Page) act(a scenario.Action, act Act) {
 // doEach applies to each side the action that actionFor returns for it. The action happens at the moment that is shown,
 // or at its own moment if that is later.
 func (p *Page) doEach(act Act, actionFor func(*player.Side) (scenario.Action, bool)) {
-	act.action = actionFor
-	act.On = func(s *player.Side) frame.Frame {
+	act.actionFor = actionFor
+	act.Command = func(s *player.Side) frame.Frame {
 		a, ok := actionFor(s)
 		if !ok {
 			return nil
@@ -40,7 +40,7 @@ func (p *Page) doEach(act Act, actionFor func(*player.Side) (scenario.Action, bo
 		a.At = max(a.At, s.Cursor.T)
 		if !p.HasActed && a.Kind != scenario.Request {
 			p.HasActed = true
-			p.keep.Keep(keptHasActed, "yes")
+			p.storage.Keep(keptHasActed, "yes")
 		}
 		return frame.NewActLine(a)
 	}
@@ -49,7 +49,7 @@ func (p *Page) doEach(act Act, actionFor func(*player.Side) (scenario.Action, bo
 
 // ActLine is Act for an action in the words of a script, without its moment: "crash n3".
 func (p *Page) ActLine(text string) {
-	p.Do(Act{On: func(s *player.Side) frame.Frame {
+	p.Do(Act{Command: func(s *player.Side) frame.Frame {
 		if player.IsAlgorithmLine(text) && s != p.Side() {
 			return nil
 		}
@@ -85,7 +85,7 @@ func hasEffect(s *player.Side, a scenario.Action) bool {
 // send sends the commands of an act.
 func (p *Page) send(a Act) {
 	for _, s := range p.Player.Sides {
-		if f := a.On(s); f != nil {
+		if f := a.Command(s); f != nil {
 			s.Request(player.Request{Command: f, OnRefusal: a.OnRefusal})
 		}
 	}
@@ -94,8 +94,8 @@ func (p *Page) send(a Act) {
 	}
 }
 
-// acted is called when an action has become a part of the recording.
-func (p *Page) acted(s *player.Side, at consensus.Time, f frame.Acted) {
+// handleActed is called when an action has become a part of the recording.
+func (p *Page) handleActed(s *player.Side, at consensus.Time, f frame.Acted) {
 	p.Player.Drop(player.NoticeWrong, player.NoticeNote)
 	p.Player.DropMarkersAfter(at)
 	if p.forkAt(at) {
@@ -156,7 +156,7 @@ func (p *Page) TimeOut(id consensus.NodeID) {
 	if n == nil || !n.Up {
 		return
 	}
-	t, ok := s.Timer(n)
+	t, ok := s.RunningTimer(n)
 	if !ok {
 		p.Player.Fail(texts.Get("notice.no-timer", "node", id.String()))
 		return
@@ -192,7 +192,7 @@ func (p *Page) SplitBy(by player.Split) {
 // this node cuts its links instead.
 func (p *Page) Isolate(id consensus.NodeID) {
 	st := p.Side().State()
-	if r := p.Room(); r != nil && r.Forbids(scenario.Action{Kind: scenario.Partition}) != "" {
+	if r := p.Room(); r != nil && r.WhyForbidden(scenario.Action{Kind: scenario.Partition}) != "" {
 		for i := range st.Nodes {
 			if to := consensus.NodeID(i + 1); to != id && !st.Cuts[id].Has(to) {
 				p.ToggleLink(id, to)
@@ -258,5 +258,5 @@ func (p *Page) SwitchRule(id consensus.RuleID, off bool) {
 	}
 	whole := p.Replay.recordings()
 	p.Act(scenario.Action{Kind: kind, Text: protocol.Rules[id-1].ID})
-	p.Replay.whole, p.Rules.Open = whole, id
+	p.Replay.beforeSwitches, p.Rules.Open = whole, id
 }

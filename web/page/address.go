@@ -14,8 +14,8 @@ import (
 // roomAddress returns the address of a room on this site.
 func roomAddress(id string) string { return "r/" + id }
 
-// ownersKey separates the address of a room from the owner's key.
-const ownersKey = "#owner="
+// ownerKeyMark separates the address of a room from the owner's key.
+const ownerKeyMark = "#owner="
 
 // wallMark follows the address of a room in the tab that shows the wall.
 const wallMark = "#wall"
@@ -33,10 +33,10 @@ func RoomOf(address string) string {
 // TakeOwnerKey stores the owner's key from the address of a room. It returns the address without the key, because the
 // address bar may be visible in a lecture hall. It also notes whether the address is that of the room's wall.
 func (p *Page) TakeOwnerKey(address string) string {
-	p.wall = strings.HasSuffix(address, wallMark)
-	room, key, ok := strings.Cut(address, ownersKey)
+	p.opensAsWall = strings.HasSuffix(address, wallMark)
+	room, key, ok := strings.Cut(address, ownerKeyMark)
 	if id := RoomOf(room); ok && id != "" && key != "" && len(key) <= frame.TokenMax && !strings.ContainsAny(key, " \t\n") {
-		live.KeepKey(p.keep, id, key)
+		live.KeepKey(p.storage, id, key)
 		return room
 	}
 	return address
@@ -57,7 +57,7 @@ func (p *Page) StartWith(address string) {
 		p.readTrace(address[len(traceAddress):])
 		return
 	}
-	kept, changed := p.keep.Kept(share.KeptAddress), p.keep.Kept(share.KeptChanged) != ""
+	kept, changed := p.storage.Kept(share.KeptAddress), p.storage.Kept(share.KeptChanged) != ""
 	if address == "" {
 		if changed && kept != "" {
 			p.Share.Origin = &share.Origin{Address: kept, Changed: true}
@@ -65,7 +65,7 @@ func (p *Page) StartWith(address string) {
 		return
 	}
 	p.pendingOrigin = &share.Origin{Address: address}
-	if address == kept && !changed && p.keep.Kept(keptScript) != "" { // a reload
+	if address == kept && !changed && p.storage.Kept(keptScript) != "" { // a reload
 		p.Player.Goal = p.keptGoal()
 	}
 }
@@ -87,7 +87,7 @@ func (p *Page) OpenAddress(address string) { p.openOrigin(&share.Origin{Address:
 func (p *Page) OpenText(text string) {
 	switch {
 	case len(text) > frame.RecordingMax:
-		p.TraceRefused(texts.Get("link.file.large"))
+		p.RefuseTrace(texts.Get("link.file.large"))
 	case !p.loadInRoom(text) && p.mayReplace():
 		p.openOrigin(&share.Origin{Address: strings.TrimRight(text, "\n") + "\n", File: true})
 	}
@@ -111,9 +111,9 @@ func (p *Page) BackToOrigin() {
 	}
 }
 
-// Return restores an entry of the browser's history. If the entry has a script, it opens the script: that is a run
+// RestoreHistoryEntry restores an entry of the browser's history. If the entry has a script, it opens the script: that is a run
 // which the visitor had changed, or which had no address. Otherwise it opens the address.
-func (p *Page) Return(address, script string, cursor, frontier consensus.Time) {
+func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier consensus.Time) {
 	inRoom := p.Room() != nil
 	if id := RoomOf(address); id != "" {
 		p.EnterRoom(id)
@@ -124,7 +124,7 @@ func (p *Page) Return(address, script string, cursor, frontier consensus.Time) {
 		return
 	}
 	if inRoom {
-		p.leave()
+		p.releaseRoom()
 	}
 	switch {
 	case IsTrace(address):
@@ -140,7 +140,7 @@ func (p *Page) Return(address, script string, cursor, frontier consensus.Time) {
 		return // the visitor must press "Start again" first
 	}
 	if p.Player.Phase == player.Running && !inRoom {
-		p.remember()
+		p.rememberRun()
 	}
 	p.endComparison()
 	p.forgetRun()
@@ -180,14 +180,14 @@ func (p *Page) ToggleShare() {
 		return
 	}
 	p.Pause()
-	p.Player.Round() // the link contains the current moment
+	p.Player.RoundCursor() // the link contains the current moment
 	p.Popover, p.Rooms.Open = Popover{}, false
 	p.closeOwn()
 	p.Share.Offer(p.End(), p.Traits().Own)
 }
 
 // SetRunTitle sets the title that was typed, and makes the link again.
-func (p *Page) SetRunTitle(text string) { p.Share.Name(text, p.End(), p.Traits().Own) }
+func (p *Page) SetRunTitle(text string) { p.Share.SetTitle(text, p.End(), p.Traits().Own) }
 
 // Pause stops the run where it is, if it is the visitor's own.
 func (p *Page) Pause() {

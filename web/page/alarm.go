@@ -11,7 +11,7 @@ import (
 // headline and the feed keep reporting the violation.
 type alarm struct {
 	event int                // the number of the violation's event, plus 1
-	shown consensus.Duration // how long the notice has been shown, in real time
+	age   consensus.Duration // how long the notice has been shown, in real time
 	held  bool               // the pointer is on it
 }
 
@@ -30,11 +30,11 @@ func (p *Page) Alarm(s *player.Side) (violation view.Breach, ok bool) {
 	if violation.Event+1 != a.event {
 		*a = alarm{event: violation.Event + 1}
 	}
-	return violation, a.shown < player.NoticeLong
+	return violation, a.age < player.NoticeLong
 }
 
 // CloseAlarm removes the notice of a side.
-func (p *Page) CloseAlarm(s *player.Side) { p.alarms[s.Number].shown = player.NoticeLong }
+func (p *Page) CloseAlarm(s *player.Side) { p.alarms[s.Number].age = player.NoticeLong }
 
 // HoldAlarm keeps the notice of a side open while the pointer is on it.
 func (p *Page) HoldAlarm(s *player.Side, on bool) { p.alarms[s.Number].held = on }
@@ -43,16 +43,16 @@ func (p *Page) HoldAlarm(s *player.Side, on bool) { p.alarms[s.Number].held = on
 func (p *Page) fadeNotices(real consensus.Duration) {
 	p.Player.Fade(real)
 	for i := range p.alarms {
-		if a := &p.alarms[i]; a.fades() {
-			a.shown += real
-			p.Player.Changed = p.Player.Changed || a.shown >= player.NoticeLong
+		if a := &p.alarms[i]; a.isFading() {
+			a.age += real
+			p.Player.Changed = p.Player.Changed || a.age >= player.NoticeLong
 		}
 	}
 }
 
-func (a *alarm) fades() bool { return a.event > 0 && !a.held && a.shown < player.NoticeLong }
+func (a *alarm) isFading() bool { return a.event > 0 && !a.held && a.age < player.NoticeLong }
 
-// Fades reports whether a notice will disappear by itself.
-func (p *Page) Fades() bool {
-	return p.Player.Fades() || p.alarms[0].fades() || p.alarms[1].fades()
+// HasFadingNotices reports whether a notice will disappear by itself.
+func (p *Page) HasFadingNotices() bool {
+	return p.Player.Fades() || p.alarms[0].isFading() || p.alarms[1].isFading()
 }

@@ -8,7 +8,7 @@ import (
 
 // compareWith opens the run of a script beside the first one.
 func (p *Page) compareWith(script string) {
-	p.Player.Add(script)
+	p.Player.AddSecond(script)
 	p.enter(comparison{playground{p}}, p.Player)
 }
 
@@ -20,7 +20,7 @@ func (p *Page) nameSides() {
 	}
 	a, b := p.Player.Sides[0], p.Player.Sides[1]
 	a.Variant, b.Variant = nil, nil
-	if !a.Known() || !b.Known() || a.Run.Protocol.Name != b.Run.Protocol.Name {
+	if !a.HasRun() || !b.HasRun() || a.Run.Protocol.Name != b.Run.Protocol.Name {
 		return
 	}
 	for i, o := range a.Run.Protocol.Options {
@@ -43,7 +43,7 @@ func (p *Page) nameSides() {
 // endComparison ends a comparison, if there is one. The first run stays.
 func (p *Page) endComparison() {
 	if p.Player.Comparing() {
-		p.LookAt(0)
+		p.FocusSide(0)
 		p.Trials.Stop()
 		p.Player.DropSecond()
 		p.Side().Variant = nil
@@ -52,14 +52,14 @@ func (p *Page) endComparison() {
 	}
 }
 
-// LookAt chooses the side that the inspector, the rules and the settings show.
-func (p *Page) LookAt(side int) {
+// FocusSide chooses the side that the inspector, the rules and the settings show.
+func (p *Page) FocusSide(side int) {
 	if side >= len(p.Player.Sides) || side == p.Player.Focused {
 		return
 	}
 	p.Player.Focused = side
 	p.Popover, p.Rules.Open = Popover{}, 0
-	if s := p.Side(); s.Known() {
+	if s := p.Side(); s.HasRun() {
 		p.Forms.reset(s.Run.Setup, s.Run.Protocol)
 		p.ArrangeRules()
 	}
@@ -117,7 +117,7 @@ func (p *Page) ChooseBeside(name string) {
 
 // openBeside compares the run that is shown with another algorithm, at the same moment.
 func (p *Page) openBeside(algorithm string) {
-	p.Player.Goal = p.Player.Here(p.Player.Playing)
+	p.Player.Goal = p.Player.CurrentGoal(p.Player.Playing)
 	p.compareWith(p.scriptBeside(p.Side(), algorithm))
 }
 

@@ -27,9 +27,9 @@ type Figure struct {
 
 	player         *player.Player
 	code           string // the author's run, as a link without #
-	tell           func(Message)
+	send           func(Message)
 	authorScript   string // the author's run as a script, once it is open
-	pace           *pace
+	pacer          *pacer
 	start          *view.NamedMoment // where the figure begins; nil: at view.Run.FigureStart
 	begin          view.Cursor       // the cursor at which the figure begins, once it is known
 	until          *view.NamedMoment // where playing stops
@@ -59,11 +59,11 @@ func (p *Page) ShowsCode() bool {
 // strings, ints, int64s or bools.
 type Message = map[string]any
 
-// Frame turns the page into a figure. code is the link of the run, without the #. tell sends messages to the article.
-func (p *Page) Frame(code string, look snippet.Look, tell func(Message)) *Figure {
-	f := &Figure{playground: playground{p}, player: p.Player, code: code, Look: look, tell: tell, marker: -1}
-	f.pace = &pace{Player: p.Player, figure: f, marker: -1}
-	p.enter(f, f.pace)
+// EnterFigure turns the page into a figure. code is the link of the run, without the #. tell sends messages to the article.
+func (p *Page) EnterFigure(code string, look snippet.Look, tell func(Message)) *Figure {
+	f := &Figure{playground: playground{p}, player: p.Player, code: code, Look: look, send: tell, marker: -1}
+	f.pacer = &pacer{Player: p.Player, figure: f, marker: -1}
+	p.enter(f, f.pacer)
 	p.SetSpeed(speedOf(look.Speed))
 	p.Fold, p.Tab = Folds{Drawer: true}, TabCode
 	p.showParts(look.View)
@@ -74,7 +74,7 @@ func (p *Page) Frame(code string, look snippet.Look, tell func(Message)) *Figure
 }
 
 // fail tells the article what could not be done.
-func (f *Figure) fail(why string) { f.tell(Message{"type": "error", "text": why}) }
+func (f *Figure) fail(why string) { f.send(Message{"type": "error", "text": why}) }
 
 // Traits says that the reader owns the run.
 func (f *Figure) Traits() Traits { return Traits{Own: true} }
@@ -115,7 +115,7 @@ func (f *Figure) Begin(s *player.Side, why string) {
 
 // Take handles a frame from the worker.
 func (f *Figure) Take(s *player.Side, received frame.Frame, number uint32) {
-	request, valid := s.Answered(received, number)
+	request, valid := s.MatchRequest(received, number)
 	if !valid {
 		return
 	}
@@ -125,7 +125,7 @@ func (f *Figure) Take(s *player.Side, received frame.Frame, number uint32) {
 	case frame.Linked:
 		f.player.Goal = goal // the figure, not the link, decides the first moment
 	case frame.Opened:
-		f.opened(s)
+		f.handleOpened(s)
 	case frame.Head:
 		f.player.Stops.Activity = 0
 		if f.until != nil && s.Run.Includes(*f.until, s.Head.Time) {
@@ -136,12 +136,12 @@ func (f *Figure) Take(s *player.Side, received frame.Frame, number uint32) {
 		}
 		f.continueSeek()
 	case frame.Acted:
-		f.acted(received, request.Moment())
+		f.handleActed(received, request.Moment())
 	}
 }
 
-// opened is called when a run is open. The first one is the author's.
-func (f *Figure) opened(s *player.Side) {
+// handleOpened is called when a run is open. The first one is the author's.
+func (f *Figure) handleOpened(s *player.Side) {
 	f.seek, f.lastViolation, f.marker = nil, 0, -1
 	f.edited = f.authorScript != "" && s.Script != f.authorScript
 	o := f.page.Share.Origin
@@ -250,12 +250,12 @@ func (f *Figure) reportMissingEvent(s *player.Side) {
 	f.seek, f.playsAfterSeek = nil, false
 }
 
-// acted is called when an action of the reader has become part of the run.
-func (f *Figure) acted(a frame.Acted, at consensus.Time) {
-	f.tell(Message{"type": "action", "line": a.Line, "t": int64(at), "forked": a.Forked})
+// handleActed is called when an action of the reader has become part of the run.
+func (f *Figure) handleActed(a frame.Acted, at consensus.Time) {
+	f.send(Message{"type": "action", "line": a.Line, "t": int64(at), "forked": a.Forked})
 	f.edited = true
 	if f.OnEdit != nil {
-		f.link(f.OnEdit)
+		f.makeLink(f.OnEdit)
 	}
 	f.player.Notify(player.Notice{
 		Kind: player.NoticeFork, Text: texts.Get("figure.own"),
@@ -263,9 +263,9 @@ func (f *Figure) acted(a frame.Acted, at consensus.Time) {
 	})
 }
 
-// link makes a link of the run up to the latest moment that was shown.
-func (f *Figure) link(then func(code string)) {
-	f.page.Share.Ask(f.player.Frontier, func(l frame.Link) { then(l.Code) }, nil)
+// makeLink makes a link of the run up to the latest moment that was shown.
+func (f *Figure) makeLink(then func(code string)) {
+	f.page.Share.AskLink(f.player.Frontier, func(l frame.Link) { then(l.Code) }, nil)
 }
 
 // BackToAuthor shows the author's run again, as the figure began.
@@ -318,7 +318,7 @@ func (f *Figure) Command(name, value string) {
 		}
 		f.page.ActLine(value)
 	case "link":
-		f.link(func(code string) { f.tell(Message{"type": "link", "code": code}) })
+		f.makeLink(func(code string) { f.send(Message{"type": "link", "code": code}) })
 	}
 }
 
@@ -340,7 +340,7 @@ func (f *Figure) Report() {
 	if !f.ready {
 		f.ready = true
 		parts := scene.FigureOf(&s.Run, f.player.Markers, f.Look.View, f.Mode() == "play")
-		f.tell(Message{
+		f.send(Message{
 			"type": "ready", "title": f.Title(), "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
 			"markers": len(f.player.Markers), "end": int64(f.player.Frontier), "view": strings.Join(f.Views(), ","), "mode": f.Mode(),
 			"height": parts.Heights(),
@@ -348,22 +348,22 @@ func (f *Figure) Report() {
 	}
 	if o := f.page.Share.Origin; o != nil && o.Verdict.State != f.verdict {
 		if f.verdict = o.Verdict.State; f.verdict != frame.Checking {
-			f.tell(Message{"type": "verdict", "state": [...]string{"", "equal", "differs", "stopped"}[f.verdict], "t": int64(o.Verdict.SameUntil)})
+			f.send(Message{"type": "verdict", "state": [...]string{"", "equal", "differs", "stopped"}[f.verdict], "t": int64(o.Verdict.SameUntil)})
 		}
 	}
 	now := Message{"type": "time", "t": int64(f.player.T()), "events": s.Cursor.Events, "playing": f.player.Playing}
 	if !maps.Equal(now, f.lastTime) {
 		f.lastTime = now
-		f.tell(now)
+		f.send(now)
 	}
 	if i := f.CaptionMarker(); i != f.marker {
 		f.marker = i
 		if i >= 0 {
-			f.tell(Message{"type": "marker", "marker": i + 1, "caption": texts.Say(f.player.Markers[i].Caption), "t": int64(f.player.Markers[i].At)})
+			f.send(Message{"type": "marker", "marker": i + 1, "caption": texts.Say(f.player.Markers[i].Caption), "t": int64(f.player.Markers[i].At)})
 		}
 	}
 	if violations := s.Run.Violations(s.Cursor, 1); len(violations) > 0 && f.lastViolation != violations[0].Event+1 {
 		f.lastViolation = violations[0].Event + 1
-		f.tell(Message{"type": "violation", "name": violations[0].Name, "text": violations[0].Text, "t": int64(violations[0].T), "event": violations[0].Event})
+		f.send(Message{"type": "violation", "name": violations[0].Name, "text": violations[0].Text, "t": int64(violations[0].T), "event": violations[0].Event})
 	}
 }

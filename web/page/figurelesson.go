@@ -13,24 +13,24 @@ import (
 // messages; its steps take the place of markers.
 type FramedLesson struct {
 	page     *Page
-	tell     func(Message)
+	send     func(Message)
 	ready    bool
 	step     int     // the step that was reported last, counted from 1; -1 after a failure
 	lastTime Message // the last message of type "time"
 }
 
-// FrameLesson turns the page into a lesson in an article. name is, for example, "leader-crash", or "leader-crash/3" to
+// EnterFramedLesson turns the page into a lesson in an article. name is, for example, "leader-crash", or "leader-crash/3" to
 // begin at the third step. tell sends messages to the article.
-func (p *Page) FrameLesson(name string, tell func(Message)) *FramedLesson {
+func (p *Page) EnterFramedLesson(name string, tell func(Message)) *FramedLesson {
 	p.EnterLesson(lessonPath + name)
-	return &FramedLesson{page: p, tell: tell}
+	return &FramedLesson{page: p, send: tell}
 }
 
 // Command carries out a command of the article, whose argument is value.
 func (f *FramedLesson) Command(name, value string) {
 	l := f.page.Lesson()
 	if l == nil || l.Phase != player.Running {
-		f.tell(Message{"type": "error", "text": texts.Get("figure.not-yet")})
+		f.send(Message{"type": "error", "text": texts.Get("figure.not-yet")})
 		return
 	}
 	switch name {
@@ -44,12 +44,12 @@ func (f *FramedLesson) Command(name, value string) {
 			n += l.Current + 1
 		}
 		if err != nil || n < 1 || n > len(l.Plan.Steps)+1 {
-			f.tell(Message{"type": "error", "text": texts.Get("figure.lesson-steps", "n", strconv.Itoa(len(l.Plan.Steps)))})
+			f.send(Message{"type": "error", "text": texts.Get("figure.lesson-steps", "n", strconv.Itoa(len(l.Plan.Steps)))})
 			return
 		}
-		l.Go(n - 1)
+		l.GoTo(n - 1)
 	default:
-		f.tell(Message{"type": "error", "text": texts.Get("figure.lesson-only")})
+		f.send(Message{"type": "error", "text": texts.Get("figure.lesson-only")})
 	}
 }
 
@@ -61,7 +61,7 @@ func (f *FramedLesson) Report() {
 	}
 	if l.Failure != "" {
 		f.step = -1
-		f.tell(Message{"type": "error", "text": l.Failure})
+		f.send(Message{"type": "error", "text": l.Failure})
 		return
 	}
 	if l.Phase != player.Running {
@@ -70,7 +70,7 @@ func (f *FramedLesson) Report() {
 	s := l.Sides[0]
 	if !f.ready {
 		f.ready = true
-		f.tell(Message{
+		f.send(Message{
 			"type": "ready", "title": l.Plan.Text.Title, "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
 			"markers": len(l.Plan.Steps), "end": int64(l.Frontier), "view": "ring", "mode": "play",
 			"height": scene.LessonHeights,
@@ -79,10 +79,10 @@ func (f *FramedLesson) Report() {
 	now := Message{"type": "time", "t": int64(l.T()), "events": s.Cursor.Events, "playing": l.Playing}
 	if f.lastTime["t"] != now["t"] || f.lastTime["playing"] != now["playing"] {
 		f.lastTime = now
-		f.tell(now)
+		f.send(now)
 	}
 	if step := l.Current + 1; step != f.step && step <= len(l.Plan.Steps) {
 		f.step = step
-		f.tell(Message{"type": "marker", "marker": step, "caption": l.Fill(l.Plan.Steps[l.Current].Text.Title), "t": int64(l.T())})
+		f.send(Message{"type": "marker", "marker": step, "caption": l.Fill(l.Plan.Steps[l.Current].Text.Title), "t": int64(l.T())})
 	}
 }

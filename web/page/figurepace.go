@@ -12,19 +12,19 @@ import (
 	"parley/web/view"
 )
 
-// pace plays the run of a figure. At the usual speed, it takes at most lesson.WaitMax from one marker to the next.
+// pacer plays the run of a figure. At the usual speed, it takes at most lesson.WaitMax from one marker to the next.
 // Quiet stretches pass quickly, as in lessons. After the end of the figure, or once the reader has changed the run, it
 // plays as in the playground.
-type pace struct {
+type pacer struct {
 	*player.Player
 	figure *Figure
 
-	legs   []lesson.Leg
-	at, to consensus.Time     // the current moment on the legs, and their end
-	marker int                // the marker that was reached last; -1: none
-	shown  consensus.Duration // how long its caption has been shown
-	rest   consensus.Duration // how much longer a looping figure waits here
-	still  consensus.Duration // real time since the last picture, when motion is reduced
+	legs       []lesson.Leg
+	at, to     consensus.Time     // the current moment on the legs, and their end
+	marker     int                // the marker that was reached last; -1: none
+	captionAge consensus.Duration // how long its caption has been shown
+	restLeft   consensus.Duration // how much longer a looping figure waits here
+	sinceFrame consensus.Duration // real time since the last picture, when motion is reduced
 }
 
 const (
@@ -43,12 +43,12 @@ func speedOf(text string) view.Speed {
 }
 
 // speedFactor returns how much faster than usual the figure plays.
-func (p *pace) speedFactor() float64 {
+func (p *pacer) speedFactor() float64 {
 	return float64(p.Speed.Virtual(consensus.Second)) / float64(view.SpeedDefault.Virtual(consensus.Second))
 }
 
 // Pace says how fast the figure plays: "2×".
-func (f *Figure) Pace() string { return strconv.FormatFloat(f.pace.speedFactor(), 'g', 2, 64) + "×" }
+func (f *Figure) Pace() string { return strconv.FormatFloat(f.pacer.speedFactor(), 'g', 2, 64) + "×" }
 
 // NextPace switches to the next higher speed that the button offers. After the highest speed comes the lowest.
 func (f *Figure) NextPace() {
@@ -62,19 +62,19 @@ func (f *Figure) NextPace() {
 }
 
 // Tick moves the run on.
-func (p *pace) Tick(real consensus.Duration) {
+func (p *pacer) Tick(real consensus.Duration) {
 	f, t, loops := p.figure, p.T(), p.figure.Look.Loop != ""
 	if p.Phase != player.Running || !p.Playing || f.edited {
 		p.Player.Tick(real)
 		return
 	}
 	if t != p.at { // the reader has moved to another moment
-		p.legs, p.rest = nil, 0
+		p.legs, p.restLeft = nil, 0
 		p.reach(t)
 	}
-	p.shown += real
-	if p.rest > 0 {
-		p.rest -= real
+	p.captionAge += real
+	if p.restLeft > 0 {
+		p.restLeft -= real
 		return
 	}
 	s, to := p.Sides[0], p.nextStop(t)
@@ -90,11 +90,11 @@ func (p *pace) Tick(real consensus.Duration) {
 		s.Advance(to)
 		return
 	}
-	if p.Still {
-		if p.still += real; p.WaitsForStep(real) {
+	if p.ReducedMotion {
+		if p.sinceFrame += real; p.WaitsForStep(real) {
 			return
 		}
-		real, p.still = p.still, 0
+		real, p.sinceFrame = p.sinceFrame, 0
 	}
 	if p.legs == nil || p.to != to {
 		p.to = to
@@ -107,16 +107,16 @@ func (p *pace) Tick(real consensus.Duration) {
 	}
 	p.reach(p.at)
 	if p.Playing, p.Urgent = loops, true; loops {
-		p.rest = restTime
+		p.restLeft = restTime
 		if p.marker >= 0 {
-			p.rest = max(restTime, p.readingTime())
+			p.restLeft = max(restTime, p.readingTime())
 		}
 	}
 }
 
 // nextStop returns the next moment at which playing stops, which is a marker or the end. It returns -1 if there is
 // none.
-func (p *pace) nextStop(t consensus.Time) consensus.Time {
+func (p *pacer) nextStop(t consensus.Time) consensus.Time {
 	next := consensus.Time(-1)
 	if i := p.AdjacentMarker(1); i >= 0 {
 		next = p.Markers[i].At
@@ -133,11 +133,11 @@ func (p *pace) nextStop(t consensus.Time) consensus.Time {
 }
 
 // reach moves to a moment, and notes which marker stands there.
-func (p *pace) reach(t consensus.Time) { p.at, p.marker, p.shown = t, p.markerAt(t), 0 }
+func (p *pacer) reach(t consensus.Time) { p.at, p.marker, p.captionAge = t, p.markerAt(t), 0 }
 
 // markerAt returns the marker that stands at a moment, -1 for none. At the end of the figure, it returns the last marker
 // since the beginning.
-func (p *pace) markerAt(t consensus.Time) int {
+func (p *pacer) markerAt(t consensus.Time) int {
 	from, found := t, -1
 	if t == p.Stops.Activity {
 		from = min(t, p.figure.begin.T)
@@ -151,12 +151,12 @@ func (p *pace) markerAt(t consensus.Time) int {
 }
 
 // readingTime returns the time that a reader needs for the caption of the current marker.
-func (p *pace) readingTime() consensus.Duration {
+func (p *pacer) readingTime() consensus.Duration {
 	return readTime * consensus.Duration(len(texts.Say(p.Markers[p.marker].Caption)))
 }
 
 // Toggle plays or pauses. From the end it plays from the beginning.
-func (p *pace) Toggle() {
+func (p *pacer) Toggle() {
 	if end := p.Stops.Activity; !p.Playing && end > 0 && p.T() == end {
 		p.ShowAt(p.Sides[0], p.figure.begin)
 	}
@@ -180,13 +180,13 @@ func (p *Page) Figure() *Figure {
 // CaptionMarker returns the marker whose caption is shown, or -1. While the run is paused, that is the marker at the
 // current moment. While it plays, the caption of the last marker stays long enough to be read.
 func (f *Figure) CaptionMarker() int {
-	p := f.pace
+	p := f.pacer
 	switch {
 	case f.edited:
 		return p.PausedMarker()
 	case !p.Playing, p.T() != p.at: // it was moved since the last tick
 		return p.markerAt(p.T())
-	case p.marker >= 0 && p.marker < len(p.Markers) && p.shown < p.readingTime():
+	case p.marker >= 0 && p.marker < len(p.Markers) && p.captionAge < p.readingTime():
 		return p.marker
 	}
 	return -1

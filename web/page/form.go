@@ -98,8 +98,8 @@ func (f *Forms) Param(param *consensus.ParamInfo) *view.Field {
 	return field
 }
 
-// Line returns the command of the form as a client sends it.
-func (p *Page) Line() string {
+// CommandLine returns the command of the form as a client sends it.
+func (p *Page) CommandLine() string {
 	c := p.Command()
 	if c == nil {
 		return strings.TrimSpace(p.Forms.Typed.Text)
@@ -123,7 +123,7 @@ func (p *Page) SendCommand() {
 			valid = valid && field.Problem == ""
 		}
 	}
-	line := p.Line()
+	line := p.CommandLine()
 	switch f.Problem = ""; {
 	case line == "":
 		f.Problem = texts.Get("store.command-empty")

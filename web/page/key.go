@@ -156,5 +156,5 @@ func (p *Page) nextMessage(forward bool) {
 		next = len(flights) - 1
 	}
 	p.ChooseMessage(flights[next].ID)
-	p.speakChoice()
+	p.announceSelection()
 }

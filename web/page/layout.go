@@ -74,12 +74,12 @@ type Layout struct {
 	Theme   string // "light", "dark", or "" to follow the system
 	OnTheme func(theme string)
 
-	system bool // the system prefers the dark theme
-	keep   player.Keeper
+	systemIsDark bool // the system prefers the dark theme
+	storage      player.Keeper
 }
 
 func (l *Layout) restore(keep player.Keeper) {
-	l.keep = keep
+	l.storage = keep
 	l.Fold = Folds{Drawer: true}
 	if t := Tab(keep.Kept(keptTab)); slices.Contains(tabs, t) {
 		l.Tab = t
@@ -91,7 +91,7 @@ func (l *Layout) restore(keep player.Keeper) {
 func (l *Layout) ShowTab(t Tab) {
 	l.Tab = t
 	l.Fold.Panels = false
-	l.keep.Keep(keptTab, string(t))
+	l.storage.Keep(keptTab, string(t))
 }
 
 // ToggleFold folds a part of the page away or back: "drawer", "panels", "logs", "diagram", "room".
@@ -101,12 +101,12 @@ func (l *Layout) ToggleFold(name string) {
 			*part.folded = !*part.folded
 		}
 	}
-	l.keep.Keep(keptFold, l.Fold.String())
+	l.storage.Keep(keptFold, l.Fold.String())
 }
 
 // SetSystemDark notes whether the system prefers the dark theme.
 func (l *Layout) SetSystemDark(dark bool) {
-	l.system = dark
+	l.systemIsDark = dark
 	l.SetTheme(l.Theme)
 }
 
@@ -116,7 +116,7 @@ func (l *Layout) SetTheme(theme string) {
 		theme = ""
 	}
 	l.Theme = theme
-	l.Dark = theme == "dark" || theme == "" && l.system
+	l.Dark = theme == "dark" || theme == "" && l.systemIsDark
 }
 
 // ToggleTheme switches between light and dark. If the result is the system's theme, the page follows the system again.
@@ -125,11 +125,11 @@ func (l *Layout) ToggleTheme() {
 	if l.Dark {
 		theme = "light"
 	}
-	if (theme == "dark") == l.system {
+	if (theme == "dark") == l.systemIsDark {
 		theme = ""
 	}
 	l.SetTheme(theme)
-	l.keep.Keep(keptTheme, theme)
+	l.storage.Keep(keptTheme, theme)
 	if l.OnTheme != nil {
 		l.OnTheme(theme)
 	}

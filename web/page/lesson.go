@@ -32,7 +32,7 @@ type Lesson struct {
 
 	files      lesson.Files
 	locatedRun string // the name of the open run once its steps are located; otherwise ""
-	first      int    // the first step of that run
+	firstStep  int    // the first step of that run
 	places     []lesson.Place
 	legs       []lesson.Leg   // the legs that remain while the run plays to the next step
 	onArrival  func()         // is called at the end of the last leg
@@ -40,8 +40,8 @@ type Lesson struct {
 	spokenUpTo int            // the event up to which a screen reader was told
 	task       *task          // the task that the reader works on; may be nil
 	folds      Folds          // the folds of the playground, to restore on leaving
-	before     []version      // in a story: the undo history of the visitor's own run
-	broken     consensus.Time // in a story: when a promise breaks; 0 if none does
+	ownHistory []version      // in a story: the undo history of the visitor's own run
+	brokenAt   consensus.Time // in a story: when a promise breaks; 0 if none does
 	moments    []view.Cursor  // in a story: the moment of each step
 }
 
@@ -51,8 +51,8 @@ var lessonFolds = Folds{Drawer: true, Panels: true, Logs: true, Diagram: true}
 // lessonPath begins the address of a lesson.
 const lessonPath = "learn/"
 
-// Shown is recorded as the answer of a reader who let the run show the right one.
-const Shown = "shown"
+// AnswerShown is recorded as the answer of a reader who let the run show the right one.
+const AnswerShown = "shown"
 
 // keptLesson, followed by the name of a lesson, is the storage key of the visitor's progress. The value is the number
 // of a step, or "done". The catalogue of lessons reads it.
@@ -75,7 +75,7 @@ func (p *Page) EnterLesson(address string) {
 	solution = lesson.Unescape(solution)
 	if l := p.Lesson(); l != nil && l.Name == name && l.Plan != nil {
 		l.Current, l.Solution = stepIndex(step), solution
-		l.Go(l.Current)
+		l.GoTo(l.Current)
 		return
 	}
 	if p.pausedLesson != nil && p.pausedLesson.Name == name && solution == "" {
@@ -85,11 +85,11 @@ func (p *Page) EnterLesson(address string) {
 	l := p.newLesson(name)
 	l.Solution = solution
 	if step == "" {
-		step = p.keep.Kept(keptLesson + name)
+		step = p.storage.Kept(keptLesson + name)
 	}
 	p.outside.Lesson(name, func(text, why string) {
 		if p.Mode == l {
-			l.loaded(text, why, stepIndex(step))
+			l.handleFiles(text, why, stepIndex(step))
 		}
 	})
 }
@@ -104,7 +104,7 @@ func (p *Page) newLesson(name string) *Lesson {
 		l.folds = before.folds
 	}
 	p.enter(l, l)
-	l.begin()
+	l.resetPage()
 	return l
 }
 
@@ -115,7 +115,7 @@ const firstLesson = "two-copies"
 // or begun a lesson.
 func (p *Page) OffersFirstLesson() bool {
 	_, inPlayground := p.Mode.(playground)
-	return inPlayground && !p.HasActed && !p.Side().Traced && p.ownSide() == nil && p.Share.Origin == nil && p.keep.Kept(keptHasLearned) == ""
+	return inPlayground && !p.HasActed && !p.Side().Traced && p.ownSide() == nil && p.Share.Origin == nil && p.storage.Kept(keptHasLearned) == ""
 }
 
 // StartLearning opens the first lesson.
@@ -128,8 +128,8 @@ func (p *Page) openLesson(name string) {
 	p.EnterLesson(address)
 }
 
-// Enlarge enters or leaves full-screen mode.
-func (p *Page) Enlarge() { p.outside.Enlarge() }
+// ToggleFullScreen enters or leaves full-screen mode.
+func (p *Page) ToggleFullScreen() { p.outside.Enlarge() }
 
 // stepIndex converts the number of a step in an address, which counts from 1, to an index.
 func stepIndex(text string) int {
@@ -137,8 +137,8 @@ func stepIndex(text string) int {
 	return max(0, n-1)
 }
 
-// begin resets the history, the folds and the speed for the lesson.
-func (l *Lesson) begin() {
+// resetPage resets the history, the folds and the speed for the lesson.
+func (l *Lesson) resetPage() {
 	p := l.page
 	p.history, p.Popover, p.pausedLesson = history{}, Popover{}, nil
 	p.Fold = lessonFolds
@@ -146,8 +146,8 @@ func (l *Lesson) begin() {
 	l.Hurry, l.Urgent = true, true
 }
 
-// loaded handles the fetched files of the lesson, or the reason why they are missing, and goes to a step.
-func (l *Lesson) loaded(text, why string, step int) {
+// handleFiles handles the fetched files of the lesson, or the reason why they are missing, and goes to a step.
+func (l *Lesson) handleFiles(text, why string, step int) {
 	l.Urgent = true
 	if l.files = lesson.Unbundle(text); why == "" && l.files["lesson.txt"] == "" {
 		why = texts.Get("learn.none")
@@ -159,7 +159,7 @@ func (l *Lesson) loaded(text, why string, step int) {
 	l.Current = min(step, len(l.Plan.Steps))
 	l.showParts()
 	if l.Sides[0].Ready {
-		l.Go(l.Current)
+		l.GoTo(l.Current)
 	}
 }
 
@@ -175,7 +175,7 @@ func (l *Lesson) Begin(s *player.Side, why string) {
 	case s.Script != "":
 		l.page.open(s, s.Script) // the worker is ready now
 	default:
-		l.Go(l.Current)
+		l.GoTo(l.Current)
 	}
 }
 
@@ -184,7 +184,7 @@ func (l *Lesson) Take(s *player.Side, f frame.Frame, number uint32) {
 	opening := l.Phase != player.Running
 	l.playground.Take(s, f, number)
 	if _, ok := f.(frame.Acted); ok && l.task != nil {
-		l.Actions, l.legs = l.actions(), nil
+		l.Actions, l.legs = l.usedActions(), nil
 	}
 	if l.Plan == nil || l.Phase != player.Running && !l.judging || !opening {
 		return
@@ -197,18 +197,18 @@ func (l *Lesson) Take(s *player.Side, f frame.Frame, number uint32) {
 		return
 	}
 	l.Phase = player.Running
-	l.opened(s)
+	l.handleOpened(s)
 }
 
-// opened is called when the run that was opened is ready to be shown.
-func (l *Lesson) opened(s *player.Side) {
+// handleOpened is called when the run that was opened is ready to be shown.
+func (l *Lesson) handleOpened(s *player.Side) {
 	l.Urgent = true
 	if l.Current == len(l.Plan.Steps) {
 		return
 	}
 	if t := l.task; t != nil {
-		t.judge = l.follow(s)
-		l.Actions = l.actions()
+		t.judge = l.newJudge(s)
+		l.Actions = l.usedActions()
 		if t.showsSolution {
 			l.demonstrate(s)
 			return
@@ -218,33 +218,33 @@ func (l *Lesson) opened(s *player.Side) {
 		}
 		return
 	}
-	l.locatedRun, l.first = l.Plan.Steps[l.Current].Run, l.Current
-	for l.first > 0 && l.Plan.Steps[l.first-1].Run == l.locatedRun {
-		l.first--
+	l.locatedRun, l.firstStep = l.Plan.Steps[l.Current].Run, l.Current
+	for l.firstStep > 0 && l.Plan.Steps[l.firstStep-1].Run == l.locatedRun {
+		l.firstStep--
 	}
-	end := l.first
+	end := l.firstStep
 	for end < len(l.Plan.Steps) && l.Plan.Steps[end].Run == l.locatedRun {
 		end++
 	}
-	l.places, _ = lesson.Locate(l.Plan.Steps[l.first:end], &s.Run, lesson.ScriptLength(l.files[l.locatedRun+".txt"]))
-	if l.Current-l.first >= len(l.places) {
+	l.places, _ = lesson.Locate(l.Plan.Steps[l.firstStep:end], &s.Run, lesson.ScriptLength(l.files[l.locatedRun+".txt"]))
+	if l.Current-l.firstStep >= len(l.places) {
 		l.Failure = texts.Get("learn.broken")
 		return
 	}
-	l.Go(l.Current)
+	l.GoTo(l.Current)
 }
 
 // countActions returns the number of actions of a script.
 func countActions(script string) int { return strings.Count(script, "\nat ") }
 
-// actions returns how many actions the reader has used so far.
-func (l *Lesson) actions() int { return countActions(l.Sides[0].Script) - l.task.givenActions }
+// usedActions returns how many actions the reader has used so far.
+func (l *Lesson) usedActions() int { return countActions(l.Sides[0].Script) - l.task.givenActions }
 
 // place returns where a step stands in its run.
-func (l *Lesson) place(step int) *lesson.Place { return &l.places[step-l.first] }
+func (l *Lesson) place(step int) *lesson.Place { return &l.places[step-l.firstStep] }
 
-// Go shows the beginning of a step, and puts it into the address bar.
-func (l *Lesson) Go(step int) {
+// GoTo shows the beginning of a step, and puts it into the address bar.
+func (l *Lesson) GoTo(step int) {
 	steps := l.Plan.Steps
 	if step != l.Current {
 		l.Solution = ""
@@ -256,7 +256,7 @@ func (l *Lesson) Go(step int) {
 			script := l.files[steps[l.Current-1].Run+".txt"]
 			l.reopen(script, player.Goal{Cursor: lesson.ScriptLength(script), Frontier: lesson.ScriptLength(script)})
 		}
-		l.arrived()
+		l.announceStep()
 		return
 	}
 	s := &steps[l.Current]
@@ -277,7 +277,7 @@ func (l *Lesson) Go(step int) {
 		l.ShowAt(l.Sides[0], l.moments[l.Current])
 	}
 	l.page.placeWindow()
-	l.arrived()
+	l.announceStep()
 	if s.Kind == lesson.Do {
 		l.startTask()
 	}
@@ -292,8 +292,8 @@ func (l *Lesson) reopen(script string, goal player.Goal) {
 // address returns the address of the step.
 func (l *Lesson) address() string { return lessonPath + l.Name + "/" + strconv.Itoa(l.Current+1) }
 
-// arrived is called when the card shows another step.
-func (l *Lesson) arrived() {
+// announceStep is called when the card shows another step.
+func (l *Lesson) announceStep() {
 	p, progress := l.page, strconv.Itoa(l.Current+1)
 	p.Share.Open, p.Popover = false, Popover{}
 	if l.Name == "" {
@@ -309,9 +309,9 @@ func (l *Lesson) arrived() {
 	if l.Current == len(l.Plan.Steps) {
 		progress = "done"
 	}
-	p.keep.Keep(keptHasLearned, "yes")
-	if p.keep.Kept(keptLesson+l.Name) != "done" {
-		p.keep.Keep(keptLesson+l.Name, progress)
+	p.storage.Keep(keptHasLearned, "yes")
+	if p.storage.Kept(keptLesson+l.Name) != "done" {
+		p.storage.Keep(keptLesson+l.Name, progress)
 	}
 	l.showParts()
 	l.speak()
@@ -367,30 +367,30 @@ func (l *Lesson) fill(text string, after bool) string {
 	if l.Place() == nil {
 		return lesson.BlankPlaceholders(text)
 	}
-	steps := l.Plan.Steps[l.first : l.first+len(l.places)]
-	v := lesson.ValuesAt(&l.Sides[0].Run, steps, l.places, l.Current-l.first, after)
+	steps := l.Plan.Steps[l.firstStep : l.firstStep+len(l.places)]
+	v := lesson.ValuesAt(&l.Sides[0].Run, steps, l.places, l.Current-l.firstStep, after)
 	if l.task != nil && after {
-		v.Now, v.Node, v.Actions, v.Best = l.T(), l.task.judge.Who, l.Actions, len(steps[l.Current-l.first].Solution)
+		v.Now, v.Node, v.Actions, v.Best = l.T(), l.task.judge.Who, l.Actions, len(steps[l.Current-l.firstStep].Solution)
 	}
 	filled, _ := v.Fill(text)
 	return filled
 }
 
-// Plain reports whether the ring labels nodes with their names instead of their terms.
-func (l *Lesson) Plain() bool {
+// IsPlain reports whether the ring labels nodes with their names instead of their terms.
+func (l *Lesson) IsPlain() bool {
 	return l.Plan != nil && l.Plan.Steps[min(l.Current, len(l.Plan.Steps)-1)].Plain
 }
 
 // Place returns where the step stands in its run, nil as long as that is not known.
 func (l *Lesson) Place() *lesson.Place {
-	if l.Plan == nil || l.Current >= l.first+len(l.places) || l.Current < l.first {
+	if l.Plan == nil || l.Current >= l.firstStep+len(l.places) || l.Current < l.firstStep {
 		return nil
 	}
 	return l.place(l.Current)
 }
 
-// Next returns the name and the title of the next lesson, "" if there is none.
-func (l *Lesson) Next() (name, title string) {
+// NextLesson returns the name and the title of the next lesson, "" if there is none.
+func (l *Lesson) NextLesson() (name, title string) {
 	name, title, _ = strings.Cut(strings.TrimSpace(l.files[lesson.NextFile]), "\n")
 	return name, title
 }
@@ -401,10 +401,10 @@ func (l *Lesson) HasTask() bool { return l.task != nil }
 // IsMoving reports whether the run is on its way to another step, or to an answer.
 func (l *Lesson) IsMoving() bool { return l.legs != nil }
 
-// travel plays the run up to a moment, and then calls a function.
-func (l *Lesson) travel(to consensus.Time, then func()) {
+// playTo plays the run up to a moment, and then calls a function.
+func (l *Lesson) playTo(to consensus.Time, then func()) {
 	legs, _ := lesson.PlanLegs(&l.Sides[0].Run, l.T(), to)
-	if l.Still || len(legs) == 0 {
+	if l.ReducedMotion || len(legs) == 0 {
 		l.Show(to)
 		then()
 		return
@@ -412,8 +412,8 @@ func (l *Lesson) travel(to consensus.Time, then func()) {
 	l.legs, l.onArrival, l.Playing, l.Follow, l.Urgent = legs, then, true, true, true
 }
 
-// finish jumps to the moment to which travel is playing.
-func (l *Lesson) finish() {
+// skipToArrival jumps to the moment to which travel is playing.
+func (l *Lesson) skipToArrival() {
 	l.Show(l.legs[len(l.legs)-1].To)
 	l.legs, l.Playing, l.Urgent = nil, false, true
 	l.onArrival()
@@ -426,7 +426,7 @@ func (l *Lesson) Tick(real consensus.Duration) {
 	case l.legs != nil:
 		t, left := lesson.PlayLegs(l.legs, l.T(), real)
 		if len(left) == 0 {
-			l.finish()
+			l.skipToArrival()
 			return
 		}
 		l.legs = left
@@ -450,28 +450,28 @@ func (l *Lesson) Advance() {
 	case l.Name == "" && l.Current == len(l.Plan.Steps):
 		l.Leave()
 	case l.Current == len(l.Plan.Steps):
-		if name, _ := l.Next(); name != "" {
+		if name, _ := l.NextLesson(); name != "" {
 			l.page.openLesson(name)
 		}
 	case l.legs != nil:
-		l.finish()
+		l.skipToArrival()
 	case l.AwaitsAnswer():
-		l.answer(Shown)
-	case next < l.first+len(l.places) && l.task == nil && l.Plan.Steps[next].Run == l.locatedRun:
-		l.travel(l.place(next).At, func() { l.Go(next) })
+		l.answer(AnswerShown)
+	case next < l.firstStep+len(l.places) && l.task == nil && l.Plan.Steps[next].Run == l.locatedRun:
+		l.playTo(l.place(next).At, func() { l.GoTo(next) })
 	default:
-		l.Go(next)
+		l.GoTo(next)
 	}
 }
 
-// Return goes to the step before, or to the beginning of this one if the run has left it.
-func (l *Lesson) Return() {
+// Retreat goes to the step before, or to the beginning of this one if the run has left it.
+func (l *Lesson) Retreat() {
 	switch {
 	case l.Plan == nil || l.Phase != player.Running:
 	case l.legs != nil:
-		l.Go(l.Current)
+		l.GoTo(l.Current)
 	case l.Current > 0:
-		l.Go(l.Current - 1)
+		l.GoTo(l.Current - 1)
 	}
 }
 
@@ -481,7 +481,7 @@ func (l *Lesson) answer(key string) {
 		return
 	}
 	l.Chosen[l.Current] = key
-	l.travel(l.place(l.Current).Until, func() {
+	l.playTo(l.place(l.Current).Until, func() {
 		l.Revealed, l.Urgent = true, true
 		q := l.Question()
 		verdict := texts.Get("learn.right")
@@ -494,11 +494,11 @@ func (l *Lesson) answer(key string) {
 
 // Question returns the question of this step.
 func (l *Lesson) Question() lesson.Question {
-	return lesson.StepQuestion(&l.Sides[0].Run, l.Plan.Steps[l.first:], l.places, l.Current-l.first, l.Revealed)
+	return lesson.StepQuestion(&l.Sides[0].Run, l.Plan.Steps[l.firstStep:], l.places, l.Current-l.firstStep, l.Revealed)
 }
 
-// Hint shows the next hint of the task.
-func (l *Lesson) Hint() { l.Hints = min(l.Hints+1, len(l.Plan.Steps[l.Current].Text.Hints)) }
+// ShowHint shows the next hint of the task.
+func (l *Lesson) ShowHint() { l.Hints = min(l.Hints+1, len(l.Plan.Steps[l.Current].Text.Hints)) }
 
 // Explore opens the playground at the moment that is shown. BackToLesson leads back.
 func (l *Lesson) Explore() {
@@ -511,7 +511,7 @@ func (l *Lesson) Explore() {
 	p.enter(playground{p}, p.Player)
 	p.pausedLesson, p.Fold = l, l.folds
 	if l.Name == "" {
-		p.pausedLesson, p.history.past = nil, l.before
+		p.pausedLesson, p.history.past = nil, l.ownHistory
 		l.Notify(player.Notice{Kind: player.NoticeFork, Text: texts.Get("story.explore"), Label: texts.Get("notice.back-to-run"), Do: p.Undo})
 	}
 	p.outside.Show("", false)
@@ -528,8 +528,8 @@ func (p *Page) BackToLesson() {
 	}
 	p.endComparison()
 	p.enter(l, l)
-	l.begin()
-	l.Go(l.Current)
+	l.resetPage()
+	l.GoTo(l.Current)
 }
 
 // press does what a key means in a lesson, and reports whether it means anything. The keys of a
@@ -539,9 +539,9 @@ func (l *Lesson) press(name string) bool {
 	case "ArrowRight", "PageDown":
 		l.Advance()
 	case "ArrowLeft", "PageUp":
-		l.Return()
+		l.Retreat()
 	case "f", "F":
-		l.page.Enlarge()
+		l.page.ToggleFullScreen()
 	case "s", "S":
 		l.page.ToggleShare()
 	case "?":

@@ -24,12 +24,12 @@ func (p *Page) openOrigin(o *share.Origin) {
 	p.StopReading()
 	if p.Player.Phase == player.Running {
 		p.Keep()
-		p.remember()
+		p.rememberRun()
 	}
 	s := p.Player.Sides[0]
 	p.previousTrace = nil
 	if s.Traced {
-		p.previousTrace = &savedTrace{append(p.Share.Frames(s), frame.Append(nil, 0, s.Head)), p.Player.Here(false)}
+		p.previousTrace = &savedTrace{append(p.Share.Frames(s), frame.Append(nil, 0, s.Head)), p.Player.CurrentGoal(false)}
 	}
 	p.pendingOrigin, p.Player.Goal = o, nil
 	p.Popover, p.Share.Open = Popover{}, false
@@ -45,11 +45,11 @@ func (p *Page) openPending() {
 	s := p.Player.Sides[0]
 	p.Player.Reset(s)
 	p.Own.lookedFor[0] = 0
-	s.Request(player.Request{Command: frame.OpenLink{Link: p.pendingOrigin.Address}, OnRefusal: p.linkRefused})
+	s.Request(player.Request{Command: frame.OpenLink{Link: p.pendingOrigin.Address}, OnRefusal: p.handleRefusedLink})
 }
 
-// linkRefused says why a link or file cannot be opened, and returns to the run that was open before.
-func (p *Page) linkRefused(why string) {
+// handleRefusedLink says why a link or file cannot be opened, and returns to the run that was open before.
+func (p *Page) handleRefusedLink(why string) {
 	s, o := p.Player.Sides[0], p.pendingOrigin
 	p.pendingOrigin, p.Player.Goal = nil, nil
 	key := "link.refused"
@@ -60,8 +60,8 @@ func (p *Page) linkRefused(why string) {
 	switch {
 	case p.previousTrace != nil:
 		p.restoreTrace(p.previousTrace)
-	case s.Known():
-		p.Player.Goal = p.Player.Here(false)
+	case s.HasRun():
+		p.Player.Goal = p.Player.CurrentGoal(false)
 		p.open(s, s.Script)
 	default:
 		p.Share.Origin = nil
@@ -70,8 +70,8 @@ func (p *Page) linkRefused(why string) {
 	p.Player.Fail(why)
 }
 
-// linked handles the worker's description of a link. The run follows in later frames.
-func (p *Page) linked(f frame.Linked) {
+// handleLinked handles the worker's description of a link. The run follows in later frames.
+func (p *Page) handleLinked(f frame.Linked) {
 	o := p.pendingOrigin
 	if o == nil {
 		if p.Share.Origin != nil {

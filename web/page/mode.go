@@ -29,11 +29,11 @@ type Traits struct {
 
 // Act is a change of the run. It is applied to each side on which it has an effect.
 type Act struct {
-	On        func(*player.Side) frame.Frame // the command for a side; nil: nothing is done there
+	Command   func(*player.Side) frame.Frame // the command for a side; nil: nothing is done there
 	OnRefusal func(why string)               // gets the reason for a refusal; nil: a notice shows it
 	Note      func() string                  // returns a notice about the act in a comparison; may be nil
 
-	action func(*player.Side) (scenario.Action, bool) // the action of a side; nil if the act was given as a line
+	actionFor func(*player.Side) (scenario.Action, bool) // the action of a side; nil if the act was given as a line
 
 	KeepsPopover bool // the small panel stays open
 }
@@ -80,7 +80,7 @@ func (mode playground) Begin(s *player.Side, _ string) {
 }
 
 func (mode playground) Take(s *player.Side, f frame.Frame, number uint32) {
-	if request, valid := s.Answered(f, number); valid {
+	if request, valid := s.MatchRequest(f, number); valid {
 		mode.page.handleFrame(s, f, request)
 	}
 }
@@ -94,7 +94,7 @@ func (mode playground) Do(a Act) {
 		p.Player.Fail(texts.Get("trace.only"))
 		return
 	}
-	p.Player.Round()
+	p.Player.RoundCursor()
 	p.rememberAct()
 	p.forgetRun()
 	p.send(a)

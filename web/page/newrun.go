@@ -89,7 +89,7 @@ func (p *Page) ChooseAlgorithm(name string) {
 	}
 	first := p.Player.Sides[0]
 	before := first.Algorithm()
-	if !first.Known() || name == before && !first.Traced || !p.Player.Offers(name) {
+	if !first.HasRun() || name == before && !first.Traced || !p.Player.Offers(name) {
 		return
 	}
 	seed, liars := p.newSeed(), view.Liars(first.State())
@@ -119,7 +119,7 @@ func (p *Page) ChooseMachine(name string) {
 		p.pendingChoice = func() { p.ChooseMachine(name) }
 		return
 	}
-	if s := p.Side(); !s.Known() || name == s.Run.Machine.Name {
+	if s := p.Side(); !s.HasRun() || name == s.Run.Machine.Name {
 		return
 	}
 	p.Forms.Command, p.Forms.Params = "", nil

@@ -17,13 +17,13 @@ func defaultScript() string {
 func (p *Page) open(s *player.Side, script string) {
 	command := frame.Frame(frame.Open{Script: script})
 	if s.Number == 0 {
-		command = p.Share.Command(script)
+		command = p.Share.OpenCommand(script)
 	}
 	p.Player.OpeningEventsMax, p.Own.lookedFor[s.Number] = 0, 0
 	if p.Share.Origin != nil {
 		p.Player.OpeningEventsMax = linkEventsMax
 	}
-	p.Player.Open(s, script, command, func(why string) { p.openRefused(s, why) })
+	p.Player.Open(s, script, command, func(why string) { p.handleRefusedScript(s, why) })
 }
 
 // forgetRun cancels the pending story or replay of the open run. It is called when the run is changed or replaced.
@@ -52,19 +52,19 @@ func (p *Page) openAll(scripts []string) {
 // replace opens new runs in place of those that are open. Undo returns to the old ones.
 func (p *Page) replace(scripts []string) {
 	p.Player.List = nil
-	p.remember()
+	p.rememberRun()
 	p.Player.Goal, p.Share.Origin = nil, nil
 	p.openAll(scripts)
 }
 
-// opened handles a run that a worker has opened.
-func (p *Page) opened(s *player.Side, f frame.Opened) {
-	s.Opened(f)
+// handleOpened handles a run that a worker has opened.
+func (p *Page) handleOpened(s *player.Side, f frame.Opened) {
+	s.HandleOpened(f)
 	if f.Setup.File != 0 {
 		s.FileName = p.Player.FileName(f.Setup.File)
 	}
-	p.Player.Frontier, p.Player.Level, p.declined = 0, 0, nil
-	p.Popover, p.Back, p.WordFilter, p.requests = Popover{}, 0, "", requestQueue{}
+	p.Player.Frontier, p.Player.Level, p.declinedCures = 0, 0, nil
+	p.Popover, p.FeedPagesBack, p.WordFilter, p.requests = Popover{}, 0, "", requestQueue{}
 	if s == p.Player.Side() {
 		p.Forms.reset(f.Setup, s.Run.Protocol)
 		p.Rules = RuleList{}
@@ -77,25 +77,25 @@ func (p *Page) opened(s *player.Side, f frame.Opened) {
 	p.nameSides()
 	if s.Number == 0 {
 		p.Player.Markers = f.Markers
-		p.Share.OpenedAs(f.Title)
+		p.Share.NoteOpened(f.Title)
 	}
 }
 
-// openRefused handles a script that the worker refused. It returns to the run that was open, or else opens a new one.
-func (p *Page) openRefused(s *player.Side, why string) {
+// handleRefusedScript handles a script that the worker refused. It returns to the run that was open, or else opens a new one.
+func (p *Page) handleRefusedScript(s *player.Side, why string) {
 	p.Player.Urgent = true
 	if s.Number > 0 {
 		p.endComparison()
-		if p.Player.Arrive(p.Player.Sides[0]) {
-			p.arrived()
+		if p.Player.AdvanceToGoal(p.Player.Sides[0]) {
+			p.showOpenedRun()
 		}
 		p.Player.Fail(why)
 		return
 	}
 	p.Player.Goal = nil
-	if s.Known() {
+	if s.HasRun() {
 		p.Player.Phase = player.Running
-		s.Script = p.keep.Kept(keptScript)
+		s.Script = p.storage.Kept(keptScript)
 		p.Player.Fail(why)
 		return
 	}
@@ -104,5 +104,5 @@ func (p *Page) openRefused(s *player.Side, why string) {
 		p.open(s, fresh)
 		return
 	}
-	p.Lose("stopped")
+	p.LoseSideWorker("stopped")
 }

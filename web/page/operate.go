@@ -86,11 +86,11 @@ func (p *Page) Cure() (cure view.Cure, ok bool) {
 		return cure, false
 	}
 	cure, ok = s.Run.Cure(s.Cursor)
-	return cure, ok && !slices.Contains(p.declined, cure.Trouble)
+	return cure, ok && !slices.Contains(p.declinedCures, cure.Trouble)
 }
 
 // DeclineCure closes the notice about a cure, for as long as this run is open.
-func (p *Page) DeclineCure(cure view.Cure) { p.declined = append(p.declined, cure.Trouble) }
+func (p *Page) DeclineCure(cure view.Cure) { p.declinedCures = append(p.declinedCures, cure.Trouble) }
 
 // ApplyCure switches an option on just before it is needed, and plays the same faults from there.
 func (p *Page) ApplyCure(cure view.Cure) {
@@ -98,7 +98,7 @@ func (p *Page) ApplyCure(cure view.Cure) {
 		p.Operate(cure.Operation)
 		return
 	}
-	p.Player.Round()
+	p.Player.RoundCursor()
 	s, since := p.Side(), cure.Since()
 	st := s.Run.State(s.Run.Before(since))
 	p.replace([]string{player.WithEarlierActions(s.Script, since, s.Run.OptionChanges(st, s.Run.OptionsWith(st, cure.Option, 1)))})

@@ -98,7 +98,7 @@ func (p *Page) OpenEngine(name string, file []byte) {
 		case needed != nil:
 			needed.Other = digest
 		case p.ownSide() != nil:
-			p.Replay.withFile(p.scripts(), p.ownSide().Number, digest, p.Player.Frontier)
+			p.Replay.startWithFile(p.scripts(), p.ownSide().Number, digest, p.Player.Frontier)
 		default:
 			p.ChooseAlgorithm(scenario.OwnAlgorithm(digest))
 			p.showEngine()
@@ -119,11 +119,11 @@ func (p *Page) loadEngine(name string, file []byte, then func(digest uint64)) {
 			p.Own.Open, p.Own.Loading = p.Own.Needed != nil, ""
 			then(digest)
 		}
-	}, func(why string) { p.EngineRefused(name, why) })
+	}, func(why string) { p.RefuseEngine(name, why) })
 }
 
-// EngineRefused says why a file is not an engine.
-func (p *Page) EngineRefused(name, why string) {
+// RefuseEngine says why a file is not an engine.
+func (p *Page) RefuseEngine(name, why string) {
 	p.Own.Open, p.Own.Loading, p.Own.Problem = true, "", texts.Get("own.refused", "name", name, "why", why)
 }
 
@@ -147,7 +147,7 @@ func (p *Page) showEngine() {
 // RunOtherFile runs the script that waits for a file with the one that the visitor has given instead.
 func (p *Page) RunOtherFile() {
 	if n := p.Own.Needed; n != nil && n.Other != 0 && p.Player.Phase == player.Running {
-		p.Replay.withFile([]string{n.script}, 0, n.Other, n.until)
+		p.Replay.startWithFile([]string{n.script}, 0, n.Other, n.until)
 	}
 }
 
@@ -194,7 +194,7 @@ func (p *Page) askForFile(refused frame.Refused, request player.Request) {
 // explains rules. Its author needs the inspector instead.
 func (p *Page) showMistake(f *foundRun) {
 	p.foundRun = nil
-	p.LookAt(f.side)
+	p.FocusSide(f.side)
 	p.Player.Frontier = max(p.Player.Frontier, f.End)
 	text := texts.Get("own.found")
 	if broken, ok := p.Side().Run.Broken(); ok && f.Broken {

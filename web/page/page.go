@@ -45,29 +45,29 @@ type Page struct {
 	player.Time // what moves the run: the player, or a live room
 	Layout      // which parts are visible
 
-	Player   *player.Player   // the runs that are open
-	Share    *share.Share     // where they came from, and the dialog that offers them to others
-	Rooms    Rooms            // the dialog of live rooms
-	Own      OwnEngines       // the dialog of own engines
-	Rules    RuleList         // the list of the algorithm's rules
-	Wanted   string           // the rule or option that the link of the run names; "" for none
-	Replay   Replay           // replays the same faults with other rules
-	Workers  *search.Workers  // the workers for searches
-	Hunter   *search.Hunter   // looks for a run that shows what a rule is for
-	Explorer *search.Explorer // tries every order of events
-	Judge    *search.Judge    // puts the engine through trials
-	Futures  *search.Futures  // tries other continuations of a run that breaks a promise
-	Trials   *search.Trials   // repeats a comparison with other seeds
-	Variants search.Variants  // tries variants of the algorithms under partial connectivity
+	Player      *player.Player   // the runs that are open
+	Share       *share.Share     // where they came from, and the dialog that offers them to others
+	Rooms       Rooms            // the dialog of live rooms
+	Own         OwnEngines       // the dialog of own engines
+	Rules       RuleList         // the list of the algorithm's rules
+	NamedByLink string           // the rule or option that the link of the run names; "" for none
+	Replay      Replay           // replays the same faults with other rules
+	Workers     *search.Workers  // the workers for searches
+	Hunter      *search.Hunter   // looks for a run that shows what a rule is for
+	Explorer    *search.Explorer // tries every order of events
+	Judge       *search.Judge    // puts the engine through trials
+	Futures     *search.Futures  // tries other continuations of a run that breaks a promise
+	Trials      *search.Trials   // repeats a comparison with other seeds
+	Variants    search.Variants  // tries variants of the algorithms under partial connectivity
 
-	Reading     Reading // a trace from a file
-	Popover     Popover
-	Forms       Forms
-	Back        int         // how many pages the feed is turned back from the cursor
-	clickedLine clickedLine // the line of the feed that was clicked last
-	Explained   string      // the key of the metric or the words that are explained, "" for none
-	WordFilter  string      // what was typed to find a word
-	Library     []frame.LibraryEntry
+	Reading       Reading // a trace from a file
+	Popover       Popover
+	Forms         Forms
+	FeedPagesBack int         // how many pages the feed is turned back from the cursor
+	clickedLine   clickedLine // the line of the feed that was clicked last
+	Explained     string      // the key of the metric or the words that are explained, "" for none
+	WordFilter    string      // what was typed to find a word
+	Library       []frame.LibraryEntry
 
 	// Lessons lists the lessons that a room can run. It is nil until the list is requested.
 	Lessons []LessonTitle
@@ -76,7 +76,7 @@ type Page struct {
 	HasActed   bool   // the visitor has injected a fault, so hints are no longer shown
 
 	outside       Outside // nil in figures
-	keep          player.Keeper
+	storage       player.Keeper
 	window        scene.Window
 	pendingOrigin *share.Origin      // the link or file that is being opened
 	pendingChoice func()             // a choice that was made before the first run was open, and is applied then
@@ -89,14 +89,14 @@ type Page struct {
 	pausedLesson  *Lesson            // the playground was opened from this lesson; nil: from none
 	quiz          *Quiz              // nil: there is none
 	roomSizes     map[string]int     // by room: its number of nodes, known before it is entered
-	wall          bool               // this tab was opened as the wall of a room
-	written       map[string]string  // the values that were stored last, by key
+	opensAsWall   bool               // this tab was opened as the wall of a room
+	storedValues  map[string]string  // the values that were stored last, by key
 	sinceKept     consensus.Duration // real time since the cursor was last stored
 	entropy       uint64             // the source of new seeds
 	speedSpan     consensus.Time     // the span of the diagram that the speed asked for last
 
-	alarms   [2]alarm // by side
-	declined []string // the troubles whose cures the visitor does not want to see
+	alarms        [2]alarm // by side
+	declinedCures []string // the troubles whose cures the visitor does not want to see
 }
 
 // spanDefault is the initial time range of the diagram. It is about ten message latencies.
@@ -116,7 +116,7 @@ func (p *Page) wantedSpan() consensus.Time {
 // by at least one link to a worker for searches.
 func New(links []player.Link, keep player.Keeper) *Page {
 	runPlayer := player.New(links)
-	p := &Page{Player: runPlayer, Share: share.New(runPlayer, keep), keep: keep, written: map[string]string{}, window: scene.Window{Span: spanDefault}}
+	p := &Page{Player: runPlayer, Share: share.New(runPlayer, keep), storage: keep, storedValues: map[string]string{}, window: scene.Window{Span: spanDefault}}
 	p.Replay.page = p
 	isOwnRun := func() bool { return p.Traits().Own }
 	p.Workers = search.NewWorkers(runPlayer, links)
@@ -189,24 +189,24 @@ func (p *Page) Receive(side int, f frame.Frame, number uint32) {
 	p.Player.Changed, p.Player.Moved = true, true
 	switch f := f.(type) {
 	case frame.Ready:
-		p.Player.Ready(s, f)
+		p.Player.HandleReady(s, f)
 		p.Begin(s, "")
 	case frame.Failed:
-		p.Lose("stopped")
+		p.LoseSideWorker("stopped")
 	default:
 		p.Take(s, f, number)
 	}
 	p.sendRequests()
 	p.keepScripts()
 	if p.Player.Phase == player.Running {
-		p.receiveSaved()
+		p.receiveEarlyFrames()
 	}
 }
 
 // PlayAhead shows the first run from a record, while its worker is still being loaded.
 func (p *Page) PlayAhead(record []byte) {
 	if err := p.Side().PlayAhead(record, func(f frame.Frame, number uint32) { p.Receive(0, f, number) }); err != nil {
-		p.Malformed(err)
+		p.ReportMalformed(err)
 	}
 }
 
@@ -235,27 +235,27 @@ func (p *Page) handleFrame(s *player.Side, f frame.Frame, request player.Request
 	case frame.Refused:
 		p.Player.Fail(p.Player.WithSideTitle(s, texts.Sentence(f.Why)))
 	case frame.Opened:
-		p.opened(s, f)
+		p.handleOpened(s, f)
 	case frame.Events:
 		if err := s.Run.Add(f.First, f.Events, f.FirstText, f.Texts); err != nil {
-			p.Malformed(err)
+			p.ReportMalformed(err)
 		}
 	case frame.Head:
 		if p.Player.ReceiveHead(s, f, request.Command) {
-			p.arrived()
+			p.showOpenedRun()
 		}
 		if p.Narrow { // a phone shows only the top of the list, and has no pointer that could leave the panel
 			p.ArrangeRules()
 		}
 	case frame.Acted:
-		p.acted(s, request.Moment(), f)
+		p.handleActed(s, request.Moment(), f)
 	case frame.Linked:
-		p.linked(f)
+		p.handleLinked(f)
 	}
 }
 
-// arrived is called when the run that was opened is ready to be shown.
-func (p *Page) arrived() {
+// showOpenedRun is called when the run that was opened is ready to be shown.
+func (p *Page) showOpenedRun() {
 	if choice := p.pendingChoice; choice != nil {
 		p.pendingChoice = nil
 		choice()
@@ -263,7 +263,7 @@ func (p *Page) arrived() {
 	}
 	p.Player.Playing = p.Player.Playing && p.Own.Needed == nil // this is not the run that the visitor wants to see
 	p.placeWindow()
-	p.showWanted()
+	p.showNamedByLink()
 	p.Share.Verify()
 	if p.Library == nil && p.Traits().Share {
 		p.Library = []frame.LibraryEntry{}
@@ -271,8 +271,8 @@ func (p *Page) arrived() {
 	}
 }
 
-// Malformed reports a frame that could not be decoded.
-func (p *Page) Malformed(err error) {
+// ReportMalformed reports a frame that could not be decoded.
+func (p *Page) ReportMalformed(err error) {
 	p.Player.Changed = true
 	p.Player.Fail(texts.Get("notice.malformed", "why", texts.Error(err)))
 }
@@ -282,12 +282,12 @@ func (p *Page) LoseWorker(number int, why string) {
 	if number >= search.FirstWorker {
 		p.Workers.Lose(number, why)
 	} else {
-		p.Lose(why)
+		p.LoseSideWorker(why)
 	}
 }
 
-// Lose notes that the worker of a side is gone, with why as in LoseWorker. The recording is stored for this tab.
-func (p *Page) Lose(why string) {
+// LoseSideWorker notes that the worker of a side is gone, with why as in LoseWorker. The recording is stored for this tab.
+func (p *Page) LoseSideWorker(why string) {
 	p.Keep()
 	p.Player.Phase, p.LossReason = player.Lost, why
 	p.Player.Urgent = true
@@ -298,8 +298,8 @@ func (p *Page) Lose(why string) {
 
 // StartAgain replaces the workers and opens the run again where it was.
 func (p *Page) StartAgain() {
-	if p.Traits().Own && p.Side().Known() {
-		p.Player.Goal = p.Player.Here(p.Player.Playing)
+	if p.Traits().Own && p.Side().HasRun() {
+		p.Player.Goal = p.Player.CurrentGoal(p.Player.Playing)
 	}
 	p.Player.Restart()
 }
@@ -341,10 +341,10 @@ func (p *Page) ShowWindow(left, span consensus.Time) {
 func (p *Page) Scene(s *player.Side) view.Scene {
 	window, l := p.Window(), p.Lesson()
 	return view.Scene{
-		Plain:  l != nil && l.Plain(),
+		Plain:  l != nil && l.IsPlain(),
 		Staged: l != nil && l.Name != "" && !l.HasTask() || p.LessonRuns(),
 		Run:    &s.Run, Cursor: s.Cursor, Selected: s.Selected, Hover: s.Hover,
-		Dark: p.Dark, Still: p.Player.Still || !p.Player.Playing, Frontier: p.Player.Frontier,
+		Dark: p.Dark, Still: p.Player.ReducedMotion || !p.Player.Playing, Frontier: p.Player.Frontier,
 		Span: window.Span, Left: window.Left,
 	}
 }

@@ -22,7 +22,7 @@ func (p *Page) CanCutPartly() bool { return partialCuts(p.Side(), scenario.Chain
 
 // CutPartly causes a fault of partial connectivity. In a comparison, each run gets the cuts that fit its leader.
 func (p *Page) CutPartly(fault scenario.PartialFault) {
-	p.Player.Round()
+	p.Player.RoundCursor()
 	if fault == scenario.ConstrainedElection {
 		p.Request(p.Side().Leader())
 	}

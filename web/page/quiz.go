@@ -106,7 +106,7 @@ func (p *Page) GoOn() {
 // leaves the wall, or switches between the member's node and the cluster.
 func (p *Page) GoBack() {
 	if l := p.Lesson(); l != nil {
-		l.Return()
+		l.Retreat()
 	} else if r := p.Room(); r != nil && r.Now.Game == frame.GameOver && !r.Wall {
 		r.PlayBack()
 	} else if r != nil {

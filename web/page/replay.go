@@ -12,9 +12,9 @@ import (
 
 // Replay begins a run again with the same faults and other rules, or another file of an own engine, and shows the outcome.
 type Replay struct {
-	page  *Page
-	whole []string     // the recordings before rules were switched; nil unless the last act switched a rule
-	now   *replayState // nil: the run that is open is not a replay
+	page           *Page
+	beforeSwitches []string     // the recordings before rules were switched; nil unless the last act switched a rule
+	current        *replayState // nil: the run that is open is not a replay
 }
 
 // replayState is the state of a replay.
@@ -29,20 +29,20 @@ type replayState struct {
 const replayAhead = 2 * consensus.Second
 
 // forget is called when something was done to the run, or when another one is opened.
-func (r *Replay) forget() { r.whole, r.now = nil, nil }
+func (r *Replay) forget() { r.beforeSwitches, r.current = nil, nil }
 
 // recordings returns the recordings as they were before the latest switches of rules. They include the later actions
 // that a switch in the past has discarded.
 func (r *Replay) recordings() []string {
-	if r.whole != nil {
-		return r.whole
+	if r.beforeSwitches != nil {
+		return r.beforeSwitches
 	}
 	return r.page.scripts()
 }
 
-// Can reports whether the run can be replayed with a rule in its current state. That needs a rule that was switched
+// CanStart reports whether the run can be replayed with a rule in its current state. That needs a rule that was switched
 // during the run, and a run with faults.
-func (r *Replay) Can(rule consensus.RuleID) bool {
+func (r *Replay) CanStart(rule consensus.RuleID) bool {
 	p := r.page
 	s := p.Side()
 	if p.Player.Phase != player.Running || !p.Traits().Own || s.Traced || rule == 0 || int(rule) > len(s.Run.Protocol.Rules) {
@@ -56,7 +56,7 @@ func (r *Replay) Can(rule consensus.RuleID) bool {
 // beside is true, the original run is shown beside the replay.
 func (r *Replay) Start(rule consensus.RuleID, beside bool) {
 	p := r.page
-	if !r.Can(rule) || !p.mayReplace() {
+	if !r.CanStart(rule) || !p.mayReplace() {
 		return
 	}
 	s, scripts := p.Side(), slices.Clone(r.recordings())
@@ -76,21 +76,21 @@ func (r *Replay) Start(rule consensus.RuleID, beside bool) {
 	}
 	p.replace(scripts)
 	p.Player.Goal = &player.Goal{Playing: true, Ahead: min(ahead+replayAhead, scenario.RunMax)}
-	r.now = state
+	r.current = state
 }
 
-// withFile runs scripts from the beginning, with another file for the own engine of one side. They are computed beyond until.
-func (r *Replay) withFile(scripts []string, side int, digest uint64, until consensus.Time) {
+// startWithFile runs scripts from the beginning, with another file for the own engine of one side. They are computed beyond until.
+func (r *Replay) startWithFile(scripts []string, side int, digest uint64, until consensus.Time) {
 	p := r.page
 	scripts[side] = withFile(scripts[side], digest)
 	p.replace(scripts)
 	p.Player.Goal = &player.Goal{Playing: true, Opening: true, Ahead: min(until+replayAhead, scenario.RunMax)}
-	r.now = &replayState{side: side, change: "file"}
+	r.current = &replayState{side: side, change: "file"}
 }
 
 // follow announces the outcome of a replay, and stops it where a promise breaks.
 func (r *Replay) follow() {
-	runPlayer, state := r.page.Player, r.now
+	runPlayer, state := r.page.Player, r.current
 	runPlayer.Stops.Violation = 0
 	if state == nil || runPlayer.Phase != player.Running {
 		return
@@ -103,7 +103,7 @@ func (r *Replay) follow() {
 	switch {
 	case !state.announced && (breaks || s.Run.AllJudged()):
 		state.announced = true
-		r.page.LookAt(state.side)
+		r.page.FocusSide(state.side)
 		runPlayer.Notify(r.notice(broken, breaks))
 	case state.announced && !state.reached && breaks && runPlayer.T() >= broken.T:
 		state.reached, runPlayer.Changed = true, true
@@ -113,7 +113,7 @@ func (r *Replay) follow() {
 
 // notice says whether a promise breaks in the replay, and when.
 func (r *Replay) notice(broken view.Breach, breaks bool) player.Notice {
-	side, key := r.now.side, "replay."+r.now.change
+	side, key := r.current.side, "replay."+r.current.change
 	s := r.page.Player.Sides[side]
 	switch {
 	case !breaks && s.Halted() != "":

@@ -29,7 +29,7 @@ func (p *Page) Request(node consensus.NodeID) {
 // whenIdle calls send at once if a client is idle. Otherwise it queues the request.
 func (p *Page) whenIdle(send func()) {
 	q := &p.requests
-	if !p.Traits().Own || len(p.Side().State().Clients) == 0 || len(q.sends) == requestsMax || p.hasIdleClient() && !p.Side().Acting() {
+	if !p.Traits().Own || len(p.Side().State().Clients) == 0 || len(q.sends) == requestsMax || p.hasIdleClient() && !p.Side().IsActing() {
 		send()
 		return
 	}
@@ -48,7 +48,7 @@ func (p *Page) hasIdleClient() bool { return idleClient(p.Side()) != consensus.N
 // idleClient returns the first client that is idle on all these sides, or None.
 func idleClient(sides ...*player.Side) consensus.NodeID {
 	for i := range sides[0].State().Clients {
-		if !slices.ContainsFunc(sides, func(s *player.Side) bool { return !s.Idle(i) }) {
+		if !slices.ContainsFunc(sides, func(s *player.Side) bool { return !s.IsIdle(i) }) {
 			return consensus.Client(i + 1)
 		}
 	}
@@ -58,7 +58,7 @@ func idleClient(sides ...*player.Side) consensus.NodeID {
 // sendRequests sends the request that has waited longest as soon as a client is idle.
 func (p *Page) sendRequests() {
 	q := &p.requests
-	if len(q.sends) > 0 && p.Player.Phase == player.Running && p.Player.T() >= q.since && !p.Side().Acting() && p.hasIdleClient() {
+	if len(q.sends) > 0 && p.Player.Phase == player.Running && p.Player.T() >= q.since && !p.Side().IsActing() && p.hasIdleClient() {
 		send, pop := q.sends[0], p.Popover
 		q.sends = q.sends[1:]
 		send()
@@ -69,7 +69,7 @@ func (p *Page) sendRequests() {
 // writeCommand returns a command that changes the state. Each number from 1 on gives another one.
 func (p *Page) writeCommand(number int, client consensus.NodeID) string {
 	s := p.Side()
-	return s.Run.Machine.Write(uint32(s.Requests()+number), client)
+	return s.Run.Machine.Write(uint32(s.RequestCount()+number), client)
 }
 
 // sendCommand lets an idle client send a command. When two runs are compared, it prefers a client that is idle
@@ -104,7 +104,7 @@ func (p *Page) Duel() {
 	}
 	s := p.Side()
 	text := [2]string{p.writeCommand(1, clients[0]), p.writeCommand(2, clients[1])}
-	p.Player.Round() // round first, so that both requests count from the same moment
+	p.Player.RoundCursor() // round first, so that both requests count from the same moment
 	at, apart := p.Player.T(), consensus.Time(s.Dial(scenario.Latency)/2)
 	for n := range 2 {
 		p.Act(scenario.Action{
@@ -129,7 +129,7 @@ func (p *Page) duellists() (clients, nodes []consensus.NodeID) {
 	}
 	st := s.State()
 	for i := range st.Clients {
-		if s.Idle(i) {
+		if s.IsIdle(i) {
 			clients = append(clients, consensus.Client(i+1))
 		}
 	}

@@ -52,8 +52,8 @@ func (mode *roomMode) Take(s *player.Side, f frame.Frame, number uint32) {
 		return
 	}
 	p, wasSynced := mode.page, r.Synced
-	phase, state, wasClosed := r.Phase, r.Now.State, r.Line.State == frame.Closed
-	request, _ := s.Answered(f, number)
+	phase, state, wasClosed := r.Phase, r.Now.State, r.Connection.State == frame.Closed
+	request, _ := s.MatchRequest(f, number)
 	if !r.Receive(f) {
 		p.handleFrame(s, f, request)
 		if _, ok := f.(frame.Opened); ok {
@@ -61,10 +61,10 @@ func (mode *roomMode) Take(s *player.Side, f frame.Frame, number uint32) {
 		}
 	}
 	switch {
-	case !wasClosed && r.Line.State == frame.Closed:
+	case !wasClosed && r.Connection.State == frame.Closed:
 		p.openRooms()
 	case !wasSynced && r.Synced:
-		p.Rooms.Open = !r.Wall && r.Now.State == frame.Lobby && r.Owns()
+		p.Rooms.Open = !r.Wall && r.Now.State == frame.Lobby && r.IsOwner()
 		p.Rooms.Name = view.Field{Text: r.NameOf(r.Me)}
 	case state == frame.Lobby && r.Now.State != frame.Lobby:
 		p.Rooms.Open = false
@@ -76,7 +76,7 @@ func (mode *roomMode) Take(s *player.Side, f frame.Frame, number uint32) {
 	mode.recordResults()
 	mode.selectOwnNode()
 	mode.followEngine()
-	mode.keepAwake(p.Room() == r && r.Here() && r.Now.State == frame.Playing) // the frame may have made the page leave the room
+	mode.keepAwake(p.Room() == r && r.IsConnected() && r.Now.State == frame.Playing) // the frame may have made the page leave the room
 }
 
 // keepAwake keeps the screen on while the room plays: a phone that sleeps loses its connection.
@@ -106,35 +106,35 @@ func (mode *roomMode) selectOwnNode() {
 // Do applies an act to the room's run. A viewer who looks at the past is offered a fork instead.
 func (mode *roomMode) Do(a Act) {
 	r := mode.live
-	switch why := r.CannotAct(); {
+	switch why := r.WhyCannotAct(); {
 	case r.Phase != player.Running:
 		return
 	case why != "":
 		a.fail(mode.page, why)
-	case !r.Behind && mode.forbids(a) != "":
-		a.fail(mode.page, mode.forbids(a))
-	case r.Behind && r.Now.OwnEngines:
+	case !r.LooksBack && mode.whyForbidden(a) != "":
+		a.fail(mode.page, mode.whyForbidden(a))
+	case r.LooksBack && r.Now.OwnEngines:
 		a.fail(mode.page, texts.Get("room.no-fork"))
-	case r.Behind:
+	case r.LooksBack:
 		r.Notify(player.Notice{
 			Kind: player.NoticeFork, Text: texts.Get("room.fork", "time", view.FormatTime(r.T())),
 			Label: texts.Get("room.fork-do"), Do: mode.fork,
 		})
 	default:
-		r.Round()
+		r.RoundCursor()
 		mode.page.send(a)
 	}
 	mode.page.Popover = Popover{}
 }
 
-// forbids says why this member may not do an act, or "" if they may. An act that is given as a line of a script is
+// whyForbidden says why this member may not do an act, or "" if they may. An act that is given as a line of a script is
 // checked by the relay only.
-func (mode *roomMode) forbids(a Act) string {
-	if a.action == nil {
+func (mode *roomMode) whyForbidden(a Act) string {
+	if a.actionFor == nil {
 		return ""
 	}
-	if action, ok := a.action(mode.live.Sides[0]); ok {
-		return mode.live.Forbids(action)
+	if action, ok := a.actionFor(mode.live.Sides[0]); ok {
+		return mode.live.WhyForbidden(action)
 	}
 	return ""
 }
@@ -142,7 +142,7 @@ func (mode *roomMode) forbids(a Act) string {
 // fork opens a private copy of the run in another tab, at the moment that is shown.
 func (mode *roomMode) fork() {
 	if at := mode.live.T(); mode.live.Phase == player.Running && mode.page.outside != nil {
-		mode.page.Share.Ask(at, func(f frame.Link) { mode.page.openFork("#" + f.Code + "&t=" + scenario.FormatSpan(at)) }, nil)
+		mode.page.Share.AskLink(at, func(f frame.Link) { mode.page.openFork("#" + f.Code + "&t=" + scenario.FormatSpan(at)) }, nil)
 	}
 }
 
@@ -182,12 +182,12 @@ func (p *Page) SetRoomSize(id string, nodes int) { p.roomSizes = map[string]int{
 
 // EnterRoom enters a live room. If this tab has no place there yet, it asks for a name first.
 func (p *Page) EnterRoom(id string) {
-	if p.wall && p.keep.Kept(keptWall) != id { // a new tab inherits the storage of the tab that opened it
-		p.keep.Keep(keptWall, id)
-		live.KeepToken(p.keep, id, "")
+	if p.opensAsWall && p.storage.Kept(keptWall) != id { // a new tab inherits the storage of the tab that opened it
+		p.storage.Keep(keptWall, id)
+		live.KeepToken(p.storage, id, "")
 	}
-	r := live.New(p.Player, p.keep, id)
-	if r.Wall = p.wall; !r.Wall { // the wall joins as a member of its own
+	r := live.New(p.Player, p.storage, id)
+	if r.Wall = p.opensAsWall; !r.Wall { // the wall joins as a member of its own
 		r.BorrowToken()
 	}
 	p.enterRoom(r)
@@ -219,7 +219,7 @@ func (p *Page) LeaveRoom() {
 		p.quitRoom("")
 	default:
 		mode.leaving = true
-		p.Share.Ask(mode.live.End(), func(f frame.Link) {
+		p.Share.AskLink(mode.live.End(), func(f frame.Link) {
 			if f.Code == "" {
 				f.Code = f.Text
 			}
@@ -228,8 +228,8 @@ func (p *Page) LeaveRoom() {
 	}
 }
 
-// leave gives up the tab's place in the room.
-func (p *Page) leave() {
+// releaseRoom gives up the tab's place in the room.
+func (p *Page) releaseRoom() {
 	p.Mode.(*roomMode).keepAwake(false)
 	p.Room().Leave()
 	p.closeOwn()
@@ -244,7 +244,7 @@ const addressMax = 100_000
 func (p *Page) quitRoom(link string) {
 	s := p.Player.Sides[0]
 	at, end := p.Player.T(), s.Head.Time
-	p.leave()
+	p.releaseRoom()
 	if scenario.FileOf(s.Script) == scenario.FilesInTabs { // it cannot run without the others
 		s.Script = ""
 	}

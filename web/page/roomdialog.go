@@ -29,7 +29,7 @@ type Rooms struct {
 // openRooms opens the dialog.
 func (p *Page) openRooms() {
 	dialog := &p.Rooms
-	*dialog = Rooms{Open: true, Name: view.Field{Text: p.keep.Kept(keptName)}, OwnEngines: p.Side().HasOwnEngine()}
+	*dialog = Rooms{Open: true, Name: view.Field{Text: p.storage.Kept(keptName)}, OwnEngines: p.Side().HasOwnEngine()}
 	if r := p.Room(); r != nil && r.Synced {
 		dialog.Name.Text = r.NameOf(r.Me)
 	}
@@ -69,7 +69,7 @@ func (p *Page) checkName() bool {
 	if f.Problem = live.CheckName(f.Text); f.Problem != "" {
 		return false
 	}
-	p.keep.Keep(keptName, f.Text)
+	p.storage.Keep(keptName, f.Text)
 	return true
 }
 
@@ -102,7 +102,7 @@ func (p *Page) CreateRoom() {
 			return
 		}
 		p.outside.Show(roomAddress(id), false)
-		live.KeepKey(p.keep, id, key)
+		live.KeepKey(p.storage, id, key)
 		p.EnterRoom(id)
 		p.Room().WantsNode, p.Room().JustCreated = p.RunsNode(), true
 	})
@@ -117,7 +117,7 @@ func (p *Page) SetRights(value string) {
 
 // RunsNode reports whether the visitor runs a node in the rooms that they create. If not, all nodes are free for
 // others.
-func (p *Page) RunsNode() bool { return p.keep.Kept(keptRunsNode) != "" }
+func (p *Page) RunsNode() bool { return p.storage.Kept(keptRunsNode) != "" }
 
 // SetRunsNode stores whether the visitor runs a node in the rooms that they create.
 func (p *Page) SetRunsNode(on bool) {
@@ -125,7 +125,7 @@ func (p *Page) SetRunsNode(on bool) {
 	if on {
 		value = "yes"
 	}
-	p.keep.Keep(keptRunsNode, value)
+	p.storage.Keep(keptRunsNode, value)
 }
 
 // SubmitRoom creates or joins the room, as the main button of the dialog does.
@@ -149,8 +149,8 @@ func (p *Page) JoinRoom(node bool) {
 // JoinAnew enters the room as a new member, after this tab has lost its place.
 func (p *Page) JoinAnew() {
 	r := p.Room()
-	live.KeepToken(p.keep, r.ID, "")
-	p.enterRoom(live.New(p.Player, p.keep, r.ID))
+	live.KeepToken(p.storage, r.ID, "")
+	p.enterRoom(live.New(p.Player, p.storage, r.ID))
 }
 
 // CreateAnother leaves the room, and opens the dialog that creates a new one.
@@ -179,7 +179,7 @@ func (p *Page) RoomAddress() string { return p.Share.Site() + "/" + roomAddress(
 // no key. The key stands after the #, so the browser does not send it with the request for the page.
 func (p *Page) OwnersAddress() string {
 	if r := p.Room(); r.Key != "" {
-		return p.RoomAddress() + ownersKey + r.Key
+		return p.RoomAddress() + ownerKeyMark + r.Key
 	}
 	return ""
 }

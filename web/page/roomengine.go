@@ -34,7 +34,7 @@ func (p *Page) roomEnginesSetup() scenario.Setup {
 func (p *Page) bringEngine(digest uint64) {
 	if r := p.Room(); r != nil {
 		name := p.Player.FileName(digest)
-		p.keep.Keep(keptRoomEngine+r.ID, scenario.OwnAlgorithm(digest))
+		p.storage.Keep(keptRoomEngine+r.ID, scenario.OwnAlgorithm(digest))
 		r.Conduct(frame.Conduct{Verb: frame.Bring, Value: digest, Text: strings.ToValidUTF8(name[:min(len(name), frame.NameMax)], "")})
 	}
 }
@@ -67,11 +67,11 @@ func (mode *roomMode) followEngine() {
 func (mode *roomMode) findEngine() {
 	p := mode.page
 	ask := func() {
-		if p.Room() == mode.live && !(p.Rooms.Open && mode.live.Owns()) {
+		if p.Room() == mode.live && !(p.Rooms.Open && mode.live.IsOwner()) {
 			p.Own.Open, p.Rooms.Open = true, false
 		}
 	}
-	_, digest := scenario.SplitAlgorithm(p.keep.Kept(keptRoomEngine + mode.live.ID))
+	_, digest := scenario.SplitAlgorithm(p.storage.Kept(keptRoomEngine + mode.live.ID))
 	if digest == 0 {
 		ask()
 		return

@@ -31,11 +31,11 @@ type roomLesson struct {
 	reached      int              // how many steps the run has reached
 	heads        int              // the number of heads since the last search for a step
 	readingHeads int              // how many more heads to wait, so that people can read the last text
-	logs         bool             // the current step shows the logs
+	showsLogs    bool             // the current step shows the logs
 	status       string           // the text of the last step that was reached
 	lastQuestion uint32           // the number of the last question that was closed before the latest step
 	posed        int              // the last step whose question this owner's page has asked, from 1
-	due          consensus.Time   // when the relay expects the next question; 0: it does not
+	questionDue  consensus.Time   // when the relay expects the next question; 0: it does not
 }
 
 // headsPerSearch is the number of frame.Head frames between two searches for a step, which is about one second. After a new
@@ -65,7 +65,7 @@ func (mode *roomMode) followLesson(f frame.Frame) {
 	}
 	switch f.(type) {
 	case frame.Head, frame.Questions:
-		if mode.live.Phase == player.Running && mode.live.Owns() && mode.live.Asked.Asking != frame.AsksNever {
+		if mode.live.Phase == player.Running && mode.live.IsOwner() && mode.live.Questions.Asking != frame.AsksNever {
 			mode.poseQuestions()
 		}
 	}
@@ -80,8 +80,8 @@ func (l *roomLesson) follow(r *live.Room) {
 	l.heads, l.readingHeads = 0, 0
 	for l.reached < len(l.steps) && l.nextStep(&r.Sides[0].Run, r.Sides[0].Head) {
 		l.readingHeads = len(l.status)
-		for i := range r.Asked.List {
-			if q := &r.Asked.List[i]; !q.Open {
+		for i := range r.Questions.List {
+			if q := &r.Questions.List[i]; !q.Open {
 				l.lastQuestion = max(l.lastQuestion, q.Number)
 			}
 		}
@@ -187,7 +187,7 @@ func (l *roomLesson) nextStep(run *view.Run, head frame.Head) bool {
 	filled, _ := values.Fill(text)
 	l.status, l.reached = strings.TrimSpace(strings.ReplaceAll(filled, "**", "")), i+1
 	if s.Show != nil {
-		l.logs = slices.Contains(s.Show, "logs")
+		l.showsLogs = slices.Contains(s.Show, "logs")
 	}
 	return true
 }
@@ -202,7 +202,7 @@ func (p *Page) IsOutdated(q *frame.Question) bool {
 }
 
 // ShowsLogs reports whether the current step of the lesson shows the logs.
-func (p *Page) ShowsLogs() bool { return p.Mode.(*roomMode).lesson.logs }
+func (p *Page) ShowsLogs() bool { return p.Mode.(*roomMode).lesson.showsLogs }
 
 // LessonRuns reports whether the room runs a lesson that has more steps. Actions of members would then change its run.
 func (p *Page) LessonRuns() bool {
@@ -212,7 +212,7 @@ func (p *Page) LessonRuns() bool {
 
 // LessonStatus returns what the lesson says about the run of the room, "" if there is none.
 func (p *Page) LessonStatus() string {
-	if mode, ok := p.Mode.(*roomMode); ok && !mode.live.Behind {
+	if mode, ok := p.Mode.(*roomMode); ok && !mode.live.LooksBack {
 		return mode.lesson.status
 	}
 	return ""

@@ -23,7 +23,7 @@ const ownWritesMax = 500
 // change its run.
 func (p *Page) OwnWrites() (done []view.Bar, next string) {
 	r, s := p.Room(), p.Side()
-	if !s.Known() || r.Client() == consensus.None || p.LessonRuns() {
+	if !s.HasRun() || r.Client() == consensus.None || p.LessonRuns() {
 		return nil, ""
 	}
 	var all []view.Bar
@@ -67,7 +67,7 @@ func memberWord(r *live.Room) string {
 func (p *Page) doMemberAction() {
 	r := p.Room()
 	if id := r.Seat(); r.Now.Game != frame.NoGame {
-		r.GameOn()
+		r.AdvanceGame()
 	} else if r.Part() == live.Leads {
 		p.nextRun()
 	} else if id != consensus.None {
@@ -89,7 +89,7 @@ func (p *Page) SetAsking(value string) {
 	if n, err := strconv.Atoi(value); err == nil {
 		r := p.Room()
 		r.SetAsking(frame.Asking(n))
-		if r.Now.Rights < frame.MayAsk && n > 0 && r.Owns() { // members without a node take part as clients
+		if r.Now.Rights < frame.MayAsk && n > 0 && r.IsOwner() { // members without a node take part as clients
 			r.Conduct(frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayAsk)})
 		}
 	}

@@ -24,7 +24,7 @@ func (p *Page) RoomQuestion(asked *frame.Question) lesson.Question {
 		return mode.stepQuestion(int(asked.Index), !asked.Open)
 	case frame.ToNode:
 		who := ""
-		if !mode.live.Part().Answers() {
+		if !mode.live.Part().AnswersQuestions() {
 			who = mode.live.NodeAndWho(asked.Node)
 		}
 		request, answered := lesson.RequestOf(run, asked.Message)
@@ -147,11 +147,11 @@ func (mode *roomMode) poseQuestions() {
 		progress.posed = next
 		mode.live.Conduct(frame.Conduct{Verb: frame.Pose, Value: uint64(next)})
 	}
-	if now := mode.live.Sides[0].Head.Time; due < now || due == now && mode.live.Asked.Left > 0 { // somebody has changed the run
+	if now := mode.live.Sides[0].Head.Time; due < now || due == now && mode.live.Questions.Left > 0 { // somebody has changed the run
 		due = 0
 	}
-	if due != progress.due {
-		progress.due = due
+	if due != progress.questionDue {
+		progress.questionDue = due
 		mode.live.Conduct(frame.Conduct{Verb: frame.Expect, Value: uint64(due)})
 	}
 }

@@ -12,11 +12,11 @@ import (
 // recordResults adds the closed questions of the room to its results, on the page of an owner.
 func (mode *roomMode) recordResults() {
 	r := mode.live
-	if !r.Owns() || r.Wall || r.Phase != player.Running {
+	if !r.IsOwner() || r.Wall || r.Phase != player.Running {
 		return
 	}
-	for i := range r.Asked.List {
-		q := &r.Asked.List[i]
+	for i := range r.Questions.List {
+		q := &r.Questions.List[i]
 		if old := r.Results.Find(r.Now.Run, q.Number); q.Open || len(q.Given) == 0 || old != nil && old.Right != "" {
 			continue
 		}

@@ -41,7 +41,7 @@ func (p *Page) LoadNext(name string) {
 
 // OpenEarlier opens an earlier run of the room in another tab, where it can be shared.
 func (p *Page) OpenEarlier(number uint32) {
-	p.Room().Earlier(number, func(f frame.Link) {
+	p.Room().AskEarlierRun(number, func(f frame.Link) {
 		if f.Code != "" {
 			p.openFork("#" + f.Code)
 		} else { // it is too long for a link

@@ -41,7 +41,7 @@ func (l *RuleList) Order(protocol *consensus.Protocol) []consensus.RuleID {
 // pointer leaves the panel, so that no switch moves just before a click.
 func (p *Page) ArrangeRules() {
 	p.Rules.Top = 0
-	if s := p.Side(); s.Known() {
+	if s := p.Side(); s.HasRun() {
 		p.Rules.Top = s.State().Off
 	}
 }
@@ -52,21 +52,21 @@ func (p *Page) ShowTab(t Tab) {
 	p.ArrangeRules()
 }
 
-// wantedMark stands at the end of a link, before the ID of a rule or the name of an option. The pages under /why have
+// showMark stands at the end of a link, before the ID of a rule or the name of an option. The pages under /why have
 // such links.
-const wantedMark = "&show="
+const showMark = "&show="
 
-// showWanted opens the panel with the rule or option that the link of the run names.
-func (p *Page) showWanted() {
-	p.Wanted = ""
+// showNamedByLink opens the panel with the rule or option that the link of the run names.
+func (p *Page) showNamedByLink() {
+	p.NamedByLink = ""
 	if o := p.Share.Origin; o != nil && !o.File && !p.Share.Changed() {
-		_, p.Wanted, _ = strings.Cut(o.Address, wantedMark)
+		_, p.NamedByLink, _ = strings.Cut(o.Address, showMark)
 	}
 	run := &p.Side().Run
-	if id, ok := run.Protocol.Rule(p.Wanted); ok {
+	if id, ok := run.Protocol.Rule(p.NamedByLink); ok {
 		p.Rules.Open = id
 		p.ShowTab(TabRules)
-	} else if run.OptionNamed(p.Wanted) >= 0 {
+	} else if run.OptionNamed(p.NamedByLink) >= 0 {
 		p.Fold.Drawer, p.Tab = false, TabDials
 	}
 }

@@ -57,7 +57,7 @@ func (p *Page) HoverOn(side int, pick view.Pick) {
 // ChooseOn is Choose on a side, which becomes the current one.
 func (p *Page) ChooseOn(side int, pick view.Pick, x, y float64) {
 	if side < len(p.Player.Sides) && p.Player.Phase == player.Running {
-		p.LookAt(side)
+		p.FocusSide(side)
 		p.Choose(pick, x, y)
 		p.mirrorSelection()
 	}
@@ -126,7 +126,7 @@ func (p *Page) ChooseNode(id consensus.NodeID) {
 		p.Side().Selected = view.Pick{Node: id, T: -1}
 		p.mirrorSelection()
 		p.Popover = Popover{}
-		p.speakChoice()
+		p.announceSelection()
 	}
 }
 
@@ -136,8 +136,8 @@ func (p *Page) ChooseMessage(id uint32) {
 	p.Popover = Popover{}
 }
 
-// speakChoice tells a screen reader what was selected.
-func (p *Page) speakChoice() {
+// announceSelection tells a screen reader what was selected.
+func (p *Page) announceSelection() {
 	s := p.Side()
 	p.Player.Spoken = ""
 	if s.Node(s.Selected.Node) != nil {
@@ -228,8 +228,8 @@ func (p *Page) ToggleGroup(id consensus.NodeID) {
 	}
 }
 
-// Groups returns the two groups of the partition that is being put together.
-func (p *Page) Groups() (one, other consensus.NodeSet) {
+// ChosenGroups returns the two groups of the partition that is being put together.
+func (p *Page) ChosenGroups() (one, other consensus.NodeSet) {
 	for i := range p.Side().State().Nodes {
 		id := consensus.NodeID(i + 1)
 		if p.Popover.Group.Has(id) {
@@ -243,7 +243,7 @@ func (p *Page) Groups() (one, other consensus.NodeSet) {
 
 // PartitionGroups partitions the cluster into the two groups.
 func (p *Page) PartitionGroups() {
-	one, other := p.Groups()
+	one, other := p.ChosenGroups()
 	if one.Len() > 0 && other.Len() > 0 {
 		p.Partition(one, other)
 	}
@@ -275,14 +275,14 @@ func (p *Page) Explain(key string) {
 	p.Explained = key
 }
 
-// Seek filters the list of words by a text.
-func (p *Page) Seek(text string) { p.WordFilter = text }
+// FilterWords filters the list of words by a text.
+func (p *Page) FilterWords(text string) { p.WordFilter = text }
 
 // backMax is the number of earlier pages that the feed offers.
 const backMax = 24
 
 // TurnFeed shows earlier lines of the feed, or later ones when by is negative.
-func (p *Page) TurnFeed(by int) { p.Back = max(0, min(p.Back+by, backMax)) }
+func (p *Page) TurnFeed(by int) { p.FeedPagesBack = max(0, min(p.FeedPagesBack+by, backMax)) }
 
 // clickedLine is a line of the feed that was clicked.
 type clickedLine struct {
@@ -290,12 +290,14 @@ type clickedLine struct {
 	later  int         // how many lines of later events the feed keeps, so that the line does not move
 }
 
-// Read keeps the lines of the feed in place after a click on one of them, as long as its moment is shown. later is the
+// PinFeed keeps the lines of the feed in place after a click on one of them, as long as its moment is shown. later is the
 // number of lines about later events.
-func (p *Page) Read(later int) { p.Back, p.clickedLine = 0, clickedLine{p.Side().Cursor, later} }
+func (p *Page) PinFeed(later int) {
+	p.FeedPagesBack, p.clickedLine = 0, clickedLine{p.Side().Cursor, later}
+}
 
-// Later returns how many lines of later events the feed keeps, 0 when no line was clicked.
-func (p *Page) Later() int {
+// PinnedLines returns how many lines of later events the feed keeps, 0 when no line was clicked.
+func (p *Page) PinnedLines() int {
 	if p.clickedLine.cursor != p.Side().Cursor {
 		return 0
 	}
@@ -304,7 +306,7 @@ func (p *Page) Later() int {
 
 // ShowRoutineEvents chooses whether the feed and the step buttons include routine events.
 func (p *Page) ShowRoutineEvents(on bool) {
-	p.Back, p.Player.Level = 0, 0
+	p.FeedPagesBack, p.Player.Level = 0, 0
 	if on {
 		p.Player.Level = view.Everything
 	}

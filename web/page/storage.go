@@ -39,23 +39,23 @@ const (
 
 // restoreChoices restores the preferences of an earlier visit.
 func (p *Page) restoreChoices() {
-	p.Layout.restore(p.keep)
-	if v, err := strconv.Atoi(p.keep.Kept(keptSpeed)); err == nil {
+	p.Layout.restore(p.storage)
+	if v, err := strconv.Atoi(p.storage.Kept(keptSpeed)); err == nil {
 		p.Player.SetSpeed(view.Speed(v))
 	}
-	p.HasActed = p.keep.Kept(keptHasActed) != ""
+	p.HasActed = p.storage.Kept(keptHasActed) != ""
 }
 
-// keepable reports whether the open run should be stored, so that a reload opens it again. The result of a search and
+// shouldKeep reports whether the open run should be stored, so that a reload opens it again. The result of a search and
 // its story are not stored, so the visitor's own run remains in the storage. So does a run that waits for its file.
-func (p *Page) keepable() bool {
+func (p *Page) shouldKeep() bool {
 	return p.Player.Phase == player.Running && p.Traits().Own && p.Lesson() == nil && !p.Player.Sides[0].Traced && p.foundRun == nil && p.Own.Needed == nil
 }
 
 // keptVersion returns the run that is stored for this tab, or a new run if there is none. A visitor who has opened the
 // page at a story goes there after the story.
 func (p *Page) keptVersion() version {
-	script, beside := p.keep.Kept(keptScript), p.keep.Kept(keptBeside)
+	script, beside := p.storage.Kept(keptScript), p.storage.Kept(keptBeside)
 	switch {
 	case script == "":
 		return version{scripts: []string{defaultScript()}, at: &player.Goal{Opening: true, Playing: true}}
@@ -67,12 +67,12 @@ func (p *Page) keptVersion() version {
 
 // keepIfChanged writes a value only if it changed, because writing is slow. It reports whether it did.
 func (p *Page) keepIfChanged(key, value string) bool {
-	old, ok := p.written[key]
+	old, ok := p.storedValues[key]
 	if ok && old == value {
 		return false
 	}
-	p.written[key] = value
-	p.keep.Keep(key, value)
+	p.storedValues[key] = value
+	p.storage.Keep(key, value)
 	return true
 }
 
@@ -82,7 +82,7 @@ const keepEvery = consensus.Second
 
 // keepScripts keeps the recordings for this tab. When they have changed, it keeps the moment too.
 func (p *Page) keepScripts() {
-	if !p.keepable() {
+	if !p.shouldKeep() {
 		return
 	}
 	beside := ""
@@ -112,7 +112,7 @@ func setupOf(script string) string {
 
 // keptEarlierRun returns the run before the stored one as an undo history. It returns nil if there is no such run.
 func (p *Page) keptEarlierRun() []version {
-	at, script, _ := strings.Cut(p.keep.Kept(keptEarlier), "\n")
+	at, script, _ := strings.Cut(p.storage.Kept(keptEarlier), "\n")
 	t, err := strconv.ParseInt(at, 10, 64)
 	if err != nil || t < 0 || script == "" {
 		return nil
@@ -123,7 +123,7 @@ func (p *Page) keptEarlierRun() []version {
 
 // Keep keeps the run and the moment that is shown for this tab.
 func (p *Page) Keep() {
-	if p.keepable() {
+	if p.shouldKeep() {
 		p.keepScripts()
 		p.keepMoment()
 	}
@@ -143,7 +143,7 @@ func (p *Page) keepMoment() {
 
 // restoreKept returns the recording that was kept for this tab, or "". It also restores its moment and its comparison.
 func (p *Page) restoreKept() string {
-	script := p.keep.Kept(keptScript)
+	script := p.storage.Kept(keptScript)
 	if script == "" {
 		return ""
 	}
@@ -153,7 +153,7 @@ func (p *Page) restoreKept() string {
 	if p.history.past = p.keptEarlierRun(); p.history.past != nil {
 		p.Player.Notify(player.Notice{Kind: player.NoticeFork, Text: texts.Get("notice.earlier"), Label: texts.Get("notice.back-to-run"), Do: p.Undo})
 	}
-	if beside := p.keep.Kept(keptBeside); beside != "" {
+	if beside := p.storage.Kept(keptBeside); beside != "" {
 		p.compareWith(beside)
 	}
 	return script
@@ -161,11 +161,11 @@ func (p *Page) restoreKept() string {
 
 // keptGoal returns the moment of the run that was kept for this tab.
 func (p *Page) keptGoal() *player.Goal {
-	return &player.Goal{Cursor: p.keptTime(keptCursor), Frontier: p.keptTime(keptFrontier), Playing: p.keep.Kept(keptPlaying) != "no"}
+	return &player.Goal{Cursor: p.keptTime(keptCursor), Frontier: p.keptTime(keptFrontier), Playing: p.storage.Kept(keptPlaying) != "no"}
 }
 
 func (p *Page) keptTime(key string) consensus.Time {
-	v, err := strconv.ParseInt(p.keep.Kept(key), 10, 64)
+	v, err := strconv.ParseInt(p.storage.Kept(key), 10, 64)
 	if err != nil || v < 0 {
 		return 0
 	}

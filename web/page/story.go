@@ -44,18 +44,18 @@ func (p *Page) followFound() {
 	case run.Setup.File != 0 && (ok || !f.Broken):
 		p.showMistake(f)
 	case !f.Broken: // a promise may break after the end
-		p.tellStory(f, view.Breach{})
+		p.openStory(f, view.Breach{})
 	case ok:
-		p.tellStory(f, broken)
+		p.openStory(f, broken)
 	case run.AllJudged():
 		p.foundRun = nil
-		p.LookAt(f.side)
+		p.FocusSide(f.side)
 		p.Player.Notify(player.Notice{Text: texts.Get("replay.off.holds")})
 	}
 }
 
-// tellStory opens a story, which explains step by step how a run reached its end or broke a promise.
-func (p *Page) tellStory(f *foundRun, broken view.Breach) {
+// openStory opens a story, which explains step by step how a run reached its end or broke a promise.
+func (p *Page) openStory(f *foundRun, broken view.Breach) {
 	s := p.Player.Sides[f.side]
 	p.foundRun = nil
 	p.Futures.Start("", nil)
@@ -69,15 +69,15 @@ func (p *Page) tellStory(f *foundRun, broken view.Breach) {
 		before = append(p.keptEarlierRun(), p.keptVersion())
 	}
 	l := p.newLesson("")
-	l.before, l.broken = before, broken.T
+	l.ownHistory, l.brokenAt = before, broken.T
 	files, moments := lesson.Story(&s.Run, outcome)
 	l.moments = moments
-	l.loaded(lesson.Bundle(files), "", 0)
+	l.handleFiles(lesson.Bundle(files), "", 0)
 }
 
 // RulesOff returns how many rules are off in the run of a story that breaks a promise; 0 in other lessons.
 func (l *Lesson) RulesOff() int {
-	if l.broken == 0 || len(l.places) == 0 || l.Phase != player.Running {
+	if l.brokenAt == 0 || len(l.places) == 0 || l.Phase != player.Running {
 		return 0
 	}
 	return len(l.Sides[0].Run.Setup.Off)
@@ -86,7 +86,7 @@ func (l *Lesson) RulesOff() int {
 // Tolerant returns the algorithm that tolerates the liars of a story, if they break a promise with all rules on; "" in
 // other lessons.
 func (l *Lesson) Tolerant() string {
-	if l.broken == 0 || len(l.places) == 0 || l.Phase != player.Running || l.RulesOff() > 0 || !hasLiars(l.Sides[0]) || l.Sides[0].Run.Protocol.IsByzantine() {
+	if l.brokenAt == 0 || len(l.places) == 0 || l.Phase != player.Running || l.RulesOff() > 0 || !hasLiars(l.Sides[0]) || l.Sides[0].Run.Protocol.IsByzantine() {
 		return ""
 	}
 	return l.Player.Tolerant
@@ -106,10 +106,10 @@ func (l *Lesson) Compare() {
 	}
 	l.Explore()
 	p.replace([]string{script, other})
-	p.history.past = l.before
-	p.Player.Goal = &player.Goal{Cursor: from, Frontier: from, Ahead: l.broken + replayAhead, Playing: true}
+	p.history.past = l.ownHistory
+	p.Player.Goal = &player.Goal{Cursor: from, Frontier: from, Ahead: l.brokenAt + replayAhead, Playing: true}
 	if tolerant == "" {
-		p.Replay.now = &replayState{side: 1, change: "on"}
+		p.Replay.current = &replayState{side: 1, change: "on"}
 	}
 	p.Player.Notify(player.Notice{Kind: player.NoticeFork, Text: texts.Get("story.explore"), Label: texts.Get("notice.back-to-run"), Do: p.Undo})
 }
@@ -122,7 +122,7 @@ func (l *Lesson) Leave() {
 	}
 	l.legs, l.locatedRun, l.Playing = nil, "", false
 	p.enter(playground{p}, p.Player)
-	p.Fold, p.history.past = l.folds, l.before
+	p.Fold, p.history.past = l.folds, l.ownHistory
 	p.Undo()
 	p.history.undone = nil // the story is not a branch of the run
 	l.Urgent = true

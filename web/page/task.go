@@ -14,7 +14,7 @@ import (
 type task struct {
 	judge         *lesson.Judge  // nil while its run is being opened
 	givenActions  int            // the number of actions in the script that are not the reader's
-	solved        consensus.Time // when the goal was reached
+	solvedAt      consensus.Time // when the goal was reached
 	showsSolution bool           // the run that is being opened shows the solution
 }
 
@@ -65,8 +65,8 @@ func (l *Lesson) Solve() {
 	l.reopen(script, player.Goal{Cursor: at, Frontier: at, Ahead: at + solveAhead, Playing: true})
 }
 
-// follow returns a judge that checks whether the run of a side reaches the goal of the task.
-func (l *Lesson) follow(s *player.Side) *lesson.Judge {
+// newJudge returns a judge that checks whether the run of a side reaches the goal of the task.
+func (l *Lesson) newJudge(s *player.Side) *lesson.Judge {
 	return lesson.NewJudge(&s.Run, l.Plan.Steps[l.Current].Goal, s.Run.Moment(l.place(l.Current).At))
 }
 
@@ -74,8 +74,8 @@ func (l *Lesson) follow(s *player.Side) *lesson.Judge {
 // reader plays at the normal speed.
 func (l *Lesson) demonstrate(s *player.Side) {
 	l.task.showsSolution = false
-	if until, ok := l.follow(s).When(s.Head.Time); ok {
-		l.travel(until, func() {
+	if until, ok := l.newJudge(s).When(s.Head.Time); ok {
+		l.playTo(until, func() {
 			l.Playing = true
 			l.checkGoal()
 		})
@@ -107,20 +107,20 @@ func (l *Lesson) checkGoal() {
 		return
 	}
 	if at, ok := l.task.judge.When(l.T()); ok {
-		l.Revealed, l.Urgent, l.task.solved = true, true, at
+		l.Revealed, l.Urgent, l.task.solvedAt = true, true, at
 		l.Spoken = l.Explain(l.Plan.Steps[l.Current].Text.Done)
 	}
 }
 
-// Again begins the task again.
-func (l *Lesson) Again() {
+// RestartTask begins the task again.
+func (l *Lesson) RestartTask() {
 	l.Solution = ""
-	l.Go(l.Current)
+	l.GoTo(l.Current)
 }
 
 // CopySolution copies a link that opens with what the reader has done, and with the verdict.
 func (l *Lesson) CopySolution() {
-	solution := "for " + scenario.FormatSpan(l.task.solved)
+	solution := "for " + scenario.FormatSpan(l.task.solvedAt)
 	for i, line := range strings.Split(strings.TrimSpace(l.Sides[0].Script), "\nat ")[1:] {
 		if i >= l.task.givenActions {
 			solution += "\nat " + line
@@ -133,7 +133,7 @@ func (l *Lesson) CopySolution() {
 			l.Copied, l.Spoken, l.Urgent = ok, texts.Get("share.copied"), true
 			if !ok {
 				l.Fail(texts.Get("learn.not-copied"))
-			} else if why := p.Share.Unreachable(); why != "" {
+			} else if why := p.Share.WhyUnreachable(); why != "" {
 				l.Fail(why)
 			}
 		})

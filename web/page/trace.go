@@ -24,9 +24,9 @@ type Reading struct {
 	Waiting bool  // the part to show has not begun yet
 	Percent uint8 // of the file that was read meanwhile
 
-	address string         // of the trace that is read or shown; "" for a file of the visitor
-	goal    consensus.Time // the moment to show, counted from the beginning of the trace; 0: the usual one
-	saved   []frame.Frame  // the frames that have come before the page was ready for them
+	address     string         // of the trace that is read or shown; "" for a file of the visitor
+	goal        consensus.Time // the moment to show, counted from the beginning of the trace; 0: the usual one
+	earlyFrames []frame.Frame  // the frames that have come before the page was ready for them
 }
 
 // OpenTrace opens the trace that the server has under a name.
@@ -87,9 +87,9 @@ func (p *Page) ReceiveTrace(f frame.Frame) {
 	_, opens := f.(frame.Opened)
 	switch source, describes := f.(frame.Source); {
 	case r.Waiting && p.Player.Phase != player.Running:
-		r.saved = append(r.saved, f)
+		r.earlyFrames = append(r.earlyFrames, f)
 	case r.Waiting && opens && p.mayReplace():
-		p.remember()
+		p.rememberRun()
 		p.endComparison()
 		p.forgetRun()
 		p.beginTrace(f, nil)
@@ -104,10 +104,10 @@ func (p *Page) ReceiveTrace(f frame.Frame) {
 	}
 }
 
-// receiveSaved handles the frames of a trace that have come while another run was being opened.
-func (p *Page) receiveSaved() {
-	saved := p.Reading.saved
-	p.Reading.saved = nil
+// receiveEarlyFrames handles the frames of a trace that have come while another run was being opened.
+func (p *Page) receiveEarlyFrames() {
+	saved := p.Reading.earlyFrames
+	p.Reading.earlyFrames = nil
 	for _, f := range saved {
 		p.ReceiveTrace(f)
 	}
@@ -177,8 +177,8 @@ func (p *Page) restoreTrace(saved *savedTrace) {
 	}
 }
 
-// TraceRefused says why a file is not shown.
-func (p *Page) TraceRefused(why string) {
+// RefuseTrace says why a file is not shown.
+func (p *Page) RefuseTrace(why string) {
 	p.Reading.Waiting = false
 	p.Player.Fail(texts.Get("link.refused-file", "why", why))
 }
@@ -190,12 +190,12 @@ func (p *Page) ContinueTrace() {
 		return
 	}
 	if !s.Run.Source.Foreign { // its script gives the same run
-		here := p.Player.Here(false)
+		here := p.Player.CurrentGoal(false)
 		p.replace([]string{s.Script})
 		p.Player.Goal = here
 		return
 	}
-	if !s.CanGoOn() {
+	if !s.CanContinue() {
 		p.Player.Fail(texts.Get("trace.go-on.cannot"))
 		return
 	}
@@ -205,7 +205,7 @@ func (p *Page) ContinueTrace() {
 			notice = texts.Join(notice, texts.Get("trace.renamed", "name", name, "node", own))
 		}
 	}
-	p.replace([]string{s.GoOnScript()})
+	p.replace([]string{s.ContinuationScript()})
 	p.Player.SetSpeed(view.SpeedDefault)
 	p.Player.Goal = &player.Goal{Playing: true}
 	p.Player.Notify(player.Notice{Kind: player.NoticeNote, Text: notice})

@@ -10,12 +10,12 @@ import (
 
 // version is a snapshot of the open run, or of both runs of a comparison.
 type version struct {
-	scripts []string      // one for each side
-	whole   []string      // the value of Replay.whole
-	at      *player.Goal  // the moment that was shown
-	origin  *share.Origin // what the run was opened from
-	branch  branchID
-	lastAct string // describes what was done to it last
+	scripts        []string      // one for each side
+	beforeSwitches []string      // the value of Replay.whole
+	at             *player.Goal  // the moment that was shown
+	origin         *share.Origin // what the run was opened from
+	branch         branchID
+	lastAct        string // describes what was done to it last
 }
 
 // branchID names a branch of a run. A new branch begins when the visitor goes back and does something else.
@@ -71,7 +71,7 @@ func (p *Page) keepTip() (shown version) {
 
 // rememberAct stores the current version, so that the next act can be undone. After Undo, the act begins a new branch.
 func (p *Page) rememberAct() {
-	if !p.undoable() {
+	if !p.isUndoable() {
 		return
 	}
 	h, shown := &p.history, p.keepTip()
@@ -94,17 +94,17 @@ func (p *Page) forkAt(at consensus.Time) bool {
 	return true
 }
 
-// remember adds the run that is shown to the undo history, before another run is opened.
-func (p *Page) remember() {
-	if p.undoable() {
+// rememberRun adds the run that is shown to the undo history, before another run is opened.
+func (p *Page) rememberRun() {
+	if p.isUndoable() {
 		p.history.add(p.keepTip())
 	}
 	p.history.branch = branchID{}
 }
 
-// undoable reports whether Undo can return to the run that is shown. It cannot return to the run of a room, or to a
+// isUndoable reports whether Undo can return to the run that is shown. It cannot return to the run of a room, or to a
 // trace from a file.
-func (p *Page) undoable() bool { return !p.Player.Sides[0].Traced && p.Traits().Own }
+func (p *Page) isUndoable() bool { return !p.Player.Sides[0].Traced && p.Traits().Own }
 
 // shownVersion returns the runs that are open, at the moment that is shown.
 func (p *Page) shownVersion() version {
@@ -112,7 +112,7 @@ func (p *Page) shownVersion() version {
 		p.history.branch.tips = &[]version{{}}
 	}
 	lastAct := p.Player.Sides[0].Run.LastAct(p.Player.Frontier)
-	return version{p.scripts(), p.Replay.whole, p.Player.Here(false), p.Share.Origin, p.history.branch, lastAct}
+	return version{p.scripts(), p.Replay.beforeSwitches, p.Player.CurrentGoal(false), p.Share.Origin, p.history.branch, lastAct}
 }
 
 // scripts returns the recording of each side.
@@ -157,7 +157,7 @@ func (p *Page) openVersion(v version) {
 	p.Player.Drop(player.NoticeFork, player.NoticeNote) // they are about the run that is left
 	p.Player.Goal, p.Share.Origin, p.history.branch = v.at, v.origin, v.branch
 	p.openAll(v.scripts)
-	p.Replay.whole = v.whole
+	p.Replay.beforeSwitches = v.beforeSwitches
 }
 
 // Branch is a branch of the run that is open.
@@ -170,7 +170,7 @@ type Branch struct {
 // HasBranches reports whether the run that is open has more than one branch.
 func (p *Page) HasBranches() bool {
 	tips := p.history.branch.tips
-	return tips != nil && len(*tips) > 1 && p.undoable()
+	return tips != nil && len(*tips) > 1 && p.isUndoable()
 }
 
 // Branches returns the branches of the run in the order in which they began; none if it has only one.

@@ -21,7 +21,7 @@ func (s *Side) PlayAhead(record []byte, receive func(f frame.Frame, number uint3
 		}
 		switch f := f.(type) {
 		case frame.Open:
-			if opened = s.opening(f); opened == 0 {
+			if opened = s.openRequest(f); opened == 0 {
 				return nil // the page opens another run: the worker will answer
 			}
 		case frame.Advance:
@@ -34,8 +34,8 @@ func (s *Side) PlayAhead(record []byte, receive func(f frame.Frame, number uint3
 	return nil
 }
 
-// opening returns the number of the request that opens a script, 0 if there is none.
-func (s *Side) opening(open frame.Open) uint32 {
+// openRequest returns the number of the request that opens a script, 0 if there is none.
+func (s *Side) openRequest(open frame.Open) uint32 {
 	for number, r := range s.pending {
 		if r.Command == open {
 			return number
@@ -44,8 +44,8 @@ func (s *Side) opening(open frame.Open) uint32 {
 	return 0
 }
 
-// Loading reports whether the worker is still being loaded, while the run plays from a record.
-func (s *Side) Loading() bool { return s.recordedUpTo != 0 }
+// IsLoading reports whether the worker is still being loaded, while the run plays from a record.
+func (s *Side) IsLoading() bool { return s.recordedUpTo != 0 }
 
 // RepeatsRecord reports whether a frame of the worker only repeats what the record has said.
 func (s *Side) RepeatsRecord(f frame.Frame, number uint32) bool {
@@ -61,11 +61,11 @@ func (s *Side) RepeatsRecord(f frame.Frame, number uint32) bool {
 // WaitsForWorker reports whether the visitor has acted while the worker is still loading. Time then stands still until
 // the worker answers.
 func (p *Player) WaitsForWorker() bool {
-	return !p.all(func(s *Side) bool { return !s.Loading() || !s.Acting() })
+	return !p.allSides(func(s *Side) bool { return !s.IsLoading() || !s.IsActing() })
 }
 
-// Acting reports whether an action waits for its answer.
-func (s *Side) Acting() bool {
+// IsActing reports whether an action waits for its answer.
+func (s *Side) IsActing() bool {
 	for _, r := range s.pending {
 		if _, ok := r.Command.(frame.ActLine); ok {
 			return true

@@ -36,7 +36,7 @@ func (p *Player) Tick(real consensus.Duration) {
 		return
 	}
 	from := p.T()
-	if p.Still {
+	if p.ReducedMotion {
 		if p.WaitsForStep(real) {
 			return
 		}
@@ -48,7 +48,7 @@ func (p *Player) Tick(real consensus.Duration) {
 		}
 		return
 	}
-	t := from + p.Pace(real)
+	t := from + p.VirtualSpan(real)
 	if end, over := p.computedUntil(); t > end {
 		t = end
 		if over {
@@ -91,11 +91,11 @@ func (p *Player) computedUntil() (t consensus.Time, over bool) {
 	return slowest, full
 }
 
-// Pace returns the virtual time that passes in a span of real time. While no message is in
+// VirtualSpan returns the virtual time that passes in a span of real time. While no message is in
 // flight, time passes quickly, and slows down before the next event.
-func (p *Player) Pace(real consensus.Duration) consensus.Duration {
+func (p *Player) VirtualSpan(real consensus.Duration) consensus.Duration {
 	base := p.Speed.Virtual(real)
-	if !p.Hurry || !p.all(func(s *Side) bool { return len(s.State().Messages) == 0 }) {
+	if !p.Hurry || !p.allSides(func(s *Side) bool { return len(s.State().Messages) == 0 }) {
 		return base
 	}
 	next, _ := p.computedUntil()
@@ -109,10 +109,10 @@ func (p *Player) Pace(real consensus.Duration) consensus.Duration {
 
 // Skipping reports whether a quiet period is passing quickly.
 func (p *Player) Skipping() bool {
-	if !p.Moves() || !p.Hurry || p.Still {
+	if !p.Moves() || !p.Hurry || p.ReducedMotion {
 		return false
 	}
-	return p.all(func(s *Side) bool {
+	return p.allSides(func(s *Side) bool {
 		scale := view.NewScale(s.Head.Time, &s.Run)
 		return scale.Quiet(p.T())
 	})

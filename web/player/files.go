@@ -44,7 +44,7 @@ func (p *Player) Title(algorithm string) string {
 func (s *Side) Algorithm() string { return scenario.AlgorithmOf(s.Script) }
 
 // HasOwnEngine reports whether the side runs an own engine. The journal of such a run does not count.
-func (s *Side) HasOwnEngine() bool { return s.Known() && s.Run.Setup.File != 0 && !s.Traced }
+func (s *Side) HasOwnEngine() bool { return s.HasRun() && s.Run.Setup.File != 0 && !s.Traced }
 
 // Halted says why an own engine has ended the run. It returns "" if none has.
 func (s *Side) Halted() string {

@@ -15,15 +15,15 @@ const (
 	termsKept   = 90_000
 )
 
-// CanGoOn reports whether GoOnScript can describe the state of the side's algorithm.
-func (s *Side) CanGoOn() bool {
+// CanContinue reports whether GoOnScript can describe the state of the side's algorithm.
+func (s *Side) CanContinue() bool {
 	p := s.Run.Protocol
 	return !p.Slots && p.TermNodes == 0 && !p.IsByzantine() && !s.Run.LacksRoles()
 }
 
-// GoOnScript returns a script that begins with the terms, votes, logs and faults of the moment that is shown. All nodes
+// ContinuationScript returns a script that begins with the terms, votes, logs and faults of the moment that is shown. All nodes
 // start from their disks, and the leader is the first to time out. Only the end of long logs is kept, without commands.
-func (s *Side) GoOnScript() string {
+func (s *Side) ContinuationScript() string {
 	st, setup := s.State(), scenario.Defaults()
 	setup.Engine, setup.Nodes = s.Run.Protocol.Name, len(st.Nodes)
 	var longest consensus.Index

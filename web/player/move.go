@@ -77,7 +77,7 @@ func (p *Player) JumpToEvent(side, i int) {
 	if side >= len(p.Sides) || i < 0 || i >= p.Sides[side].Run.Len() {
 		return
 	}
-	p.halt()
+	p.pause()
 	s, end := p.Sides[side], i+1
 	if p.Level != view.Everything {
 		_, end = s.Run.Block(i)
@@ -85,11 +85,11 @@ func (p *Player) JumpToEvent(side, i int) {
 	p.ShowAt(s, view.Cursor{T: s.Run.Event(i).T, Events: end})
 }
 
-// halt pauses at the moment that is shown. Later consequences of the last action no longer move the cursor.
-func (p *Player) halt() {
+// pause pauses at the moment that is shown. Later consequences of the last action no longer move the cursor.
+func (p *Player) pause() {
 	p.Playing, p.Follow = false, true
 	for _, s := range p.Sides {
-		s.acted = -1
+		s.actedAt = -1
 	}
 }
 
@@ -103,10 +103,10 @@ func (p *Player) Step(n int) {
 // Walk is like Step, but stops at the last step. It reports whether it has taken all n steps.
 func (p *Player) Walk(n int) bool {
 	s := p.Side()
-	if !s.Known() || p.Phase == Opening {
+	if !s.HasRun() || p.Phase == Opening {
 		return true
 	}
-	p.halt()
+	p.pause()
 	from, dir := s.Cursor.Events, 1
 	if n < 0 {
 		dir, n = -1, -n
@@ -177,9 +177,9 @@ func (s *Side) prevStop(level view.Level) (view.Cursor, bool) {
 // five characters longer for no gain: at the usual speed, one animation frame lasts about as long as the coarsest unit.
 var grains = [...]consensus.Time{100 * consensus.Microsecond, 10 * consensus.Microsecond, consensus.Microsecond}
 
-// Round rounds the current moment before an action is done there. It does so only if both moments look the same: no
+// RoundCursor rounds the current moment before an action is done there. It does so only if both moments look the same: no
 // event and no marker lies between them on any side.
-func (p *Player) Round() {
+func (p *Player) RoundCursor() {
 	t := p.T()
 	if t%grains[len(grains)-1] == 0 {
 		return // the moment is already round
@@ -207,7 +207,7 @@ func (p *Player) nothingBetween(t, to consensus.Time) bool {
 			return false
 		}
 	}
-	return p.all(func(s *Side) bool {
+	return p.allSides(func(s *Side) bool {
 		return s.Head.Time >= to && s.Run.Before(from) == s.Run.Before(until)
 	})
 }

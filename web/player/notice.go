@@ -25,7 +25,7 @@ type Notice struct {
 	Do    func()
 	Held  bool // the pointer is on it, so it stays
 
-	shown consensus.Duration // how long it has been shown, in real time
+	age consensus.Duration // how long it has been shown, in real time
 }
 
 // How long a notice is shown, in real time. Errors and notices with a button stay for NoticeLong.
@@ -62,10 +62,10 @@ func (l *Notices) Drop(kinds ...NoticeKind) {
 // Fade lets real time pass for the notices, and removes those that were shown long enough.
 func (p *Player) Fade(real consensus.Duration) {
 	all := len(p.List)
-	p.List = slices.DeleteFunc(p.List, func(n Notice) bool { return n.shown >= n.lifetime() })
+	p.List = slices.DeleteFunc(p.List, func(n Notice) bool { return n.age >= n.lifetime() })
 	for i := range p.List {
 		if n := &p.List[i]; !n.Held {
-			n.shown += real
+			n.age += real
 		}
 	}
 	p.Changed = p.Changed || len(p.List) < all

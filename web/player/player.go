@@ -36,7 +36,7 @@ type Player struct {
 	Playing          bool
 	Speed            view.Speed
 	Hurry            bool              // skip stretches in which nothing happens
-	Still            bool              // the visitor prefers reduced motion
+	ReducedMotion    bool              // the visitor prefers reduced motion
 	Level            view.Level        // the events that a step counts
 	Markers          []scenario.Marker // of the first run; playing stops at each
 	Stops            Stops             // playing stops here too
@@ -75,8 +75,8 @@ func (p *Player) Side() *Side { return p.Sides[p.Focused] }
 // T returns the moment that is shown. It is the same on both sides.
 func (p *Player) T() consensus.Time { return p.Sides[0].Cursor.T }
 
-// Here returns a goal that leads back to the moment that is shown.
-func (p *Player) Here(playing bool) *Goal {
+// CurrentGoal returns a goal that leads back to the moment that is shown.
+func (p *Player) CurrentGoal(playing bool) *Goal {
 	return &Goal{Cursor: p.T(), Frontier: p.Frontier, Playing: playing}
 }
 
@@ -99,8 +99,8 @@ func (p *Player) WithSideTitle(s *Side, text string) string {
 	return text
 }
 
-// Add opens the run of a script beside the first one.
-func (p *Player) Add(script string) {
+// AddSecond opens the run of a script beside the first one.
+func (p *Player) AddSecond(script string) {
 	s := newSide(p.links[1], 1)
 	s.Script = script
 	p.Sides = append(p.Sides, s)
@@ -128,7 +128,7 @@ func (p *Player) Open(s *Side, script string, command frame.Frame, onRefusal fun
 		s.Request(Request{Command: command, OnRefusal: onRefusal})
 	}
 	p.Phase = Waiting
-	if p.all(func(s *Side) bool { return s.Ready }) {
+	if p.allSides(func(s *Side) bool { return s.Ready }) {
 		p.Phase = Opening
 	}
 }
@@ -140,7 +140,7 @@ func (p *Player) Reset(s *Side) {
 	p.Phase = Opening
 }
 
-func (p *Player) all(holds func(*Side) bool) bool {
+func (p *Player) allSides(holds func(*Side) bool) bool {
 	for _, s := range p.Sides {
 		if !holds(s) {
 			return false
@@ -160,7 +160,7 @@ func (p *Player) ReceiveHead(s *Side, f frame.Head, command frame.Frame) bool {
 	case frame.ActLine:
 		p.showAction(s)
 	}
-	return p.Arrive(s)
+	return p.AdvanceToGoal(s)
 }
 
 // showAction shows the events of an action that was just done.
@@ -170,26 +170,26 @@ func (p *Player) showAction(s *Side) {
 	if !p.Playing {
 		p.Spoken = s.Run.Announcement(min(from, s.Cursor.Events), s.Cursor.Events)
 	}
-	s.acted, p.Urgent = p.T(), true
+	s.actedAt, p.Urgent = p.T(), true
 	p.AskAhead()
 }
 
 // showConsequences shows the events that follow an action at the same moment. For example, a restarted node boots only
 // when the World goes on.
 func (p *Player) showConsequences(s *Side) {
-	if s.acted == s.Cursor.T && !p.Playing {
+	if s.actedAt == s.Cursor.T && !p.Playing {
 		p.Show(s.Cursor.T)
 		p.Urgent = true
 	}
-	if s.Head.Time > s.acted {
-		s.acted = -1
+	if s.Head.Time > s.actedAt {
+		s.actedAt = -1
 	}
 }
 
-// Arrive moves a newly opened run to its goal, and reports whether all runs have
+// AdvanceToGoal moves a newly opened run to its goal, and reports whether all runs have
 // now reached it.
-func (p *Player) Arrive(s *Side) bool {
-	if p.Phase == Running || p.Phase == Lost || s.advancing || s.arrived || !s.Known() {
+func (p *Player) AdvanceToGoal(s *Side) bool {
+	if p.Phase == Running || p.Phase == Lost || s.advancing || s.arrived || !s.HasRun() {
 		return false
 	}
 	g := Goal{Playing: true, Opening: true}
@@ -202,7 +202,7 @@ func (p *Player) Arrive(s *Side) bool {
 		return false
 	}
 	s.arrived = true
-	if !p.all(func(s *Side) bool { return s.arrived }) {
+	if !p.allSides(func(s *Side) bool { return s.arrived }) {
 		return false
 	}
 	end, _ := p.computedUntil()

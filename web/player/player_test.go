@@ -116,7 +116,7 @@ func TestOneAdvanceIsOpenAtATime(t *testing.T) {
 	for _, f := range link.sent {
 		asked = append(asked, f.(frame.Advance).Until)
 	}
-	if fmt.Sprintf("%d", asked) != "[1 3 4]" || s.Waits(2) || !s.Waits(3) {
+	if fmt.Sprintf("%d", asked) != "[1 3 4]" || s.IsPending(2) || !s.IsPending(3) {
 		t.Errorf("the worker was asked for %d", asked)
 	}
 }
@@ -125,19 +125,19 @@ func TestTheLastFrameOfAnAnswerClosesItsRequest(t *testing.T) {
 	w := NewWorker(new(recordingLink))
 	first, second := w.Send(frame.Open{}), w.Send(frame.Open{})
 	for _, f := range []frame.Frame{frame.Linked{}, frame.Opened{}, frame.Events{}, frame.Acted{}, frame.Head{}} {
-		if _, open := w.Answered(f, first); !open {
+		if _, open := w.MatchRequest(f, first); !open {
 			t.Errorf("the request is closed before %T", f)
 		}
 	}
-	if _, open := w.Answered(frame.Head{}, first); open || !w.Waits(second) {
+	if _, open := w.MatchRequest(frame.Head{}, first); open || !w.IsPending(second) {
 		t.Error("the first request is still open, or the second one is closed")
 	}
 }
 
 func TestAlgorithmsAreOfferedOnce(t *testing.T) {
 	p := playerAt(0)
-	p.Ready(p.Sides[0], frame.Ready{Build: "parley raft/1 raft/2 synod/1", Machines: make([]consensus.MachineInfo, 2)})
-	p.Ready(p.Sides[0], frame.Ready{Build: "parley synod/1"})
+	p.HandleReady(p.Sides[0], frame.Ready{Build: "parley raft/1 raft/2 synod/1", Machines: make([]consensus.MachineInfo, 2)})
+	p.HandleReady(p.Sides[0], frame.Ready{Build: "parley synod/1"})
 	if fmt.Sprint(p.Offered) != "[raft synod]" || len(p.Machines) != 2 {
 		t.Errorf("%v and %d machines are offered", p.Offered, len(p.Machines))
 	}

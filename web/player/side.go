@@ -30,21 +30,21 @@ type Side struct {
 	FileName string   // of its own engine; "" if it has none
 	Ready    bool     // the worker has started
 
-	examined     frame.Inspect  // what the worker was last asked about
-	examining    uint32         // the number of that request
-	judging      uint32         // the number of the last Judge
-	recordedUpTo uint32         // the number of the last request that a record has answered; 0 once the worker has caught up
-	advancing    bool           // an Advance request is open
-	arrived      bool           // the run that was opened has been computed up to its goal
-	acted        consensus.Time // the moment of the last action, until its consequences are shown; -1: none
+	examined       frame.Inspect  // what the worker was last asked about
+	examineRequest uint32         // the number of that request
+	judgeRequest   uint32         // the number of the last Judge
+	recordedUpTo   uint32         // the number of the last request that a record has answered; 0 once the worker has caught up
+	advancing      bool           // an Advance request is open
+	arrived        bool           // the run that was opened has been computed up to its goal
+	actedAt        consensus.Time // the moment of the last action, until its consequences are shown; -1: none
 }
 
 func newSide(link Link, number int) *Side {
-	return &Side{Worker: NewWorker(link), Number: number, acted: -1, Selected: Nothing, Hover: Nothing}
+	return &Side{Worker: NewWorker(link), Number: number, actedAt: -1, Selected: Nothing, Hover: Nothing}
 }
 
-// Known reports whether the side has a run to show. That remains true when its worker is lost.
-func (s *Side) Known() bool { return s.Run.Protocol != nil }
+// HasRun reports whether the side has a run to show. That remains true when its worker is lost.
+func (s *Side) HasRun() bool { return s.Run.Protocol != nil }
 
 // State returns the state of the cluster at the moment that is shown.
 func (s *Side) State() *trace.State { return s.Run.State(s.Cursor.Events) }
@@ -58,7 +58,7 @@ func (s *Side) Title() string {
 	if s.FileName != "" {
 		return s.FileName
 	}
-	if s.Known() {
+	if s.HasRun() {
 		return VariantTitle(s.Run.Protocol.Name, s.Variant)
 	}
 	return AlgorithmTitle(scenario.EngineOf(s.Script))
@@ -76,8 +76,8 @@ func VariantTitle(name string, options []string) string {
 	return title
 }
 
-// Opened starts to show a run that the worker has opened.
-func (s *Side) Opened(f frame.Opened) {
+// HandleOpened starts to show a run that the worker has opened.
+func (s *Side) HandleOpened(f frame.Opened) {
 	s.Run.Open(&f.Protocol, &f.Machine, f.Setup)
 	s.Script, s.FileName = f.Script, ""
 	s.Cursor = view.Cursor{}
@@ -95,16 +95,16 @@ func (s *Side) Node(id consensus.NodeID) *trace.Node {
 
 // Leader returns the node that leads in the latest term, None if none does.
 func (s *Side) Leader() consensus.NodeID {
-	if !s.Known() {
+	if !s.HasRun() {
 		return consensus.None
 	}
 	_, leader := s.Run.Leader(s.State())
 	return leader
 }
 
-// Shown returns the node whose machine is shown: the selected one, else the leader, else the first
+// ShownNode returns the node whose machine is shown: the selected one, else the leader, else the first
 // that is up. It returns None if all are down.
-func (s *Side) Shown() consensus.NodeID {
+func (s *Side) ShownNode() consensus.NodeID {
 	for _, id := range []consensus.NodeID{s.Selected.Node, s.Leader()} {
 		if n := s.Node(id); n != nil && n.Up {
 			return id
@@ -119,16 +119,16 @@ func (s *Side) Shown() consensus.NodeID {
 }
 
 // Leaderless reports whether no node leads for long in this algorithm.
-func (s *Side) Leaderless() bool { return s.Known() && s.Run.Protocol.Leaderless }
+func (s *Side) Leaderless() bool { return s.HasRun() && s.Run.Protocol.Leaderless }
 
-// Idle reports whether client i, counted from 0, waits for nothing.
-func (s *Side) Idle(i int) bool {
+// IsIdle reports whether client i, counted from 0, waits for nothing.
+func (s *Side) IsIdle(i int) bool {
 	clients := s.State().Clients
 	return i < len(clients) && !clients[i].Busy && !clients[i].Pause.Running()
 }
 
-// Requests returns how many commands clients have sent so far.
-func (s *Side) Requests() int {
+// RequestCount returns how many commands clients have sent so far.
+func (s *Side) RequestCount() int {
 	n := 0
 	for _, c := range s.State().Clients {
 		n += int(c.Seq)
@@ -136,8 +136,8 @@ func (s *Side) Requests() int {
 	return n
 }
 
-// Timer returns the running timer of a node that is drawn as an arc, or else any that runs.
-func (s *Side) Timer(n *trace.Node) (consensus.TimerID, bool) {
+// RunningTimer returns the running timer of a node that is drawn as an arc, or else any that runs.
+func (s *Side) RunningTimer(n *trace.Node) (consensus.TimerID, bool) {
 	found, running := consensus.TimerID(0), false
 	for i := range n.Timers {
 		if n.Timers[i].Due == 0 {

@@ -22,7 +22,7 @@ func playerOf(t *testing.T, runs ...[]trace.Event) (*Player, *recordingLink) {
 	p := &Player{Phase: Running}
 	for i, events := range runs {
 		s := newSide(link, i)
-		s.Opened(frame.Opened{Protocol: consensus.Protocol{Name: "toy"}, Setup: scenario.Setup{Nodes: 5, Clients: 2}})
+		s.HandleOpened(frame.Opened{Protocol: consensus.Protocol{Name: "toy"}, Setup: scenario.Setup{Nodes: 5, Clients: 2}})
 		if err := s.Run.Add(0, events, 0, nil); err != nil {
 			t.Fatal(err)
 		}
@@ -79,7 +79,7 @@ func TestRounding(t *testing.T) {
 		p, _ := playerOf(t, nil, c.other)
 		p.Markers = []scenario.Marker{{At: c.marker}}
 		p.Show(now)
-		if p.Round(); p.T() != c.want || p.Frontier != c.want || p.Sides[1].Cursor.T != c.want {
+		if p.RoundCursor(); p.T() != c.want || p.Frontier != c.want || p.Sides[1].Cursor.T != c.want {
 			t.Errorf("%+v: the moment is %d, and %d was seen", c, p.T(), p.Frontier)
 		}
 	}
@@ -103,7 +103,7 @@ func TestWhenTheWorkerIsAskedForDetails(t *testing.T) {
 	examine := func(node consensus.NodeID, message uint32) {
 		s.Examine(node, message)
 		s.Examine(5, 0) // while the answer is due
-		s.Answered(frame.Detail{}, uint32(len(link.sent)))
+		s.MatchRequest(frame.Detail{}, uint32(len(link.sent)))
 	}
 	examine(1, 0)
 	s.Examine(1, 0)
@@ -113,7 +113,7 @@ func TestWhenTheWorkerIsAskedForDetails(t *testing.T) {
 	examine(2, 0)
 	p.Show(0)
 	examine(0, 7)
-	s.Opened(frame.Opened{Setup: scenario.Setup{Nodes: 5}})
+	s.HandleOpened(frame.Opened{Setup: scenario.Setup{Nodes: 5}})
 	examine(0, 7)
 	want := []frame.Frame{frame.Inspect{Node: 1}, frame.Inspect{Node: 2}, frame.Inspect{After: 1, Node: 2}, frame.Inspect{Message: 7}, frame.Inspect{Message: 7}}
 	if !slices.Equal(link.sent, want) {
@@ -146,7 +146,7 @@ func TestTheScriptThatContinuesATrace(t *testing.T) {
 	events = append(events, trace.Event{Kind: trace.Boot, Node: 3}, trace.Event{Kind: trace.Crash, Node: 3})
 	p, _ := playerOf(t, events)
 	p.Show(0)
-	script := p.Side().GoOnScript()
+	script := p.Side().ContinuationScript()
 	for _, want := range []string{"\nlog n1 term 90000 vote n2: 2 | 3 | ", " | 40 | 41\nlog n2 term 1\nat 0s crash n3\n"} {
 		if !strings.Contains(script, want) || strings.Count(script, "crash") != 1 {
 			t.Errorf("there is no %q in\n%s", want, script)

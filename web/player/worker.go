@@ -66,8 +66,8 @@ func (w *Worker) Request(r Request) uint32 {
 	return n
 }
 
-// Waits reports whether the answer to a request is still to come.
-func (w *Worker) Waits(request uint32) bool {
+// IsPending reports whether the answer to a request is still to come.
+func (w *Worker) IsPending(request uint32) bool {
 	_, waits := w.pending[request]
 	return waits
 }
@@ -75,9 +75,9 @@ func (w *Worker) Waits(request uint32) bool {
 // Busy reports whether the answer to any request is still to come.
 func (w *Worker) Busy() bool { return len(w.pending) > 0 }
 
-// Answered returns the request that a frame answers, and whether that request is still open. The last frame of an
+// MatchRequest returns the request that a frame answers, and whether that request is still open. The last frame of an
 // answer closes the request.
-func (w *Worker) Answered(f frame.Frame, number uint32) (Request, bool) {
+func (w *Worker) MatchRequest(f frame.Frame, number uint32) (Request, bool) {
 	r, ok := w.pending[number]
 	switch f.(type) {
 	case frame.Opened, frame.Events, frame.Acted, frame.Linked: // more will follow
@@ -103,7 +103,7 @@ func Ask[Answer frame.Frame](to interface{ Request(Request) uint32 }, command fr
 // Judge sends the new events of clients to the worker, which checks their answers, and stores the verdict. Only one
 // such request is open at a time.
 func (s *Side) Judge() {
-	if s.Waits(s.judging) || s.Run.Source.Real && s.Run.Machine.Name == "" {
+	if s.IsPending(s.judgeRequest) || s.Run.Source.Real && s.Run.Machine.Name == "" {
 		return
 	}
 	command, progress, more := s.Run.Unjudged()
@@ -111,7 +111,7 @@ func (s *Side) Judge() {
 		return
 	}
 	forks := s.Run.Forks()
-	s.judging = Ask(s, command, func(f frame.Judged) {
+	s.judgeRequest = Ask(s, command, func(f frame.Judged) {
 		if s.Run.Forks() == forks { // otherwise it is about events that a fork has dropped
 			s.Run.Judged(f, progress)
 		}
@@ -132,12 +132,12 @@ func (s *Side) Forget() {
 // moment already. Only one such request is open at a time.
 func (s *Side) Examine(node consensus.NodeID, message uint32) {
 	query := frame.Inspect{After: uint32(s.Cursor.Events), Node: node, Message: message}
-	if s.Waits(s.examining) || s.Traced || query == s.examined || !node.IsNode() && message == 0 {
+	if s.IsPending(s.examineRequest) || s.Traced || query == s.examined || !node.IsNode() && message == 0 {
 		return
 	}
 	s.examined = query
 	// A refusal means that the moment or the message is gone. The inspector then shows what the trace says.
-	s.examining = Ask(s, query, func(d frame.Detail) { s.Detail = d }, Ignore)
+	s.examineRequest = Ask(s, query, func(d frame.Detail) { s.Detail = d }, Ignore)
 }
 
 // restart replaces the worker of a side. The page opens its script when the worker is ready.
@@ -156,9 +156,9 @@ func (p *Player) Restart() {
 	}
 }
 
-// Ready notes that a worker has started. It reads the worker's algorithms from the name of its build: "parley raft/1"
+// HandleReady notes that a worker has started. It reads the worker's algorithms from the name of its build: "parley raft/1"
 // offers raft.
-func (p *Player) Ready(s *Side, f frame.Ready) {
+func (p *Player) HandleReady(s *Side, f frame.Ready) {
 	if len(f.Machines) > 0 {
 		p.Machines = f.Machines
 	}

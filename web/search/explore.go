@@ -32,7 +32,7 @@ func NewExplorer(w *Workers, own func() bool, show func(Found)) *Explorer {
 // be explored.
 func (x *Explorer) setup() string {
 	s := x.player.Side()
-	if !s.Known() || !x.isOwnRun() || !s.Run.Protocol.Explorable() {
+	if !s.HasRun() || !x.isOwnRun() || !s.Run.Protocol.Explorable() {
 		return ""
 	}
 	setup, plain := s.Setup(), scenario.Defaults()

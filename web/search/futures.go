@@ -40,7 +40,7 @@ func (f *Futures) RiskPoints() []view.RiskPoint {
 // Tick asks the run's worker to try the futures of the next moment, once it has finished the previous one.
 func (f *Futures) Tick() {
 	p, s := f.player, f.player.Sides[0]
-	if f.refused || f.tried == len(f.moments) || p.Phase != player.Running || s.Script != f.script || f.request != 0 && s.Waits(f.request) {
+	if f.refused || f.tried == len(f.moments) || p.Phase != player.Running || s.Script != f.script || f.request != 0 && s.IsPending(f.request) {
 		return
 	}
 	script, i := f.script, f.tried
@@ -53,9 +53,9 @@ func (f *Futures) Tick() {
 	}, func(string) { f.refused = true })
 }
 
-// Decisive describes the moment at which the share of futures that break the promise rose most, and returns its time.
+// DecisiveMoment describes the moment at which the share of futures that break the promise rose most, and returns its time.
 // The description is "" if there is no such moment, or if some futures have not been tried yet.
-func (f *Futures) Decisive() (text string, at consensus.Time) {
+func (f *Futures) DecisiveMoment() (text string, at consensus.Time) {
 	all := f.RiskPoints()
 	i := view.SteepestRise(all)
 	if i == 0 || len(all) < len(f.moments) {

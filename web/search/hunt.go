@@ -40,21 +40,21 @@ func NewHunter(w *Workers, own func() bool, show func(Found)) *Hunter {
 // liars, or else a wipe. It is "" if there is none of them, and the engine is one of ours. The seed decides which runs are tried.
 func (h *Hunter) setup(seed uint64) string {
 	s := h.player.Side()
-	if !s.Known() || !h.isOwnRun() || s.State().Off == 0 && s.LiarLines() == "" && !h.Wipes() && !s.HasOwnEngine() {
+	if !s.HasRun() || !h.isOwnRun() || s.State().Off == 0 && s.LiarLines() == "" && !h.WipesDisks() && !s.HasOwnEngine() {
 		return ""
 	}
 	setup := s.Setup()
 	setup.Seed, setup.Disks, setup.Nodes = seed, nil, max(setup.Nodes, 3)
 	setup.Nodes = max(setup.Nodes, len(s.State().Nodes))
-	if h.Wipes() {
+	if h.WipesDisks() {
 		return setup.Text() + scenario.Action{Kind: scenario.Wipe, Node: 1}.String() + "\n"
 	}
 	return setup.Text() + s.LiarLines()
 }
 
-// Wipes reports whether the hunt wipes disks, because a disk of the run was wiped. It does not if a rule is off or a
+// WipesDisks reports whether the hunt wipes disks, because a disk of the run was wiped. It does not if a rule is off or a
 // node lies, because a wipe would hide what these break.
-func (h *Hunter) Wipes() bool {
+func (h *Hunter) WipesDisks() bool {
 	st := h.player.Side().State()
 	return st.Wiped.Len() > 0 && st.Off == 0 && view.Liars(st).Len() == 0
 }
@@ -70,9 +70,9 @@ func (h *Hunter) Hunt() *Hunt {
 	return &Hunt{}
 }
 
-// Missing returns up to three rules that are off: the first one that protects a promise, the first one that progress
+// RulesOff returns up to three rules that are off: the first one that protects a promise, the first one that progress
 // needs, and the first one that only improves speed. Each is nil if there is no such rule.
-func (h *Hunter) Missing() (promise, progress, speed *consensus.Rule) {
+func (h *Hunter) RulesOff() (promise, progress, speed *consensus.Rule) {
 	s := h.player.Side()
 	for _, id := range s.Setup().Off {
 		i, ok := s.Run.Protocol.Rule(id)
@@ -91,13 +91,13 @@ func (h *Hunter) Missing() (promise, progress, speed *consensus.Rule) {
 	return promise, progress, speed
 }
 
-// Shortest returns the name of the library's shortest run that shows the purpose of a rule that is off now. It is "" if no
+// ShortestExample returns the name of the library's shortest run that shows the purpose of a rule that is off now. It is "" if no
 // promise needs such a rule. Where only clients notice that the rule is off, there is a run for each state machine.
-func (h *Hunter) Shortest() string {
+func (h *Hunter) ShortestExample() string {
 	if h.setup(1) == "" {
 		return ""
 	}
-	r, _, _ := h.Missing()
+	r, _, _ := h.RulesOff()
 	if r == nil {
 		return h.shortestLie()
 	}

@@ -26,7 +26,7 @@ func NewJudge(w *Workers, own func() bool) *Judge {
 // shownEngine returns the engine of the run as a script, with its options and the rules that are off. It is "" if that cannot be judged.
 func (j *Judge) shownEngine() string {
 	s := j.player.Side()
-	if !s.Known() || s.Traced || !j.isOwnRun() {
+	if !s.HasRun() || s.Traced || !j.isOwnRun() {
 		return ""
 	}
 	shown, engine := s.Setup(), scenario.Defaults()

@@ -59,11 +59,11 @@ func newFixture(t *testing.T, off ...consensus.RuleID) *fixture {
 // open shows a new run on a side.
 func (f *fixture) open(t *testing.T, side int, off ...consensus.RuleID) {
 	if side == len(f.Sides) {
-		f.Add("")
+		f.AddSecond("")
 	}
 	s, setup := f.Sides[side], scenario.Defaults()
 	setup.Engine, setup.Nodes, setup.Seed = "toy", 1, 77
-	s.Opened(frame.Opened{Protocol: toy, Setup: setup, Script: "first"})
+	s.HandleOpened(frame.Opened{Protocol: toy, Setup: setup, Script: "first"})
 	var events []trace.Event
 	for _, rule := range off {
 		events = append(events, trace.Event{Kind: trace.Switch, Rule: rule, Sub: 1})
@@ -79,7 +79,7 @@ func (f *fixture) answer(worker int, answer frame.Frame) {
 	number := uint32(len(f.links[worker].sent))
 	if worker >= FirstWorker {
 		f.workers.Receive(worker, answer, number)
-	} else if r, open := f.Sides[worker].Answered(answer, number); open {
+	} else if r, open := f.Sides[worker].MatchRequest(answer, number); open {
 		r.Take(answer)
 	}
 }
@@ -99,7 +99,7 @@ func expect[T any](t *testing.T, what string, got, want T) {
 
 func TestShortestRunOfTheLibrary(t *testing.T) {
 	for want, off := range map[string][]consensus.RuleID{"": {1, 2}, "toy-without-safe": {1, 3, 4}, "toy-without-fresh-kv": {4}} {
-		expect(t, "name", newFixture(t, off...).hunter.Shortest(), want)
+		expect(t, "name", newFixture(t, off...).hunter.ShortestExample(), want)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestOnlyTheVisitorsOwnRunIsSearched(t *testing.T) {
 	f.own = false
 	f.hunter.Start(false)
 	f.explorer.Start()
-	if f.hunter.Hunt() != nil || f.explorer.Exploration() != nil || f.hunter.Shortest() != "" || f.links[2].running {
+	if f.hunter.Hunt() != nil || f.explorer.Exploration() != nil || f.hunter.ShortestExample() != "" || f.links[2].running {
 		t.Error("a search is offered or was started")
 	}
 }
@@ -195,7 +195,7 @@ func TestFuturesAreTriedOneMomentAtATime(t *testing.T) {
 	futures := NewFutures(f.Player)
 	futures.Start("first", []view.RiskPoint{{T: ms}, {T: 2 * ms, Text: "N1 crashes."}, {T: 3 * ms}})
 	for i, broken := range []uint32{10, 90, 100} {
-		if text, _ := futures.Decisive(); text != "" {
+		if text, _ := futures.DecisiveMoment(); text != "" {
 			t.Errorf("after %d moments it says %q", i, text)
 		}
 		futures.Tick()
@@ -205,7 +205,7 @@ func TestFuturesAreTriedOneMomentAtATime(t *testing.T) {
 		f.answer(0, frame.Foreseen{Broken: broken, Tried: 100})
 		expect(t, "moments with results", len(futures.RiskPoints()), i+1)
 	}
-	text, at := futures.Decisive()
+	text, at := futures.DecisiveMoment()
 	if before, after := strings.Index(text, "10 "), strings.Index(text, "90"); at != 2*ms || before < 0 || after < before || !strings.Contains(text, "N1 crashes.") {
 		t.Errorf("the decisive moment is %v: %s", at, text)
 	}
@@ -237,16 +237,16 @@ func TestTrialsOpenOnlySeedsThatBothSidesHaveTried(t *testing.T) {
 		t.Errorf("the second trial of the right side is\n%s", script)
 	}
 	trials.Pick(5)
-	expect(t, "picked", trials.Tried().Picked, 0)
+	expect(t, "picked", trials.Results().Picked, 0)
 	for _, seed := range []int{-1, 1} {
-		if scripts, _ := trials.Open(seed); scripts != nil || !trials.Tried().Running {
+		if scripts, _ := trials.Open(seed); scripts != nil || !trials.Results().Running {
 			t.Errorf("seed %d opens %q, or stops the trials", seed, scripts)
 		}
 	}
 	scripts, goal := trials.Open(0)
 	expect(t, "scripts", scripts, []string{"left 1", "right 1"})
 	expect(t, "goal", *goal, player.Goal{Cursor: 80 * ms, Frontier: 80 * ms, Ahead: 1300 * ms, Playing: true})
-	expect(t, "running", trials.Tried().Running, false)
+	expect(t, "running", trials.Results().Running, false)
 }
 
 // Trials stop when a setting changes. They go on with the next seed when it is as before.
@@ -258,7 +258,7 @@ func TestTrialsDoNotMixSettings(t *testing.T) {
 	f.open(t, 1, 2)
 	f.answer(1, frame.Tried{Script: "right 1"})
 	expect(t, "requests with another setting", len(f.links[1].sent), 1)
-	expect(t, "results of another setting", *trials.Tried(), Tried{})
+	expect(t, "results of another setting", *trials.Results(), TrialResults{})
 	f.open(t, 1, 1)
 	trials.Start()
 	if script := f.last(1).(frame.Try).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "toy.fast") {

@@ -20,13 +20,13 @@ const trialPace = 50_000
 
 // Trials tries both runs of a comparison with other seeds. In each trial, the node that serves clients crashes.
 type Trials struct {
-	player *player.Player
-	tried  Tried
-	setups [2]string // by side, with seed 0
+	player  *player.Player
+	results TrialResults
+	setups  [2]string // by side, with seed 0
 }
 
-// Tried has the results of the trials.
-type Tried struct {
+// TrialResults has the results of the trials.
+type TrialResults struct {
 	Running bool
 	Picked  int              // the seed whose runs can be opened, counted from 0
 	Runs    [2][]frame.Tried // by side and seed
@@ -36,7 +36,7 @@ type Tried struct {
 func NewTrials(p *player.Player) *Trials { return &Trials{player: p} }
 
 // Outages returns how long clients of a side waited, by seed.
-func (t *Tried) Outages(side int) (all []view.Outage) {
+func (t *TrialResults) Outages(side int) (all []view.Outage) {
 	for _, r := range t.Runs[side] {
 		all = append(all, view.OutageOf(r.Noticed, r.Leader, r.Asked, r.Served))
 	}
@@ -44,7 +44,7 @@ func (t *Tried) Outages(side int) (all []view.Outage) {
 }
 
 // Done returns how many seeds were tried on both sides.
-func (t *Tried) Done() int { return min(len(t.Runs[0]), len(t.Runs[1])) }
+func (t *TrialResults) Done() int { return min(len(t.Runs[0]), len(t.Runs[1])) }
 
 // setup returns the setup of a side with another seed.
 func (t *Trials) setup(side, seed int) string {
@@ -55,12 +55,12 @@ func (t *Trials) setup(side, seed int) string {
 	return setup.Text()
 }
 
-// Tried returns the results for the runs that are compared. They are empty if the settings have changed since.
-func (t *Trials) Tried() *Tried {
-	if !t.player.Comparing() || !t.player.Sides[1].Known() || t.setups != [2]string{t.setup(0, 0), t.setup(1, 0)} {
-		return &Tried{}
+// Results returns the results for the runs that are compared. They are empty if the settings have changed since.
+func (t *Trials) Results() *TrialResults {
+	if !t.player.Comparing() || !t.player.Sides[1].HasRun() || t.setups != [2]string{t.setup(0, 0), t.setup(1, 0)} {
+		return &TrialResults{}
 	}
-	return &t.tried
+	return &t.results
 }
 
 // Start begins to try all seeds, or goes on where it was stopped.
@@ -68,10 +68,10 @@ func (t *Trials) Start() {
 	if t.player.Phase != player.Running || !t.player.Comparing() {
 		return
 	}
-	if t.tried = *t.Tried(); t.tried.Done() == SeedsMax {
+	if t.results = *t.Results(); t.results.Done() == SeedsMax {
 		return
 	}
-	t.tried.Running = true
+	t.results.Running = true
 	t.setups = [2]string{t.setup(0, 0), t.setup(1, 0)}
 	for side := range t.setups {
 		t.try(side)
@@ -79,21 +79,21 @@ func (t *Trials) Start() {
 }
 
 // Stop stops after the seeds that are being tried.
-func (t *Trials) Stop() { t.tried.Running = false }
+func (t *Trials) Stop() { t.results.Running = false }
 
 // try asks the worker of a side for its next trial. The worker can handle other commands between two trials.
 func (t *Trials) try(side int) {
-	if t.Tried() != &t.tried { // A setting has changed, so the next trial would not belong to the others.
+	if t.Results() != &t.results { // A setting has changed, so the next trial would not belong to the others.
 		t.Stop()
 	}
-	done, setups := len(t.tried.Runs[side]), t.setups
-	if done == SeedsMax || !t.tried.Running {
-		t.tried.Running = t.tried.Running && t.tried.Done() < SeedsMax
+	done, setups := len(t.results.Runs[side]), t.setups
+	if done == SeedsMax || !t.results.Running {
+		t.results.Running = t.results.Running && t.results.Done() < SeedsMax
 		return
 	}
 	player.Ask(t.player.Sides[side], frame.Try{Script: t.setup(side, done+1)}, func(f frame.Tried) {
-		if t.setups == setups && len(t.tried.Runs[side]) == done {
-			t.tried.Runs[side] = append(t.tried.Runs[side], f)
+		if t.setups == setups && len(t.results.Runs[side]) == done {
+			t.results.Runs[side] = append(t.results.Runs[side], f)
 			t.try(side)
 		}
 	}, func(why string) {
@@ -103,12 +103,12 @@ func (t *Trials) try(side int) {
 }
 
 // Pick chooses a seed, counted from 0.
-func (t *Trials) Pick(seed int) { t.tried.Picked = max(0, min(seed, t.tried.Done()-1)) }
+func (t *Trials) Pick(seed int) { t.results.Picked = max(0, min(seed, t.results.Done()-1)) }
 
 // Open picks a seed, and returns the scripts of its two runs and the moment to show. It returns nil if the seed was not
 // tried.
 func (t *Trials) Open(seed int) (scripts []string, goal *player.Goal) {
-	tried := t.Tried()
+	tried := t.Results()
 	if seed < 0 || seed >= tried.Done() {
 		return nil, nil
 	}

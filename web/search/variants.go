@@ -24,7 +24,7 @@ type Variants struct {
 func (v *Variants) Show(s *player.Side, fault scenario.PartialFault) {
 	v.Fault = fault
 	done := len(v.tried[fault])
-	if done == VariantSeeds || s.Waits(v.request) {
+	if done == VariantSeeds || s.IsPending(v.request) {
 		return
 	}
 	v.request = player.Ask(s, frame.TryVariants{Fault: fault, Seed: uint64(done + 1)}, func(f frame.VariantsTried) {

@@ -91,7 +91,7 @@ func (w *Workers) Receive(number int, f frame.Frame, request uint32) {
 	w.player.Changed = true
 	if _, failed := f.(frame.Failed); failed {
 		w.Lose(number, "stopped")
-	} else if r, valid := w.active[i].Answered(f, request); valid {
+	} else if r, valid := w.active[i].MatchRequest(f, request); valid {
 		r.Take(f)
 	}
 }

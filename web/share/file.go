@@ -60,7 +60,7 @@ func (s *Share) Frames(side *player.Side) [][]byte {
 
 // SaveRecording offers the recording as a file.
 func (s *Share) SaveRecording() {
-	if s.Outside != nil && s.Made {
+	if s.Outside != nil && s.HasLink {
 		s.Outside.Save("parley.txt", "text/plain", s.Link.Text)
 	}
 }

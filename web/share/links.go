@@ -15,7 +15,7 @@ func (s *Share) Items() (all []Item, best string) {
 		}
 		return all, f.Address
 	}
-	if !s.Made || s.Outside == nil {
+	if !s.HasLink || s.Outside == nil {
 		return nil, ""
 	}
 	if s.Link.Fits {

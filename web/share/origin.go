@@ -37,8 +37,8 @@ type Origin struct {
 // verifyStep is how many events are compared at once. Between two steps, the worker answers other commands.
 const verifyStep = 20_000
 
-// OpenedAs notes the title of the run that has just been opened.
-func (s *Share) OpenedAs(title string) {
+// NoteOpened notes the title of the run that has just been opened.
+func (s *Share) NoteOpened(title string) {
 	s.Title = title
 	if o := s.Origin; o != nil && o.Script == "" && !o.Changed {
 		o.Script, o.Title = s.player.Sides[0].Script, title
@@ -60,13 +60,13 @@ func (s *Share) KeepOrigin() {
 	if s.Changed() {
 		changed = "yes"
 	}
-	s.keep.Keep(KeptAddress, address)
-	s.keep.Keep(KeptChanged, changed)
+	s.storage.Keep(KeptAddress, address)
+	s.storage.Keep(KeptChanged, changed)
 }
 
-// Command returns the command that opens a script on the first side. An unchanged recording is opened
+// OpenCommand returns the command that opens a script on the first side. An unchanged recording is opened
 // by its link, so that the worker verifies it again.
-func (s *Share) Command(script string) frame.Frame {
+func (s *Share) OpenCommand(script string) frame.Frame {
 	if o := s.Origin; o != nil && script == o.Script && o.Linked.Recorded {
 		o.Verdict, o.verifying = frame.Verdict{}, false
 		return frame.OpenLink{Link: o.Address}

@@ -46,9 +46,9 @@ type Share struct {
 	Open         bool
 	Lesson       *Lesson    // is offered instead of the run; nil: none
 	Title        string     // of the run
-	Naming       view.Field // the title as it is being typed
+	TitleField   view.Field // the title as it is being typed
 	Link         frame.Link
-	Made         bool   // Link is ready
+	HasLink      bool   // Link is ready
 	Problem      string // why there is no link
 	Short        string // the address of the short link
 	ShortError   string // why there is no short link
@@ -61,13 +61,13 @@ type Share struct {
 	ChosenSite string   // one of them; "" for the first
 
 	player          *player.Player
-	keep            player.Keeper
+	storage         player.Keeper
 	renewing        bool   // the links still have the old title
 	copyWhenRenewed string // the name of the item to copy when the links have the new title
 }
 
 // New returns the dialog for the run of a player. It is closed at first.
-func New(p *player.Player, keep player.Keeper) *Share { return &Share{player: p, keep: keep} }
+func New(p *player.Player, keep player.Keeper) *Share { return &Share{player: p, storage: keep} }
 
 // titleMax is the largest size of a title, in bytes.
 const titleMax = 120
@@ -75,28 +75,28 @@ const titleMax = 120
 // Offer opens the dialog and makes a link of the run up to a moment. If the visitor owns the run (own),
 // the address bar shows the link.
 func (s *Share) Offer(until consensus.Time, own bool) {
-	s.Open, s.Lesson, s.Made = true, nil, false
-	s.Naming = view.Field{Text: texts.Say(s.Title)}
+	s.Open, s.Lesson, s.HasLink = true, nil, false
+	s.TitleField = view.Field{Text: texts.Say(s.Title)}
 	s.FindSites(func() { s.makeLink(until, own, false) })
 }
 
 // makeLink makes the link. If it is made again, the old link stays in the dialog until the new one is ready.
 // Otherwise the click that ends the typing of a title would find no button.
 func (s *Share) makeLink(until consensus.Time, own, again bool) {
-	s.Copied, s.CopyError, s.renewing, s.copyWhenRenewed = "", "", again && s.Made, ""
+	s.Copied, s.CopyError, s.renewing, s.copyWhenRenewed = "", "", again && s.HasLink, ""
 	if !s.renewing {
-		s.Link, s.Made, s.Problem, s.Short, s.ShortError, s.Shortening = frame.Link{}, false, "", "", "", false
+		s.Link, s.HasLink, s.Problem, s.Short, s.ShortError, s.Shortening = frame.Link{}, false, "", "", "", false
 	}
 	if s.player.Sides[0].Traced {
 		s.Problem = texts.Get("trace.no-link")
 		return
 	}
 	title := s.Title
-	s.Ask(until, func(f frame.Link) {
+	s.AskLink(until, func(f frame.Link) {
 		if s.Title != title {
 			return // another link is being made
 		}
-		s.Link, s.Made, s.Shortening = f, true, false
+		s.Link, s.HasLink, s.Shortening = f, true, false
 		if s.Outside != nil && f.Fits && own {
 			address := s.address()
 			s.Outside.Show(address, again)
@@ -107,7 +107,7 @@ func (s *Share) makeLink(until consensus.Time, own, again bool) {
 		} else {
 			s.finishRenewal()
 		}
-	}, func(why string) { s.Problem, s.Made, s.renewing = why, false, false })
+	}, func(why string) { s.Problem, s.HasLink, s.renewing = why, false, false })
 }
 
 // finishRenewal is called when everything that is offered has the new title.
@@ -122,17 +122,17 @@ func (s *Share) finishRenewal() {
 	s.copyWhenRenewed = ""
 }
 
-// Ask asks the worker for a link of the first run up to a moment. onRefusal gets the reason for a refusal. If it is
+// AskLink asks the worker for a link of the first run up to a moment. onRefusal gets the reason for a refusal. If it is
 // nil, a notice shows the reason.
-func (s *Share) Ask(until consensus.Time, then func(frame.Link), onRefusal func(why string)) {
+func (s *Share) AskLink(until consensus.Time, then func(frame.Link), onRefusal func(why string)) {
 	player.Ask(s.player.Sides[0], frame.GetLink{Until: until, Title: s.Title, Markers: s.player.Markers}, then, onRefusal)
 }
 
-// Name sets the title that was typed, and makes the link again.
-func (s *Share) Name(text string, until consensus.Time, own bool) {
-	s.Naming.Edit(text)
+// SetTitle sets the title that was typed, and makes the link again.
+func (s *Share) SetTitle(text string, until consensus.Time, own bool) {
+	s.TitleField.Edit(text)
 	if len(text) > titleMax || strings.ContainsAny(text, "\n\r\t") {
-		s.Naming.Problem = texts.Get("share.title.wrong", "n", strconv.Itoa(titleMax))
+		s.TitleField.Problem = texts.Get("share.title.wrong", "n", strconv.Itoa(titleMax))
 		return
 	}
 	s.Title = strings.TrimSpace(text)
@@ -141,7 +141,7 @@ func (s *Share) Name(text string, until consensus.Time, own bool) {
 
 // MakeShort asks the server for a short link.
 func (s *Share) MakeShort() {
-	if s.Outside == nil || !s.Made || s.Shortening {
+	if s.Outside == nil || !s.HasLink || s.Shortening {
 		return
 	}
 	code := s.Link.Code
@@ -165,7 +165,7 @@ func (s *Share) MakeShort() {
 
 // Draft opens the editor of figures, and closes the dialog.
 func (s *Share) Draft(own bool) {
-	if s.Outside != nil && s.Made {
+	if s.Outside != nil && s.HasLink {
 		s.Open = false
 		s.Outside.Draft(s.Frames(s.player.Sides[0]), s.Site(), s.Link.Code, s.Example(), own)
 	}

@@ -50,7 +50,7 @@ func newShare() (*Share, *browser) {
 
 // answer gives the worker's answer to the request with a number.
 func answer(s *Share, request uint32, f frame.Frame) {
-	if r, waits := s.player.Sides[0].Answered(f, request); waits {
+	if r, waits := s.player.Sides[0].MatchRequest(f, request); waits {
 		r.Take(f)
 	}
 }
@@ -58,7 +58,7 @@ func answer(s *Share, request uint32, f frame.Frame) {
 func TestALinkWithTheOldTitleIsNotOffered(t *testing.T) {
 	s, b := newShare()
 	s.Offer(0, true)
-	s.Name("Another title", 0, true)
+	s.SetTitle("Another title", 0, true)
 	answer(s, 1, frame.Link{Code: "old", Fits: true})
 	if items, _ := s.Items(); len(items) > 0 || b.address != "" {
 		t.Errorf("the dialog offers %v, and the address is %q", items, b.address)
@@ -93,7 +93,7 @@ func TestASecondLinkGetsItsOwnShortLink(t *testing.T) {
 func TestTheRunOfAnotherKeepsItsAddress(t *testing.T) {
 	s, b := newShare()
 	s.Offer(0, false)
-	if answer(s, 1, frame.Link{Code: "code", Fits: true}); !s.Made || b.address != "" || s.Origin != nil {
+	if answer(s, 1, frame.Link{Code: "code", Fits: true}); !s.HasLink || b.address != "" || s.Origin != nil {
 		t.Errorf("the address is %q, and the origin %+v", b.address, s.Origin)
 	}
 }
@@ -101,10 +101,10 @@ func TestTheRunOfAnotherKeepsItsAddress(t *testing.T) {
 func TestTheLongestTitle(t *testing.T) {
 	s, _ := newShare()
 	longest := strings.Repeat("x", titleMax)
-	if s.Name(longest, 0, true); s.Title != longest || s.Naming.Problem != "" {
-		t.Errorf("the longest title is refused: %s", s.Naming.Problem)
+	if s.SetTitle(longest, 0, true); s.Title != longest || s.TitleField.Problem != "" {
+		t.Errorf("the longest title is refused: %s", s.TitleField.Problem)
 	}
-	if s.Name(longest+"x", 0, true); s.Title != longest || s.Naming.Problem == "" {
+	if s.SetTitle(longest+"x", 0, true); s.Title != longest || s.TitleField.Problem == "" {
 		t.Error("a longer title is taken")
 	}
 }
@@ -182,11 +182,11 @@ func TestALessonIsOfferedInPlaceOfTheRun(t *testing.T) {
 
 func TestTheWarningAboutLocalhostNamesThePort(t *testing.T) {
 	s, _ := newShare()
-	if s.Unreachable() != "" {
+	if s.WhyUnreachable() != "" {
 		t.Error("there is a warning before the server has answered")
 	}
-	if s.FindSites(func() {}); s.Unreachable() != texts.Get("share.unreachable", "port", "80") {
-		t.Errorf("the warning is %q", s.Unreachable())
+	if s.FindSites(func() {}); s.WhyUnreachable() != texts.Get("share.unreachable", "port", "80") {
+		t.Errorf("the warning is %q", s.WhyUnreachable())
 	}
 }
 
@@ -197,7 +197,7 @@ func TestACopyWaitsForTheNewTitle(t *testing.T) {
 	answer(s, 1, frame.Link{Code: "old", Fits: true})
 	s.MakeShort()
 	b.shortened[0]("one", "")
-	s.Name("Another title", 0, true)
+	s.SetTitle("Another title", 0, true)
 	s.Copy("short", s.Short)
 	answer(s, 2, frame.Link{Code: "new", Fits: true})
 	b.shortened[1]("two", "")

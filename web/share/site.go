@@ -34,8 +34,8 @@ func (s *Share) Site() string {
 	return ""
 }
 
-// Unreachable says why other devices cannot open the site, "" if they can.
-func (s *Share) Unreachable() string {
+// WhyUnreachable says why other devices cannot open the site, "" if they can.
+func (s *Share) WhyUnreachable() string {
 	if s.Sites == nil || len(s.Sites) > 0 {
 		return ""
 	}

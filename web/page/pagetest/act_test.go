@@ -83,7 +83,7 @@ func TestActionsOnMessages(t *testing.T) {
 func TestWhichActionsGoToBothRuns(t *testing.T) {
 	p := pausedAt(t, "nodes 3\n", 100*ms)
 	p.acted(p.ToggleCompare)
-	p.LookAt(1)
+	p.FocusSide(1)
 	p.acted(func() { p.ActLine("crash n1") })
 	p.acted(func() { p.ActLine("timeout n2") })
 	p.acted(func() { p.TimeOut(3) })
@@ -99,7 +99,7 @@ func TestWhichActionsGoToBothRuns(t *testing.T) {
 
 	p.acted(func() { p.ChooseAlgorithm("multipaxos") })
 	expect(t, "the algorithms change places", p.Player.Sides[0].Title()+", "+p.Player.Sides[1].Title(), "Multi-Paxos, Raft")
-	p.LookAt(1)
+	p.FocusSide(1)
 	p.acted(p.ToggleCompare)
 	expect(t, "the run that stays", p.Side().Title(), "Multi-Paxos")
 }
@@ -217,7 +217,7 @@ func TestTheMomentOfAnActionIsRounded(t *testing.T) {
 		{"at 5.11ms mark A\nat 5.15ms mark B\n", 5_123_456, 5_120_000},
 	} {
 		p := pausedAt(t, "nodes 3\n"+c.script, c.at)
-		p.Player.Round()
+		p.Player.RoundCursor()
 		expect(t, fmt.Sprintf("%d in %q", c.at, c.script), p.Player.T(), c.want)
 	}
 }
@@ -229,6 +229,6 @@ func TestWhoseMachineIsShown(t *testing.T) {
 		want consensus.NodeID
 	}{{"", 4}, {"2", 2}, {"c", 4}, {"4 c", 1}, {"1 c", 3}} {
 		p.keys(c.keys)
-		expect(t, "after the keys "+c.keys, p.Side().Shown(), c.want)
+		expect(t, "after the keys "+c.keys, p.Side().ShownNode(), c.want)
 	}
 }

@@ -60,9 +60,9 @@ func TestAnotherAlgorithmIsANewRun(t *testing.T) {
 // side calls a function while another side has the focus.
 func (p *visitor) side(i int, do func()) {
 	before := p.Player.Focused
-	p.LookAt(i)
+	p.FocusSide(i)
 	do()
-	p.LookAt(before)
+	p.FocusSide(before)
 }
 
 func (p *visitor) figure(key string) (one, other string) {
@@ -128,7 +128,7 @@ func TestComparedRunsGetTheSameActions(t *testing.T) {
 	}
 
 	// What is one algorithm's own is done to it alone, and the page says so.
-	p.LookAt(1)
+	p.FocusSide(1)
 	p.ShowTab(page.TabRules)
 	for _, r := range p.Screen().Rules {
 		if r.Switchable {
@@ -280,10 +280,10 @@ func TestASecondRunThatCannotBeOpenedIsLookedAt(t *testing.T) {
 			p.engines[1].from = nil
 			p.pump()
 		}
-		p.LookAt(1)
+		p.FocusSide(1)
 		p.engines[1].from = second
 		p.pump()
-		if p.Player.Comparing() || !p.Side().Known() || p.title() != "Raft" || !p.leads() {
+		if p.Player.Comparing() || !p.Side().HasRun() || p.title() != "Raft" || !p.leads() {
 			t.Errorf("late %t: comparing %t, the page shows %q", late, p.Player.Comparing(), p.Screen().Top.Headline)
 		}
 		at := p.Player.T()

@@ -71,14 +71,14 @@ func TestAuthorMakesAFigure(t *testing.T) {
 
 	// The server gives it a short link, until it is changed.
 	d.Do("short", "abcdefghijk")
-	if s := d.Snippet(); !d.Known() || !strings.Contains(s, `src="https://parley.example/s/abcdefghijk"`) || !strings.Contains(s, `src="https://parley.example/s/abcdefghijk.svg?width=640&amp;view=ring,logs"`) {
+	if s := d.Snippet(); !d.HasCompleteSnippet() || !strings.Contains(s, `src="https://parley.example/s/abcdefghijk"`) || !strings.Contains(s, `src="https://parley.example/s/abcdefghijk.svg?width=640&amp;view=ring,logs"`) {
 		t.Errorf("with a short link: %s", s)
 	}
 	d.Do("delete 1", "")
-	if d.Known() || strings.Contains(d.Snippet(), "/s/") {
+	if d.HasCompleteSnippet() || strings.Contains(d.Snippet(), "/s/") {
 		t.Errorf("the old short link is used for another run: %s", d.Snippet())
 	}
-	if d.Do("undo", ""); !d.Known() || strings.Count(d.Links(), "\n") != strings.Count(links, "\n") {
+	if d.Do("undo", ""); !d.HasCompleteSnippet() || strings.Count(d.Links(), "\n") != strings.Count(links, "\n") {
 		t.Errorf("undone, there are the links %s", d.Links())
 	}
 }
@@ -106,15 +106,15 @@ func TestCaptionsMove(t *testing.T) {
 	for range 50 {
 		d.Do("undo", "")
 	}
-	if d.Do("t", "600ms"); d.Shown() != "600ms" || strings.Count(d.Links(), "\n") != 6 {
+	if d.Do("t", "600ms"); d.PreviewMoment() != "600ms" || strings.Count(d.Links(), "\n") != 6 {
 		t.Errorf("from the crash on, there are the links\n%s", d.Links())
 	}
 	if d.Do("until", "500ms"); !strings.Contains(d.Form(), `role="alert"`) || strings.Contains(d.Snippet(), "until") {
 		t.Errorf("a figure that ends before it begins: %s", d.Snippet())
 	}
 	d.Do("add", "1000000000")
-	if d.Focus() == "" || d.Shown() != "1s" {
-		t.Errorf("after a caption was added, the preview shows %q, and the focus goes to %q", d.Shown(), d.Focus())
+	if d.Focus() == "" || d.PreviewMoment() != "1s" {
+		t.Errorf("after a caption was added, the preview shows %q, and the focus goes to %q", d.PreviewMoment(), d.Focus())
 	}
 	d.Do("caption 0", strings.Repeat("x", 500))
 	if !strings.Contains(d.Form(), "at most 400 bytes") {
@@ -161,8 +161,8 @@ func TestADraftOffersOnlyWhatMatchesItsFigure(t *testing.T) {
 		d.Do(c.what, c.value)
 		expect(t, "after "+c.what+" the form has "+c.text, strings.Contains(d.Form(), c.text), c.shown)
 	}
-	expect(t, "the single file of a changed scenario", d.Whole(), "")
-	expect(t, "a script needs no server", d.Known() && strings.Contains(d.Snippet(), "crash n3\n"), true)
+	expect(t, "the single file of a changed scenario", d.OfflineAddress(), "")
+	expect(t, "a script needs no server", d.HasCompleteSnippet() && strings.Contains(d.Snippet(), "crash n3\n"), true)
 }
 
 func TestTheLinksOfADraftKeepTheNumbersOfTheirMarkers(t *testing.T) {
@@ -178,6 +178,6 @@ func TestTheLinksOfADraftKeepTheNumbersOfTheirMarkers(t *testing.T) {
 	d.Do("suggest", "")
 	expect(t, "captions are suggested once", d.Code(), once)
 	d.Do("earlier 1", "")
-	shown, _ := scenario.ParseSpan(d.Shown())
+	shown, _ := scenario.ParseSpan(d.PreviewMoment())
 	expect(t, "the caption moves back", shown < 500*ms && d.Code() != once, true)
 }

@@ -30,7 +30,7 @@ type framed struct {
 func frameOf(t *testing.T, address string, look snippet.Look) *framed {
 	t.Helper()
 	f := &framed{visitor: newVisitor(t, storage{})}
-	f.figure = f.Frame(address, look, func(m page.Message) { f.told = append(f.told, m) })
+	f.figure = f.EnterFigure(address, look, func(m page.Message) { f.told = append(f.told, m) })
 	f.engines[0].Restart()
 	f.pump()
 	f.figure.Report()
@@ -269,7 +269,7 @@ func TestKeysLeadToMarkers(t *testing.T) {
 
 func TestAFigureTakesAMomentBeforeItIsOpen(t *testing.T) {
 	f := &framed{visitor: newVisitor(t, storage{})}
-	f.figure = f.Frame(leaderCrash, snippet.Look{}, func(m page.Message) { f.told = append(f.told, m) })
+	f.figure = f.EnterFigure(leaderCrash, snippet.Look{}, func(m page.Message) { f.told = append(f.told, m) })
 	f.figure.Command("seek", "m4")
 	f.engines[0].Restart()
 	f.pump()
@@ -403,7 +403,7 @@ func TestAFigureReportsItsLinkAfterEachEdit(t *testing.T) {
 func TestALessonInAnArticle(t *testing.T) {
 	f := &framed{visitor: newVisitor(t, storage{})}
 	f.SetOutside(&outside{})
-	lesson := f.FrameLesson("leader-crash/2", func(m page.Message) { f.told = append(f.told, m) })
+	lesson := f.EnterFramedLesson("leader-crash/2", func(m page.Message) { f.told = append(f.told, m) })
 	lesson.Command("play", "")
 	expect(t, "a command before the lesson is open", f.last("error", "text"), any(texts.Get("figure.not-yet")))
 	f.load()
@@ -437,7 +437,7 @@ func TestALessonInAnArticle(t *testing.T) {
 func TestAMissingLessonInAnArticleIsReportedOnce(t *testing.T) {
 	p, errors := newVisitor(t, storage{}), 0
 	p.SetOutside(&outside{})
-	lesson := p.FrameLesson("nothing", func(page.Message) { errors++ })
+	lesson := p.EnterFramedLesson("nothing", func(page.Message) { errors++ })
 	lesson.Report()
 	lesson.Report()
 	expect(t, "the messages", errors, 1)

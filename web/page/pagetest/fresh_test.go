@@ -74,12 +74,12 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 	if p.notices() == "" || !p.Player.Fades() {
 		t.Fatal("the notice of a new run was gone after 4 seconds")
 	}
-	p.Screen().Notices[0].Point(true)
+	p.Screen().Notices[0].SetHovered(true)
 	p.play(20 * second)
 	if p.notices() == "" {
 		t.Error("the notice left while the pointer was on it")
 	}
-	p.Screen().Notices[0].Point(false)
+	p.Screen().Notices[0].SetHovered(false)
 	p.play(12 * second)
 	if says := p.notices(); says != "" || p.Player.Fades() {
 		t.Errorf("there is still %q", says)

@@ -50,15 +50,15 @@ func TestTryEveryOrder(t *testing.T) {
 	var seen uint32
 	for _, button := range []string{"Try every order", "Go on"} {
 		v := p.Screen().Hunt
-		if v.Every != button {
-			t.Fatalf("the button says %q, want %q", v.Every, button)
+		if v.ExploreLabel != button {
+			t.Fatalf("the button says %q, want %q", v.ExploreLabel, button)
 		}
 		v.Explore()
 		p.engines[2].turn()
 		p.Screen().Hunt.Explore() // Stop
 		p.pump()                  // does not end while orders are tried
 		e := p.Explorer.Exploration()
-		if says := p.Screen().Hunt.EveryStatus; e.States <= seen || !strings.Contains(says, "No promise breaks") {
+		if says := p.Screen().Hunt.ExploreStatus; e.States <= seen || !strings.Contains(says, "No promise breaks") {
 			t.Errorf("after %q there are %d states, before it %d: %s", button, e.States, seen, says)
 		}
 		seen = e.States
@@ -66,13 +66,13 @@ func TestTryEveryOrder(t *testing.T) {
 
 	once, _ := p.rule("raft.vote-once")
 	p.acted(func() { p.SwitchRule(once.ID, true) })
-	if says := p.Screen().Hunt.EveryStatus; strings.Contains(says, "No promise breaks") {
+	if says := p.Screen().Hunt.ExploreStatus; strings.Contains(says, "No promise breaks") {
 		t.Errorf("the verdict about other rules stays: %s", says)
 	}
 	p.acted(p.Explorer.Start)
 	v := p.Screen().Hunt
-	if !strings.Contains(v.EveryStatus, "after 6 events") || p.engines[2].runner != nil {
-		t.Fatalf("without a rule the page says %q, or the worker keeps its memory", v.EveryStatus)
+	if !strings.Contains(v.ExploreStatus, "after 6 events") || p.engines[2].runner != nil {
+		t.Fatalf("without a rule the page says %q, or the worker keeps its memory", v.ExploreStatus)
 	}
 	v.Explore()
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })

@@ -21,7 +21,7 @@ func TestAStoryKeepsTheOwnRun(t *testing.T) {
 	}
 	for name, look := range map[string]func(*visitor){
 		"": func(p *visitor) { p.Hunter.Start(false) },
-		"s=raft-without-commit-only-current-term": func(p *visitor) { p.OpenExample(p.Hunter.Shortest()) },
+		"s=raft-without-commit-only-current-term": func(p *visitor) { p.OpenExample(p.Hunter.ShortestExample()) },
 	} {
 		p := open(t, nil)
 		p.SetOutside(&outside{})
@@ -59,7 +59,7 @@ func TestTheRunBeforeThisOneIsKept(t *testing.T) {
 	p.until("a leader", p.leads)
 	p.acted(func() { p.SwitchRule(p.current(), true) })
 	left := p.Side().Script
-	p.acted(func() { p.OpenExample(p.Hunter.Shortest()) })
+	p.acted(func() { p.OpenExample(p.Hunter.ShortestExample()) })
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 	p.acted(p.Lesson().Explore)
 	p.acted(func() { p.CrashOrRestart(1) })
@@ -173,7 +173,7 @@ func TestRequestsWait(t *testing.T) {
 	}
 	p.SetSpeed(view.SpeedDefault + 4)
 	p.GoLive()
-	p.until("all requests", func() bool { return p.Side().Requests() == 12 })
+	p.until("all requests", func() bool { return p.Side().RequestCount() == 12 })
 	if p.Screen().Acts.Waiting != "" || p.HasBranches() {
 		t.Errorf("the button says %q, and the branches are %v", p.Screen().Acts.Waiting, p.Branches())
 	}

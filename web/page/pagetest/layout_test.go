@@ -91,10 +91,10 @@ func TestTheFeedTurnsWithinItsPages(t *testing.T) {
 	p := newVisitor(t, storage{})
 	for _, c := range [][2]int{{2, 2}, {-3, 0}, {25, 24}, {-1, 23}} {
 		p.TurnFeed(c[0])
-		expect(t, "the page of the feed", p.Back, c[1])
+		expect(t, "the page of the feed", p.FeedPagesBack, c[1])
 	}
 	p.ShowRoutineEvents(true)
-	expect(t, "the page of a feed with other lines", p.Back, 0)
+	expect(t, "the page of a feed with other lines", p.FeedPagesBack, 0)
 }
 
 func TestTheDiagramFollowsOnlyACursorInItsWindow(t *testing.T) {

@@ -86,7 +86,7 @@ func TestALessonFromBeginningToEnd(t *testing.T) {
 	p.says("N4 is the new leader")
 
 	// Back leads to the question, with its answer.
-	p.acted(p.Lesson().Return)
+	p.acted(p.Lesson().Retreat)
 	p.says("right: Yes")
 	if o.address != "learn/leader-crash/4" {
 		t.Errorf("the address is %q", o.address)
@@ -107,7 +107,7 @@ func TestALessonFromBeginningToEnd(t *testing.T) {
 		t.Error("the task is solved at the beginning")
 	}
 	for range 3 {
-		p.acted(func() { p.CrashOrRestart(p.Side().Shown()) })
+		p.acted(func() { p.CrashOrRestart(p.Side().ShownNode()) })
 		p.play(second / 10)
 	}
 	p.until("a solution", func() bool { return p.Lesson().Revealed })
@@ -123,8 +123,8 @@ func TestALessonFromBeginningToEnd(t *testing.T) {
 	}
 
 	// The next lesson needs another engine.
-	if v := p.Screen().Card; v.On != "Next: The duel" {
-		t.Errorf("after the lesson comes %q", v.On)
+	if v := p.Screen().Card; v.NextLabel != "Next: The duel" {
+		t.Errorf("after the lesson comes %q", v.NextLabel)
 	}
 	p.acted(p.GoOn)
 	if p.Player.Phase != player.Running || p.Side().Run.Protocol.Name != "synod" || o.address != "learn/paxos-duel/1" {
@@ -220,7 +220,7 @@ func TestAQuestionComparesTheTwoNodes(t *testing.T) {
 	q := p.Quiz().Request
 	peer := q.Peer.String()
 	want := [][3]string{{"Node", "You", peer}, {"Term", "0", "1"}, {"Vote in term 1", "nobody", peer}, {"Last entry", "empty", "empty"}}
-	if facts := p.Screen().Card.State; !slices.Equal(facts, want) {
+	if facts := p.Screen().Card.Table; !slices.Equal(facts, want) {
 		t.Errorf("a request for a vote has the facts %q, want %q", facts, want)
 	}
 	for range 4 { // one request for each of the other nodes
@@ -230,7 +230,7 @@ func TestAQuestionComparesTheTwoNodes(t *testing.T) {
 		p.until("a question", func() bool { return p.Quiz().Asking })
 	}
 	want = [][3]string{{"Node", "You", peer}, {"Term", "1", "1"}, {"Last entry", "empty", "1, term 1"}}
-	if facts := p.Screen().Card.State; !slices.Equal(facts, want) {
+	if facts := p.Screen().Card.Table; !slices.Equal(facts, want) {
 		t.Errorf("the first entry of the leader has the facts %q, want %q", facts, want)
 	}
 }
@@ -315,7 +315,7 @@ func TestASolutionOpensWithItsVerdict(t *testing.T) {
 		t.Error("the solution is not played from the beginning")
 	}
 	other.until("the solution", func() bool { return other.Lesson().Revealed })
-	other.acted(other.Lesson().Again)
+	other.acted(other.Lesson().RestartTask)
 	if l := other.Lesson(); l.Revealed || l.Actions != 0 || strings.Contains(o.address, "#") {
 		t.Errorf("begun again, the task is solved: %t, with %d actions, at %q", l.Revealed, l.Actions, o.address)
 	}
@@ -388,7 +388,7 @@ func TestImpatientReaders(t *testing.T) {
 			case 0, 1:
 				p.EnterLesson("learn/" + names[random.Below(4)] + step)
 			case 2:
-				p.Return("learn/"+names[random.Below(4)]+step, "", 0, 0)
+				p.RestoreHistoryEntry("learn/"+names[random.Below(4)]+step, "", 0, 0)
 			case 3:
 				p.Press(page.Key{Name: "PageDown"})
 			case 4:
@@ -400,7 +400,7 @@ func TestImpatientReaders(t *testing.T) {
 			case 6:
 				p.Undo()
 			case 7:
-				p.Return("", "", 0, 0)
+				p.RestoreHistoryEntry("", "", 0, 0)
 			case 8:
 				p.CrashLeader()
 			default:
@@ -428,10 +428,10 @@ func TestHintsEndAndBeginAgain(t *testing.T) {
 	p, _ := learn(t, "learn/leader-crash/8", storage{})
 	l := p.Lesson()
 	for range 9 {
-		l.Hint()
+		l.ShowHint()
 	}
 	expect(t, "the open hints", l.Hints, len(l.Plan.Steps[l.Current].Text.Hints))
-	p.acted(l.Again)
+	p.acted(l.RestartTask)
 	expect(t, "the open hints of a new try", l.Hints, 0)
 }
 

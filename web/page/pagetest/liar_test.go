@@ -79,11 +79,11 @@ func TestCardsOfAGame(t *testing.T) {
 	r.run(100 * ms)
 	p.play(20 * second)
 	c := p.Screen()
-	if !c.Mine.Shown || c.Card.Title != "Turn 1 of 4" || len(c.Card.Settings) > 0 || len(c.Card.State) != 5 {
+	if !c.Mine.Shown || c.Card.Title != "Turn 1 of 4" || len(c.Card.Settings) > 0 || len(c.Card.Table) != 5 {
 		t.Fatalf("the card of an honest player is %+v", c.Card)
 	}
-	expect(t, "the liar", c.Card.State[1], [3]string{"N1 Ben", "“red”", "“red”"})
-	expect(t, "an honest node", c.Card.State[2], [3]string{"N2", "–", "a=blue"})
+	expect(t, "the liar", c.Card.Table[1], [3]string{"N1 Ben", "“red”", "“red”"})
+	expect(t, "an honest node", c.Card.Table[2], [3]string{"N2", "–", "a=blue"})
 
 	r.say(frame.Questions{Traitor: true})
 	p.acted(func() { p.Screen().Card.Settings[1].Set("silent") })

@@ -25,7 +25,7 @@ func (p *visitor) click(names ...string) {
 		for _, s := range menu.Sections {
 			all = append(all, s.Acts...)
 		}
-		i := slices.IndexFunc(all, func(b components.Button) bool { return !b.Off && (b.Name == name || b.Label == name) })
+		i := slices.IndexFunc(all, func(b components.Button) bool { return !b.Disabled && (b.Name == name || b.Label == name) })
 		if i < 0 {
 			p.t.Fatalf("the menu %q has no button %q, only %q", menu.Title, name, enabled(all))
 		}
@@ -82,7 +82,7 @@ func TestAnOperatorUsesTheMenuOfANode(t *testing.T) {
 	expect(t, "N6 has a snapshot", p.Side().Node(6).Base > 0, true)
 
 	p.acted(p.ToggleCompare)
-	expect(t, "a grown cluster can be compared", p.Player.Comparing() && p.Player.Sides[1].Known(), true)
+	expect(t, "a grown cluster can be compared", p.Player.Comparing() && p.Player.Sides[1].HasRun(), true)
 }
 
 func TestAJointConfigurationCanWaitForTheOperator(t *testing.T) {
@@ -142,7 +142,7 @@ func (p *visitor) cure() (n components.Notice) {
 
 // The page names the cure for each known trouble, and after one click the same faults do no harm.
 func TestCures(t *testing.T) {
-	answered := func(p *visitor) bool { return p.Side().Idle(0) && p.Side().Idle(1) }
+	answered := func(p *visitor) bool { return p.Side().IsIdle(0) && p.Side().IsIdle(1) }
 	for _, c := range []struct {
 		script, label string
 		at            consensus.Time
@@ -157,13 +157,13 @@ func TestCures(t *testing.T) {
 		{"option local-reads on\n" + ledByN1 + "at 200ms request c1: set x old\nat 300ms partition n1\nat 800ms request c1 via n2: set x new\nat 1s request c2 via n1: get x\n",
 			"Switch on “ReadIndex”", 1100 * ms, func(p *visitor) bool {
 				_, broken := p.Side().Run.Broken()
-				return !broken && answered(p) && p.Screen().Top.Off == ""
+				return !broken && answered(p) && p.Screen().Top.Warning == ""
 			}},
 		{ledByN1 + "at 500ms disk n1 3s\nat 600ms request c1 via n1: set x 1\n", "Switch on “Leader writes while it sends”", 1200 * ms, func(p *visitor) bool {
 			return p.Side().Node(2).Term == 1 && answered(p)
 		}},
 		{ledByN1 + "at 200ms request c1: set x 1\nat 300ms remove n1\nat 300ms remove n3\n", "Force a new cluster", 400 * ms, func(p *visitor) bool {
-			return p.leader() == 2 && p.Screen().Top.Off == "Safety is not promised"
+			return p.leader() == 2 && p.Screen().Top.Warning == "Safety is not promised"
 		}},
 	} {
 		for _, apply := range []bool{false, true} {
@@ -210,8 +210,8 @@ func TestThePageSaysWhichPromiseIsGone(t *testing.T) {
 		p := pausedAt(t, script, 200*ms)
 		expect(t, "the script was opened", p.Side().Run.Setup.Nodes, 3)
 		top := p.Screen().Top
-		if !strings.Contains(top.OffHint, why) || (top.Off == "") != (why == "") {
-			t.Errorf("%sThe page says %q and %q, want %q", script, top.Off, top.OffHint, why)
+		if !strings.Contains(top.WarningHint, why) || (top.Warning == "") != (why == "") {
+			t.Errorf("%sThe page says %q and %q, want %q", script, top.Warning, top.WarningHint, why)
 		}
 	}
 }
@@ -282,7 +282,7 @@ func TestRandomOperators(t *testing.T) {
 			if len(all) == 0 {
 				p.pass(consensus.Duration(random.Below(100)) * ms)
 				p.onNode(consensus.NodeID(1+random.Below(int64(len(p.Side().State().Nodes)))), "operate")
-			} else if b := all[random.Below(int64(len(all)))]; !b.Off {
+			} else if b := all[random.Below(int64(len(all)))]; !b.Disabled {
 				p.acted(b.Do)
 				pressed[b.Name] = true
 			}

@@ -60,7 +60,7 @@ func TestAnAddressWinsOverTheKeptRun(t *testing.T) {
 		t.Errorf("without an address the page shows\n%s", bare.Side().Script)
 	}
 
-	p.acted(func() { p.Return(figure8, "", 0, 0) })
+	p.acted(func() { p.RestoreHistoryEntry(figure8, "", 0, 0) })
 	p.comesFrom("after a new address in the same tab", figure8, false)
 }
 
@@ -96,7 +96,7 @@ func TestBackRestoresAChangedRunWithItsOrigin(t *testing.T) {
 	p.JumpTo(300 * ms)
 	origin, script, cursor, frontier := p.HistoryEntry()
 	p.acted(func() { p.OpenAddress(figure8) })
-	p.acted(func() { p.Return(origin, script, cursor, frontier) })
+	p.acted(func() { p.RestoreHistoryEntry(origin, script, cursor, frontier) })
 	p.comesFrom("after Back", leaderCrash, true)
 	expect(t, "the moment and the end", [2]consensus.Time{p.Player.T(), p.End()}, [2]consensus.Time{300 * ms, 450 * ms})
 	p.acted(p.Undo)

@@ -138,7 +138,7 @@ func TestOwnEngineRunsLikeOurs(t *testing.T) {
 	p.Trials.Start()
 	p.Trials.Stop()
 	p.pump()
-	expect(t, "the seeds that were tried on both sides", p.Trials.Tried().Done(), 1)
+	expect(t, "the seeds that were tried on both sides", p.Trials.Results().Done(), 1)
 	expect(t, "the other side", p.Player.Sides[1].Title()+": "+p.actionsOf(1), "Raft: "+crash)
 	p.drop("next.wasm", build('a'))
 	p.until("the outcome", func() bool { p.Screen(); return p.notices() != "" })

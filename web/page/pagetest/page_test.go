@@ -70,12 +70,12 @@ func TestEveryMachineIsOnThePage(t *testing.T) {
 		p.Screen() // asks what a node holds
 		p.pump()
 		v := p.Screen().Commands
-		if v.Description != m.Description || len(v.Holds) != len(m.Groups) || !slices.ContainsFunc(v.Holds, func(g view.RowGroup) bool { return len(g.Rows) > 0 }) {
+		if v.Description != m.Description || len(v.Contents) != len(m.Groups) || !slices.ContainsFunc(v.Contents, func(g view.RowGroup) bool { return len(g.Rows) > 0 }) {
 			t.Errorf("%s: the page shows %+v", m.Name, v)
 		}
 		for _, c := range v.Commands {
-			if p.ChooseCommand(c.Name); c.Name != page.AnyCommand && !strings.HasPrefix(m.Command(c.Name).Example(), p.Line()) {
-				t.Errorf("%s: the form of %s begins with %q", m.Name, c.Name, p.Line())
+			if p.ChooseCommand(c.Name); c.Name != page.AnyCommand && !strings.HasPrefix(m.Command(c.Name).Example(), p.CommandLine()) {
+				t.Errorf("%s: the form of %s begins with %q", m.Name, c.Name, p.CommandLine())
 			}
 		}
 		p.ShowTab(page.TabClients)
@@ -307,7 +307,7 @@ func TestAMalformedFrameIsDroppedAndReported(t *testing.T) {
 	p.Receive(0, frame.Events{First: uint32(n + 5), Events: frame.EventList{{Kind: trace.Boot, Node: 1}}}, 0)
 	p.Receive(0, frame.Events{First: uint32(n), Events: frame.EventList{{Kind: trace.Boot, Node: 90}}}, 0)
 	_, _, err := frame.Decode([]byte{1, 2, 3})
-	p.Malformed(err)
+	p.ReportMalformed(err)
 	if p.Side().Run.Len() != n || p.Side().Cursor != at {
 		t.Error("a malformed frame changed the run")
 	}
@@ -402,8 +402,8 @@ func TestKeysDoWhatTheirTableSays(t *testing.T) {
 		t.Error("c does not restart it")
 	}
 	press("x")
-	if p.Screen().Popover.Word != "link-to" {
-		t.Fatalf("x shows %q", p.Screen().Popover.Word)
+	if p.Screen().Popover.Kind != "link-to" {
+		t.Fatalf("x shows %q", p.Screen().Popover.Kind)
 	}
 	press(leader.String()[1:])
 	press("x")
@@ -466,7 +466,7 @@ func TestEachRuleThatCanBeSwitchedHasASwitch(t *testing.T) {
 
 func TestReducedMotionGoesStepByStep(t *testing.T) {
 	p := open(t, nil)
-	p.Player.Still = true
+	p.Player.ReducedMotion = true
 	moments := map[consensus.Time]bool{}
 	for range 60 * 8 {
 		p.Tick(second / 60)

@@ -121,7 +121,7 @@ func TestTheWall(t *testing.T) {
 		return p.Screen().Card
 	}
 	c := card(12_000)
-	if v := p.Screen(); v.Play != "wall" || c.Title != "12 s left" || c.Question != "Who wins the election of term 1?" || len(c.Answers) != 4 || c.Done[0].Text != "1 answer so far." || len(c.State) > 0 {
+	if v := p.Screen(); v.Part != "wall" || c.Title != "12 s left" || c.Question != "Who wins the election of term 1?" || len(c.Answers) != 4 || c.Done[0].Text != "1 answer so far." || len(c.Table) > 0 {
 		t.Errorf("while people answer the wall shows %+v", c)
 	}
 	if len(r.chosen) == 0 || r.chosen[0].Choice != 0 {
@@ -133,10 +133,10 @@ func TestTheWall(t *testing.T) {
 		t.Errorf("while the cluster waits for a node the wall shows %+v", c)
 	}
 	vote.Open, vote.Right, vote.Given = false, frame.Yes, []frame.Given{{Member: 2, Choice: frame.No}}
-	if c = card(0); len(c.State) != 2 || c.State[1] != [3]string{"N2 Ben", "No", "Yes"} || c.Done[0].Text != "1 of 2 were right." {
+	if c = card(0); len(c.Table) != 2 || c.Table[1] != [3]string{"N2 Ben", "No", "Yes"} || c.Done[0].Text != "1 of 2 were right." {
 		t.Errorf("in the end the wall shows %+v", c)
 	}
-	if p.acted(p.GoBack); p.Screen().Play == "wall" {
+	if p.acted(p.GoBack); p.Screen().Part == "wall" {
 		t.Error("nothing leads back from the wall")
 	}
 }
@@ -161,7 +161,7 @@ func TestAPhoneThatIsANode(t *testing.T) {
 		return p.Screen()
 	}
 	v := ask()
-	if v.Play != "node" || !v.Mine.Shown || v.Mine.Name != "N2" || len(v.Mine.Mail) != 1 || !strings.Contains(v.Card.Question, "for your vote in term 1") || len(v.Card.State) != 4 {
+	if v.Part != "node" || !v.Mine.Shown || v.Mine.Name != "N2" || len(v.Mine.Mail) != 1 || !strings.Contains(v.Card.Question, "for your vote in term 1") || len(v.Card.Table) != 4 {
 		t.Errorf("the phone shows %+v and asks %+v", v.Mine, v.Card)
 	}
 	p.acted(func() { p.Answer("yes") })
@@ -187,13 +187,13 @@ func TestAPhoneThatIsAClient(t *testing.T) {
 	r.run(second)
 	r.say(frame.Questions{Asking: frame.AsksOn})
 	p.play(second)
-	if c := p.Screen().Card; c.On != "Write cleo=1" || !c.CanGoOn {
+	if c := p.Screen().Card; c.NextLabel != "Write cleo=1" || !c.CanGoOn {
 		t.Fatalf("the phone offers %+v", c)
 	}
 	p.acted(p.GoOn)
 	r.run(second)
 	p.play(second)
-	if c := p.Screen().Card; c.On != "Write cleo=2" || len(c.Hints) != 1 || !strings.Contains(fmt.Sprint(c.Hints), "cleo=1: acknowledged") {
+	if c := p.Screen().Card; c.NextLabel != "Write cleo=2" || len(c.Hints) != 1 || !strings.Contains(fmt.Sprint(c.Hints), "cleo=1: acknowledged") {
 		t.Errorf("after a write the phone shows %+v", c)
 	}
 	asked := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 2, Open: true}
@@ -242,22 +242,22 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 	asked := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 1, Open: true}
 	r.say(frame.Questions{Asking: frame.AsksWaits, Left: 9_000, List: []frame.Question{asked}})
 	v := p.Screen()
-	if c := v.Card; v.Play != "lead" || c.Question != "Who wins the election of term 1?" || !c.Answers[0].Off || c.CanGoOn || !strings.Contains(fmt.Sprint(c.Done), "Yet to answer: Ben") {
-		t.Fatalf("as %q the owner sees %+v", v.Play, c)
+	if c := v.Card; v.Part != "lead" || c.Question != "Who wins the election of term 1?" || !c.Answers[0].Disabled || c.CanGoOn || !strings.Contains(fmt.Sprint(c.Done), "Yet to answer: Ben") {
+		t.Fatalf("as %q the owner sees %+v", v.Part, c)
 	}
 	r.change(func(room *frame.Room) { room.Members[1].Excused = true }) // a projector
 	if c := p.Screen().Card; strings.Contains(fmt.Sprint(c.Done), "Yet to answer") {
 		t.Errorf("the class waits for somebody who only watches: %+v", c.Done)
 	}
 	r.change(func(room *frame.Room) { room.Seats[2].Member = r.me }) // runs a node too
-	if c := p.Screen().Card; c.Question != "Who wins the election of term 1?" || !c.Answers[0].Off {
+	if c := p.Screen().Card; c.Question != "Who wins the election of term 1?" || !c.Answers[0].Disabled {
 		t.Errorf("with a node the owner sees %+v", c)
 	}
 	r.change(func(room *frame.Room) { room.Seats[2].Member = 0 })
 	r.say(frame.Questions{Asking: frame.AsksWaits})
 	for _, want := range []string{"three-of-five/broken", "three-of-five/save"} {
 		r.run(10 * second) // longer than any lesson
-		if c := p.Screen().Card; !strings.Contains(c.On, "of 3") || !c.CanGoOn {
+		if c := p.Screen().Card; !strings.Contains(c.NextLabel, "of 3") || !c.CanGoOn {
 			t.Fatalf("at the end of a run the owner sees %+v", c)
 		}
 		r.asked = nil

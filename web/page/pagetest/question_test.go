@@ -11,7 +11,7 @@ func TestLinksToAndFromQuestions(t *testing.T) {
 	p := open(t, nil)
 	show := func(address string) {
 		p.acted(func() { p.OpenAddress(address) })
-		p.until("the run", func() bool { return p.Wanted != "" })
+		p.until("the run", func() bool { return p.NamedByLink != "" })
 	}
 	show("s=raft-figure-8&show=raft.vote-once")
 	expect(t, "the panel", p.Panel(), page.TabRules)

@@ -57,7 +57,7 @@ var moves = []deed{
 	{"redo", func(p *visitor, _ int) { p.Redo() }},
 	{"open a branch", func(p *visitor, n int) { p.OpenBranch(n % 3) }},
 	{"compare", func(p *visitor, _ int) { p.ToggleCompare() }},
-	{"look at a side", func(p *visitor, n int) { p.LookAt(n % 2) }},
+	{"look at a side", func(p *visitor, n int) { p.FocusSide(n % 2) }},
 }
 
 // Random visitors change runs, go back in them, compare and replace them. The page must keep nothing of a run or a
@@ -148,7 +148,7 @@ func (p *visitor) checkReload() {
 	p.Keep()
 	fresh := load(p.t, maps.Clone(p.store))
 	expect(p.t, "the runs after a reload", fresh.version(), p.version())
-	fresh.LookAt(p.Player.Focused)
+	fresh.FocusSide(p.Player.Focused)
 	for _, tab := range []page.Tab{page.TabInspect, page.TabStore, page.TabClients, page.TabRules, page.TabCode, page.TabCompare} {
 		shown, want := p.panels(tab), fresh.panels(tab)
 		for _, name := range slices.Sorted(maps.Keys(want)) {

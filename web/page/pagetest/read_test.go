@@ -22,7 +22,7 @@ func TestSentenceStaysWhenItIsClicked(t *testing.T) {
 		t.Fatalf("the election is line %d of %d", at, len(v.Why.Lines))
 	}
 	line := v.Why.Lines[at]
-	v.Why.Read(line)
+	v.Why.ShowLine(line)
 	if p.leader() == consensus.None {
 		t.Errorf("nobody leads after %q", line.Text)
 	}

@@ -191,7 +191,7 @@ func inRoom(t *testing.T, r *relay) (*visitor, *outside) {
 func press(t *testing.T, p *visitor, name string) {
 	t.Helper()
 	for _, a := range p.Screen().Room.Acts {
-		if a.Name == name && !a.Off {
+		if a.Name == name && !a.Disabled {
 			p.acted(a.Do)
 			return
 		}

@@ -146,7 +146,7 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	if v.Room.Kind != "lobby" || !strings.Contains(v.Bar.Status, "Anna") || v.Bar.Mine != "You are N1" {
 		t.Errorf("the lobby is %+v, the strip %+v", v.Room, v.Bar)
 	}
-	if s := v.Room.Seats[1]; s.Who != "Ben" || s.State != "here" || !strings.HasPrefix(s.Aside, "12") || len(s.Acts) != 0 || len(s.To) != 0 {
+	if s := v.Room.Seats[1]; s.Who != "Ben" || s.State != "here" || !strings.HasPrefix(s.Aside, "12") || len(s.Acts) != 0 || len(s.Assignees) != 0 {
 		t.Errorf("Ben's seat is %+v", s)
 	}
 	if s := v.Room.Seats[2]; s.State != "relay" || len(s.Acts) != 1 || s.Acts[0].Name != "take" {
@@ -176,7 +176,7 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 		if n := len(p.Screen().Room.Places); n != 4 {
 			t.Fatalf("%d places are offered for three nodes", n)
 		}
-		p.Room().Choose(c.seat)
+		p.Room().ChooseSeat(c.seat)
 		p.acted(p.SubmitRoom)
 		if !slices.Equal(chosen.asked, c.asked) {
 			t.Errorf("who wants %s asks for %+v", c.seat, chosen.asked)
@@ -233,7 +233,7 @@ func TestAReloadComesBackToItsPlace(t *testing.T) {
 		t.Errorf("it is at %d, the room at %d", q.Side().Cursor.T, r.now)
 	}
 	// A worker that dies is replaced, and joins again.
-	q.Lose("stopped")
+	q.LoseSideWorker("stopped")
 	q.acted(q.StartAgain)
 	if len(again.joined) != 2 || again.joined[1].Token != "secret" || q.Player.Phase != player.Running || q.Side().Cursor.T != r.now {
 		t.Errorf("with another engine: joined %+v, phase %d", again.joined, q.Player.Phase)
@@ -384,12 +384,12 @@ func TestOnesOwnNode(t *testing.T) {
 	may := func(id consensus.NodeID) (names string) {
 		p.Choose(view.Pick{Node: id, T: -1}, 1, 1)
 		for _, a := range p.Screen().Popover.Acts {
-			if !a.Off {
+			if !a.Disabled {
 				names += a.Name + " "
 			}
 		}
 		for _, s := range p.Screen().Popover.Settings {
-			if !s.Off {
+			if !s.Disabled {
 				names += s.Name + " "
 			}
 		}

@@ -51,8 +51,8 @@ func TestTheDialogOfAnOwnerShowsTheSettingsOfTheRoom(t *testing.T) {
 	r.say(frame.Questions{Asking: frame.AsksObeys})
 	p.ToggleRooms()
 	v := p.Screen().Room
-	expect(t, "the rights, the questions and the holder of N2", chosen(v.Rights)+chosen(v.Asking)+chosen(v.Seats[1].To), "232")
-	expect(t, "the choices for N2: the relay, Ben and Cleo", len(v.Seats[1].To), 3)
+	expect(t, "the rights, the questions and the holder of N2", chosen(v.Rights)+chosen(v.Asking)+chosen(v.Seats[1].Assignees), "232")
+	expect(t, "the choices for N2: the relay, Ben and Cleo", len(v.Seats[1].Assignees), 3)
 	expect(t, "the buttons for the members", fmt.Sprintf("%s|%s|%s", enabled(v.Members[0].Acts), enabled(v.Members[1].Acts), enabled(v.Members[2].Acts)), "remove|appoint remove|")
 
 	p.acted(v.Members[1].Acts[0].Do)
@@ -95,7 +95,7 @@ func TestAPhoneShowsTheEndOfItsLog(t *testing.T) {
 	expect(t, "the node", mine.State+" "+mine.Description, "follows "+texts.Get("play.follows", "node", "N1"))
 	p.acted(p.GoOn)
 	v := p.Screen()
-	expect(t, "the node after the main button", v.Mine.State+" "+v.Card.On, "down "+texts.Get("pop.restart.mine", "node", "N3"))
+	expect(t, "the node after the main button", v.Mine.State+" "+v.Card.NextLabel, "down "+texts.Get("pop.restart.mine", "node", "N3"))
 }
 
 func TestTheTeacherReadsSixNamesOfALongList(t *testing.T) {

@@ -160,7 +160,7 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 	}
 	p.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
 	for _, a := range p.Screen().Popover.Acts {
-		if !a.Off && a.Name != "inspect" {
+		if !a.Disabled && a.Name != "inspect" {
 			t.Errorf("the small panel offers to %s", a.Name)
 		}
 	}
@@ -226,7 +226,7 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 	p.JumpTo(second / 2)
 	p.acted(p.ToggleShare)
 	v := p.Screen().Sharing
-	if !v.Share.Made || out.address != "" || len(r.asked) != 0 {
+	if !v.Share.HasLink || out.address != "" || len(r.asked) != 0 {
 		t.Fatalf("the dialog is %+v, the address bar shows %q", v, out.address)
 	}
 	code, _, _ := strings.Cut(strings.TrimPrefix(v.Rows[0].Text, "https://parley.example/#"), "&")
@@ -515,7 +515,7 @@ func TestANewRoomHasClientsForAClass(t *testing.T) {
 func TestBackLeavesARoom(t *testing.T) {
 	r := newRelay()
 	p, out := inRoom(t, r)
-	p.acted(func() { p.Return("", "", 0, 0) })
+	p.acted(func() { p.RestoreHistoryEntry("", "", 0, 0) })
 	if p.Room() != nil || r.left != 1 || out.awake || p.Side().Run.Setup.Nodes != 5 || p.CanUndo() {
 		t.Errorf("after Back the room was left %d times, and the page shows\n%s", r.left, p.Side().Script)
 	}

@@ -17,7 +17,7 @@ import (
 func enabled(buttons []components.Button) string {
 	var names []string
 	for _, b := range buttons {
-		if !b.Off {
+		if !b.Disabled {
 			names = append(names, b.Name)
 		}
 	}
@@ -118,7 +118,7 @@ func TestThePagesOfTheFeedFollowOneAnother(t *testing.T) {
 		feed := p.Screen().Why
 		for _, line := range feed.Lines {
 			if line.Event != next {
-				t.Fatalf("page %d has event %d, want %d", p.Back, line.Event, next)
+				t.Fatalf("page %d has event %d, want %d", p.FeedPagesBack, line.Event, next)
 			}
 			next--
 		}
@@ -164,9 +164,9 @@ func TestTheDataPanelShowsTheSelectedNodeOnly(t *testing.T) {
 		rows int
 	}{{4, 1}, {1, 0}} {
 		p.ChooseNode(c.node)
-		expect(t, "the groups before the worker has answered", len(p.Screen().Commands.Holds), 0)
+		expect(t, "the groups before the worker has answered", len(p.Screen().Commands.Contents), 0)
 		p.pump()
-		expect(t, "the keys of "+c.node.String(), len(p.Screen().Commands.Holds[0].Rows), c.rows)
+		expect(t, "the keys of "+c.node.String(), len(p.Screen().Commands.Contents[0].Rows), c.rows)
 	}
 	op := p.Screen().Commands.Ops[0]
 	expect(t, "the event to which a request leads", p.Side().Run.Event(op.Event).Kind.String(), "answer")
@@ -184,7 +184,7 @@ func TestEachDiagramMarksTheMomentsOfBothRuns(t *testing.T) {
 	}
 	p.LookUp("AppendEntries")
 	words := p.Screen().Words
-	expect(t, "the words of both runs", words.Both()[0].Words[0].Name+" "+words.Both()[0].Words[1].Name+" "+words.Other, "AppendEntries accept (2a) Multi-Paxos")
+	expect(t, "the words of both runs", words.PairedRows()[0].Words[0].Name+" "+words.PairedRows()[0].Words[1].Name+" "+words.Other, "AppendEntries accept (2a) Multi-Paxos")
 }
 
 func TestTheCardShowsTheProgressOfALesson(t *testing.T) {
@@ -193,16 +193,16 @@ func TestTheCardShowsTheProgressOfALesson(t *testing.T) {
 	expect(t, "the progress", fmt.Sprint(c.Progress, c.Steps[:4]), fmt.Sprint(texts.Get("learn.progress", "n", "3", "all", "8"), []string{"done", "done", "now", ""}))
 	p.Answer("n1")
 	answers := p.Screen().Card.Answers
-	if slices.ContainsFunc(answers, func(a components.Answer) bool { return !a.Off || a.State != "" || a.Chosen != (a.Key == "n1") }) {
+	if slices.ContainsFunc(answers, func(a components.Answer) bool { return !a.Disabled || a.State != "" || a.Chosen != (a.Key == "n1") }) {
 		t.Errorf("on the way to the answer the card has %+v", answers)
 	}
 
 	p, _ = learn(t, "learn/two-at-once", storage{})
 	for range p.Lesson().Plan.Steps[0].Text.Hints {
-		expect(t, "the solution is offered before the last hint", p.Screen().Card.CanShow, false)
-		p.Lesson().Hint()
+		expect(t, "the solution is offered before the last hint", p.Screen().Card.CanSolve, false)
+		p.Lesson().ShowHint()
 	}
-	expect(t, "the solution is offered after it", p.Screen().Card.CanShow && !p.Screen().Card.MoreHints, true)
+	expect(t, "the solution is offered after it", p.Screen().Card.CanSolve && !p.Screen().Card.MoreHints, true)
 	p.keys("5 c c") // two actions that are not needed
 	p.acted(func() { p.Isolate(1) })
 	p.until("a second leader", func() bool { return p.Side().Leader() > 1 })

@@ -141,7 +141,7 @@ func TestBackBeforeItIsOpen(t *testing.T) {
 		if p.Player.Phase == player.Running {
 			t.Fatal("it is open at once: this test tests nothing")
 		}
-		p.acted(func() { p.Return("", script, cursor, frontier) })
+		p.acted(func() { p.RestoreHistoryEntry("", script, cursor, frontier) })
 		if p.Player.Phase != player.Running || p.Side().Cursor.T != cursor || p.Screen().Top.Headline != state {
 			t.Errorf("%s: back in phase %d, at %d with %q; it was left at %d with %q", address, p.Player.Phase, p.Side().Cursor.T, p.Screen().Top.Headline, cursor, state)
 		}

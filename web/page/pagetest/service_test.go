@@ -48,12 +48,12 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 	written := func(lost bool) func() bool {
 		return func() bool {
 			w := p.Side().State().Served
-			return len(w) == 1 && w[0].Lost == lost && p.Side().Idle(0)
+			return len(w) == 1 && w[0].Lost == lost && p.Side().IsIdle(0)
 		}
 	}
 	p.until("a write to the storage", written(false))
 	act(c1, "pause")
-	if p.Side().Idle(0) || !slices.Contains(choose(c1), "wake") {
+	if p.Side().IsIdle(0) || !slices.Contains(choose(c1), "wake") {
 		t.Error("C1 is not paused")
 	}
 	p.command("session", "two") // C2 sends it
@@ -74,7 +74,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 	act(consensus.Service, "fencing")
 	act(c1, "wake")
 	at := p.Side().Cursor.T
-	p.until("an answer to C1", func() bool { return p.Side().Cursor.T > at && p.Side().Idle(0) })
+	p.until("an answer to C1", func() bool { return p.Side().Cursor.T > at && p.Side().IsIdle(0) })
 	if !written(false)() {
 		t.Error("the storage took an old token")
 	}

@@ -36,7 +36,7 @@ func handmade(t *testing.T, engine string, seed uint64, acts int) *visitor {
 			case 0, 1:
 				p.CrashOrRestart(1 + below(5))
 			case 2, 3:
-				if p.Side().Idle(0) || p.Side().Idle(1) { // otherwise the request waits, and is an act later
+				if p.Side().IsIdle(0) || p.Side().IsIdle(1) { // otherwise the request waits, and is an act later
 					p.Request(1)
 				}
 			case 4:
@@ -196,7 +196,7 @@ func TestLongRunsAreFiles(t *testing.T) {
 	}
 	p.acted(p.ToggleShare)
 	v := p.Screen().Sharing
-	if len(v.Rows) != 0 || v.QR != "" || !v.Share.Made || v.Short == "" || !strings.Contains(v.Description, "send the recording as a file") || out.address != "" {
+	if len(v.Rows) != 0 || v.QR != "" || !v.Share.HasLink || v.Short == "" || !strings.Contains(v.Description, "send the recording as a file") || out.address != "" {
 		t.Errorf("a long run is offered as %+v, and the address is %q", v, out.address)
 	}
 	p.Share.SaveRecording()
@@ -291,12 +291,12 @@ func TestSharingUsesTheServersAddress(t *testing.T) {
 	rows := p.rows()
 	p.Share.Draft(true)
 	for _, address := range []string{rows["link"], rows["short"], qr, out.draft.site} {
-		if !strings.HasPrefix(address, out.sites[0]) || p.Share.Unreachable() != "" {
-			t.Errorf("others get %q, with the warning %q", address, p.Share.Unreachable())
+		if !strings.HasPrefix(address, out.sites[0]) || p.Share.WhyUnreachable() != "" {
+			t.Errorf("others get %q, with the warning %q", address, p.Share.WhyUnreachable())
 		}
 	}
 	out.sites, p.Share.Sites = []string{}, nil
-	if p.acted(p.ToggleShare); !strings.HasPrefix(p.Share.Unreachable(), "Others cannot open") {
+	if p.acted(p.ToggleShare); !strings.HasPrefix(p.Share.WhyUnreachable(), "Others cannot open") {
 		t.Error("nothing says that only this computer can open the link")
 	}
 	if v := p.Screen().Sharing; v.QR != "" || strings.Contains(v.Description, "Everybody") {

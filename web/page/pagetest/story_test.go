@@ -177,7 +177,7 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	p.pump()
 	p.until("a run", func() bool { return p.Player.Phase == player.Running })
 	p.ShowTab(page.TabRules)
-	if v := p.Screen().Hunt; v.Every != "" || !strings.Contains(v.EveryStatus, "compare their clocks") {
+	if v := p.Screen().Hunt; v.ExploreLabel != "" || !strings.Contains(v.ExploreStatus, "compare their clocks") {
 		t.Errorf("the page offers to try every order: %+v", v)
 	}
 	r, _ := p.rule("copying.once")

@@ -53,7 +53,7 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 	p.acted(p.ToggleCompare)
 	p.ShowTab(page.TabCompare)
 	view := func() components.Outages { return p.Screen().Compare.Outages }
-	if v := view(); v.Run == "" || len(v.Plots) > 0 {
+	if v := view(); v.StartLabel == "" || len(v.Plots) > 0 {
 		t.Fatalf("at first: %+v", v)
 	}
 	p.Trials.Start()
@@ -62,18 +62,18 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 			e.turn()
 		}
 	}
-	if v := view(); !v.Running || v.Done == 0 || v.Done == v.Most || v.Progress == "" || len(v.Plots) != 2 {
+	if v := view(); !v.Running || v.Done == 0 || v.Done == v.Total || v.Progress == "" || len(v.Plots) != 2 {
 		t.Fatalf("in between: %+v", v)
 	}
 	p.Trials.Stop()
 	p.pump()
 	some := view().Done
-	if v := view(); v.Running || some == v.Most || !strings.Contains(v.Run, strconv.Itoa(some)) {
+	if v := view(); v.Running || some == v.Total || !strings.Contains(v.StartLabel, strconv.Itoa(some)) {
 		t.Fatalf("stopped: %+v", v)
 	}
 	p.acted(p.Trials.Start)
 	v := view()
-	if v.Running || v.Done != v.Most || v.Run != "" || v.Plots[0].Mid <= 0 || v.Plots[1].Mid <= 0 || strings.Count(v.Plots[0].Dots, "M") != v.Most-v.Plots[0].Missing {
+	if v.Running || v.Done != v.Total || v.StartLabel != "" || v.Plots[0].Mid <= 0 || v.Plots[1].Mid <= 0 || strings.Count(v.Plots[0].Dots, "M") != v.Total-v.Plots[0].Missing {
 		t.Fatalf("at the end: %+v", v)
 	}
 
@@ -81,11 +81,11 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 	dot := v.Plots[1].Plot.Dots[41]
 	i := v.Plots[1].Nearest(float64(dot.X), float64(dot.Y))
 	p.acted(func() { p.OpenTrial(i) })
-	tried := p.Trials.Tried().Runs[1][i]
+	tried := p.Trials.Results().Runs[1][i]
 	if s := p.Player.Sides[1]; i != 41 || s.Run.Setup.Seed != 42 || p.Player.T() >= tried.Fault || p.Player.T() < tried.Fault-consensus.Second/10 {
 		t.Errorf("dot %d opens seed %d at %v", i, p.Player.Sides[1].Run.Setup.Seed, p.Player.T())
 	}
-	if v := view(); v.Done != v.Most || v.Picked != 41 {
+	if v := view(); v.Done != v.Total || v.Picked != 41 {
 		t.Errorf("%d runs are left, and %d is chosen", v.Done, v.Picked)
 	}
 	p.until("an answer", func() bool { return p.Player.T() > tried.Fault+tried.Served })
@@ -95,7 +95,7 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 
 	// The runs of other settings say nothing about these.
 	p.acted(func() { p.TurnDial(scenario.Latency, "50") })
-	if v := view(); v.Done != 0 || v.Run == "" {
+	if v := view(); v.Done != 0 || v.StartLabel == "" {
 		t.Errorf("with another latency there are still %d runs", v.Done)
 	}
 }

@@ -113,7 +113,7 @@ func TestTheVisitorsOwnFaultsAreReplayed(t *testing.T) {
 	if s := p.Side(); !strings.Contains(s.Script, " crash n") || !strings.Contains(s.Script, "\noff raft.vote-once\n") {
 		t.Errorf("the replay is of\n%s", s.Script)
 	}
-	if !strings.Contains(p.Screen().Top.Off, "Rule off: One vote per term") {
+	if !strings.Contains(p.Screen().Top.Warning, "Rule off: One vote per term") {
 		t.Error("the page does not say that a rule is off")
 	}
 }
