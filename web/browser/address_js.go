@@ -50,7 +50,7 @@ func (b *browser) startAddress() {
 	}))
 }
 
-// currentAddress returns the address of the room, the lesson or the run that the address bar shows. A run stands after
+// currentAddress returns the address of the room, the lesson or the run that the address bar shows. A run follows
 // the #. For a short link, the server has put the run into a meta element.
 func (b *browser) currentAddress() string {
 	location := js.Global().Get("location")

@@ -2,7 +2,8 @@
 //
 //	loop_js.go       the start, the animation loop, and when components are rendered
 //	surfaces_js.go   the surfaces on which package scene draws what moves
-//	panel_js.go      where the small panel stands, and the focus of dialogs
+//	panel_js.go      the position of the small panel, and the focus of dialogs
+//	scroll_js.go     scrolls changed content into view
 //	keys_js.go       the keyboard
 //	worker_js.go     the Web Workers that run Worlds
 //	storage_js.go    the storage that survives a reload

@@ -83,7 +83,7 @@ func (b *browser) frameFigure() {
 	b.listenArticle(bridge)
 }
 
-// showFigure tells the style sheet which parts of the figure are visible, and whether the current moment has a caption.
+// showFigure writes for the style sheet which parts of the figure are visible, and whether the current moment has a caption.
 func (b *browser) showFigure() {
 	f, data := b.figure, b.html.Get("dataset")
 	if views := strings.Join(f.Views(), " "); views != data.Get("view").String() {
@@ -102,7 +102,7 @@ func (b *browser) showFigure() {
 // reportEvery is the shortest time between two reports while a figure plays, in ms.
 const reportEvery = 100
 
-// report tells the article what is shown.
+// report sends the changes to the article. now is the time of the animation frame, in ms.
 func (b *browser) report(now float64) {
 	if b.article == nil || b.page.Player.Playing && now-b.reportedAt < reportEvery {
 		return

@@ -24,33 +24,7 @@ func (b *browser) placePopover() {
 		b.shownPopover = ""
 		return
 	}
-	surface := b.ringSurface()
-	x, y := b.page.Popover.X, b.page.Popover.Y
-	w, h := pop.Get("offsetWidth").Float(), pop.Get("offsetHeight").Float()
-	box := surface.Call("getBoundingClientRect")
-	ringLeft, ringTop, ringW, ringH := box.Get("left").Float(), box.Get("top").Float(), box.Get("width").Float(), box.Get("height").Float()
-	zoom := ringW / max(surface.Get("clientWidth").Float(), 1)
-	reach := 16. // the distance from the centre of the object
-	if nx, ny, r := b.nodePlace(); r > 0 {
-		x, y, reach = nx*zoom, ny*zoom, r*zoom+24
-	}
-	left, top := x+reach, y-h/2
-	switch {
-	case b.page.Popover.Kind == page.PopoverBranches, b.page.Popover.Kind == page.PopoverScenarios, b.page.Popover.Kind == page.PopoverNew: // above their buttons
-		left, top = ringW-w-12, ringH-h-8
-	case x < 0: // the object is not on the ring: cover neither the ring nor the settings
-		drawer := b.document.Call("getElementById", "drawer").Call("getBoundingClientRect").Get("right").Float()
-		left, top = max(0, drawer-ringLeft)+12, ringH-h-8
-	case left+w > ringW-8, x < ringW/2 && x-reach-w > 8: // on the outer side of the ring, if there is room
-		left = x - reach - w
-	}
-	// The panel stays on the ring's surface if it fits there, and in the window in any case.
-	left, top = ringLeft+max(8, min(left, ringW-w-8)), ringTop+max(8, min(top, ringH-h-8))
-	window := js.Global()
-	left, top = max(8, min(left, window.Get("innerWidth").Float()-w-8)), max(8, min(top, window.Get("innerHeight").Float()-h-8))
-	style := pop.Get("style")
-	style.Set("left", px(left))
-	style.Set("top", px(top))
+	b.positionPopover(pop)
 	if word := pop.Get("dataset").Get("kind").String(); word != b.shownPopover {
 		if b.shownPopover == "" {
 			b.popoverOpener = b.document.Get("activeElement")
@@ -63,6 +37,47 @@ func (b *browser) placePopover() {
 			}
 		}
 	}
+}
+
+// The distances of the small panel from other things, in CSS pixels.
+const (
+	popoverMargin = 8.0  // from the edges of the surface and the window
+	popoverIndent = 12.0 // from the side, when the panel is in a corner
+	pointerGap    = 16.0 // from the point that was clicked
+	nodeGap       = 24.0 // from the circle of a node
+)
+
+// positionPopover sets the position of the small panel's element.
+func (b *browser) positionPopover(pop js.Value) {
+	surface := b.ringSurface()
+	x, y := b.page.Popover.X, b.page.Popover.Y
+	w, h := pop.Get("offsetWidth").Float(), pop.Get("offsetHeight").Float()
+	box := surface.Call("getBoundingClientRect")
+	ringLeft, ringTop, ringW, ringH := box.Get("left").Float(), box.Get("top").Float(), box.Get("width").Float(), box.Get("height").Float()
+	zoom := ringW / max(surface.Get("clientWidth").Float(), 1)
+	reach := pointerGap // the distance from the centre of the object
+	if nx, ny, r := b.nodePlace(); r > 0 {
+		x, y, reach = nx*zoom, ny*zoom, r*zoom+nodeGap
+	}
+	left, top := x+reach, y-h/2
+	switch {
+	case b.page.Popover.Kind == page.PopoverBranches, b.page.Popover.Kind == page.PopoverScenarios, b.page.Popover.Kind == page.PopoverNew: // above their buttons
+		left, top = ringW-w-popoverIndent, ringH-h-popoverMargin
+	case x < 0: // the object is not on the ring: cover neither the ring nor the settings
+		drawer := b.document.Call("getElementById", "drawer").Call("getBoundingClientRect").Get("right").Float()
+		left, top = max(0, drawer-ringLeft)+popoverIndent, ringH-h-popoverMargin
+	case left+w > ringW-popoverMargin, x < ringW/2 && x-reach-w > popoverMargin: // on the outer side of the ring, if there is room
+		left = x - reach - w
+	}
+	// The panel stays on the ring's surface if it fits there, and in the window in any case.
+	left = ringLeft + max(popoverMargin, min(left, ringW-w-popoverMargin))
+	top = ringTop + max(popoverMargin, min(top, ringH-h-popoverMargin))
+	window := js.Global()
+	left = max(popoverMargin, min(left, window.Get("innerWidth").Float()-w-popoverMargin))
+	top = max(popoverMargin, min(top, window.Get("innerHeight").Float()-h-popoverMargin))
+	style := pop.Get("style")
+	style.Set("left", px(left))
+	style.Set("top", px(top))
 }
 
 // nodePlace returns the position and the radius of the node that the small panel is about. The radius is 0 if the panel
@@ -88,13 +103,15 @@ func (b *browser) nodePlace() (x, y, r float64) {
 	return at.X, at.Y, r
 }
 
+// px formats a length for CSS, rounded to whole pixels.
 func px(v float64) string { return strconv.Itoa(int(v+.5)) + "px" }
 
 // showDialog moves the focus into a dialog that was opened. When the dialog closes, the focus returns to the
 // button that opened it. It also draws the QR code, which the component leaves empty.
 func (b *browser) showDialog() {
 	screen := b.screen
-	dialog, opener, surface, text := "", map[string]string{"sharing": "share", "rooming": "room", "loader": b.beforeLoader}[b.dialog], "", ""
+	opener := map[string]string{"sharing": "share", "rooming": "room", "loader": b.beforeLoader}[b.dialog]
+	var dialog, surface, text string // the IDs of the open dialog and of the element for its QR code, and the code's text
 	switch {
 	case screen.Own.Open:
 		dialog = "loader"

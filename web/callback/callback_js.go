@@ -6,20 +6,19 @@
 // ever sees a half-finished page.
 //
 // All functions that the page gives to the browser come from this package; a test in server/tools/imports
-// checks that. The file has no other purpose than to keep that order, so it is the only one that calls
-// [js.FuncOf].
+// checks that no other package of the page calls [js.FuncOf].
 package callback
 
 import "syscall/js"
 
 var (
-	running bool
-	waiting []func()
+	running bool     // a callback is running
+	waiting []func() // the calls that have not begun, the oldest first
 )
 
 // Func returns a JavaScript function that calls f with its arguments, now or as soon as the program is free.
-// It returns undefined. What a handler must do at once, such as preventing the browser's default, has no
-// effect if the call had to wait; only calls that the program itself has caused wait.
+// The JavaScript function returns undefined. A call that had to wait can no longer prevent the browser's default
+// action. Only calls that the program itself has caused must wait.
 func Func(f func(args []js.Value)) js.Func {
 	return js.FuncOf(func(_ js.Value, args []js.Value) any {
 		Do(func() { f(args) })
@@ -42,8 +41,8 @@ func Do(f func()) {
 	running = false
 }
 
-// Pause lets the browser react to the visitor before the program goes on with what it is doing. Calls of the
-// browser still wait until that is finished.
+// Pause lets the browser react to the visitor before the running callback continues. Calls from the
+// browser still wait until that callback has finished.
 func Pause() {
 	done := make(chan struct{})
 	f := js.FuncOf(func(js.Value, []js.Value) any {

@@ -17,25 +17,26 @@ type Acts struct {
 	Caption             string // a hint, the latest event, or a caption of the author
 	ByAuthor            bool   // Caption is the author's caption for this moment
 	HasCaptions         bool   // the run has captions
-	Barred              bool   // this member of a live room may not act now
-	Limited             bool   // this member of a live room may act on their own node only
-	TaskButtons         string // the buttons that a task needs, with spaces between them; "" for all
-	CanRequest, CanDuel bool
-	CanCrash, CanSplit  bool
-	CanHeal, CanRestart bool
-	CanQuiz             bool
-	Traced              bool // the run is a trace from a file
-	GoOnClass, GoOnHint string
-	OpenMenu            string // the kind of the menu that is open, as in Popover.Word
 	Next                string // the label of the button that plays to the next caption; "" if there is none
 	Sequel, SequelTitle string // the scenario that follows one that has ended; "" if there is none
-	RequestHint         string
-	Waiting             string // how many requests wait for a client; "" for none
-	Crash, CrashHint    string
-	SplitHint           string
-	Mine, MineHint      string // the label and tooltip of the button for the member's own node
+
+	Barred      bool   // this member of a live room may not act now
+	Limited     bool   // the buttons for faults of the whole cluster are hidden
+	Traced      bool   // the run is a trace from a file
+	TaskButtons string // the buttons that a task needs, with spaces between them; "" for all
+	OpenMenu    string // the kind of the menu that is open, as in Popover.Kind
+
+	// Which buttons are enabled.
+	CanRequest, CanDuel, CanCrash, CanSplit, CanHeal, CanRestart, CanQuiz bool
+
+	RequestHint, SplitHint string // the tooltips of these buttons
+	Waiting                string // how many requests wait for a client; "" for none
+	Crash, CrashHint       string // the label and tooltip of the button that crashes the leader
+	Mine, MineHint         string // the label and tooltip of the button for the member's own node
+	GoOnClass, GoOnHint    string // the class and tooltip of the button that continues a trace
 }
 
+// popoverActs is for the template, which imports no packages.
 const popoverActs = page.PopoverActs
 
 // SplitMinority separates a minority, with the leader in it, from the others.
@@ -81,7 +82,14 @@ func newActs(p *page.Page) Acts {
 	if c.Next == "" && p.Traits().Compare && !p.Player.Comparing() {
 		c.Sequel, c.SequelTitle = sequel(p)
 	}
-	c.CanQuiz = p.Traits().Compare && !p.Player.Comparing() && !s.Traced && !s.HasOwnEngine() && !s.Run.Protocol.IsByzantine() // no node answers a request there
+	c.enableButtons(p)
+	return c
+}
+
+// enableButtons enables the buttons that have an effect at the moment that is shown, and sets their tooltips.
+func (c *Acts) enableButtons(p *page.Page) {
+	s := p.Side()
+	c.CanQuiz = p.CanQuiz()
 	st := s.State()
 	c.CanRequest, c.CanDuel = len(st.Clients) > 0, p.CanDuel()
 	if !c.CanRequest {
@@ -93,19 +101,10 @@ func newActs(p *page.Page) Acts {
 	if g := s.Groups(player.SplitMinority); g != nil {
 		c.CanSplit, c.SplitHint = true, texts.Get("acts.minority.says", "nodes", groupNames(g[0]))
 	}
-	c.CanHeal = len(st.Groups) > 0
-	for i := range st.Cuts {
-		c.CanHeal = c.CanHeal || st.Cuts[i].Len() > 0
-	}
-	for _, s := range p.Player.Sides {
-		for i := range s.State().Nodes {
-			c.CanRestart = c.CanRestart || !s.State().Nodes[i].Up && s.Cursor.Events > 0 && !s.State().Removed.Has(consensus.NodeID(i+1))
-		}
-	}
-	return c
+	c.CanHeal, c.CanRestart = p.CanHeal(), p.CanRestartAll()
 }
 
-// sequels names the scenarios whose story goes on in another part of the library.
+// sequels names the scenarios whose story continues in another part of the library.
 var sequels = map[string]string{"raft-liar": "tendermint-liar"}
 
 // sequel returns the name and the title of the scenario that follows the open one in the library.

@@ -16,13 +16,15 @@ import (
 // Bar is the strip with the state of a live room.
 type Bar struct {
 	*page.Page
-	Shown                      bool
-	State, Status              string // State: "live", "wait", "lost" or "closed"
-	Mine, Refused, RefusedHint string
-	RefusedAt                  int
-	News                       string
-	Acts                       []Button
-	Seats                      []SeatRow
+	Shown                bool
+	State                string // "live", "wait", "lost" or "closed"
+	Status               string // the state as a sentence
+	Mine                 string // says which nodes this member runs
+	Refused, RefusedHint string // the latest refusal by one of these nodes, and its tooltip
+	RefusedAt            int    // the event of that refusal
+	News                 string // the latest action in the room
+	Acts                 []Button
+	Seats                []SeatRow
 }
 
 // adaptToRoom adapts the screen to a live room, and adds the strip.

@@ -15,32 +15,44 @@ import (
 // Card shows a step of a lesson, or a question of the quiz or of a live room.
 type Card struct {
 	*page.Page
-	Open, Moving         bool
-	Number, Progress     string
-	ContentKey           string   // identifies the content, so that a change of it can be detected
-	Steps                []string // for each step: "done", "now" or ""
-	Title                string
-	Paragraphs           [][]Word
-	QR                   string // on the wall, before the run: the address of the room
-	Table                [][3]string
-	Settings             []Setting // what the traitor of a game tells whom
-	Question             string
-	Answers              []Answer
+	Open       bool
+	Moving     bool   // the run is playing to the next step or to an answer
+	ContentKey string // identifies the content, so that a change of it can be detected
+
+	// The header.
+	Number   string   // names the lesson and its part
+	Leave    string   // the label of the button that leaves a story; "" in other lessons
+	Progress string   // the current step and the number of steps, as a sentence
+	Steps    []string // for each step: "done", "now" or ""
+
+	// The text and the question.
+	Title      string
+	Paragraphs [][]Word
+	QR         string // on the wall, before the run: the address of the room
+	Question   string
+	Table      [][3]string // the facts for a question, or the answers of a class
+	Settings   []Setting   // the lie that the traitor of a game tells each node
+	Answers    []Answer
+	Asks       bool // a question waits for its answer
+
+	// The task.
 	Task, MoreHints      bool
+	CanRestart, CanSolve bool
 	Hints                []string
+	Done                 []Word // the text after the task is solved, or the number of answers
 	Verdict              string // compares the solution of a challenge with the shortest known one
-	Done                 []Word
-	CanRestart, CanSolve bool   // the task can begin again; a solution can be shown
 	Copy                 string // the label of the button that copies a link to the solution
-	ReadMore, Link       string // a suggestion for further reading, and its address if it has one
-	Asks                 bool   // a question waits for its answer
-	CanReturn, CanGoOn   bool
+
+	// The end of a lesson or a story.
+	ReadMore, Link string // a suggestion for further reading, and its address if it has one
+	Decided        string // describes the moment that decided the run of a story; "" if that is not known
+	DecidedAt      consensus.Time
+	Compare        string // the label of the button that compares with all rules on; "" hides it
+
+	// The buttons at the bottom.
 	BackLabel, NextLabel string
-	Decided              string // what decided the run of a story; "" if that is not known
-	DecidedAt            consensus.Time
-	Compare              string // the label of the button that compares with all rules on; "" hides it
-	Leave                string // the label of the button that leaves a story; "" in other lessons
-	HidesNext            bool   // the card has no button that goes on
+	CanReturn, CanGoOn   bool
+	HidesNext            bool
 }
 
 // Word is a part of a paragraph.
@@ -52,7 +64,7 @@ type Answer struct {
 	Why              []Word
 	State            string // "right" or "wrong" once the run has shown it, otherwise ""
 	Chosen, Disabled bool
-	Count, Of        int // Count of Of members gave this answer; Of is 0 while that is hidden
+	Count, Of        int // the members who gave this answer, and all who answered; Of is 0 while that is hidden
 }
 
 // adaptToLesson adapts the screen to a lesson.
@@ -97,7 +109,9 @@ func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 		}
 		c.Steps = append(c.Steps, state)
 	}
-	c.CanReturn, c.CanGoOn, c.Moving, c.Asks = l.Current > 0 && l.Phase == player.Running, l.Phase == player.Running, l.IsMoving(), l.AwaitsAnswer()
+	c.CanGoOn = l.Phase == player.Running
+	c.CanReturn = c.CanGoOn && l.Current > 0
+	c.Moving, c.Asks = l.IsMoving(), l.AwaitsAnswer()
 	if c.Moving {
 		c.NextLabel = texts.Get("learn.skip")
 	} else if c.Asks {
@@ -113,18 +127,24 @@ func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 		}
 	}
 	if l.Current == n {
-		c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Word{boldParts(plan.Text.Learned)}
-		if c.Decided, c.DecidedAt = p.Futures.DecisiveMoment(); c.Decided != "" {
-			c.Paragraphs = append(c.Paragraphs, boldParts(c.Decided))
-		}
-		if plan.Text.Read != "" {
-			c.ReadMore, c.Link = texts.Get("learn.read", "section", plan.Text.Read), plan.Read
-		}
-		_, next := l.NextLesson()
-		c.NextLabel, c.HidesNext = texts.Get("learn.next", "title", next), next == "" && l.Name != ""
-		if c.Leave != "" {
-			c.NextLabel = c.Leave
-		}
+		c.fillSummary(p, l)
+	}
+}
+
+// fillSummary fills in the card after the last step.
+func (c *Card) fillSummary(p *page.Page, l *page.Lesson) {
+	plan := l.Plan
+	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Word{boldParts(plan.Text.Learned)}
+	if c.Decided, c.DecidedAt = p.Futures.DecisiveMoment(); c.Decided != "" {
+		c.addParagraph(c.Decided)
+	}
+	if plan.Text.Read != "" {
+		c.ReadMore, c.Link = texts.Get("learn.read", "section", plan.Text.Read), plan.Read
+	}
+	_, next := l.NextLesson()
+	c.NextLabel, c.HidesNext = texts.Get("learn.next", "title", next), next == "" && l.Name != ""
+	if c.Leave != "" {
+		c.NextLabel = c.Leave
 	}
 }
 
@@ -133,7 +153,7 @@ func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
 	text := &s.Text
 	c.Title = l.Fill(text.Title)
 	for _, paragraph := range text.Paragraphs {
-		c.Paragraphs = append(c.Paragraphs, boldParts(l.Fill(paragraph)))
+		c.addParagraph(l.Fill(paragraph))
 	}
 	if l.Place() == nil {
 		return
@@ -142,24 +162,30 @@ func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
 	case lesson.Predict, lesson.Decide:
 		c.showQuestion(l.Question(), l.Chosen[l.Current], !l.Revealed && !c.Moving)
 	case lesson.Do:
-		c.Task, c.MoreHints = true, l.Hints < len(text.Hints) && !l.Revealed
-		for _, h := range text.Hints[:l.Hints] {
-			c.Hints = append(c.Hints, l.Fill(h))
-		}
-		if !l.Revealed && !c.Moving {
-			c.NextLabel, c.Asks = texts.Get("learn.skip-task"), true
-		}
-		c.CanRestart = l.Revealed || l.Actions > 0
-		c.CanSolve = !c.MoreHints && !l.Revealed || l.Solution != ""
-		if l.Revealed {
-			c.Done = boldParts(l.Explain(text.Done))
-		}
-		if l.Revealed && l.Plan.Challenge {
-			c.compareSolution(l.Actions, len(s.Solution))
-			c.Copy = texts.Get("learn.copy")
-			if l.Copied {
-				c.Copy = texts.Get("share.copied")
-			}
+		c.fillTask(l, s)
+	}
+}
+
+// fillTask fills in the hints and the buttons of a task, and the verdict once it is solved.
+func (c *Card) fillTask(l *page.Lesson, s *lesson.Step) {
+	text := &s.Text
+	c.Task, c.MoreHints = true, l.Hints < len(text.Hints) && !l.Revealed
+	for _, h := range text.Hints[:l.Hints] {
+		c.Hints = append(c.Hints, l.Fill(h))
+	}
+	if !l.Revealed && !c.Moving {
+		c.NextLabel, c.Asks = texts.Get("learn.skip-task"), true
+	}
+	c.CanRestart = l.Revealed || l.Actions > 0
+	c.CanSolve = !c.MoreHints && !l.Revealed || l.Solution != ""
+	if l.Revealed {
+		c.Done = boldParts(l.Explain(text.Done))
+	}
+	if l.Revealed && l.Plan.Challenge {
+		c.compareSolution(l.Actions, len(s.Solution))
+		c.Copy = texts.Get("learn.copy")
+		if l.Copied {
+			c.Copy = texts.Get("share.copied")
 		}
 	}
 }
@@ -214,6 +240,9 @@ func (c *Screen) adaptToQuiz(p *page.Page, q *page.Quiz) {
 	card.Moving = q.Chosen != "" && !q.Revealed
 	card.showQuestion(q.Request.Question(&p.Side().Run, "", q.Revealed), q.Chosen, q.Chosen == "")
 }
+
+// addParagraph adds a paragraph. Its parts between ** are bold.
+func (c *Card) addParagraph(text string) { c.Paragraphs = append(c.Paragraphs, boldParts(text)) }
 
 // boldParts returns the parts of a paragraph. Those between ** are bold.
 func boldParts(text string) (parts []Word) {

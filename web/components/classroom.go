@@ -7,29 +7,12 @@ import (
 	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/scenario"
-	"parley/consensus/trace"
 	"parley/web/live"
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/texts"
 	"parley/web/view"
 )
-
-// Mine shows the node that this tab's member runs, with its log and its incoming messages.
-type Mine struct {
-	Shown                         bool
-	Name, Role, Term, Description string
-	State                         string // "leads", "seeks", "follows" or "down"
-	Log                           []Entry
-	Mail                          []string // the messages that are on their way to the node
-	NoMail                        string
-}
-
-// Entry is a log entry of the member's node.
-type Entry struct{ Index, Term, Text, State string } // State: "committed" or ""
-
-// entriesShown is the number of log entries that Mine shows at most.
-const entriesShown = 6
 
 // adaptToClass shows the questions of a room. Members see their choices; the teacher and the wall see everybody's answers.
 func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
@@ -67,9 +50,9 @@ func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
 		card.ContentKey = strconv.Itoa(int(q.Number)) + ariaBool(q.Open)
 		card.showRoomQuestion(p, r, q)
 	} else if says := p.LessonStatus(); says != "" {
-		card.Paragraphs = append(card.Paragraphs, boldParts(says))
+		card.addParagraph(says)
 	} else if !r.Wall {
-		card.Paragraphs = append(card.Paragraphs, boldParts(texts.Get("play.nothing."+string(part))))
+		card.addParagraph(texts.Get("play.nothing." + string(part)))
 	}
 	if !part.AnswersQuestions() {
 		card.addClassOverview(p, r)
@@ -78,26 +61,26 @@ func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
 	}
 }
 
-// showLobby tells members what they wait for, and what they will do.
+// showLobby explains to a member what the room waits for, and what their part will be.
 func (c *Card) showLobby(p *page.Page, r *live.Room) {
 	c.Title = r.StatusText()
 	if id := r.Seat(); id != consensus.None {
-		c.Paragraphs = append(c.Paragraphs, boldParts(texts.Get("play.lobby.node", "node", id.String())))
+		c.addParagraph(texts.Get("play.lobby.node", "node", id.String()))
 		if r.Now.Lesson == "" {
-			c.Paragraphs = append(c.Paragraphs, boldParts(texts.Get("play.lobby.stay", "node", id.String())))
+			c.addParagraph(texts.Get("play.lobby.stay", "node", id.String()))
 		}
 		return
 	}
-	c.Paragraphs = append(c.Paragraphs, boldParts(texts.Get("play.lobby.student")))
+	c.addParagraph(texts.Get("play.lobby.student"))
 	if _, next := p.OwnWrites(); next != "" {
-		c.Paragraphs = append(c.Paragraphs, boldParts(texts.Get("play.lobby.writes", "command", p.Side().Run.Machine.Short(next))))
+		c.addParagraph(texts.Get("play.lobby.writes", "command", p.Side().Run.Machine.Short(next)))
 	}
 }
 
 // showRoomQuestion shows a question of the room.
 func (c *Card) showRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 	if q.Open && r.Questions.Left > 0 {
-		c.Title = texts.Get("play.left", "n", strconv.Itoa(int(r.Questions.Left+999)/1000))
+		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
 	}
 	chosen := page.ChoiceKey(live.ChoiceOf(q, r.Me))
 	c.showQuestion(p.RoomQuestion(q), chosen, q.Open && r.Part().AnswersQuestions() && r.Concerns(q))
@@ -148,46 +131,12 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 	q := r.Question()
 	if !p.LessonRuns() && (q == nil || !q.Open) {
 		for _, violation := range run.Violations(p.Side().Cursor, 1) { // perhaps because a node has lied
-			c.Paragraphs = append(c.Paragraphs, boldParts("**"+violation.Name+"**: "+violation.Text))
+			c.addParagraph("**" + violation.Name + "**: " + violation.Text)
 		}
 	}
-	for i := range r.Questions.List {
-		asked := &r.Questions.List[i]
-		if asked.Kind != frame.ToNode || asked.Right == frame.Moot || asked.Open || q.Open && q.Kind == frame.OfLesson { // an open question of the lesson comes first
-			continue
-		}
-		word := func(c frame.Choice) string {
-			if c == 0 {
-				return "–"
-			}
-			return texts.Get("decide." + page.ChoiceKey(c))
-		}
-		given := frame.Choice(0)
-		if len(asked.Given) > 0 {
-			given = asked.Given[0].Choice
-		}
-		if len(c.Table) == 0 {
-			message := ""
-			if sent, _ := run.Message(asked.Message); sent >= 0 {
-				message = run.MessageName(run.Event(sent).Sub)
-			}
-			c.Table = append(c.Table, [3]string{message, texts.Get("play.people"), texts.Get("play.rules")})
-		}
-		at := len(c.Table)
-		if given != 0 && given != asked.Right { // a low projector has no room for all rows, so mistakes come first
-			at = 1
-		}
-		c.Table = slices.Insert(c.Table, at, [3]string{r.NodeAndWho(asked.Node), word(given), word(asked.Right)})
-	}
-	if who := r.AwaitedNames(); r.Questions.Left > 0 && len(who) > 0 {
-		if more := len(who) - missingShown; more > 1 {
-			who = append(who[:missingShown:missingShown], texts.Get("play.more", "n", strconv.Itoa(more)))
-		}
-		names := who[0]
-		for _, name := range who[1:] {
-			names = texts.Get("list.comma", "before", names, "next", name)
-		}
-		c.Done = append(c.Done, boldParts(texts.Get("list.sentences", "before", "", "next", texts.Get("play.missing", "who", names)))...)
+	c.addNodeAnswers(run, r, q)
+	if names := r.AwaitedNames(); r.Questions.Left > 0 && len(names) > 0 {
+		c.addAwaited(names)
 		return
 	}
 	if n, all := p.NextRun(); n > 0 && r.Part() == live.Leads {
@@ -203,11 +152,62 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 	}
 }
 
+// addNodeAnswers adds a table that compares what members have answered for their nodes with what the rules say. shown
+// is the question on the card.
+func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, shown *frame.Question) {
+	if shown != nil && shown.Open && shown.Kind == frame.OfLesson { // an open question of the lesson needs the space
+		return
+	}
+	for i := range r.Questions.List {
+		q := &r.Questions.List[i]
+		if q.Kind != frame.ToNode || q.Right == frame.Moot || q.Open {
+			continue
+		}
+		given := frame.Choice(0)
+		if len(q.Given) > 0 {
+			given = q.Given[0].Choice
+		}
+		if len(c.Table) == 0 {
+			message := ""
+			if sent, _ := run.Message(q.Message); sent >= 0 {
+				message = run.MessageName(run.Event(sent).Sub)
+			}
+			c.Table = append(c.Table, [3]string{message, texts.Get("play.people"), texts.Get("play.rules")})
+		}
+		at := len(c.Table)
+		if given != 0 && given != q.Right { // a low projector has no room for all rows, so mistakes come first
+			at = 1
+		}
+		c.Table = slices.Insert(c.Table, at, [3]string{r.NodeAndWho(q.Node), choiceLabel(given), choiceLabel(q.Right)})
+	}
+}
+
+// choiceLabel returns the word for yes or no, or a dash for no answer.
+func choiceLabel(c frame.Choice) string {
+	if c == 0 {
+		return "–"
+	}
+	return texts.Get("decide." + page.ChoiceKey(c))
+}
+
+// addAwaited names the members who have not answered yet.
+func (c *Card) addAwaited(names []string) {
+	if more := len(names) - missingShown; more > 1 {
+		names = append(names[:missingShown:missingShown], texts.Get("play.more", "n", strconv.Itoa(more)))
+	}
+	list := names[0]
+	for _, name := range names[1:] {
+		list = texts.Get("list.comma", "before", list, "next", name)
+	}
+	sentence := texts.Get("list.sentences", "before", "", "next", texts.Get("play.missing", "who", list))
+	c.Done = append(c.Done, boldParts(sentence)...)
+}
+
 // addJoinAddress shows the address of the room before its run begins.
 func (c *Card) addJoinAddress(p *page.Page, r *live.Room) {
 	if r.Now.State == frame.Lobby && p.Share.WhyUnreachable() == "" {
 		address, code := joinAt(p, r)
-		c.Paragraphs = append(c.Paragraphs, boldParts(texts.Get("play.join", "address", address, "code", code)))
+		c.addParagraph(texts.Get("play.join", "address", address, "code", code))
 		c.QR = p.RoomAddress()
 	}
 }
@@ -237,6 +237,9 @@ func (c *Card) addNodeButton(p *page.Page, r *live.Room, id consensus.NodeID) {
 	c.HidesNext, c.CanGoOn, c.NextLabel = false, true, texts.Get(name, "node", id.String())
 }
 
+// writesShown is the number of the member's latest writes that the card lists.
+const writesShown = 3
+
 // addOwnWrites shows what the member has written, and offers to write more.
 func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
 	done, next := p.OwnWrites()
@@ -244,7 +247,7 @@ func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
 		return
 	}
 	run := &p.Side().Run
-	for _, op := range done[max(0, len(done)-3):] {
+	for _, op := range done[max(0, len(done)-writesShown):] {
 		key := "play.write." + opStates[op.State]
 		if op.Lost {
 			key = "play.write.lost"
@@ -254,48 +257,4 @@ func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
 	why := r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: r.Client()})
 	c.HidesNext, c.CanGoOn = why != "", why == ""
 	c.NextLabel = texts.Get("play.write", "command", run.Machine.Short(next))
-}
-
-func newMine(p *page.Page, id consensus.NodeID) Mine {
-	s := p.Side()
-	run, st := &s.Run, s.State()
-	n := st.Node(id)
-	mine := Mine{Name: id.String(), Role: run.RoleName(n.Role), Term: run.TermWord() + " " + run.TermText(n.Term), State: "follows", NoMail: texts.Get("play.no-mail")}
-	switch role := run.Role(n.Role); {
-	case p.Room().Now.State == frame.Lobby:
-		return Mine{Name: mine.Name, Role: texts.Get("scene.idle"), State: "down"}
-	case !n.Up:
-		mine.State, mine.Role = "down", texts.Get("scene.down")
-	case role.Leads:
-		mine.State = "leads"
-	case role.Seeks:
-		mine.State = "seeks"
-	}
-	if n.Up && n.Leader != consensus.None && n.Leader != id {
-		mine.Description = texts.Get("play.follows", "node", n.Leader.String())
-	}
-	first := max(n.Base+1, 1)
-	if n.Last() > entriesShown {
-		first = max(first, n.Last()-entriesShown+1)
-	}
-	for i := first; i <= n.Last(); i++ {
-		if e := n.At(i); e.Set {
-			entry := Entry{Index: strconv.Itoa(int(i)), Term: run.TermText(e.Term), Text: run.Machine.Short(run.CellCommand(e))}
-			if e.Client == consensus.None && !run.IsForged(e) {
-				entry.Text = texts.Get("scene." + view.EntryKind(e.Seq))
-			}
-			if i <= n.Commit || e.Chosen {
-				entry.State = "committed"
-			}
-			mine.Log = append(mine.Log, entry)
-		}
-	}
-	mail := slices.Clone(st.Messages)
-	slices.SortFunc(mail, func(a, b trace.Flight) int { return int(a.Due - b.Due) })
-	for i := range mail {
-		if f := &mail[i]; f.To == id && len(mine.Mail) < 3 && !run.IsRoutine(f.ID) {
-			mine.Mail = append(mine.Mail, texts.Get("play.mail", "message", run.MessageName(f.Kind), "peer", run.Name(f.From)))
-		}
-	}
-	return mine
 }

@@ -1,6 +1,7 @@
 package components
 
 import (
+	"slices"
 	"strconv"
 
 	"parley/web/page"
@@ -47,17 +48,19 @@ type Operation struct {
 	Event                         int
 }
 
+// How many items the panels show at most.
 const (
 	barsShown     = 32 // operations in the lanes
 	opsShown      = 12 // operations in the list below them
 	opsFew        = 5  // operations below the form
-	suspectsShown = 6
+	suspectsShown = 6  // answers that may be wrong
 )
 
 func newClients(p *page.Page) Clients {
 	s := p.Side()
 	history := s.Run.ClientHistory(s.Cursor, barsShown)
-	c := Clients{Page: p, Verdict: history.Verdict, State: "fine", SuspectAnswers: history.SuspectAnswers[:min(len(history.SuspectAnswers), suspectsShown)], Ops: lastOperations(p, opsShown)}
+	c := Clients{Page: p, Verdict: history.Verdict, State: "fine", Ops: lastOperations(p, opsShown)}
+	c.SuspectAnswers = history.SuspectAnswers[:min(len(history.SuspectAnswers), suspectsShown)]
 	if s.Run.Source.Real && s.Run.Machine.Name == "" {
 		c.Verdict = texts.Get("trace.not-judged")
 	}
@@ -87,6 +90,7 @@ func newClients(p *page.Page) Clients {
 	return c
 }
 
+// opBar returns the bar of an operation. A very short operation still gets 1% of the lane.
 func opBar(run *view.Run, b *view.Bar) OpBar {
 	result := b.Result
 	if b.State != view.OpDone {
@@ -108,6 +112,7 @@ func opBar(run *view.Run, b *view.Bar) OpBar {
 	return bar
 }
 
+// formatPercent formats a fraction from 0 to 1 as a length for SVG.
 func formatPercent(part float64) string { return strconv.FormatFloat(100*part, 'f', 2, 64) + "%" }
 
 // opStates are the names of the states of an operation, as the style sheet and the texts use them.
@@ -116,10 +121,8 @@ var opStates = [...]string{"waiting", "done", "unknown", "refused"}
 // lastOperations returns the last operations, the latest first.
 func lastOperations(p *page.Page, limit int) (list []Operation) {
 	s := p.Side()
-	ops := s.Run.Operations(s.Cursor, limit)
-	for i := len(ops) - 1; i >= 0; i-- {
-		o := &ops[i]
-		row := Operation{State: opStates[o.State], Command: o.Command, Result: o.Result, Aside: texts.Clauses(p.Side().Run.Name(o.Client), o.Latency), Event: o.Invoked}
+	for _, o := range slices.Backward(s.Run.Operations(s.Cursor, limit)) {
+		row := Operation{State: opStates[o.State], Command: o.Command, Result: o.Result, Aside: texts.Clauses(s.Run.Name(o.Client), o.Latency), Event: o.Invoked}
 		if o.State != view.OpDone {
 			row.Result = o.Word
 		}

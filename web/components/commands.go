@@ -12,20 +12,6 @@ import (
 	"parley/web/view"
 )
 
-// Submit sends the command.
-func (c *Commands) Submit(event vugu.DOMEvent) {
-	event.PreventDefault()
-	c.SendCommand()
-}
-
-// ButtonLabel returns the label of a command's button.
-func (c *Commands) ButtonLabel(o Choice) string {
-	if o.Name == page.AnyCommand {
-		return o.Title
-	}
-	return o.Name
-}
-
 // Commands is the panel that sends commands to the replicated state machine. It also shows the machine's contents and
 // the latest requests of clients.
 type Commands struct {
@@ -40,7 +26,7 @@ type Commands struct {
 	CommandHelp   string   // what the command does, and what it refuses
 	Reads         []Choice // the ways in which the algorithm can answer reads
 	ReadsCost     string   // what the chosen way cures and costs
-	ContentsTitle string   // the heading of Holds, which names the node
+	ContentsTitle string   // the heading of Contents, which names the node
 	Contents      []view.RowGroup
 	Ops           []Operation
 }
@@ -50,6 +36,20 @@ type Param struct {
 	ID, Label, Description, Example string
 	Flag                            bool
 	*view.Field
+}
+
+// Submit sends the command.
+func (c *Commands) Submit(event vugu.DOMEvent) {
+	event.PreventDefault()
+	c.SendCommand()
+}
+
+// ButtonLabel returns the label of a command's button.
+func (c *Commands) ButtonLabel(o Choice) string {
+	if o.Name == page.AnyCommand {
+		return o.Title
+	}
+	return o.Name
 }
 
 func newCommands(p *page.Page) Commands {
@@ -94,7 +94,7 @@ func newCommands(p *page.Page) Commands {
 	return c
 }
 
-// offerReads lists the kinds of reads. The name of each is the place of its option; the first has none.
+// offerReads lists the kinds of reads. Each is named by the index of its option. Reads through the log need no option.
 func (c *Commands) offerReads(s *player.Side) {
 	if s.Run.Protocol.OptionFor(consensus.ChoosesReads) < 0 {
 		return

@@ -22,8 +22,8 @@ type Dials struct {
 // DialGroup is a group of dials.
 type DialGroup struct {
 	Title, Description string
-	Folds              bool // it is one of several groups of the algorithm, and closed at first
-	Wanted             bool // it has the option that a link has named, so it is open
+	Folds              bool // the group is closed at first
+	Wanted             bool // the group has the option that a link names, so it is open
 	Presets            []Button
 	Dials              []Dial
 }
@@ -35,8 +35,9 @@ type Dial struct {
 	Question                              QuestionLink
 	Switch, On                            bool
 	Choices                               []Choice
-	Stop, Stops                           int // the slider stands at Stop of 0 to Stops
-	Edit, Set, Slide, TurnTo              func(text string)
+	Stop, Stops                           int               // the position of the slider, and its highest position
+	Edit, Set                             func(text string) // handle typing in the field, and its final value
+	Slide, TurnTo                         func(stop string) // handle a move of the slider, and its release
 }
 
 func newDials(p *page.Page) Dials {
@@ -109,6 +110,7 @@ func optionGroups(p *page.Page) []DialGroup {
 	return groups
 }
 
+// newDial returns the setting for a dial of the World.
 func newDial(p *page.Page, d scenario.Dial) Dial {
 	s := p.Side()
 	field := p.Forms.Dials[d]
@@ -130,6 +132,7 @@ func newDial(p *page.Page, d scenario.Dial) Dial {
 	return dial
 }
 
+// newOption returns the setting for option i of the algorithm.
 func newOption(p *page.Page, i int) Dial {
 	s := p.Side()
 	field := p.Forms.Options[i]

@@ -9,6 +9,7 @@
 //	dials.go      the drawer with the settings
 //	acts.go       the buttons below the ring
 //	popover.go    the small panel beside what was clicked
+//	faults.go     the faults that this panel offers; operate.go: the operations; variants.go: partial connectivity
 //	settings.go   the settings of one node or link in that panel
 //	notices.go    messages that appear over the scene
 //	why.go        the feed: what happened, and by which rule
@@ -22,12 +23,13 @@
 //	clients.go    what clients saw, and whether a single machine could have answered like this
 //	compare.go    two runs side by side: metrics and words (verdict.go: which recovered sooner, and why)
 //	card.go       a step of a lesson, or a question
-//	classroom.go  what a live room asks its members, their own node, and the wall
+//	classroom.go  what a live room asks its members, and the wall; mine.go: a member's own node
+//	game.go       the game "Who is it?"
 //	trials.go     why clients waited after a fault, in both runs, and with 100 other seeds
 //	transport.go  play, step, speed
 //	sharing.go    the dialog that offers the run to others
 //	own.go        the dialog that takes an own engine, and the panel about it
-//	rooms.go      the dialog of live rooms (members.go: who is in it)
+//	rooms.go      the dialog of live rooms (members.go: who is in it; roombuttons.go; results.go)
 package components
 
 //go:generate go tool vugugen -skip-go-mod -skip-main .

@@ -31,7 +31,7 @@ func (c *Screen) adaptToGame(p *page.Page, r *live.Room) {
 	turn := game.Turn()
 	args := []string{"n", strconv.Itoa(turn), "all", strconv.Itoa(frame.GameTurns), "next", strconv.Itoa(turn + 1), "node", r.Seat().String()}
 	say := func(key string) {
-		card.Paragraphs = append(card.Paragraphs, boldParts(texts.Get("game."+key, args...)))
+		card.addParagraph(texts.Get("game."+key, args...))
 	}
 	card.Title, card.ContentKey = texts.Get("game."+stage, args...), "game "+strconv.Itoa(int(game))
 	if game.Secret() {
@@ -79,12 +79,13 @@ func (c *Screen) adaptToGame(p *page.Page, r *live.Room) {
 // gameResult returns the key of the sentence that says who has won. The class wins if the traitor has got more votes
 // than anybody else.
 func gameResult(q *frame.Question) string {
-	var votes [256]int
+	var votes [256]int // by frame.Choice
 	for _, g := range q.Given {
 		votes[g.Choice]++
 	}
 	right := votes[q.Right]
-	if votes[q.Right] = 0; right > slices.Max(votes[:]) {
+	votes[q.Right] = 0
+	if right > slices.Max(votes[:]) {
 		return "caught"
 	}
 	return "escaped"

@@ -26,20 +26,29 @@ type Hunt struct {
 
 func newHunt(p *page.Page) Hunt {
 	c := Hunt{Page: p}
-	if e := p.Explorer.Exploration(); e != nil {
+	switch s, e := p.Side(), p.Explorer.Exploration(); {
+	case e != nil:
 		c.fillExploration(e)
-	} else if s := p.Side(); s.HasOwnEngine() && p.Traits().Own {
+	case !s.HasRun() || !p.Traits().Own:
+	case s.HasOwnEngine():
 		c.ExploreStatus = texts.Get("every.own")
-	} else if s.HasRun() && p.Traits().Own && s.Run.Protocol.Clocks {
+	case s.Run.Protocol.Clocks:
 		c.ExploreStatus = texts.Get("every.clocks")
-	} else if s.HasRun() && p.Traits().Own && s.Run.Protocol.IsByzantine() {
+	case s.Run.Protocol.IsByzantine():
 		c.ExploreStatus = texts.Get("every.gossip")
 	}
-	h := p.Hunter.Hunt()
-	if h == nil {
-		return c
+	if h := p.Hunter.Hunt(); h != nil {
+		c.Shown, c.Running, c.CanOpen = true, h.Running, h.Script != "" && !h.Running
+		c.Shortest = p.Hunter.ShortestExample()
+		c.offerSearches(p)
+		c.fillProgress(p, h)
 	}
-	c.Shown, c.Running, c.CanOpen, c.Shortest = true, h.Running, h.Script != "" && !h.Running, p.Hunter.ShortestExample()
+	return c
+}
+
+// offerSearches labels the buttons that start a search, and says what it looks for. If there are several reasons to
+// search, the last one below counts.
+func (c *Hunt) offerSearches(p *page.Page) {
 	promise, progress, speed := p.Hunter.RulesOff()
 	if liars := view.Liars(p.Side().State()); liars.Len() > 0 && progress == nil && speed == nil {
 		c.Start, c.Status = texts.Get("hunt.start.disaster"), texts.Count("hunt.says.liars", liars.Len())
@@ -59,6 +68,10 @@ func newHunt(p *page.Page) Hunt {
 	if promise != nil {
 		c.Start, c.Status = texts.Get("hunt.start.breaks"), texts.Get("hunt.says.breaks", "name", texts.Say(promise.Title))
 	}
+}
+
+// fillProgress replaces the status with the progress or the result of a search that has begun.
+func (c *Hunt) fillProgress(p *page.Page, h *search.Hunt) {
 	runs := strconv.FormatUint(h.Runs, 10)
 	if h.Runs > 0 {
 		kind := "breaks"
@@ -76,7 +89,6 @@ func newHunt(p *page.Page) Hunt {
 	case h.Stalled != "":
 		c.Status = texts.Join(texts.Get("hunt.stalled", "runs", runs), texts.Get("stall."+strings.ReplaceAll(h.Stalled, " ", "-")))
 	}
-	return c
 }
 
 // fillExploration fills in the progress or the result of the exhaustive search, which tries every order of events.

@@ -21,7 +21,7 @@ type Inspector struct {
 	Lists              []PickList
 }
 
-// PickList lists what can be chosen.
+// PickList is a list of nodes or messages that can be selected.
 type PickList struct {
 	Title, Empty string
 	Picks        []Button
@@ -36,7 +36,10 @@ func newInspector(p *page.Page) Inspector {
 	detail := s.Detail
 	detail.After = uint32(s.Cursor.Events)
 	inspection := s.Run.Inspect(s.Cursor, s.Selected, &detail)
-	c := Inspector{Page: p, Title: inspection.Title, Description: inspection.Description, Chosen: inspection.Kind != view.PickNothing, Report: inspection.Report, Waits: inspection.Waits, Groups: inspection.Groups}
+	c := Inspector{
+		Page: p, Title: inspection.Title, Description: inspection.Description, Chosen: inspection.Kind != view.PickNothing,
+		Report: inspection.Report, Waits: inspection.Waits, Groups: inspection.Groups,
+	}
 	if !c.Chosen {
 		c.Lists = []PickList{nodeList(p), flightList(p, consensus.None)}
 	} else if n := s.Node(s.Selected.Node); n != nil && inspection.Kind == view.PickNode {
@@ -45,6 +48,7 @@ func newInspector(p *page.Page) Inspector {
 	return c
 }
 
+// nodeList lists all nodes with their roles.
 func nodeList(p *page.Page) PickList {
 	s := p.Side()
 	list := PickList{Title: texts.Get("inspect.nodes")}

@@ -17,7 +17,7 @@ type Judging struct {
 	Shown, Running bool
 	Start, Status  string // Start is the label of the button; "" hides it
 	ButtonClass    string
-	Done, All      int // runs
+	Done, All      int // the number of finished runs, and of all runs
 	Trials         []JudgedTrial
 	Faults         []JudgedFault
 }
@@ -29,8 +29,8 @@ type JudgedTrial struct{ Name, Description, State, Verdict, Why string }
 type JudgedFault struct {
 	Fault                 *frame.Fault
 	Title, Output, Advice string
-	At                    consensus.Time // the moment that matters first
-	Summary               []string       // the lines that matter
+	At                    consensus.Time // the moment of the first important line
+	Summary               []string       // the important lines
 	Story                 []JudgedLine
 }
 
@@ -104,10 +104,11 @@ func newJudgedFault(f *frame.Fault, number int) JudgedFault {
 	c.Title = texts.Get("judge.fault.title", "n", strconv.Itoa(number), "title", texts.Sentence(f.Title))
 	for _, line := range f.Story {
 		shown := JudgedLine{line.At, strconv.Itoa(int(line.At/consensus.Millisecond)) + " ms", line.Sentence(texts.Sentence), line.Matters}
-		if c.Story = append(c.Story, shown); line.Matters {
+		c.Story = append(c.Story, shown)
+		if line.Matters {
 			c.Summary = append(c.Summary, shown.Text)
 		}
 	}
-	c.At = c.Story[slices.IndexFunc(c.Story, func(l JudgedLine) bool { return l.Matters })].At // The last line always matters.
+	c.At = c.Story[slices.IndexFunc(c.Story, func(l JudgedLine) bool { return l.Matters })].At // the last line is always important
 	return c
 }

@@ -15,7 +15,7 @@ import (
 type SeatRow struct {
 	Node                      consensus.NodeID
 	Name, Who, State          string // State: "here", "away", "gone" or "relay"
-	StateText, Aside, Summary string // All: the whole row as a sentence
+	StateText, Aside, Summary string // Summary: the whole row as a sentence
 	Own                       bool
 	Acts                      []Button
 	Assignees                 []Choice // the members to whom an owner can give the node; empty for others

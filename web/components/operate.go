@@ -82,7 +82,8 @@ func (c *Popover) fillOperate(p *page.Page) {
 	offer(func(o *consensus.OperationInfo) bool { return !o.Changes && !o.Leads })
 }
 
-// successor returns who gets the leadership in the menu of a node: that node, or the next voter if it leads already.
+// successor returns the node to which the menu of a node offers to transfer the leadership. That is the node itself,
+// or the next voter if the node leads already.
 func successor(p *page.Page, id consensus.NodeID, members consensus.Membership) consensus.NodeID {
 	nodes := p.Side().State().Nodes
 	for i := range nodes {
@@ -115,7 +116,10 @@ func (c *Popover) fillVoters(p *page.Page) {
 	}
 	s := p.Side()
 	c.Title, c.Description = texts.Get("pop.voters.title"), texts.Get("pop.voters.how")
-	offered := max(len(s.State().Nodes)+2, len(s.State().Nodes)+p.Popover.Group.Minus(consensus.FirstNodes(len(s.State().Nodes))).Len()+1)
+	// The list offers at least two new machines, and always one more than are chosen.
+	existing := len(s.State().Nodes)
+	chosenNew := p.Popover.Group.Minus(consensus.FirstNodes(existing)).Len()
+	offered := existing + max(2, chosenNew+1)
 	for _, id := range consensus.FirstNodes(min(offered, scenario.MachinesMax)).Members() {
 		b := Button{Name: "voter", Label: id.String(), Class: "toggle", Pressed: p.Popover.Group.Has(id), Do: func() { p.ToggleGroup(id) }}
 		b.Disabled = s.State().Removed.Has(id) && !b.Pressed

@@ -38,14 +38,14 @@ func newLoader(p *page.Page) Loader {
 	return c
 }
 
-// Engine is the panel about an own engine. It stands in place of the rules and the pseudocode.
+// Engine is the panel about an own engine. It replaces the rules and the pseudocode.
 type Engine struct {
 	*page.Page
 	Name, Digest string
 	Hunt         Hunt
 	Judging      Judging
 	Halted       string    // why the engine has ended the run; "" if it has not
-	Trap         view.Trap // the last one up to the moment that is shown; its Report is "" if there is none
+	Trap         view.Trap // the last trap up to the moment that is shown; its Report is "" if there is none
 
 	Nodes    []NodeEngine // in a room whose members bring their own engines
 	NewBuild string       // what happens to a new build; "" if none can be chosen
@@ -82,7 +82,7 @@ func (c *Engine) adaptToRoom(r *live.Room) {
 	for i, s := range r.Now.Seats {
 		n := NodeEngine{SeatRow: seatRow(r, i), Failure: view.TrapReport(s.Failure)}
 		if s.File.Digest != 0 {
-			n.Digest = scenario.FormatFile(s.File.Digest)[:6] // enough to tell builds with one name apart
+			n.Digest = scenario.FormatFile(s.File.Digest)[:6] // six digits distinguish builds with the same name
 		}
 		if n.Own {
 			c.Nodes, c.NewBuild = append(c.Nodes, n), texts.Get("room.new-build")

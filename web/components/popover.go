@@ -2,11 +2,9 @@ package components
 
 import (
 	"strconv"
-	"strings"
 
 	"github.com/vugu/vugu"
 
-	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/scenario"
 	"parley/web/page"
@@ -29,7 +27,7 @@ type Popover struct {
 	VariantRows              []VariantRow
 	Findings                 []string // the sentences below VariantRows
 	Keys                     []page.KeyHelp
-	Question                 QuestionLink // of a page of operations
+	Question                 QuestionLink // the link below a page of operations
 	Legend                   []scene.Meaning
 }
 
@@ -39,6 +37,7 @@ type Section struct {
 	Acts    []Button
 }
 
+// nodesShown is for the template, which imports no packages.
 const nodesShown = scenario.NodesShown
 
 // Submit starts a new run with the values of the form.
@@ -127,7 +126,7 @@ func (c *Popover) addButton(name, key string, do func(), args ...string) *Button
 	return &c.Acts[len(c.Acts)-1]
 }
 
-// disableAll disables everything that would do something to the run.
+// disableAll disables all buttons and settings that would change the run.
 func (c *Popover) disableAll(why string) {
 	if len(c.Acts) == 0 || c.Legend != nil {
 		return
@@ -139,58 +138,6 @@ func (c *Popover) disableAll(why string) {
 			a.Disabled, a.Description = true, why
 		}
 	}
-}
-
-// nodePause is how long the menu pauses a node. It is longer than the election timeouts of all presets.
-const nodePause = 3 * consensus.Second
-
-func (c *Popover) fillNode(p *page.Page) {
-	s := p.Side()
-	id := s.Selected.Node
-	n := s.Node(id)
-	if n == nil {
-		c.Open = false
-		return
-	}
-	name := id.String()
-	c.Kind, c.Title, c.Waits = "node", page.NodeTitle(s, id), s.Run.WaitsFor(s.Cursor, s.Selected)
-	if l := p.Lesson(); l != nil && l.IsPlain() && n.Up {
-		c.Title = texts.Get("pop.node-plain", "node", id.String(), "role", s.Run.RoleName(n.Role))
-	}
-	c.addNodeTabs(p)
-	if s.State().Removed.Has(id) {
-		return
-	}
-	if !n.Up {
-		c.addButton("restart", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "main"
-	} else {
-		c.addButton("crash", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "danger"
-		if n.Pause.Running() {
-			c.addButton("wake", "", func() { p.WakeProcess(id) }, "client", name).Class = "main"
-		} else if p.Lesson() == nil {
-			c.addButton("pause", "", func() { p.PauseProcess(id, nodePause) }, "client", name, "time", view.FormatSpan(nodePause))
-		}
-		timer := texts.Get("pop.no-timer")
-		t, ok := s.RunningTimer(n)
-		if ok {
-			timer = s.Run.TimerName(uint8(t))
-		}
-		c.addButton("timeout", "t", func() { p.TimeOut(id) }, "node", name, "timer", timer).Disabled = !ok
-		c.addButton("request", "r", func() { p.Request(id) }, "node", name).Disabled = len(s.State().Clients) == 0
-	}
-	if len(s.State().Nodes) > 1 {
-		c.addButton("cut-to", "x", func() { p.AskLinkTo(id) }, "node", name)
-		c.addButton("isolate", "", func() { p.Isolate(id) }, "node", name)
-		if len(s.Run.Protocol.Lies) > 0 && (p.Lesson() == nil || s.Run.Protocol.IsByzantine()) { // a lie would solve the tasks of other lessons
-			c.addButton("lie", "", func() { p.AskLie(id) }, "node", name)
-		}
-	}
-	if p.Lesson() == nil {
-		c.addButton("wipe", "", func() { p.Act(scenario.Action{Kind: scenario.Wipe, Node: id}) }, "node", name)
-		c.addButton("destroy", "", func() { p.Act(scenario.Action{Kind: scenario.Remove, Node: id}) }, "node", name)
-	}
-	c.addButton("inspect", "", p.Inspect)
-	c.addNodeSettings(id)
 }
 
 // fillEntry describes a log entry. There are no actions on entries.
@@ -206,158 +153,7 @@ func (c *Popover) describeSelection(p *page.Page) view.Inspection {
 	return inspection
 }
 
-// pauses are the durations for which a client can be paused.
-var pauses = [...]consensus.Duration{consensus.Second, 3 * consensus.Second, 10 * consensus.Second}
-
-func (c *Popover) fillClient(p *page.Page) {
-	c.describeSelection(p)
-	id := p.Side().Selected.Node
-	if client := p.Side().State().Client(id); client != nil && client.Pause.Running() {
-		c.addButton("wake", "", func() { p.WakeProcess(id) }, "client", id.String()).Class = "main"
-	} else if client != nil {
-		for _, d := range pauses {
-			c.addButton("pause", "", func() { p.PauseProcess(id, d) }, "client", id.String(), "time", view.FormatSpan(d))
-		}
-	}
-	c.addButton("inspect", "", p.Inspect)
-}
-
-// fillService shows what the service outside the cluster holds, and lets it check fencing tokens.
-func (c *Popover) fillService(p *page.Page) {
-	if groups := c.describeSelection(p).Groups; len(groups) > 0 { // the service may not exist at this moment
-		for _, row := range groups[0].Rows {
-			c.Waits = append(c.Waits, texts.Get("list.value", "name", row.Name, "value", row.Value))
-		}
-	}
-	_, fenced := p.Side().Run.HasService(p.Side().State())
-	c.addButton("fencing", "", func() { p.SetFencing(!fenced) }).Pressed = fenced
-	c.addButton("inspect", "", p.Inspect)
-}
-
-func (c *Popover) fillMessage(p *page.Page) {
-	s := p.Side()
-	id := s.Selected.Message
-	c.Kind, c.Title = "message", page.MessageTitle(s, id)
-	if f := s.State().Flight(id); f == nil {
-		c.Description = texts.Get("pop.message-gone.says")
-	} else {
-		c.Description = s.Run.MessageDescription(f.Kind)
-		for _, end := range [...]consensus.NodeID{f.From, f.To} {
-			if command := s.Run.AwaitedCommand(s.Cursor, end); command != "" {
-				c.Waits = append(c.Waits, texts.Get("pop.awaited", "client", end.String(), "command", command))
-			}
-		}
-		c.addButton("drop", "d", func() { p.Drop(id) }).Class = "danger"
-		c.addButton("duplicate", "", func() { p.Duplicate(id) })
-		c.addButton("delay", "", func() { p.Delay(id) }, "time", view.FormatSpan(page.MessageDelay))
-	}
-	c.addButton("inspect", "", p.Inspect)
-}
-
-func (c *Popover) fillLink(p *page.Page) {
-	a, b := p.Side().Selected.Link[0], p.Side().Selected.Link[1]
-	st := p.Side().State()
-	c.Kind = "link"
-	c.Title = texts.Get("pop.link", "one", a.String(), "other", b.String())
-	for _, way := range [...][2]consensus.NodeID{{a, b}, {b, a}} {
-		from, to := way[0], way[1]
-		if !from.IsNode() || !to.IsNode() {
-			continue
-		}
-		name := "cut"
-		if st.Cuts[from].Has(to) {
-			name = "heal-link"
-		}
-		c.addButton(name, "", func() { p.ToggleLink(from, to) }, "from", from.String(), "to", to.String())
-	}
-	if !a.IsNode() || !b.IsNode() {
-		return
-	}
-	c.addLinkSettings(a, b)
-	if cut := st.Cuts[a].Has(b); cut == st.Cuts[b].Has(a) {
-		name := "cut-both"
-		if cut {
-			name = "heal-both"
-		}
-		c.addButton(name, "", func() {
-			p.ToggleLink(a, b)
-			p.ToggleLink(b, a)
-		}, "one", a.String(), "other", b.String())
-	}
-}
-
-func (c *Popover) fillLinkTo(p *page.Page) {
-	from := p.Popover.From
-	c.Kind = "link-to"
-	c.Title, c.Description = texts.Get("pop.link-to", "node", from.String()), texts.Get("pop.link-to.says", "node", from.String())
-	for i := range p.Side().State().Nodes {
-		if id := consensus.NodeID(i + 1); id != from {
-			a := c.addButton("to", "", func() { p.ChooseLinkTo(id) }, "from", from.String(), "to", id.String())
-			a.Label = id.String()
-		}
-	}
-}
-
-func (c *Popover) fillPartition(p *page.Page) {
-	s := p.Side()
-	c.Kind = "partition"
-	one, other := p.ChosenGroups()
-	c.Title = texts.Get("pop.partition")
-	c.Description = texts.Get("pop.partition.says", "one", view.Members(one), "other", view.Members(other))
-	for i := range s.State().Nodes {
-		id := consensus.NodeID(i + 1)
-		a := c.addButton("side", "", func() { p.ToggleGroup(id) }, "node", id.String())
-		a.Label, a.Pressed, a.Class = id.String(), one.Has(id), "toggle"
-	}
-	a := c.addButton("partition-now", "", p.PartitionGroups)
-	a.Class, a.Disabled = "main", one.Len() == 0 || other.Len() == 0
-	for _, preset := range [...]struct {
-		name string
-		by   player.Split
-	}{{"halves", player.SplitHalves}, {"thirds", player.SplitThirds}, {"leader", player.SplitLeader}} {
-		g := s.Groups(preset.by)
-		if g == nil || preset.by == player.SplitLeader && s.Leader() == consensus.None {
-			continue
-		}
-		c.addButton(preset.name, "", func() { p.SplitBy(preset.by) }, "groups", groupNames(g...)).Aside = groupNames(g...)
-	}
-	c.addPartialFaults(p)
-}
-
-// fillLie offers the lies of the algorithm, and the nodes to which they can be told.
-func (c *Popover) fillLie(p *page.Page) {
-	s, id := p.Side(), p.Popover.From
-	n := s.Node(id)
-	if n == nil {
-		c.Open = false
-		return
-	}
-	c.Kind, c.Title = "lie", texts.Get("pop.lie.title", "node", id.String())
-	c.Description = texts.Get("pop.lie.usual")
-	if p.Popover.Group.Len() > 0 {
-		c.Description = texts.Get("pop.lie.chosen", "names", view.Members(p.Popover.Group))
-	}
-	for i := range s.State().Nodes {
-		if to := consensus.NodeID(i + 1); to != id {
-			a := c.addButton("audience", "", func() { p.ToggleGroup(to) }, "node", to.String())
-			a.Pressed, a.Class = p.Popover.Group.Has(to), "toggle"
-		}
-	}
-	lies := Section{Heading: texts.Get("pop.lie.which")}
-	offer := func(lie consensus.Lie) {
-		title, says := s.Run.LieTitle(lie)
-		told := lie != consensus.Honest && (view.Audience(s.State(), n, lie).Len() > 0 || n.Lies.To(consensus.None) == lie)
-		lies.Acts = append(lies.Acts, Button{Name: lie.String(), Label: title, Aside: says, Pressed: told, Do: func() { p.Lie(lie) }})
-	}
-	if n.Lies != nil {
-		offer(consensus.Honest)
-	}
-	for _, info := range s.Run.Protocol.Lies {
-		offer(info.Lie)
-	}
-	c.Sections = []Section{lies}
-}
-
+// fillBranches lists the branches of the run.
 func (c *Popover) fillBranches(p *page.Page) {
 	c.Kind, c.Title, c.Description = "branches", texts.Get("acts.branches"), texts.Get("acts.branches.says")
 	for i, b := range p.Branches() {
@@ -368,6 +164,7 @@ func (c *Popover) fillBranches(p *page.Page) {
 	}
 }
 
+// fillScenarios lists the scenarios of the library, in sections.
 func (c *Popover) fillScenarios(p *page.Page) {
 	c.Kind, c.Title, c.Description = "scenarios", texts.Get("acts.scenarios"), texts.Get("acts.scenarios.says")
 	c.Acts = []Button{{Name: "traces", Label: texts.Get("trace.invite"), Do: func() { p.OpenPopover(page.PopoverTraces) }}}
@@ -393,17 +190,4 @@ func scenarioTitles(p *page.Page, e frame.LibraryEntry) (heading, title string) 
 		}
 	}
 	return algorithm, title
-}
-
-// groupNames formats groups of nodes, for example "N1, N2 | N3".
-func groupNames(groups ...consensus.NodeSet) string {
-	var all []string
-	for _, g := range groups {
-		var names []string
-		for _, id := range g.Members() {
-			names = append(names, id.String())
-		}
-		all = append(all, strings.Join(names, ", "))
-	}
-	return strings.Join(all, " | ")
 }

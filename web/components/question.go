@@ -12,7 +12,7 @@ type QuestionLink struct {
 }
 
 // questionLink returns the link for the ID of a rule, or for the name of an option or operation. Its label is "" if
-// there is no such page. The overview under /why knows which page explains what, so no visitor downloads that table.
+// there is no such page. The overview under /why redirects from the ID to the page, so the playground needs no table.
 func questionLink(p *page.Page, id string) QuestionLink {
 	label := texts.Or("question."+id, texts.Or("question."+p.Side().Run.Protocol.Name, ""))
 	return QuestionLink{label, id}

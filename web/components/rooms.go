@@ -19,19 +19,6 @@ import (
 	"parley/web/view"
 )
 
-// Submit creates or joins the room when the visitor presses Enter in the name field.
-func (c *Rooms) Submit(event vugu.DOMEvent) {
-	event.PreventDefault()
-	c.SubmitRoom()
-}
-
-// Slide sets the room's speed from its slider.
-func (c *Rooms) Slide(value string) {
-	if speed, err := strconv.Atoi(value); err == nil {
-		c.Page.Room().SetPace(view.Speed(speed))
-	}
-}
-
 // Rooms is the dialog of live rooms.
 type Rooms struct {
 	*page.Page
@@ -39,7 +26,7 @@ type Rooms struct {
 	AsksName                 bool   // the dialog has a field for the visitor's name
 	IsOwner                  bool   // the member is an owner of the room
 	Hurry                    bool
-	Rights                   []Choice      // what the others may do
+	Rights                   []Choice      // what members other than owners may do
 	Asking                   []Choice      // how the room asks questions
 	FirstChoices             []Choice      // the first choices for the next run: none, or the current run again
 	Next                     []ChoiceGroup // what else can run next
@@ -57,9 +44,17 @@ type Rooms struct {
 	Acts                     []Button
 }
 
-// roomButton returns a button whose label is room.NAME and whose explanation is room.NAME.says.
-func roomButton(name, class string, do func(), args ...string) Button {
-	return Button{Name: name, Label: texts.Get("room."+name, args...), Description: texts.Or("room."+name+".says", "", args...), Class: class, Do: do}
+// Submit creates or joins the room when the visitor presses Enter in the name field.
+func (c *Rooms) Submit(event vugu.DOMEvent) {
+	event.PreventDefault()
+	c.SubmitRoom()
+}
+
+// Slide sets the room's speed from its slider.
+func (c *Rooms) Slide(value string) {
+	if speed, err := strconv.Atoi(value); err == nil {
+		c.Page.Room().SetPace(view.Speed(speed))
+	}
 }
 
 func newRooms(p *page.Page) Rooms {
@@ -105,7 +100,7 @@ func newRooms(p *page.Page) Rooms {
 }
 
 // seatChoices returns the nodes that a visitor can ask for when joining, with "any" first. It lists all of them, because
-// only members know which are free.
+// the relay reports the free ones to members only.
 func seatChoices(nodes int, chosen consensus.NodeID) (list []Choice) {
 	if nodes == 0 {
 		return nil
@@ -168,18 +163,18 @@ func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 	}
 	if c.IsOwner = r.IsOwner(); c.IsOwner {
 		c.offerRuns(p)
-		for i := range frame.MayAct + 1 {
-			n := strconv.Itoa(int(i))
-			c.Rights = append(c.Rights, Choice{n, texts.Get("room.rights." + n), i == r.Now.Rights})
-		}
-		for i := frame.AsksNever; i <= frame.AsksObeys; i++ {
-			n := strconv.Itoa(int(i))
-			c.Asking = append(c.Asking, Choice{n, texts.Get("room.asking." + n), i == r.Questions.Asking})
-		}
+		c.offerSettings(r)
 	}
 	for _, e := range r.Now.Runs {
-		c.Runs = append(c.Runs, Button{Name: strconv.Itoa(int(e.Number)), Label: texts.Get("room.earlier", "n", strconv.Itoa(int(e.Number)), "title", texts.Say(e.Title)), Do: func() { p.OpenEarlier(e.Number) }})
+		number := strconv.Itoa(int(e.Number))
+		label := texts.Get("room.earlier", "n", number, "title", texts.Say(e.Title))
+		c.Runs = append(c.Runs, Button{Name: number, Label: label, Do: func() { p.OpenEarlier(e.Number) }})
 	}
+	c.addMemberButtons(p, r)
+}
+
+// addMemberButtons adds the buttons at the bottom of a member's dialog.
+func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	if r.WhyCannotPlay() == "" {
 		c.Acts = append(c.Acts, playButtons(r)...)
 	}
@@ -206,17 +201,6 @@ func (c *Rooms) offerResults(p *page.Page, r *live.Room) {
 	if len(r.Results) > 0 {
 		c.Acts = append(c.Acts, roomButton("results", "", p.ShowResults))
 	}
-}
-
-// Results shows what a class has answered, by question and by pupil.
-type Results struct{ All live.Results }
-
-// formatScore formats how many answers were right.
-func formatScore(s live.Score) string {
-	if s.All == 0 {
-		return "–"
-	}
-	return texts.Get("results.score", "n", strconv.Itoa(s.Right), "all", strconv.Itoa(s.All))
 }
 
 // offerRuns lists what can run in the room next: the same once more, a lesson, a scenario, or another algorithm.
@@ -283,33 +267,14 @@ func joinAt(p *page.Page, r *live.Room) (address, code string) {
 	return host + "/join", code[:3] + " " + code[3:]
 }
 
-// playButtons returns the buttons that start, pause and step the room's run.
-func playButtons(r *live.Room) []Button {
-	switch r.Now.State {
-	case frame.Lobby:
-		return []Button{{Name: "start", Label: texts.Count("room.start", r.PresentCount()), Description: texts.Get("room.start.says"), Class: "main", Do: func() { r.Play(true) }}}
-	case frame.Playing:
-		if r.Questions.Left > 0 {
-			return []Button{roomButton("go-on", "main", func() { r.Play(true) }, "n", strconv.Itoa(int(r.Questions.Left+999)/1000))}
-		}
-		return []Button{roomButton("pause", "", func() { r.Play(false) }), roomButton("step", "", func() { stepRoom(r) })}
-	case frame.Paused:
-		return []Button{roomButton("play", "main", func() { r.Play(true) }), roomButton("step", "", func() { stepRoom(r) })}
+// offerSettings lists the rights that an owner can give to members, and the ways to ask questions.
+func (c *Rooms) offerSettings(r *live.Room) {
+	for i := range frame.MayAct + 1 {
+		n := strconv.Itoa(int(i))
+		c.Rights = append(c.Rights, Choice{n, texts.Get("room.rights." + n), i == r.Now.Rights})
 	}
-	return nil
-}
-
-func stepRoom(r *live.Room) { r.Conduct(frame.Conduct{Verb: frame.Step}) }
-
-// confirmedButton returns a button that has to be pressed twice. key distinguishes buttons with the same name.
-func confirmedButton(p *page.Page, name, key string, do func(), args ...string) Button {
-	if p.Rooms.Confirming != key {
-		return roomButton(name, "", func() { p.Rooms.Confirming = key }, args...)
+	for i := frame.AsksNever; i <= frame.AsksObeys; i++ {
+		n := strconv.Itoa(int(i))
+		c.Asking = append(c.Asking, Choice{n, texts.Get("room.asking." + n), i == r.Questions.Asking})
 	}
-	button := roomButton("sure-"+name, "danger", func() {
-		p.Rooms.Confirming = ""
-		do()
-	}, args...)
-	button.Name = name
-	return button
 }

@@ -1,8 +1,6 @@
 package components
 
 import (
-	"slices"
-
 	"strconv"
 
 	"parley/web/page"
@@ -16,7 +14,7 @@ type Screen struct {
 	*page.Page
 	Mode         string // "lesson", "task" (of a lesson) or ""
 	Quiz         bool
-	Part         string   // a live.Part
+	Part         string   // the live.Part of this tab in a room that asks questions
 	WallLogs     bool     // the wall shows the logs too
 	Panel        page.Tab // the panel beside the scene; "" for none
 	Partners     []Choice // the algorithms with which the first run can be compared
@@ -149,24 +147,6 @@ func (c *Screen) showPanels(p *page.Page, panel page.Tab) {
 	}
 }
 
-// tabs returns the panels that can be chosen.
-func tabs(p *page.Page) []page.Tab {
-	if p.Side().Traced {
-		return p.TraceTabs()
-	}
-	all := []page.Tab{page.TabInspect, page.TabStore, page.TabClients, page.TabRules, page.TabCode, page.TabWords}
-	if p.Side().HasOwnEngine() {
-		all = []page.Tab{page.TabEngine, page.TabInspect, page.TabStore, page.TabClients, page.TabWords}
-	}
-	if p.Narrow {
-		all = slices.Concat([]page.Tab{page.TabWhy, page.TabLogs, page.TabDiagram}, all, []page.Tab{page.TabDials})
-	}
-	if p.Player.Comparing() {
-		all = slices.Insert(all, 0, page.TabCompare)
-	}
-	return all
-}
-
 // tabIndex lets the keyboard reach the chosen tab only. Arrow keys lead to the others.
 func tabIndex(chosen bool) int {
 	if chosen {
@@ -175,6 +155,7 @@ func tabIndex(chosen bool) int {
 	return -1
 }
 
+// foldLabel returns the label of the button that folds or unfolds a part. part is the key of its title.
 func foldLabel(folded bool, part string) string {
 	if folded {
 		return texts.Get("page.unfold", "part", texts.Get(part))

@@ -474,7 +474,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 					vgparent.AppendChild(vgn)
-					for vgiterkeyt, t := range tabs(c.Page) {
+					for vgiterkeyt, t := range c.Tabs() {
 						var vgiterkey interface{} = vgiterkeyt
 						_ = vgiterkey
 						t := t

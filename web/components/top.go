@@ -28,6 +28,7 @@ type Top struct {
 	Theme, Language      string
 }
 
+// popoverLegend is for the template, which imports no packages.
 const popoverLegend = page.PopoverLegend
 
 // ShowRules shows which rules are switched off, and says why other promises are gone.
@@ -52,8 +53,9 @@ func (c *Top) LeaveOrReturn() {
 func newTop(p *page.Page) Top {
 	s, traits := p.Side(), p.Traits()
 	running := p.Player.Phase == player.Running
+	mayChoose := traits.Own || p.Room() != nil && p.Room().IsOwner()
 	c := Top{
-		Page: p, Fixed: s.Traced || !traits.Own && (p.Room() == nil || !p.Room().IsOwner()),
+		Page: p, Fixed: s.Traced || !mayChoose,
 		Headline: texts.Get("status.starting"), Theme: texts.Get("top.to-dark"), Language: texts.Language(), Origin: newOrigin(p),
 		CanCompare: running && traits.Compare && !p.Player.Sides[0].Traced && len(p.Player.Offered) > 1, CompareHint: texts.Get("compare.off.says"),
 		CanRoom: running && traits.Room, RoomHint: texts.Get("room.button.says"),
@@ -103,7 +105,8 @@ func (c *Top) showLostPromises(s *player.Side) {
 		if rule := consensus.RuleID(i + 1); s.State().Off.Has(rule) {
 			v := s.Run.RuleView(s.Cursor, rule)
 			off = append(off, v.Name)
-			if hints = append(hints, v.Name); v.Protects != "" {
+			hints = append(hints, v.Name)
+			if v.Protects != "" {
 				hints = append(hints, texts.Get("promise.one", "name", v.Protects))
 			}
 		}

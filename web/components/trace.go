@@ -69,6 +69,7 @@ func newTrace(p *page.Page) Trace {
 		}
 		c.Checks = append(c.Checks, check)
 	}
+	// The alphabetical order of the states puts broken invariants first, and unchecked ones last.
 	slices.SortStableFunc(c.Checks, func(x, y TraceCheck) int { return cmp.Compare(x.State, y.State) })
 	for _, sentence := range s.Missing {
 		c.Missing = append(c.Missing, texts.Sentence(sentence))

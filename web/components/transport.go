@@ -26,6 +26,7 @@ type Transport struct {
 	Pace, PaceHint       string // how fast a figure plays, "" for none
 }
 
+// The default and the maximum of the slider for the speed.
 const speedDefault, speedMax = int(view.SpeedDefault), int(view.SpeedMax)
 
 // Slide sets the speed from its slider.

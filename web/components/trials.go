@@ -86,6 +86,7 @@ func newOutages(p *page.Page, titles [2]string, x, y *view.Metrics) Outages {
 	return c
 }
 
+// partSpan formats the duration of a phase, which is 0 if the phase did not occur.
 func partSpan(d consensus.Duration) string {
 	if d == 0 {
 		return texts.Get("metric.none")
@@ -114,7 +115,8 @@ func (c *Outages) addTrials(t *search.TrialResults, titles [2]string) {
 		for i := range all {
 			if all[i].Served {
 				wait := all[i].Total()
-				if longest = max(longest, wait); shortest < 0 || wait < shortest {
+				longest = max(longest, wait)
+				if shortest < 0 || wait < shortest {
 					shortest = wait
 				}
 			}
@@ -147,6 +149,7 @@ func (c *Outages) addTrials(t *search.TrialResults, titles [2]string) {
 	c.OpenLabel = texts.Get("trials.open", "seed", seed)
 }
 
+// servedAfter formats how long clients waited in a trial. They may never have been served.
 func servedAfter(f frame.Tried) string {
 	if f.Served < 0 {
 		return texts.Get("metric.none")
@@ -162,7 +165,7 @@ func (c *Outages) OpenDot(p *PlotView, event vugu.DOMEvent) {
 	}
 }
 
-// Pick selects the seed at which the slider stands.
+// Pick selects the seed that the slider points to.
 func (c *Outages) Pick(value string) {
 	if i, err := strconv.Atoi(value); err == nil {
 		c.Page.Trials.Pick(i - 1)

@@ -16,7 +16,7 @@ type VariantRow struct {
 	Stuck                          bool // clients are never served again
 }
 
-// addPartialFaults adds the faults of partial connectivity to the menu of partitions, and the way to their table.
+// addPartialFaults adds the faults of partial connectivity to the menu of partitions, and a button that opens their table.
 func (c *Popover) addPartialFaults(p *page.Page) {
 	if !p.Traits().Compare {
 		return

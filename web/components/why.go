@@ -18,18 +18,6 @@ const (
 	feedBoth  = 10 // in place of feedLines when runs are compared: their lines are longer
 )
 
-// ShowLine shows the moment after the event of a line. The lines stay where they are.
-func (c *Why) ShowLine(line Line) {
-	c.JumpToEvent(line.Side, line.Event)
-	later := 0
-	for _, l := range c.Lines {
-		if l.Event >= c.Player.Sides[l.Side].Cursor.Events {
-			later++
-		}
-	}
-	c.Page.PinFeed(later)
-}
-
 // Why is the feed: what happened, and by which rule.
 type Why struct {
 	*page.Page
@@ -43,6 +31,18 @@ type Line struct {
 	Side, Event                               int
 	Mark                                      string // names the side when runs are compared
 	Class, Now, Time, Text, Rule, Description string
+}
+
+// ShowLine shows the moment after the event of a line. The lines stay where they are.
+func (c *Why) ShowLine(line Line) {
+	c.JumpToEvent(line.Side, line.Event)
+	later := 0
+	for _, l := range c.Lines {
+		if l.Event >= c.Player.Sides[l.Side].Cursor.Events {
+			later++
+		}
+	}
+	c.Page.PinFeed(later)
 }
 
 func newWhy(p *page.Page) Why {

@@ -6,7 +6,7 @@
 // A [Tree] computes the changes, and dom.js carries them out. A change is a JSON array with its name and its
 // values; dom.js lists them.
 //
-// The renderer knows elements (of HTML, SVG and MathML), texts, attributes, properties, inner HTML, nested
+// The renderer supports elements (of HTML, SVG and MathML), texts, attributes, properties, inner HTML, nested
 // components and events. It leaves out comments, and texts that only indent a template. It does not support
 // what Parley's templates do not use: styles and scripts of components, handlers for the creation of elements
 // (vg-js-create, vg-js-populate), and the lifecycle callback Rendered.
@@ -37,7 +37,7 @@ type node struct {
 	component any // the component whose outermost node this is, or nil
 	vg        *vugu.VGNode
 	children  []*node
-	index     int  // among its siblings
+	index     int  // its position among its siblings
 	kept      bool // the current rendering reuses it
 }
 
@@ -135,7 +135,8 @@ func match(rendered []*node, want []wantedNode) []*node {
 	for _, class := range [...]string{"class", ""} {
 		first := 0
 		for i, w := range want {
-			for ; first < len(rendered) && rendered[first].kept; first++ {
+			for first < len(rendered) && rendered[first].kept {
+				first++
 			}
 			for _, n := range rendered[first:] {
 				if found[i] != nil {
@@ -183,7 +184,7 @@ func innerHTML(vg *vugu.VGNode) string {
 	return *vg.InnerHTML
 }
 
-// forget tells dom.js to drop a removed node and its descendants. Their handlers are kept until the next rendering.
+// forget makes dom.js drop a removed node and its descendants. Their handlers are kept until the next rendering.
 func (t *Tree) forget(n *node) {
 	t.addChange("forget", n.number)
 	t.removed = append(t.removed, n)
@@ -206,7 +207,7 @@ func (t *Tree) create(w wantedNode) *node {
 	return n
 }
 
-// update makes a node show what is wanted now.
+// update changes a rendered node to match a node of Vugu's tree.
 func (t *Tree) update(n *node, vg *vugu.VGNode) {
 	was := n.vg
 	n.vg = vg
@@ -238,6 +239,7 @@ func (t *Tree) update(n *node, vg *vugu.VGNode) {
 	}
 }
 
+// updateAttributes sets the attributes that are new or changed, and removes those that are gone.
 func (t *Tree) updateAttributes(n *node, was *vugu.VGNode) {
 	for _, a := range n.vg.Attr {
 		now, _ := attribute(n.vg, a.Namespace, a.Key)
@@ -266,6 +268,7 @@ func (t *Tree) updateHandlers(n *node, was *vugu.VGNode) {
 	}
 }
 
+// hasHandler reports whether an element has a handler for a type of event.
 func hasHandler(vg *vugu.VGNode, event string) bool {
 	return slices.ContainsFunc(vg.DOMEventHandlerSpecList, func(h vugu.DOMEventHandlerSpec) bool { return h.EventType == event })
 }

@@ -84,6 +84,7 @@ func (d *Draft) addCaption(_ int, ns string) error {
 	return d.validate()
 }
 
+// captionID returns the ID of the text field of caption n.
 func captionID(n int) string { return "draft-caption-" + strconv.Itoa(n) }
 
 // suggestCaptions adds a caption at each moment of the figure that has none.
@@ -96,6 +97,7 @@ func (d *Draft) suggestCaptions(int, string) error {
 	return d.validate()
 }
 
+// editCaption replaces the text of caption n, and returns an error if the text is not valid.
 func (d *Draft) editCaption(n int, text string) error {
 	if n >= len(d.captions) || text == texts.Say(d.captions[n].Caption) {
 		return nil // a caption that comes with Parley keeps its translations
@@ -106,6 +108,7 @@ func (d *Draft) editCaption(n int, text string) error {
 	return d.validate()
 }
 
+// deleteCaption deletes caption n, and moves the preview to its moment.
 func (d *Draft) deleteCaption(n int, _ string) error {
 	if n < len(d.captions) {
 		d.previewMoment = scenario.FormatSpan(d.removeCaption(n).At)

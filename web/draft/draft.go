@@ -27,10 +27,10 @@ type Draft struct {
 	history []figure // the state before each change, the latest last
 
 	phone         bool   // the preview is as narrow as a phone
-	form          string // the form of the snippet: one of snippet.Forms, or script
+	form          string // the form of the snippet: one of snippet.Forms, or scriptForm
 	copied        string // the ID of the field that was copied last, if nothing was changed since
 	shortID       string // the ID of the short link, "" if there is none
-	shortCode     string // the code of the full link for which short was made
+	shortCode     string // the code of the full link for which shortID was made
 	savedHTML     string // the HTML for an article that came with the file that was saved last
 	savedAddress  string // the address of that file
 	previewMoment string // the moment that the preview jumps to, written as in snippet.Look; "" for the beginning
@@ -78,7 +78,8 @@ var changes = map[string]func(d *Draft, n int, value string) error{
 func (d *Draft) Do(what, value string) {
 	name, argument, _ := strings.Cut(what, " ")
 	n, _ := strconv.Atoi(argument)
-	if d.focus, d.copied = "", ""; name != "copied" {
+	d.focus, d.copied = "", ""
+	if name != "copied" {
 		d.problem = ""
 	}
 	old := d.figure
@@ -164,7 +165,7 @@ func roundUp(t consensus.Time) consensus.Time {
 
 // shows reports whether the figure has a part: one of scenario.Views.
 func (d *Draft) shows(part string) bool {
-	return strings.Contains(","+d.look.View+",", ","+part+",") || d.look.View == "" && part == scenario.Views[0]
+	return slices.Contains(strings.Split(d.look.View, ","), part) || d.look.View == "" && part == scenario.Views[0]
 }
 
 // setPart shows or hides a part. A figure without parts shows the first of scenario.Views.
@@ -181,6 +182,7 @@ func (d *Draft) setPart(part string, on bool) {
 	}
 }
 
+// setTitle sets the title, and returns an error if it is not valid.
 func (d *Draft) setTitle(_ int, value string) error {
 	if value != texts.Say(d.title) { // a title that comes with Parley keeps its translations
 		d.title = strings.TrimSpace(value)

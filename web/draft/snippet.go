@@ -26,7 +26,7 @@ func (d *Draft) Code() string {
 	return code
 }
 
-// address returns the address of the run, and its ID if the server knows the run.
+// address returns the address of the run, and its ID if the server has the run.
 func (d *Draft) address() (address, id string) {
 	code := d.Code()
 	switch {
@@ -39,13 +39,13 @@ func (d *Draft) address() (address, id string) {
 }
 
 // HasCompleteSnippet reports whether the snippet is complete. The HTML forms need a short link and a picture, so the server
-// must know the run.
+// must have the run.
 func (d *Draft) HasCompleteSnippet() bool {
 	_, id := d.address()
 	return id != "" || d.form == scriptForm
 }
 
-// OfflineAddress returns the address of the figure as a page that needs no server, "" if this server does not know the run.
+// OfflineAddress returns the address of the figure as a page that needs no server, "" if this server does not have the run.
 func (d *Draft) OfflineAddress() string {
 	_, id := d.address()
 	if id == "" {
@@ -99,7 +99,10 @@ func (d *Draft) Snippet() string {
 		return rec.Text()
 	}
 	page, id := d.address()
-	f := snippet.Figure{Site: d.site, Title: d.displayTitle(), Address: page, IframeAddress: d.site + d.Preview(), ID: d.id(), Attributes: append(d.look.Attributes(), snippet.Attribute{Name: "height", Value: d.heights()})}
+	f := snippet.Figure{
+		Site: d.site, Title: d.displayTitle(), Address: page, IframeAddress: d.site + d.Preview(), ID: d.id(),
+		Attributes: append(d.look.Attributes(), snippet.Attribute{Name: "height", Value: d.heights()}),
+	}
 	if id != "" {
 		f.Picture = page + ".svg" + d.query("width=640")
 	}

@@ -11,7 +11,7 @@ import (
 	"parley/web/view"
 )
 
-// IsConnected reports whether this tab is connected to the relay and knows the state of the room.
+// IsConnected reports whether this tab is connected to the relay and has the state of the room.
 func (r *Room) IsConnected() bool { return r.Synced && r.Connection.State == frame.Connected }
 
 // Conduct sends a request to the relay. Without a connection it shows a notice instead.
@@ -64,7 +64,7 @@ func (r *Room) Give(node consensus.NodeID, to string) {
 // takeSeat asks for the node that the visitor chose when joining, or else for the first free one. If moving a node to
 // another tab would crash it, takeSeat asks only for a chosen node.
 func (r *Room) takeSeat() {
-	if r.Now.Game > frame.GameLobby { // the parts have been dealt
+	if r.Now.Game > frame.GameLobby { // the game has assigned all nodes
 		return
 	}
 	if i := int(r.WantedSeat) - 1; i >= 0 && i < len(r.Now.Seats) {
@@ -83,21 +83,14 @@ func (r *Room) takeSeat() {
 		if r.Now.Lesson == "" { // a lesson has a part for everybody, and the note would cover its text
 			r.showNote(texts.Get("room.all-taken"))
 		}
-	case r.CrashesWithTab() && !r.Now.OwnEngines: // there, a free node is down
+	case r.CrashesWithTab() && !r.Now.OwnEngines: // with own engines, a free node is down already
 		r.showNote(texts.Get("room.late"))
 	default:
 		r.Conduct(frame.Conduct{Verb: frame.Claim})
 	}
 }
 
+// showNote shows a notice with information.
 func (r *Room) showNote(text string) {
 	r.Notify(player.Notice{Kind: player.NoticeNote, Text: text})
-}
-
-// Flag encodes a boolean as the value of a frame.Conduct.
-func Flag(on bool) uint64 {
-	if on {
-		return 1
-	}
-	return 0
 }

@@ -59,14 +59,14 @@ func (r *Room) replay(real consensus.Duration) {
 	}
 }
 
-// handleHead is called when the relay has reported a new time.
+// handleHead updates the cursor after the relay has reported a new time. The first report starts the run on the page.
 func (r *Room) handleHead() {
 	s := r.Sides[0]
 	switch {
 	case r.Phase == player.Running && r.LooksBack:
 		r.Frontier = max(r.Frontier, r.head())
 	case r.Phase == player.Running:
-		if r.T() >= r.head() { // show actions that were done while time stands still
+		if r.T() >= r.head() { // show actions that were done while the run is paused
 			from := s.Cursor.Events
 			if r.Show(r.head()); s.Cursor.Events > from {
 				r.Spoken = s.Run.Announcement(from, s.Cursor.Events)
@@ -84,7 +84,7 @@ func (r *Room) handleHead() {
 	}
 }
 
-// updateFollowing is called when the viewer has moved the cursor. At the relay's head, the viewer follows the room again.
+// updateFollowing must be called after the viewer has moved the cursor. At the relay's head, the viewer follows the room again.
 // At any earlier moment, they look back.
 func (r *Room) updateFollowing() {
 	if r.Phase != player.Running {
@@ -178,7 +178,11 @@ func (r *Room) SetSpeed(s view.Speed) {
 func (r *Room) SetHurry(on bool) {
 	if !r.Synced {
 		r.Player.SetHurry(on)
-	} else {
-		r.askAsOwner(frame.Conduct{Verb: frame.SetHurry, Value: Flag(on)})
+		return
 	}
+	request := frame.Conduct{Verb: frame.SetHurry}
+	if on {
+		request.Value = 1
+	}
+	r.askAsOwner(request)
 }

@@ -12,6 +12,7 @@ func (r *Room) Concerns(q *frame.Question) bool {
 	return r.concerns(q, r.Me)
 }
 
+// concerns reports whether a question is for a member. Predictions are for the members without a node.
 func (r *Room) concerns(q *frame.Question, member uint32) bool {
 	own := r.Seats(member)
 	switch q.Kind {
@@ -64,7 +65,10 @@ func (r *Room) Question() *frame.Question {
 	overview := !r.Part().AnswersQuestions()
 	for i := range r.Questions.List {
 		q := &r.Questions.List[i]
-		if overview && q.Kind == frame.ToNode && slices.ContainsFunc(r.Questions.List, isForEverybody) || !overview && !r.Concerns(q) && !r.IsOwner() { // an owner with a node sees what the class answers
+		if overview && q.Kind == frame.ToNode && slices.ContainsFunc(r.Questions.List, isForEverybody) {
+			continue
+		}
+		if !overview && !r.Concerns(q) && !r.IsOwner() { // an owner with a node also sees the questions for others
 			continue
 		}
 		if !overview && r.Concerns(q) && q.Open && ChoiceOf(q, r.Me) == 0 {
@@ -104,7 +108,7 @@ const (
 // AnswersQuestions reports whether the member answers questions.
 func (p Part) AnswersQuestions() bool { return p == IsNode || p == IsStudent }
 
-// Part returns what this tab does.
+// Part returns the role of this tab.
 func (r *Room) Part() Part {
 	switch {
 	case r.Wall:
@@ -138,6 +142,9 @@ func (r *Room) Client() consensus.NodeID {
 	}
 	return consensus.Client(first + 1)
 }
+
+// SecondsLeft returns the remaining time for answers, rounded up to whole seconds.
+func (r *Room) SecondsLeft() int { return int(r.Questions.Left+999) / 1000 }
 
 // tickQuestions counts down the time for answers. It stops at 1 ms, because only the relay closes a question.
 func (r *Room) tickQuestions(real consensus.Duration) {

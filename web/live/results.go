@@ -103,10 +103,11 @@ func decodeResults(kept, id string) (all Results) {
 
 // add counts an answer, if the right one is known.
 func (s *Score) add(text, right string) {
-	if right != "" {
-		s.All++
+	if right == "" {
+		return
 	}
-	if right != "" && text == right {
+	s.All++
+	if text == right {
 		s.Right++
 	}
 }

@@ -25,13 +25,14 @@ func (r *Room) IsOwner() bool {
 	return r.Synced && m != nil && m.Owner
 }
 
-// Owner returns the owner whom the page names to others: one who is here, if there is any.
+// Owner returns the number of the owner whom the page names to others. It prefers an owner who is connected.
 func (r *Room) Owner() (number uint32) {
-	for i := range r.Now.Members {
-		if m := &r.Now.Members[i]; m.Owner && (number == 0 || m.Here) {
-			if number = m.Number; m.Here {
-				break
-			}
+	for _, m := range r.Now.Members {
+		if m.Owner && m.Here {
+			return m.Number
+		}
+		if m.Owner && number == 0 {
+			number = m.Number
 		}
 	}
 	return number

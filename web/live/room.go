@@ -28,12 +28,12 @@ type Room struct {
 	Synced    bool // the relay has sent the state of the room (Now)
 	LooksBack bool // the viewer looks back: the cursor does not follow the relay
 
-	Me         uint32 // the member number of this tab
-	Now        frame.Room
+	Me         uint32     // the member number of this tab
+	Now        frame.Room // the latest state that the relay has sent
 	Connection frame.Line
 	Questions  frame.Questions
 	Wall       bool   // this tab is the wall, which is the view for the projector
-	News       string // what was done last, and by whom
+	News       string // describes the latest action, and names its member
 
 	Results Results // the answers in all runs; only owners have them
 
@@ -76,7 +76,7 @@ func (r *Room) Join(site string) {
 	r.joinRequest = s.Send(frame.Join{Address: site + "/rooms/" + r.ID + "/socket", Room: r.ID, Token: token, Name: r.Name})
 }
 
-// Rejoin joins once more after the connection was closed.
+// Rejoin joins again after the connection was closed.
 func (r *Room) Rejoin(site string) {
 	r.Synced = false
 	r.Join(site)

@@ -60,10 +60,12 @@ func (p *Page) ActLine(text string) {
 // hasEffect reports whether an action changes anything on a side. For example, crashing a node that is down does not.
 func hasEffect(s *player.Side, a scenario.Action) bool {
 	n := s.Node(a.Node)
-	if slices.ContainsFunc(append(slices.Clip(a.Groups), consensus.SetOf(a.Node, a.Peer)), func(set consensus.NodeSet) bool {
-		return slices.ContainsFunc(set.Members(), func(id consensus.NodeID) bool { return s.Node(id) == nil })
-	}) {
-		return false // the other cluster is larger
+	named := consensus.SetOf(a.Node, a.Peer)
+	for _, group := range a.Groups {
+		named = named.Union(group)
+	}
+	if slices.ContainsFunc(named.Members(), func(id consensus.NodeID) bool { return s.Node(id) == nil }) {
+		return false // the action names a node that only the other side has
 	}
 	switch a.Kind {
 	case scenario.Crash:
@@ -94,13 +96,13 @@ func (p *Page) send(a Act) {
 	}
 }
 
-// handleActed is called when an action has become a part of the recording.
+// handleActed adds a confirmed action to the script. If the action has changed the past, a notice offers to undo it.
 func (p *Page) handleActed(s *player.Side, at consensus.Time, f frame.Acted) {
 	p.Player.Drop(player.NoticeWrong, player.NoticeNote)
 	p.Player.DropMarkersAfter(at)
 	if p.forkAt(at) {
 		if at < p.requests.since {
-			p.requests = requestQueue{} // they belong to the branch that the visitor has left
+			p.requests = requestQueue{} // the waiting requests belong to the branch that the visitor has left
 		}
 		p.Player.Notify(player.Notice{
 			Kind: player.NoticeFork, Text: texts.Get("notice.fork", "time", view.FormatTime(at)),
@@ -141,6 +143,19 @@ func (p *Page) CrashLeader() {
 	})
 }
 
+// CanRestartAll reports whether a node is down on any side, and can be restarted.
+func (p *Page) CanRestartAll() bool {
+	for _, s := range p.Player.Sides {
+		st := s.State()
+		for i := range st.Nodes {
+			if n := &st.Nodes[i]; !n.Up && s.Cursor.Events > 0 && !st.Removed.Has(n.ID) { // all nodes are down before the first event
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // RestartAll restarts every node that is down.
 func (p *Page) RestartAll() {
 	for i := range p.Side().State().Nodes {
@@ -162,6 +177,12 @@ func (p *Page) TimeOut(id consensus.NodeID) {
 		return
 	}
 	p.Act(scenario.Action{Kind: scenario.Timeout, Node: id, Timer: t})
+}
+
+// CanHeal reports whether the network is partitioned or a link is cut.
+func (p *Page) CanHeal() bool {
+	st := p.Side().State()
+	return len(st.Groups) > 0 || slices.ContainsFunc(st.Cuts[:], func(cut consensus.NodeSet) bool { return cut.Len() > 0 })
 }
 
 // Heal ends all cuts and partitions.
@@ -194,10 +215,11 @@ func (p *Page) Isolate(id consensus.NodeID) {
 	st := p.Side().State()
 	if r := p.Room(); r != nil && r.WhyForbidden(scenario.Action{Kind: scenario.Partition}) != "" {
 		for i := range st.Nodes {
-			if to := consensus.NodeID(i + 1); to != id && !st.Cuts[id].Has(to) {
+			to := consensus.NodeID(i + 1)
+			if to != id && !st.Cuts[id].Has(to) {
 				p.ToggleLink(id, to)
 			}
-			if to := consensus.NodeID(i + 1); to != id && !st.Cuts[to].Has(id) {
+			if to != id && !st.Cuts[to].Has(id) {
 				p.ToggleLink(to, id)
 			}
 		}
@@ -256,7 +278,7 @@ func (p *Page) SwitchRule(id consensus.RuleID, off bool) {
 	if off {
 		kind = scenario.SwitchOff
 	}
-	whole := p.Replay.recordings()
+	recordings := p.Replay.recordings()
 	p.Act(scenario.Action{Kind: kind, Text: protocol.Rules[id-1].ID})
-	p.Replay.beforeSwitches, p.Rules.Open = whole, id
+	p.Replay.beforeSwitches, p.Rules.Open = recordings, id
 }

@@ -73,11 +73,11 @@ func (p *Page) StartWith(address string) {
 // HasNoAddress reports whether the visitor's run has no address, because it is new or has been changed. The address bar
 // must then be cleared.
 func (p *Page) HasNoAddress() bool {
-	own := p.Player.Phase == player.Running && p.Traits().Own && p.Lesson() == nil && p.pendingOrigin == nil && p.foundRun == nil && p.Own.Needed == nil
-	if p.Reading.address != "" && (p.Reading.Waiting || p.Side().Traced) {
+	showsServersTrace := p.Reading.address != "" && (p.Reading.Waiting || p.Side().Traced)
+	if showsServersTrace || !p.showsOwnRun() || p.pendingOrigin != nil {
 		return false
 	}
-	return own && (p.Share.Origin == nil || p.Share.Origin.File || p.Share.Changed())
+	return p.Share.Origin == nil || p.Share.Origin.File || p.Share.Changed()
 }
 
 // OpenAddress opens the run of an address, in place of the one that is shown.
@@ -142,6 +142,7 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 	if p.Player.Phase == player.Running && !inRoom {
 		p.rememberRun()
 	}
+	p.exitLesson()
 	p.endComparison()
 	p.forgetRun()
 	p.closeOwn()
@@ -157,7 +158,7 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 	p.open(p.Player.Sides[0], script)
 }
 
-// HistoryEntry returns the arguments with which Return restores the run that is shown. The script is "" if the run is
+// HistoryEntry returns the arguments with which RestoreHistoryEntry restores the run. The script is "" if the run is
 // that of its address.
 func (p *Page) HistoryEntry() (origin, script string, cursor, frontier consensus.Time) {
 	if o := p.Share.Origin; (o == nil || p.Share.Changed()) && !p.Side().Traced {

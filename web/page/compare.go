@@ -12,8 +12,8 @@ func (p *Page) compareWith(script string) {
 	p.enter(comparison{playground{p}}, p.Player)
 }
 
-// nameSides gives two runs of the same algorithm titles that say in which one more rules are off, or which
-// options are on.
+// nameSides gives titles to two runs of the same algorithm. The titles say which run has more rules off, or which
+// options are on in one run only.
 func (p *Page) nameSides() {
 	if !p.Player.Comparing() {
 		return

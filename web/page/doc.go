@@ -2,18 +2,20 @@
 // browser. Package components shows it, and package browser connects it.
 //
 // Four things change the state: a frame from a worker ([Page.Receive]), time ([Page.Tick]), the visitor (the other
-// methods), and the loss of a worker ([Page.Lose]).
+// methods), and the loss of a worker ([Page.LoseWorker]).
 //
 // The page is always in one [Mode]: the playground, a comparison, a figure in an article, a lesson or a live room. To
 // add one, write a type that embeds playground, and override what is different.
 //
 //	mode.go      the interface, the playground and the comparison
 //	figure*.go   the page inside an article
-//	lesson.go    the page as a lesson; task.go: its tasks, and their solutions as links
+//	lesson*.go   the page as a lesson, its steps and its card
+//	task.go      the tasks of a lesson, and their solutions as links
 //	quiz.go      questions about the running cluster
 //	room*.go     the page in a live room: its dialog, lessons, questions, results and own engines
 //
-//	page.go      the state, frames from workers, the diagram's window
+//	page.go      the state, and frames from workers
+//	window.go    the time range of the diagram, and what the scene shows
 //	open.go      opening and replacing runs; newrun.go: new ones; link.go: those of links and files
 //	trace.go     traces from files, which have no World
 //	address.go   the address bar, Back, and sharing
@@ -28,6 +30,8 @@
 //	act.go        actions on the cluster; request.go: requests of clients
 //	operate.go    what an operator does: members, handovers, presets and cures
 //	selection.go  what is selected, and the small panel beside it
+//	feed.go       which lines the feed shows
+//	liar.go       nodes that lie
 //	alarm.go      the notice of a broken invariant
 //	rulelist.go   the list of rules
 //	form.go       settings and commands that were typed

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/web/player"
-	"parley/web/scene"
 	"parley/web/share"
 	"parley/web/snippet"
 	"parley/web/texts"
@@ -38,7 +36,7 @@ type Figure struct {
 	playsAfterSeek bool              // it plays when it has reached the moment that is sought
 	seek           *view.NamedMoment // the moment that is sought; nil: none
 
-	// What the article was told last.
+	// The state that was last reported to the article.
 	ready         bool
 	lastTime      Message // the last message of type "time"
 	marker        int     // -1: none
@@ -55,13 +53,9 @@ func (p *Page) ShowsCode() bool {
 	return f != nil && slices.Contains(f.Views(), "pseudocode")
 }
 
-// Message is a message from a figure to the article. "type" names its kind, and the other values are
-// strings, ints, int64s or bools.
-type Message = map[string]any
-
-// EnterFigure turns the page into a figure. code is the link of the run, without the #. tell sends messages to the article.
-func (p *Page) EnterFigure(code string, look snippet.Look, tell func(Message)) *Figure {
-	f := &Figure{playground: playground{p}, player: p.Player, code: code, Look: look, send: tell, marker: -1}
+// EnterFigure turns the page into a figure. code is the link of the run, without the #. send sends messages to the article.
+func (p *Page) EnterFigure(code string, look snippet.Look, send func(Message)) *Figure {
+	f := &Figure{playground: playground{p}, player: p.Player, code: code, Look: look, send: send, marker: -1}
 	f.pacer = &pacer{Player: p.Player, figure: f, marker: -1}
 	p.enter(f, f.pacer)
 	p.SetSpeed(speedOf(look.Speed))
@@ -72,9 +66,6 @@ func (p *Page) EnterFigure(code string, look snippet.Look, tell func(Message)) *
 	p.Player.OnFail = f.fail
 	return f
 }
-
-// fail tells the article what could not be done.
-func (f *Figure) fail(why string) { f.send(Message{"type": "error", "text": why}) }
 
 // Traits says that the reader owns the run.
 func (f *Figure) Traits() Traits { return Traits{Own: true} }
@@ -140,7 +131,7 @@ func (f *Figure) Take(s *player.Side, received frame.Frame, number uint32) {
 	}
 }
 
-// handleOpened is called when a run is open. The first one is the author's.
+// handleOpened resets the figure for a run that was opened. The first run is the author's, and supplies the defaults.
 func (f *Figure) handleOpened(s *player.Side) {
 	f.seek, f.lastViolation, f.marker = nil, 0, -1
 	f.edited = f.authorScript != "" && s.Script != f.authorScript
@@ -229,7 +220,8 @@ func (f *Figure) continueSeek() {
 		f.seek = nil
 		f.player.Follow, f.player.Urgent = true, true
 		f.player.ShowAt(s, at)
-		if f.player.Playing = f.playsAfterSeek; f.playsAfterSeek {
+		f.player.Playing = f.playsAfterSeek
+		if f.playsAfterSeek {
 			f.begin, f.playsAfterSeek = at, false
 		}
 		return
@@ -246,11 +238,12 @@ func (f *Figure) continueSeek() {
 
 // reportMissingEvent says that the event that is looked for does not exist.
 func (f *Figure) reportMissingEvent(s *player.Side) {
-	f.player.Fail(texts.Get("figure.no-event", "event", "e"+strconv.Itoa(f.seek.Event), "last", "e"+strconv.Itoa(s.Run.Len()-1), "time", view.FormatTime(s.Head.Time)))
+	sought, last := "e"+strconv.Itoa(f.seek.Event), "e"+strconv.Itoa(s.Run.Len()-1)
+	f.player.Fail(texts.Get("figure.no-event", "event", sought, "last", last, "time", view.FormatTime(s.Head.Time)))
 	f.seek, f.playsAfterSeek = nil, false
 }
 
-// handleActed is called when an action of the reader has become part of the run.
+// handleActed reports a confirmed action of the reader to the article, and offers to return to the author's run.
 func (f *Figure) handleActed(a frame.Acted, at consensus.Time) {
 	f.send(Message{"type": "action", "line": a.Line, "t": int64(at), "forked": a.Forked})
 	f.edited = true
@@ -279,91 +272,4 @@ func (f *Figure) BackToAuthor() {
 		f.OnEdit(f.code)
 	}
 	f.page.open(f.player.Sides[0], f.authorScript)
-}
-
-// stepsMax is how many steps one command may take.
-const stepsMax = 1000
-
-// Command carries out a command of the article, whose argument is value.
-func (f *Figure) Command(name, value string) {
-	if f.player.Phase != player.Running && name != "seek" {
-		f.fail(texts.Get("figure.not-yet"))
-		return
-	}
-	switch name {
-	case "play":
-		if !f.player.Playing {
-			f.page.Toggle()
-		}
-	case "pause":
-		f.player.Playing = false
-	case "seek":
-		if f.authorScript == "" {
-			f.Look.T, f.opensPaused = value, true // the figure begins there
-		} else if moment := f.parseMoment(value); moment != nil {
-			f.player.Playing, f.playsAfterSeek, f.seek = false, false, moment
-			f.continueSeek()
-		}
-	case "step":
-		n, err := strconv.Atoi(value)
-		if err != nil || n < -stepsMax || n > stepsMax {
-			f.fail(texts.Get("figure.steps", "n", strconv.Itoa(stepsMax)))
-			return
-		}
-		f.page.Step(n)
-	case "act":
-		if f.Mode() != "play" {
-			f.fail(texts.Get("figure.watching"))
-			return
-		}
-		f.page.ActLine(value)
-	case "link":
-		f.makeLink(func(code string) { f.send(Message{"type": "link", "code": code}) })
-	}
-}
-
-// Title returns the author's title of the run, or its headline.
-func (f *Figure) Title() string {
-	if o := f.page.Share.Origin; o != nil && o.Title != "" {
-		return texts.Say(o.Title)
-	}
-	s := f.player.Sides[0]
-	return s.Run.Headline(s.Cursor)
-}
-
-// Report tells the article what has changed since the last call.
-func (f *Figure) Report() {
-	if f.player.Phase != player.Running {
-		return
-	}
-	s := f.player.Sides[0]
-	if !f.ready {
-		f.ready = true
-		parts := scene.FigureOf(&s.Run, f.player.Markers, f.Look.View, f.Mode() == "play")
-		f.send(Message{
-			"type": "ready", "title": f.Title(), "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
-			"markers": len(f.player.Markers), "end": int64(f.player.Frontier), "view": strings.Join(f.Views(), ","), "mode": f.Mode(),
-			"height": parts.Heights(),
-		})
-	}
-	if o := f.page.Share.Origin; o != nil && o.Verdict.State != f.verdict {
-		if f.verdict = o.Verdict.State; f.verdict != frame.Checking {
-			f.send(Message{"type": "verdict", "state": [...]string{"", "equal", "differs", "stopped"}[f.verdict], "t": int64(o.Verdict.SameUntil)})
-		}
-	}
-	now := Message{"type": "time", "t": int64(f.player.T()), "events": s.Cursor.Events, "playing": f.player.Playing}
-	if !maps.Equal(now, f.lastTime) {
-		f.lastTime = now
-		f.send(now)
-	}
-	if i := f.CaptionMarker(); i != f.marker {
-		f.marker = i
-		if i >= 0 {
-			f.send(Message{"type": "marker", "marker": i + 1, "caption": texts.Say(f.player.Markers[i].Caption), "t": int64(f.player.Markers[i].At)})
-		}
-	}
-	if violations := s.Run.Violations(s.Cursor, 1); len(violations) > 0 && f.lastViolation != violations[0].Event+1 {
-		f.lastViolation = violations[0].Event + 1
-		f.send(Message{"type": "violation", "name": violations[0].Name, "text": violations[0].Text, "t": int64(violations[0].T), "event": violations[0].Event})
-	}
 }

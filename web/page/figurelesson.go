@@ -20,17 +20,17 @@ type FramedLesson struct {
 }
 
 // EnterFramedLesson turns the page into a lesson in an article. name is, for example, "leader-crash", or "leader-crash/3" to
-// begin at the third step. tell sends messages to the article.
-func (p *Page) EnterFramedLesson(name string, tell func(Message)) *FramedLesson {
+// begin at the third step. send sends messages to the article.
+func (p *Page) EnterFramedLesson(name string, send func(Message)) *FramedLesson {
 	p.EnterLesson(lessonPath + name)
-	return &FramedLesson{page: p, send: tell}
+	return &FramedLesson{page: p, send: send}
 }
 
 // Command carries out a command of the article, whose argument is value.
 func (f *FramedLesson) Command(name, value string) {
 	l := f.page.Lesson()
 	if l == nil || l.Phase != player.Running {
-		f.send(Message{"type": "error", "text": texts.Get("figure.not-yet")})
+		f.fail(texts.Get("figure.not-yet"))
 		return
 	}
 	switch name {
@@ -44,16 +44,16 @@ func (f *FramedLesson) Command(name, value string) {
 			n += l.Current + 1
 		}
 		if err != nil || n < 1 || n > len(l.Plan.Steps)+1 {
-			f.send(Message{"type": "error", "text": texts.Get("figure.lesson-steps", "n", strconv.Itoa(len(l.Plan.Steps)))})
+			f.fail(texts.Get("figure.lesson-steps", "n", strconv.Itoa(len(l.Plan.Steps))))
 			return
 		}
 		l.GoTo(n - 1)
 	default:
-		f.send(Message{"type": "error", "text": texts.Get("figure.lesson-only")})
+		f.fail(texts.Get("figure.lesson-only"))
 	}
 }
 
-// Report tells the article what has changed since the last call.
+// Report sends the article a message for each change since the last call.
 func (f *FramedLesson) Report() {
 	l := f.page.Lesson()
 	if l == nil || l.Failure != "" && f.step < 0 {
@@ -61,7 +61,7 @@ func (f *FramedLesson) Report() {
 	}
 	if l.Failure != "" {
 		f.step = -1
-		f.send(Message{"type": "error", "text": l.Failure})
+		f.fail(l.Failure)
 		return
 	}
 	if l.Phase != player.Running {
@@ -86,3 +86,6 @@ func (f *FramedLesson) Report() {
 		f.send(Message{"type": "marker", "marker": step, "caption": l.Fill(l.Plan.Steps[l.Current].Text.Title), "t": int64(l.T())})
 	}
 }
+
+// fail reports an error to the article.
+func (f *FramedLesson) fail(why string) { f.send(Message{"type": "error", "text": why}) }

@@ -34,9 +34,12 @@ const (
 	restTime = 2 * consensus.Second
 )
 
+// speedFactorMax is the largest factor for the speed that an address may name.
+const speedFactorMax = 1000
+
 // speedOf returns the speed of a figure that an address names: "2" is twice as fast as usual.
 func speedOf(text string) view.Speed {
-	if v, err := strconv.ParseFloat(text, 64); err == nil && v > 0 && v <= 1000 {
+	if v, err := strconv.ParseFloat(text, 64); err == nil && v > 0 && v <= speedFactorMax {
 		return view.SpeedOf(uint64(v*float64(view.SpeedDefault.Virtual(consensus.Second)) + .5))
 	}
 	return view.SpeedDefault
@@ -61,7 +64,7 @@ func (f *Figure) NextPace() {
 	f.player.SetSpeed(speedOf(scene.FigureSpeeds[0]))
 }
 
-// Tick moves the run on.
+// Tick plays the run towards its next stop. There it pauses, or rests and goes on if the figure loops.
 func (p *pacer) Tick(real consensus.Duration) {
 	f, t, loops := p.figure, p.T(), p.figure.Look.Loop != ""
 	if p.Phase != player.Running || !p.Playing || f.edited {
@@ -106,7 +109,8 @@ func (p *pacer) Tick(real consensus.Duration) {
 		return
 	}
 	p.reach(p.at)
-	if p.Playing, p.Urgent = loops, true; loops {
+	p.Playing, p.Urgent = loops, true
+	if loops {
 		p.restLeft = restTime
 		if p.marker >= 0 {
 			p.restLeft = max(restTime, p.readingTime())
@@ -132,10 +136,10 @@ func (p *pacer) nextStop(t consensus.Time) consensus.Time {
 	return next
 }
 
-// reach moves to a moment, and notes which marker stands there.
+// reach moves to a moment, and notes which marker is at that moment.
 func (p *pacer) reach(t consensus.Time) { p.at, p.marker, p.captionAge = t, p.markerAt(t), 0 }
 
-// markerAt returns the marker that stands at a moment, -1 for none. At the end of the figure, it returns the last marker
+// markerAt returns the marker at a moment, -1 for none. At the end of the figure, it returns the last marker
 // since the beginning.
 func (p *pacer) markerAt(t consensus.Time) int {
 	from, found := t, -1

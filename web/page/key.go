@@ -9,7 +9,7 @@ import (
 	"parley/web/texts"
 )
 
-// Key is a key that was pressed, as the browser names it, when no field has the focus. "Undo" and "Redo" also stand for
+// Key is a key that was pressed while no field had the focus. "Undo" and "Redo" also stand for
 // the key combinations of the visitor's system.
 type Key struct {
 	Name  string // "ArrowLeft", " ", "c"
@@ -22,8 +22,8 @@ type KeyHelp struct{ Keys, Text string }
 // longStep is how many steps of the story a long step passes.
 const longStep = 10
 
-// keys says what each key does. The argument by is 1, or longStep with Shift. Keys without a text are explained in the
-// row before them.
+// keys is the table of keys. names lists the browser's names of a key, shown is its label in the help, and "keys."+text is
+// the key of its explanation. A row without a text is explained by the row before it. by is 1, or longStep with Shift.
 var keys = []struct {
 	names, shown, text string
 	do                 func(p *Page, by int)
@@ -64,7 +64,7 @@ func Keys() (list []KeyHelp) {
 	return list
 }
 
-// Press does what a key means and reports whether it means anything.
+// Press handles a key, and reports whether the key has a meaning.
 func (p *Page) Press(k Key) bool {
 	if l := p.Lesson(); l != nil && (l.press(k.Name) || !l.HasTask()) {
 		return true
@@ -99,7 +99,7 @@ func (p *Page) pressNode(id consensus.NodeID) {
 	}
 }
 
-// escape closes what is open, or else deselects.
+// escape closes the topmost dialog or panel. If none is open, it clears the selection.
 func (p *Page) escape() {
 	switch {
 	case p.Own.Open:

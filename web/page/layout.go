@@ -28,7 +28,8 @@ const (
 	TabDials   Tab = "dials"
 )
 
-var tabs = []Tab{TabInspect, TabRules, TabCode, TabEngine, TabStore, TabClients, TabCompare, TabWords, TabWhy, TabLogs, TabDiagram, TabDials}
+// restorableTabs are the tabs that are chosen again after a reload.
+var restorableTabs = []Tab{TabInspect, TabRules, TabCode, TabEngine, TabStore, TabClients, TabCompare, TabWords, TabWhy, TabLogs, TabDiagram, TabDials}
 
 // Folds says what is folded away.
 type Folds struct{ Drawer, Panels, Logs, Diagram, Room bool }
@@ -60,7 +61,7 @@ func (f Folds) String() string {
 // ReadFolds reads the words of html[data-fold].
 func ReadFolds(words string) (f Folds) {
 	for _, part := range f.parts() {
-		*part.folded = strings.Contains(" "+words+" ", " "+part.name+" ")
+		*part.folded = slices.Contains(strings.Fields(words), part.name)
 	}
 	return f
 }
@@ -78,10 +79,11 @@ type Layout struct {
 	storage      player.Keeper
 }
 
+// restore reads the tab and the theme of an earlier visit from the storage.
 func (l *Layout) restore(keep player.Keeper) {
 	l.storage = keep
 	l.Fold = Folds{Drawer: true}
-	if t := Tab(keep.Kept(keptTab)); slices.Contains(tabs, t) {
+	if t := Tab(keep.Kept(keptTab)); slices.Contains(restorableTabs, t) {
 		l.Tab = t
 	}
 	l.SetTheme(keep.Kept(keptTheme))
@@ -137,16 +139,17 @@ func (l *Layout) ToggleTheme() {
 
 // partsOf returns the known parts in a list with commas, in their order on the page. The default is the ring.
 func partsOf(list string) []string {
-	named := slices.DeleteFunc(slices.Clone(scenario.Views), func(part string) bool { return !slices.Contains(strings.Split(list, ","), part) })
+	words := strings.Split(list, ",")
+	named := slices.DeleteFunc(slices.Clone(scenario.Views), func(part string) bool { return !slices.Contains(words, part) })
 	if len(named) == 0 {
 		return scenario.Views[:1]
 	}
 	return named
 }
 
-// showParts folds away what a list of parts does not name.
+// showParts shows the parts in a list with commas, and folds the others away.
 func (l *Layout) showParts(list string) {
-	shows := func(part string) bool { return strings.Contains(","+list+",", ","+part+",") }
+	shows := func(part string) bool { return slices.Contains(strings.Split(list, ","), part) }
 	l.Fold.Logs, l.Fold.Diagram = !shows("logs"), !shows("diagram")
 	l.Fold.Panels = !shows("feed") && !shows("inspector") && !shows("pseudocode")
 	switch {
@@ -170,10 +173,10 @@ func (p *Page) Panel() Tab {
 	return tab
 }
 
-// chosenPanel is Panel for the algorithms of Parley and for own engines alike.
+// chosenPanel returns the tab that the visitor has chosen, or a default if that tab is not available now.
 func (p *Page) chosenPanel() Tab {
 	switch traced := p.Side().Traced; {
-	case traced && !slices.Contains(p.TraceTabs(), p.Tab):
+	case traced && !slices.Contains(p.traceTabs(), p.Tab):
 		return TabTrace
 	case !traced && p.Tab == TabTrace:
 		return TabInspect
@@ -191,8 +194,26 @@ func (p *Page) chosenPanel() Tab {
 	return p.Tab
 }
 
-// TraceTabs returns the tabs that have something to show about a trace from a file.
-func (p *Page) TraceTabs() []Tab {
+// Tabs returns the panels that the visitor can choose for the run, in the order of the tab list.
+func (p *Page) Tabs() []Tab {
+	if p.Side().Traced {
+		return p.traceTabs()
+	}
+	all := []Tab{TabInspect, TabStore, TabClients, TabRules, TabCode, TabWords}
+	if p.Side().HasOwnEngine() {
+		all = []Tab{TabEngine, TabInspect, TabStore, TabClients, TabWords}
+	}
+	if p.Narrow {
+		all = slices.Concat([]Tab{TabWhy, TabLogs, TabDiagram}, all, []Tab{TabDials})
+	}
+	if p.Player.Comparing() {
+		all = slices.Insert(all, 0, TabCompare)
+	}
+	return all
+}
+
+// traceTabs returns the tabs that have something to show about a trace from a file.
+func (p *Page) traceTabs() []Tab {
 	all, run := []Tab{TabTrace, TabInspect}, &p.Side().Run
 	if p.Narrow {
 		all = []Tab{TabTrace, TabWhy, TabLogs, TabDiagram, TabInspect}

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	"strconv"
 	"strings"
 
@@ -13,7 +12,7 @@ import (
 	"parley/web/view"
 )
 
-// Lesson is the page as a lesson. The run goes from step to step, and a card says something at each.
+// Lesson is the page as a lesson. The run goes from step to step, and a card explains each step.
 // In a task the reader acts on a run of their own, which begins at the step.
 type Lesson struct {
 	playground
@@ -31,19 +30,22 @@ type Lesson struct {
 	Copied   bool           // the reader has copied a link to the solution
 
 	files      lesson.Files
-	locatedRun string // the name of the open run once its steps are located; otherwise ""
-	firstStep  int    // the first step of that run
-	places     []lesson.Place
+	locatedRun string         // the name of the open run once its steps are located; otherwise ""
+	firstStep  int            // the index of the first step of that run
+	places     []lesson.Place // where the steps of that run begin, from firstStep on
 	legs       []lesson.Leg   // the legs that remain while the run plays to the next step
 	onArrival  func()         // is called at the end of the last leg
 	judging    bool           // the run that was opened is being judged
-	spokenUpTo int            // the event up to which a screen reader was told
+	spokenUpTo int            // the number of events that were announced to a screen reader
 	task       *task          // the task that the reader works on; may be nil
 	folds      Folds          // the folds of the playground, to restore on leaving
 	ownHistory []version      // in a story: the undo history of the visitor's own run
 	brokenAt   consensus.Time // in a story: when a promise breaks; 0 if none does
 	moments    []view.Cursor  // in a story: the moment of each step
 }
+
+// isStory reports whether the lesson explains a run that a search has found. Such a lesson has no name.
+func (l *Lesson) isStory() bool { return l.Name == "" }
 
 // lessonFolds hides the parts of the page that a lesson shows only when a step asks for them.
 var lessonFolds = Folds{Drawer: true, Panels: true, Logs: true, Diagram: true}
@@ -67,8 +69,8 @@ func (p *Page) Lesson() *Lesson {
 // IsLesson reports whether an address is that of a lesson.
 func IsLesson(address string) bool { return strings.HasPrefix(address, lessonPath) }
 
-// EnterLesson opens the lesson of an address, such as learn/leader-crash/3. Without a step it goes on
-// where the visitor has left it.
+// EnterLesson opens the lesson of an address, such as learn/leader-crash/3. Without a step, it continues
+// where the visitor left the lesson.
 func (p *Page) EnterLesson(address string) {
 	address, solution, _ := strings.Cut(address, "#")
 	name, step, _ := strings.Cut(strings.TrimPrefix(address, lessonPath), "/")
@@ -115,7 +117,9 @@ const firstLesson = "two-copies"
 // or begun a lesson.
 func (p *Page) OffersFirstLesson() bool {
 	_, inPlayground := p.Mode.(playground)
-	return inPlayground && !p.HasActed && !p.Side().Traced && p.ownSide() == nil && p.Share.Origin == nil && p.storage.Kept(keptHasLearned) == ""
+	isNewVisitor := !p.HasActed && p.storage.Kept(keptHasLearned) == ""
+	isDefaultRun := !p.Side().Traced && p.ownSide() == nil && p.Share.Origin == nil
+	return inPlayground && isNewVisitor && isDefaultRun
 }
 
 // StartLearning opens the first lesson.
@@ -166,7 +170,7 @@ func (l *Lesson) handleFiles(text, why string, step int) {
 // Traits says that the reader owns the run.
 func (l *Lesson) Traits() Traits { return Traits{Own: true} }
 
-// Begin opens the run of the step, once the worker and the lesson are there.
+// Begin opens the run of the step, once the worker is ready and the lesson is loaded.
 func (l *Lesson) Begin(s *player.Side, why string) {
 	switch {
 	case why != "":
@@ -200,7 +204,7 @@ func (l *Lesson) Take(s *player.Side, f frame.Frame, number uint32) {
 	l.handleOpened(s)
 }
 
-// handleOpened is called when the run that was opened is ready to be shown.
+// handleOpened starts the task in the run that was opened, or else locates the steps in it and shows the current one.
 func (l *Lesson) handleOpened(s *player.Side) {
 	l.Urgent = true
 	if l.Current == len(l.Plan.Steps) {
@@ -234,287 +238,34 @@ func (l *Lesson) handleOpened(s *player.Side) {
 	l.GoTo(l.Current)
 }
 
-// countActions returns the number of actions of a script.
-func countActions(script string) int { return strings.Count(script, "\nat ") }
-
-// usedActions returns how many actions the reader has used so far.
-func (l *Lesson) usedActions() int { return countActions(l.Sides[0].Script) - l.task.givenActions }
-
-// place returns where a step stands in its run.
-func (l *Lesson) place(step int) *lesson.Place { return &l.places[step-l.firstStep] }
-
-// GoTo shows the beginning of a step, and puts it into the address bar.
-func (l *Lesson) GoTo(step int) {
-	steps := l.Plan.Steps
-	if step != l.Current {
-		l.Solution = ""
-	}
-	l.Current, l.legs, l.Urgent = max(0, min(step, len(steps))), nil, true
-	if l.Current == len(steps) {
-		l.Playing, l.Revealed, l.task, l.locatedRun = false, false, nil, ""
-		if l.Phase != player.Running { // the page was opened at the end of the lesson
-			script := l.files[steps[l.Current-1].Run+".txt"]
-			l.reopen(script, player.Goal{Cursor: lesson.ScriptLength(script), Frontier: lesson.ScriptLength(script)})
-		}
-		l.announceStep()
-		return
-	}
-	s := &steps[l.Current]
-	if l.task != nil || l.locatedRun != s.Run || l.Place() == nil { // Place is nil if the run has not reached the step
-		l.task, l.locatedRun = nil, ""
-		script := l.files[s.Run+".txt"]
-		l.reopen(script, player.Goal{Frontier: lesson.ScriptLength(script)})
-		return
-	}
-	place := l.place(l.Current)
-	l.Playing, l.Hints, l.Revealed = false, 0, s.Kind != lesson.Do && l.Chosen[l.Current] != ""
-	at := place.At
-	if l.Revealed {
-		at = place.Until
-	}
-	l.Show(at)
-	if l.moments != nil { // a story stops at one event, even if others have the same time
-		l.ShowAt(l.Sides[0], l.moments[l.Current])
-	}
-	l.page.placeWindow()
-	l.announceStep()
-	if s.Kind == lesson.Do {
-		l.startTask()
-	}
-}
-
-// reopen opens a script and takes it to a moment.
-func (l *Lesson) reopen(script string, goal player.Goal) {
-	l.page.history, l.page.Share.Origin, l.Goal = history{}, nil, &goal
-	l.page.open(l.Sides[0], script)
-}
-
-// address returns the address of the step.
-func (l *Lesson) address() string { return lessonPath + l.Name + "/" + strconv.Itoa(l.Current+1) }
-
-// announceStep is called when the card shows another step.
-func (l *Lesson) announceStep() {
-	p, progress := l.page, strconv.Itoa(l.Current+1)
-	p.Share.Open, p.Popover = false, Popover{}
-	if l.Name == "" {
-		l.showParts()
-		l.speak()
-		return
-	}
-	address := l.address()
-	if l.Solution != "" {
-		address += "#" + lesson.Escape(l.Solution)
-	}
-	p.outside.Show(address, true)
-	if l.Current == len(l.Plan.Steps) {
-		progress = "done"
-	}
-	p.storage.Keep(keptHasLearned, "yes")
-	if p.storage.Kept(keptLesson+l.Name) != "done" {
-		p.storage.Keep(keptLesson+l.Name, progress)
-	}
-	l.showParts()
-	l.speak()
-}
-
-// showParts shows the parts of the page that the steps so far have asked for.
-func (l *Lesson) showParts() {
-	p, shown := l.page, []string(nil)
-	for i := range l.Plan.Steps[:min(l.Current+1, len(l.Plan.Steps))] {
-		if s := l.Plan.Steps[i].Show; s != nil || p.Narrow && l.Name != "" { // a narrow screen has room for them in this step only
-			shown = s
-		}
-	}
-	if p.Narrow && l.Current == len(l.Plan.Steps) {
-		shown = nil
-	}
-	p.Fold = lessonFolds
-	for _, part := range shown {
-		switch part {
-		case "logs":
-			p.Fold.Logs = false
-		case "diagram":
-			p.Fold.Diagram = false
-		case "nothing":
-		default:
-			p.Fold.Panels, p.Tab = false, Tab(part)
-		}
-	}
-}
-
-// speak tells a screen reader what has happened, and then the step.
-func (l *Lesson) speak() {
-	s := l.Sides[0]
-	speech := ""
-	if l.Phase == player.Running && l.spokenUpTo < s.Cursor.Events {
-		speech = s.Run.Announcement(l.spokenUpTo, s.Cursor.Events) + " "
-	}
-	l.spokenUpTo = s.Cursor.Events
-	if l.Current < len(l.Plan.Steps) {
-		text := &l.Plan.Steps[l.Current].Text
-		speech += l.Fill(strings.Join(append([]string{text.Title + "."}, append(text.Paragraphs, text.Question)...), " "))
-	}
-	l.Spoken = strings.ReplaceAll(speech, "**", "")
-}
-
-// Fill replaces the placeholders in a text of this step by what was true when the step began.
-func (l *Lesson) Fill(text string) string { return l.fill(text, false) }
-
-// Explain is Fill for a text that is read once the answer can be seen, or the task is solved.
-func (l *Lesson) Explain(text string) string { return l.fill(text, true) }
-
-func (l *Lesson) fill(text string, after bool) string {
-	if l.Place() == nil {
-		return lesson.BlankPlaceholders(text)
-	}
-	steps := l.Plan.Steps[l.firstStep : l.firstStep+len(l.places)]
-	v := lesson.ValuesAt(&l.Sides[0].Run, steps, l.places, l.Current-l.firstStep, after)
-	if l.task != nil && after {
-		v.Now, v.Node, v.Actions, v.Best = l.T(), l.task.judge.Who, l.Actions, len(steps[l.Current-l.firstStep].Solution)
-	}
-	filled, _ := v.Fill(text)
-	return filled
-}
-
-// IsPlain reports whether the ring labels nodes with their names instead of their terms.
-func (l *Lesson) IsPlain() bool {
-	return l.Plan != nil && l.Plan.Steps[min(l.Current, len(l.Plan.Steps)-1)].Plain
-}
-
-// Place returns where the step stands in its run, nil as long as that is not known.
-func (l *Lesson) Place() *lesson.Place {
-	if l.Plan == nil || l.Current >= l.firstStep+len(l.places) || l.Current < l.firstStep {
-		return nil
-	}
-	return l.place(l.Current)
-}
-
-// NextLesson returns the name and the title of the next lesson, "" if there is none.
-func (l *Lesson) NextLesson() (name, title string) {
-	name, title, _ = strings.Cut(strings.TrimSpace(l.files[lesson.NextFile]), "\n")
-	return name, title
-}
-
-// HasTask reports whether the reader can act on the cluster.
-func (l *Lesson) HasTask() bool { return l.task != nil }
-
-// IsMoving reports whether the run is on its way to another step, or to an answer.
-func (l *Lesson) IsMoving() bool { return l.legs != nil }
-
-// playTo plays the run up to a moment, and then calls a function.
-func (l *Lesson) playTo(to consensus.Time, then func()) {
-	legs, _ := lesson.PlanLegs(&l.Sides[0].Run, l.T(), to)
-	if l.ReducedMotion || len(legs) == 0 {
-		l.Show(to)
-		then()
-		return
-	}
-	l.legs, l.onArrival, l.Playing, l.Follow, l.Urgent = legs, then, true, true, true
-}
-
-// skipToArrival jumps to the moment to which travel is playing.
-func (l *Lesson) skipToArrival() {
-	l.Show(l.legs[len(l.legs)-1].To)
-	l.legs, l.Playing, l.Urgent = nil, false, true
-	l.onArrival()
-}
-
-// Tick moves the run on, and checks whether the task is solved.
-func (l *Lesson) Tick(real consensus.Duration) {
-	switch {
-	case l.Phase != player.Running:
-	case l.legs != nil:
-		t, left := lesson.PlayLegs(l.legs, l.T(), real)
-		if len(left) == 0 {
-			l.skipToArrival()
-			return
-		}
-		l.legs = left
-		l.Show(t)
-	case l.task != nil:
-		l.Player.Tick(l.skim(real))
-		l.checkGoal()
-	}
-}
-
-// AwaitsAnswer reports whether the step waits for an answer.
-func (l *Lesson) AwaitsAnswer() bool {
-	return l.Place() != nil && !l.Revealed && l.legs == nil && (l.Plan.Steps[l.Current].Kind == lesson.Predict || l.Plan.Steps[l.Current].Kind == lesson.Decide)
-}
-
-// Advance goes to the next step, and from the end to the next lesson. While the run plays to a step, it skips there. If a
-// question is open, it first lets the run show the answer.
-func (l *Lesson) Advance() {
-	switch next := l.Current + 1; {
-	case l.Plan == nil || l.Phase != player.Running:
-	case l.Name == "" && l.Current == len(l.Plan.Steps):
-		l.Leave()
-	case l.Current == len(l.Plan.Steps):
-		if name, _ := l.NextLesson(); name != "" {
-			l.page.openLesson(name)
-		}
-	case l.legs != nil:
-		l.skipToArrival()
-	case l.AwaitsAnswer():
-		l.answer(AnswerShown)
-	case next < l.firstStep+len(l.places) && l.task == nil && l.Plan.Steps[next].Run == l.locatedRun:
-		l.playTo(l.place(next).At, func() { l.GoTo(next) })
-	default:
-		l.GoTo(next)
-	}
-}
-
-// Retreat goes to the step before, or to the beginning of this one if the run has left it.
-func (l *Lesson) Retreat() {
-	switch {
-	case l.Plan == nil || l.Phase != player.Running:
-	case l.legs != nil:
-		l.GoTo(l.Current)
-	case l.Current > 0:
-		l.GoTo(l.Current - 1)
-	}
-}
-
-// answer records the reader's answer. The run then plays on and shows which answer is right.
-func (l *Lesson) answer(key string) {
-	if l.Phase != player.Running || l.legs != nil || l.Revealed {
-		return
-	}
-	l.Chosen[l.Current] = key
-	l.playTo(l.place(l.Current).Until, func() {
-		l.Revealed, l.Urgent = true, true
-		q := l.Question()
-		verdict := texts.Get("learn.right")
-		if key != q.Right {
-			verdict = texts.Get("learn.answer", "answer", q.Option(q.Right).Text)
-		}
-		l.Spoken = texts.Join(verdict, cmp.Or(q.Option(key).Why, q.Option(q.Right).Why))
-	})
-}
-
-// Question returns the question of this step.
-func (l *Lesson) Question() lesson.Question {
-	return lesson.StepQuestion(&l.Sides[0].Run, l.Plan.Steps[l.firstStep:], l.places, l.Current-l.firstStep, l.Revealed)
-}
-
-// ShowHint shows the next hint of the task.
-func (l *Lesson) ShowHint() { l.Hints = min(l.Hints+1, len(l.Plan.Steps[l.Current].Text.Hints)) }
-
 // Explore opens the playground at the moment that is shown. BackToLesson leads back.
 func (l *Lesson) Explore() {
-	p := l.page
 	if l.Phase != player.Running {
 		return
 	}
-	l.legs, l.locatedRun, l.task, l.Playing = nil, "", nil, false
 	l.Frontier = l.T()
-	p.enter(playground{p}, p.Player)
-	p.pausedLesson, p.Fold = l, l.folds
-	if l.Name == "" {
-		p.pausedLesson, p.history.past = nil, l.ownHistory
-		l.Notify(player.Notice{Kind: player.NoticeFork, Text: texts.Get("story.explore"), Label: texts.Get("notice.back-to-run"), Do: p.Undo})
+	l.page.exitLesson()
+	if l.isStory() {
+		l.page.offerUndo(texts.Get("story.explore"))
 	}
-	p.outside.Show("", false)
+	l.page.outside.Show("", false)
+}
+
+// exitLesson switches to the playground if a lesson is open. It keeps the run. After a story, Undo leads to the
+// visitor's own run.
+func (p *Page) exitLesson() {
+	l := p.Lesson()
+	if l == nil {
+		return
+	}
+	l.legs, l.locatedRun, l.task, l.Playing = nil, "", nil, false
+	p.enter(playground{p}, p.Player)
+	p.Fold = l.folds
+	if l.isStory() {
+		p.history.past = l.ownHistory
+	} else if l.Plan != nil {
+		p.pausedLesson = l
+	}
 }
 
 // PausedLesson returns the lesson from which the playground was opened, nil for none.
@@ -530,26 +281,4 @@ func (p *Page) BackToLesson() {
 	p.enter(l, l)
 	l.resetPage()
 	l.GoTo(l.Current)
-}
-
-// press does what a key means in a lesson, and reports whether it means anything. The keys of a
-// presenter's remote are PageUp and PageDown.
-func (l *Lesson) press(name string) bool {
-	switch name {
-	case "ArrowRight", "PageDown":
-		l.Advance()
-	case "ArrowLeft", "PageUp":
-		l.Retreat()
-	case "f", "F":
-		l.page.ToggleFullScreen()
-	case "s", "S":
-		l.page.ToggleShare()
-	case "?":
-		l.page.ToggleLegend()
-	case "Escape":
-		l.page.escape()
-	default:
-		return false
-	}
-	return true
 }

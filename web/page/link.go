@@ -26,6 +26,7 @@ func (p *Page) openOrigin(o *share.Origin) {
 		p.Keep()
 		p.rememberRun()
 	}
+	p.exitLesson()
 	s := p.Player.Sides[0]
 	p.previousTrace = nil
 	if s.Traced {
@@ -91,11 +92,15 @@ func (p *Page) handleLinked(f frame.Linked) {
 	if p.Narrow && (strings.HasPrefix(o.Address, "s=") || slices.Contains(f.View, "logs")) {
 		p.Tab = TabLogs // the captions of a scenario replace the feed
 	}
-	if strings.Contains(o.Address, "-without-") || strings.Contains(o.Address, "-lie-") { // the library's names for runs that the search has found
+	if namesFoundRun(o.Address) {
 		p.foundRun = &foundRun{Found: search.Found{Broken: true}}
 	}
-	if p.foundRun != nil {
-		return // the storage keeps the visitor's own run
+	if p.foundRun == nil { // otherwise the storage keeps the visitor's own run
+		p.Share.KeepOrigin()
 	}
-	p.Share.KeepOrigin()
+}
+
+// namesFoundRun reports whether an address names a scenario of the library that a search has found.
+func namesFoundRun(address string) bool {
+	return strings.Contains(address, "-without-") || strings.Contains(address, "-lie-")
 }

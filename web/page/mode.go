@@ -17,7 +17,7 @@ type Mode interface {
 	Begin(s *player.Side, why string)
 	// Take handles a frame from the worker of a side; number is the request that it answers.
 	Take(s *player.Side, f frame.Frame, number uint32)
-	// Do carries out an act, or says why that cannot be done.
+	// Do applies an act to the run, or says why that cannot be done.
 	Do(a Act)
 }
 

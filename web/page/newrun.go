@@ -68,7 +68,7 @@ func (p *Page) NewRun() {
 	}
 }
 
-// SameSeed begins the run again: the same seed, size and settings, without what was done to it.
+// SameSeed begins the run again with the same seed, size and settings, but without its actions.
 func (p *Page) SameSeed() {
 	p.beginRuns(p.Side().Run.Setup.Seed, noLiars, func(s *player.Side) string {
 		setup := s.Setup()
@@ -76,7 +76,7 @@ func (p *Page) SameSeed() {
 	})
 }
 
-// ChooseAlgorithm begins a run of another algorithm on a clean cluster. Only liars stay liars. In a comparison it
+// ChooseAlgorithm begins a run of another algorithm on a clean cluster. Nodes that lie keep lying. In a comparison it
 // replaces the first run. If the second one has that algorithm, the two change places.
 func (p *Page) ChooseAlgorithm(name string) {
 	if p.Player.Phase != player.Running && p.Traits().Own {
@@ -133,7 +133,7 @@ func (p *Page) ChooseMachine(name string) {
 	}
 }
 
-// beginRuns opens a new run on each side, in place of what is open. liars are the nodes that go on lying in it.
+// beginRuns opens a new run on each side, in place of what is open. liars are the nodes that still lie there.
 func (p *Page) beginRuns(seed uint64, liars consensus.NodeSet, script func(*player.Side) string) {
 	if p.Player.Phase != player.Running {
 		return
@@ -158,5 +158,5 @@ func (p *Page) offerBack(seed uint64, liars consensus.NodeSet) {
 	if liars.Len() > 0 {
 		text = texts.Join(text, texts.Count("notice.still-lies", liars.Len(), "names", view.Members(liars)))
 	}
-	p.Player.Notify(player.Notice{Kind: player.NoticeFork, Text: text, Label: texts.Get("notice.back-to-run"), Do: p.Undo})
+	p.offerUndo(text)
 }

@@ -19,14 +19,15 @@ func (p *Page) TurnPopover(kind PopoverKind) {
 // exist yet. If the cluster refuses, the menu opens again and says why.
 func (p *Page) Operate(operations ...consensus.Operation) {
 	s, menu := p.Side(), p.Popover
-	act := Act{OnRefusal: func(why string) {
-		if menu.Problem == "" { // later refusals follow from the first
-			menu.Problem = why
-			p.Popover = menu
+	menu.Problem = ""
+	var act Act
+	if menu.Kind != PopoverNone {
+		act.OnRefusal = func(why string) {
+			if menu.Problem == "" { // later refusals follow from the first
+				menu.Problem = why
+				p.Popover = menu
+			}
 		}
-	}}
-	if menu.Problem = ""; menu.Kind == PopoverNone {
-		act.OnRefusal = nil
 	}
 	machines := consensus.NodeID(len(s.State().Nodes))
 	for _, o := range operations {
@@ -49,7 +50,7 @@ func (p *Page) SpareMachine() consensus.NodeID {
 	return consensus.NodeID(len(st.Nodes) + 1)
 }
 
-// VoterChanges returns the operations that make the nodes that are chosen in the menu the voters.
+// VoterChanges returns the operations that change the voters to the nodes chosen in the menu.
 func (p *Page) VoterChanges() (all []consensus.Operation) {
 	run := &p.Side().Run
 	members, chosen := run.Members(p.Side().State()), p.Popover.Group
@@ -68,7 +69,7 @@ func (p *Page) VoterChanges() (all []consensus.Operation) {
 	return all
 }
 
-// SetOptions gives options of the algorithm new values, by their places in its table. The small panel stays open.
+// SetOptions gives options of the algorithm new values, by their indexes in its table. The small panel stays open.
 func (p *Page) SetOptions(values []int64) {
 	for _, a := range p.Side().Run.OptionChanges(p.Side().State(), values) {
 		p.Adjust(a)
@@ -76,7 +77,8 @@ func (p *Page) SetOptions(values []int64) {
 	clear(p.Forms.Options)
 }
 
-// Cure returns what helps against the trouble of the visitor's own run, unless they have closed the notice about it.
+// Cure returns an option or operation that solves a problem of the visitor's own run. ok is false if there is none, or if
+// the visitor has closed the notice about it.
 func (p *Page) Cure() (cure view.Cure, ok bool) {
 	s := p.Side()
 	if !p.Traits().Compare || p.Player.Phase != player.Running || p.Player.Comparing() || s.Traced || p.Quiz() != nil {

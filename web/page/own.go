@@ -48,7 +48,7 @@ type NeededFile struct {
 // ChooseOwn is the entry of the list of algorithms that opens the dialog.
 const ChooseOwn = scenario.OwnEngine
 
-// ToggleOwn opens the dialog, or closes it. A run that waits for its file is given up.
+// ToggleOwn opens the dialog, or closes it. Closing it abandons a run that waits for its file.
 func (p *Page) ToggleOwn() {
 	if p.Own.Open {
 		p.closeOwn()
@@ -57,6 +57,7 @@ func (p *Page) ToggleOwn() {
 	}
 }
 
+// closeOwn closes the dialog, and forgets its state.
 func (p *Page) closeOwn() { p.Own = OwnEngines{lookedFor: p.Own.lookedFor} }
 
 // OpenExampleEngine runs the engine that comes with the site.
@@ -152,7 +153,7 @@ func (p *Page) RunOtherFile() {
 }
 
 // findFile handles the refusal of a run whose file the worker does not have. If the browser has kept the file, the
-// request is sent again. Otherwise the refusal stands, and the dialog asks for the file.
+// request is sent again. Otherwise the dialog asks for the file.
 func (p *Page) findFile(s *player.Side, refused frame.Refused, request player.Request) {
 	digest, lookedFor := scenario.FileOf(refused.Script), &p.Own.lookedFor[s.Number]
 	if *lookedFor == digest {
@@ -172,11 +173,11 @@ func (p *Page) findFile(s *player.Side, refused frame.Refused, request player.Re
 	})
 }
 
-// askForFile gives up the request that opens a run, and asks the visitor for its file.
+// askForFile cancels the request that opens a run, and asks the visitor for its file.
 func (p *Page) askForFile(refused frame.Refused, request player.Request) {
 	origin, goal, needed := p.pendingOrigin, p.Player.Goal, p.Own.Needed
 	request.Take(refused)
-	p.Player.List = nil // the dialog says it all
+	p.Player.List = nil // the dialog replaces the notices
 	if needed == nil {  // otherwise the page has just tried to return to the stored run, which lacks a file too
 		needed = &NeededFile{Digest: scenario.FileOf(refused.Script), script: refused.Script, until: refused.Until, open: func() {
 			if origin != nil {

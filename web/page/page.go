@@ -42,11 +42,11 @@ type Outside interface {
 // Page is the state of the page: the open runs, the selection, dialogs and forms.
 type Page struct {
 	Mode        // the playground, a comparison, a figure, a lesson or a live room
-	player.Time // what moves the run: the player, or a live room
+	player.Time // moves the cursor: the player, or a live room
 	Layout      // which parts are visible
 
 	Player      *player.Player   // the runs that are open
-	Share       *share.Share     // where they came from, and the dialog that offers them to others
+	Share       *share.Share     // the origin of the run, and the dialog that shares it
 	Rooms       Rooms            // the dialog of live rooms
 	Own         OwnEngines       // the dialog of own engines
 	Rules       RuleList         // the list of the algorithm's rules
@@ -72,8 +72,9 @@ type Page struct {
 	// Lessons lists the lessons that a room can run. It is nil until the list is requested.
 	Lessons []LessonTitle
 
-	LossReason string // why a worker was lost, as the suffix of a text's key
-	HasActed   bool   // the visitor has injected a fault, so hints are no longer shown
+	LossReason  string // why a worker was lost, as the suffix of a text's key
+	HasActed    bool   // the visitor has injected a fault, so hints are no longer shown
+	SeesCluster bool   // in a room that asks questions, a member with a node sees the whole cluster
 
 	outside       Outside // nil in figures
 	storage       player.Keeper
@@ -84,7 +85,6 @@ type Page struct {
 	requests      requestQueue       // the requests that wait for an idle client
 	history       history            // what Undo and Redo lead to
 	foundRun      *foundRun          // the result of a search that is open and waits for its story; may be nil
-	SeesCluster   bool               // in a room that asks questions, a member with a node sees the whole cluster
 	actNotice     string             // the notice to show when the last act is confirmed
 	pausedLesson  *Lesson            // the playground was opened from this lesson; nil: from none
 	quiz          *Quiz              // nil: there is none
@@ -97,19 +97,6 @@ type Page struct {
 
 	alarms        [2]alarm // by side
 	declinedCures []string // the troubles whose cures the visitor does not want to see
-}
-
-// spanDefault is the initial time range of the diagram. It is about ten message latencies.
-const spanDefault = 160 * consensus.Millisecond
-
-// wantedSpan returns the time range of the diagram at the current speed. It is the virtual time that plays in four
-// seconds, and at least ten message latencies. Those of a real system may be much shorter than Parley's.
-func (p *Page) wantedSpan() consensus.Time {
-	least := spanDefault
-	if latency := p.Side().Run.Source.Latency; latency > 0 {
-		least = min(least, 10*latency)
-	}
-	return max(least, p.Player.Speed.Virtual(4*consensus.Second))
 }
 
 // New returns a page whose first worker is still loading. links has the links to the workers of the two sides, followed
@@ -254,14 +241,14 @@ func (p *Page) handleFrame(s *player.Side, f frame.Frame, request player.Request
 	}
 }
 
-// showOpenedRun is called when the run that was opened is ready to be shown.
+// showOpenedRun finishes the opening of a run, once that run is ready to be shown.
 func (p *Page) showOpenedRun() {
 	if choice := p.pendingChoice; choice != nil {
 		p.pendingChoice = nil
 		choice()
 		return
 	}
-	p.Player.Playing = p.Player.Playing && p.Own.Needed == nil // this is not the run that the visitor wants to see
+	p.Player.Playing = p.Player.Playing && p.Own.Needed == nil // another run waits for its file
 	p.placeWindow()
 	p.showNamedByLink()
 	p.Share.Verify()
@@ -277,7 +264,7 @@ func (p *Page) ReportMalformed(err error) {
 	p.Player.Fail(texts.Get("notice.malformed", "why", texts.Error(err)))
 }
 
-// LoseWorker notes that the worker with a number is gone. The text with the key "lost."+why gives the reason.
+// LoseWorker handles the loss of a worker. The text with the key "lost."+why gives the reason.
 func (p *Page) LoseWorker(number int, why string) {
 	if number >= search.FirstWorker {
 		p.Workers.Lose(number, why)
@@ -286,7 +273,7 @@ func (p *Page) LoseWorker(number int, why string) {
 	}
 }
 
-// LoseSideWorker notes that the worker of a side is gone, with why as in LoseWorker. The recording is stored for this tab.
+// LoseSideWorker handles the loss of the worker of a side, with why as in LoseWorker. It stores the recording first.
 func (p *Page) LoseSideWorker(why string) {
 	p.Keep()
 	p.Player.Phase, p.LossReason = player.Lost, why
@@ -302,49 +289,4 @@ func (p *Page) StartAgain() {
 		p.Player.Goal = p.Player.CurrentGoal(p.Player.Playing)
 	}
 	p.Player.Restart()
-}
-
-// placeWindow puts the diagram's window where a run that was just opened begins.
-func (p *Page) placeWindow() { p.window.Left = p.Player.T() - p.window.Span/4 }
-
-// Window returns the stretch of time that the diagram shows.
-func (p *Page) Window() scene.Window {
-	if span := p.wantedSpan(); span != p.speedSpan {
-		if p.speedSpan > 0 || span != spanDefault { // the visitor's zoom stays until the speed needs another range
-			p.window = scene.Window{Left: p.Player.T() - span*3/4, Span: span}.Zoom(0, 1)
-		}
-		p.speedSpan = span
-	}
-	if p.Player.Follow {
-		p.window = p.window.Keep(p.Player.T())
-	}
-	return p.window
-}
-
-// ZoomDiagram zooms the diagram around the cursor. A factor above 1 zooms in.
-func (p *Page) ZoomDiagram(factor float64) {
-	window := p.Window()
-	at := min(max(float64(p.Player.T()-window.Left)/float64(window.Span), 0), 1)
-	window = window.Zoom(at, factor)
-	p.ShowWindow(window.Left, window.Span)
-}
-
-// ShowWindow stores the window to which the visitor moved or zoomed the diagram.
-func (p *Page) ShowWindow(left, span consensus.Time) {
-	p.window = scene.Window{Left: left, Span: max(span, scene.SpanMin)}
-	t := p.Player.T()
-	p.Player.Follow = t >= left && t <= left+p.window.Span
-	p.Player.Moved = true
-}
-
-// Scene returns what is to be drawn of a side.
-func (p *Page) Scene(s *player.Side) view.Scene {
-	window, l := p.Window(), p.Lesson()
-	return view.Scene{
-		Plain:  l != nil && l.IsPlain(),
-		Staged: l != nil && l.Name != "" && !l.HasTask() || p.LessonRuns(),
-		Run:    &s.Run, Cursor: s.Cursor, Selected: s.Selected, Hover: s.Hover,
-		Dark: p.Dark, Still: p.Player.ReducedMotion || !p.Player.Playing, Frontier: p.Player.Frontier,
-		Span: window.Span, Left: window.Left,
-	}
 }

@@ -41,7 +41,8 @@ func (p *Page) ShowVariants(fault scenario.PartialFault) {
 	p.Variants.Show(p.Player.Sides[0], fault)
 }
 
-// variantSpeed is 1/20. The variants differ after some election timeouts, and those take a minute at the default speed.
+// variantSpeed is 1/20 of real time. The variants differ only after several election timeouts, which would take a minute
+// at the default speed.
 const variantSpeed view.Speed = 7
 
 // OpenVariant plays the run of a variant from just before the fault, beside the first variant. The first one itself

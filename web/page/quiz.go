@@ -17,8 +17,15 @@ type Quiz struct {
 	All      int    // the number of answers
 }
 
-// Quiz returns the quiz that is going on, nil for none.
+// Quiz returns the quiz that is running, or nil.
 func (p *Page) Quiz() *Quiz { return p.quiz }
+
+// CanQuiz reports whether the page offers a quiz. That needs a single run in the playground, and an algorithm whose
+// nodes answer requests with yes or no.
+func (p *Page) CanQuiz() bool {
+	s := p.Side()
+	return p.Traits().Compare && !p.Player.Comparing() && !s.Traced && !s.HasOwnEngine() && !s.Run.Protocol.IsByzantine()
+}
 
 // ToggleQuiz begins a quiz, or ends it.
 func (p *Page) ToggleQuiz() {
@@ -31,6 +38,7 @@ func (p *Page) ToggleQuiz() {
 	p.seekQuestion()
 }
 
+// endQuiz ends the quiz, if one is running.
 func (p *Page) endQuiz() {
 	if p.quiz != nil {
 		p.quiz, p.Player.Stops.Activity = nil, 0

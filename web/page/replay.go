@@ -28,7 +28,7 @@ type replayState struct {
 // replayAhead is how far a replay is computed beyond the latest moment that the visitor has seen.
 const replayAhead = 2 * consensus.Second
 
-// forget is called when something was done to the run, or when another one is opened.
+// forget ends the replay. It is called when the run is changed or replaced.
 func (r *Replay) forget() { r.beforeSwitches, r.current = nil, nil }
 
 // recordings returns the recordings as they were before the latest switches of rules. They include the later actions
@@ -79,7 +79,8 @@ func (r *Replay) Start(rule consensus.RuleID, beside bool) {
 	r.current = state
 }
 
-// startWithFile runs scripts from the beginning, with another file for the own engine of one side. They are computed beyond until.
+// startWithFile runs scripts from the beginning, with another file for the own engine of one side. The runs are
+// computed beyond the time until before they are shown.
 func (r *Replay) startWithFile(scripts []string, side int, digest uint64, until consensus.Time) {
 	p := r.page
 	scripts[side] = withFile(scripts[side], digest)

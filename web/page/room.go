@@ -76,7 +76,8 @@ func (mode *roomMode) Take(s *player.Side, f frame.Frame, number uint32) {
 	mode.recordResults()
 	mode.selectOwnNode()
 	mode.followEngine()
-	mode.keepAwake(p.Room() == r && r.IsConnected() && r.Now.State == frame.Playing) // the frame may have made the page leave the room
+	stillInRoom := p.Room() == r // the frame may have made the page leave the room
+	mode.keepAwake(stillInRoom && r.IsConnected() && r.Now.State == frame.Playing)
 }
 
 // keepAwake keeps the screen on while the room plays: a phone that sleeps loses its connection.
@@ -97,8 +98,9 @@ func (mode *roomMode) selectOwnNode() {
 	mode.seatSelected = true
 	if s := r.Sides[0]; s.Selected == player.Nothing {
 		s.Selected = view.Pick{Node: id, T: -1}
-		if mode.page.Tab = TabInspect; r.Now.OwnEngines && !mode.page.Narrow {
-			mode.page.Tab = TabEngine
+		mode.page.Tab = TabInspect
+		if r.Now.OwnEngines {
+			mode.page.showEngine()
 		}
 	}
 }
@@ -158,7 +160,7 @@ func (p *Page) openFork(address string) {
 }
 
 // mayReplace reports whether another run can be opened in place of the one that is shown. In a
-// room it cannot: then it offers to leave.
+// room that is not possible, so a notice offers to leave the room.
 func (p *Page) mayReplace() bool {
 	if p.Traits().Own {
 		return true
@@ -193,7 +195,10 @@ func (p *Page) EnterRoom(id string) {
 	p.enterRoom(r)
 }
 
+// enterRoom switches the page to a room. It joins at once if it needs no name from the visitor.
 func (p *Page) enterRoom(r *live.Room) {
+	p.exitLesson()
+	p.pausedLesson = nil
 	p.endComparison()
 	p.Player.Reset(p.Player.Sides[0])
 	p.Player.Phase, p.Player.Goal, p.Player.List = player.Waiting, nil, nil

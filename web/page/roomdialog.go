@@ -16,7 +16,7 @@ import (
 type Rooms struct {
 	Open       bool
 	Name       view.Field
-	Asking     bool   // the server was asked for a room
+	Asking     bool   // a request for a new room is waiting for the server
 	Problem    string // why no room was created, or why nothing was copied
 	Confirming string // the key of the button that waits for a second press
 	Copied     bool
@@ -176,7 +176,7 @@ func (p *Page) InspectOwnNode() {
 func (p *Page) RoomAddress() string { return p.Share.Site() + "/" + roomAddress(p.Room().ID) }
 
 // OwnersAddress returns the address that makes the visitor an owner of the room on another device, or "" if they have
-// no key. The key stands after the #, so the browser does not send it with the request for the page.
+// no key. The key follows the #, so the browser does not send it with the request for the page.
 func (p *Page) OwnersAddress() string {
 	if r := p.Room(); r.Key != "" {
 		return p.RoomAddress() + ownerKeyMark + r.Key
@@ -187,7 +187,7 @@ func (p *Page) OwnersAddress() string {
 // EnlargeCode switches the short code and the QR code between their normal size and the whole window.
 func (p *Page) EnlargeCode() { p.Rooms.Large = !p.Rooms.Large }
 
-// CopyRoom copies the room's address.
+// CopyRoom copies an address of the room to the clipboard.
 func (p *Page) CopyRoom(text string) {
 	p.outside.Copy(text, func(ok bool) {
 		p.Rooms.Copied, p.Player.Spoken = ok, texts.Get("share.copied")

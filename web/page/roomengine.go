@@ -12,7 +12,7 @@ import (
 
 // In a room with own engines, each member brings a file. The relay gets only its name and its digest.
 
-// keptRoomEngine is followed by the ID of a room. It is the storage key for the engine that this tab has brought there.
+// keptRoomEngine is followed by the ID of a room. It is the storage key for the engine that this tab runs in that room.
 const keptRoomEngine = "run.engine."
 
 // roomEngine is what the page remembers about the engine of this tab's member.
@@ -30,7 +30,7 @@ func (p *Page) roomEnginesSetup() scenario.Setup {
 	return p.defaultSetup(scenario.OwnAlgorithm(scenario.FilesInTabs), run.Machine.Name, run.Setup.Nodes, p.newSeed())
 }
 
-// bringEngine tells the room that this tab's nodes run a file that the workers have.
+// bringEngine reports to the relay which file this tab's nodes run. The workers must have that file.
 func (p *Page) bringEngine(digest uint64) {
 	if r := p.Room(); r != nil {
 		name := p.Player.FileName(digest)
@@ -39,7 +39,7 @@ func (p *Page) bringEngine(digest uint64) {
 	}
 }
 
-// followEngine asks a member with a node for their file, and tells them when their engine has failed.
+// followEngine asks a member with a node for their file, and shows a notice when their engine has failed.
 func (mode *roomMode) followEngine() {
 	p, r, e := mode.page, mode.live, &mode.engine
 	if p.Room() != r || !r.Now.OwnEngines || r.Seat() == consensus.None || r.Phase != player.Running || p.outside == nil {

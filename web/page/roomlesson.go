@@ -19,23 +19,27 @@ import (
 // LessonTitle is a lesson that a room can run. Part is one of lesson.Parts.
 type LessonTitle struct{ Name, Part, Title string }
 
-// roomLesson is the lesson that explains the run of a room. A lesson with several runs begins with the first, and an
-// owner goes on to the next.
+// lessonRun is one run of a lesson. A lesson with several runs begins with the first, and an owner starts the next.
+type lessonRun struct {
+	name    string           // the lesson, followed by its run if that is not the first: "cache/raft"
+	runs    []string         // the names of the lesson's runs, in order
+	run     int              // the index of this run
+	end     consensus.Time   // the end of the run's script
+	steps   []lesson.Step    // the steps of this run
+	moments []consensus.Time // by step: when its question comes in the unchanged run; 0 if it has none
+}
+
+// roomLesson is the progress of the lesson that explains the run of a room.
 type roomLesson struct {
-	name         string           // the lesson, followed by its run if that is not the first: "cache/raft"
-	runs         []string         // the names of the lesson's runs, in order
-	run          int              // the index of the current run
-	end          consensus.Time   // the end of the run's script
-	steps        []lesson.Step    // the steps of this run
-	moments      []consensus.Time // by step: when its question comes in the unchanged run; 0 if it has none
-	reached      int              // how many steps the run has reached
-	heads        int              // the number of heads since the last search for a step
-	readingHeads int              // how many more heads to wait, so that people can read the last text
-	showsLogs    bool             // the current step shows the logs
-	status       string           // the text of the last step that was reached
-	lastQuestion uint32           // the number of the last question that was closed before the latest step
-	posed        int              // the last step whose question this owner's page has asked, from 1
-	questionDue  consensus.Time   // when the relay expects the next question; 0: it does not
+	lessonRun
+	reached      int            // how many steps the run has reached
+	heads        int            // the number of frame.Head frames since the last search for a step
+	readingHeads int            // how many more such frames to wait, so that people can read the last text
+	showsLogs    bool           // the current step shows the logs
+	status       string         // the text of the last step that was reached
+	lastQuestion uint32         // the number of the last question that was closed before the latest step
+	posed        int            // the last step whose question this owner's page has asked, from 1
+	questionDue  consensus.Time // when the relay expects the next question; 0: it expects none
 }
 
 // headsPerSearch is the number of frame.Head frames between two searches for a step, which is about one second. After a new
@@ -47,17 +51,17 @@ func (mode *roomMode) followLesson(f frame.Frame) {
 	progress, name := &mode.lesson, mode.live.Now.Lesson
 	switch f.(type) {
 	case frame.Opened:
-		*progress = roomLesson{name: progress.name, runs: progress.runs, run: progress.run, end: progress.end, steps: progress.steps, moments: progress.moments}
+		*progress = roomLesson{lessonRun: progress.lessonRun}
 	case frame.Head:
 		progress.heads++
 	}
 	if name != progress.name {
-		*progress = roomLesson{name: name}
+		*progress = roomLesson{lessonRun: lessonRun{name: name}}
 		if name != "" {
-			mode.page.fetchRun(name, func(found roomLesson, _, _ string) {
+			mode.page.fetchRun(name, func(found lessonRun, _, _ string) {
 				if mode.lesson.name == name {
-					mode.lesson = found
-					mode.followLesson(nil) // perhaps the run stands still, and no frame comes
+					mode.lesson = roomLesson{lessonRun: found}
+					mode.followLesson(nil) // no frame arrives while the run is paused
 					mode.recordResults()
 				}
 			})
@@ -101,33 +105,33 @@ func planOf(name, text string) (plan *lesson.Lesson, files lesson.Files) {
 }
 
 // fetchRun fetches a run of a lesson. done gets its steps and its script, or the reason for a failure.
-func (p *Page) fetchRun(name string, done func(progress roomLesson, script, why string)) {
+func (p *Page) fetchRun(name string, done func(found lessonRun, script, why string)) {
 	lessonName, run, _ := strings.Cut(name, "/")
 	p.outside.Lesson(lessonName, func(text, why string) {
 		plan, files := planOf(lessonName, text)
 		if plan == nil {
-			done(roomLesson{name: name}, "", why)
+			done(lessonRun{name: name}, "", why)
 			return
 		}
 		if last := &plan.Steps[len(plan.Steps)-1]; last.Kind == lesson.Do { // a class cannot do a task together, so show the summary
 			last.Text.Title, last.Text.Paragraphs = "", []string{plan.Text.Learned}
 		}
-		progress := roomLesson{name: name}
+		found := lessonRun{name: name}
 		for i := range plan.Steps {
-			if s := &plan.Steps[i]; !slices.Contains(progress.runs, s.Run) {
-				progress.runs = append(progress.runs, s.Run)
+			if s := &plan.Steps[i]; !slices.Contains(found.runs, s.Run) {
+				found.runs = append(found.runs, s.Run)
 			}
 		}
-		progress.run = max(0, slices.Index(progress.runs, run))
+		found.run = max(0, slices.Index(found.runs, run))
 		for i := range plan.Steps {
-			if plan.Steps[i].Run == progress.runs[progress.run] {
-				progress.steps = append(progress.steps, plan.Steps[i])
+			if plan.Steps[i].Run == found.runs[found.run] {
+				found.steps = append(found.steps, plan.Steps[i])
 			}
 		}
-		progress.moments = files.Moments(progress.steps)
-		script := files[progress.runs[progress.run]+".txt"]
-		progress.end = lesson.ScriptLength(script)
-		done(progress, script, "")
+		found.moments = files.Moments(found.steps)
+		script := files[found.runs[found.run]+".txt"]
+		found.end = lesson.ScriptLength(script)
+		done(found, script, "")
 	})
 }
 
@@ -146,7 +150,7 @@ func (p *Page) NextRun() (n, all int) {
 	return 0, 0
 }
 
-// nextRun goes on to the next run of the lesson, which begins at once. After the last one it shows the results.
+// nextRun starts the next run of the lesson. After the last run, it shows the results.
 func (p *Page) nextRun() {
 	if n, _ := p.NextRun(); n > 0 {
 		progress := &p.Mode.(*roomMode).lesson
@@ -237,7 +241,7 @@ func (p *Page) listLessons() {
 // it.
 func (p *Page) loadLesson(name string, plays bool) {
 	r := p.Room()
-	p.fetchRun(name, func(_ roomLesson, script, why string) {
+	p.fetchRun(name, func(_ lessonRun, script, why string) {
 		switch {
 		case p.Room() != r:
 		case why != "":

@@ -62,7 +62,7 @@ func memberWord(r *live.Room) string {
 	return own
 }
 
-// doMemberAction does the action of this member's role. The teacher goes on with the lesson. A member with a node
+// doMemberAction does the action of this member's role. The teacher continues the lesson. A member with a node
 // crashes or restarts it. Other members write a value.
 func (p *Page) doMemberAction() {
 	r := p.Room()

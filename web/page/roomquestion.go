@@ -30,7 +30,11 @@ func (p *Page) RoomQuestion(asked *frame.Question) lesson.Question {
 		request, answered := lesson.RequestOf(run, asked.Message)
 		q = request.Question(run, who, answered)
 	case frame.WillSurvive:
-		e := p.Side().Node(asked.Node).At(asked.Index)
+		n := p.Side().Node(asked.Node)
+		if n == nil { // the viewer looks at a moment before the machine was added
+			return q
+		}
+		e := n.At(asked.Index)
 		q.Text = texts.Get("play.will-survive", "node", asked.Node.String(), "command", run.Machine.Short(run.Command(e.Client, e.Seq)))
 		q.Options = []lesson.Option{{Key: "yes", Text: texts.Get("play.survives")}, {Key: "no", Text: texts.Get("play.vanishes")}}
 	case frame.WhoLeads:
@@ -42,7 +46,8 @@ func (p *Page) RoomQuestion(asked *frame.Question) lesson.Question {
 			q.Options = append(q.Options, lesson.Option{Key: id.String(), Text: mode.live.NodeAndWho(id)})
 		}
 	}
-	if q.Right = ""; !asked.Open && asked.Right != frame.Moot { // the relay knows what the node's rules said, even if it lied
+	q.Right = ""
+	if !asked.Open && asked.Right != frame.Moot { // the relay has the answer of the node's rules, even if the node lied
 		q.Right = ChoiceKey(asked.Right)
 	}
 	return q
@@ -82,7 +87,7 @@ func (mode *roomMode) stepQuestion(number int, closed bool) lesson.Question {
 	}
 	q := lesson.StepQuestion(&s.Run, steps, places, number-1, revealed)
 	right := q.Right
-	for i := range q.Options { // the relay knows the answers by their numbers
+	for i := range q.Options { // the relay identifies the answers by their numbers
 		key := ChoiceKey(frame.Choice(i + 1))
 		if q.Options[i].Key == right {
 			q.Right = key

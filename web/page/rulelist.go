@@ -6,7 +6,7 @@ import (
 	"parley/consensus"
 )
 
-// RuleList is the list of rules on the page. Rules that are off stand on top.
+// RuleList is the list of rules on the page. Rules that are off come first.
 type RuleList struct {
 	Open consensus.RuleID  // the rule whose text is shown; 0 for none
 	Top  consensus.RuleSet // the rules at the top of the list
@@ -52,7 +52,7 @@ func (p *Page) ShowTab(t Tab) {
 	p.ArrangeRules()
 }
 
-// showMark stands at the end of a link, before the ID of a rule or the name of an option. The pages under /why have
+// showMark is near the end of a link, before the ID of a rule or the name of an option. The pages under /why have
 // such links.
 const showMark = "&show="
 

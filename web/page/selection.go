@@ -136,7 +136,7 @@ func (p *Page) ChooseMessage(id uint32) {
 	p.Popover = Popover{}
 }
 
-// announceSelection tells a screen reader what was selected.
+// announceSelection announces the selected node or message to a screen reader.
 func (p *Page) announceSelection() {
 	s := p.Side()
 	p.Player.Spoken = ""
@@ -147,8 +147,8 @@ func (p *Page) announceSelection() {
 	}
 }
 
-// NodeTitle names a node, with its role and term. A node that is not a plain voter is called what it is instead, for
-// example a learner.
+// NodeTitle names a node, with its role and term. If the node is not a plain voter, its kind of membership
+// replaces the role, for example "learner".
 func NodeTitle(s *player.Side, id consensus.NodeID) string {
 	n := s.Node(id)
 	if s.State().Removed.Has(id) {
@@ -184,7 +184,7 @@ func (p *Page) chooseLink(from, to consensus.NodeID, x, y float64) {
 	p.Popover = Popover{Kind: PopoverLink, X: x, Y: y}
 }
 
-// ChooseLinkTo answers AskLinkTo.
+// ChooseLinkTo selects the link that AskLinkTo has asked about, given its other end.
 func (p *Page) ChooseLinkTo(to consensus.NodeID) {
 	p.chooseLink(p.Popover.From, to, p.Popover.X, p.Popover.Y)
 }
@@ -249,7 +249,7 @@ func (p *Page) PartitionGroups() {
 	}
 }
 
-// Dismiss closes what is open, or else deselects.
+// Dismiss closes the small panel. If that is closed, it clears the selection.
 func (p *Page) Dismiss() {
 	if p.Popover.Kind != PopoverNone {
 		p.Popover = Popover{}
@@ -277,37 +277,3 @@ func (p *Page) Explain(key string) {
 
 // FilterWords filters the list of words by a text.
 func (p *Page) FilterWords(text string) { p.WordFilter = text }
-
-// backMax is the number of earlier pages that the feed offers.
-const backMax = 24
-
-// TurnFeed shows earlier lines of the feed, or later ones when by is negative.
-func (p *Page) TurnFeed(by int) { p.FeedPagesBack = max(0, min(p.FeedPagesBack+by, backMax)) }
-
-// clickedLine is a line of the feed that was clicked.
-type clickedLine struct {
-	cursor view.Cursor // the cursor of the focused side after the click
-	later  int         // how many lines of later events the feed keeps, so that the line does not move
-}
-
-// PinFeed keeps the lines of the feed in place after a click on one of them, as long as its moment is shown. later is the
-// number of lines about later events.
-func (p *Page) PinFeed(later int) {
-	p.FeedPagesBack, p.clickedLine = 0, clickedLine{p.Side().Cursor, later}
-}
-
-// PinnedLines returns how many lines of later events the feed keeps, 0 when no line was clicked.
-func (p *Page) PinnedLines() int {
-	if p.clickedLine.cursor != p.Side().Cursor {
-		return 0
-	}
-	return p.clickedLine.later
-}
-
-// ShowRoutineEvents chooses whether the feed and the step buttons include routine events.
-func (p *Page) ShowRoutineEvents(on bool) {
-	p.FeedPagesBack, p.Player.Level = 0, 0
-	if on {
-		p.Player.Level = view.Everything
-	}
-}

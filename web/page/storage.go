@@ -46,10 +46,13 @@ func (p *Page) restoreChoices() {
 	p.HasActed = p.storage.Kept(keptHasActed) != ""
 }
 
-// shouldKeep reports whether the open run should be stored, so that a reload opens it again. The result of a search and
-// its story are not stored, so the visitor's own run remains in the storage. So does a run that waits for its file.
-func (p *Page) shouldKeep() bool {
-	return p.Player.Phase == player.Running && p.Traits().Own && p.Lesson() == nil && !p.Player.Sides[0].Traced && p.foundRun == nil && p.Own.Needed == nil
+// shouldKeep reports whether the open run should be stored, so that a reload opens it again.
+func (p *Page) shouldKeep() bool { return p.showsOwnRun() && !p.Player.Sides[0].Traced }
+
+// showsOwnRun reports whether the run that is shown is the one that the visitor works on. That is not the case in a
+// lesson, for the result of a search, or while another run waits for the file of its engine.
+func (p *Page) showsOwnRun() bool {
+	return p.Player.Phase == player.Running && p.Traits().Own && p.Lesson() == nil && p.foundRun == nil && p.Own.Needed == nil
 }
 
 // keptVersion returns the run that is stored for this tab, or a new run if there is none. A visitor who has opened the
@@ -80,7 +83,7 @@ func (p *Page) keepIfChanged(key, value string) bool {
 // notice.
 const keepEvery = consensus.Second
 
-// keepScripts keeps the recordings for this tab. When they have changed, it keeps the moment too.
+// keepScripts stores the recordings for this tab. When they have changed, it stores the moment too.
 func (p *Page) keepScripts() {
 	if !p.shouldKeep() {
 		return
@@ -121,7 +124,7 @@ func (p *Page) keptEarlierRun() []version {
 	return []version{{scripts: []string{script}, at: &player.Goal{Cursor: left, Frontier: left}}}
 }
 
-// Keep keeps the run and the moment that is shown for this tab.
+// Keep stores the run and the moment that is shown, for this tab.
 func (p *Page) Keep() {
 	if p.shouldKeep() {
 		p.keepScripts()
@@ -129,6 +132,7 @@ func (p *Page) Keep() {
 	}
 }
 
+// keepMoment stores the cursor, the frontier, the speed, and whether the run plays.
 func (p *Page) keepMoment() {
 	p.sinceKept = 0
 	playing := "no"
@@ -151,7 +155,7 @@ func (p *Page) restoreKept() string {
 		p.Player.Goal = p.keptGoal()
 	}
 	if p.history.past = p.keptEarlierRun(); p.history.past != nil {
-		p.Player.Notify(player.Notice{Kind: player.NoticeFork, Text: texts.Get("notice.earlier"), Label: texts.Get("notice.back-to-run"), Do: p.Undo})
+		p.offerUndo(texts.Get("notice.earlier"))
 	}
 	if beside := p.storage.Kept(keptBeside); beside != "" {
 		p.compareWith(beside)
@@ -164,6 +168,7 @@ func (p *Page) keptGoal() *player.Goal {
 	return &player.Goal{Cursor: p.keptTime(keptCursor), Frontier: p.keptTime(keptFrontier), Playing: p.storage.Kept(keptPlaying) != "no"}
 }
 
+// keptTime returns the time that is stored under a key, or 0 if there is no valid one.
 func (p *Page) keptTime(key string) consensus.Time {
 	v, err := strconv.ParseInt(p.storage.Kept(key), 10, 64)
 	if err != nil || v < 0 {

@@ -2,6 +2,7 @@ package page
 
 import (
 	"parley/consensus"
+	"parley/consensus/frame"
 	"parley/web/lesson"
 	"parley/web/player"
 	"parley/web/search"
@@ -33,7 +34,7 @@ func (p *Page) openFound(f search.Found) {
 	p.foundRun = &foundRun{f, side}
 }
 
-// followFound tells the story of the run that was found, once its end is known.
+// followFound opens the story of the run that was found, once its end is known.
 func (p *Page) followFound() {
 	f := p.foundRun
 	if f == nil || p.Player.Phase != player.Running {
@@ -77,7 +78,7 @@ func (p *Page) openStory(f *foundRun, broken view.Breach) {
 
 // RulesOff returns how many rules are off in the run of a story that breaks a promise; 0 in other lessons.
 func (l *Lesson) RulesOff() int {
-	if l.brokenAt == 0 || len(l.places) == 0 || l.Phase != player.Running {
+	if !l.showsViolation() {
 		return 0
 	}
 	return len(l.Sides[0].Run.Setup.Off)
@@ -86,14 +87,14 @@ func (l *Lesson) RulesOff() int {
 // Tolerant returns the algorithm that tolerates the liars of a story, if they break a promise with all rules on; "" in
 // other lessons.
 func (l *Lesson) Tolerant() string {
-	if l.brokenAt == 0 || len(l.places) == 0 || l.Phase != player.Running || l.RulesOff() > 0 || !hasLiars(l.Sides[0]) || l.Sides[0].Run.Protocol.IsByzantine() {
+	if !l.showsViolation() || l.RulesOff() > 0 || !hasLiars(l.Sides[0]) || l.Sides[0].Run.Protocol.IsByzantine() {
 		return ""
 	}
 	return l.Player.Tolerant
 }
 
-// Compare ends a story, and compares its run with one that has the same faults. That one has all rules on, or an
-// algorithm that tolerates the liars.
+// Compare ends a story, and compares its run with one that has the same faults. The second run has all rules on,
+// or an algorithm that tolerates the liars.
 func (l *Lesson) Compare() {
 	tolerant := l.Tolerant()
 	if l.RulesOff() == 0 && tolerant == "" {
@@ -111,20 +112,36 @@ func (l *Lesson) Compare() {
 	if tolerant == "" {
 		p.Replay.current = &replayState{side: 1, change: "on"}
 	}
-	p.Player.Notify(player.Notice{Kind: player.NoticeFork, Text: texts.Get("story.explore"), Label: texts.Get("notice.back-to-run"), Do: p.Undo})
+	p.offerUndo(texts.Get("story.explore"))
 }
 
-// Leave ends a story. It leads back to the visitor's own run.
+// Leave ends a story, and returns to the visitor's own run.
 func (l *Lesson) Leave() {
 	p := l.page
 	if l.Phase != player.Running {
 		return
 	}
-	l.legs, l.locatedRun, l.Playing = nil, "", false
-	p.enter(playground{p}, p.Player)
-	p.Fold, p.history.past = l.folds, l.ownHistory
+	p.exitLesson()
 	p.Undo()
 	p.history.undone = nil // the story is not a branch of the run
 	l.Urgent = true
 	p.outside.Show("", false)
+}
+
+// showsViolation reports whether the lesson is a story that breaks a promise, and its run is ready.
+func (l *Lesson) showsViolation() bool {
+	return l.brokenAt != 0 && len(l.places) > 0 && l.Phase == player.Running
+}
+
+// OpenFault opens the run of a fault that the judge has found, and stops at a moment of it.
+func (p *Page) OpenFault(f *frame.Fault, at consensus.Time) {
+	script, err := f.Marked(texts.Sentence)
+	if err != nil || p.Player.Phase != player.Running || !p.mayReplace() {
+		return
+	}
+	p.Keep()
+	scripts := p.scripts()
+	scripts[p.Side().Number] = script.String()
+	p.replace(scripts)
+	p.Player.Goal = &player.Goal{Cursor: at, Frontier: script.For, Ahead: script.For}
 }

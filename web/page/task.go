@@ -82,8 +82,8 @@ func (l *Lesson) demonstrate(s *player.Side) {
 	}
 }
 
-// skim returns the real time by which to advance a task. It is longer while only heartbeats and messages to crashed
-// nodes are in flight, so that nobody waits long for an election.
+// skim returns the real time by which to advance a task. It stretches that time while only heartbeats and messages
+// to crashed nodes are in flight, so that the reader does not wait long for an election.
 func (l *Lesson) skim(real consensus.Duration) consensus.Duration {
 	s := l.Sides[0]
 	st := s.State()
@@ -118,7 +118,7 @@ func (l *Lesson) RestartTask() {
 	l.GoTo(l.Current)
 }
 
-// CopySolution copies a link that opens with what the reader has done, and with the verdict.
+// CopySolution copies a link that shows the reader's solution and the verdict on it.
 func (l *Lesson) CopySolution() {
 	solution := "for " + scenario.FormatSpan(l.task.solvedAt)
 	for i, line := range strings.Split(strings.TrimSpace(l.Sides[0].Script), "\nat ")[1:] {
@@ -139,3 +139,15 @@ func (l *Lesson) CopySolution() {
 		})
 	})
 }
+
+// countActions returns the number of actions of a script.
+func countActions(script string) int { return strings.Count(script, "\nat ") }
+
+// usedActions returns how many actions the reader has used so far.
+func (l *Lesson) usedActions() int { return countActions(l.Sides[0].Script) - l.task.givenActions }
+
+// HasTask reports whether the reader can act on the cluster.
+func (l *Lesson) HasTask() bool { return l.task != nil }
+
+// ShowHint shows the next hint of the task.
+func (l *Lesson) ShowHint() { l.Hints = min(l.Hints+1, len(l.Plan.Steps[l.Current].Text.Hints)) }

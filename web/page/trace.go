@@ -22,9 +22,9 @@ func IsTrace(address string) bool { return strings.HasPrefix(address, traceAddre
 // Reading is the state of the worker that reads a trace (wasm/traces).
 type Reading struct {
 	Waiting bool  // the part to show has not begun yet
-	Percent uint8 // of the file that was read meanwhile
+	Percent uint8 // how much of the file was read so far
 
-	address     string         // of the trace that is read or shown; "" for a file of the visitor
+	address     string         // the address of the trace that is read or shown; "" for a file of the visitor
 	goal        consensus.Time // the moment to show, counted from the beginning of the trace; 0: the usual one
 	earlyFrames []frame.Frame  // the frames that have come before the page was ready for them
 }
@@ -46,16 +46,18 @@ func (p *Page) readTrace(name string) {
 // BeginReading notes that a file of the visitor is being read as a trace.
 func (p *Page) BeginReading() { p.Reading = Reading{Waiting: true} }
 
-// StopReading ends the reading of a trace. What was shown of it stays.
+// StopReading ends the reading of a trace. The part that was read stays open.
 func (p *Page) StopReading() {
-	if p.Reading.Waiting = false; p.outside != nil {
+	p.Reading.Waiting = false
+	if p.outside != nil {
 		p.outside.StopTrace()
 	}
 }
 
 // ChooseFile lets the visitor choose a file to open.
 func (p *Page) ChooseFile() {
-	if p.Popover = (Popover{}); p.outside != nil {
+	p.Popover = Popover{}
+	if p.outside != nil {
 		p.outside.ChooseFile()
 	}
 }
@@ -66,7 +68,7 @@ func (p *Page) ShowPart(from consensus.Time) {
 	p.outside.ReadTrace("", from)
 }
 
-// lookBack is how long before a moment the part begins that is read to show it.
+// lookBack is the time by which a part begins before the moment that it is read for.
 const lookBack = consensus.Second
 
 // ShowTraceAt shows a moment that counts from the beginning of the trace. It may be in another part.
@@ -90,13 +92,14 @@ func (p *Page) ReceiveTrace(f frame.Frame) {
 		r.earlyFrames = append(r.earlyFrames, f)
 	case r.Waiting && opens && p.mayReplace():
 		p.rememberRun()
+		p.exitLesson()
 		p.endComparison()
 		p.forgetRun()
 		p.beginTrace(f, nil)
 		p.Tab = TabTrace
 	case r.Waiting && describes:
 		r.Percent = source.Percent
-		p.Pause() // the reader needs the processor
+		p.Pause() // the worker that reads needs the processor
 	case r.Waiting || !s.Traced: // the visitor has opened something else
 		p.StopReading()
 	default:

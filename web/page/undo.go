@@ -6,16 +6,17 @@ import (
 	"parley/consensus"
 	"parley/web/player"
 	"parley/web/share"
+	"parley/web/texts"
 )
 
 // version is a snapshot of the open run, or of both runs of a comparison.
 type version struct {
 	scripts        []string      // one for each side
-	beforeSwitches []string      // the value of Replay.whole
+	beforeSwitches []string      // the value of Replay.beforeSwitches
 	at             *player.Goal  // the moment that was shown
 	origin         *share.Origin // what the run was opened from
 	branch         branchID
-	lastAct        string // describes what was done to it last
+	lastAct        string // describes its last action
 }
 
 // branchID names a branch of a run. A new branch begins when the visitor goes back and does something else.
@@ -62,7 +63,7 @@ func (h *history) tip(shown version) version {
 	return kept
 }
 
-// keepTip keeps the latest version of the branch that is open, before the run changes. It returns the one that is shown.
+// keepTip stores the latest version of the open branch, before the run changes. It returns the version that is shown.
 func (p *Page) keepTip() (shown version) {
 	h, shown := &p.history, p.shownVersion()
 	(*h.branch.tips)[h.branch.number] = h.tip(shown)
@@ -153,8 +154,9 @@ func (p *Page) openLast(from, to *[]version) {
 	p.openVersion(v)
 }
 
+// openVersion opens the runs of a version at its moment.
 func (p *Page) openVersion(v version) {
-	p.Player.Drop(player.NoticeFork, player.NoticeNote) // they are about the run that is left
+	p.Player.Drop(player.NoticeFork, player.NoticeNote) // these notices are about the previous run
 	p.Player.Goal, p.Share.Origin, p.history.branch = v.at, v.origin, v.branch
 	p.openAll(v.scripts)
 	p.Replay.beforeSwitches = v.beforeSwitches
@@ -162,8 +164,8 @@ func (p *Page) openVersion(v version) {
 
 // Branch is a branch of the run that is open.
 type Branch struct {
-	LastAct string         // what was done to it last, and when
-	Until   consensus.Time // how far it was seen
+	LastAct string         // its last action, with the time
+	Until   consensus.Time // the latest moment that the visitor has seen
 	Shown   bool
 }
 
@@ -198,4 +200,9 @@ func (p *Page) OpenBranch(number int) {
 	v := (*h.branch.tips)[number]
 	v.at = &player.Goal{Cursor: v.at.Frontier, Frontier: v.at.Frontier}
 	p.openVersion(v)
+}
+
+// offerUndo shows a notice with a button that returns to the previous run.
+func (p *Page) offerUndo(text string) {
+	p.Player.Notify(player.Notice{Kind: player.NoticeFork, Text: text, Label: texts.Get("notice.back-to-run"), Do: p.Undo})
 }

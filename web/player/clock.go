@@ -26,7 +26,7 @@ const (
 	stillTime = 900 * consensus.Millisecond
 )
 
-// Tick moves the run on by a span of real time. It asks the worker for more events before they are needed.
+// Tick advances the run by a span of real time. It asks the worker for more events before they are needed.
 func (p *Player) Tick(real consensus.Duration) {
 	if p.Phase != Running || p.WaitsForWorker() {
 		return
@@ -70,8 +70,8 @@ func (p *Player) WaitsForStep(real consensus.Duration) bool {
 	return false
 }
 
-// computedUntil returns how far playing may go, which is the head of the slowest World. Worlds in which nothing is left
-// to happen do not count. over is true if all Worlds are such, or if one has reached its limit.
+// computedUntil returns how far playing may go, which is the head of the slowest World. Idle Worlds
+// do not count. over is true if all Worlds are idle, or if one has reached its limit.
 func (p *Player) computedUntil() (t consensus.Time, over bool) {
 	var slowest, furthest consensus.Time = -1, 0
 	full := false
@@ -130,7 +130,7 @@ func (s *Side) nextVisibleEvent() (event int, ok bool) {
 	return 0, false
 }
 
-// AskAhead asks the Worlds to go on when the cursor comes near their heads.
+// AskAhead asks the Worlds for more events when the cursor comes near the end of what they have computed.
 func (p *Player) AskAhead() {
 	ahead := max(aheadMin, p.Speed.Virtual(aheadReal))
 	for _, s := range p.Sides {

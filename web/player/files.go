@@ -19,8 +19,8 @@ func (p *Player) FileName(digest uint64) string {
 	return cmp.Or(p.files[digest], AlgorithmTitle(scenario.OwnEngine))
 }
 
-// Algorithms returns what the visitor can choose, as scenario.AlgorithmOf names it: the algorithms of Parley, and one own
-// engine. That is the one that runs, or else the one that was given last.
+// Algorithms returns the names that the visitor can choose, in the form of scenario.AlgorithmOf. These are the algorithms
+// of Parley and at most one own engine: the one that runs, or else the one that was added last.
 func (p *Player) Algorithms() []string {
 	file := p.lastFile
 	for _, s := range p.Sides {
@@ -32,7 +32,7 @@ func (p *Player) Algorithms() []string {
 	return append(slices.Clip(p.Offered), scenario.OwnAlgorithm(file))
 }
 
-// Title returns what one of Algorithms is called.
+// Title returns the title for a name that Algorithms has returned.
 func (p *Player) Title(algorithm string) string {
 	if _, file := scenario.SplitAlgorithm(algorithm); file != 0 {
 		return p.FileName(file)

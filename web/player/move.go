@@ -93,7 +93,7 @@ func (p *Player) pause() {
 	}
 }
 
-// Step pauses and moves by n steps of the story, back when n is negative. A screen reader is told what happened.
+// Step pauses and moves by n steps of the story, back when n is negative. It announces the events to a screen reader.
 func (p *Player) Step(n int) {
 	if !p.Walk(n) && n > 0 {
 		p.showEnd()
@@ -129,7 +129,9 @@ func (p *Player) step(dir int) bool {
 		if dir < 0 {
 			c, ok = s.prevStop(p.Level)
 		}
-		if ok && (dir < 0 || c.T <= end) && (to == nil || dir > 0 && c.T < at.T || dir < 0 && c.T > at.T) {
+		computed := dir < 0 || c.T <= end
+		nearest := to == nil || dir > 0 && c.T < at.T || dir < 0 && c.T > at.T
+		if ok && computed && nearest {
 			to, at = s, c
 		}
 	}

@@ -34,7 +34,7 @@ const (
 	NoticeLong = 12 * consensus.Second
 )
 
-// Notices are the notices that are shown, and what a screen reader is told.
+// Notices are the notices that are shown, and the latest announcement for a screen reader.
 type Notices struct {
 	List   []Notice
 	Spoken string
@@ -71,6 +71,7 @@ func (p *Player) Fade(real consensus.Duration) {
 	p.Changed = p.Changed || len(p.List) < all
 }
 
+// lifetime returns how long the notice is shown, in real time.
 func (n *Notice) lifetime() consensus.Duration {
 	if n.Kind == NoticeWrong || n.Label != "" {
 		return NoticeLong

@@ -13,7 +13,7 @@ type Phase uint8
 
 // The phases.
 const (
-	Waiting Phase = iota // for a worker to be ready
+	Waiting Phase = iota // a worker is not ready yet
 	Opening              // the run was sent to the worker, or is computed up to where it was left
 	Running              // there is a run to look at
 	Lost                 // the worker is gone
@@ -38,7 +38,7 @@ type Player struct {
 	Hurry            bool              // skip stretches in which nothing happens
 	ReducedMotion    bool              // the visitor prefers reduced motion
 	Level            view.Level        // the events that a step counts
-	Markers          []scenario.Marker // of the first run; playing stops at each
+	Markers          []scenario.Marker // the markers of the first run; playing stops at each
 	Stops            Stops             // playing stops here too
 	Goal             *Goal             // the moment to show when the run is open; nil: the usual first moment
 	OpeningEventsMax uint32            // a run that is being opened is shown after this number of events at the latest; 0: no bound
@@ -49,7 +49,7 @@ type Player struct {
 	// Follow is true while the diagram's window moves with the cursor.
 	Follow bool
 
-	links     []Link             // to the workers of the sides
+	links     []Link             // the links to the workers of the sides
 	sinceStep consensus.Duration // real time since the last step, when motion is reduced
 }
 
@@ -140,6 +140,7 @@ func (p *Player) Reset(s *Side) {
 	p.Phase = Opening
 }
 
+// allSides reports whether a condition holds for every side.
 func (p *Player) allSides(holds func(*Side) bool) bool {
 	for _, s := range p.Sides {
 		if !holds(s) {
@@ -175,7 +176,7 @@ func (p *Player) showAction(s *Side) {
 }
 
 // showConsequences shows the events that follow an action at the same moment. For example, a restarted node boots only
-// when the World goes on.
+// when the World advances.
 func (p *Player) showConsequences(s *Side) {
 	if s.actedAt == s.Cursor.T && !p.Playing {
 		p.Show(s.Cursor.T)
@@ -197,7 +198,9 @@ func (p *Player) AdvanceToGoal(s *Side) bool {
 		g = *p.Goal
 	}
 	// A new run is computed ahead before it is shown, so that the beginning of its story is known.
-	if until := max(g.Frontier, g.Ahead, openingAhead); s.Head.Time < until && s.Head.State == frame.Going && !s.Traced && (p.OpeningEventsMax == 0 || s.Head.Events < p.OpeningEventsMax) {
+	until := max(g.Frontier, g.Ahead, openingAhead)
+	tooManyEvents := p.OpeningEventsMax > 0 && s.Head.Events >= p.OpeningEventsMax
+	if s.Head.Time < until && s.Head.State == frame.Going && !s.Traced && !tooManyEvents {
 		s.Advance(until)
 		return false
 	}

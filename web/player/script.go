@@ -24,8 +24,8 @@ func namesAlgorithm(words []string) bool {
 
 // nodeNumber returns 3 for the word "n3", and 0 for a word that names no node.
 func nodeNumber(word string) int {
-	digits, _ := strings.CutPrefix(strings.TrimSuffix(strings.ToLower(word), ":"), "n")
-	if n, err := strconv.Atoi(digits); err == nil && len(digits) < len(strings.TrimSuffix(word, ":")) {
+	digits, isNode := strings.CutPrefix(strings.TrimSuffix(strings.ToLower(word), ":"), "n")
+	if n, err := strconv.Atoi(digits); err == nil && isNode {
 		return n
 	}
 	return 0

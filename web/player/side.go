@@ -27,12 +27,12 @@ type Side struct {
 
 	TitleKey string   // the key of its title, when it is compared with a run of the same algorithm
 	Variant  []string // the labels of the options that are on here, and off in the run that it is compared with
-	FileName string   // of its own engine; "" if it has none
+	FileName string   // the file of its own engine; "" if it has none
 	Ready    bool     // the worker has started
 
 	examined       frame.Inspect  // what the worker was last asked about
 	examineRequest uint32         // the number of that request
-	judgeRequest   uint32         // the number of the last Judge
+	judgeRequest   uint32         // the number of the last frame.Judge request
 	recordedUpTo   uint32         // the number of the last request that a record has answered; 0 once the worker has caught up
 	advancing      bool           // an Advance request is open
 	arrived        bool           // the run that was opened has been computed up to its goal
@@ -64,10 +64,10 @@ func (s *Side) Title() string {
 	return AlgorithmTitle(scenario.EngineOf(s.Script))
 }
 
-// AlgorithmTitle returns what an algorithm is called.
+// AlgorithmTitle returns the title of an algorithm.
 func AlgorithmTitle(name string) string { return texts.Or("algorithm."+name, name) }
 
-// VariantTitle returns what an algorithm with some options is called: "Raft + PreVote".
+// VariantTitle returns the title of an algorithm with some options: "Raft + PreVote".
 func VariantTitle(name string, options []string) string {
 	title := AlgorithmTitle(name)
 	for _, label := range options {
@@ -87,10 +87,10 @@ func (s *Side) HandleOpened(f frame.Opened) {
 
 // Node returns a node at the moment that is shown, nil if there is none.
 func (s *Side) Node(id consensus.NodeID) *trace.Node {
-	if st := s.State(); id.IsNode() && int(id) <= len(st.Nodes) {
-		return &st.Nodes[id-1]
+	if !id.IsNode() {
+		return nil
 	}
-	return nil
+	return s.State().Node(id)
 }
 
 // Leader returns the node that leads in the latest term, None if none does.
@@ -121,7 +121,7 @@ func (s *Side) ShownNode() consensus.NodeID {
 // Leaderless reports whether no node leads for long in this algorithm.
 func (s *Side) Leaderless() bool { return s.HasRun() && s.Run.Protocol.Leaderless }
 
-// IsIdle reports whether client i, counted from 0, waits for nothing.
+// IsIdle reports whether client i, counted from 0, can send a request: it is neither busy nor paused.
 func (s *Side) IsIdle(i int) bool {
 	clients := s.State().Clients
 	return i < len(clients) && !clients[i].Busy && !clients[i].Pause.Running()

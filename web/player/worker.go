@@ -47,7 +47,7 @@ func (r Request) Take(answer frame.Frame) bool {
 	return r.Then != nil
 }
 
-// Worker is a worker with the requests that it has not answered yet.
+// Worker is the link to a Web Worker, with the requests that it has not answered yet.
 type Worker struct {
 	link    Link
 	pending map[uint32]Request // by number
@@ -148,7 +148,7 @@ func (p *Player) restart(s *Side) {
 	s.link.Restart()
 }
 
-// Restart replaces all workers. What was open is opened again when they are ready.
+// Restart replaces all workers. The page opens its runs again when they are ready.
 func (p *Player) Restart() {
 	for _, s := range p.Sides {
 		s.arrived = false

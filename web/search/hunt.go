@@ -37,15 +37,18 @@ func NewHunter(w *Workers, own func() bool, show func(Found)) *Hunter {
 }
 
 // setup returns the script from which a hunt starts. It has the algorithm, its options, the rules that are off and the
-// liars, or else a wipe. It is "" if there is none of them, and the engine is one of ours. The seed decides which runs are tried.
+// liars, or else a wipe. It is "" if one of our engines has none of these, because nothing can go wrong then.
+// The seed decides which runs are tried.
 func (h *Hunter) setup(seed uint64) string {
 	s := h.player.Side()
-	if !s.HasRun() || !h.isOwnRun() || s.State().Off == 0 && s.LiarLines() == "" && !h.WipesDisks() && !s.HasOwnEngine() {
+	if !s.HasRun() || !h.isOwnRun() {
+		return ""
+	}
+	if s.State().Off == 0 && s.LiarLines() == "" && !h.WipesDisks() && !s.HasOwnEngine() {
 		return ""
 	}
 	setup := s.Setup()
-	setup.Seed, setup.Disks, setup.Nodes = seed, nil, max(setup.Nodes, 3)
-	setup.Nodes = max(setup.Nodes, len(s.State().Nodes))
+	setup.Seed, setup.Disks, setup.Nodes = seed, nil, max(setup.Nodes, len(s.State().Nodes), 3)
 	if h.WipesDisks() {
 		return setup.Text() + scenario.Action{Kind: scenario.Wipe, Node: 1}.String() + "\n"
 	}
@@ -141,7 +144,7 @@ func (h *Hunter) Start(stalls bool) {
 	}
 }
 
-// Stop stops the hunt. What was found is kept.
+// Stop stops the hunt. It keeps the results so far.
 func (h *Hunter) Stop() { h.hunt.Running = false }
 
 func (h *Hunter) reset() { h.hunt = Hunt{} }

@@ -14,7 +14,7 @@ type Judge struct {
 	player   *player.Player
 	workers  *Workers
 	isOwnRun func() bool
-	engine   string         // the script of the report
+	engine   string         // the script of the engine that the report is about
 	report   *report.Report // nil: there is none
 }
 
@@ -34,7 +34,8 @@ func (j *Judge) shownEngine() string {
 	return engine.Text()
 }
 
-// Report returns what is known about the engine as it is now, which may be nil. ok is false if it cannot be judged.
+// Report returns the report on the engine with its current rules, or nil if there is none yet. ok is false if the engine
+// cannot be judged.
 func (j *Judge) Report() (r *report.Report, ok bool) {
 	engine := j.shownEngine()
 	if engine == j.engine {
@@ -43,7 +44,7 @@ func (j *Judge) Report() (r *report.Report, ok bool) {
 	return r, engine != ""
 }
 
-// Start begins the trials, or goes on where they were stopped.
+// Start begins the trials, or continues where they were stopped.
 func (j *Judge) Start() {
 	r, ok := j.Report()
 	if !ok || j.player.Phase != player.Running || r != nil && r.Done() {

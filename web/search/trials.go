@@ -63,7 +63,7 @@ func (t *Trials) Results() *TrialResults {
 	return &t.results
 }
 
-// Start begins to try all seeds, or goes on where it was stopped.
+// Start begins to try all seeds, or continues where it was stopped.
 func (t *Trials) Start() {
 	if t.player.Phase != player.Running || !t.player.Comparing() {
 		return

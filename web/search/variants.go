@@ -42,16 +42,20 @@ type VariantResult struct {
 	Leaders     uint32             // the median
 }
 
-// Results returns what is known so far about the fault that is shown, by variant.
+// Results returns the results so far for the fault that is shown, by variant.
 func (v *Variants) Results() (all []VariantResult) {
 	tried := v.tried[v.Fault]
-	for i := 0; len(tried) > 0 && i < len(tried[0].Runs); i++ {
+	if len(tried) == 0 {
+		return nil
+	}
+	for i := range tried[0].Runs {
 		r := VariantResult{First: tried[0].Runs[i], At: tried[0].At, All: len(tried)}
 		var outages []consensus.Duration
 		var leaders []uint32
 		for _, seed := range tried {
 			run := seed.Runs[i]
-			if outages, leaders = append(outages, run.Outage), append(leaders, run.Leaders); run.Serves {
+			outages, leaders = append(outages, run.Outage), append(leaders, run.Leaders)
+			if run.Serves {
 				r.Serves++
 			}
 		}

@@ -1,7 +1,3 @@
-// Package search runs searches while the page keeps playing. hunt.go looks for a run that breaks a promise, and
-// explore.go visits all states of a small cluster. judge.go puts an engine through trials. These three have workers of their own.
-// trials.go runs a comparison
-// with other seeds, variants.go compares variants under partial connectivity, and futures.go tries what else could have happened at each moment.
 package search
 
 import (
@@ -20,7 +16,7 @@ const FirstWorker = 2
 // and continued later.
 type Workers struct {
 	player *player.Player
-	links  []player.Link    // to the workers from FirstWorker on
+	links  []player.Link    // the links to the workers from FirstWorker on
 	active []*player.Worker // the workers of the task; an element is nil if that worker is lost
 	task   task
 }
@@ -82,11 +78,11 @@ func ask[Answer frame.Frame](w *Workers, i int, request frame.Frame, then func(A
 	}
 }
 
-// Receive handles a frame with which the worker with a number answers a request.
+// Receive handles a frame from a worker. number identifies the worker, and request the request that the frame answers.
 func (w *Workers) Receive(number int, f frame.Frame, request uint32) {
 	i := number - FirstWorker
 	if i >= len(w.active) || w.active[i] == nil {
-		return // it came too late
+		return // the task has ended, or the worker is lost
 	}
 	w.player.Changed = true
 	if _, failed := f.(frame.Failed); failed {
@@ -96,7 +92,7 @@ func (w *Workers) Receive(number int, f frame.Frame, request uint32) {
 	}
 }
 
-// Lose notes that the worker with a number is gone. The text with the key "lost."+why gives the reason. The task
+// Lose handles the loss of a worker. The text with the key "lost."+why gives the reason. The task
 // continues with the other workers, and fails if none is left. A Judge fails at once, because it needs the result of each task.
 func (w *Workers) Lose(number int, why string) {
 	i := number - FirstWorker
@@ -104,7 +100,9 @@ func (w *Workers) Lose(number int, why string) {
 		return
 	}
 	w.active[i] = nil
-	if _, needsAll := w.task.(*Judge); needsAll || !slices.ContainsFunc(w.active, func(worker *player.Worker) bool { return worker != nil }) {
+	_, needsAll := w.task.(*Judge)
+	anyLeft := slices.ContainsFunc(w.active, func(worker *player.Worker) bool { return worker != nil })
+	if needsAll || !anyLeft {
 		w.fail(texts.Get("lost." + why))
 	}
 }

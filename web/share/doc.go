@@ -1,4 +1,4 @@
-// Package share offers the run to others as links and files. It also knows what a run was opened from, and whether the
+// Package share offers the run to others as links and files. It also tracks the origin of a run, and whether the
 // run still matches its recording.
 //
 //	share.go     the dialog

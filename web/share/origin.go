@@ -15,7 +15,7 @@ import (
 // The keys under which this tab stores the origin of its run.
 const (
 	KeptAddress = "run.address" // the part of its link after the #; "" if it is new
-	KeptChanged = "run.changed" // "yes" when something was done to it since
+	KeptChanged = "run.changed" // "yes" when the run was changed since
 )
 
 // Origin is what a run was opened from: a link, a file, or a scenario that comes with Parley.
@@ -23,7 +23,7 @@ const (
 type Origin struct {
 	Address string // the part of a link after the #, or the text of a recording
 	File    bool   // Address is the text of a recording
-	Changed bool   // something was done to it before the page was loaded again
+	Changed bool   // the run was changed before the page was loaded again
 
 	Linked  frame.Linked
 	Script  string // the script of the unchanged run; "" until it is open
@@ -51,7 +51,7 @@ func (s *Share) Changed() bool {
 	return o != nil && (o.Changed || o.Script != s.player.Sides[0].Script)
 }
 
-// KeepOrigin keeps for this tab where the run came from, and whether it was changed since then.
+// KeepOrigin stores for this tab where the run came from, and whether it was changed since then.
 func (s *Share) KeepOrigin() {
 	address, changed := "", ""
 	if s.Origin != nil && !s.Origin.File {
@@ -89,7 +89,7 @@ func (s *Share) Verify() {
 	}, player.Ignore) // a refusal means that the visitor has changed the run
 }
 
-// reportVerdict tells the visitor if the run differs from its recording.
+// reportVerdict shows a notice if the run differs from its recording. It continues an unfinished comparison.
 func (s *Share) reportVerdict(o *Origin) {
 	v := o.Verdict
 	at, until := view.FormatTime(v.At), view.FormatTime(v.SameUntil)

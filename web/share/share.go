@@ -44,8 +44,8 @@ type Share struct {
 	Outside      Outside // nil: nothing is copied, saved or shown in the address bar
 	Origin       *Origin // nil if the run was not opened from a link, a file or a scenario
 	Open         bool
-	Lesson       *Lesson    // is offered instead of the run; nil: none
-	Title        string     // of the run
+	Lesson       *Lesson    // the lesson that is offered instead of the run; nil: none
+	Title        string     // the title of the run
 	TitleField   view.Field // the title as it is being typed
 	Link         frame.Link
 	HasLink      bool   // Link is ready
@@ -110,7 +110,7 @@ func (s *Share) makeLink(until consensus.Time, own, again bool) {
 	}, func(why string) { s.Problem, s.HasLink, s.renewing = why, false, false })
 }
 
-// finishRenewal is called when everything that is offered has the new title.
+// finishRenewal copies the item that waited for the new title. It is called when all links have that title.
 func (s *Share) finishRenewal() {
 	s.renewing = false
 	items, best := s.Items()

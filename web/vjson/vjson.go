@@ -4,6 +4,7 @@ package vjson
 
 import (
 	"errors"
+	"math"
 	"strconv"
 	"unicode/utf8"
 )
@@ -22,7 +23,7 @@ func Marshal(v any) ([]byte, error) {
 	case int:
 		return strconv.AppendInt(nil, int64(v), 10), nil
 	case float64:
-		if v-v != 0 {
+		if math.IsNaN(v) || math.IsInf(v, 0) {
 			return nil, errors.New("vjson: not a number or infinite")
 		}
 		return strconv.AppendFloat(nil, v, 'g', -1, 64), nil

@@ -475,3 +475,18 @@ func TestAQuizEndsWithItsMode(t *testing.T) {
 	expect(t, "the quiz of a comparison", p.Quiz(), nil)
 	expect(t, "the stop for its question", p.Player.Stops.Activity, 0)
 }
+
+func TestOpeningAnotherRunEndsALesson(t *testing.T) {
+	const script = "engine raft\nnodes 7\n"
+	for name, open := range map[string]func(*visitor){
+		"Back":   func(p *visitor) { p.RestoreHistoryEntry("", script, 0, 0) },
+		"a file": func(p *visitor) { p.OpenText(script) },
+	} {
+		p, _ := learn(t, "learn/leader-crash", storage{})
+		p.acted(func() { open(p) })
+		expect(t, "the lesson is open after "+name, p.Lesson() != nil, false)
+		expect(t, "the nodes after "+name, p.Side().Run.Setup.Nodes, 7)
+		p.acted(p.BackToLesson)
+		p.says("N3 is the leader")
+	}
+}

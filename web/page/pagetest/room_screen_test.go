@@ -112,3 +112,15 @@ func TestTheTeacherReadsSixNamesOfALongList(t *testing.T) {
 		}
 	}
 }
+
+func TestAMemberLooksBackBeforeTheirMachineWasAdded(t *testing.T) {
+	r := newRelay()
+	r.script, r.now = roomScript+"at 50ms add n4\n", 100*ms
+	r.room.Seats = append(r.room.Seats, frame.Seat{Member: r.me, State: frame.SeatHere})
+	p, _ := inRoom(t, r)
+	survives := frame.Question{Number: 1, Kind: frame.WillSurvive, Node: 4, Index: 1}
+	r.say(frame.Questions{Asking: frame.AsksOn})
+	p.JumpTo(10 * ms)
+	expect(t, "the node", p.Screen().Mine.Name+" "+p.Screen().Mine.State, "N4 down")
+	expect(t, "the question about the node", p.RoomQuestion(&survives).Text, "")
+}

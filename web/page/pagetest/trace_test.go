@@ -210,7 +210,7 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 		for at := consensus.Time(0); at <= p.Side().Head.Time; at += second {
 			p.JumpTo(at)
 			p.Choose(view.Pick{Node: 1, Entry: consensus.Index(random.IntN(2)), T: -1}, 0, 0)
-			for _, tab := range p.TraceTabs() {
+			for _, tab := range p.Tabs() {
 				p.ShowTab(tab)
 				p.Screen()
 			}

@@ -38,7 +38,7 @@ func (r *Room) NodeAndWho(id consensus.NodeID) string {
 	return id.String()
 }
 
-// cleanName removes invisible characters from a name, so that it can stand in a sentence.
+// cleanName removes invisible characters from a name, so that it is safe to use in a sentence.
 func cleanName(name string) string {
 	name = strings.Map(func(r rune) rune {
 		if isInvisible(r) {

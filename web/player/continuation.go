@@ -15,7 +15,7 @@ const (
 	termsKept   = 90_000
 )
 
-// CanContinue reports whether GoOnScript can describe the state of the side's algorithm.
+// CanContinue reports whether ContinuationScript can describe the state of the side's algorithm.
 func (s *Side) CanContinue() bool {
 	p := s.Run.Protocol
 	return !p.Slots && p.TermNodes == 0 && !p.IsByzantine() && !s.Run.LacksRoles()
@@ -49,6 +49,7 @@ func (s *Side) ContinuationScript() string {
 	return script + actions
 }
 
+// scriptName returns the name of a node in a script: "n3".
 func scriptName(id consensus.NodeID) string { return "n" + strconv.Itoa(int(id)) }
 
 // logLine returns the line of a script for a node's disk, with the entries from an index on. It subtracts termOffset

@@ -1,0 +1,12 @@
+// Package search runs searches while the page keeps playing. These searches have workers of their own (workers.go):
+//
+//	hunt.go      looks for a run that breaks a promise
+//	explore.go   visits all states of a small cluster
+//	judge.go     puts an engine through trials
+//
+// These use the workers of the runs that are shown:
+//
+//	trials.go    runs a comparison with other seeds
+//	variants.go  compares variants of the algorithms under partial connectivity
+//	futures.go   tries other continuations of a run
+package search
