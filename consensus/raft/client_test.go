@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/machine/cache"
+	"parley/consensus/machine/kv"
 )
 
 // Only the leader serves clients. Any other server rejects a client and names the leader,
@@ -247,5 +249,55 @@ func TestOptionsAreBounded(t *testing.T) {
 	}
 	if readOptions(nil) != readOptions(protocol.Defaults()) {
 		t.Error("no options are not the defaults")
+	}
+}
+
+func TestAFullLogTakesNoMoreEntries(t *testing.T) {
+	// The harness would need too long for so many entries. The server starts from a snapshot near the end.
+	out := consensus.Effects{Write: (&contents{Disk{Term: 1}, snapshotData(LogMax-3, 1)}).append(nil)} // never reset, so it has the whole disk
+	lead := func() *Raft {
+		e := New(consensus.Config{ID: 1, Nodes: consensus.SetOf(1), Machine: new(kv.KV)})
+		e.Step(&consensus.Input{Kind: consensus.InputStart, Disk: out.Write}, &out)
+		e.Step(&consensus.Input{Kind: consensus.InputTimer, Timer: ElectionTimer}, &out)
+		return e.(*Raft)
+	}
+	r := lead()
+	for i, want := range []struct {
+		operation string
+		status    consensus.Status
+	}{{"voters: N1; learners: N2", consensus.StatusDone}, {"N1 cannot do this", consensus.StatusDone}, {"N1 cannot do this", consensus.StatusBusy}} {
+		if got := outcomeOf(r, opAddLearner, 2); got != want.operation {
+			t.Errorf("with room for %d entries: %q, want %q", LogMax-r.log.last(), got, want.operation)
+		}
+		r.Step(&consensus.Input{Kind: consensus.InputRequest, Request: consensus.Request{Client: consensus.Client(1), Seq: uint32(i + 1), Command: []byte("get x")}}, &out)
+		if got := out.Replies[i].Status; got != want.status {
+			t.Errorf("request %d: %v, want %v", i+1, got, want.status)
+		}
+	}
+	if r = lead(); r.role != Leader || r.log.last() != LogMax {
+		t.Errorf("after a restart and an election, the log ends at index %d", r.log.last())
+	}
+}
+
+// Only the leader waits for a deadline. It ends the deadline by an entry, and a new leader waits the whole time again.
+func TestTimeEntersThroughTheLog(t *testing.T) {
+	c := newCluster(t, 3)
+	c.machine, c.comparesMemory = cache.Type(), true
+	c.start(1, 2, 3)
+	c.elect(1)
+	c.request(1, 1, 1, "SET x 1 PX 500")
+	c.request(1, 2, 1, "SET y 1 PX 900")
+	c.settle(1)
+	c.now = 500 * millisecond
+	c.expire(1, DeadlineTimer)
+	c.wantSaid(1, "N1 proposes to end deadline 1", "not deadline 2")
+	c.settle(1)
+	c.elect(2)
+	if got := c.node(2).timers[DeadlineTimer]; got != 900*millisecond {
+		t.Errorf("the new leader waits for %v", got)
+	}
+	c.wantSameMachine(3)
+	if got := c.raft(3).machine.Inspect(); len(got) == 0 || got[0].Name != "y" {
+		t.Errorf("the cache has %v, want only y", got)
 	}
 }

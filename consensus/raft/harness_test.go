@@ -15,6 +15,7 @@ import (
 //   - a clone of the engine does the same (determinism, clones);
 //   - the engine kept nothing of the input's memory (it is overwritten);
 //   - the notes so far add up to what Inspect says (the fold of the trace);
+//   - only a leader has the state and the timers of a leader;
 //   - the five properties of Figure 3 hold, unless the test expects one to break.
 type cluster struct {
 	t        tester
@@ -26,6 +27,10 @@ type cluster struct {
 	replies  []consensus.Reply
 	cut      func(from, to consensus.NodeID) bool
 	onNote   func(*consensus.Note) // sees every note, if set
+	now      consensus.Time        // on all clocks
+	machine  consensus.MachineType
+	// comparesMemory adds a slow check: a step writes to no memory that a clone and its original share.
+	comparesMemory bool
 
 	leaders map[consensus.Term]consensus.NodeID
 	commits map[consensus.Index]committed
@@ -52,6 +57,7 @@ type node struct {
 	engine   consensus.Engine // nil: down
 	out      consensus.Effects
 	disk     []byte
+	wiped    bool
 	unsynced []byte // loose writes
 	replaces bool   // they replace the disk
 	confirms int    // how many InputDurable they are owed
@@ -127,7 +133,7 @@ func (f *fold) apply(n *consensus.Note) {
 
 // newCluster makes n servers that are down; off names rules that are switched off.
 func newCluster(t tester, n int, off ...string) *cluster {
-	c := &cluster{t: t, seed: 1,
+	c := &cluster{t: t, seed: 1, machine: kv.Type(),
 		leaders: map[consensus.Term]consensus.NodeID{}, commits: map[consensus.Index]committed{},
 		applies: map[consensus.Index]consensus.Note{}, broken: map[string]string{},
 		settings: consensus.Settings{Options: protocol.Defaults()},
@@ -182,7 +188,7 @@ func (c *cluster) start(ids ...consensus.NodeID) {
 	c.t.Helper()
 	for _, id := range ids {
 		n := c.node(id)
-		n.engine = New(consensus.Config{ID: id, Nodes: c.ids, Seed: consensus.Mix(c.seed<<8 + uint64(id)), Settings: c.settings, Machine: new(kv.KV), Info: kv.Type().Info})
+		n.engine = New(consensus.Config{ID: id, Nodes: c.ids, Seed: consensus.Mix(c.seed<<8 + uint64(id)), Settings: c.settings, Machine: c.machine.New(), Info: c.machine.Info, Wiped: n.wiped})
 		n.fold = fold{log: n.fold.log, members: consensus.Membership{Voters: c.ids}} // a host remembers what the disk held
 		n.timers = [consensus.TimersMax]consensus.Duration{}
 		c.step(id, consensus.Input{Kind: consensus.InputStart, Disk: slices.Clone(n.disk)})
@@ -248,6 +254,10 @@ func (c *cluster) step(id consensus.NodeID, in consensus.Input) {
 	if n.engine == nil {
 		return
 	}
+	in.Now = c.now
+	if c.comparesMemory {
+		defer c.checkClones(n, &in)()
+	}
 	twin := n.engine.Clone()
 	var same consensus.Effects
 	twin.Step(&in, &same)
@@ -270,6 +280,72 @@ func (c *cluster) step(id consensus.NodeID, in consensus.Input) {
 	}
 	c.take(n)
 	c.check(n)
+	c.checkRole(n)
+}
+
+// checkClones fails the test if a clone that gets the input changes its original. The function that it returns fails the
+// test if the original has changed a clone since.
+func (c *cluster) checkClones(n *node, in *consensus.Input) func() {
+	idle, busy := n.engine.Clone(), n.engine.Clone()
+	original, clone := memoryOf(n.engine), memoryOf(idle)
+	busy.Step(in, new(consensus.Effects))
+	if !slices.Equal(original, memoryOf(n.engine)) {
+		c.t.Fatalf("a clone of %v has changed its original", n.id)
+	}
+	return func() {
+		if !slices.Equal(clone, memoryOf(idle)) {
+			c.t.Fatalf("%v has changed its clone", n.id)
+		}
+	}
+}
+
+// memoryOf returns all numbers in a server, but not those in its machine. It includes the spare capacity of slices.
+func memoryOf(e consensus.Engine) (numbers []uint64) {
+	var walk func(v reflect.Value)
+	walk = func(v reflect.Value) {
+		switch kind := v.Kind(); {
+		case v.CanInt():
+			numbers = append(numbers, uint64(v.Int()))
+		case v.CanUint():
+			numbers = append(numbers, v.Uint())
+		case kind == reflect.Bool:
+			numbers = append(numbers, uint64(flag(v.Bool())))
+		case kind == reflect.Pointer:
+			walk(v.Elem())
+		case kind == reflect.Struct:
+			for i := range v.NumField() {
+				walk(v.Field(i))
+			}
+		case kind == reflect.Slice:
+			v = v.Slice(0, v.Cap())
+			fallthrough
+		case kind == reflect.Array:
+			for i := range v.Len() {
+				walk(v.Index(i))
+			}
+		}
+	}
+	r := *e.(*Raft)
+	r.info = nil
+	walk(reflect.ValueOf(&r))
+	return numbers
+}
+
+// checkRole fails the test if a server has kept something of an earlier role.
+func (c *cluster) checkRole(n *node) {
+	c.t.Helper()
+	r, timers := n.engine.(*Raft), &n.timers
+	leads := r.role == Leader
+	if leads != (timers[HeartbeatTimer] > 0) || leads == (timers[ElectionTimer] > 0) ||
+		!leads && timers[DeadlineTimer]+timers[QuorumTimer]+timers[TransferTimer]+timers[LeaseTimer] > 0 {
+		c.t.Fatalf("%v is a %s with the timers %v", n.id, roleTable[r.role].Name, *timers)
+	}
+	if !leads && (len(r.progress)+len(r.pending)+len(r.lease.rounds) > 0 || r.transferee != consensus.None || r.lease.held || r.lease.forfeited) {
+		c.t.Fatalf("%v has the state of a leader, and does not lead", n.id)
+	}
+	if r.role == Follower && r.votes.Len() > 0 {
+		c.t.Fatalf("%v is a follower with the votes of %v", n.id, r.votes)
+	}
 }
 
 func effectsText(e *consensus.Effects) string {
@@ -439,14 +515,7 @@ func (c *cluster) sound() {
 // deliver gives the oldest message from one server to another to its receiver.
 func (c *cluster) deliver(from, to consensus.NodeID) {
 	c.t.Helper()
-	for i, m := range c.net {
-		if m.From == from && m.To == to {
-			c.net = slices.Delete(c.net, i, i+1)
-			c.message(m)
-			return
-		}
-	}
-	c.t.Fatalf("there is no message from %v to %v", from, to)
+	c.message(c.intercept(from, to))
 }
 
 // drop loses all messages that f is true for; nil: all.

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
 )
 
 func TestMessagesEncodeAndDecode(t *testing.T) {
@@ -26,6 +25,12 @@ func TestMessagesEncodeAndDecode(t *testing.T) {
 		if got, ok := decodeAppendReply(q.append(nil)); !ok || got != q {
 			t.Errorf("%+v became %+v, %v", q, got, ok)
 		}
+	}
+	if _, ok := decodeAppendRequest((&appendRequest{prevIndex: LogMax, prevTerm: 1, commit: LogMax}).appendHead(nil), 1); !ok {
+		t.Error("a heartbeat after the last index is refused")
+	}
+	if _, ok := decodeInstallRequest((&installRequest{last: position{LogMax, 1}, size: 1, data: []byte{0}}).append(nil), 1); !ok {
+		t.Error("a snapshot up to the last index is refused")
 	}
 	for _, log := range [][]consensus.Entry{nil, {{Term: 3}}, logOf(1, 2, 3), {{Term: 2, Client: consensus.Client(32), Seq: 1<<32 - 1, Command: make([]byte, consensus.CommandMax)}}} {
 		q := appendRequest{prevIndex: 12, prevTerm: 2, commit: 11, count: len(log)}
@@ -55,7 +60,10 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 		return appendEntry(q.appendHead(nil), &e)
 	}
 	head := func(q appendRequest) []byte { return q.appendHead(nil) }
-	client := consensus.Client(1)
+	piece := func(index consensus.Index, term consensus.Term, offset uint32, data string) []byte {
+		return (&installRequest{last: position{index, term}, offset: offset, size: 4, data: []byte(data)}).append(nil)
+	}
+	client, members := consensus.Client(1), consensus.Membership{Voters: consensus.SetOf(1)}
 	for name, m := range map[string]consensus.Message{
 		"empty RequestVote":            {Kind: KindRequestVote},
 		"long RequestVote":             {Kind: KindRequestVote, Data: make([]byte, 9)},
@@ -81,6 +89,22 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 		"success before what was sent": {Kind: KindAppendEntriesReply, Data: (&appendReply{success: true, prevIndex: 5, match: 4}).append(nil)},
 		"refusal of nothing":           {Kind: KindAppendEntriesReply, Data: (&appendReply{prevIndex: 0, conflictIndex: 1}).append(nil)},
 		"refusal that names nothing":   {Kind: KindAppendEntriesReply, Data: (&appendReply{prevIndex: 3}).append(nil)},
+		"refusal with an unknown flag": {Kind: KindAppendEntriesReply, Data: appendNumbers([]byte{3}, 1, 1, 0)},
+		"success with a conflict":      {Kind: KindAppendEntriesReply, Data: appendNumbers([]byte{1}, 1, 1, 1)},
+		"refusal beyond the end":       {Kind: KindAppendEntriesReply, Data: (&appendReply{prevIndex: LogMax + 1, conflictIndex: 1}).append(nil)},
+		"conflict beyond the end":      {Kind: KindAppendEntriesReply, Data: (&appendReply{prevIndex: 1, conflictIndex: LogMax + 2}).append(nil)},
+		"joint with only one half":     {Kind: KindAppendEntries, Data: entry(consensus.Entry{Term: 1, Seq: consensus.SeqJoint, Command: members.Append(nil)})},
+		"stub that is too short":       {Kind: KindAppendEntries, Data: entry(consensus.Entry{Term: 1, Seq: seqStub, Command: make([]byte, stubSize-1)})},
+		"snapshot without an index":    {Kind: KindInstallSnapshot, Data: piece(0, 1, 0, "a")},
+		"snapshot beyond the end":      {Kind: KindInstallSnapshot, Data: piece(LogMax+1, 1, 0, "a")},
+		"snapshot without a term":      {Kind: KindInstallSnapshot, Data: piece(1, 0, 0, "a")},
+		"snapshot of a later term":     {Kind: KindInstallSnapshot, Data: piece(1, 6, 0, "a")},
+		"empty piece":                  {Kind: KindInstallSnapshot, Data: piece(1, 1, 0, "")},
+		"piece beyond its snapshot":    {Kind: KindInstallSnapshot, Data: piece(1, 1, 3, "ab")},
+		"long reply to a piece":        {Kind: KindInstallSnapshotReply, Data: append(installReply{}.append(nil), 0)},
+		"long ReadIndex":               {Kind: KindReadIndex, Data: append(readMessage{client: client}.append(nil), 0)},
+		"ReadIndex for a node":         {Kind: KindReadIndexReply, Data: readMessage{client: 2}.append(nil)},
+		"TimeoutNow with a body":       {Kind: KindTimeoutNow, Data: []byte{0}},
 		"unknown kind":                 {Kind: 99},
 		"request as a message":         {Kind: consensus.KindRequest},
 		"term 0":                       {Kind: KindRequestVoteReply, Data: []byte{1}},
@@ -98,7 +122,7 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 		if len(c.net) != 0 || after.Term != before.Term || len(after.Entries) != len(before.Entries) {
 			t.Errorf("%s: it changed something", name)
 		}
-		if f := Describe(m); m.Term > 0 && m.Kind >= consensus.KindEngine && f[len(f)-1].Name != "data" && name != "entry of a later term" {
+		if f := Describe(m); m.Term > 0 && m.Kind >= consensus.KindEngine && (len(f) != 2 || f[1].Name != "data") {
 			t.Errorf("%s: described as %v", name, f)
 		}
 	}
@@ -134,13 +158,7 @@ func TestAnswerBeyondTheLogIsIgnored(t *testing.T) {
 
 func TestDescribeSpeaksThePapersTerms(t *testing.T) {
 	c := running(t, 3)
-	names := func(m consensus.Message) string {
-		s := ""
-		for _, f := range Describe(m) {
-			s += f.Name + "=" + f.Value + "; "
-		}
-		return phrase.English(s)
-	}
+	names := func(m consensus.Message) string { return fieldsText(Describe(m)) }
 	want := func(from, to consensus.NodeID, want string) {
 		t.Helper()
 		if got := names(c.sent(from, to)[0]); got != want {

@@ -210,6 +210,9 @@ func TestSenselessRecordsAreReported(t *testing.T) {
 		"entry without a term": mark.AppendEntry(nil, recordEntry, 1, &entry),
 		"truncate too much":    appendTruncate(appendState(nil, 1, 0), 1),
 		"truncate at 0":        appendTruncate(mark.AppendEntry(appendState(nil, 1, 0), recordEntry, 1, &entry), 0),
+		"entry too short":      record.Close(append(mark.Open(nil, recordEntry, 4), 1, 0, 0, 0), 0),
+		"truncate too short":   record.Close(append(mark.Open(nil, recordTruncate, 1), 1), 0),
+		"snapshot after a log": append(Disk{Term: 1, Log: logOf(1)}.Encode(), record.Close(append(mark.Open(nil, recordSnapshot, 1), 0), 0)...),
 		"unknown kind":         record.Close(append(mark.Open(nil, 9, 1), 0), 0),
 		"state too short":      record.Close(append(mark.Open(nil, recordState, 1), 0), 0),
 	} {

@@ -81,7 +81,7 @@ func TestChaosWithMechanisms(t *testing.T) {
 	for seed := uint64(1); seed <= 40; seed++ {
 		random, seq := consensus.Rand(seed), uint32(0)
 		c := newCluster(t, 3+int(seed%3))
-		c.seed = seed
+		c.seed, c.comparesMemory = seed, seed <= 4
 		for i := optPreVote; i < optCount; i++ {
 			c.set(i, random.Below(3))
 		}

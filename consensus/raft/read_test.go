@@ -63,3 +63,139 @@ func TestReadsOfSeveralClientsWaitTogether(t *testing.T) {
 		}
 	}
 }
+
+// Only replies to heartbeats that left after the read confirm it. A reply takes back nothing that an earlier one confirmed.
+func TestOnlyALaterRoundConfirmsARead(t *testing.T) {
+	c := led(t, 5, values{optReadIndex: 1})
+	c.write(1)
+	c.heartbeat(1)
+	c.deliver(1, 2)
+	early := c.intercept(2, 1)
+	c.request(1, 1, 1, "get k2")
+	c.wantSaid(1, "N1 holds back read 1 of C1", "not until it has committed")
+	c.exchange(1, 3) // the heartbeats from before the read
+	c.exchange(1, 4)
+	c.message(consensus.Message{From: 5, To: 1, Kind: KindAppendEntriesReply, Term: 1, Data: (&appendReply{success: true, round: 2}).append(nil)}) // no such round has begun
+	c.exchange(1, 2)
+	c.message(early)
+	c.wantReplies()
+	c.exchange(1, 3)
+	c.wantReplies("C1 #1 done v2")
+
+	c.request(1, 1, 2, "get k2")
+	c.exchange(1, 4) // the round of the first read
+	c.exchange(1, 2)
+	c.wantReplies()
+	c.flush()
+	c.wantReplies("C1 #2 done v2")
+}
+
+func TestOnlyANewerReadOfAClientReplacesTheOneThatWaits(t *testing.T) {
+	c := led(t, 3, values{optReadIndex: 1})
+	c.write(2)
+	c.request(1, 1, 2, "get k2")
+	c.request(1, 1, 2, "get k2") // it need not wait for a second round
+	c.request(1, 1, 1, "get k3")
+	c.exchange(1, 2)
+	c.wantReplies("C1 #2 done v2")
+
+	c.request(1, 1, 3, "get k2")
+	c.request(1, 1, 4, "get k3")
+	c.flush()
+	c.wantReplies("C1 #4 done v3")
+}
+
+func TestAReadThatIsSentToTwoServersIsAnsweredByBoth(t *testing.T) {
+	c := led(t, 3, values{optFollowerReads: 1})
+	c.write(1)
+	c.request(2, 1, 1, "get k2")
+	c.request(1, 1, 1, "get k2")
+	c.deliver(2, 1)
+	c.flush()
+	c.wantReplies("C1 #1 done v2", "C1 #1 done v2")
+}
+
+// Each server rejects the reads of its own clients, and only once.
+func TestReadsAreRejectedWhenTheirLeaderIsGone(t *testing.T) {
+	c := led(t, 3, values{optFollowerReads: 1, optCheckQuorum: 1})
+	c.expire(1, QuorumTimer)
+	c.request(1, 1, 1, "get x")
+	c.request(2, 2, 1, "get x")
+	c.deliver(2, 1)
+	c.drop(nil)
+	c.expire(1, QuorumTimer)
+	c.wantReplies("C1 #1 not leader")
+	c.request(1, 3, 1, "get x")
+	c.wantReplies("C3 #1 not leader")
+	c.elect(1)
+	c.wantReplies("C2 #1 not leader")
+	c.request(1, 1, 2, "get x")
+	c.flush()
+	c.wantReplies("C1 #2 done no such key")
+}
+
+func TestAFollowerAnswersEachReadWhenItHasAppliedItsReadIndex(t *testing.T) {
+	c := led(t, 3, values{optFollowerReads: 1})
+	readIndex := func(client int, index consensus.Index) {
+		q := readMessage{consensus.Client(client), 1, index}
+		c.message(consensus.Message{From: 1, To: 2, Kind: KindReadIndexReply, Term: 1, Data: q.append(nil)})
+	}
+	for client := 1; client <= 3; client++ {
+		c.request(2, client, 1, "get k2")
+	}
+	c.drop(nil)
+	readIndex(3, 2)
+	c.wantSaid(2, "N2 holds back read 1 of C3: it needs index 2, and has applied up to 1.")
+	readIndex(3, 1)
+	c.wantSaid(2, "N2 ignores a late message of N1 about a read.")
+	c.message(consensus.Message{From: 3, To: 2, Kind: KindReadIndex, Term: 1, Data: readMessage{client: consensus.Client(2), seq: 1}.append(nil)})
+	c.wantReplies() // a question is no answer
+	readIndex(2, 1)
+	c.wantSaid(2, "not holds back")
+	c.wantReplies("C2 #1 done no such key")
+
+	c.request(1, 4, 1, "set k2 new")
+	c.settle(1)
+	c.wantReplies("C4 #1 done ok", "C3 #1 done new")
+}
+
+func TestALeaderIgnoresAReadIndexOfAnotherServer(t *testing.T) {
+	c := led(t, 3, values{optFollowerReads: 1})
+	c.request(1, 1, 1, "get x")
+	c.message(consensus.Message{From: 2, To: 1, Kind: KindReadIndexReply, Term: 1, Data: readMessage{consensus.Client(1), 1, 1}.append(nil)})
+	c.wantSaid(1, "N1 ignores a late message of N2 about a read.")
+	c.wantReplies()
+}
+
+func TestWhichServersAnswerAReadWithoutTheLog(t *testing.T) {
+	const done, refused = "C1 #1 done v2", "C1 #1 not leader"
+	for option, wants := range map[int][3]string{ // of the leader, a follower and a witness
+		optReadIndex:     {done, refused, refused},
+		optLeases:        {done, refused, refused},
+		optFollowerReads: {done, done, refused},
+		optLocalReads:    {done, done, refused},
+	} {
+		t.Run(optionTable[option].Name, func(t *testing.T) {
+			c := led(t, 2, values{option: 1})
+			c.write(1)
+			c.join(opAddWitness)
+			for i, want := range wants {
+				c.request(consensus.NodeID(i+1), 1, 1, "get k2")
+				c.flush()
+				c.wantReplies(want)
+			}
+			c.request(2, 1, 2, "set k2 new")
+			c.wantReplies("C1 #2 not leader")
+			c.wantTerms(1, 1, 1, 1)
+		})
+	}
+}
+
+func TestWithoutItsRuleANewLeaderAnswersAReadTooEarly(t *testing.T) {
+	c := led(t, 3, values{optReadIndex: 1}, "raft.noop-at-start", "raft.read-after-commit")
+	c.request(1, 1, 1, "get x")
+	c.wantSaid(1, "not cannot answer")
+	c.exchange(1, 2)
+	c.wantSaid(1, "N1 relies on its commit index 0 for read 1 of C1")
+	c.wantReplies("C1 #1 done no such key")
+}

@@ -553,3 +553,22 @@ func TestSection5_3_NextIndexStartsBehindTheLog(t *testing.T) {
 		t.Errorf("the first heartbeat is %+v", q)
 	}
 }
+
+func TestALeaderStartsAgainWhereTheLogOfAWipedFollowerEnds(t *testing.T) {
+	c := led(t, 3, nil)
+	for _, entries := range []int{0, 2} { // also the second time
+		c.write(entries)
+		c.nodes[2] = &node{id: 3, wiped: true}
+		c.start(3)
+		c.heartbeat(1)
+		c.exchange(1, 3)
+		c.wantSaid(1, "N1 learns that N3 has lost its disk", "from index 1 on")
+		c.flush()
+		c.wantTerms(3, c.terms(1)...)
+	}
+	c.request(1, 1, 1, "set x 1")
+	c.drop(nil)
+	c.heartbeat(1)
+	c.exchange(1, 3)
+	c.wantSaid(1, "N1 moves nextIndex for N3 back to 4", "not lost its disk")
+}

@@ -1,0 +1,64 @@
+package raft
+
+import (
+	"testing"
+
+	"parley/consensus"
+)
+
+// finishWrite tells a server that its oldest write is durable.
+func (c *cluster) finishWrite(id consensus.NodeID) {
+	c.t.Helper()
+	c.step(id, consensus.Input{Kind: consensus.InputDurable})
+}
+
+func TestALeaderCountsItsCopiesWriteByWrite(t *testing.T) {
+	c := led(t, 2, nil)
+	c.change(values{optParallelWrite: 1})
+	c.request(1, 1, 1, "set x 1")
+	c.wantSaid(1, "N1 goes on while its disk writes the log up to index 2.", "not before it sends")
+	c.request(1, 2, 1, "set y 1")
+	c.deliver(1, 2)
+	c.wantSaid(2, "before it sends anything") // a follower never writes in parallel
+	c.flush()
+	c.wantReplies()
+	c.finishWrite(1)
+	c.wantReplies("C1 #1 done ok")
+	c.finishWrite(1)
+	c.wantReplies("C2 #1 done ok")
+	c.finishWrite(1)
+	c.wantSaid(1, "not N1")
+
+	c.operate(1, opSnapshot, 1) // this write has no new entry
+	c.finishWrite(1)
+	c.wantSaid(1, "not N1")
+}
+
+// The entry of the old write has been replaced, and another one has its index now.
+func TestAWriteOfAnEarlierLeadershipDoesNotCount(t *testing.T) {
+	c := led(t, 3, nil)
+	c.change(values{optParallelWrite: 1})
+	for client := 1; client <= 3; client++ {
+		c.request(1, client, 1, "set x 1")
+	}
+	c.drop(nil)
+	c.elect(2)
+	c.finishWrite(1)
+	c.wantSaid(1, "not N1")
+	c.elect(1)
+	c.wantTerms(1, 1, 2, 3)
+	c.finishWrite(1)
+	c.wantSaid(1, "not N1")
+}
+
+func TestANewTermIsNeverWrittenInParallel(t *testing.T) {
+	c := running(t, 1)
+	c.change(values{optParallelWrite: 1})
+	c.timeout(1)
+	c.wantSaid(1, "becomes the leader", "before it sends anything", "not goes on while")
+	if c.node(1).out.Loose {
+		t.Error("the effects leave before the term is durable")
+	}
+	c.finishWrite(1)
+	c.wantSaid(1, "N1 commits everything up to index 1")
+}
