@@ -112,6 +112,10 @@ func TestSenselessRecordsAreReported(t *testing.T) {
 		"nothing that was chosen": appendPair(nil, recordChosen, 1, b(1, 1)),
 		"impossible quorums":      appendQuorums(nil, quorums{nodes(3), 4, 1}),
 		"quorums of nobody":       appendQuorums(nil, quorums{nodes(0), 0, 0}),
+		"an empty phase 2 quorum": appendQuorums(nil, quorums{nodes(3), 3, 0}),
+		"an empty phase 1 quorum": appendQuorums(nil, quorums{nodes(3), 0, 3}),
+		"a long promise":          mark.AppendEntry(nil, recordPromise, 1, &far),
+		"a short value":           appendPair(nil, recordAccept, 1, b(1, 1)),
 		"an unknown kind":         appendPair(nil, 9, 1, b(1, 1)),
 		"a short one":             record.Close(append(mark.Open(nil, recordPromise, 3), 1, 2, 3), 0),
 	} {

@@ -145,12 +145,19 @@ func (h *hand) crash(id consensus.NodeID) {
 	h.engines[id], h.loose[id] = nil, nil
 }
 
-// step gives one input to a node and takes the effects.
+// step gives one input to a node and takes the effects. A clone gets the input first, and must have the same effects.
+// Afterwards the input is overwritten, because the node may keep nothing of it.
 func (h *hand) step(id consensus.NodeID, in consensus.Input) *consensus.Effects {
 	h.t.Helper()
-	var out consensus.Effects
-	in.Now = h.now
+	var out, ofClone consensus.Effects
+	in.Now, in.Message.Data, in.Request.Command = h.now, bytes.Clone(in.Message.Data), bytes.Clone(in.Request.Command)
+	h.engines[id].Clone().Step(&in, &ofClone)
 	h.engines[id].Step(&in, &out)
+	if d := differ(&out, &ofClone); d != "" {
+		h.t.Fatalf("a clone of %v differs in its %s", id, d)
+	}
+	clear(in.Message.Data)
+	clear(in.Request.Command)
 	h.write(id, &out)
 	h.take(id, &out)
 	return &out

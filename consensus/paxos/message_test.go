@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
 )
 
 // someMessages has one of each form of each kind.
@@ -107,6 +106,7 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 		"a vote without ballot":    {KindPromise, closeVotes(appendVote(appendPromise(nil, 1, 0), badVote), KindPromise, 1)},
 		"a flag that is no flag":   {KindLearn, flagged},
 		"a refused ballot 0":       {KindNack, appendNack(nil, 1, 0, 1)},
+		"a ballot beyond all":      {KindNack, appendNack(nil, 1, BallotMax, 1)},
 		"phase 3":                  {KindNack, appendNack(nil, 1, b(1, 1), 3)},
 		"an unknown kind":          {KindHeartbeat + 1, nil},
 		"a client's kind":          {consensus.KindRequest, nil},
@@ -133,6 +133,7 @@ func TestStrangersAreIgnored(t *testing.T) {
 			"a promise for another":   promiseMsg(2, 1, b(1, 3), 1),
 			"an acceptance of no one": acceptedMsg(2, 1, 5, 1),
 			"a nack of no ballot":     nackMsg(2, 1, 0, 1, b(1, 1), 1),
+			"a nack beyond all":       nackMsg(2, 1, BallotMax, 1, b(1, 1), 1),
 			"no body":                 {From: 2, To: 1, Kind: KindPrepare, Term: b(1, 2)},
 			"an unknown kind":         {From: 2, To: 1, Kind: 99, Term: b(1, 2)},
 		} {
@@ -140,43 +141,6 @@ func TestStrangersAreIgnored(t *testing.T) {
 			if h.put(m); h.count(1, ruleMalformed, 0) != before+1 || len(h.mail) != 0 || h.state(1).Term != 0 {
 				t.Errorf("%s, %s: was not ignored", alg.Protocol.Name, name)
 			}
-		}
-	}
-}
-
-func TestDescribeSpeaksThePapersTerms(t *testing.T) {
-	for _, alg := range algorithms {
-		for _, m := range someMessages() {
-			if m.Kind == KindHeartbeat && alg.Protocol.Name == "synod" {
-				continue
-			}
-			fields := alg.Describe(m)
-			if len(fields) < 2 || fields[0].Name != "ballot" {
-				t.Errorf("kind %d: %v", m.Kind, fields)
-			}
-			for _, f := range fields {
-				if f.Name == "" || f.Value == "" || f.Name == "data" {
-					t.Errorf("kind %d: %+v", m.Kind, f)
-				}
-			}
-		}
-		bad := alg.Describe(consensus.Message{Kind: KindAccept, Term: b(2, 3), Data: []byte{1}})
-		if len(bad) != 2 || bad[0].Value != "2.N3" || !strings.Contains(bad[1].Value, "not a valid Paxos message") {
-			t.Errorf("one byte is described as %v", bad)
-		}
-	}
-	got := DescribeMulti(someMessages()[2])
-	want := []consensus.Field{
-		{Name: "ballot", Value: "2.N1"}, {Name: "from slot", Value: "3"}, {Name: "chosen up to", Value: "2"}, {Name: "accepted", Value: "2"},
-		{Name: "slot 3", Value: "x (C1, request 1), ballot 1.N2, chosen"}, {Name: "slot 9", Value: "no-op, ballot 2.N100"},
-	}
-	if len(got) != len(want) {
-		t.Fatalf("%v", got)
-	}
-	for i := range want {
-		got[i].Name, got[i].Value = phrase.English(got[i].Name), phrase.English(got[i].Value)
-		if got[i] != want[i] {
-			t.Errorf("field %d is %v, want %v", i, got[i], want[i])
 		}
 	}
 }

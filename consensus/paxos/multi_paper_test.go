@@ -1,6 +1,7 @@
 package paxos
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 
@@ -550,4 +551,80 @@ func TestLostMessagesAreSentAgain(t *testing.T) {
 	h.run()
 	h.wantFired(1, ruleRetransmit, retransmitAccept)
 	h.wantReply(1, consensus.StatusDone, "1")
+}
+
+// learnMsg is the reply to a node that has asked for decisions. It has the values of the slots from 1 on.
+func learnMsg(from, to consensus.NodeID, values ...consensus.Entry) consensus.Message {
+	data := appendLearn(nil, consensus.Index(len(values)))
+	for i, v := range values {
+		data = appendVote(data, vote{consensus.Index(i + 1), withBallot(v, b(9, from)), true})
+	}
+	return consensus.Message{From: from, To: to, Kind: KindLearn, Flags: consensus.FlagReply, Data: closeVotes(data, KindLearn, len(values))}
+}
+
+func TestAFollowerDoesNotGoBackToAnEarlierLeader(t *testing.T) {
+	h := newHand(t, MultiPaxos(), 3).wants()
+	h.put(acceptMsg(2, 1, b(1, 2), 1, x))
+	h.put(heartbeatMsg(3, 1, b(2, 3), 0))
+	h.put(heartbeatMsg(2, 1, b(1, 2), 1))
+	h.put(consensus.Message{From: 2, To: 1, Kind: KindLearn, Term: b(1, 2), Data: appendLearn(nil, 1)})
+	if s := h.state(1); s.Leader != 3 || s.Commit != 0 || h.count(1, ruleStale, 0) != 2 {
+		t.Errorf("N1 follows %v and knows slot %d to be chosen", s.Leader, s.Commit)
+	}
+}
+
+// The same command of another client, or with another number, is another value.
+func TestALeaderGoesOnOnlyIfItIsTaughtItsOwnValue(t *testing.T) {
+	for _, test := range []struct {
+		taught consensus.Entry
+		role   uint8
+	}{{x, Leader}, {entry(0, 2, 1, "x"), Acceptor}, {entry(0, 1, 2, "x"), Acceptor}, {entry(0, 1, 1, "other"), Acceptor}} {
+		h := newHand(t, MultiPaxos(), 3, "window=1").wants(test.taught)
+		h.lead(1)
+		h.request(1, 1, 1, "x")
+		h.request(1, 3, 1, "z")
+		h.put(learnMsg(2, 1, test.taught))
+		_, waits := h.timers[1][ElectionTimer]
+		if leads := test.role == Leader; h.state(1).Role != test.role || waits == leads || (h.value(1, 2) == "z") != leads || h.engines[1].(*multi).openAt(1) >= 0 {
+			t.Errorf("after it has learned %v, N1 shows:%s", test.taught, fieldsText(h.state(1).Fields))
+		}
+	}
+}
+
+func TestAnAcceptorAnswersAnotherValueForAChosenSlotWithTheDecision(t *testing.T) {
+	h := newHand(t, MultiPaxos(), 3).wants()
+	h.put(learnMsg(2, 1, x))
+	if q := h.wantAnswer(acceptMsg(3, 1, b(1, 3), 1, y), KindLearn, 0); q.count != 1 || !sameValue(q.nextVote().entry, x) {
+		t.Errorf("the answer is %+v", q)
+	}
+}
+
+func TestMessagesWithChosenValuesAreBounded(t *testing.T) {
+	h := newHand(t, MultiPaxos(), 3).wants()
+	h.put(learnMsg(2, 1, slices.Repeat([]consensus.Entry{x}, 2*learnMax)...))
+	q := h.wantAnswer(consensus.Message{From: 3, To: 1, Kind: KindAsk, Data: appendAsk(nil, 2, 0, 0b11)}, KindLearn, 0)
+	if first := q.nextVote().slot; q.count != learnMax || first != 4 {
+		t.Errorf("a node that lacks slot 4 and all after it gets %d values from slot %d on", q.count, first)
+	}
+	if q := h.wantAnswer(prepareMsg(3, 1, b(10, 3), learnMax), KindPromise, b(10, 3)); q.count != learnMax || q.commit != 2*learnMax {
+		t.Errorf("a promise has %d values, and says that all up to %d are chosen", q.count, q.commit)
+	}
+}
+
+func TestANewLeaderThatIsBehindAsksUntilItsPatienceEnds(t *testing.T) {
+	h := newHand(t, MultiPaxos(), 3).wants()
+	h.expire(1, ElectionTimer)
+	h.put(consensus.Message{From: 2, To: 1, Kind: KindPromise, Term: b(1, 1), Data: appendPromise(nil, 1, 5)})
+	h.wantFired(1, ruleCatchUp, catchUpAsks)
+	h.request(1, 2, 1, "y")
+	h.expire(1, HeartbeatTimer)
+	h.put(learnMsg(2, 1, x)) // its patience begins again
+	for range stalledMax + 1 {
+		h.put(learnMsg(2, 1, x)) // nothing new
+		h.expire(1, HeartbeatTimer)
+	}
+	if h.state(1).Role != Proposer {
+		t.Error("it does not run phase 1 again")
+	}
+	h.wantReply(2, consensus.StatusNotLeader, "")
 }

@@ -239,6 +239,7 @@ func TestQueuesAreBounded(t *testing.T) {
 		for c := 1; c <= 5; c++ {
 			h.wantReply(c, consensus.StatusDone, fmt.Sprint(c))
 		}
+		h.wantChosen(6, "", 1) // a refused request is not proposed later
 	}
 }
 
@@ -358,5 +359,64 @@ func TestConfigureWhileRunning(t *testing.T) {
 	s.wantFired(1, ruleQuorumsMeet, meetFixed)
 	if q := quorumsOf(s.engines[1]); q.acceptors != nodes(3) {
 		t.Errorf("the acceptors are %v", q.acceptors)
+	}
+}
+
+// propose lets N1 begin phase 1, and asks it for x as soon as it takes requests. It returns after the promises of some others.
+func (h *hand) propose(promisers ...consensus.NodeID) {
+	h.t.Helper()
+	if h.alg.Protocol.Leaderless {
+		h.request(1, 1, 1, "x")
+		h.phase1(1, promisers...)
+		return
+	}
+	h.expire(1, ElectionTimer)
+	h.phase1(1, promisers...)
+	h.request(1, 1, 1, "x")
+}
+
+func TestASingleNodeDecidesAlone(t *testing.T) {
+	for _, alg := range algorithms {
+		h := newHand(t, alg, 1)
+		h.propose()
+		h.wantReply(1, consensus.StatusDone, "1")
+	}
+}
+
+func TestRepliesThatSayNothingNewChangeNothing(t *testing.T) {
+	for _, alg := range algorithms {
+		h := newHand(t, alg, 5)
+		h.put(prepareMsg(2, 1, b(1, 2), 1))
+		h.propose(2, 3)
+		h.phase2(1, 2)
+		before := fieldsText(h.state(1).Fields)
+		for name, m := range map[string]consensus.Message{
+			"the same acceptance again":          acceptedMsg(2, 1, b(2, 1), 1),
+			"an acceptance of an earlier ballot": acceptedMsg(3, 1, b(1, 1), 1),
+			"a nack without a higher ballot":     nackMsg(3, 1, b(2, 1), 1, b(2, 1), 2),
+			"an acceptance in an unused slot":    acceptedMsg(3, 1, b(2, 1), 2),
+		} {
+			if h.put(m); fieldsText(h.state(1).Fields) != before || h.count(1, ruleChosen, chosenCounted) != 1 {
+				t.Errorf("%s: %s changes N1 to:%s", alg.Protocol.Name, name, fieldsText(h.state(1).Fields))
+			}
+		}
+		h.put(nackMsg(3, 1, b(2, 2), 1, b(1, 1), 1)) // about an earlier ballot
+		h.phase2(1, 4)
+		if h.wantReply(1, consensus.StatusDone, "1"); h.count(1, ruleNack, nackHeard) > 0 {
+			t.Errorf("%s: N1 has given up its ballot", alg.Protocol.Name)
+		}
+	}
+}
+
+func TestATimerOfAnotherRoleDoesNothing(t *testing.T) {
+	h := newHand(t, MultiPaxos(), 3)
+	h.lead(1)
+	h.expire(3, ElectionTimer)
+	for id, timers := range map[consensus.NodeID][]consensus.TimerID{1: {ElectionTimer}, 2: {HeartbeatTimer, DeadlineTimer}, 3: {HeartbeatTimer, DeadlineTimer}} {
+		for _, timer := range timers {
+			if d := differ(h.step(id, consensus.Input{Kind: consensus.InputTimer, Timer: timer}), new(consensus.Effects)); d != "" {
+				t.Errorf("timer %d of %v causes %s", timer, id, d)
+			}
+		}
 	}
 }

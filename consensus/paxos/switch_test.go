@@ -491,8 +491,12 @@ func TestEachRuleKeepsItsInvariant(t *testing.T) {
 			if h := c.play(t, false); broken(h) || len(h.ref.broken) > 0 {
 				t.Errorf("with the rule on: %v", h.ref.broken)
 			}
-			if h := c.play(t, true); !broken(h) {
+			h := c.play(t, true)
+			if !broken(h) {
 				t.Errorf("with the rule off, %s holds: %v", protects, h.ref.broken)
+			}
+			if !slices.ContainsFunc(h.fired, func(f firing) bool { return f.note.Rule == r && c.alg.Protocol.Rules[r-1].Misses(f.note.Sub) }) {
+				t.Error("no sentence says that the rule was missing")
 			}
 		})
 	}

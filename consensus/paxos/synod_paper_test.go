@@ -588,3 +588,68 @@ func TestSimple3_SlowProposerIsServedToo(t *testing.T) {
 	}
 	s.judge()
 }
+
+func TestANodeOfSynodPlaysOnlyItsOwnRoles(t *testing.T) {
+	h := newHand(t, Synod(), 5, "proposers=26", "acceptors=7", "learners=31").wants() // the proposers are N2, N4 and N5
+	for from, want := range map[consensus.NodeID]consensus.NodeID{1: 2, 3: 4} {
+		if h.request(from, 1, 1, "x"); h.replies[len(h.replies)-1].Leader != want {
+			t.Errorf("%v does not send the client to the next proposer, %v", from, want)
+		}
+	}
+	h.put(prepareMsg(2, 4, b(1, 2), 1))
+	h.put(acceptMsg(2, 4, b(1, 2), 1, x))
+	if len(h.mail) > 0 {
+		t.Errorf("N4 is no acceptor, and answers %v", h.mail)
+	}
+	h.request(5, 2, 1, "y")
+	h.phase1(5, 1, 2)
+	h.phase2(5, 1)
+	h.put(acceptedMsg(4, 5, b(1, 5), 1))
+	if h.value(5, 1) != "" || h.count(5, ruleChosen, chosenCounted) != 1 {
+		t.Errorf("N4 and N5 are no acceptors, and N5 shows:%s", fieldsText(h.state(5).Fields))
+	}
+	h.drop(nil)
+	for range 20 {
+		h.expire(1, LearnTimer)
+	}
+	if h.state(1).Role != SynodIdle {
+		t.Error("N1 is no proposer, and proposes")
+	}
+}
+
+func TestRequestsForOneSlotAllGetItsDecision(t *testing.T) {
+	h := newHand(t, Synod(), 3)
+	h.request(1, 1, 1, "propose 2 abandoned")
+	h.request(1, 1, 2, "propose 1 a")
+	h.request(1, 1, 2, "propose 1 a")
+	h.request(1, 2, 1, "propose 1 b")
+	h.run()
+	h.wantReply(1, consensus.StatusDone, "slot 1: a")
+	h.wantReply(2, consensus.StatusDone, "slot 1: a")
+	h.put(learnMsg(2, 3, noop, noop, noop))
+	h.request(3, 3, 1, "propose 3 c")
+	h.wantReply(3, consensus.StatusDone, "slot 3: no-op")
+	if len(h.replies) != 3 || h.count(1, ruleSlotRequest, slotRequestTaken) != 3 || h.count(0, ruleSlotRequest, slotRequestDecided) != 3 {
+		t.Errorf("the replies are %v, want one for each client", h.replies)
+	}
+}
+
+func TestEachProposalWaitsForItsOwnTime(t *testing.T) {
+	h := newHand(t, Synod(), 3)
+	h.request(1, 1, 1, "x")
+	h.now += 30 * ms
+	h.request(1, 2, 1, "y")
+	for i, want := range []consensus.Duration{70 * ms, 30 * ms, 70 * ms} {
+		h.drop(nil)
+		after := h.timers[1][RetryTimer]
+		h.expire(1, RetryTimer)
+		if q, _ := decode(KindPrepare, h.mail[0].Data); after != want || len(h.mail) != 2 || int(q.slot) != 1+i%2 {
+			t.Errorf("after %v, N1 sends %d messages, the first about slot %d", after, len(h.mail), q.slot)
+		}
+	}
+	h.expire(1, RetryTimer)
+	h.run()
+	if after, runs := h.timers[1][RetryTimer]; runs {
+		t.Errorf("without a proposal, the timer runs for %v", after)
+	}
+}
