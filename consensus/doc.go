@@ -35,7 +35,7 @@
 //	ids.go       names of nodes and clients, and sets of nodes
 //	term.go      terms and ballots as people read them
 //	fields.go    what an engine or a machine shows of its state
-//	tell.go      sentences with placeholders
+//	sentence.go  sentences with placeholders
 //	words.go     concepts that algorithms have different names for
 //	rand.go      random numbers with a seed
 package consensus

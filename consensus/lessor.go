@@ -28,7 +28,7 @@ func (d Deadline) String() string { return d.Subject + "@" + strconv.FormatUint(
 // waits on its own clock, and proposes "expire x@17" when the time is over. Whoever leads next
 // waits the whole time again: a deadline can pass late, but not early, unless the clock is fast.
 //
-// Engines keep one, call Follow at the end of each step and Passed when the timer expires.
+// Engines keep one, call Update at the end of each step and HandleTimer when the timer expires.
 type Lessor struct {
 	Timer TimerID // the engine's timer for it
 	Rule  RuleID  // the engine's rule for it, a TimeRule
@@ -46,7 +46,7 @@ type wait struct {
 	at Time
 }
 
-// passedMax is the largest number of commands that Passed returns. The others follow at once.
+// passedMax is the largest number of commands that HandleTimer returns. The others follow at once.
 const passedMax = 32
 
 // The outcomes of a TimeRule.
@@ -70,9 +70,9 @@ func TimeRule(id string) Rule {
 // DeadlineTimer describes the timer of a Lessor.
 var DeadlineTimer = TimerInfo{Name: "deadline", Description: "When it expires, the node proposes to end what the state machine keeps only for a time."}
 
-// Follow takes over new deadlines of the machine and sets the timer. leads says whether this node
+// Update takes over new deadlines of the machine and sets the timer. leads says whether this node
 // is the one that waits for them. late is added to each wait.
-func (l *Lessor) Follow(m Machine, leads bool, term Term, now Time, late Duration, out *Effects) {
+func (l *Lessor) Update(m Machine, leads bool, term Term, now Time, late Duration, out *Effects) {
 	if !leads {
 		if l.timerRuns {
 			out.Cancel(l.Timer)
@@ -114,8 +114,8 @@ func (l *Lessor) Follow(m Machine, leads bool, term Term, now Time, late Duratio
 	}
 }
 
-// Passed returns the commands to propose when the timer expires.
-func (l *Lessor) Passed(m Machine, term Term, now Time, out *Effects) []Request {
+// HandleTimer returns the commands to propose when the timer expires.
+func (l *Lessor) HandleTimer(m Machine, term Term, now Time, out *Effects) []Request {
 	timed, ok := m.(Timed)
 	if !ok || !l.timerRuns {
 		return nil

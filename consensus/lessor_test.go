@@ -17,9 +17,9 @@ func TestALeaderTakesOverTheDeadlinesEachTime(t *testing.T) {
 	m.Apply([]byte("SET x 1 EX 3"))
 	var l consensus.Lessor
 	var out consensus.Effects
-	l.Follow(m, true, 1, 0, 0, &out)
-	l.Follow(m, false, 2, 1*second, 0, &out)
-	l.Follow(m, true, 3, 2*second, 0, &out)
+	l.Update(m, true, 1, 0, 0, &out)
+	l.Update(m, false, 2, 1*second, 0, &out)
+	l.Update(m, true, 3, 2*second, 0, &out)
 
 	var want consensus.Effects
 	want.Set(l.Timer, 3*second)
@@ -28,7 +28,7 @@ func TestALeaderTakesOverTheDeadlinesEachTime(t *testing.T) {
 	if !slices.Equal(out.Timers, want.Timers) {
 		t.Errorf("the changes of the timer are %v, want %v", out.Timers, want.Timers)
 	}
-	if passed := l.Passed(m, 3, 5*second, &out); len(passed) != 1 || string(passed[0].Command) != "expire x@1" {
+	if passed := l.HandleTimer(m, 3, 5*second, &out); len(passed) != 1 || string(passed[0].Command) != "expire x@1" {
 		t.Errorf("when the time is over, the leader proposes %v", passed)
 	}
 }

@@ -230,8 +230,8 @@ func (c *CommandInfo) value(name, command string) string {
 	return ""
 }
 
-// Request appends the n-th command of the built-in load; draw is random.
-func (m *MachineInfo) Request(b []byte, n uint32, client NodeID, draw uint64) []byte {
+// AppendLoadCommand appends the n-th command of the built-in load; draw is random.
+func (m *MachineInfo) AppendLoadCommand(b []byte, n uint32, client NodeID, draw uint64) []byte {
 	if len(m.Load) == 0 {
 		return b
 	}
@@ -256,13 +256,13 @@ func (m *MachineInfo) Request(b []byte, n uint32, client NodeID, draw uint64) []
 	}
 }
 
-// Write returns a command that changes the state, for a visitor who wants to see one: the first
+// ExampleWrite returns a command that changes the state, for a visitor who wants to see one: the first
 // such line of the load, filled in differently for each n.
-func (m *MachineInfo) Write(n uint32, client NodeID) string {
+func (m *MachineInfo) ExampleWrite(n uint32, client NodeID) string {
 	for _, line := range m.Load {
 		if c := m.Command(line); c != nil && !c.Reads {
 			one := MachineInfo{Load: []string{line}}
-			return string(one.Request(nil, n, client, Mix(uint64(n))))
+			return string(one.AppendLoadCommand(nil, n, client, Mix(uint64(n))))
 		}
 	}
 	return ""

@@ -49,11 +49,11 @@ func TestLoad(t *testing.T) {
 		draw uint64
 		want string
 	}{{0, "get a"}, {3, "get d"}, {4, "set C2 7"}, {3 * 4, "get a"}, {2*4 + 1, "set bd 7"}} {
-		if got := string(vault.Request(nil, 7, Client(2), c.draw)); got != c.want {
+		if got := string(vault.AppendLoadCommand(nil, 7, Client(2), c.draw)); got != c.want {
 			t.Errorf("draw %d gives %q, want %q", c.draw, got, c.want)
 		}
 	}
-	if n := testing.AllocsPerRun(100, func() { vault.Request(make([]byte, 0, 32), 7, Client(2), 5) }); n > 1 {
+	if n := testing.AllocsPerRun(100, func() { vault.AppendLoadCommand(make([]byte, 0, 32), 7, Client(2), 5) }); n > 1 {
 		t.Errorf("a command of the load costs %v allocations", n)
 	}
 }

@@ -30,7 +30,7 @@ type Rule struct {
 	// is the name of an operation or a fault that makes it fire. Both are empty for the rules of the basic algorithm.
 	Option, Operation string
 	// Sentences are for the feed, one for each outcome (Note.Sub), with the
-	// placeholders of Tell.
+	// placeholders of FillSentence.
 	Sentences []string
 	// Quiet is the set of routine outcomes (bit i for Sentences[i]). A short feed omits them.
 	Quiet uint32

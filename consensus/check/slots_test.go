@@ -70,7 +70,7 @@ func observed(events ...trace.Event) (found []string) {
 			if v.Kind != trace.Violation {
 				panic("what is reported is no violation")
 			}
-			found = append(found, consensus.Tell(p.Invariants[v.Sub].Broken, consensus.Telling{
+			found = append(found, consensus.FillSentence(p.Invariants[v.Sub].Broken, consensus.SentenceValues{
 				Node: v.Node, Peer: v.Peer, Term: v.Term, A: v.A, B: v.B, C: v.C, D: v.D, TermNodes: p.TermNodes,
 			}))
 		})

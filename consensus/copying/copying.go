@@ -95,7 +95,7 @@ func (n *Node) Step(in *consensus.Input, out *consensus.Effects) {
 		case in.Timer == HeartbeatTimer && n.role == Primary:
 			n.heartbeat(out)
 		case in.Timer == DeadlineTimer && n.role == Primary:
-			for _, q := range n.lessor.Passed(n.machine, n.takeover, n.now, out) {
+			for _, q := range n.lessor.HandleTimer(n.machine, n.takeover, n.now, out) {
 				n.write(&q, out)
 			}
 		}
@@ -105,7 +105,7 @@ func (n *Node) Step(in *consensus.Input, out *consensus.Effects) {
 		n.opt, n.off = readOptions(in.Settings.Options, n.nodes.Len()), in.Settings.Off
 		n.advance(out) // fewer copies may be enough now
 	}
-	n.lessor.Follow(n.machine, n.role == Primary, n.takeover, n.now, 0, out)
+	n.lessor.Update(n.machine, n.role == Primary, n.takeover, n.now, 0, out)
 }
 
 // receive passes a message to its handler. It ignores invalid ones.

@@ -111,6 +111,6 @@ func eventOf(id consensus.NodeID, n *consensus.Note) trace.Event {
 // none has to wait for an answer.
 func request(m *consensus.MachineInfo, n int) consensus.Request {
 	q := consensus.Request{Client: consensus.Client(n%consensus.ClientsMax + 1), Seq: uint32(n/consensus.ClientsMax + 1)}
-	q.Command = []byte(m.Write(uint32(n+1), q.Client))
+	q.Command = []byte(m.ExampleWrite(uint32(n+1), q.Client))
 	return q
 }

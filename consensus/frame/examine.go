@@ -71,7 +71,7 @@ type StoryLine struct {
 
 // Sentence returns the line for people. say translates a phrase.
 func (l *StoryLine) Sentence(say func(string) string) string {
-	return consensus.Tell(say(l.Text), consensus.Telling{Node: l.Node, Peer: l.Peer, Term: l.Term, A: l.A, B: l.B})
+	return consensus.FillSentence(say(l.Text), consensus.SentenceValues{Node: l.Node, Peer: l.Peer, Term: l.Term, A: l.A, B: l.B})
 }
 
 // Marked returns the script of the run, with a marker for each line of the story that matters. The first marker is the

@@ -85,7 +85,7 @@ func (m *multi) Step(in *consensus.Input, out *consensus.Effects) {
 		m.configure(&in.Settings, out)
 	}
 	m.persistFirst(out)
-	m.lessor.Follow(m.machine, m.role == Leader, m.ballot, in.Now, 0, out)
+	m.lessor.Update(m.machine, m.role == Leader, m.ballot, in.Now, 0, out)
 }
 
 // start starts the node with the state on its disk. It does not lead.
@@ -149,7 +149,7 @@ func (m *multi) expire(t consensus.TimerID, now consensus.Time, out *consensus.E
 	case t == HeartbeatTimer && m.role == Leader:
 		m.tick(out)
 	case t == DeadlineTimer && m.role == Leader:
-		m.queueExpiries(m.lessor.Passed(m.machine, m.ballot, now, out))
+		m.queueExpiries(m.lessor.HandleTimer(m.machine, m.ballot, now, out))
 		m.fillWindow(out)
 	}
 }

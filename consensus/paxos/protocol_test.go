@@ -80,7 +80,7 @@ func checkSentence(t *testing.T, id, s string) {
 	if !strings.HasSuffix(s, ".") || !strings.Contains(s, "{node}") {
 		t.Errorf("%s tells %q, which is no sentence about a node", id, s)
 	}
-	if bad := consensus.Tell(s, consensus.Telling{}); strings.ContainsAny(bad, "{}") {
+	if bad := consensus.FillSentence(s, consensus.SentenceValues{}); strings.ContainsAny(bad, "{}") {
 		t.Errorf("%s tells %q: %s is no placeholder", id, s, bad)
 	}
 }

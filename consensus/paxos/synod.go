@@ -81,7 +81,7 @@ func (s *synod) Step(in *consensus.Input, out *consensus.Effects) {
 	s.noteRole(out)
 	s.persistFirst(out)
 	s.retry.set(in.Now, s.proposals, out)
-	s.lessor.Follow(s.machine, s.isProposer() && s.executes, s.term, in.Now, s.deadlineDelay(), out)
+	s.lessor.Update(s.machine, s.isProposer() && s.executes, s.term, in.Now, s.deadlineDelay(), out)
 }
 
 // deadlineDelay returns how long this node waits after a deadline has passed. There is no leader, so nodes with higher
@@ -149,7 +149,7 @@ func (s *synod) expire(t consensus.TimerID, now consensus.Time, out *consensus.E
 		s.findOut(out)
 		s.waitToAsk(out)
 	case SynodDeadlineTimer:
-		s.queueExpiries(s.lessor.Passed(s.machine, s.term, now, out))
+		s.queueExpiries(s.lessor.HandleTimer(s.machine, s.term, now, out))
 		s.settleSynod(out)
 	}
 }

@@ -117,7 +117,7 @@ func (r *Raft) Step(in *consensus.Input, out *consensus.Effects) {
 		r.compactIfDue(out)
 	}
 	r.persistFirst(r.term != termBefore, out)
-	r.lessor.Follow(r.machine, r.role == Leader, r.term, r.now, 0, out)
+	r.lessor.Update(r.machine, r.role == Leader, r.term, r.now, 0, out)
 }
 
 // receive passes a message to its handler. The sender need not be in the server's configuration,
@@ -215,7 +215,7 @@ func (r *Raft) expire(t consensus.TimerID, out *consensus.Effects) {
 		r.sendHeartbeats(out)
 		r.yieldToPriority(out)
 	case DeadlineTimer:
-		for _, q := range r.lessor.Passed(r.machine, r.term, r.now, out) {
+		for _, q := range r.lessor.HandleTimer(r.machine, r.term, r.now, out) {
 			r.propose(&q, out)
 		}
 	case QuorumTimer:

@@ -81,7 +81,7 @@ func TestMachines(t *testing.T) {
 			changes := 0
 			for n := range uint32(3000) {
 				client := consensus.Client(below(3) + 1)
-				command := string(of.Info.Request(nil, n+1, client, consensus.Mix(uint64(n))))
+				command := string(of.Info.AppendLoadCommand(nil, n+1, client, consensus.Mix(uint64(n))))
 				mayChange := true
 				switch below(8) {
 				case 0:
@@ -252,7 +252,7 @@ func BenchmarkApply(b *testing.B) {
 			m := of.New()
 			var commands [][]byte
 			for n := range uint32(4096) {
-				commands = append(commands, of.Info.Request(nil, n+1, consensus.Client(int(n%3)+1), consensus.Mix(uint64(n))))
+				commands = append(commands, of.Info.AppendLoadCommand(nil, n+1, consensus.Client(int(n%3)+1), consensus.Mix(uint64(n))))
 			}
 			b.ReportAllocs()
 			for i := range b.N {

@@ -127,7 +127,7 @@ func (s *Search) addRequests(x *scenario.Script) {
 	part, every := "", int64(5*ms)<<s.rand.Below(4)
 	for at, n := consensus.Time(200*ms), uint32(0); at < x.For; n++ {
 		c := consensus.Client(1 + int(s.rand.Below(int64(x.Setup.Clients))))
-		command := string(m.Info.Request(nil, n, c, s.rand.Uint64()))
+		command := string(m.Info.AppendLoadCommand(nil, n, c, s.rand.Uint64()))
 		if part == "" {
 			part = m.Info.Part(command)
 		}

@@ -58,6 +58,6 @@ func (w *World) sendLoad(c *client) {
 	w.load.next = max(w.load.next+w.loadInterval(), w.now)
 	w.load.key = w.queue.push(w.load.next, refLoad)
 	draw := consensus.Mix(w.seeds.load ^ uint64(w.load.count))
-	w.scratch = w.config.Machine.Info.Request(w.scratch[:0], w.load.count, c.id, draw)
+	w.scratch = w.config.Machine.Info.AppendLoadCommand(w.scratch[:0], w.load.count, c.id, draw)
 	w.giveCommand(c, pendingCommand{command: w.addText(w.scratch)})
 }

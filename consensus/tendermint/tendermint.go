@@ -104,7 +104,7 @@ func (t *Tendermint) Step(in *consensus.Input, out *consensus.Effects) {
 	t.noteChanges(out)
 	// No node leads for long, so all wait for deadlines. They wait in turn, so that usually one of them is enough.
 	late := consensus.Duration(slices.Index(t.nodes, t.id)) * t.opt.propose
-	t.lessor.Follow(t.machine, true, t.term(), in.Now, late, out)
+	t.lessor.Update(t.machine, true, t.term(), in.Now, late, out)
 }
 
 // receive passes a message to its handler. It ignores invalid messages and those from outside the cluster.
@@ -136,7 +136,7 @@ func (t *Tendermint) expire(timer consensus.TimerID, now consensus.Time, out *co
 	case GossipTimer:
 		t.sendStatus(out)
 	case DeadlineTimer:
-		for _, q := range t.lessor.Passed(t.machine, t.term(), now, out) {
+		for _, q := range t.lessor.HandleTimer(t.machine, t.term(), now, out) {
 			t.spread(consensus.Entry{Client: q.Client, Seq: q.Seq, Command: q.Command}, out)
 		}
 	}

@@ -186,9 +186,9 @@ func (e *Event) SetNodeSet(s consensus.NodeSet) {
 	e.A, e.B, e.C, e.D = uint32(s[0]), uint32(s[0]>>32), uint32(s[1]), uint32(s[1]>>32)
 }
 
-// Telling returns the values of the event for the sentences of a protocol. p may be nil.
-func (e *Event) Telling(p *consensus.Protocol) consensus.Telling {
-	t := consensus.Telling{Node: e.Node, Peer: e.Peer, Term: e.Term, A: e.A, B: e.B, C: e.C, D: e.D}
+// SentenceValues returns the values of the event for the sentences of a protocol. p may be nil.
+func (e *Event) SentenceValues(p *consensus.Protocol) consensus.SentenceValues {
+	t := consensus.SentenceValues{Node: e.Node, Peer: e.Peer, Term: e.Term, A: e.A, B: e.B, C: e.C, D: e.D}
 	if p != nil {
 		t.TermNodes = p.TermNodes
 	}
@@ -199,9 +199,9 @@ func (e *Event) Telling(p *consensus.Protocol) consensus.Telling {
 func (e *Event) Sentence(p *consensus.Protocol) string {
 	switch rule := int(e.Rule) - 1; {
 	case e.Kind == Violation && int(e.Sub) < len(p.Invariants):
-		return consensus.Tell(p.Invariants[e.Sub].Broken, e.Telling(p))
+		return consensus.FillSentence(p.Invariants[e.Sub].Broken, e.SentenceValues(p))
 	case e.Kind == Rule && rule >= 0 && rule < len(p.Rules) && int(e.Sub) < len(p.Rules[rule].Sentences):
-		return consensus.Tell(p.Rules[rule].Sentences[e.Sub], e.Telling(p))
+		return consensus.FillSentence(p.Rules[rule].Sentences[e.Sub], e.SentenceValues(p))
 	}
 	return ""
 }

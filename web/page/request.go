@@ -69,7 +69,7 @@ func (p *Page) sendRequests() {
 // writeCommand returns a command that changes the state. Each number from 1 on gives another one.
 func (p *Page) writeCommand(number int, client consensus.NodeID) string {
 	s := p.Side()
-	return s.Run.Machine.Write(uint32(s.RequestCount()+number), client)
+	return s.Run.Machine.ExampleWrite(uint32(s.RequestCount()+number), client)
 }
 
 // sendCommand lets an idle client send a command. When two runs are compared, it prefers a client that is idle

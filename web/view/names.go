@@ -131,7 +131,7 @@ func (s *Run) violation(e *trace.Event) (name, source, broken string) {
 	if s.Source.Real {
 		return texts.Say(v.Name), texts.Say(v.Source), s.realViolation(e)
 	}
-	return texts.Say(v.Name), texts.Say(v.Source), consensus.Tell(texts.Say(v.Broken), e.Telling(s.Protocol))
+	return texts.Say(v.Name), texts.Say(v.Source), consensus.FillSentence(texts.Say(v.Broken), e.SentenceValues(s.Protocol))
 }
 
 // InvariantName returns the name of invariant i.

@@ -263,7 +263,7 @@ func (s *Run) ruleSentence(e *trace.Event) string {
 	if r == nil || int(e.Sub) >= len(r.Sentences) {
 		return texts.Get("event.rule", "node", s.Name(e.Node), "n", itoa(int64(e.Rule)))
 	}
-	values := e.Telling(s.Protocol)
+	values := e.SentenceValues(s.Protocol)
 	values.Entry = s.EntryText(e.Peer, e.B)
-	return consensus.Tell(texts.Say(r.Sentences[e.Sub]), values)
+	return consensus.FillSentence(texts.Say(r.Sentences[e.Sub]), values)
 }

@@ -200,7 +200,7 @@ func run(t *testing.T, s scenario.Script) (told, broken, answers []string) {
 			case trace.Answer:
 				answers = append(answers, e.Node.String()+" "+asked[e.Node]+": "+w.Text(e.D))
 			case trace.Rule:
-				told = append(told, consensus.Tell(p.Rules[e.Rule-1].Sentences[e.Sub], e.Telling(p)))
+				told = append(told, consensus.FillSentence(p.Rules[e.Rule-1].Sentences[e.Sub], e.SentenceValues(p)))
 			case trace.Served:
 				told = append(told, [...]string{"taken", "lost", "refused"}[e.Sub]+": "+w.Text(e.D))
 			case trace.Violation:

@@ -8,7 +8,7 @@ import (
 )
 
 func TestTellFillsInEveryPlaceholder(t *testing.T) {
-	told := consensus.Telling{Node: 3, Peer: consensus.Client(2), Term: 7, A: 1, B: 20, C: 0, D: 4294967295}
+	told := consensus.SentenceValues{Node: 3, Peer: consensus.Client(2), Term: 7, A: 1, B: 20, C: 0, D: 4294967295}
 	for template, want := range map[string]string{
 		"":                              "",
 		"nothing":                       "nothing",
@@ -22,7 +22,7 @@ func TestTellFillsInEveryPlaceholder(t *testing.T) {
 		"}{a":                           "}{a",
 		"{{a}}":                         "{1}",
 	} {
-		if got := consensus.Tell(template, told); got != want {
+		if got := consensus.FillSentence(template, told); got != want {
 			t.Errorf("%q: got %q, want %q", template, got, want)
 		}
 	}
@@ -46,8 +46,8 @@ func TestTermsAreWrittenAsTheProtocolSays(t *testing.T) {
 		if _, owner, ballot := strings.Cut(c.text, "."); ballot != (c.p.Proposer(c.term) != consensus.None) || ballot && c.p.Proposer(c.term).String() != owner {
 			t.Errorf("%s is the ballot of %v", c.text, c.p.Proposer(c.term))
 		}
-		told := consensus.Telling{Term: c.term, B: uint32(c.term), TermNodes: c.p.TermNodes}
-		if got, want := consensus.Tell("{term}, {b:term}", told), c.text+", "+c.text; got != want {
+		told := consensus.SentenceValues{Term: c.term, B: uint32(c.term), TermNodes: c.p.TermNodes}
+		if got, want := consensus.FillSentence("{term}, {b:term}", told), c.text+", "+c.text; got != want {
 			t.Errorf("term %d, %d nodes is told as %q, want %q", c.term, c.p.TermNodes, got, want)
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"strconv"
 )
 
-// Telling has the values for the placeholders of a sentence.
-type Telling struct {
+// SentenceValues has the values for the placeholders of a sentence.
+type SentenceValues struct {
 	Node, Peer NodeID
 	Term       Term
 	A, B, C, D uint32
@@ -14,7 +14,7 @@ type Telling struct {
 	Entry      string // describes the entry of client Peer with the number B; "": its command is not known
 }
 
-// Tell fills in a sentence of the feed (Rule.Sentences, Invariant.Broken):
+// FillSentence fills in a sentence of the feed (Rule.Sentences, Invariant.Broken):
 //
 //	{node} {peer}   the node's and the peer's name: N1, C1, nobody
 //	{term}          the term or ballot, as AppendTerm writes it: 7, or 2.N3
@@ -24,7 +24,7 @@ type Telling struct {
 //	{a:term} …      the term or ballot with that number
 //
 // Unknown placeholders stay as they are.
-func Tell(template string, t Telling) string {
+func FillSentence(template string, t SentenceValues) string {
 	var b []byte
 	for {
 		before, word, after, found := cutPlaceholder(template)
@@ -55,7 +55,7 @@ func cutPlaceholder(s string) (before, word, after string, found bool) {
 }
 
 // fill appends the value of a placeholder. It returns false if the placeholder is unknown.
-func (t Telling) fill(b []byte, word string) ([]byte, bool) {
+func (t SentenceValues) fill(b []byte, word string) ([]byte, bool) {
 	switch word {
 	case "node":
 		return append(b, t.Node.String()...), true
