@@ -185,6 +185,24 @@ func TestSessionsApplyOnce(t *testing.T) {
 	})
 }
 
+// echo is a machine that answers each command with the command itself.
+type echo struct{ consensus.Machine }
+
+func (echo) Apply(command []byte) []byte { return command }
+
+// The list of a large folder is an answer of more than 64 KiB. A snapshot that has it must stay readable.
+func TestLongAnswersAreSavedAndLoaded(t *testing.T) {
+	for _, size := range []int{1<<16 - 2, 1<<16 - 1, 1 << 16, 200_000} {
+		var s, loaded consensus.Sessions
+		request := consensus.Request{Client: consensus.Client(1), Seq: 1, Command: bytes.Repeat([]byte("x"), size)}
+		s.Apply(echo{}, request)
+		rest, ok := loaded.Load(s.Save(nil))
+		if got, repeated := loaded.Apply(echo{}, request); !ok || len(rest) > 0 || !repeated || !bytes.Equal(got, request.Command) {
+			t.Errorf("an answer of %d bytes has %d after loading, and %d bytes are left over", size, len(got), len(rest))
+		}
+	}
+}
+
 // Saved sessions give the same answers after loading. Other bytes are refused and change nothing.
 func TestSessionsAreSavedAndLoaded(t *testing.T) {
 	var s, other consensus.Sessions

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 )
 
@@ -14,6 +15,7 @@ type Sessions struct {
 	shared   bool      // byClient is shared with a clone
 }
 
+// session has the number and the answer of the last request of a client.
 type session struct {
 	client NodeID
 	seq    uint32
@@ -27,58 +29,55 @@ func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 	if r.Client == Clock {
 		return m.Apply(r.Command), false // the machine knows which deadlines are over
 	}
-	i := s.find(r.Client)
-	var last []byte
-	if i < len(s.byClient) && s.byClient[i].client == r.Client {
-		last = s.byClient[i].result
-		if r.Seq <= s.byClient[i].seq {
-			if r.Seq < s.byClient[i].seq {
-				return nil, true
-			}
-			return last, true
-		}
+	i, found := s.find(r.Client)
+	var last session
+	if found {
+		last = s.byClient[i]
+	}
+	switch {
+	case found && r.Seq < last.seq:
+		return nil, true
+	case found && r.Seq == last.seq:
+		return last.result, true
 	}
 	result = m.Apply(r.Command)
-	if last == nil || string(last) != string(result) { // most answers are "ok", like the one before
-		last = append([]byte(nil), result...)
+	if string(result) != string(last.result) { // Most answers are "ok" again, and need no new copy.
+		last.result = append([]byte(nil), result...)
 	}
-	s.record(i, session{r.Client, r.Seq, last})
+	if s.shared {
+		s.byClient, s.shared = slices.Clone(s.byClient), false
+	}
+	if !found {
+		s.byClient = slices.Insert(s.byClient, i, session{})
+	}
+	s.byClient[i] = session{r.Client, r.Seq, last.result}
 	return result, false
 }
 
-// find returns the position of a client's session, or where to insert it. There are few.
-func (s *Sessions) find(client NodeID) int {
+// find returns the position of a client's session, or where to insert it, and whether it exists.
+func (s *Sessions) find(client NodeID) (i int, found bool) {
 	if i := int(client - ClientFirst); i < len(s.byClient) && s.byClient[i].client == client {
-		return i // all clients before it have a session too
+		return i, true // This is the usual case: all clients before it have a session too.
 	}
-	for i := range s.byClient {
-		if s.byClient[i].client >= client {
-			return i
-		}
+	for i < len(s.byClient) && s.byClient[i].client < client {
+		i++
 	}
-	return len(s.byClient)
+	return i, i < len(s.byClient) && s.byClient[i].client == client
 }
 
-func (s *Sessions) record(i int, v session) {
-	if s.shared {
-		s.byClient, s.shared = append([]session(nil), s.byClient...), false
-	}
-	if i < len(s.byClient) && s.byClient[i].client == v.client {
-		s.byClient[i] = v
-		return
-	}
-	s.byClient = slices.Insert(s.byClient, i, v)
-}
+// pieceMax is the largest number of bytes that the length before a piece of a saved answer can express.
+const pieceMax = math.MaxUint16
 
-// Save appends the sessions to b.
+// Save appends the sessions to b: their number (1 byte), and for each one the client (1), the number of its request
+// (4) and the answer. An answer is saved in pieces, each after its length (2). The last piece is shorter than pieceMax.
 func (s *Sessions) Save(b []byte) []byte {
 	b = append(b, byte(len(s.byClient)))
-	for i := range s.byClient {
-		v := &s.byClient[i]
-		b = append(b, byte(v.client))
-		b = binary.LittleEndian.AppendUint32(b, v.seq)
-		b = binary.LittleEndian.AppendUint16(b, uint16(len(v.result)))
-		b = append(b, v.result...)
+	for _, v := range s.byClient {
+		b = binary.LittleEndian.AppendUint32(append(b, byte(v.client)), v.seq)
+		for size := pieceMax; size == pieceMax; v.result = v.result[size:] {
+			size = min(len(v.result), pieceMax)
+			b = append(binary.LittleEndian.AppendUint16(b, uint16(size)), v.result[:size]...)
+		}
 	}
 	return b
 }
@@ -87,28 +86,41 @@ func (s *Sessions) Save(b []byte) []byte {
 // is invalid it returns false and changes nothing.
 func (s *Sessions) Load(b []byte) (rest []byte, ok bool) {
 	if len(b) == 0 {
-		return b, false
+		return nil, false
 	}
-	of := make([]session, b[0])
-	b = b[1:]
-	for i := range of {
-		if len(b) < 7 {
-			return b, false
+	loaded, rest := make([]session, b[0]), b[1:]
+	for i := range loaded {
+		rest, ok = loaded[i].load(rest)
+		if !ok || i > 0 && loaded[i-1].client >= loaded[i].client {
+			return nil, false
 		}
-		client, seq, n := NodeID(b[0]), binary.LittleEndian.Uint32(b[1:]), int(binary.LittleEndian.Uint16(b[5:]))
-		if b = b[7:]; len(b) < n || !client.IsClient() || i > 0 && of[i-1].client >= client {
-			return b, false
-		}
-		of[i] = session{client, seq, append([]byte(nil), b[:n]...)}
-		b = b[n:]
 	}
-	s.byClient, s.shared = of, false
-	return b, true
+	s.byClient, s.shared = loaded, false
+	return rest, true
+}
+
+// load reads one session from the front of b, and returns the rest.
+func (v *session) load(b []byte) (rest []byte, ok bool) {
+	if len(b) < 5 {
+		return nil, false
+	}
+	v.client, v.seq, b = NodeID(b[0]), binary.LittleEndian.Uint32(b[1:]), b[5:]
+	for size := pieceMax; size == pieceMax; b = b[size:] {
+		if len(b) < 2 {
+			return nil, false
+		}
+		size, b = int(binary.LittleEndian.Uint16(b)), b[2:]
+		if len(b) < size {
+			return nil, false
+		}
+		v.result = append(v.result, b[:size]...)
+	}
+	return b, v.client.IsClient()
 }
 
 // Last returns the number of the client's last applied request, or 0.
 func (s *Sessions) Last(client NodeID) uint32 {
-	if i := s.find(client); i < len(s.byClient) && s.byClient[i].client == client {
+	if i, found := s.find(client); found {
 		return s.byClient[i].seq
 	}
 	return 0
