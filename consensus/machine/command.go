@@ -2,7 +2,9 @@ package machine
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"parley/consensus"
@@ -13,11 +15,11 @@ const ParamsMax = 6
 
 // Command is a command whose arguments fit the description of the machine.
 type Command struct {
-	Name string // as in the description
+	Name string // spelled as in the description
 	// Words holds the argument for each parameter, nil where it was left out. For ParamWords it is
 	// the rest of the command.
 	Words   [ParamsMax][]byte
-	Numbers [ParamsMax]int64 // the value of those that are numbers
+	Numbers [ParamsMax]int64 // the value of each argument that is a ParamNumber
 }
 
 // Parse reads a command. If it does not fit the description, problem is a sentence that says why.
@@ -35,6 +37,7 @@ func (c *Command) Parse(info *consensus.MachineInfo, command []byte) (problem st
 	return "there is no such command: say " + commandNames(info)
 }
 
+// parseArguments reads and checks the arguments of a command.
 func (c *Command) parseArguments(info *consensus.CommandInfo, rest []byte) (problem string) {
 	for i := range info.Params {
 		p := &info.Params[i]
@@ -50,24 +53,7 @@ func (c *Command) parseArguments(info *consensus.CommandInfo, rest []byte) (prob
 			return usageSentence(info)
 		}
 	}
-next:
-	for {
-		word, after := Cut(rest)
-		if len(word) == 0 {
-			break
-		}
-		for i := range info.Params {
-			if p := &info.Params[i]; p.Word != "" && matchesName(word, p.Word) && c.Words[i] == nil {
-				if p.Kind != consensus.ParamFlag {
-					word, after = Cut(after)
-				}
-				if len(word) == 0 {
-					return usageSentence(info)
-				}
-				c.Words[i], rest = word, after
-				continue next
-			}
-		}
+	if !c.parseOptional(info.Params, rest) {
 		return usageSentence(info)
 	}
 	for i := range info.Params {
@@ -78,20 +64,40 @@ next:
 	return ""
 }
 
-// checkArgument says what is wrong with an argument, if anything.
+// parseOptional reads the arguments that begin with a keyword. It returns false if a keyword is unknown or repeated,
+// or lacks its value.
+func (c *Command) parseOptional(params []consensus.ParamInfo, text []byte) bool {
+	for word, rest := Cut(text); len(word) > 0; word, rest = Cut(rest) {
+		i := slices.IndexFunc(params, func(p consensus.ParamInfo) bool { return matchesName(word, p.Word) })
+		if i < 0 || c.Words[i] != nil {
+			return false
+		}
+		if params[i].Kind != consensus.ParamFlag {
+			word, rest = Cut(rest)
+		}
+		if len(word) == 0 {
+			return false
+		}
+		c.Words[i] = word
+	}
+	return true
+}
+
+// checkArgument says what is wrong with argument i, if anything. It stores the value of a number in Numbers.
 func (c *Command) checkArgument(i int, p *consensus.ParamInfo) string {
 	word := c.Words[i]
 	switch {
 	case word == nil || p.Max == 0:
 	case p.Kind == consensus.ParamNumber:
-		for j, d := range word {
+		for j, digit := range word {
 			switch {
-			case d == '-' && j == 0 && len(word) > 1:
+			case digit == '-' && j == 0 && len(word) > 1:
 				return "the " + p.Name + " cannot be negative"
-			case d < '0' || d > '9':
+			case digit < '0' || digit > '9':
 				return "the " + p.Name + " is not a whole number"
 			}
-			if c.Numbers[i] = c.Numbers[i]*10 + int64(d-'0'); c.Numbers[i] > p.Max {
+			c.Numbers[i] = c.Numbers[i]*10 + int64(digit-'0')
+			if c.Numbers[i] > p.Max {
 				return "the " + p.Name + " is too large: at most " + strconv.FormatInt(p.Max, 10)
 			}
 		}
@@ -117,6 +123,7 @@ func usageSentence(c *consensus.CommandInfo) string {
 	return c.Name + " takes " + joinWords(text, "and") + ": " + c.Usage()
 }
 
+// commandNames lists the commands of a machine: "set, get or delete".
 func commandNames(info *consensus.MachineInfo) string {
 	var all []string
 	for i := range info.Commands {
@@ -125,17 +132,13 @@ func commandNames(info *consensus.MachineInfo) string {
 	return joinWords(all, "or")
 }
 
-// joinWords joins words: "a, b and c".
-func joinWords(words []string, last string) string {
-	s := words[0]
-	for i, w := range words[1:] {
-		if i == len(words)-2 {
-			s += " " + last + " " + w
-		} else {
-			s += ", " + w
-		}
+// joinWords joins one or more words: "a, b and c".
+func joinWords(words []string, conjunction string) string {
+	last := len(words) - 1
+	if last == 0 {
+		return words[0]
 	}
-	return s
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
 }
 
 // matchesName reports whether a word is this name. A name in capitals may also be written in small letters.
@@ -170,11 +173,11 @@ func Cut(b []byte) (word, rest []byte) {
 // contains one, whatever a client sends.
 func isSeparator(r rune) bool { return r <= ' ' || r == 0x7f }
 
-// Answer is the memory for the answers of a machine.
+// Answer is a buffer that a machine reuses for its answers.
 type Answer struct{ b []byte }
 
-// Say returns an answer, which is valid until the next one. It is not inlined, because its many calls would make
-// the download larger.
+// Say joins the parts to an answer, which is valid until the next call. It is not inlined, because its many calls would
+// make the download larger.
 //
 //go:noinline
 func (a *Answer) Say(parts ...string) []byte {

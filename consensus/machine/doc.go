@@ -8,7 +8,7 @@
 //  1. Make a folder. Package bank is a good model.
 //  2. Describe the machine in a consensus.MachineInfo: its commands, a sample load (Load), what a
 //     student writes in a live room (Own), and the groups of fields that show its state (Groups).
-//     Forms, scripts and Command.Parse read that.
+//     Forms, scripts and Command.Parse read this description.
 //  3. Implement consensus.Saver, which is a consensus.Machine that can save its state. Save and
 //     Load of this package do that for a state in exported fields. If something in the state ends
 //     after a time, also implement consensus.Timed; see Leases. If clients get locks or leases,
@@ -19,7 +19,7 @@
 //
 // The files:
 //
-//	command.go  commands, read by their description, and answers
+//	command.go  parsing of commands, and answers
 //	table.go    sorted rows that are cheap to copy
 //	save.go     saving a state, and loading it
 //	leases.go   deadlines

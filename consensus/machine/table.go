@@ -7,11 +7,14 @@ import (
 	"parley/consensus/wire"
 )
 
-// Table holds a value for each key, by ascending keys. The zero value is empty.
+// Table holds a value for each key, in ascending order of the keys. The zero value is empty.
 type Table[V any] struct {
 	Rows   Rows[V] // read-only
 	shared bool    // Rows is shared with a copy: copy it before the first write
 }
+
+// spareCapacity is the room for new elements that a list gets when it is copied for a write.
+const spareCapacity = 8
 
 // Row is a key with its value.
 type Row[V any] struct {
@@ -19,7 +22,8 @@ type Row[V any] struct {
 	Value V
 }
 
-// Find returns the index of a key, or where it would be inserted, and whether the key exists.
+// Find returns the index of a key, or where it would be inserted, and whether the key exists. It is not inlined, to keep
+// the download small.
 //
 //go:noinline
 func (t *Table[V]) Find(key []byte) (int, bool) {
@@ -45,8 +49,8 @@ func (t *Table[V]) Put(key []byte, value V) {
 	t.Rows[i].Value = value
 }
 
-// Edit puts a copy of a key's value into a table, or an empty one if there is none, and returns it
-// to be changed. Machines use tables of pointers because the compiler makes only one copy of the code for all of them.
+// Edit replaces the value of a key by a copy, and returns the copy to be changed. For a new key, it adds a zero value.
+// Machines use tables of pointers, because the compiler then generates the code of Table only once.
 func Edit[T any](t *Table[*T], key []byte) *T {
 	value := new(T)
 	if old := t.Get(key); old != nil {
@@ -79,15 +83,17 @@ func (t *Table[V]) Share() Table[V] {
 	return *t
 }
 
+// unshare copies the rows if a clone shares them. It is not inlined, to keep the download small.
+//
 //go:noinline
 func (t *Table[V]) unshare() {
 	if t.shared {
-		t.Rows = append(make([]Row[V], 0, len(t.Rows)+8), t.Rows...)
+		t.Rows = append(make([]Row[V], 0, len(t.Rows)+spareCapacity), t.Rows...)
 		t.shared = false
 	}
 }
 
-// Rows are rows by ascending keys.
+// Rows are the rows of a Table, in ascending order of their keys.
 type Rows[V any] []Row[V]
 
 // Code writes or reads the rows. It refuses rows that are not in order.

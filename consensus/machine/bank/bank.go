@@ -3,6 +3,7 @@
 package bank
 
 import (
+	"bytes"
 	"strconv"
 
 	"parley/consensus"
@@ -16,14 +17,14 @@ const (
 	NameMax = 32
 	// AccountsMax is the largest number of accounts.
 	AccountsMax = 4096
-	// Start is what each of the first accounts holds.
+	// Start is the first balance of each of the firstAccounts.
 	Start = 100
 )
 
 // firstAccounts are the accounts that a new bank has.
 var firstAccounts = [...]string{"alice", "bob", "carol", "dave"}
 
-// Sum is what all accounts hold together, always.
+// Sum is the total of all balances. It never changes.
 const Sum = Start * int64(len(firstAccounts))
 
 // Type returns the bank as a kind of machine.
@@ -69,10 +70,10 @@ var info = consensus.MachineInfo{
 	},
 }
 
-// Bank is the state. Make one with New.
+// Bank is the state of the database. Make one with New.
 type Bank struct {
 	machine.Answer
-	Accounts machine.Table[*int64]
+	Accounts machine.Table[*int64] // the balances, by name
 }
 
 // New returns a bank with its first accounts.
@@ -98,9 +99,9 @@ func (b *Bank) Apply(command []byte) []byte {
 		if c.Numbers[2] == 0 {
 			return b.Say("the amount must be at least 1")
 		}
-		return b.commit([]step{{c.Words[0], -c.Numbers[2], false}, {c.Words[1], c.Numbers[2], false}})
+		return b.commit([]step{{name: c.Words[0], add: -c.Numbers[2]}, {name: c.Words[1], add: c.Numbers[2]}})
 	case "txn":
-		steps, problem := readSteps(c.Words[0])
+		steps, problem := parseSteps(c.Words[0])
 		if problem != "" {
 			return b.Say(problem)
 		}
@@ -120,7 +121,7 @@ func (b *Bank) Apply(command []byte) []byte {
 		machine.Edit(&b.Accounts, c.Words[0])
 		return b.Say(machine.OK)
 	}
-	return b.Say(machine.Number(b.sum()))
+	return b.Say(machine.Number(b.sum())) // total
 }
 
 // step is a part of a transaction: it adds to an account, or reads it.
@@ -130,14 +131,11 @@ type step struct {
 	reads bool
 }
 
-// readSteps reads "alice-10 bob+10 carol?".
-func readSteps(text []byte) (steps []step, problem string) {
+// parseSteps parses steps such as "alice-10 bob+10 carol?", or says what is wrong with them.
+func parseSteps(text []byte) (steps []step, problem string) {
 	sum := int64(0)
 	for word, rest := machine.Cut(text); len(word) > 0; word, rest = machine.Cut(rest) {
-		at := len(word) - 1
-		for at > 0 && word[at] != '+' && word[at] != '-' && word[at] != '?' {
-			at--
-		}
+		at := bytes.LastIndexAny(word, "+-?")
 		if at < 1 || word[at] == '?' && at < len(word)-1 {
 			return nil, "a step is written NAME-AMOUNT, NAME+AMOUNT or NAME?, not " + string(word)
 		}
@@ -147,7 +145,8 @@ func readSteps(text []byte) (steps []step, problem string) {
 			if err != nil || int64(n) > Sum {
 				return nil, "the amount is not a whole number up to " + machine.Number(Sum) + ": " + string(word)
 			}
-			if s.add = int64(n); word[at] == '-' {
+			s.add = int64(n)
+			if word[at] == '-' {
 				s.add = -s.add
 			}
 		}
@@ -163,18 +162,18 @@ func readSteps(text []byte) (steps []step, problem string) {
 // commit does all steps, or none if one of them is impossible.
 func (b *Bank) commit(steps []step) []byte {
 	for i, s := range steps {
-		have := b.Accounts.Get(s.name)
-		if have == nil {
+		balance := b.Accounts.Get(s.name)
+		if balance == nil {
 			return b.refuseAccount(s.name)
 		}
-		after := *have
+		after := *balance
 		for _, earlier := range steps[:i+1] {
 			if string(earlier.name) == string(s.name) {
 				after += earlier.add
 			}
 		}
 		if after < 0 {
-			return b.Say(string(s.name), " has only ", machine.Number(*have))
+			return b.Say(string(s.name), " has only ", machine.Number(*balance))
 		}
 	}
 	answer := machine.OK
@@ -202,9 +201,9 @@ func (b *Bank) Check() error {
 	if sum := b.sum(); sum != Sum {
 		return phrase.Errorf("all accounts together hold {1}, not {2}", machine.Number(sum), machine.Number(Sum))
 	}
-	for _, a := range b.Accounts.Rows {
-		if *a.Value < 0 {
-			return phrase.Errorf("{1} is overdrawn", a.Key)
+	for _, row := range b.Accounts.Rows {
+		if *row.Value < 0 {
+			return phrase.Errorf("{1} is overdrawn", row.Key)
 		}
 	}
 	return nil
@@ -221,11 +220,11 @@ func (b *Bank) Load(data []byte) bool { return machine.Load(data, b) }
 
 // Inspect returns the accounts, and their sum.
 func (b *Bank) Inspect() []consensus.Field {
-	l := consensus.FieldList{Group: "accounts"}
-	for _, a := range b.Accounts.Rows {
-		l.Text(a.Key, machine.Number(*a.Value))
+	fields := consensus.FieldList{Group: "accounts"}
+	for _, row := range b.Accounts.Rows {
+		fields.Text(row.Key, machine.Number(*row.Value))
 	}
-	l.Group = "all"
-	l.Text("total", machine.Number(b.sum()))
-	return l.All
+	fields.Group = "all"
+	fields.Text("total", machine.Number(b.sum()))
+	return fields.All
 }

@@ -1,9 +1,10 @@
-// Package cache is a cache modelled on Redis and Memcached: keys can expire, and the key that was not
-// used for the longest time makes room for a new one.
+// Package cache is a cache modelled on Redis and Memcached: keys can expire, and a full cache evicts
+// the least recently used key.
 package cache
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 
 	"parley/consensus"
@@ -61,37 +62,38 @@ var info = consensus.MachineInfo{
 	Load:   []string{"SET {a|b|c|d} {n} PX {500|1000}", "SET {a|b|c|d} {n}", "GET {a|b|c|d}", "INCR {hits|visits}"},
 }
 
-// Cache is the state. The zero value is empty.
+// Cache is the state of the cache. The zero value is empty.
 type Cache struct {
 	machine.Answer
 	machine.Leases
-	Items  []item // the last one used first
+	Items  []item // the most recently used first
 	shared bool   // Items is shared with a copy: copy it before the first write
 }
 
+// item is a key with its value.
 type item struct {
 	Key, Value string
-	Lease      uint32 // 0: it does not expire
+	Lease      uint32 // the ID of its deadline; 0 if it does not expire
 }
 
 // Apply carries out one command.
 func (c *Cache) Apply(command []byte) []byte {
-	var q machine.Command
-	if problem := q.Parse(&info, command); problem != "" {
+	var parsed machine.Command
+	if problem := parsed.Parse(&info, command); problem != "" {
 		return c.Say(problem)
 	}
-	if q.Name == "expire" {
-		ended, problem := c.End(q.Words[0])
+	if parsed.Name == "expire" {
+		ended, problem := c.End(parsed.Words[0])
 		if problem != "" {
 			return c.Say(problem)
 		}
 		c.replace(c.find([]byte(ended.Subject)), nil)
 		return c.Say(machine.OK)
 	}
-	i := c.find(q.Words[0])
-	switch q.Name {
+	i := c.find(parsed.Words[0])
+	switch parsed.Name {
 	case "SET":
-		return c.set(i, &q)
+		return c.set(i, &parsed)
 	case "DEL":
 		if i < 0 {
 			return c.Say("0")
@@ -99,7 +101,7 @@ func (c *Cache) Apply(command []byte) []byte {
 		c.drop(i)
 		return c.Say("1")
 	case "INCR":
-		return c.increment(i, string(q.Words[0]))
+		return c.increment(i, string(parsed.Words[0]))
 	}
 	if i < 0 {
 		return c.Say(None)
@@ -109,65 +111,63 @@ func (c *Cache) Apply(command []byte) []byte {
 	return c.Say(used.Value)
 }
 
-func (c *Cache) set(i int, q *machine.Command) []byte {
-	after := consensus.Duration(q.Numbers[2])*consensus.Second + consensus.Duration(q.Numbers[3])*consensus.Millisecond
+// set carries out SET. The key is at index i, or i is -1.
+func (c *Cache) set(i int, parsed *machine.Command) []byte {
+	hasEX, hasPX, hasNX := parsed.Words[2] != nil, parsed.Words[3] != nil, parsed.Words[4] != nil
+	after := consensus.Duration(parsed.Numbers[2])*consensus.Second + consensus.Duration(parsed.Numbers[3])*consensus.Millisecond
 	switch {
-	case q.Words[2] != nil && q.Words[3] != nil:
+	case hasEX && hasPX:
 		return c.Say("say EX or PX, not both")
-	case (q.Words[2] != nil || q.Words[3] != nil) && after == 0:
+	case (hasEX || hasPX) && after == 0:
 		return c.Say("the time to live must be at least 1")
-	case q.Words[4] != nil && i >= 0:
+	case hasNX && i >= 0:
 		return c.Say(None)
 	}
-	x := item{Key: string(q.Words[0]), Value: string(q.Words[1])}
+	entry := item{Key: string(parsed.Words[0]), Value: string(parsed.Words[1])}
 	if i >= 0 {
 		c.Stop(c.Items[i].Lease)
 	}
 	if after > 0 {
-		x.Lease = c.Start(x.Key, after)
+		entry.Lease = c.Start(entry.Key, after)
 	}
-	c.replace(i, &x)
+	c.replace(i, &entry)
 	return c.Say(machine.OK)
 }
 
-// increment is INCR. The key keeps its time to live.
+// increment carries out INCR. The key keeps its time to live.
 func (c *Cache) increment(i int, key string) []byte {
-	x := item{Key: key, Value: "0"}
+	entry := item{Key: key, Value: "0"}
 	if i >= 0 {
-		x = c.Items[i]
+		entry = c.Items[i]
 	}
-	n, err := strconv.ParseInt(x.Value, 10, 32)
+	n, err := strconv.ParseInt(entry.Value, 10, 32)
 	if err != nil {
-		return c.Say("the value is not a whole number, or too large: ", x.Value)
+		return c.Say("the value is not a whole number, or too large: ", entry.Value)
 	}
-	x.Value = machine.Number(n + 1)
-	c.replace(i, &x)
-	return c.Say(x.Value)
+	entry.Value = machine.Number(n + 1)
+	c.replace(i, &entry)
+	return c.Say(entry.Value)
 }
 
 // find returns the index of a key, -1 if there is none.
 func (c *Cache) find(key []byte) int {
-	for i := range c.Items {
-		if c.Items[i].Key == string(key) {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(c.Items, func(other item) bool { return other.Key == string(key) })
 }
 
+// drop removes the item at index i, and its deadline.
 func (c *Cache) drop(i int) {
 	c.Stop(c.Items[i].Lease)
 	c.replace(i, nil)
 }
 
-// replace removes the item at index i, unless i is negative. It puts x in front, unless x is nil. If the cache is full,
-// it evicts the least recently used item.
-func (c *Cache) replace(i int, x *item) {
+// replace removes the item at index i, unless i is negative. It puts the entry in front, unless that is nil. If the
+// cache is full, it evicts the least recently used item.
+func (c *Cache) replace(i int, entry *item) {
 	if c.shared || c.Items == nil {
 		c.Items, c.shared = append(make([]item, 0, KeysMax), c.Items...), false
 	}
-	if x == nil {
-		c.Items = append(c.Items[:i], c.Items[i+1:]...)
+	if entry == nil {
+		c.Items = slices.Delete(c.Items, i, i+1)
 		return
 	}
 	if i < 0 && len(c.Items) < KeysMax {
@@ -178,24 +178,24 @@ func (c *Cache) replace(i int, x *item) {
 		c.Stop(c.Items[i].Lease)
 	}
 	copy(c.Items[1:i+1], c.Items[:i])
-	c.Items[0] = *x
+	c.Items[0] = *entry
 }
 
 // Check returns an error if an invariant is broken.
 func (c *Cache) Check() error {
 	leases := 0
-	for i, x := range c.Items {
-		if x.Lease != 0 {
+	for i, entry := range c.Items {
+		if entry.Lease != 0 {
 			leases++
-			if d := c.Deadlines(x.Lease - 1); len(d) == 0 || d[0].ID != x.Lease || d[0].Subject != x.Key {
-				return phrase.Errorf("{1} has no deadline", x.Key)
+			if !c.Has(entry.Lease, entry.Key) {
+				return phrase.Errorf("{1} has no deadline", entry.Key)
 			}
 		}
-		if c.find([]byte(x.Key)) != i {
-			return phrase.Errorf("{1} is there twice", x.Key)
+		if c.find([]byte(entry.Key)) != i {
+			return phrase.Errorf("{1} is there twice", entry.Key)
 		}
 	}
-	if leases != len(c.Deadlines(0)) || len(c.Items) > KeysMax {
+	if leases != len(c.Live) || len(c.Items) > KeysMax {
 		return errors.New("there are deadlines without a key, or too many keys")
 	}
 	return nil
@@ -213,11 +213,11 @@ func (c *Cache) Save(data []byte) []byte { return machine.Save(data, c) }
 // Load replaces the state with what Save wrote.
 func (c *Cache) Load(data []byte) bool { return machine.Load(data, c) }
 
-// Inspect returns the keys, the last one used first, and the times to live.
+// Inspect returns the keys, the most recently used first, and the times to live.
 func (c *Cache) Inspect() []consensus.Field {
-	l := consensus.FieldList{Group: "keys"}
-	for _, x := range c.Items {
-		l.Text(x.Key, x.Value)
+	fields := consensus.FieldList{Group: "keys"}
+	for _, entry := range c.Items {
+		fields.Text(entry.Key, entry.Value)
 	}
-	return c.AppendFields("expiry", l.All)
+	return c.AppendFields("expiry", fields.All)
 }

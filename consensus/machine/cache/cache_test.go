@@ -95,3 +95,12 @@ keys: b = 2
 keys: a = 1
 expiry: a@1 = 3000 ms`)
 }
+
+// An own engine can pass any bytes to Load. To end a deadline without a key would panic.
+func TestLoadRefusesADeadlineWithoutKey(t *testing.T) {
+	var invented Cache
+	invented.Live = []consensus.Deadline{{ID: 1, Subject: "x"}}
+	if new(Cache).Load(invented.Save(nil)) {
+		t.Error("the state was loaded")
+	}
+}

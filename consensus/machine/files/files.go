@@ -5,6 +5,7 @@ package files
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"parley/consensus"
@@ -71,7 +72,7 @@ var info = consensus.MachineInfo{
 	},
 }
 
-// Files is the state. The zero value is empty.
+// Files is the state of the master. The zero value is empty.
 type Files struct {
 	machine.Answer
 	machine.Leases
@@ -86,10 +87,11 @@ type entry struct {
 	Chunks []string
 }
 
+// chunk is a piece of a file. Its primary is the server that holds the lease and orders the writes.
 type chunk struct {
 	Version int64
 	Primary string
-	Lease   uint32 // of the primary; 0: there is none
+	Lease   uint32 // the ID of the lease's deadline; 0 if there is no primary
 }
 
 // Apply carries out one command.
@@ -106,8 +108,8 @@ func (f *Files) Apply(command []byte) []byte {
 		if problem != "" {
 			return f.Say(problem)
 		}
-		v := machine.Edit(&f.Chunks, []byte(ended.Subject))
-		v.Primary, v.Lease = "", 0
+		state := machine.Edit(&f.Chunks, []byte(ended.Subject))
+		state.Primary, state.Lease = "", 0
 		return f.Say(machine.OK)
 	}
 	path := string(c.Words[0])
@@ -132,6 +134,12 @@ func (f *Files) Apply(command []byte) []byte {
 	case c.Name == "append":
 		return f.appendChunk(at)
 	}
+	return f.delete(at)
+}
+
+// delete removes the file or the empty folder in a row of Entries.
+func (f *Files) delete(at int) []byte {
+	path := f.Entries.Rows[at].Key
 	if f.hasPrefix(path + "/") {
 		return f.Say(path, " is not empty")
 	}
@@ -169,7 +177,7 @@ func (f *Files) appendChunk(at int) []byte {
 	name := "chunk-" + machine.Number(f.LastChunk)
 	machine.Edit(&f.Chunks, []byte(name))
 	e := machine.Edit(&f.Entries, []byte(row.Key))
-	e.Chunks = append(e.Chunks[:len(e.Chunks):len(e.Chunks)], name)
+	e.Chunks = append(slices.Clip(e.Chunks), name)
 	return f.Say(name)
 }
 
@@ -203,27 +211,27 @@ func (f *Files) rename(from, to string) []byte {
 // lease makes a server the primary of a chunk. A new primary gets a new version, so a chunk server can detect writes of
 // the old one.
 func (f *Files) lease(name []byte, server string) []byte {
-	v := f.Chunks.Get(name)
+	state := f.Chunks.Get(name)
 	switch {
-	case v == nil:
+	case state == nil:
 		return f.Say("there is no chunk ", string(name))
-	case v.Lease != 0 && v.Primary != server:
-		return f.Say(v.Primary, " has the lease, with version ", machine.Number(v.Version))
+	case state.Lease != 0 && state.Primary != server:
+		return f.Say(state.Primary, " has the lease, with version ", machine.Number(state.Version))
 	}
-	v = machine.Edit(&f.Chunks, name)
-	if v.Lease == 0 {
-		v.Version++
+	state = machine.Edit(&f.Chunks, name)
+	if state.Lease == 0 {
+		state.Version++
 	}
-	f.Stop(v.Lease)
-	v.Primary, v.Lease = server, f.Start(string(name), LeaseTime)
-	return f.Say("version ", machine.Number(v.Version))
+	f.Stop(state.Lease)
+	state.Primary, state.Lease = server, f.Start(string(name), LeaseTime)
+	return f.Say("version ", machine.Number(state.Version))
 }
 
 // list answers the names right below a prefix.
 func (f *Files) list(prefix string) []byte {
 	var names []string
 	for _, row := range f.Entries.Rows {
-		if name, below := strings.CutPrefix(row.Key, prefix); below && strings.IndexByte(name, '/') < 0 {
+		if name, below := strings.CutPrefix(row.Key, prefix); below && !strings.Contains(name, "/") {
 			names = append(names, name)
 		}
 	}
@@ -237,6 +245,7 @@ func joinNames(names []string) string {
 	return strings.Join(names, " ")
 }
 
+// hasPrefix reports whether the path of any entry begins with prefix.
 func (f *Files) hasPrefix(prefix string) bool {
 	i, _ := f.Entries.Find([]byte(prefix))
 	return i < len(f.Entries.Rows) && strings.HasPrefix(f.Entries.Rows[i].Key, prefix)
@@ -247,21 +256,22 @@ func (f *Files) whyCannotCreate(path string) string {
 	if f.Entries.Get([]byte(path)) != nil {
 		return path + " exists already"
 	}
-	if up := path[:strings.LastIndexByte(path, '/')]; up != "" {
-		if e := f.Entries.Get([]byte(up)); e == nil || !e.Folder {
-			return "there is no folder " + up
-		}
+	if folder, exists := f.folderOf(path); !exists {
+		return "there is no folder " + folder
 	}
 	return ""
 }
 
+// folderOf returns the folder that contains a path, and whether it exists. The root folder is "".
+func (f *Files) folderOf(path string) (folder string, exists bool) {
+	folder = path[:max(strings.LastIndexByte(path, '/'), 0)]
+	e := f.Entries.Get([]byte(folder))
+	return folder, folder == "" || e != nil && e.Folder
+}
+
 // whyInvalid says why a path is malformed, or returns "".
 func whyInvalid(path string) string {
-	ok := path[0] == '/' && path[len(path)-1] != '/'
-	for i := 1; i < len(path); i++ {
-		ok = ok && (path[i] != '/' || path[i-1] != '/')
-	}
-	if !ok {
+	if !strings.HasPrefix(path, "/") || strings.HasSuffix(path, "/") || strings.Contains(path, "//") {
 		return "a path is written /folder/name"
 	}
 	return ""
@@ -271,26 +281,27 @@ func whyInvalid(path string) string {
 func (f *Files) Check() error {
 	chunks, leases := 0, 0
 	for _, row := range f.Entries.Rows {
-		if up := row.Key[:max(0, strings.LastIndexByte(row.Key, '/'))]; whyInvalid(row.Key) != "" || up != "" && (f.Entries.Get([]byte(up)) == nil || !f.Entries.Get([]byte(up)).Folder) {
+		if _, exists := f.folderOf(row.Key); !exists || whyInvalid(row.Key) != "" {
 			return phrase.Errorf("{1} is in no folder", row.Key)
 		}
 		for _, name := range row.Value.Chunks {
-			if chunks++; row.Value.Folder || f.Chunks.Get([]byte(name)) == nil {
+			chunks++
+			if row.Value.Folder || f.Chunks.Get([]byte(name)) == nil {
 				return phrase.Errorf("{1} lacks a chunk", row.Key)
 			}
 		}
 	}
 	for _, row := range f.Chunks.Rows {
-		v := row.Value
-		if v.Lease == 0 {
+		state := row.Value
+		if state.Lease == 0 {
 			continue
 		}
 		leases++
-		if d := f.Deadlines(v.Lease - 1); len(d) == 0 || d[0].ID != v.Lease || d[0].Subject != row.Key || v.Version == 0 {
+		if !f.Has(state.Lease, row.Key) || state.Version == 0 {
 			return phrase.Errorf("{1} has a lease without an end", row.Key)
 		}
 	}
-	if chunks != len(f.Chunks.Rows) || leases != len(f.Deadlines(0)) {
+	if chunks != len(f.Chunks.Rows) || leases != len(f.Live) {
 		return errors.New("there are chunks without a file, or deadlines without a lease")
 	}
 	return nil
@@ -309,21 +320,21 @@ func (f *Files) Load(data []byte) bool { return machine.Load(data, f) }
 
 // Inspect returns the files, the chunks and the leases.
 func (f *Files) Inspect() []consensus.Field {
-	l := consensus.FieldList{Group: "files"}
+	fields := consensus.FieldList{Group: "files"}
 	for _, row := range f.Entries.Rows {
 		if row.Value.Folder {
-			l.Text(row.Key+"/", "folder")
+			fields.Text(row.Key+"/", "folder")
 		} else {
-			l.Text(row.Key, joinNames(row.Value.Chunks))
+			fields.Text(row.Key, joinNames(row.Value.Chunks))
 		}
 	}
-	l.Group = "chunks"
+	fields.Group = "chunks"
 	for _, row := range f.Chunks.Rows {
 		text := "version " + machine.Number(row.Value.Version)
 		if row.Value.Lease != 0 {
 			text += ", primary " + row.Value.Primary
 		}
-		l.Text(row.Key, text)
+		fields.Text(row.Key, text)
 	}
-	return f.AppendFields("expiry", l.All)
+	return f.AppendFields("expiry", fields.All)
 }

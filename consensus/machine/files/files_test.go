@@ -115,3 +115,12 @@ chunks: chunk-1 = version 0
 chunks: chunk-2 = version 1, primary s1
 expiry: chunk-2@1 = 2000 ms`)
 }
+
+// An own engine can pass any bytes to Load.
+func TestLoadRefusesAnEmptyPath(t *testing.T) {
+	var invented Files
+	invented.Entries.Put(nil, new(entry))
+	if new(Files).Load(invented.Save(nil)) {
+		t.Error("the state was loaded")
+	}
+}

@@ -20,9 +20,9 @@ const (
 )
 
 // Answers of the key-value store that are not a value. A value is one word, so
-// NoKey, which has blanks in it, is never mistaken for one.
+// NoKey, which contains spaces, is never mistaken for one.
 const (
-	OK    = "ok"
+	OK    = machine.OK
 	NoKey = "no such key"
 )
 
@@ -89,8 +89,8 @@ func (kv *KV) Apply(command []byte) []byte {
 	case c.Name == "set":
 		kv.Pairs.Put(key, string(c.Words[1]))
 		return kv.Say(OK)
-	case c.Name == "cas" && wrongValue(c.Words[2]) != "":
-		return kv.Say(wrongValue(c.Words[2]))
+	case c.Name == "cas" && whyInvalid(c.Words[2]) != "":
+		return kv.Say(whyInvalid(c.Words[2]))
 	case !found:
 		return kv.Say(NoKey)
 	case c.Name == "get":
@@ -99,6 +99,7 @@ func (kv *KV) Apply(command []byte) []byte {
 		kv.Pairs.Delete(i)
 		return kv.Say(OK)
 	}
+	// The command is cas.
 	if old := kv.Pairs.Rows[i].Value; old != string(c.Words[1]) {
 		return kv.Say("not swapped: the value is ", old)
 	}
@@ -124,8 +125,8 @@ func (kv *KV) Inspect() []consensus.Field {
 	return fields
 }
 
-// wrongValue says what is wrong with a value to be set, if anything.
-func wrongValue(value []byte) string {
+// whyInvalid says what is wrong with a value to be set, if anything.
+func whyInvalid(value []byte) string {
 	if len(value) > ValueMax {
 		return "the value is too long: at most " + strconv.Itoa(ValueMax) + " bytes"
 	}

@@ -1,5 +1,5 @@
-// Package lock is a coordination service modelled on ZooKeeper, etcd and Chubby: sessions that end when
-// nobody renews them, nodes that end with their session, and locks with fencing tokens.
+// Package lock is a coordination service modelled on ZooKeeper, etcd and Chubby: sessions that end unless
+// they are renewed, named values ("nodes") that can end with a session, and locks with fencing tokens.
 package lock
 
 import (
@@ -20,10 +20,12 @@ const (
 	// SessionsMax and NodesMax are the largest numbers of sessions and nodes.
 	SessionsMax = 256
 	NodesMax    = 4096
-	// DefaultTimeout is how long a session lasts if it does not say how long.
+	// DefaultTimeout is how long a session lasts if the command names no time.
 	DefaultTimeout = 2 * consensus.Second
 	// millisecondsMax is the longest time of a session in milliseconds.
 	millisecondsMax = 3600_000
+	// sequenceZeros pads the number at the end of the name of a sequential node.
+	sequenceZeros = "0000000000"
 )
 
 // Type returns the service as a kind of machine.
@@ -56,7 +58,7 @@ var info = consensus.MachineInfo{
 		{
 			Name: "create", Short: "{name}={value}",
 			Params: []consensus.ParamInfo{
-				{Name: "name", Example: "task-", Max: NameMax - 10, Description: "a name"}, {Name: "value", Example: "build", Max: ValueMax, Description: "a value"},
+				{Name: "name", Example: "task-", Max: NameMax - int64(len(sequenceZeros)), Description: "a name"}, {Name: "value", Example: "build", Max: ValueMax, Description: "a value"},
 				{Name: "session", Word: "ephemeral", Max: NameMax, Description: "it ends with this session"},
 				{Name: "numbered", Word: "sequential", Kind: consensus.ParamFlag, Example: "yes", Description: "add a number to the name"},
 			},
@@ -83,16 +85,17 @@ var info = consensus.MachineInfo{
 	},
 }
 
-// Lock is the state. The zero value is empty.
+// Lock is the state of the service. The zero value is empty.
 type Lock struct {
 	machine.Answer
 	machine.Leases
-	Sessions machine.Table[*uint32] // by name: the lease of the session
+	Sessions machine.Table[*uint32] // the ID of each session's deadline, by name
 	Nodes    machine.Table[*node]
-	Watches  machine.Table[*uint32] // by session, a blank, and the name: freed or 0
+	Watches  machine.Table[*uint32] // by "SESSION NAME": freed after the node was removed, otherwise 0
 	Token    int64                  // the last number given to a lock or a sequential node
 }
 
+// node is a named value or a lock.
 type node struct {
 	Value   string
 	Session string // the session with which it ends; "": there is none
@@ -110,7 +113,7 @@ func (l *Lock) Apply(command []byte) []byte {
 	}
 	switch c.Name {
 	case "session":
-		return l.renew(&c)
+		return l.renewSession(&c)
 	case "lock":
 		return l.lock(c.Words[0], c.Words[1])
 	case "create":
@@ -155,6 +158,7 @@ func (l *Lock) removeNode(i int) {
 	}
 }
 
+// watch makes the next renewal of a session report that a node was freed.
 func (l *Lock) watch(name, session []byte) []byte {
 	switch {
 	case l.Sessions.Get(session) == nil:
@@ -179,12 +183,13 @@ func (l *Lock) unwatch(session string, all bool) (notice string) {
 	return notice
 }
 
-func (l *Lock) renew(c *machine.Command) []byte {
-	after := DefaultTimeout
+// renewSession starts a session, or gives it a new deadline. The answer names the watched nodes that were freed.
+func (l *Lock) renewSession(c *machine.Command) []byte {
+	session, after := c.Words[0], DefaultTimeout
 	if c.Words[1] != nil {
 		after = consensus.Duration(c.Numbers[1]) * consensus.Millisecond
 	}
-	old := l.Sessions.Get(c.Words[0])
+	old := l.Sessions.Get(session)
 	switch {
 	case after == 0:
 		return l.Say("a session must last for at least 1 ms")
@@ -193,10 +198,11 @@ func (l *Lock) renew(c *machine.Command) []byte {
 	case old != nil:
 		l.Stop(*old)
 	}
-	*machine.Edit(&l.Sessions, c.Words[0]) = l.Start(string(c.Words[0]), after)
-	return l.Say(machine.OK, l.unwatch(string(c.Words[0]), false))
+	*machine.Edit(&l.Sessions, session) = l.Start(string(session), after)
+	return l.Say(machine.OK, l.unwatch(string(session), false))
 }
 
+// lock gives a session a lock that is free, and answers the fencing token.
 func (l *Lock) lock(name, session []byte) []byte {
 	n := l.Nodes.Get(name)
 	switch {
@@ -216,24 +222,25 @@ func (l *Lock) lock(name, session []byte) []byte {
 	return l.Say("token ", machine.Number(l.Token))
 }
 
+// create adds a node, and answers its name.
 func (l *Lock) create(c *machine.Command) []byte {
-	name := c.Words[0]
-	if c.Words[3] != nil {
+	name, value, session, sequential := c.Words[0], c.Words[1], c.Words[2], c.Words[3] != nil
+	if sequential {
 		number := machine.Number(l.Token + 1)
-		name = append(append(name, "0000000000"[min(len(number), 10):]...), number...)
+		name = append(append(name, sequenceZeros[min(len(number), len(sequenceZeros)):]...), number...)
 	}
 	switch {
-	case c.Words[2] != nil && l.Sessions.Get(c.Words[2]) == nil:
-		return l.refuseSession(c.Words[2])
+	case session != nil && l.Sessions.Get(session) == nil:
+		return l.refuseSession(session)
 	case l.Nodes.Get(name) != nil:
 		return l.Say(string(name), " exists already")
 	case len(l.Nodes.Rows) == NodesMax:
 		return l.refuseFull()
 	}
-	if c.Words[3] != nil {
+	if sequential {
 		l.Token++
 	}
-	*machine.Edit(&l.Nodes, name) = node{Value: string(c.Words[1]), Session: string(c.Words[2])}
+	*machine.Edit(&l.Nodes, name) = node{Value: string(value), Session: string(session)}
 	return l.Say(string(name))
 }
 
@@ -276,7 +283,7 @@ func (l *Lock) Check() error {
 		tokens[n.Token] = true
 	}
 	for _, s := range l.Sessions.Rows {
-		if d := l.Deadlines(*s.Value - 1); *s.Value == 0 || len(d) == 0 || d[0].ID != *s.Value || d[0].Subject != s.Key {
+		if !l.Has(*s.Value, s.Key) {
 			return phrase.Errorf("session {1} has no deadline", s.Key)
 		}
 	}
@@ -286,7 +293,7 @@ func (l *Lock) Check() error {
 			return phrase.Errorf("there is a watch without a session or without what it watches: {1}", row.Key)
 		}
 	}
-	if len(l.Sessions.Rows) != len(l.Deadlines(0)) {
+	if len(l.Sessions.Rows) != len(l.Live) {
 		return errors.New("there are deadlines without a session")
 	}
 	return nil

@@ -8,7 +8,7 @@ import (
 	"parley/consensus"
 )
 
-// T is the part of testing.T that is needed here.
+// T is the part of testing.T that this package uses.
 type T interface {
 	Helper()
 	Errorf(format string, args ...any)

@@ -4,6 +4,7 @@ package queue
 
 import (
 	"errors"
+	"slices"
 
 	"parley/consensus"
 	"parley/consensus/machine"
@@ -67,7 +68,7 @@ var info = consensus.MachineInfo{
 	Load: []string{"produce orders book-{n}", "fetch orders billing", "fetch orders billing", "ack orders billing"},
 }
 
-// Queue is the state. The zero value is empty.
+// Queue is the state of the message queue. The zero value is empty.
 type Queue struct {
 	machine.Answer
 	machine.Leases
@@ -75,7 +76,8 @@ type Queue struct {
 	owner  *owner
 }
 
-// topic holds the messages from number First on. Only its owner changes it. Others copy it first.
+// topic holds the messages from number First on. Clones of a Queue share their topics. A Queue copies a topic before it
+// changes it, unless it is the topic's owner.
 type topic struct {
 	owner    *owner
 	First    uint32 // the number of the first message; 0: there was none yet
@@ -87,16 +89,17 @@ type topic struct {
 // address.
 type owner struct{ _ byte }
 
+// group is a group of consumers of one topic.
 type group struct {
 	Name string
-	Next uint32 // the next message that it has not fetched
-	Open []delivery
+	Next uint32     // the next message that it has not fetched
+	Open []delivery // ascending by message
 }
 
-// delivery is a message that a group has fetched and not acknowledged. A group has them in the order of their numbers.
+// delivery is a message that a group has fetched and not acknowledged.
 type delivery struct {
 	Message uint32
-	Lease   uint32 // 0: the time is over, and the message is delivered again
+	Lease   uint32 // the ID of its deadline; 0 if the time is over and the message is delivered again
 }
 
 // Apply carries out one command.
@@ -105,40 +108,46 @@ func (q *Queue) Apply(command []byte) []byte {
 	if problem := c.Parse(&info, command); problem != "" {
 		return q.Say(problem)
 	}
-	if c.Name == "expire" {
+	switch c.Name {
+	case "expire":
 		return q.expire(c.Words[0])
+	case "produce":
+		return q.produce(c.Words[0], string(c.Words[1]))
 	}
-	t := q.Topics.Get(c.Words[0])
-	if c.Name == "produce" {
-		switch {
-		case t == nil && len(q.Topics.Rows) == TopicsMax:
-			return q.Say("there are too many topics: at most ", machine.Number(TopicsMax))
-		case t != nil && len(t.Messages) == MessagesMax:
-			return q.Say("the topic is full: ", machine.Number(MessagesMax), " messages wait for an acknowledgement")
-		}
-		t = q.edit(c.Words[0])
-		t.First = max(t.First, 1)
-		t.Messages = append(t.Messages, string(c.Words[1]))
-		return q.Say(machine.Number(int64(t.nextNumber() - 1)))
-	}
+	topicName, groupName := c.Words[0], string(c.Words[1])
+	t := q.Topics.Get(topicName)
 	if t == nil {
-		return q.Say("there is no topic ", string(c.Words[0]))
+		return q.Say("there is no topic ", string(topicName))
 	}
-	g := t.findGroup(string(c.Words[1]))
+	groupIndex := slices.IndexFunc(t.Groups, func(g group) bool { return g.Name == groupName })
 	if c.Name == "fetch" {
-		if g < 0 && len(t.Groups) == GroupsMax {
+		if groupIndex < 0 && len(t.Groups) == GroupsMax {
 			return q.Say("the topic has too many groups: at most ", machine.Number(GroupsMax))
 		}
-		return q.fetch(string(c.Words[0]), g, string(c.Words[1]))
+		return q.fetch(string(topicName), groupIndex, groupName)
 	}
-	if g >= 0 {
-		for i, d := range t.Groups[g].Open {
+	if groupIndex >= 0 { // The command is ack. Without a number, it means the oldest delivery.
+		for i, d := range t.Groups[groupIndex].Open {
 			if c.Words[2] == nil || uint32(c.Numbers[2]) == d.Message {
-				return q.ack(c.Words[0], g, i)
+				return q.ack(topicName, groupIndex, i)
 			}
 		}
 	}
-	return q.Say(string(c.Words[1]), " works on no such message")
+	return q.Say(groupName, " works on no such message")
+}
+
+// produce appends a message to a topic, and answers its number.
+func (q *Queue) produce(topicName []byte, message string) []byte {
+	switch t := q.Topics.Get(topicName); {
+	case t == nil && len(q.Topics.Rows) == TopicsMax:
+		return q.Say("there are too many topics: at most ", machine.Number(TopicsMax))
+	case t != nil && len(t.Messages) == MessagesMax:
+		return q.Say("the topic is full: ", machine.Number(MessagesMax), " messages wait for an acknowledgement")
+	}
+	t := q.edit(topicName)
+	t.First = max(t.First, 1)
+	t.Messages = append(t.Messages, message)
+	return q.Say(machine.Number(int64(t.nextNumber() - 1)))
 }
 
 // edit returns a topic that may be changed. If there is none of that name, it adds an empty one.
@@ -152,25 +161,26 @@ func (q *Queue) edit(name []byte) *topic {
 	}
 	t = machine.Edit(&q.Topics, name)
 	t.owner = q.owner
-	t.Messages = append([]string(nil), t.Messages...)
-	t.Groups = append([]group(nil), t.Groups...)
+	t.Messages = slices.Clone(t.Messages)
+	t.Groups = slices.Clone(t.Groups)
 	for i := range t.Groups {
-		t.Groups[i].Open = append([]delivery(nil), t.Groups[i].Open...)
+		t.Groups[i].Open = slices.Clone(t.Groups[i].Open)
 	}
 	return t
 }
 
-// fetch delivers what nobody acknowledged in time, or else the next message.
-func (q *Queue) fetch(name string, at int, groupName string) []byte {
-	t := q.edit([]byte(name))
-	if at < 0 && len(t.Messages) == 0 {
+// fetch delivers the oldest message that was not acknowledged in time, or else the next message. The groupIndex is -1
+// for a new group.
+func (q *Queue) fetch(topicName string, groupIndex int, groupName string) []byte {
+	t := q.edit([]byte(topicName))
+	if groupIndex < 0 && len(t.Messages) == 0 {
 		return q.Say(Empty)
 	}
-	if at < 0 {
-		at = len(t.Groups)
+	if groupIndex < 0 {
+		groupIndex = len(t.Groups)
 		t.Groups = append(t.Groups, group{Name: groupName, Next: t.First})
 	}
-	g := &t.Groups[at]
+	g := &t.Groups[groupIndex]
 	i := 0
 	for i < len(g.Open) && g.Open[i].Lease != 0 {
 		i++
@@ -183,29 +193,29 @@ func (q *Queue) fetch(name string, at int, groupName string) []byte {
 	default:
 		return q.Say(Empty)
 	}
-	g.Open[i].Lease = q.Start(name+"/"+groupName, AckTimeout)
+	g.Open[i].Lease = q.Start(topicName+"/"+groupName, AckTimeout)
 	return q.Say(machine.Number(int64(g.Open[i].Message)), " ", t.Messages[g.Open[i].Message-t.First])
 }
 
-// ack removes a delivery, and the messages that every group has acknowledged.
-func (q *Queue) ack(name []byte, g, i int) []byte {
-	t := q.edit(name)
-	open := t.Groups[g].Open
+// ack removes delivery i of a group, and the messages that every group has acknowledged.
+func (q *Queue) ack(topicName []byte, groupIndex, i int) []byte {
+	t := q.edit(topicName)
+	open := t.Groups[groupIndex].Open
 	q.Stop(open[i].Lease)
-	t.Groups[g].Open = append(open[:i], open[i+1:]...)
-	done := t.nextNumber()
+	t.Groups[groupIndex].Open = slices.Delete(open, i, i+1)
+	firstNeeded := t.nextNumber()
 	for _, g := range t.Groups {
-		done = min(done, g.Next)
+		firstNeeded = min(firstNeeded, g.Next)
 		if len(g.Open) > 0 {
-			done = min(done, g.Open[0].Message)
+			firstNeeded = min(firstNeeded, g.Open[0].Message)
 		}
 	}
-	t.Messages = t.Messages[done-t.First:]
-	t.First = done
+	t.Messages = t.Messages[firstNeeded-t.First:]
+	t.First = firstNeeded
 	return q.Say(machine.OK)
 }
 
-// expire ends the time for an acknowledgement.
+// expire ends the deadline that word names, so that its message is delivered again.
 func (q *Queue) expire(word []byte) []byte {
 	ended, problem := q.End(word)
 	if problem != "" {
@@ -226,15 +236,6 @@ func (q *Queue) expire(word []byte) []byte {
 
 // nextNumber returns the number that the next message gets.
 func (t *topic) nextNumber() uint32 { return t.First + uint32(len(t.Messages)) }
-
-func (t *topic) findGroup(name string) int {
-	for i := range t.Groups {
-		if t.Groups[i].Name == name {
-			return i
-		}
-	}
-	return -1
-}
 
 // Check returns an error if an invariant is broken.
 func (q *Queue) Check() error {
@@ -257,7 +258,7 @@ func (q *Queue) Check() error {
 			}
 		}
 	}
-	if leases != len(q.Deadlines(0)) {
+	if leases != len(q.Live) {
 		return errors.New("there are deadlines without a delivery")
 	}
 	return nil
@@ -277,24 +278,24 @@ func (q *Queue) Load(data []byte) bool { return machine.Load(data, q) }
 
 // Inspect returns the topics, the groups and the deliveries.
 func (q *Queue) Inspect() []consensus.Field {
-	l := consensus.FieldList{Group: "topics"}
+	fields := consensus.FieldList{Group: "topics"}
 	for _, row := range q.Topics.Rows {
 		for i, m := range row.Value.Messages {
-			l.Text(row.Key+" "+machine.Number(int64(row.Value.First)+int64(i)), m)
+			fields.Text(row.Key+" "+machine.Number(int64(row.Value.First)+int64(i)), m)
 		}
 	}
-	l.Group = "groups"
+	fields.Group = "groups"
 	for _, row := range q.Topics.Rows {
 		for _, g := range row.Value.Groups {
-			works := "next " + machine.Number(int64(g.Next))
+			status := "next " + machine.Number(int64(g.Next))
 			for _, d := range g.Open {
-				works += ", works on " + machine.Number(int64(d.Message))
+				status += ", works on " + machine.Number(int64(d.Message))
 				if d.Lease == 0 {
-					works += " (again)"
+					status += " (again)"
 				}
 			}
-			l.Text(row.Key+"/"+g.Name, works)
+			fields.Text(row.Key+"/"+g.Name, status)
 		}
 	}
-	return q.AppendFields("expiry", l.All)
+	return q.AppendFields("expiry", fields.All)
 }
