@@ -15,27 +15,28 @@
 //  3. After a crash it creates a new engine and starts it (InputStart) with the durable bytes
 //     of the disk. The last write may be torn.
 //
-// An algorithm describes itself as data: a [Protocol] has its rules, invariants, messages,
-// roles, timers, options and pseudocode. The page uses this data and never imports an engine.
-// In the same way, a state machine ([Machine]) has a [MachineInfo].
+// An algorithm describes itself as data: a [Protocol] has its rules, invariants, messages, roles, timers, options and
+// pseudocode. The page uses this data and never imports an engine. In the same way, a [MachineInfo] describes a state
+// machine ([Machine]).
 //
 // The files:
 //
-//	engine.go    Engine, and its inputs
-//	effects.go   the results of a step
-//	protocol.go  what an algorithm says about itself
-//	machine.go   state machines, and what they say about themselves
-//	service.go   what clients of a machine write to a service outside the cluster
-//	session.go   each request is applied once, even if a client repeats it
-//	lessor.go    deadlines in the state of a machine
-//	quorum.go    the sizes of quorums
+//	engine.go      Engine, and its inputs
+//	effects.go     the results of a step
+//	protocol.go    the description of an algorithm
+//	machine.go     state machines, and their descriptions
+//	service.go     what clients of a machine write to a service outside the cluster
+//	session.go     each request is applied once, even if a client repeats it
+//	lessor.go      deadlines in the state of a machine
+//	quorum.go      the sizes of quorums
 //	membership.go  configurations: voters, learners and witnesses
 //	operation.go   what an operator asks of a cluster
-//	lie.go       the ways in which a node can lie, and algorithms that tolerate that
-//	ids.go       names of nodes and clients, and sets of nodes
-//	term.go      terms and ballots as people read them
-//	fields.go    what an engine or a machine shows of its state
-//	sentence.go  sentences with placeholders
-//	words.go     concepts that algorithms have different names for
-//	rand.go      random numbers with a seed
+//	lie.go         the ways in which a node can lie, and algorithms that tolerate that
+//	ids.go         names of nodes and clients, and sets of nodes
+//	time.go        moments and durations
+//	term.go        terms and ballots as people read them
+//	fields.go      what an engine or a machine shows of its state
+//	sentence.go    sentences with placeholders
+//	words.go       concepts that algorithms have different names for
+//	rand.go        random numbers with a seed
 package consensus

@@ -3,14 +3,14 @@ package consensus
 // Effects are the results of one Step. A host passes the same Effects to each Step, after a
 // Reset. So a step allocates nothing once the slices have grown.
 type Effects struct {
-	// Write is appended to the node's disk, or replaces its contents if Replace is set. The
-	// other effects leave the node only after the write is durable. If Loose is set they
-	// leave at once and the host writes in the background. If Confirm is set, the engine gets
-	// an InputDurable when the write is durable. Loose without Confirm means that the engine's
-	// rule to write first is off.
-	Write   []byte
+	// Write is appended to the node's disk. The other effects leave the node only after the write is durable.
+	Write []byte
+	// Replace says that Write replaces the contents of the disk.
 	Replace bool
-	Loose   bool
+	// Loose lets the other effects leave at once, while the host writes in the background. Loose without Confirm means
+	// that the engine's rule to write first is off.
+	Loose bool
+	// Confirm asks the host for an InputDurable when the write is durable.
 	Confirm bool
 
 	Messages []Message
@@ -18,9 +18,10 @@ type Effects struct {
 	Replies  []Reply
 	// Own are commands that the node proposes itself (see Lessor). The host shows them.
 	Own []Request
-	// Notes tell, in order, which variables changed and which rules fired.
+	// Notes record, in order, which variables changed and which rules fired.
 	Notes []Note
-	// Failure says that an own engine could not finish the step. Then the step has no other effects.
+	// Failure says that an own engine (see package guest) could not finish the step. Then the step has no other
+	// effects.
 	Failure Failure
 
 	data []byte // arena of Messages' Data and Replies' Result
@@ -49,7 +50,7 @@ const (
 // Reset empties the effects and keeps their memory, unless it is large. The next step overwrites
 // slices that were taken from them.
 func (e *Effects) Reset() {
-	if cap(e.Write)+cap(e.data) > keptMax || len(e.Notes) > keptNotes {
+	if cap(e.Write)+cap(e.data) > keptBytesMax || len(e.Notes) > keptNotesMax {
 		*e = Effects{}
 		return
 	}
@@ -61,8 +62,8 @@ func (e *Effects) Reset() {
 
 // Bounds of the memory that Reset keeps.
 const (
-	keptMax   = 64 << 10 // bytes
-	keptNotes = 2048
+	keptBytesMax = 64 << 10
+	keptNotesMax = 2048
 )
 
 // Buffer returns memory for the encoding of a message. Append the encoding and pass the
@@ -81,33 +82,32 @@ func (e *Effects) Buffer() []byte {
 // bufferMin is the smallest capacity that Buffer returns, in bytes.
 const bufferMin = 64
 
-// grow allocates a new arena, at least twice as large as the old one. Soon one arena is
+// grow allocates a new arena with room for n bytes, at least twice as large as the old one. Soon one arena is
 // large enough for a whole step. Slices of the old arena stay valid.
 func (e *Effects) grow(n int) {
 	e.data = make([]byte, 0, max(2*cap(e.data), 2*n, 16*bufferMin))
 }
 
 // Send adds message m with data that was appended to Buffer.
-func (e *Effects) Send(m Message, data []byte) { e.message(&m, e.keep(data)) }
+func (e *Effects) Send(m Message, data []byte) { e.addMessage(&m, e.keep(data)) }
 
 // Resend adds message m with the data of the last message, so that a broadcast is encoded
 // once.
 func (e *Effects) Resend(m Message) {
-	e.message(&m, e.Messages[len(e.Messages)-1].Data)
+	e.addMessage(&m, e.Messages[len(e.Messages)-1].Data)
 }
 
-// message adds a message. Here and in Note, the fields are set one by one. To build a
-// struct and copy it would be slower by a tenth of a whole run: the processor would wait
-// for the narrow stores before the wide copy.
-func (e *Effects) message(m *Message, data []byte) {
+// addMessage adds a message. Here and in Note, the fields are set one by one. Copying a new struct would make a whole
+// run a tenth slower, because the processor waits for the narrow stores before the wide copy.
+func (e *Effects) addMessage(m *Message, data []byte) {
 	n := len(e.Messages)
 	if n < cap(e.Messages) {
 		e.Messages = e.Messages[:n+1]
 	} else {
 		e.Messages = append(e.Messages, Message{})
 	}
-	at := &e.Messages[n]
-	at.From, at.To, at.Kind, at.Flags, at.Term, at.Data = m.From, m.To, m.Kind, m.Flags, m.Term, data
+	added := &e.Messages[n]
+	added.From, added.To, added.Kind, added.Flags, added.Term, added.Data = m.From, m.To, m.Kind, m.Flags, m.Term, data
 }
 
 // Answer adds a reply to a client. It copies result.
@@ -142,22 +142,22 @@ func (e *Effects) Cancel(t TimerID) { e.Timers = append(e.Timers, TimerChange{t,
 
 // Note adds a note.
 func (e *Effects) Note(n Note) {
-	at := e.note()
-	at.Kind, at.Peer, at.Sub, at.Rule, at.Term = n.Kind, n.Peer, n.Sub, n.Rule, n.Term
-	at.A, at.B, at.C, at.D = n.A, n.B, n.C, n.D
+	added := e.nextNote()
+	added.Kind, added.Peer, added.Sub, added.Rule, added.Term = n.Kind, n.Peer, n.Sub, n.Rule, n.Term
+	added.A, added.B, added.C, added.D = n.A, n.B, n.C, n.D
 }
 
-// NoteEntry adds the same note as Note(entry.Note(kind, i)), without copying it, and returns it. The pointer is valid
-// until the next note.
+// NoteEntry adds the same note as Note(entry.Note(kind, i)), but faster. It returns a pointer to the note, which is
+// valid until the next note is added.
 func (e *Effects) NoteEntry(kind NoteKind, i Index, entry *Entry) *Note {
-	n := e.note()
+	n := e.nextNote()
 	n.Kind, n.Peer, n.Sub, n.Rule, n.Term = kind, entry.Client, 0, 0, entry.Term
 	n.A, n.B, n.C, n.D = uint32(i), entry.Seq, uint32(Hash(entry.Command)), 0
 	return n
 }
 
-// note adds a note with undefined fields and returns it.
-func (e *Effects) note() *Note {
+// nextNote adds a note and returns it. The caller must set all its fields, because they may hold old values.
+func (e *Effects) nextNote() *Note {
 	n := len(e.Notes)
 	if n < cap(e.Notes) {
 		e.Notes = e.Notes[:n+1]
@@ -178,7 +178,7 @@ const (
 	NoteVote                         // Peer got this node's vote in Term; None: not voted
 	NoteTally                        // A-D: the NodeSet (low word first) that granted this node its vote or promise
 	NoteLeader                       // Peer is now the leader as far as this node knows; None: unknown
-	NoteEntry                        // the entry at index A is now (Term, Peer, B: client and its number, C: Hash of the command, low half); Sub 1: not accepted just now, but learned or found on disk (Paxos)
+	NoteEntry                        // index A holds an entry: Term, client Peer, request B, low half of the command's Hash C; Sub 1: learned or read from disk, not accepted (Paxos)
 	NoteTruncate                     // the entries from index A on are gone
 	NoteCommit                       // everything up to index A is committed
 	NoteChosen                       // index A is chosen, others before it may not be
@@ -189,10 +189,10 @@ const (
 	noteKinds
 )
 
-// Valid reports whether there is such a kind of note.
+// Valid reports whether k is one of the kinds above.
 func (k NoteKind) Valid() bool { return k >= NoteRule && k < noteKinds }
 
-// Note tells that a variable of the node changed, or that a rule fired.
+// Note records that a variable of the node changed, or that a rule fired.
 type Note struct {
 	Kind       NoteKind
 	Peer       NodeID
@@ -202,11 +202,11 @@ type Note struct {
 	A, B, C, D uint32
 }
 
-// Fire notes that a rule fired. Sub selects the sentence in Rule.Sentences, and the numbers
-// fill its placeholders.
-func (e *Effects) Fire(r RuleID, sub uint8, peer NodeID, term Term, numbers ...uint32) {
-	n := e.note()
-	n.Kind, n.Rule, n.Sub, n.Peer, n.Term = NoteRule, r, sub, peer, term
+// Fire notes that a rule fired. The outcome selects the sentence in Rule.Sentences, and up to four numbers fill its
+// placeholders.
+func (e *Effects) Fire(r RuleID, outcome uint8, peer NodeID, term Term, numbers ...uint32) {
+	n := e.nextNote()
+	n.Kind, n.Rule, n.Sub, n.Peer, n.Term = NoteRule, r, outcome, peer, term
 	n.A, n.B, n.C, n.D = 0, 0, 0, 0
 	if len(numbers) > 0 {
 		n.A = numbers[0]
@@ -222,7 +222,7 @@ func (e *Effects) Fire(r RuleID, sub uint8, peer NodeID, term Term, numbers ...u
 	}
 }
 
-// Tally notes which nodes have said yes to this node: with a vote, a promise or an acceptance.
+// Tally notes which nodes have granted this node a vote, a promise or an acceptance.
 func (e *Effects) Tally(granted NodeSet) { e.noteSet(Note{Kind: NoteTally}, granted) }
 
 // Members notes the configuration that is in force at this node, and the index of the entry that holds it.

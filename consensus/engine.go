@@ -59,7 +59,7 @@ const (
 	KindEngine  MessageKind = 16 // the first kind that belongs to an engine
 )
 
-// MessageFlags tell a viewer what a message means. The network ignores them.
+// MessageFlags say how the page draws a message. The network ignores them.
 type MessageFlags uint8
 
 // The flags of a message.
@@ -70,7 +70,7 @@ const (
 	FlagPayload                          // carries client commands, drawn larger
 )
 
-// Message can be carried by every network, whatever the engine.
+// Message is the envelope in which one node sends data to another. It is the same for all engines.
 type Message struct {
 	From, To NodeID
 	Kind     MessageKind
@@ -153,8 +153,8 @@ type Settings struct {
 type Config struct {
 	ID       NodeID
 	Nodes    NodeSet // the members with which the cluster began; a machine that was added later is not among them
-	Wiped    bool    // the node's disk was erased at some time, as its operator knows
-	Seed     uint64  // of this node's own stream of randomness
+	Wiped    bool    // the node's disk was erased at some time
+	Seed     uint64  // the seed of this node's random numbers
 	Settings Settings
 	Machine  Machine // empty; the engine owns it and applies committed commands to it
 	// Info describes Machine; it may be nil. An engine can use it to answer reads without its log.
@@ -172,14 +172,14 @@ type State struct {
 	Role     uint8 // index into Protocol.Roles
 	Term     Term
 	Vote     NodeID
-	Leader   NodeID // as far as this node knows
+	Leader   NodeID // the leader that this node knows, or None
 	Commit   Index
 	Applied  Index
 	First    Index      // index of Entries[0]; 1 unless the beginning was compacted
 	Entries  []Entry    // read-only
 	Chosen   []Index    // slots known to be chosen beyond Commit, ascending (Paxos); read-only
 	Fields   []Field    // every variable, in the paper's terms
-	Progress []Progress // what a leader knows of the others; read-only
+	Progress []Progress // a leader's view of each follower; read-only
 	Machine  []Field
 }
 

@@ -4,7 +4,7 @@ import "strconv"
 
 // FieldList gathers the fields that an engine shows of itself or of a message.
 type FieldList struct {
-	Group string // of the fields that are added from now on
+	Group string // the group of the fields that are added next
 	All   []Field
 }
 

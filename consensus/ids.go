@@ -1,8 +1,10 @@
 package consensus
 
 import (
+	"cmp"
 	"math/bits"
 	"strconv"
+	"strings"
 )
 
 // NodeID identifies a node or a client: nodes are 1 to NodesMax, clients are ClientFirst to
@@ -18,8 +20,8 @@ const (
 	ClientFirst NodeID = 128
 	// ClientsMax is the largest number of clients of a run.
 	ClientsMax = 32
-	// Clock is the client of the commands that a leader proposes when a deadline has passed; the
-	// number of the request is that of the deadline. See Lessor.
+	// Clock is the client of the commands that a leader proposes when a deadline has passed. Request.Seq is then the ID
+	// of the deadline. See Lessor.
 	Clock = ClientFirst + ClientsMax
 	// Service is a service outside the cluster that clients write to; see ServiceInfo.
 	Service = Clock + 1
@@ -99,6 +101,12 @@ func (s NodeSet) Intersect(t NodeSet) NodeSet { return NodeSet{s[0] & t[0], s[1]
 // Minus returns the nodes that are in s and not in t.
 func (s NodeSet) Minus(t NodeSet) NodeSet { return NodeSet{s[0] &^ t[0], s[1] &^ t[1]} }
 
+// Masked returns the nodes of s whose bit is set in mask: 1 for N1, 2 for N2, 4 for N3 and so on. If the mask names
+// none of them, it returns s.
+func (s NodeSet) Masked(mask int64) NodeSet {
+	return cmp.Or(s.Intersect(NodeSet{uint64(mask) << 1}), s)
+}
+
 // Members returns the nodes of the set, ascending.
 func (s NodeSet) Members() []NodeID {
 	ids := make([]NodeID, 0, s.Len())
@@ -112,76 +120,18 @@ func (s NodeSet) Members() []NodeID {
 
 // String returns the names of the nodes: "N1, N3"; "nobody" for the empty set.
 func (s NodeSet) String() string {
-	names := ""
-	for _, id := range s.Members() {
-		if names != "" {
-			names += ", "
-		}
-		names += id.String()
-	}
-	if names == "" {
+	if s.Len() == 0 {
 		return None.String()
 	}
-	return names
+	var names []string
+	for _, id := range s.Members() {
+		names = append(names, id.String())
+	}
+	return strings.Join(names, ", ")
 }
-
-// Time is a moment in nanoseconds. The World's time starts at 0. A node's clock may have an
-// offset and drift.
-type Time int64
-
-// Duration is a span of time in nanoseconds.
-type Duration = Time
-
-// Spans of time.
-const (
-	Microsecond Duration = 1000
-	Millisecond          = 1000 * Microsecond
-	Second               = 1000 * Millisecond
-)
 
 // Term is a term of Raft or a ballot of Paxos. 0 is the time before the first election.
 type Term uint32
 
 // Index is a position in a log (Raft) or a slot (Paxos), counted from 1.
 type Index uint32
-
-// String returns the exact time in the largest unit that gives at least 1: "1.2034567s",
-// "10ms", "200us", "50ns", "0s".
-func (t Time) String() string {
-	switch size := Magnitude(int64(t)); {
-	case size == 0 || size >= uint64(Second):
-		return FormatDecimal(int64(t), int64(Second)) + "s"
-	case size >= uint64(Millisecond):
-		return FormatDecimal(int64(t), int64(Millisecond)) + "ms"
-	case size >= uint64(Microsecond):
-		return FormatDecimal(int64(t), int64(Microsecond)) + "us"
-	}
-	return FormatDecimal(int64(t), 1) + "ns"
-}
-
-// FormatDecimal returns v/scale without rounding; scale is a power of ten.
-func FormatDecimal(v, scale int64) string {
-	size, unit := Magnitude(v), uint64(scale)
-	b := make([]byte, 0, 24)
-	if v < 0 {
-		b = append(b, '-')
-	}
-	b = strconv.AppendUint(b, size/unit, 10)
-	if part := size % unit; part != 0 {
-		b = append(b, '.')
-		for part != 0 {
-			unit /= 10
-			b = append(b, '0'+byte(part/unit))
-			part %= unit
-		}
-	}
-	return string(b)
-}
-
-// Magnitude returns |v|, also for the smallest int64.
-func Magnitude(v int64) uint64 {
-	if v < 0 {
-		return -uint64(v)
-	}
-	return uint64(v)
-}

@@ -2,42 +2,41 @@ package consensus
 
 import "strconv"
 
-// Timed is a Machine whose state has deadlines: of a key, a lease, a session. It never looks at a
-// clock, because the clocks of replicas differ. A deadline ends only when a command says so, and
-// that command is in the log like all others. So every replica ends it at the same place.
+// Timed is a Machine whose state has deadlines, for example of a key, a lease or a session. It never reads a clock,
+// because the clocks of replicas differ. A command in the log ends a deadline. So every replica ends it at the same
+// index.
 type Timed interface {
 	Machine
-	// Deadlines returns the deadlines with a number above after, by ascending numbers. The slice
-	// is valid until the next Apply.
+	// Deadlines returns the deadlines whose ID is greater than after, in ascending order. The slice is valid until the
+	// next Apply.
 	Deadlines(after uint32) []Deadline
 }
 
-// Deadline is the end of something in the state of a machine.
+// Deadline is a time limit in the state of a machine.
 type Deadline struct {
-	// ID is its number. A machine counts its deadlines from 1 and never uses a number again; what
-	// is renewed gets a new one.
+	// ID counts the deadlines of a machine from 1. An ID is never used again, so a renewal gets a new one.
 	ID      uint32
-	After   Duration // how long it lasts
-	Subject string   // the name of what ends, one word
+	After   Duration // the time from its start to its end
+	Subject string   // the name of the key, lease or session that ends; one word
 }
 
 // String returns the word that names the deadline in a command: "x@17".
 func (d Deadline) String() string { return d.Subject + "@" + strconv.FormatUint(uint64(d.ID), 10) }
 
-// Lessor waits for the deadlines of a machine, as the lessor of etcd does. The node that leads
-// waits on its own clock, and proposes "expire x@17" when the time is over. Whoever leads next
-// waits the whole time again: a deadline can pass late, but not early, unless the clock is fast.
+// Lessor waits for the deadlines of a machine, as the lessor of etcd does. The leader waits on its own clock, and
+// proposes "expire x@17" when the time is over. A new leader waits the whole time again. So a deadline can pass late,
+// but it passes early only if a clock is fast.
 //
-// Engines keep one, call Update at the end of each step and HandleTimer when the timer expires.
+// An engine calls Update at the end of each step, and HandleTimer when the timer expires.
 type Lessor struct {
-	Timer TimerID // the engine's timer for it
-	Rule  RuleID  // the engine's rule for it, a TimeRule
+	Timer TimerID // the timer that the engine reserves for the lessor
+	Rule  RuleID  // the engine's TimeRule
 
 	leads     bool
-	lastKnown uint32 // the last deadline that it knows
-	waits     []wait // by ascending numbers
-	timerRuns bool   // the timer runs
-	expiry    Time   // when it expires
+	lastKnown uint32 // the ID of the newest deadline that was added to waits
+	waits     []wait // ascending by ID
+	timerRuns bool
+	expiry    Time // when the timer expires
 }
 
 // wait is a deadline and when it passes, on the node's clock.
@@ -46,7 +45,8 @@ type wait struct {
 	at Time
 }
 
-// passedMax is the largest number of commands that HandleTimer returns. The others follow at once.
+// passedMax is the largest number of commands that HandleTimer returns. If more deadlines have passed, the timer
+// expires again at once.
 const passedMax = 32
 
 // The outcomes of a TimeRule.
@@ -70,9 +70,9 @@ func TimeRule(id string) Rule {
 // DeadlineTimer describes the timer of a Lessor.
 var DeadlineTimer = TimerInfo{Name: "deadline", Description: "When it expires, the node proposes to end what the state machine keeps only for a time."}
 
-// Update takes over new deadlines of the machine and sets the timer. leads says whether this node
-// is the one that waits for them. late is added to each wait.
-func (l *Lessor) Update(m Machine, leads bool, term Term, now Time, late Duration, out *Effects) {
+// Update starts to wait for the new deadlines of the machine, and sets the timer. It waits only if leads is set, and
+// forgets all waits otherwise. It adds delay to each wait.
+func (l *Lessor) Update(m Machine, leads bool, term Term, now Time, delay Duration, out *Effects) {
 	if !leads {
 		if l.timerRuns {
 			out.Cancel(l.Timer)
@@ -92,12 +92,20 @@ func (l *Lessor) Update(m Machine, leads bool, term Term, now Time, late Duratio
 	}
 	l.leads = true
 	for i := range added {
-		l.waits = append(l.waits, wait{added[i].ID, now + added[i].After + late})
+		l.waits = append(l.waits, wait{added[i].ID, now + added[i].After + delay})
 		l.lastKnown = added[i].ID
 	}
+	l.setTimer(len(added), now, out)
+	if len(l.waits) > 2*passedMax && len(added) > 0 && len(l.waits) > 2*len(timed.Deadlines(0)) {
+		l.removeWaits(timed, 0, 0) // Most waits belong to deadlines that are gone.
+	}
+}
+
+// setTimer sets the timer to the earliest wait. A running timer already covers all but the waits that were just added.
+func (l *Lessor) setTimer(added int, now Time, out *Effects) {
 	unchecked := l.waits
 	if l.timerRuns {
-		unchecked = l.waits[len(l.waits)-len(added):]
+		unchecked = l.waits[len(l.waits)-added:]
 	}
 	next, found := l.expiry, l.timerRuns
 	for _, w := range unchecked {
@@ -108,9 +116,6 @@ func (l *Lessor) Update(m Machine, leads bool, term Term, now Time, late Duratio
 	if found && (!l.timerRuns || next != l.expiry) {
 		l.timerRuns, l.expiry = true, next
 		out.Set(l.Timer, max(next-now, Millisecond))
-	}
-	if len(l.waits) > 2*passedMax && len(added) > 0 && len(l.waits) > 2*len(timed.Deadlines(0)) {
-		l.removeWaits(timed, 0, 0) // only those of deadlines that are gone
 	}
 }
 
@@ -139,7 +144,7 @@ func (l *Lessor) removeWaits(m Timed, now Time, limit int) (passed []Request) {
 			live = live[1:]
 		}
 		switch {
-		case len(live) == 0 || live[0].ID > w.id:
+		case len(live) == 0 || live[0].ID > w.id: // the deadline is gone
 		case w.at <= now && len(passed) < limit:
 			passed = append(passed, Request{Client: Clock, Seq: w.id, Command: []byte("expire " + live[0].String())})
 		default:

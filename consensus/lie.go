@@ -5,16 +5,16 @@ import (
 	"slices"
 )
 
-// Lie is a way in which a node lies. The node still runs its engine, and the World changes what it says. All
-// algorithms use the same names, so that one lie can be tried on each of them. Add new ones at the end.
+// Lie is a way in which a node lies. The node still runs its engine, and the World changes the messages that it sends.
+// All algorithms use the same names, so that one lie can be tried on each of them. Add new ones at the end.
 type Lie uint8
 
 // The lies. Protocol.Lies says which of them an algorithm has, and what they mean there.
 const (
 	Honest    Lie = iota // the node tells the truth
-	TwoFaced             // it tells some nodes another value than the others: Red
+	TwoFaced             // it sends some nodes the value Red, and the others the true one
 	VoteTwice            // it gives a second vote where it has only one
-	VoteAll              // it says yes to everybody
+	VoteAll              // it grants every request
 	Silent               // it sends nothing
 	ClaimTerm            // it claims a later term than it has
 	Bluff                // it claims a log or a lock that it does not have
@@ -56,11 +56,12 @@ func (p *Protocol) LieInfo(l Lie) *LieInfo {
 
 // BreaksBy reports whether a single node with this lie breaks promises that the algorithm keeps otherwise.
 func (p *Protocol) BreaksBy(l Lie) bool {
-	return l != Silent && p.LieInfo(l) != nil && !p.IsByzantine() && !slices.ContainsFunc(p.Invariants, func(v Invariant) bool { return v.Unpromised })
+	breaksAnyway := slices.ContainsFunc(p.Invariants, func(v Invariant) bool { return v.Unpromised })
+	return l != Silent && p.LieInfo(l) != nil && !p.IsByzantine() && !breaksAnyway
 }
 
-// Lies says how a node lies to each receiver: to nodes at their NodeID, and to all clients at None. A value never
-// changes, and nil stands for a node that lies to nobody.
+// Lies says how a node lies to each receiver. The index is the NodeID of a node, or None for all clients. A Lies value
+// never changes. A nil pointer means that the node is honest.
 type Lies [NodesMax + 1]Lie
 
 // To returns how the node lies to a node or a client.
@@ -74,8 +75,8 @@ func (l *Lies) To(id NodeID) Lie {
 	return l[None]
 }
 
-// With returns the lies after the node has begun to tell a lie to an audience. An empty audience is all nodes and
-// clients, but only clients for Invent.
+// With returns a copy in which the node tells a lie to the audience. An empty audience means all nodes and clients.
+// Invent applies only to clients, and of the other lies only Silent applies to them.
 func (l *Lies) With(lie Lie, audience NodeSet) *Lies {
 	var next Lies
 	if l != nil {
@@ -99,8 +100,8 @@ func (l *Lies) With(lie Lie, audience NodeSet) *Lies {
 // Red is the value that liars make up.
 const Red = "red"
 
-// Forge returns the command that a two-faced node tells instead of a client's: its last word is Red. A command
-// that ends in Red already gets "blue".
+// Forge returns the command that a two-faced node sends instead of a client's command. It replaces the last word by
+// Red, or by "blue" if that word is Red already.
 func Forge(command []byte) []byte {
 	start := bytes.LastIndexByte(command, ' ') + 1
 	word := Red
@@ -111,9 +112,9 @@ func Forge(command []byte) []byte {
 	return append(command[:start:start], word...)
 }
 
-// ByzantineInfo describes an algorithm that tolerates liars. Its nodes sign what they say, and its clients believe
-// an answer only if an honest node must be among those that gave it. The fields are IDs of rules. The zero value
-// stands for an algorithm that believes every message.
+// ByzantineInfo describes an algorithm that tolerates liars. Its nodes sign their statements. Its clients accept an
+// answer only if more nodes gave it than can lie. The fields are IDs of rules. They are empty for an algorithm that
+// trusts every message.
 type ByzantineInfo struct {
 	// Quorum demands more than two thirds of the nodes. Without it, a majority is enough.
 	Quorum string
@@ -141,8 +142,8 @@ const (
 // IsByzantine reports whether the algorithm tolerates liars.
 func (p *Protocol) IsByzantine() bool { return p.Byzantine.Holds != "" }
 
-// LiarsMax returns how many liars an algorithm that tolerates them can bear among n nodes: fewer than a third.
-// Papers call this number f.
+// LiarsMax returns how many of n nodes may lie in an algorithm that tolerates liars: fewer than a third. Papers call
+// this number f.
 func LiarsMax(n int) int { return (n - 1) / 3 }
 
 // TwoThirds returns the smallest number that is more than two thirds of n.

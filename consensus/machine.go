@@ -8,9 +8,8 @@ import (
 // Machine is a replicated state machine. It applies the committed commands of the log and
 // is deterministic.
 type Machine interface {
-	// Apply executes one command and returns its answer. The answer to an invalid command
-	// is a sentence; such a command changes nothing. Neither side may keep the other's
-	// slice.
+	// Apply executes one command and returns its answer, which is valid until the next call. An invalid command changes
+	// nothing, and its answer is a sentence that says why. Apply keeps no reference to the command.
 	Apply(command []byte) (result []byte)
 	// Clone returns an independent copy. It must be cheap, because each checkpoint of a run
 	// needs one.
@@ -47,8 +46,7 @@ type MachineType struct {
 	New  func() Machine // makes an empty one
 }
 
-// MachineInfo is what a state machine tells about itself: data only, so that it can be sent
-// to a page that has no machine. Nothing else knows a machine by name.
+// MachineInfo describes a state machine. It is data only, so that it can be sent to a page that has no machine.
 //
 // Some of its texts are templates: "{key}={value}" is filled with the arguments of a command.
 type MachineInfo struct {
@@ -57,17 +55,18 @@ type MachineInfo struct {
 	Description string // what it is for, in one or two sentences
 	Commands    []CommandInfo
 	Groups      []GroupInfo
-	// Load holds the commands of the built-in load. Each time one of them is drawn at random;
-	// a line that stands there twice is drawn twice as often. In it {a|b|c} is one of these
-	// words, {n} the number of the command, and {client} the client's name.
+	// Load holds the templates of the commands that clients send as built-in load. Each command is drawn at random, so
+	// a template that is listed twice is drawn twice as often. {a|b|c} is one of these words, {n} is the number of the
+	// command, and {client} is the client's name.
 	Load []string
-	// Own holds the commands with which a person in a class writes something of their own, one after the other,
-	// and then the last one again and again. {name} is one word for the person, {n} the number of the command.
+	// Own holds the templates of the commands with which a member of a live room writes data under their own name. They
+	// are used in order, and the last one is repeated. {name} is the member's name as one word, and {n} is the number
+	// of the command.
 	Own     []string
 	Service ServiceInfo
 }
 
-// CommandInfo describes a command: its name and then its parameters, with blanks between.
+// CommandInfo describes a command: its name and then its parameters, separated by spaces.
 type CommandInfo struct {
 	Name        string // "set"
 	Params      []ParamInfo
@@ -76,9 +75,8 @@ type CommandInfo struct {
 	Short       string // template of its text in a log cell: "{key}={value}"
 	Reads       bool   // it changes nothing
 	Clock       bool   // the leader proposes it when a deadline has passed (see Lessor); forms leave it out
-	// Part is a template that names the part of the state that the command is about. Commands
-	// with different parts have nothing to do with each other, so a history can be judged part
-	// by part. Empty: all of the state.
+	// Part is a template that names the part of the state that the command uses. Commands with different parts are
+	// independent, so a history can be checked part by part. An empty Part means the whole state.
 	Part string
 }
 
@@ -90,17 +88,16 @@ const (
 	ParamWord   ParamKind = iota // one word
 	ParamNumber                  // a whole number, not negative
 	ParamWords                   // one or more words, up to the end of the command
-	ParamFlag                    // nothing: Word stands there or does not
+	ParamFlag                    // no value: Word is present or absent
 )
 
-// ParamInfo describes a parameter. Those with a Word may be left out, and come after all
-// others, in any order.
+// ParamInfo describes a parameter. Parameters with a Word are optional. They follow all others, in any order.
 type ParamInfo struct {
 	Name        string // "key"; unique in its command
 	Kind        ParamKind
-	Word        string // stands in front of the value: "PX" in "set x 1 PX 3000"
+	Word        string // the keyword before the value: "PX" in "set x 1 PX 3000"
 	Example     string // a value that works, for forms
-	Max         int64  // of a number: the largest one, required; of a word: its largest number of bytes, 0 for no limit
+	Max         int64  // the largest value of a number (required), or the most bytes of a word (0: no limit)
 	Description string // what it is, in a few words
 }
 
@@ -121,8 +118,7 @@ func (m *MachineInfo) Command(text string) *CommandInfo {
 	return nil
 }
 
-// Short returns the text of a command in a log cell: "x=3" for "set x 3". It returns commands
-// that the machine does not know as they are.
+// Short returns the text of a command in a log cell: "x=3" for "set x 3". It returns an unknown command unchanged.
 func (m *MachineInfo) Short(command string) string {
 	if c := m.Command(command); c != nil && c.Short != "" {
 		if s, ok := c.fill(c.Short, command); ok {
@@ -188,25 +184,25 @@ func (c *CommandInfo) Example() string {
 	return c.Line(values)
 }
 
-// fill replaces each {name} in a template by the argument of that name. It reports whether the
-// command has them all.
+// fill replaces each {name} in a template by the command's argument of that name. It reports whether all these
+// arguments are present.
 func (c *CommandInfo) fill(template, command string) (string, bool) {
-	s, all := "", true
+	filled, complete := "", true
 	for {
 		before, name, after, found := cutPlaceholder(template)
-		s += before
+		filled += before
 		if !found {
-			return s, all
+			return filled, complete
 		}
-		value := c.value(name, command)
-		all = all && value != ""
-		s += value
+		value := c.argument(name, command)
+		complete = complete && value != ""
+		filled += value
 		template = after
 	}
 }
 
-// value returns the argument for a parameter, "" if the command has none.
-func (c *CommandInfo) value(name, command string) string {
+// argument returns the argument of a command for the parameter with this name, or "" if the command has none.
+func (c *CommandInfo) argument(name, command string) string {
 	_, rest := cutWord(command)
 	for i := range c.Params {
 		p := &c.Params[i]
@@ -230,7 +226,8 @@ func (c *CommandInfo) value(name, command string) string {
 	return ""
 }
 
-// AppendLoadCommand appends the n-th command of the built-in load; draw is random.
+// AppendLoadCommand appends the n-th command of the built-in load to b. The random number draw selects a template of
+// Load and the choices in it.
 func (m *MachineInfo) AppendLoadCommand(b []byte, n uint32, client NodeID, draw uint64) []byte {
 	if len(m.Load) == 0 {
 		return b
@@ -256,8 +253,8 @@ func (m *MachineInfo) AppendLoadCommand(b []byte, n uint32, client NodeID, draw 
 	}
 }
 
-// ExampleWrite returns a command that changes the state, for a visitor who wants to see one: the first
-// such line of the load, filled in differently for each n.
+// ExampleWrite returns a command that changes the state, or "" if Load has none. It fills in the first such template of
+// Load, differently for each n.
 func (m *MachineInfo) ExampleWrite(n uint32, client NodeID) string {
 	for _, line := range m.Load {
 		if c := m.Command(line); c != nil && !c.Reads {
@@ -268,7 +265,7 @@ func (m *MachineInfo) ExampleWrite(n uint32, client NodeID) string {
 	return ""
 }
 
-// OwnWrite returns the n-th command, from 1, with which a person writes something of their own; see Own.
+// OwnWrite returns the n-th command of Own for the member with this name; n counts from 1.
 func (m *MachineInfo) OwnWrite(n int, name string) string {
 	if len(m.Own) == 0 {
 		return ""
@@ -277,7 +274,7 @@ func (m *MachineInfo) OwnWrite(n int, name string) string {
 	return strings.NewReplacer("{name}", name, "{n}", strconv.Itoa(n)).Replace(line)
 }
 
-// cutWord returns the first word of s, and what follows it without the blanks between.
+// cutWord returns the first word of s, and the rest without its leading spaces.
 func cutWord(s string) (word, rest string) {
 	blank := func(r rune) bool { return r <= ' ' }
 	s = strings.TrimLeftFunc(s, blank)

@@ -36,10 +36,10 @@ func TestTextsOfCommands(t *testing.T) {
 	if s := set.Example(); s != "set x 1 NX" {
 		t.Errorf("example: %s", s)
 	}
-	if s := set.Line([]string{"k", "v", "7", ""}); s != "set k v PX 7" || set.value("ms", s) != "7" || set.value("once", s) != "" {
+	if s := set.Line([]string{"k", "v", "7", ""}); s != "set k v PX 7" || set.argument("ms", s) != "7" || set.argument("once", s) != "" {
 		t.Errorf("a line from values: %q", s)
 	}
-	if s := set.value("once", "set k v PX 7 NX"); s != "NX" {
+	if s := set.argument("once", "set k v PX 7 NX"); s != "NX" {
 		t.Errorf("a flag that is set: %q", s)
 	}
 }

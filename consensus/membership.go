@@ -1,10 +1,12 @@
 package consensus
 
+import "strings"
+
 // Membership is a configuration of a cluster: which nodes belong to it, and which of them count in a quorum
 // (Ongaro's thesis, chapter 4).
 type Membership struct {
 	Voters NodeSet
-	// Outgoing are the voters of the old configuration in a joint configuration. Otherwise it is empty.
+	// Outgoing are the voters of the old configuration in a joint configuration. Otherwise the set is empty.
 	Outgoing NodeSet
 	// Learners get the log, and do not vote.
 	Learners NodeSet
@@ -20,7 +22,7 @@ const (
 	SeqRed        = 3 // a liar has made the entry up; like a no-op, it changes nothing
 )
 
-// MemberKind says what a node is in a Membership.
+// MemberKind is the role of a node in a Membership.
 type MemberKind uint8
 
 // The kinds of members.
@@ -31,7 +33,7 @@ const (
 	Voter
 )
 
-// Kind returns what a node is. In a joint configuration, a voter of either half is a voter.
+// Kind returns the role of a node. In a joint configuration, a voter of either half is a voter.
 func (m *Membership) Kind(id NodeID) MemberKind {
 	switch votes := m.Votes(id); {
 	case votes && m.Witnesses.Has(id):
@@ -60,7 +62,7 @@ func (m *Membership) IsQuorum(nodes NodeSet) bool {
 		(!m.Joint() || 2*nodes.Intersect(m.Outgoing).Len() > m.Outgoing.Len())
 }
 
-// Sets returns the four sets, in the order of Note.Sub in a NoteMembers.
+// Sets returns the four sets, in the order in which a NoteMembers numbers them.
 func (m *Membership) Sets() [4]*NodeSet {
 	return [...]*NodeSet{&m.Voters, &m.Outgoing, &m.Learners, &m.Witnesses}
 }
@@ -101,11 +103,11 @@ func DecodeMembership(b []byte) (m Membership, ok bool) {
 
 // String returns the sets that are not empty: "voters: N1, N2, N3; learners: N4".
 func (m Membership) String() string {
-	text := ""
+	var parts []string
 	for i, set := range m.Sets() {
 		if set.Len() > 0 {
-			text += "; " + MembershipSets[i] + ": " + set.String()
+			parts = append(parts, MembershipSets[i]+": "+set.String())
 		}
 	}
-	return text[min(2, len(text)):]
+	return strings.Join(parts, "; ")
 }

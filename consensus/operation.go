@@ -3,7 +3,7 @@ package consensus
 // Operation is something that an operator asks of a cluster, such as to add a member.
 type Operation struct {
 	Kind uint8  // index into Protocol.Operations
-	Node NodeID // the node that it is about; None if it is about no node
+	Node NodeID // the node to which it applies, or None
 }
 
 // OperationInfo describes a kind of operation.
@@ -12,9 +12,9 @@ type OperationInfo struct {
 	Label       string // "Add as a learner": in the menu of a node
 	Source      string
 	Description string
-	// For lists what the node of the operation can be. It is empty if the operation is about no node.
+	// For lists the kinds of members to which the operation applies. It is empty if the operation names no node.
 	For []MemberKind
-	// Changes says that the operation changes the configuration. Makes is what its node is afterwards.
+	// Changes says that the operation changes the configuration. Makes is then the node's new kind of membership.
 	Changes bool
 	Makes   MemberKind
 	// Leads says that the operation makes its node the leader.
@@ -30,6 +30,6 @@ type Operable interface {
 	Engine
 	// LeaderTerm returns the term that the node leads, or 0.
 	LeaderTerm() Term
-	// CheckOperations returns why the node would refuse the operations now, as a sentence without a full stop. It changes nothing.
+	// CheckOperations returns an error if the node would refuse the operations now. It changes nothing.
 	CheckOperations([]Operation) error
 }

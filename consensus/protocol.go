@@ -1,5 +1,7 @@
 package consensus
 
+import "slices"
+
 // RuleID is the position of a rule in Protocol.Rules, counted from 1. 0 is no rule.
 type RuleID uint16
 
@@ -26,16 +28,16 @@ type Rule struct {
 	Progress    bool   // without it, a cluster can get stuck although a majority runs and no message is lost
 	Switchable  bool   // it can be switched off
 	Without     string // what happens when a switchable rule is off
-	// Option is the name of the option that the rule needs: with the value 0, the rule never fires. Operation
-	// is the name of an operation or a fault that makes it fire. Both are empty for the rules of the basic algorithm.
+	// Option names the option that turns the rule on. Operation names an operation or a fault that makes it fire. Both
+	// are empty for the rules of the basic algorithm.
 	Option, Operation string
 	// Sentences are for the feed, one for each outcome (Note.Sub), with the
 	// placeholders of FillSentence.
 	Sentences []string
 	// Quiet is the set of routine outcomes (bit i for Sentences[i]). A short feed omits them.
 	Quiet uint32
-	// Missing is the set of outcomes in which the rule would have made a difference, but is off. 0 stands for
-	// all of them: then the rule fires only where it is missing.
+	// Missing is the set of outcomes in which the rule is off and would have made a difference. 0 means all outcomes:
+	// such a rule fires only while it is off.
 	Missing uint32
 }
 
@@ -49,11 +51,11 @@ type Invariant struct {
 	Source      string
 	Description string
 	Broken      string // sentence of a violation; the same placeholders as Rule.Sentences
-	// Unpromised says that people expect it, and the algorithm does not promise it: it can break with all rules
-	// on.
+	// Unpromised says that users expect the property, but the algorithm does not guarantee it. It can break with all
+	// rules on.
 	Unpromised bool
-	// Blames says that it is a promise of a single node, and that a violation names a liar. The checks report it only
-	// after a promise of the cluster has broken.
+	// Blames says that each single node must keep the invariant, so a violation identifies a liar. The checks report it
+	// only after an invariant of the whole cluster has broken.
 	Blames bool
 }
 
@@ -72,12 +74,12 @@ type MessageInfo struct {
 type RoleInfo struct {
 	Name        string // "leader"
 	Leads       bool   // drawn as the leader
-	Seeks       bool   // drawn with its votes or promises, or with its acceptors if it also Leads
-	Polls       bool   // it Seeks, but only asks whether it could win: it has no term of its own yet
+	Seeks       bool   // it collects votes, promises or acceptances, which the page draws
+	Polls       bool   // it Seeks, but only asks whether it could win (PreVote)
 	Description string
-	// Waits says what a node in this role waits for: votes, copies of an entry, or its timer.
-	// {node} is the node and {term} its term. {have} of {need} answers are there, {nodes} nodes
-	// could give one, and {left} is the rest of its timer. {command} is at {index}.
+	// Waits is a sentence about what a node in this role waits for: votes, copies of an entry, or its timer. {node} is
+	// the node and {term} its term. It has {have} of the {need} answers that it needs from {nodes} nodes. {left} is the
+	// remaining time of its timer. {command} is the entry at {index}.
 	Waits string
 	// Holds is the ID of the rule that can hold back an entry of which a leader has enough
 	// copies. The first sentence of the rule says so, with the index as {a} and the entry's
@@ -102,8 +104,8 @@ type OptionInfo struct {
 	Group             string // heading under which the page shows it; may be empty
 	Source            string // may be empty
 	Tradeoff          string // one line: what it cures, and what it costs; may be empty
-	// Breaks is the ID of an invariant that the algorithm no longer promises if the option is not 0. With
-	// NeedsClocks, it still promises it while clocks and timers are right.
+	// Breaks is the ID of an invariant that can break if the option is not 0. With NeedsClocks, the invariant breaks
+	// only if a clock or a timer is wrong.
 	Breaks      string
 	NeedsClocks bool
 	Purpose     Purpose
@@ -116,25 +118,20 @@ type Purpose uint8
 const (
 	CuresDisruption  Purpose = iota + 1 // a node that cannot win no longer deposes leaders
 	CuresStuckLeader                    // a leader that hears no quorum steps down
-	CuresSlowDisk                       // a leader goes on while its disk writes
-	ChoosesReads                        // a kind of read; of those that are on, the last in the table counts
+	CuresSlowDisk                       // a leader keeps working while its disk writes
+	ChoosesReads                        // a kind of read; if several are on, the last in the table applies
 	BoundsDrift                         // the drift in % that the options with NeedsClocks tolerate
 	LeavesJoint                         // the leader leaves a joint configuration without the operator
 )
 
-// OptionFor returns the place in Options of the first option with a purpose, or -1.
+// OptionFor returns the index in Options of the first option with a purpose, or -1.
 func (p *Protocol) OptionFor(purpose Purpose) int {
-	for i := range p.Options {
-		if p.Options[i].Purpose == purpose {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(p.Options, func(o OptionInfo) bool { return o.Purpose == purpose })
 }
 
 // Preset is a set of values for the options. The options that it does not list have their defaults.
 type Preset struct {
-	Name, Title, Description string // "etcd", "As etcd", and what is different from the real thing
+	Name, Title, Description string // "etcd", "As etcd", and how the preset differs from the real system
 	Values                   []PresetValue
 }
 
@@ -181,7 +178,7 @@ type Protocol struct {
 	// Slots says that each slot of the log is decided independently: entries have their own
 	// ballots, and there may be gaps. Without it the log is a copy of the leader's.
 	Slots bool
-	// Clocks says that nodes compare their clocks. Then an order of events says too little about a run.
+	// Clocks says that nodes compare their clocks. Then the order of events alone does not determine a run.
 	Clocks bool
 	Quorum QuorumInfo
 
@@ -211,8 +208,8 @@ func (p *Protocol) Rule(id string) (RuleID, bool) {
 	return 0, false
 }
 
-// Explorable reports whether it makes sense to try every order of events. It does not if nodes compare clocks, or if
-// they pass on everything that they hear.
+// Explorable reports whether package explore can try every order of events. It cannot if nodes compare clocks. It
+// cannot if they tolerate liars either, because such nodes forward every message.
 func (p *Protocol) Explorable() bool { return !p.Clocks && !p.IsByzantine() }
 
 // Defaults returns the default value of every option.
@@ -232,14 +229,13 @@ type Algorithm struct {
 	// Describe returns the fields of a message in the paper's terms. For invalid data it
 	// returns one field that says so.
 	Describe func(Message) []Field
-	// Contrary returns an answer that says no instead of yes, or yes instead of no, as a node would
-	// send it that does not follow its rules. It returns false if there is no such answer.
+	// Contrary turns a reply that says yes into one that says no, and the reverse. It returns false if the message has
+	// no such opposite.
 	Contrary func(Message) (Message, bool)
 	// Lie returns the messages that a liar sends instead of m, or nil if the lie does not change m. It does not
 	// change the data of m. The World carries out Silent and Invent itself.
 	Lie func(how Lie, m Message) []Message
-	// Disk returns the bytes of a disk that holds d. The error is a sentence without a full
-	// stop: the algorithm never stores something like that.
+	// Disk returns the bytes of a disk that holds d. It returns an error if the algorithm never stores such a state.
 	Disk func(d Disk) ([]byte, error)
 }
 
@@ -247,6 +243,6 @@ type Algorithm struct {
 // disks in this form.
 type Disk struct {
 	Term Term    // the latest term that the node has seen
-	Vote NodeID  // who got the node's vote in that term, or None
+	Vote NodeID  // the node that it voted for in that term, or None
 	Log  []Entry // Log[i] is the entry at index i+1; an entry whose Client is None is a no-op
 }

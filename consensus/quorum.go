@@ -4,15 +4,15 @@ package consensus
 // it to show how many nodes are still missing. The zero value means majorities of all
 // nodes.
 type QuorumInfo struct {
-	// Lead and Decide name the options for the size of a quorum to lead (promises of phase
-	// 1) and to decide (acceptors of phase 2); see QuorumSizes.
+	// Lead names the option for the size of a quorum that elects a leader (phase 1). Decide names the option for the
+	// size of a quorum that decides a value (phase 2). See QuorumSizes.
 	Lead, Decide string
 	// Among names the option for the set of acceptors. Its value is a sum: 1 for N1, 2 for
 	// N2, 4 for N3 and so on. All nodes are acceptors if the value is 0 or there is no such
 	// option.
 	Among string
-	// Meet is the ID of the rule that rejects sizes of quorums that need not overlap. Without
-	// one, all sizes are possible.
+	// Meet is the ID of the rule that rejects sizes with which two quorums may not overlap. If it is empty, all sizes
+	// are allowed.
 	Meet string
 }
 
@@ -30,12 +30,14 @@ func (q Quorums) Joint() bool { return q.Outgoing != NodeSet{} }
 func (q Quorums) Voters() NodeSet { return q.Among.Union(q.Outgoing) }
 
 // Elects reports whether the nodes are enough to make a leader.
-func (q Quorums) Elects(nodes NodeSet) bool { return q.suffices(nodes, q.Lead) }
+func (q Quorums) Elects(nodes NodeSet) bool { return q.isQuorum(nodes, q.Lead) }
 
 // Decides reports whether the nodes are enough for a decision.
-func (q Quorums) Decides(nodes NodeSet) bool { return q.suffices(nodes, q.Decide) }
+func (q Quorums) Decides(nodes NodeSet) bool { return q.isQuorum(nodes, q.Decide) }
 
-func (q Quorums) suffices(nodes NodeSet, size int) bool {
+// isQuorum reports whether the nodes include size acceptors, and in a joint configuration also a majority of the
+// outgoing voters.
+func (q Quorums) isQuorum(nodes NodeSet, size int) bool {
 	return nodes.Intersect(q.Among).Len() >= size && (!q.Joint() || 2*nodes.Intersect(q.Outgoing).Len() > q.Outgoing.Len())
 }
 
@@ -54,10 +56,9 @@ func QuorumSizes(n, lead, decide int) (int, int) {
 	return lead, decide
 }
 
-// Quorums returns the quorums of a cluster with the given number of nodes. The function option returns
-// the value of option i at the start of the cluster; off is the set of rules that are off.
-// If the sizes are impossible, or need not overlap while that rule is on, the result is
-// majorities. Engines do the same.
+// Quorums returns the quorums of a cluster with the given number of nodes. The function option returns the value of
+// option i at the start of the cluster, and off is the set of rules that are off. Like the engines, it falls back to
+// majorities if the sizes are impossible or the rule QuorumInfo.Meet rejects them.
 func (p *Protocol) Quorums(nodes int, option func(i int) int64, off RuleSet) Quorums {
 	value := func(name string) int64 {
 		for i := range p.Options {
@@ -67,29 +68,19 @@ func (p *Protocol) Quorums(nodes int, option func(i int) int64, off RuleSet) Quo
 		}
 		return 0
 	}
-	var q Quorums
-	mask := value(p.Quorum.Among)
-	for id := NodeID(1); int(id) <= nodes; id++ {
-		if mask == 0 || id <= 63 && mask>>(id-1)&1 == 1 {
-			q.Among.Add(id)
-		}
+	isOn := func(id string) bool {
+		rule, exists := p.Rule(id)
+		return exists && !off.Has(rule)
 	}
-	if q.Among.Len() == 0 { // the sum contains no node of the cluster
-		for id := NodeID(1); int(id) <= nodes; id++ {
-			q.Among.Add(id)
-		}
-	}
+	q := Quorums{Among: FirstNodes(nodes).Masked(value(p.Quorum.Among))}
 	n := q.Among.Len()
-	if rule, ok := p.Rule(p.Byzantine.Quorum); ok && !off.Has(rule) {
+	if isOn(p.Byzantine.Quorum) {
 		q.Lead, q.Decide = TwoThirds(n), TwoThirds(n)
 		return q
 	}
 	q.Lead, q.Decide = QuorumSizes(n, int(value(p.Quorum.Lead)), int(value(p.Quorum.Decide)))
-	meet := q.Lead+q.Decide > n
-	if rule, ok := p.Rule(p.Quorum.Meet); !ok || off.Has(rule) {
-		meet = true
-	}
-	if q.Lead < 1 || q.Lead > n || q.Decide < 1 || q.Decide > n || !meet {
+	possible := min(q.Lead, q.Decide) >= 1 && max(q.Lead, q.Decide) <= n
+	if !possible || isOn(p.Quorum.Meet) && q.Lead+q.Decide <= n {
 		q.Lead, q.Decide = QuorumSizes(n, 0, 0)
 	}
 	return q

@@ -1,5 +1,7 @@
 package consensus
 
+import "encoding/binary"
+
 // Rand is a stream of pseudo-random numbers (SplitMix64: Steele, Lea and Flood,
 // "Fast splittable pseudorandom number generators", OOPSLA 2014). It is eight bytes
 // of state, so a copy is an independent clone that continues identically. The zero
@@ -30,19 +32,18 @@ func Mix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// Hash returns a 64-bit hash of b (FNV-1a with a final Mix). It names contents; it
-// does not protect against a forger.
+// Hash returns a 64-bit hash of b. It is a variant of FNV-1a that takes eight bytes at a time. It identifies contents,
+// but is not a cryptographic hash.
 func Hash(b []byte) uint64 {
-	h := uint64(0xcbf29ce484222325)
+	const offsetBasis, prime = 0xcbf29ce484222325, 0x100000001b3
+	h := uint64(offsetBasis)
 	for len(b) >= 8 {
-		w := uint64(b[0]) | uint64(b[1])<<8 | uint64(b[2])<<16 | uint64(b[3])<<24 |
-			uint64(b[4])<<32 | uint64(b[5])<<40 | uint64(b[6])<<48 | uint64(b[7])<<56
-		h = (h ^ w) * 0x100000001b3
+		h = (h ^ binary.LittleEndian.Uint64(b)) * prime
 		h ^= h >> 29
 		b = b[8:]
 	}
 	for _, c := range b {
-		h = (h ^ uint64(c)) * 0x100000001b3
+		h = (h ^ uint64(c)) * prime
 	}
 	return Mix(h)
 }

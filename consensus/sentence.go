@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"cmp"
+	"math"
 	"strconv"
 )
 
@@ -11,14 +12,14 @@ type SentenceValues struct {
 	Term       Term
 	A, B, C, D uint32
 	TermNodes  uint32 // Protocol.TermNodes: how a term is written
-	Entry      string // describes the entry of client Peer with the number B; "": its command is not known
+	Entry      string // describes request B of client Peer; empty if its command is not known
 }
 
 // FillSentence fills in a sentence of the feed (Rule.Sentences, Invariant.Broken):
 //
 //	{node} {peer}   the node's and the peer's name: N1, C1, nobody
 //	{term}          the term or ballot, as AppendTerm writes it: 7, or 2.N3
-//	{entry}         the value with the number b of the client that is the peer, or a no-op
+//	{entry}         the command of request B of client Peer, or a no-op
 //	{a} {b} {c} {d} the numbers
 //	{a:node} …      the name of the node with that number
 //	{a:term} …      the term or ballot with that number
@@ -40,7 +41,7 @@ func FillSentence(template string, t SentenceValues) string {
 	}
 }
 
-// cutPlaceholder finds the first {word} of s.
+// cutPlaceholder cuts s around its first {word}, like strings.Cut.
 func cutPlaceholder(s string) (before, word, after string, found bool) {
 	open := -1
 	for i := range len(s) {
@@ -80,7 +81,7 @@ func (t SentenceValues) fill(b []byte, word string) ([]byte, bool) {
 	case "":
 		return strconv.AppendUint(b, uint64(v), 10), true
 	case ":node":
-		if v > 255 { // not a NodeID
+		if v > math.MaxUint8 { // not a NodeID
 			return strconv.AppendUint(b, uint64(v), 10), true
 		}
 		return append(b, NodeID(v).String()...), true

@@ -2,34 +2,34 @@ package consensus
 
 import "strconv"
 
-// ServiceInfo describes a service outside the cluster, such as a storage. A client may write to it
-// when a command of the machine has given it the right to: a lock or a lease. The right comes with
-// a number that only grows, the fencing token, and each write carries it. So the service can refuse
-// a client that lost its right and does not know it. An empty Name means that there is none.
+// ServiceInfo describes a service outside the cluster, such as a storage system. A client may write to it while it
+// holds a right from the machine: a lock or a lease. The right comes with a fencing token, a number that only grows.
+// Each write carries the token, so the service can refuse a client that has lost its right. The Name is empty if the
+// machine has no service.
 type ServiceInfo struct {
 	Name        string // "storage"
 	Description string // what it is, and what clients write, in one or two sentences
 	Grant       string // the command that gives the right: "lock"
-	Word        string // its answer is then this word and the token: "token 33"
-	End         string // the command that gives the right back: "unlock"; empty: there is none
-	What        string // the parameter of both that names what the right is for: "name"
-	Who         string // the parameter that names who has it: "session"
+	Word        string // the answer to Grant is this word and the token: "token 33"
+	End         string // the command that releases the right: "unlock"; may be empty
+	What        string // the parameter of both commands that names the resource: "name"
+	Who         string // the parameter of both commands that names the holder: "session"
 }
 
-// Right tells what the answer to a command changes in the rights of a client. right is how its writes
-// begin, "write printer c1", and is empty if the command is about something else. token is what they
-// end with, "token 33", and is empty if the client does not have that right now.
+// Right returns how the answer to a command changes the rights of a client. Both results are parts of the client's
+// writes to the service. The right is the beginning, "write printer c1"; it is empty if the command is neither Grant
+// nor End. The token is the end, "token 33"; it is empty if the client does not hold the right now.
 func (m *MachineInfo) Right(command, answer string) (right, token string) {
-	s, c := &m.Service, m.Command(command)
-	if s.Name == "" || c == nil || c.Name != s.Grant && c.Name != s.End {
+	service, c := &m.Service, m.Command(command)
+	if service.Name == "" || c == nil || c.Name != service.Grant && c.Name != service.End {
 		return "", ""
 	}
-	if word, number := cutWord(answer); c.Name == s.Grant && word == s.Word {
+	if word, number := cutWord(answer); c.Name == service.Grant && word == service.Word {
 		if _, err := strconv.ParseUint(number, 10, 32); err == nil {
 			token = answer
 		}
 	}
-	return "write " + c.value(s.What, command) + " " + c.value(s.Who, command), token
+	return "write " + c.argument(service.What, command) + " " + c.argument(service.Who, command), token
 }
 
 // ServiceWrite is what a client writes to the service.
@@ -38,7 +38,7 @@ type ServiceWrite struct {
 	Token     uint32
 }
 
-// ParseServiceWrite reads a write, "write printer c1 token 33".
+// ParseServiceWrite parses a write such as "write printer c1 token 33". The token is 0 if the write has none.
 func ParseServiceWrite(text string) (w ServiceWrite) {
 	_, rest := cutWord(text)
 	w.What, rest = cutWord(rest)

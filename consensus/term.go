@@ -6,9 +6,9 @@ import "strconv"
 // "3.1".
 const TermRounds = 1 << 12
 
-// AppendTerm appends a term to b, as people read it. Nodes is Protocol.TermNodes. If it is
-// 0, a term is a plain number: "7". Otherwise it is a ballot: "2.N3" is N3's ballot of
-// round 2, and "2" is a ballot of round 2 without a proposer. Term 0 is always "0".
+// AppendTerm appends a term to b, as people read it. The parameter nodes is Protocol.TermNodes. If it is 0, a term is a
+// plain number: "7". If it is TermRounds, a term is a height and a round: "3.1". Otherwise a term is a ballot: "2.N3"
+// is N3's ballot of round 2, and "2" is a ballot of round 2 without a proposer. Term 0 is always "0".
 func AppendTerm(b []byte, t Term, nodes uint32) []byte {
 	round, owner := splitTerm(t, nodes)
 	b = strconv.AppendUint(b, uint64(round), 10)
@@ -21,7 +21,7 @@ func AppendTerm(b []byte, t Term, nodes uint32) []byte {
 	return b
 }
 
-// splitTerm returns the round and the proposer of a term, or None.
+// splitTerm returns the number with which a term is written first, and the proposer of a ballot or None.
 func splitTerm(t Term, nodes uint32) (round uint32, owner NodeID) {
 	switch nodes {
 	case 0:
@@ -32,7 +32,7 @@ func splitTerm(t Term, nodes uint32) (round uint32, owner NodeID) {
 	return uint32(t) / nodes, NodeID(uint32(t) % nodes)
 }
 
-// Proposer returns the node whose ballot a term is, or None if several nodes can lead the term.
+// Proposer returns the node that owns a ballot. It returns None if the algorithm's terms have no owner.
 func (p *Protocol) Proposer(t Term) NodeID {
 	_, owner := splitTerm(t, p.TermNodes)
 	return owner

@@ -59,11 +59,11 @@ const (
 	ConceptJoint         = "joint"          // how several members change at once
 	ConceptNonVoter      = "non-voter"      // a member without a vote
 	ConceptWitness       = "witness"        // a voter without data
-	ConceptRecovery      = "recovery"       // what operators do when a quorum is gone for good
+	ConceptRecovery      = "recovery"       // what operators do when a quorum is lost permanently
 	ConceptSnapshot      = "snapshot"       // how the log is kept short
 	ConceptReadIndex     = "read-index"     // a read that is not in the log
 	ConceptLease         = "lease"          // a read that relies on clocks
-	ConceptPipeline      = "pipeline"       // how many commands are under way at once
+	ConceptPipeline      = "pipeline"       // how many commands are in flight at once
 	ConceptParallelWrite = "parallel-write" // how a leader hides the time of its disk
 	ConceptMissing       = "missing"        // what real systems have, and Parley does not
 )

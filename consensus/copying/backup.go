@@ -2,8 +2,8 @@ package copying
 
 import "parley/consensus"
 
-// handleCopy handles a copy from a node that says that it is the primary.
-func (n *Node) handleCopy(m *consensus.Message, q *body, out *consensus.Effects) {
+// handleCopy handles a copy from a node that claims to be the primary.
+func (n *Node) handleCopy(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if m.Term < n.takeover && n.role != Candidate {
 		n.fire(out, ruleLater, laterIgnored, m.From, uint32(m.Term))
 		return
@@ -16,23 +16,23 @@ func (n *Node) handleCopy(m *consensus.Message, q *body, out *consensus.Effects)
 	n.lastContact = n.now
 	n.resetTakeoverTimer(out)
 	reply := consensus.Message{From: n.id, To: m.From, Kind: KindCopyReply, Term: m.Term}
-	if q.index > n.matched+1 {
+	if body.index > n.matched+1 {
 		n.fire(out, ruleCopy, copyGap, m.From, uint32(n.matched)+1)
 		reply.Flags = consensus.FlagReply | consensus.FlagNo
 	} else {
-		n.acceptEntries(m.From, q, out)
-		n.raiseWatermark(min(q.watermark, n.matched), out)
+		n.acceptEntries(m.From, body, out)
+		n.raiseWatermark(min(body.watermark, n.matched), out)
 		reply.Flags = consensus.FlagReply | consensus.FlagYes
 	}
-	out.Send(reply, (&body{index: n.matched, sent: q.sent}).append(out.Buffer()))
+	out.Send(reply, (&messageBody{index: n.matched, sent: body.sent}).append(out.Buffer()))
 }
 
 // acceptEntries makes the log the same as the primary's: it compares the entries from the beginning,
 // removes its own from the first difference on, and appends the primary's.
-func (n *Node) acceptEntries(primary consensus.NodeID, q *body, out *consensus.Effects) {
-	first := consensus.Index(0)
-	for k := range q.entries {
-		i, e := q.index+consensus.Index(k), &q.entries[k]
+func (n *Node) acceptEntries(primary consensus.NodeID, body *messageBody, out *consensus.Effects) {
+	first := consensus.Index(0) // the index of the first entry that is appended
+	for k := range body.entries {
+		i, e := body.index+consensus.Index(k), &body.entries[k]
 		if i <= n.matched {
 			continue
 		}
@@ -49,8 +49,8 @@ func (n *Node) acceptEntries(primary consensus.NodeID, q *body, out *consensus.E
 		}
 		n.matched = i
 	}
-	if n.matched == q.last && n.lastIndex() > q.last {
-		n.discard(primary, q.last+1, out)
+	if n.matched == body.last && n.lastIndex() > body.last {
+		n.discard(primary, body.last+1, out)
 	}
 	switch {
 	case first > 0 && first == n.matched:

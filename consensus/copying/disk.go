@@ -18,8 +18,8 @@ const (
 	recordWatermark = 4 // index, 0: the high watermark
 )
 
-// encode is Algorithm.Disk.
-func encode(d consensus.Disk) ([]byte, error) {
+// encodeDisk is Algorithm.Disk. It fails for a vote or a no-op, because this design has neither.
+func encodeDisk(d consensus.Disk) ([]byte, error) {
 	if d.Vote != consensus.None {
 		return nil, errors.New("this design stores no votes")
 	}
@@ -34,24 +34,24 @@ func encode(d consensus.Disk) ([]byte, error) {
 }
 
 // replay applies one record of the disk, or says what is wrong with it.
-func (n *Node) replay(kind byte, p []byte) (problem string) {
+func (n *Node) replay(kind byte, payload []byte) (problem string) {
 	switch {
-	case kind == recordEntry && len(p) >= record.EntrySize:
-		i, e := record.Entry(p)
+	case kind == recordEntry && len(payload) >= record.EntrySize:
+		i, e := record.Entry(payload)
 		if i != n.lastIndex()+1 || i > LogMax || !wellFormed(&e) {
 			return "holds an entry that cannot follow the one before"
 		}
 		n.log = append(n.log, e)
-	case kind == recordTakeover && len(p) == 8:
-		n.takeover = consensus.Term(binary.LittleEndian.Uint32(p))
-	case kind == recordRemove && len(p) == 8:
-		i := consensus.Index(binary.LittleEndian.Uint32(p))
+	case kind == recordTakeover && len(payload) == record.PairSize:
+		n.takeover = consensus.Term(binary.LittleEndian.Uint32(payload))
+	case kind == recordRemove && len(payload) == record.PairSize:
+		i := consensus.Index(binary.LittleEndian.Uint32(payload))
 		if i == 0 || i > n.lastIndex() {
 			return "removes entries that are not there"
 		}
 		n.log, n.watermark = n.log[:i-1], min(n.watermark, i-1)
-	case kind == recordWatermark && len(p) == 8:
-		n.watermark = min(consensus.Index(binary.LittleEndian.Uint32(p)), n.lastIndex())
+	case kind == recordWatermark && len(payload) == record.PairSize:
+		n.watermark = min(consensus.Index(binary.LittleEndian.Uint32(payload)), n.lastIndex())
 	default:
 		return "is of no known kind"
 	}
@@ -60,16 +60,16 @@ func (n *Node) replay(kind byte, p []byte) (problem string) {
 
 // start starts the node as a backup with what its disk holds.
 func (n *Node) start(disk []byte, out *consensus.Effects) {
-	good, _ := mark.Read("disk", disk, n.replay)
+	validBytes, _ := mark.Read("disk", disk, n.replay)
 	out.Note(consensus.Note{Kind: consensus.NoteRole})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: n.takeover})
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(n.lastIndex()) + 1})
 	for i := range n.log {
 		out.Note(n.log[i].Note(consensus.NoteEntry, consensus.Index(i+1)))
 	}
-	if good < len(disk) { // nothing can be appended after a broken record
+	if validBytes < len(disk) { // nothing can be appended after a broken record
 		out.Replace = true
-		whole, _ := encode(consensus.Disk{Term: n.takeover, Log: n.log}) // replay has checked the entries
+		whole, _ := encodeDisk(consensus.Disk{Term: n.takeover, Log: n.log}) // replay has checked the entries
 		out.Write = append(out.Write, whole...)
 		n.saveWatermark(out)
 	}
@@ -83,6 +83,6 @@ func (n *Node) start(disk []byte, out *consensus.Effects) {
 	n.resetTakeoverTimer(out)
 	n.lastContact = n.now // before the crash it may have agreed to a takeover
 	if len(disk) == 0 {
-		n.lastContact -= n.opt.takeover
+		n.lastContact -= n.opt.takeover // a new node may agree at once
 	}
 }

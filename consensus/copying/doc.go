@@ -1,6 +1,6 @@
-// Package copying is what people build before they know consensus: a primary that copies its
-// log to backups. It answers as soon as it has written to its own log. A backup takes over when it hears
-// nothing for a while. When two primaries meet, the later wall clock wins.
+// Package copying is replication without consensus: a primary copies its log to backups. The primary answers as soon as
+// it has written to its own log. A backup takes over when it hears nothing for a while. When two primaries meet, the
+// later wall clock wins.
 //
 // Parts of this design are in use: asynchronous replication with failover (Redis Sentinel,
 // MySQL with an orchestrator), and last write wins (Cassandra). It loses writes. That is its
@@ -19,9 +19,11 @@
 //	backup.go    what a backup does with copies
 //	takeover.go  how a backup becomes the primary, and which of two primaries stays
 //	watermark.go how Kafka truncated logs before it had leader epochs
+//	state.go     changes of the variables, the log and the state machine
 //	disk.go      the contents of the disk
 //	message.go   the bytes of messages
-//	lies.go      what a node says when it lies
+//	inspect.go   the state and the messages as the page shows them
+//	lies.go      the messages of a node that lies
 //	rules.go     the table of rules
 //	protocol.go  options, invariants and the rest of the Protocol
 //	words.go     the pseudocode, and the words for the legend

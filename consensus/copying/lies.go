@@ -2,7 +2,7 @@ package copying
 
 import "parley/consensus"
 
-// contrary returns the opposite of an answer, see consensus.Algorithm.
+// contrary returns the opposite of a reply; see consensus.Algorithm.
 func contrary(m consensus.Message) (consensus.Message, bool) {
 	if m.Kind != KindCopyReply && m.Kind != KindAskReply {
 		return m, false
@@ -24,21 +24,21 @@ const takeoversClaimed = 1000
 
 // lie returns what a liar sends instead of a message; see consensus.Algorithm.
 func lie(how consensus.Lie, m consensus.Message) []consensus.Message {
-	q, ok := decode(m.Data)
+	body, ok := decode(m.Data)
 	switch {
 	case !ok:
 		return nil
-	case how == consensus.TwoFaced && m.Kind == KindCopy && len(q.entries) > 0:
-		for i := range q.entries {
-			if e := &q.entries[i]; e.Client.IsClient() {
+	case how == consensus.TwoFaced && m.Kind == KindCopy && len(body.entries) > 0:
+		for i := range body.entries {
+			if e := &body.entries[i]; e.Client.IsClient() {
 				e.Command = consensus.Forge(e.Command)
 			}
 		}
-		m.Data = q.append(nil)
+		m.Data = body.append(nil)
 	case how == consensus.VoteAll && m.Kind == KindAskReply && m.Flags&consensus.FlagNo != 0:
 		m, _ = contrary(m)
 	case how == consensus.ClaimTerm && m.Kind == KindCopy:
-		m.Term = max(m.Term, m.Term+takeoversClaimed*termNodes) // without an overflow
+		m.Term = max(m.Term, m.Term+takeoversClaimed*termNodes) // max keeps the term if the sum overflows
 	default:
 		return nil
 	}

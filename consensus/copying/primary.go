@@ -2,42 +2,42 @@ package copying
 
 import "parley/consensus"
 
-// request handles a client's request.
-func (n *Node) request(q *consensus.Request, out *consensus.Effects) {
-	reply := consensus.Reply{Client: q.Client, Seq: q.Seq, Status: consensus.StatusDone, Leader: n.id}
+// handleRequest handles a client's request.
+func (n *Node) handleRequest(request *consensus.Request, out *consensus.Effects) {
+	reply := consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: n.id}
 	switch {
-	case !q.Valid():
-		n.fire(out, ruleMalformed, 0, q.Client)
+	case !request.Valid():
+		n.fire(out, ruleMalformed, ignoredInvalid, request.Client)
 	case n.role != Primary:
 		outcome := redirectPrimary
 		if n.leader == consensus.None {
 			outcome = redirectNobody
 		}
-		n.fire(out, ruleRedirect, outcome, q.Client, q.Seq, uint32(n.leader))
+		n.fire(out, ruleRedirect, outcome, request.Client, request.Seq, uint32(n.leader))
 		reply.Status, reply.Leader = consensus.StatusNotLeader, n.leader
 		out.Answer(reply, nil)
-	case n.isRead(q.Command):
-		n.fire(out, ruleRead, 0, q.Client, q.Seq)
-		out.Answer(reply, n.machine.Apply(q.Command))
-	case !n.off.Has(ruleOnce) && n.answerRepeated(q, out):
+	case n.isRead(request.Command):
+		n.fire(out, ruleRead, 0, request.Client, request.Seq)
+		out.Answer(reply, n.machine.Apply(request.Command))
+	case !n.off.Has(ruleOnce) && n.answerRepeated(request, out):
 	case len(n.pending) >= pendingMax || n.lastIndex() >= LogMax:
-		n.fire(out, ruleBusy, 0, q.Client, q.Seq)
+		n.fire(out, ruleBusy, 0, request.Client, request.Seq)
 		reply.Status = consensus.StatusBusy
 		out.Answer(reply, nil)
 	default:
-		n.pending = append(n.pending, pendingRequest{n.lastIndex() + 1, q.Seq, q.Client})
-		n.write(q, out)
+		n.pending = append(n.pending, pendingRequest{n.lastIndex() + 1, request.Seq, request.Client})
+		n.write(request, out)
 	}
 }
 
 // write appends a command to the log and sends it to all backups.
-func (n *Node) write(q *consensus.Request, out *consensus.Effects) {
-	n.addEntry(out, consensus.Entry{Term: n.takeover, Client: q.Client, Seq: q.Seq, Command: q.Command})
-	n.fire(out, ruleWrite, 0, q.Client, uint32(n.lastIndex()), q.Seq)
+func (n *Node) write(request *consensus.Request, out *consensus.Effects) {
+	n.addEntry(out, consensus.Entry{Term: n.takeover, Client: request.Client, Seq: request.Seq, Command: request.Command})
+	n.fire(out, ruleWrite, 0, request.Client, uint32(n.lastIndex()), request.Seq)
 	for _, peer := range n.peers {
-		n.send(peer, n.progress[peer].next, out)
+		n.sendEntries(peer, n.progress[peer].next, out)
 	}
-	n.advance(out)
+	n.applyCopied(out)
 }
 
 // isRead reports whether a command changes nothing. The primary answers it from its own state.
@@ -49,39 +49,39 @@ func (n *Node) isRead(command []byte) bool {
 	return c != nil && c.Reads
 }
 
-// answerRepeated handles a request that the primary has in its log already. Perhaps an earlier
-// primary wrote it and never had enough copies, so the answer still depends on them.
-func (n *Node) answerRepeated(q *consensus.Request, out *consensus.Effects) bool {
+// answerRepeated handles a request that is in the log already, and reports whether it is. The answer still waits for
+// enough copies, because an earlier primary may have written the entry without them.
+func (n *Node) answerRepeated(request *consensus.Request, out *consensus.Effects) bool {
 	i := n.lastIndex()
-	for i > 0 && (n.log[i-1].Client != q.Client || n.log[i-1].Seq > q.Seq) {
+	for i > 0 && (n.log[i-1].Client != request.Client || n.log[i-1].Seq > request.Seq) {
 		i--
 	}
-	if i == 0 || n.log[i-1].Seq < q.Seq {
+	if i == 0 || n.log[i-1].Seq < request.Seq {
 		return false
 	}
 	if i > n.applied || n.countCopies(i) < n.opt.copies {
-		n.fire(out, ruleOnce, onceWaits, q.Client, q.Seq)
+		n.fire(out, ruleOnce, onceWaits, request.Client, request.Seq)
 		return true
 	}
-	n.fire(out, ruleOnce, onceRepeated, q.Client, q.Seq)
-	result, _ := n.sessions.Apply(n.machine, *q)
-	out.Answer(consensus.Reply{Client: q.Client, Seq: q.Seq, Status: consensus.StatusDone, Leader: n.id}, result)
+	n.fire(out, ruleOnce, onceRepeated, request.Client, request.Seq)
+	result, _ := n.sessions.Apply(n.machine, *request)
+	out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: n.id}, result)
 	return true
 }
 
-// send sends a backup the entries from index i on, as many as fit; without entries it is a
+// sendEntries sends a backup the entries from index i on, as many as fit; without entries it is a
 // heartbeat.
-func (n *Node) send(peer consensus.NodeID, i consensus.Index, out *consensus.Effects) {
-	q := body{index: i, last: n.lastIndex(), sent: n.now, watermark: n.watermark}
+func (n *Node) sendEntries(peer consensus.NodeID, i consensus.Index, out *consensus.Effects) {
+	body := messageBody{index: i, last: n.lastIndex(), sent: n.now, watermark: n.watermark}
 	for size := 0; i <= n.lastIndex() && size < batchBytes; i++ {
-		size += len(n.log[i-1].Command) + 16
-		q.entries = append(q.entries, n.log[i-1])
+		size += len(n.log[i-1].Command) + entryOverhead
+		body.entries = append(body.entries, n.log[i-1])
 	}
 	m := consensus.Message{From: n.id, To: peer, Kind: KindCopy, Term: n.takeover}
-	if len(q.entries) > 0 {
+	if len(body.entries) > 0 {
 		m.Flags = consensus.FlagPayload
 	}
-	out.Send(m, q.append(out.Buffer()))
+	out.Send(m, body.append(out.Buffer()))
 	n.setProgress(peer, i, n.progress[peer].match, out)
 }
 
@@ -92,8 +92,9 @@ func (n *Node) setProgress(peer consensus.NodeID, next, match consensus.Index, o
 	}
 }
 
-// heartbeat repeats to each backup what it has not confirmed.
-func (n *Node) heartbeat(out *consensus.Effects) {
+// sendHeartbeats sends each backup the entries that it has not confirmed. A primary that has lost its quorum steps down
+// instead.
+func (n *Node) sendHeartbeats(out *consensus.Effects) {
 	if n.opt.votes > 1 && !n.hasQuorum() {
 		n.fire(out, ruleAsk, askLost, consensus.None, uint32(n.opt.votes))
 		n.stepDown(consensus.None, out)
@@ -102,33 +103,33 @@ func (n *Node) heartbeat(out *consensus.Effects) {
 	out.Set(HeartbeatTimer, n.opt.heartbeat)
 	n.fire(out, ruleCopy, copySent, consensus.None)
 	for _, peer := range n.peers {
-		n.send(peer, n.progress[peer].match+1, out)
+		n.sendEntries(peer, n.progress[peer].match+1, out)
 	}
 }
 
 // handleCopyReply handles a backup's reply to a copy.
-func (n *Node) handleCopyReply(m *consensus.Message, q *body, out *consensus.Effects) {
-	if n.role != Primary || m.Term != n.takeover || q.index > n.lastIndex() {
-		n.fire(out, ruleMalformed, 1, m.From)
+func (n *Node) handleCopyReply(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	if n.role != Primary || m.Term != n.takeover || body.index > n.lastIndex() {
+		n.fire(out, ruleMalformed, ignoredLate, m.From)
 		return
 	}
 	p := &n.progress[m.From]
-	if q.sent <= n.now {
-		p.lastContact = max(p.lastContact, q.sent)
+	if body.sent <= n.now {
+		p.lastContact = max(p.lastContact, body.sent)
 	}
 	next := p.next
 	if m.Flags&consensus.FlagNo != 0 {
-		next = q.index + 1
+		next = body.index + 1
 	}
-	n.setProgress(m.From, max(next, q.index+1), q.index, out)
+	n.setProgress(m.From, max(next, body.index+1), body.index, out)
 	if p.next <= n.lastIndex() {
-		n.send(m.From, p.next, out)
+		n.sendEntries(m.From, p.next, out)
 	}
-	n.advance(out)
+	n.applyCopied(out)
 }
 
-// advance applies and answers what has enough copies. The primary counts itself.
-func (n *Node) advance(out *consensus.Effects) {
+// applyCopied applies and answers the entries that have enough copies. The primary counts itself.
+func (n *Node) applyCopied(out *consensus.Effects) {
 	for n.role == Primary && n.applied < n.lastIndex() && n.countCopies(n.applied+1) >= n.opt.copies {
 		n.applyTo(n.applied+1, out)
 		n.raiseWatermark(n.applied, out)
@@ -146,11 +147,12 @@ func (n *Node) countCopies(i consensus.Index) int {
 	return copies
 }
 
-func (n *Node) answer(w pendingRequest, result []byte, out *consensus.Effects) {
+// answer sends a client the result of its request.
+func (n *Node) answer(pending pendingRequest, result []byte, out *consensus.Effects) {
 	outcome := answerAlone
 	if n.opt.copies > 1 {
 		outcome = answerCopies
 	}
-	n.fire(out, ruleAnswer, outcome, w.client, uint32(w.index), w.seq, uint32(n.opt.copies))
-	out.Answer(consensus.Reply{Client: w.client, Seq: w.seq, Status: consensus.StatusDone, Leader: n.id}, result)
+	n.fire(out, ruleAnswer, outcome, pending.client, uint32(pending.index), pending.seq, uint32(n.opt.copies))
+	out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: n.id}, result)
 }

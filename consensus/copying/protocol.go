@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // Algorithm returns the algorithm of this package, for the registry.
 func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, Contrary: contrary, Lie: lie, Disk: encode}
+	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, Contrary: contrary, Lie: lie, Disk: encodeDisk}
 }
 
 var protocol = consensus.Protocol{
@@ -23,18 +23,21 @@ var protocol = consensus.Protocol{
 	Headlines:  headlines,
 }
 
-// The options, as indexes into Protocol.Options. Add new ones at the end.
+// The options, as positions in Protocol.Options. Add new ones at the end.
 const (
 	optCopies = iota
 	optVotes
-	optCount
+	optCountTakeovers
 	optTakeover
 	optHeartbeat
 	optWatermark
-	optEnd
+	optCount
 )
 
-var optionTable = [optEnd]consensus.OptionInfo{
+// ms is a millisecond as the value of an option.
+const ms = int64(consensus.Millisecond)
+
+var optionTable = [optCount]consensus.OptionInfo{
 	optCopies: {
 		Name: "copies", Label: "Copies before the answer", Default: 1, Min: 1, Max: consensus.NodesMax,
 		Description: "So many nodes must have a write before the client gets its answer. 1: only the primary. 2: one backup too, so a crash loses nothing if that backup takes over. All nodes: a crash loses nothing, but one dead node stops all writes.",
@@ -43,18 +46,18 @@ var optionTable = [optEnd]consensus.OptionInfo{
 		Name: "votes", Label: "Nodes that agree to a takeover", Default: 1, Min: 1, Max: consensus.NodesMax,
 		Description: "So many nodes, itself included, must agree before a node takes over. 1: it asks nobody. A majority (3 of 5) prevents two primaries, but then a minority serves nobody.",
 	},
-	optCount: {
-		Name: "count", Label: "Count takeovers", Unit: "on", Min: 0, Max: 1,
+	optCountTakeovers: {
+		Name: "count", Label: "Count takeovers", Unit: "on", Max: 1,
 		Description: "On: takeovers are numbered, and the highest number wins. Off: the later wall clock wins, even if it is wrong.",
 	},
 	optTakeover: {
 		Name: "takeover-timeout", Label: "Takeover timeout", Unit: "ms",
-		Default: int64(200 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 200 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A backup takes over when it has heard nothing for this long, and up to half as long again.",
 	},
 	optHeartbeat: {
 		Name: "heartbeat", Label: "Heartbeat interval", Unit: "ms",
-		Default: int64(50 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 50 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "The primary sends heartbeats at this interval. Choose it well below the takeover timeout.",
 	},
 	optWatermark: {
@@ -73,7 +76,7 @@ type options struct {
 func readOptions(given []int64, nodes int) options {
 	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], given, i) }
 	return options{
-		copies: min(int(value(optCopies)), nodes), votes: min(int(value(optVotes)), nodes), count: value(optCount) == 1,
+		copies: min(int(value(optCopies)), nodes), votes: min(int(value(optVotes)), nodes), count: value(optCountTakeovers) == 1,
 		takeover: consensus.Duration(value(optTakeover)), heartbeat: consensus.Duration(value(optHeartbeat)),
 		watermark: value(optWatermark) == 1,
 	}

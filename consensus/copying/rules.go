@@ -23,25 +23,25 @@ const (
 )
 
 // The outcomes of the rules, as positions in Rule.Sentences.
-const (
+const ( // of ruleRestart
 	restartEmpty uint8 = iota
 	restartFull
 )
-const (
+const ( // of ruleAnswer
 	answerAlone uint8 = iota
 	answerCopies
 )
-const (
+const ( // of ruleCopy
 	copySent uint8 = iota
 	copyOne
 	copyMany
 	copyGap
 )
-const (
+const ( // of ruleTakeover
 	takeoverFirst uint8 = iota
 	takeoverReplaces
 )
-const (
+const ( // of ruleAsk
 	askSent uint8 = iota
 	askGranted
 	askDenied
@@ -49,26 +49,30 @@ const (
 	askLost
 	askEarly
 )
-const (
+const ( // of ruleLater
 	laterYields uint8 = iota
 	laterIgnored
 )
-const (
+const ( // of ruleOnce
 	onceRepeated uint8 = iota
 	onceWaits
 	onceOff
 )
-const (
+const ( // of ruleDiscard
 	discardOne uint8 = iota
 	discardMany
 )
-const (
+const ( // of ruleRedirect
 	redirectPrimary uint8 = iota
 	redirectNobody
 	redirectDeposed
 )
+const ( // of ruleMalformed
+	ignoredInvalid uint8 = iota
+	ignoredLate
+)
 
-// IDs of the invariants. Package check has the same.
+// IDs of the invariants. Package check uses the same strings.
 const (
 	durability = "copying.durability"
 	onePrimary = "copying.one-primary"
@@ -191,8 +195,8 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		ID: "copying.ignore", Title: "Ignore invalid and late messages", Source: "common practice",
 		Description: "A node ignores invalid messages, and replies that come too late.",
 		Sentences: []string{
-			"{node} ignores an invalid message from {peer}.",
-			"{node} ignores a reply from {peer} that belongs to another takeover.",
-		}, Quiet: 1 << 1,
+			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
+			ignoredLate:    "{node} ignores a reply from {peer} that belongs to another takeover.",
+		}, Quiet: 1 << ignoredLate,
 	},
 }

@@ -5,8 +5,8 @@ import "parley/consensus"
 // A Term is the name of a takeover: its number or time, and the node.
 
 const (
-	termNodes = 128 // Protocol.TermNodes
-	roundMax  = 1<<25 - 1
+	termNodes = 128       // Protocol.TermNodes
+	roundMax  = 1<<25 - 1 // the highest round that fits into a Term
 	// tick is the unit of the wall clock in the name of a takeover.
 	tick = 100 * consensus.Millisecond
 )
@@ -30,9 +30,9 @@ func (n *Node) resetTakeoverTimer(out *consensus.Effects) {
 	out.Set(TakeoverTimer, n.opt.takeover+consensus.Duration(n.rand.Below(int64(n.opt.takeover/2)+1)))
 }
 
-// timedOut reports whether the node has heard no primary, and agreed to no takeover, for the
+// hasTimedOut reports whether the node has heard no primary, and agreed to no takeover, for the
 // whole takeover timeout.
-func (n *Node) timedOut() bool { return n.now-n.lastContact >= n.opt.takeover }
+func (n *Node) hasTimedOut() bool { return n.now-n.lastContact >= n.opt.takeover }
 
 // handleTakeoverTimeout handles the end of the takeover timer.
 func (n *Node) handleTakeoverTimeout(out *consensus.Effects) {
@@ -46,7 +46,7 @@ func (n *Node) handleTakeoverTimeout(out *consensus.Effects) {
 		n.becomePrimary(out)
 		return
 	}
-	if !n.timedOut() { // the timer was made to expire early
+	if !n.hasTimedOut() { // the timer was made to expire early
 		n.fire(out, ruleAsk, askEarly, consensus.None)
 		n.resetTakeoverTimer(out)
 		return
@@ -58,17 +58,17 @@ func (n *Node) handleTakeoverTimeout(out *consensus.Effects) {
 	n.setVotes(out, consensus.SetOf(n.id))
 	n.fire(out, ruleAsk, askSent, consensus.None, uint32(n.opt.votes))
 	for _, peer := range n.peers {
-		out.Send(consensus.Message{From: n.id, To: peer, Kind: KindAsk, Term: n.takeover}, (&body{sent: n.now}).append(out.Buffer()))
+		out.Send(consensus.Message{From: n.id, To: peer, Kind: KindAsk, Term: n.takeover}, (&messageBody{sent: n.now}).append(out.Buffer()))
 	}
 }
 
 // handleAsk handles the question whether a node may take over. A node agrees if it has heard no
 // primary either. Of two candidates, the one with the earlier takeover agrees.
 // A node then agrees to no other takeover for the whole takeover timeout.
-func (n *Node) handleAsk(m *consensus.Message, q *body, out *consensus.Effects) {
+func (n *Node) handleAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	flags := consensus.FlagReply | consensus.FlagNo
 	outcome := askDenied
-	if n.role != Primary && n.timedOut() && (n.role != Candidate || m.Term > n.takeover) {
+	if n.role != Primary && n.hasTimedOut() && (n.role != Candidate || m.Term > n.takeover) {
 		flags, outcome = consensus.FlagReply|consensus.FlagYes, askGranted
 		n.stepDown(consensus.None, out)
 		n.setTakeover(out, m.Term)
@@ -76,13 +76,13 @@ func (n *Node) handleAsk(m *consensus.Message, q *body, out *consensus.Effects) 
 		n.resetTakeoverTimer(out)
 	}
 	n.fire(out, ruleAsk, outcome, m.From)
-	out.Send(consensus.Message{From: n.id, To: m.From, Kind: KindAskReply, Flags: flags, Term: m.Term}, q.append(out.Buffer()))
+	out.Send(consensus.Message{From: n.id, To: m.From, Kind: KindAskReply, Flags: flags, Term: m.Term}, body.append(out.Buffer()))
 }
 
 // handleAskReply handles a node's answer to the question whether this node may take over.
-func (n *Node) handleAskReply(m *consensus.Message, q *body, out *consensus.Effects) {
-	if n.role != Candidate || m.Term != n.takeover || q.sent > n.now {
-		n.fire(out, ruleMalformed, 1, m.From)
+func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	if n.role != Candidate || m.Term != n.takeover || body.sent > n.now {
+		n.fire(out, ruleMalformed, ignoredLate, m.From)
 		return
 	}
 	if m.Flags&consensus.FlagYes == 0 {
@@ -91,7 +91,7 @@ func (n *Node) handleAskReply(m *consensus.Message, q *body, out *consensus.Effe
 	votes := n.votes
 	votes.Add(m.From)
 	n.setVotes(out, votes)
-	n.progress[m.From].lastContact = q.sent
+	n.progress[m.From].lastContact = body.sent
 	if votes.Len() >= n.opt.votes && n.hasQuorum() {
 		n.fire(out, ruleAsk, askWon, consensus.None, uint32(votes.Len()))
 		n.becomePrimary(out)
@@ -101,16 +101,16 @@ func (n *Node) handleAskReply(m *consensus.Message, q *body, out *consensus.Effe
 // hasQuorum reports whether enough nodes still follow this one. A node counts if it has answered a recent message,
 // because then it cannot agree to another takeover before the next heartbeat.
 func (n *Node) hasQuorum() bool {
-	follow := 1
+	followers := 1
 	for _, peer := range n.peers {
-		if n.progress[peer].lastContact > 0 && n.now-n.progress[peer].lastContact < n.opt.takeover-n.opt.heartbeat {
-			follow++
+		if contact := n.progress[peer].lastContact; contact > 0 && n.now-contact < n.opt.takeover-n.opt.heartbeat {
+			followers++
 		}
 	}
-	return follow >= n.opt.votes
+	return followers >= n.opt.votes
 }
 
-// becomePrimary makes the node the primary. It tells all others, and serves clients from its own log.
+// becomePrimary makes the node the primary. It sends heartbeats to all others, and serves clients from its own log.
 func (n *Node) becomePrimary(out *consensus.Effects) {
 	n.setLeader(out, n.id)
 	n.setRole(out, Primary)
@@ -119,18 +119,18 @@ func (n *Node) becomePrimary(out *consensus.Effects) {
 	n.pending = n.pending[:0]
 	for _, peer := range n.peers {
 		n.progress[peer].next, n.progress[peer].match = 0, 0
-		n.send(peer, n.lastIndex()+1, out)
+		n.sendEntries(peer, n.lastIndex()+1, out)
 	}
 }
 
 // stepDown makes the node a backup of the given primary. Requests that wait are refused,
-// because the primary may not have them.
+// because the new primary may not have them.
 func (n *Node) stepDown(leader consensus.NodeID, out *consensus.Effects) {
 	n.setLeader(out, leader)
 	if n.role == Primary {
-		for _, w := range n.pending {
-			n.fire(out, ruleRedirect, redirectDeposed, w.client, w.seq)
-			out.Answer(consensus.Reply{Client: w.client, Seq: w.seq, Status: consensus.StatusNotLeader, Leader: leader}, nil)
+		for _, pending := range n.pending {
+			n.fire(out, ruleRedirect, redirectDeposed, pending.client, pending.seq)
+			out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusNotLeader, Leader: leader}, nil)
 		}
 		n.pending = n.pending[:0]
 		out.Cancel(HeartbeatTimer)

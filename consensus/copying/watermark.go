@@ -17,7 +17,7 @@ func (n *Node) saveWatermark(out *consensus.Effects) {
 	}
 }
 
-// truncateToWatermark: a node that restarts keeps only the entries that it knows to have enough copies. It expects to get
+// truncateToWatermark: a node that restarts keeps only the entries up to its high watermark. It expects to get
 // the others from the primary again. If the primary fails first, they are lost (KIP-101, scenario 1).
 func (n *Node) truncateToWatermark(out *consensus.Effects) {
 	if n.opt.watermark && n.watermark < n.lastIndex() {

@@ -7,7 +7,7 @@ import "parley/consensus"
 //	ballot = round*128 + node
 //
 // where node is the NodeID of its proposer, 1 to consensus.NodesMax, and round is a counter.
-// So two proposers never use the same ballot, and a ballot tells its proposer. Ballots are
+// So two proposers never use the same ballot, and a ballot identifies its proposer. Ballots are
 // ordered by round and then by node. Ballot 0 means none. In each slot there is at most one
 // proposal with a ballot; the safety of Paxos depends on that (Paxos Made Simple, sections
 // 2.2 and 2.5).
@@ -29,8 +29,8 @@ func Ballot(round uint32, proposer consensus.NodeID) consensus.Term {
 // Round returns the round of a ballot, 0 for ballot 0.
 func Round(b consensus.Term) uint32 { return uint32(b) / ballotNodes }
 
-// Owner returns the proposer of a ballot. It is None for ballot 0, and for a ballot from a
-// time when the rule of unique ballots was off.
+// Owner returns the proposer of a ballot. It is None for ballot 0, and for a ballot that was
+// chosen while the rule of unique ballots was off.
 func Owner(b consensus.Term) consensus.NodeID { return consensus.NodeID(uint32(b) % ballotNodes) }
 
 // isBallot reports whether b is a valid ballot of the proposer from.
@@ -51,3 +51,7 @@ func nextBallot(b consensus.Term, proposer consensus.NodeID, unique bool) consen
 	}
 	return Ballot(round, proposer)
 }
+
+// waitWithoutBackOff is how long a proposer waits before its next ballot if the rule to back off is off. It is not 0,
+// because the World's time must advance.
+const waitWithoutBackOff = consensus.Millisecond

@@ -59,8 +59,7 @@ const (
 	recordChosen  = 5
 	recordQuorums = 6
 
-	pairSize   = 8
-	quorumSize = 18
+	quorumSize = 18 // bytes of the payload of recordQuorums
 )
 
 // appendPair adds a record of a slot and a ballot.
@@ -104,9 +103,9 @@ func (d Disk) Encode() []byte {
 	return b
 }
 
-// describedDisk is Algorithm.Disk: the acceptor has accepted the entries of the log and promised
-// ballot Term, in each of these slots (Synod) or in all slots.
-func describedDisk(from consensus.Disk, eachSlot bool) ([]byte, error) {
+// encodeDisk is Algorithm.Disk. The acceptor has accepted the entries of the log, and has promised the ballot Term.
+// With eachSlot it has a promise for each of these slots (Synod). Otherwise it has one promise for all slots.
+func encodeDisk(from consensus.Disk, eachSlot bool) ([]byte, error) {
 	if from.Vote != consensus.None {
 		return nil, errors.New("a node of Paxos stores promises, not votes: the ballot says who got the promise")
 	}
@@ -123,21 +122,21 @@ func describedDisk(from consensus.Disk, eachSlot bool) ([]byte, error) {
 	return d.Encode(), nil
 }
 
-// readDisk returns what a disk holds, and how many of its bytes are whole records.
-// If the disk is damaged, it returns the state before the damage, and an error that says where that is. A write that a
-// crash interrupted does not count as damage; see record.Mark.Read.
-// More than gapMax empty slots in a row count as damage.
-func readDisk(b []byte, gapMax int) (d Disk, good int, err error) {
-	good, err = mark.Read("paxos disk", b, func(kind byte, p []byte) string { return d.replay(kind, p, gapMax) })
-	return d, good, err
+// readDisk returns what a disk holds, and how many of its bytes are valid records. If the disk is damaged, it returns
+// the state before the damage, and an error with the position. More than gapMax empty slots in a row count as damage. A
+// write that a crash interrupted does not; see record.Mark.Read.
+func readDisk(b []byte, gapMax int) (d Disk, validBytes int, err error) {
+	validBytes, err = mark.Read("paxos disk", b, func(kind byte, p []byte) string { return d.replay(kind, p, gapMax) })
+	return d, validBytes, err
 }
 
-// IsSparse reports whether a disk names a slot that is more than AheadMax beyond its number of records. A node needs memory
-// for each empty slot, so a few bytes of such a disk can stand for megabytes. IsSparse itself needs none.
+// IsSparse reports whether the highest slot on a disk exceeds the number of records by more than AheadMax. A node needs
+// memory for each empty slot, so a few bytes of such a disk can cost megabytes. IsSparse itself allocates no slots.
 func IsSparse(disk []byte) bool {
 	var records, highest uint32
-	_, _ = mark.Read("paxos disk", disk, func(kind byte, p []byte) string { // a node reads no further than the first damage either
-		if records++; kind != recordQuorums && len(p) >= pairSize {
+	_, _ = mark.Read("paxos disk", disk, func(kind byte, p []byte) string { // a node also stops at the first damage
+		records++
+		if kind != recordQuorums && len(p) >= record.PairSize {
 			highest = max(highest, binary.LittleEndian.Uint32(p))
 		}
 		return ""
@@ -146,24 +145,24 @@ func IsSparse(disk []byte) bool {
 }
 
 // replay applies one record to d, or says what is wrong with it.
-func (d *Disk) replay(kind byte, p []byte, gapMax int) (problem string) {
+func (d *Disk) replay(kind byte, payload []byte, gapMax int) (problem string) {
 	le := binary.LittleEndian
-	if kind == recordQuorums && len(p) == quorumSize {
-		q := quorums{consensus.NodeSet{le.Uint64(p), le.Uint64(p[8:])}, int(p[16]), int(p[17])}
-		if !q.possible() {
+	if kind == recordQuorums && len(payload) == quorumSize {
+		q := quorums{consensus.NodeSet{le.Uint64(payload), le.Uint64(payload[8:])}, int(payload[16]), int(payload[17])}
+		if !q.arePossible() {
 			return "has invalid quorums"
 		}
 		d.Acceptors, d.Phase1, d.Phase2 = q.acceptors, q.phase1, q.phase2
 		return ""
 	}
-	if len(p) < pairSize {
+	if len(payload) < record.PairSize {
 		return "has an unknown kind"
 	}
-	slot, ballot := consensus.Index(le.Uint32(p)), consensus.Term(le.Uint32(p[4:]))
+	slot, ballot := consensus.Index(le.Uint32(payload)), consensus.Term(le.Uint32(payload[4:]))
 	if Round(ballot) == 0 || ballot >= BallotMax {
 		return "has an invalid ballot"
 	}
-	if kind == recordPromise && slot == 0 && len(p) == pairSize {
+	if kind == recordPromise && slot == 0 && len(payload) == record.PairSize {
 		d.Promised = ballot
 		return ""
 	}
@@ -172,17 +171,17 @@ func (d *Disk) replay(kind byte, p []byte, gapMax int) (problem string) {
 	}
 	s := d.slot(slot)
 	switch {
-	case kind == recordPromise && len(p) == pairSize:
+	case kind == recordPromise && len(payload) == record.PairSize:
 		s.Promised = ballot
-	case kind == recordTried && len(p) == pairSize:
+	case kind == recordTried && len(payload) == record.PairSize:
 		s.Tried = ballot
-	case kind == recordChosen && len(p) == pairSize:
+	case kind == recordChosen && len(payload) == record.PairSize:
 		if s.Accepted.Term != ballot {
 			return "chooses a missing proposal"
 		}
 		s.Chosen = true
-	case (kind == recordAccept || kind == recordLearn) && len(p) >= record.EntrySize:
-		_, e := record.Entry(p)
+	case (kind == recordAccept || kind == recordLearn) && len(payload) >= record.EntrySize:
+		_, e := record.Entry(payload)
 		if !wellFormed(e) {
 			return "has an invalid value"
 		}

@@ -11,23 +11,25 @@
 // Figures of the second paper are numbered as ACM printed it. The report of 2011 with the same
 // name has other numbers and another acceptor.
 //
-// Each rule of the papers is one small function that checks its condition first, and one row
-// in the table of rules. The row says what the rule demands, which invariant needs it, and
-// what happens without it. Some rules can be switched off: the code then makes the mistake of
-// an implementation that lacks the rule.
+// Each rule of the papers is one small function and one row in the table of rules. The comment of the function states
+// the rule after a colon. The row says what the rule demands, which invariant needs it, and what happens without it.
+// Some rules can be switched off: the code then makes the mistake of an implementation that lacks the rule.
 //
 // The files:
 //
 //	ballot.go          ballots, and why no two proposers share one
 //	quorum.go          quorums of both phases             Flexible Paxos
-//	replica.go         what both algorithms share: learning, executing, answering
+//	replica.go         the state that both algorithms share, and its disk
+//	replica_learner.go what both do with chosen values
+//	replica_client.go  what both do with requests
 //	log.go             the slots in memory
 //	disk.go            the contents of the disk           Paxos Made Simple, 2.5
 //	message.go         the bytes of messages
-//	lies.go            what a node says when it lies
+//	lies.go            the messages of a node that lies
 //
 //	synod.go           a node of Synod, and Step, which dispatches each input
 //	synod_proposer.go  phases 1a and 2a, back-off         Paxos Made Simple, 2.2, 2.4
+//	synod_timer.go     one timer for the waits of all proposals
 //	synod_acceptor.go  phases 1b and 2b                   Paxos Made Simple, 2.2
 //	synod_learner.go   learning decisions                 Paxos Made Simple, 2.3
 //	synod_client.go    commands, and requests for a slot  Paxos Made Simple, 3

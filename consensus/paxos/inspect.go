@@ -11,14 +11,14 @@ import (
 func (r *replica) state() consensus.State {
 	return consensus.State{
 		Role: r.role, Term: r.term, Commit: r.commit, Applied: r.applied,
-		First: 1, Entries: r.log.flat(), Chosen: r.chosenAhead.clone(),
+		First: 1, Entries: r.log.entries(), Chosen: append([]consensus.Index(nil), r.chosenAhead...),
 		Machine: r.machine.Inspect(),
 	}
 }
 
 // Inspect returns the state that the page and the tests see.
 func (s *synod) Inspect() consensus.State {
-	v := s.state()
+	state := s.state()
 	f := fieldList{consensus.FieldList{Group: "Roles"}}
 	f.Text("proposer", yesOrNo(s.isProposer()))
 	f.Text("acceptor", yesOrNo(s.isAcceptor()))
@@ -67,8 +67,8 @@ func (s *synod) Inspect() consensus.State {
 			}
 		}
 	}
-	v.Fields = f.All
-	return v
+	state.Fields = f.All
+	return state
 }
 
 // openShown bounds how many open slots are listed one by one.
@@ -76,8 +76,8 @@ const openShown = 32
 
 // Inspect returns the state that the page and the tests see.
 func (m *multi) Inspect() consensus.State {
-	v := m.state()
-	v.Leader = m.leader
+	state := m.state()
+	state.Leader = m.leader
 	f := fieldList{consensus.FieldList{Group: "Acceptor"}}
 	f.ballot("promised (ballot_num)", m.term)
 	f.Text("accepted", phrase.Format("up to slot {1}", int(m.log.last)))
@@ -106,16 +106,16 @@ func (m *multi) Inspect() consensus.State {
 		f.Number("chosen before its time, up to", uint32(m.chosenBefore))
 		f.Number("requests waiting", uint32(len(m.waiting)))
 		for i := range min(len(m.open), openShown) {
-			o := &m.open[i]
-			f.Text(phrase.Format("slot {1}: accepted by", int(o.slot)), o.acks.String())
+			open := &m.open[i]
+			f.Text(phrase.Format("slot {1}: accepted by", int(open.slot)), open.acks.String())
 		}
 		for i, peer := range m.peers {
-			v.Progress = append(v.Progress, consensus.Progress{Peer: peer, Next: m.nextSlot, Match: m.match[i]})
+			state.Progress = append(state.Progress, consensus.Progress{Peer: peer, Next: m.nextSlot, Match: m.match[i]})
 		}
 	}
 	f.learner(&m.replica)
-	v.Fields = f.All
-	return v
+	state.Fields = f.All
+	return state
 }
 
 // DescribeSynod returns the fields of a message of Synod in the papers' terms.
@@ -128,48 +128,48 @@ func DescribeMulti(m consensus.Message) []consensus.Field {
 	return describe(m, "from slot", KindHeartbeat)
 }
 
-// describe returns the fields of a message of either algorithm. prepared is the label for the slot of phase 1, and last
-// is the last kind of message that the algorithm has.
-func describe(m consensus.Message, prepared string, last consensus.MessageKind) []consensus.Field {
+// describe returns the fields of a message of either algorithm. The slot of phase 1 gets phase1Label as its name. Kinds
+// of messages after lastKind do not belong to the algorithm.
+func describe(m consensus.Message, phase1Label string, lastKind consensus.MessageKind) []consensus.Field {
 	f := fieldList{}
 	f.ballot("ballot", m.Term)
-	q, ok := decode(m.Kind, m.Data)
-	if !ok || m.Kind > last {
+	body, ok := decode(m.Kind, m.Data)
+	if !ok || m.Kind > lastKind {
 		f.Text("data", phrase.Format("{1} bytes, not a valid Paxos message", len(m.Data)))
 		return f.All
 	}
 	switch m.Kind {
 	case KindPrepare:
-		f.Number(prepared, uint32(q.slot))
+		f.Number(phase1Label, uint32(body.slot))
 	case KindPromise:
-		f.Number(prepared, uint32(q.slot))
-		if q.commit > 0 {
-			f.Number("chosen up to", uint32(q.commit))
+		f.Number(phase1Label, uint32(body.slot))
+		if body.commit > 0 {
+			f.Number("chosen up to", uint32(body.commit))
 		}
-		f.votes("accepted", &q)
+		f.votes("accepted", &body)
 	case KindAccept:
-		f.Number("slot", uint32(q.slot))
-		f.Text("value", q.value.String())
-		if last == KindHeartbeat {
-			f.Number("chosen up to", uint32(q.commit))
+		f.Number("slot", uint32(body.slot))
+		f.Text("value", body.value.String())
+		if lastKind == KindHeartbeat {
+			f.Number("chosen up to", uint32(body.commit))
 		}
 	case KindAccepted:
-		f.Number("slot", uint32(q.slot))
-		if q.hasValue {
-			f.Text("value", q.value.String())
+		f.Number("slot", uint32(body.slot))
+		if body.hasValue {
+			f.Text("value", body.value.String())
 		}
 	case KindNack:
-		f.Number("slot", uint32(q.slot))
-		f.ballot("refused ballot", q.refused)
-		f.Number("in phase", uint32(q.phase))
+		f.Number("slot", uint32(body.slot))
+		f.ballot("refused ballot", body.refused)
+		f.Number("in phase", uint32(body.phase))
 	case KindLearn:
-		f.Number("all chosen up to", uint32(q.commit))
-		f.votes("chosen", &q)
+		f.Number("all chosen up to", uint32(body.commit))
+		f.votes("chosen", &body)
 	case KindAsk:
-		f.Number("from slot", uint32(q.slot))
-		f.Number("knows of slots up to", uint32(q.top))
+		f.Number("from slot", uint32(body.slot))
+		f.Number("knows of slots up to", uint32(body.top))
 	case KindHeartbeat:
-		f.Number("chosen up to", uint32(q.commit))
+		f.Number("chosen up to", uint32(body.commit))
 	}
 	return f.All
 }
@@ -183,6 +183,7 @@ func (f *fieldList) quorums(q quorums) {
 	f.Text("quorums", phrase.Format("{1} for phase 1, {2} for phase 2, of {3} acceptors", q.phase1, q.phase2, q.acceptors.Len()))
 }
 
+// learner adds which slots are chosen and executed.
 func (f *fieldList) learner(r *replica) {
 	f.Group = "Learner"
 	f.Number("chosen up to", uint32(r.commit))
@@ -195,14 +196,15 @@ func (f *fieldList) learner(r *replica) {
 // votesShown bounds how many votes of a message are listed one by one.
 const votesShown = 64
 
-func (f *fieldList) votes(name string, q *body) {
-	if q.count == 0 {
+// votes adds the votes of a message, and their number under the given name.
+func (f *fieldList) votes(name string, body *messageBody) {
+	if body.count == 0 {
 		f.Text(name, "none")
 		return
 	}
-	f.Text(name, strconv.Itoa(q.count))
-	rest := *q
-	for range min(q.count, votesShown) {
+	f.Text(name, strconv.Itoa(body.count))
+	rest := *body
+	for range min(body.count, votesShown) {
 		v := rest.nextVote()
 		text := proposalText(v.entry)
 		if v.chosen && name != "chosen" {

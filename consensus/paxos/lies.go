@@ -2,28 +2,27 @@ package paxos
 
 import "parley/consensus"
 
-// contrary returns the opposite of an answer, see consensus.Algorithm. Instead of a promise or an
-// acceptance, the acceptor says that it has promised the next round. Instead of a rejection it
-// promises, as if it had accepted nothing, or it says that it has accepted.
+// contrary returns the opposite of a reply; see consensus.Algorithm. A promise or an acceptance becomes a nack with the
+// next round. A nack becomes an acceptance, or a promise that reports no accepted proposal.
 func contrary(m consensus.Message) (consensus.Message, bool) {
-	q, ok := decode(m.Kind, m.Data)
-	phase := byte(1)
+	body, ok := decode(m.Kind, m.Data)
+	phase := phaseOne
 	switch {
 	case !ok:
 		return m, false
-	case m.Kind == KindNack && q.phase == 1:
-		m.Kind, m.Term, m.Data = KindPromise, q.refused, appendPromise(nil, q.slot, 0)
+	case m.Kind == KindNack && body.phase == phaseOne:
+		m.Kind, m.Term, m.Data = KindPromise, body.refused, appendPromise(nil, body.slot, 0)
 	case m.Kind == KindNack:
-		m.Kind, m.Term, m.Data = KindAccepted, q.refused, appendAccepted(nil, q.slot)
+		m.Kind, m.Term, m.Data = KindAccepted, body.refused, appendAccepted(nil, body.slot)
 	case m.Kind == KindAccepted:
-		phase = 2
+		phase = phaseTwo
 		fallthrough
 	case m.Kind == KindPromise:
 		next := nextBallot(m.Term, Owner(m.Term), true)
 		if next == 0 {
 			return m, false
 		}
-		m.Kind, m.Data, m.Term = KindNack, appendNack(nil, q.slot, m.Term, phase), next
+		m.Kind, m.Data, m.Term = KindNack, appendNack(nil, body.slot, m.Term, phase), next
 	default:
 		return m, false
 	}
@@ -47,32 +46,32 @@ const roundsClaimed = 10
 
 // lie returns what a liar sends instead of a message; see consensus.Algorithm.
 func lie(how consensus.Lie, m consensus.Message) []consensus.Message {
-	q, ok := decode(m.Kind, m.Data)
+	body, ok := decode(m.Kind, m.Data)
 	switch {
 	case !ok:
 		return nil
-	case how == consensus.TwoFaced && m.Kind == KindAccept && q.value.Client.IsClient():
-		m.Data = appendAccept(nil, q.slot, q.commit, forged(q.value))
-	case how == consensus.TwoFaced && m.Kind == KindLearn && q.count > 0:
-		m.Data = withForgedVotes(appendLearn(nil, q.commit), &m, q)
-	case m.Kind == KindNack && (how == consensus.VoteAll || how == consensus.VoteTwice && q.phase == 2):
+	case how == consensus.TwoFaced && m.Kind == KindAccept && body.value.Client.IsClient():
+		m.Data = appendAccept(nil, body.slot, body.commit, forge(body.value))
+	case how == consensus.TwoFaced && m.Kind == KindLearn && body.count > 0:
+		m.Data = withForgedVotes(appendLearn(nil, body.commit), &m, body)
+	case m.Kind == KindNack && (how == consensus.VoteAll || how == consensus.VoteTwice && body.phase == phaseTwo):
 		m, _ = contrary(m)
 	case how == consensus.ClaimTerm && m.Kind == KindAccept:
 		for range roundsClaimed {
 			m.Term = max(m.Term, nextBallot(m.Term, Owner(m.Term), true))
 		}
-	case how == consensus.Bluff && m.Kind == KindPromise && q.count > 0:
-		m.Data = withForgedVotes(appendPromise(nil, q.slot, q.commit), &m, q)
-	case how == consensus.Forget && m.Kind == KindPromise && q.count > 0:
-		m.Data, m.Flags = appendPromise(nil, q.slot, 0), m.Flags&^consensus.FlagPayload
+	case how == consensus.Bluff && m.Kind == KindPromise && body.count > 0:
+		m.Data = withForgedVotes(appendPromise(nil, body.slot, body.commit), &m, body)
+	case how == consensus.Forget && m.Kind == KindPromise && body.count > 0:
+		m.Data, m.Flags = appendPromise(nil, body.slot, 0), m.Flags&^consensus.FlagPayload
 	default:
 		return nil
 	}
 	return []consensus.Message{m}
 }
 
-// forged returns an entry with another command. A no-op stays as it is.
-func forged(e consensus.Entry) consensus.Entry {
+// forge returns an entry with another command. A no-op stays as it is.
+func forge(e consensus.Entry) consensus.Entry {
 	if e.Client.IsClient() {
 		e.Command = consensus.Forge(e.Command)
 	}
@@ -81,12 +80,12 @@ func forged(e consensus.Entry) consensus.Entry {
 
 // withForgedVotes completes a body with the votes of a message, each with a forged command and at least the ballot of
 // the message.
-func withForgedVotes(b []byte, m *consensus.Message, q body) []byte {
-	for range q.count {
-		v := q.nextVote()
-		v.entry = forged(v.entry)
+func withForgedVotes(b []byte, m *consensus.Message, body messageBody) []byte {
+	for range body.count {
+		v := body.nextVote()
+		v.entry = forge(v.entry)
 		v.entry.Term = max(v.entry.Term, m.Term)
 		b = appendVote(b, v)
 	}
-	return closeVotes(b, m.Kind, q.count)
+	return closeVotes(b, m.Kind, body.count)
 }

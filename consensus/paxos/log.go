@@ -1,17 +1,18 @@
 package paxos
 
 import (
-	"parley/consensus"
 	"slices"
+
+	"parley/consensus"
 )
 
 // slots holds, for each slot, the proposal that the node accepted last or the chosen value.
 // Entry.Term is its ballot; 0 means an empty slot. The first slot is 1. Copies share chunks
 // until one of them writes, so a copy is cheap.
 type slots struct {
-	chunks []*[chunkSize]consensus.Entry
-	own    []bool // the chunk is not shared
-	last   consensus.Index
+	chunks    []*[chunkSize]consensus.Entry
+	exclusive []bool // for each chunk: no copy shares it
+	last      consensus.Index
 }
 
 // chunkSize is the number of slots of a chunk. A write to a shared chunk copies this many.
@@ -31,14 +32,14 @@ func (s *slots) set(i consensus.Index, e consensus.Entry) {
 	c := int(i-1) / chunkSize
 	for len(s.chunks) <= c {
 		s.chunks = append(s.chunks, nil)
-		s.own = append(s.own, true)
+		s.exclusive = append(s.exclusive, true)
 	}
 	if s.chunks[c] == nil {
-		s.chunks[c], s.own[c] = new([chunkSize]consensus.Entry), true
+		s.chunks[c], s.exclusive[c] = new([chunkSize]consensus.Entry), true
 	}
-	if !s.own[c] {
+	if !s.exclusive[c] {
 		copied := *s.chunks[c]
-		s.chunks[c], s.own[c] = &copied, true
+		s.chunks[c], s.exclusive[c] = &copied, true
 	}
 	s.chunks[c][(i-1)%chunkSize] = e
 	s.last = max(s.last, i)
@@ -46,18 +47,16 @@ func (s *slots) set(i consensus.Index, e consensus.Entry) {
 
 // share returns an independent copy.
 func (s *slots) share() slots {
-	for i := range s.own {
-		s.own[i] = false
-	}
+	clear(s.exclusive)
 	return slots{
-		chunks: append([]*[chunkSize]consensus.Entry(nil), s.chunks...),
-		own:    append([]bool(nil), s.own...),
-		last:   s.last,
+		chunks:    slices.Clone(s.chunks),
+		exclusive: slices.Clone(s.exclusive),
+		last:      s.last,
 	}
 }
 
-// flat returns all entries in one slice.
-func (s *slots) flat() []consensus.Entry {
+// entries returns all entries in one slice.
+func (s *slots) entries() []consensus.Entry {
 	all := make([]consensus.Entry, s.last)
 	for i, chunk := range s.chunks {
 		if chunk != nil {
@@ -87,6 +86,18 @@ func wellFormed(e consensus.Entry) bool {
 	return (e.Client.IsClient() || e.Client == consensus.Clock) && e.Seq > 0 && len(e.Command) <= consensus.CommandMax
 }
 
+// withCopiedCommand returns e with a copy of its command, which may point into a message.
+func withCopiedCommand(e consensus.Entry) consensus.Entry {
+	e.Command = append(make([]byte, 0, len(e.Command)), e.Command...)
+	return e
+}
+
+// withBallot returns e as a proposal with ballot b.
+func withBallot(e consensus.Entry, b consensus.Term) consensus.Entry {
+	e.Term = b
+	return e
+}
+
 // indexSet is a small ascending list of slots.
 type indexSet []consensus.Index
 
@@ -101,13 +112,11 @@ func (s *indexSet) add(i consensus.Index) {
 	}
 }
 
-// takeFirst removes the first element when it is i.
+// takeFirst removes the first element if it is i, and reports whether it did.
 func (s *indexSet) takeFirst(i consensus.Index) bool {
 	if len(*s) == 0 || (*s)[0] != i {
 		return false
 	}
-	*s = append((*s)[:0], (*s)[1:]...)
+	*s = slices.Delete(*s, 0, 1)
 	return true
 }
-
-func (s indexSet) clone() indexSet { return append(indexSet(nil), s...) }

@@ -19,21 +19,29 @@ const (
 	KindHeartbeat                               // Multi-Paxos: the leader is alive
 )
 
+// The phases of a proposal. A nack contains phaseOne or phaseTwo.
+const (
+	phaseWaits uint8 = iota // the proposer waits for its back-off to end
+	phaseOne
+	phaseTwo
+)
+
 // Limits of valid messages.
 const (
 	// SlotMax is the last slot.
 	SlotMax consensus.Index = 1 << 20
-	// AheadMax is how far a slot may lie after the last one up to which the node knows all
-	// to be chosen. The node ignores later slots. This limits the memory of an acceptor and
-	// the size of a promise.
+	// AheadMax is how far a slot may be beyond a node's commit index. The node ignores later slots. This limits the
+	// memory of an acceptor and the size of a promise.
 	AheadMax = 512
 	// learnMax and learnBytes limit the values, and the bytes of their commands, in one
 	// message with chosen values.
 	learnMax   = 64
 	learnBytes = 64 << 10
+	// knownBits is the number of slots that messageBody.known covers.
+	knownBits = 64
 )
 
-// body is the decoded body of a message of any kind. All numbers are little-endian:
+// messageBody is the decoded body of a message of any kind. All numbers are little-endian:
 //
 //	prepare    slot (4): Synod: this slot; Multi-Paxos: all slots from this one on
 //	promise    slot (4) and commit (4), then votes
@@ -47,7 +55,7 @@ const (
 // A value is client (1), number (4), length of the command (2), command. Votes are
 // their count (2), then for each slot (4), ballot (4), chosen (1), value, in ascending
 // order of slots.
-type body struct {
+type messageBody struct {
 	slot consensus.Index
 	// commit is the sender's commit index: it knows that all slots up to this one are
 	// chosen.
@@ -59,9 +67,9 @@ type body struct {
 	refused  consensus.Term // the rejected ballot, and its phase
 	phase    byte
 	value    consensus.Entry // Term is not set
-	hasValue bool            // there is a value
-	count    int             // of votes
-	votes    []byte          // their encoding
+	hasValue bool
+	count    int    // the number of votes
+	votes    []byte // their encoding
 }
 
 // vote is a proposal that an acceptor has accepted in a slot, or the value that is chosen
@@ -72,9 +80,8 @@ type vote struct {
 	chosen bool
 }
 
-const (
-	valueFixed = 7 // before the command
-)
+// valueHeadSize is the number of bytes of a value before its command.
+const valueHeadSize = 7
 
 func appendIndex(b []byte, i consensus.Index) []byte {
 	return binary.LittleEndian.AppendUint32(b, uint32(i))
@@ -94,6 +101,15 @@ func appendVote(b []byte, v vote) []byte {
 	return appendEntryValue(b, v.entry)
 }
 
+// payloadFlag is the flag of a message that carries a client's command.
+func payloadFlag(e consensus.Entry) consensus.MessageFlags {
+	if isNoop(e) {
+		return 0
+	}
+	return consensus.FlagPayload
+}
+
+// flag returns 1 for true and 0 for false.
 func flag(yes bool) byte {
 	if yes {
 		return 1
@@ -114,11 +130,16 @@ func appendLearn(b []byte, commit consensus.Index) []byte {
 	return append(appendIndex(b, commit), 0, 0)
 }
 
+// appendDecision encodes a complete learn message with the chosen value of one slot.
+func appendDecision(b []byte, commit, slot consensus.Index, e consensus.Entry) []byte {
+	return closeVotes(appendVote(appendLearn(b, commit), vote{slot: slot, entry: e, chosen: true}), KindLearn, 1)
+}
+
 // closeVotes writes the number of votes into the body b.
 func closeVotes(b []byte, kind consensus.MessageKind, count int) []byte {
-	at := 4
+	at := 4 // after commit
 	if kind == KindPromise {
-		at = 8
+		at = 8 // after slot and commit
 	}
 	binary.LittleEndian.PutUint16(b[at:], uint16(count))
 	return b
@@ -145,15 +166,15 @@ func appendAsk(b []byte, slot, top consensus.Index, known uint64) []byte {
 
 func appendHeartbeat(b []byte, commit consensus.Index) []byte { return appendIndex(b, commit) }
 
-// reader decodes numbers from the front of b. It sets bad if there are too few bytes.
+// reader decodes numbers from the front of b. It sets invalid if there are too few bytes, or if a value is out of range.
 type reader struct {
-	b   []byte
-	bad bool
+	b       []byte
+	invalid bool
 }
 
 func (r *reader) bytes(n int) []byte {
 	if len(r.b) < n {
-		r.bad = true
+		r.invalid = true
 		r.b = nil
 		return zeros[:n]
 	}
@@ -162,12 +183,13 @@ func (r *reader) bytes(n int) []byte {
 	return p
 }
 
+// zeros is what a reader returns after the end of its input.
 var zeros [consensus.CommandMax]byte
 
 func (r *reader) index() consensus.Index {
 	i := consensus.Index(binary.LittleEndian.Uint32(r.bytes(4)))
 	if i > SlotMax {
-		r.bad = true
+		r.invalid = true
 	}
 	return i
 }
@@ -176,7 +198,7 @@ func (r *reader) index() consensus.Index {
 func (r *reader) slot() consensus.Index {
 	i := r.index()
 	if i == 0 {
-		r.bad = true
+		r.invalid = true
 	}
 	return i
 }
@@ -184,7 +206,7 @@ func (r *reader) slot() consensus.Index {
 func (r *reader) ballot() consensus.Term {
 	b := consensus.Term(binary.LittleEndian.Uint32(r.bytes(4)))
 	if Round(b) == 0 || b >= BallotMax {
-		r.bad = true
+		r.invalid = true
 	}
 	return b
 }
@@ -193,22 +215,22 @@ func (r *reader) ballot() consensus.Term {
 func (r *reader) bit() bool {
 	v := r.bytes(1)[0]
 	if v > 1 {
-		r.bad = true
+		r.invalid = true
 	}
 	return v == 1
 }
 
 // value reads an entry without its ballot. The command points into the message.
 func (r *reader) value() consensus.Entry {
-	head := r.bytes(valueFixed)
+	head := r.bytes(valueHeadSize)
 	n := int(binary.LittleEndian.Uint16(head[5:]))
 	if n > consensus.CommandMax {
-		r.bad = true
+		r.invalid = true
 		return consensus.Entry{}
 	}
 	e := consensus.Entry{Client: consensus.NodeID(head[0]), Seq: binary.LittleEndian.Uint32(head[1:]), Command: r.bytes(n)}
 	if !wellFormed(e) {
-		r.bad = true
+		r.invalid = true
 	}
 	return e
 }
@@ -224,48 +246,49 @@ func (r *reader) vote() (v vote) {
 
 // decode decodes the body of a message and checks all of it, so that nextVote cannot fail
 // later. It allocates nothing.
-func decode(kind consensus.MessageKind, data []byte) (q body, ok bool) {
+func decode(kind consensus.MessageKind, data []byte) (body messageBody, ok bool) {
 	r := reader{b: data}
 	switch kind {
 	case KindPrepare:
-		q.slot = r.slot()
+		body.slot = r.slot()
 	case KindPromise:
-		q.slot, q.commit = r.slot(), r.index()
-		q.readVotes(&r)
+		body.slot, body.commit = r.slot(), r.index()
+		body.readVotes(&r)
 	case KindAccept:
-		q.slot, q.commit = r.slot(), r.index()
-		q.value, q.hasValue = r.value(), true
+		body.slot, body.commit = r.slot(), r.index()
+		body.value, body.hasValue = r.value(), true
 	case KindAccepted:
-		q.slot = r.slot()
+		body.slot = r.slot()
 		if len(r.b) > 0 {
-			q.value, q.hasValue = r.value(), true
+			body.value, body.hasValue = r.value(), true
 		}
 	case KindNack:
-		q.slot, q.refused = r.slot(), r.ballot()
-		q.phase = r.bytes(1)[0]
-		r.bad = r.bad || q.phase != 1 && q.phase != 2
+		body.slot, body.refused = r.slot(), r.ballot()
+		body.phase = r.bytes(1)[0]
+		r.invalid = r.invalid || body.phase != phaseOne && body.phase != phaseTwo
 	case KindLearn:
-		q.commit = r.index()
-		q.readVotes(&r)
+		body.commit = r.index()
+		body.readVotes(&r)
 	case KindAsk:
-		q.slot, q.top = r.slot(), r.index()
-		q.known = binary.LittleEndian.Uint64(r.bytes(8))
+		body.slot, body.top = r.slot(), r.index()
+		body.known = binary.LittleEndian.Uint64(r.bytes(8))
 	case KindHeartbeat:
-		q.commit = r.index()
+		body.commit = r.index()
 	default:
-		return q, false
+		return body, false
 	}
-	return q, !r.bad && len(r.b) == 0
+	return body, !r.invalid && len(r.b) == 0
 }
 
-func (q *body) readVotes(r *reader) {
+// readVotes checks the votes of a body, and keeps their encoding for nextVote.
+func (q *messageBody) readVotes(r *reader) {
 	q.count = int(binary.LittleEndian.Uint16(r.bytes(2)))
 	q.votes = r.b
 	before := consensus.Index(0)
 	for range q.count {
 		v := r.vote()
-		if r.bad || v.slot <= before {
-			r.bad = true
+		if r.invalid || v.slot <= before {
+			r.invalid = true
 			return
 		}
 		before = v.slot
@@ -273,7 +296,7 @@ func (q *body) readVotes(r *reader) {
 }
 
 // nextVote returns the next vote. Call it at most count times.
-func (q *body) nextVote() vote {
+func (q *messageBody) nextVote() vote {
 	r := reader{b: q.votes}
 	v := r.vote()
 	q.votes = r.b

@@ -35,7 +35,7 @@ func someMessages() []consensus.Message {
 }
 
 // encode writes a body again.
-func (q body) encode(kind consensus.MessageKind) []byte {
+func (q messageBody) encode(kind consensus.MessageKind) []byte {
 	switch kind {
 	case KindPrepare:
 		return appendPrepare(nil, q.slot)

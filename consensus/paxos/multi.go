@@ -1,6 +1,8 @@
 package paxos
 
 import (
+	"slices"
+
 	"parley/consensus"
 )
 
@@ -15,38 +17,38 @@ type multi struct {
 	highestSeen  consensus.Term   // highest ballot that the node has seen
 	leaderBallot consensus.Term   // highest ballot of a leader that has sent a message
 	leader       consensus.NodeID // the leader that the node follows, or None
-	asking       bool             // it has asked for decisions and waits for the reply
+	asking       bool             // the node has asked for decisions and waits for the reply
 
 	// State of a proposer in phase 1 and of a leader, for its own ballot.
 	ballot       consensus.Term
-	promises     consensus.NodeSet
-	preparedFrom consensus.Index // the promises cover all slots from here on
-	chosenBefore consensus.Index // all slots up to here were chosen earlier, as the promises report
-	recovered    []recoveredVote // the accepted proposals that the promises reported, ascending by slot
+	promises     consensus.NodeSet // the acceptors that have promised the ballot
+	preparedFrom consensus.Index   // the promises cover all slots from here on
+	chosenBefore consensus.Index   // all slots up to here were chosen earlier, as the promises report
+	recovered    []recoveredVote   // the accepted proposals that the promises reported, ascending by slot
 
 	// State of a leader.
 	nextSlot consensus.Index   // where the next value is proposed
 	open     []inflight        // proposed but not yet chosen, ascending by slot
 	match    []consensus.Index // for each of peers, the highest slot that it has accepted from this leader
-	stalled  int               // heartbeats since it last learned a missing decision up to chosenBefore
+	stalled  int               // the number of heartbeats for which catchUp has made no progress
 
-	// gapMax is the largest number of empty slots in a row on a disk. A new leader that is far behind proposes after the
-	// slots that others know to be chosen, so there is no limit; but see MultiPaxosEpoch1.
+	// gapMax is the largest number of empty slots in a row on a valid disk. It is SlotMax, because a new leader that is
+	// far behind leaves such a gap. MultiPaxosEpoch1 has a lower limit.
 	gapMax int
 }
 
 // recoveredVote is the accepted proposal with the highest ballot that phase 1 found in a slot.
 type recoveredVote struct {
-	slot  consensus.Index
-	entry consensus.Entry
-	by    consensus.NodeSet // the acceptors of this value, with any ballot
+	slot       consensus.Index
+	entry      consensus.Entry
+	acceptedBy consensus.NodeSet // the acceptors of this value, with any ballot
 }
 
 // inflight is a slot in phase 2 (a commander, in Paxos Made Moderately Complex).
 type inflight struct {
-	slot  consensus.Index
-	acks  consensus.NodeSet // the acceptors of the leader's ballot
-	ticks uint8             // heartbeats since it was sent
+	slot    consensus.Index
+	acks    consensus.NodeSet // the acceptors of the leader's ballot
+	overdue bool              // a heartbeat has passed since the accept request was sent, so the next one repeats the request
 }
 
 // The roles of a Multi-Paxos node, as positions in Protocol.Roles.
@@ -78,9 +80,9 @@ func (m *multi) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputMessage:
 		m.receive(&in.Message, out)
 	case consensus.InputTimer:
-		m.expire(in.Timer, in.Now, out)
+		m.handleTimer(in.Timer, in.Now, out)
 	case consensus.InputRequest:
-		m.request(&in.Request, out)
+		m.handleRequest(&in.Request, out)
 	case consensus.InputConfigure:
 		m.configure(&in.Settings, out)
 	}
@@ -90,7 +92,7 @@ func (m *multi) Step(in *consensus.Input, out *consensus.Effects) {
 
 // start starts the node with the state on its disk. It does not lead.
 func (m *multi) start(disk []byte, out *consensus.Effects) {
-	d, good, err := readDisk(disk, m.gapMax)
+	d, validBytes, err := readDisk(disk, m.gapMax)
 	m.term = d.Promised
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: m.role})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: m.term})
@@ -101,41 +103,41 @@ func (m *multi) start(disk []byte, out *consensus.Effects) {
 		m.highestSeen = max(m.highestSeen, m.log.at(i).Term)
 	}
 	m.setQuorums(m.opt.quorums, out)
-	m.noteRestart(&d, len(disk), good, err, out)
+	m.noteRestart(&d, len(disk), validBytes, err, out)
 	m.waitForLeader(out)
 }
 
 // receive passes a message to its handler. It ignores invalid messages.
 func (m *multi) receive(msg *consensus.Message, out *consensus.Effects) {
-	q, ok := m.validate(msg)
+	body, ok := m.validate(msg)
 	if !ok || msg.Kind == KindAccepted && !isBallot(msg.Term, m.id) {
 		m.fire(out, ruleMalformed, 0, msg.From)
 		return
 	}
 	switch msg.Kind {
 	case KindPrepare:
-		m.prepare(msg, &q, out)
+		m.handlePrepare(msg, &body, out)
 	case KindPromise:
-		m.countPromise(msg, &q, out)
+		m.countPromise(msg, &body, out)
 	case KindAccept:
-		m.accept(msg, &q, out)
+		m.handleAccept(msg, &body, out)
 	case KindAccepted:
-		m.countAccepted(msg, &q, out)
+		m.countAccepted(msg, &body, out)
 	case KindNack:
-		m.handleNack(msg, &q, out)
+		m.handleNack(msg, &body, out)
 	case KindHeartbeat:
-		m.heartbeat(msg, &q, out)
+		m.handleHeartbeat(msg, &body, out)
 	case KindLearn:
-		m.handleLearn(msg, &q, out)
+		m.handleLearn(msg, &body, out)
 	case KindAsk:
-		if n := m.sendChosen(msg.From, &q, out); n > 0 {
-			m.fire(out, ruleAsk, askTaught, msg.From, uint32(q.slot), uint32(n))
+		if n := m.sendChosen(msg.From, &body, out); n > 0 {
+			m.fire(out, ruleAsk, askAnswered, msg.From, uint32(body.slot), uint32(n))
 		}
 	}
 }
 
-// expire handles a timer. It ignores one that no longer belongs to the role.
-func (m *multi) expire(t consensus.TimerID, now consensus.Time, out *consensus.Effects) {
+// handleTimer handles a timer. It ignores one that no longer belongs to the role.
+func (m *multi) handleTimer(t consensus.TimerID, now consensus.Time, out *consensus.Effects) {
 	switch {
 	case t == ElectionTimer && m.role == Acceptor:
 		outcome := detectorSilent
@@ -147,7 +149,7 @@ func (m *multi) expire(t consensus.TimerID, now consensus.Time, out *consensus.E
 	case t == ElectionTimer && m.role == Proposer:
 		m.prepareAgain(out)
 	case t == HeartbeatTimer && m.role == Leader:
-		m.tick(out)
+		m.handleHeartbeatTimer(out)
 	case t == DeadlineTimer && m.role == Leader:
 		m.queueExpiries(m.lessor.HandleTimer(m.machine, m.ballot, now, out))
 		m.fillWindow(out)
@@ -174,9 +176,9 @@ func (m *multi) configure(settings *consensus.Settings, out *consensus.Effects) 
 func (m *multi) Clone() consensus.Engine {
 	c := *m
 	c.replica = m.replica.clone()
-	c.recovered = append([]recoveredVote(nil), m.recovered...)
-	c.open = append([]inflight(nil), m.open...)
-	c.match = append([]consensus.Index(nil), m.match...)
+	c.recovered = slices.Clone(m.recovered)
+	c.open = slices.Clone(m.open)
+	c.match = slices.Clone(m.match)
 	return &c
 }
 

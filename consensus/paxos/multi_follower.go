@@ -1,8 +1,9 @@
 package paxos
 
 import (
-	"parley/consensus"
 	"slices"
+
+	"parley/consensus"
 )
 
 // followLeader: a message from a leader shows that it is alive. Multi-Paxos needs no other
@@ -26,19 +27,19 @@ func (m *multi) followLeader(msg *consensus.Message, out *consensus.Effects) boo
 	return true
 }
 
-// heartbeat handles a leader's heartbeat, which has its commit index.
-func (m *multi) heartbeat(msg *consensus.Message, q *body, out *consensus.Effects) {
+// handleHeartbeat handles a leader's heartbeat, which has its commit index.
+func (m *multi) handleHeartbeat(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if msg.Term < m.term {
 		m.fireBallot(out, ruleKeepPromise, keepRefusedHeartbeat, msg.From, msg.Term, 0, uint32(m.term))
-		m.refuse(msg, m.firstUnchosen(), m.term, 2, out)
+		m.sendNack(msg, m.firstUnchosen(), m.term, phaseTwo, out)
 		return
 	}
 	if !m.followLeader(msg, out) {
 		return
 	}
-	m.fireBallot(out, ruleHeartbeat, heartbeatHeard, msg.From, msg.Term, uint32(q.commit))
+	m.fireBallot(out, ruleHeartbeat, heartbeatHeard, msg.From, msg.Term, uint32(body.commit))
 	m.asking = false
-	m.followCommit(msg, q.commit, out)
+	m.followCommit(msg, body.commit, out)
 }
 
 // followCommit: the leader says that all slots up to commit are chosen. A value that this
@@ -76,21 +77,21 @@ func (m *multi) followCommit(msg *consensus.Message, commit consensus.Index, out
 
 // handleLearn handles chosen values from a node that was asked, or an announcement of the
 // leader.
-func (m *multi) handleLearn(msg *consensus.Message, q *body, out *consensus.Effects) {
+func (m *multi) handleLearn(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if msg.Flags&consensus.FlagReply == 0 {
 		if isBallot(msg.Term, msg.From) && msg.Term >= m.term && m.followLeader(msg, out) {
-			m.followCommit(msg, q.commit, out)
+			m.followCommit(msg, body.commit, out)
 		}
 		return
 	}
 	learned := 0
-	for range q.count {
-		v := q.nextVote()
+	for range body.count {
+		v := body.nextVote()
 		if !v.chosen || m.isChosen(v.slot) {
 			continue
 		}
 		if m.contradicts(v) {
-			m.fireBallot(out, rulePreempted, preemptedTaught, msg.From, v.entry.Term, uint32(v.slot), uint32(m.ballot))
+			m.fireBallot(out, rulePreempted, preemptedByDecision, msg.From, v.entry.Term, uint32(v.slot), uint32(m.ballot))
 			m.giveUp(out)
 			m.waitForLeader(out)
 		}
@@ -103,9 +104,10 @@ func (m *multi) handleLearn(msg *consensus.Message, q *body, out *consensus.Effe
 	if learned > 0 {
 		m.stalled = 0
 	}
-	if m.asking = learned > 0 && q.commit > m.commit; m.asking { // the sender knows more decisions
+	m.asking = learned > 0 && body.commit > m.commit // the sender has more decisions
+	if m.asking {
 		m.fire(out, ruleAsk, askAsked, msg.From, uint32(m.firstUnchosen()))
-		m.ask(msg.From, q.commit, out)
+		m.ask(msg.From, body.commit, out)
 	}
 	m.dropChosen()
 	m.fillWindow(out)

@@ -3,7 +3,7 @@ package paxos
 import "parley/consensus"
 
 // The options of Multi-Paxos, as positions in Protocol.Options. Add new ones at the end. An
-// option that Raft has too has the same name there.
+// option that also exists in Raft has the same name in both.
 const (
 	optElectionMin = iota
 	optElectionMax
@@ -16,30 +16,31 @@ const (
 	optMultiCount
 )
 
+// millisecond is that duration as the value of an option.
+const millisecond = int64(consensus.Millisecond)
+
 var multiOptionTable = [optMultiCount]consensus.OptionInfo{
 	optElectionMin: {
 		Name: "election-timeout-min", Label: "Election timeout, shortest", Unit: "ms",
-		Default: int64(150 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 150 * millisecond, Min: millisecond, Max: 60_000 * millisecond,
 		Description: "A node tries to become the leader when it has heard from none for at least this long. Choose it well above the round-trip time of a message.",
 	},
 	optElectionMax: {
 		Name: "election-timeout-max", Label: "Election timeout, longest", Unit: "ms",
-		Default: int64(300 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 300 * millisecond, Min: millisecond, Max: 60_000 * millisecond,
 		Description: "Each election timeout is chosen at random between the shortest and this one. With a wider range, two nodes rarely try at the same time.",
 	},
 	optHeartbeat: {
 		Name: "heartbeat", Label: "Heartbeat interval", Unit: "ms",
-		Default: int64(50 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 50 * millisecond, Min: millisecond, Max: 60_000 * millisecond,
 		Description: "A leader sends heartbeats at this interval. Choose it well below the election timeout.",
 	},
 	optPhase1: {
-		Name: "phase1-quorum", Label: "Phase 1 quorum",
-		Min: 0, Max: consensus.NodesMax,
+		Name: "phase1-quorum", Label: "Phase 1 quorum", Max: consensus.NodesMax,
 		Description: "A leader needs promises from this many nodes. With 0, Parley takes the smallest size that always overlaps a phase 2 quorum, or a majority if both are 0. Fixed when the cluster starts.",
 	},
 	optPhase2: {
-		Name: "phase2-quorum", Label: "Phase 2 quorum",
-		Min: 0, Max: consensus.NodesMax,
+		Name: "phase2-quorum", Label: "Phase 2 quorum", Max: consensus.NodesMax,
 		Description: "A value is chosen once this many nodes have accepted it with the same ballot. With 0, Parley takes the smallest size that always overlaps a phase 1 quorum, or a majority if both are 0. Fixed when the cluster starts.",
 	},
 	optWindow: {
@@ -53,8 +54,7 @@ var multiOptionTable = [optMultiCount]consensus.OptionInfo{
 		Description: "A leader holds at most this many requests that are not executed yet. It rejects further ones as busy.",
 	},
 	optAnnounce: {
-		Name: "announce", Label: "Announce decisions immediately", Unit: "on",
-		Min: 0, Max: 1,
+		Name: "announce", Label: "Announce decisions immediately", Unit: "on", Max: 1,
 		Description: "On: the leader announces each decision immediately, in a separate message. Off: it announces decisions with its next proposal or heartbeat.",
 	},
 }

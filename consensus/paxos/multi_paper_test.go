@@ -361,7 +361,7 @@ func TestComplex4_2_LeaderThatCannotCatchUpRunsPhase1Again(t *testing.T) {
 		h.expire(5, HeartbeatTimer)
 		h.drop(func(m consensus.Message) bool { return m.Kind != KindPrepare })
 	}
-	h.wantFired(5, ruleCatchUp, catchUpAnew)
+	h.wantFired(5, ruleCatchUp, catchUpRestarts)
 	for range 20 {
 		h.run()
 		h.expire(5, HeartbeatTimer)
@@ -516,7 +516,7 @@ func TestDeposedLeaderThatIsTaughtOtherwiseStops(t *testing.T) {
 	if h.state(1).Role == Leader {
 		t.Error("it leads on")
 	}
-	h.wantFired(1, rulePreempted, preemptedTaught)
+	h.wantFired(1, rulePreempted, preemptedByDecision)
 	h.wantChosen(1, "y", 1)
 }
 

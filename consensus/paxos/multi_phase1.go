@@ -1,8 +1,9 @@
 package paxos
 
 import (
-	"parley/consensus"
 	"slices"
+
+	"parley/consensus"
 )
 
 // startPhase1: a node that hears from no leader tries to become the leader. It chooses a
@@ -39,21 +40,21 @@ func (m *multi) startPhase1(out *consensus.Effects) {
 
 // prepareAgain repeats the request to the nodes that have not replied.
 func (m *multi) prepareAgain(out *consensus.Effects) {
-	n := m.broadcast(without(m.nodes, m.promises), consensus.Message{Kind: KindPrepare, Term: m.ballot}, appendPrepare(out.Buffer(), m.preparedFrom), out)
+	n := m.broadcast(m.nodes.Minus(m.promises), consensus.Message{Kind: KindPrepare, Term: m.ballot}, appendPrepare(out.Buffer(), m.preparedFrom), out)
 	m.fire(out, ruleRetransmit, retransmitPrepare, consensus.None, uint32(m.preparedFrom), uint32(n))
 	m.waitForLeader(out)
 }
 
-// prepare handles a prepare request, phase 1b: an acceptor promises to ignore lower ballots
+// handlePrepare handles a prepare request, phase 1b: an acceptor promises to ignore lower ballots
 // in all slots, and reports the proposals that it has accepted. It rejects the request if
 // it has promised a higher ballot. It need not report all chosen values: the last chosen
 // slot is enough to keep the proposer from proposing there (Paxos Made Moderately Complex,
 // section 4.2).
-func (m *multi) prepare(msg *consensus.Message, q *body, out *consensus.Effects) {
+func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	m.highestSeen = max(m.highestSeen, msg.Term)
 	if msg.Term < m.term {
-		m.fireBallot(out, ruleKeepPromise, keepRefusedPrepare, msg.From, msg.Term, uint32(q.slot), uint32(m.term))
-		m.refuse(msg, q.slot, m.term, 1, out)
+		m.fireBallot(out, ruleKeepPromise, keepRefusedPrepare, msg.From, msg.Term, uint32(body.slot), uint32(m.term))
+		m.sendNack(msg, body.slot, m.term, phaseOne, out)
 		return
 	}
 	outcome := promiseAgain
@@ -67,34 +68,41 @@ func (m *multi) prepare(msg *consensus.Message, q *body, out *consensus.Effects)
 		m.setLeader(consensus.None, out)
 		m.setTerm(msg.Term, out)
 	}
-	b := appendPromise(out.Buffer(), q.slot, m.commit)
-	count, size, flags := 0, 0, consensus.FlagReply|consensus.FlagYes
-	for slot := q.slot; slot <= m.log.last; slot++ {
-		chosen := m.isChosen(slot)
+	reply, count := m.promiseFrom(body.slot, out)
+	if count > 0 && outcome == promiseGiven {
+		outcome = promiseWithVotes
+	}
+	m.fireBallot(out, rulePromise, outcome, msg.From, msg.Term, uint32(body.slot), uint32(count))
+	reply.To, reply.Term = msg.From, msg.Term
+	out.Send(reply, reply.Data)
+}
+
+// promiseFrom returns a promise that reports the accepted proposals from a slot on, and their number. The receiver and
+// the ballot are not set.
+func (m *multi) promiseFrom(first consensus.Index, out *consensus.Effects) (promise consensus.Message, count int) {
+	b := appendPromise(out.Buffer(), first, m.commit)
+	size, flags := 0, consensus.FlagReply|consensus.FlagYes
+	for slot := first; slot <= m.log.last; slot++ {
 		if slot <= m.commit && (count >= learnMax || size >= learnBytes) {
-			slot = m.commit
+			slot = m.commit // skip the other chosen values
 			continue
 		}
 		e := m.log.at(slot)
 		if e.Term == 0 {
 			continue
 		}
-		b = appendVote(b, vote{slot: slot, entry: e, chosen: chosen})
+		b = appendVote(b, vote{slot: slot, entry: e, chosen: m.isChosen(slot)})
 		count++
 		size += len(e.Command)
 		flags |= payloadFlag(e)
 	}
-	if count > 0 && outcome == promiseGiven {
-		outcome = promiseWithVotes
-	}
-	m.fireBallot(out, rulePromise, outcome, msg.From, msg.Term, uint32(q.slot), uint32(count))
-	out.Send(consensus.Message{From: m.id, To: msg.From, Kind: KindPromise, Term: msg.Term, Flags: flags}, closeVotes(b, KindPromise, count))
+	return consensus.Message{From: m.id, Kind: KindPromise, Flags: flags, Data: closeVotes(b, KindPromise, count)}, count
 }
 
 // countPromise handles a promise, with the accepted proposals that it reports.
-func (m *multi) countPromise(msg *consensus.Message, q *body, out *consensus.Effects) {
-	if m.role != Proposer || msg.Term != m.ballot || q.slot != m.preparedFrom {
-		m.fireBallot(out, ruleStale, 0, msg.From, msg.Term, uint32(q.slot))
+func (m *multi) countPromise(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
+	if m.role != Proposer || msg.Term != m.ballot || body.slot != m.preparedFrom {
+		m.fireBallot(out, ruleStale, 0, msg.From, msg.Term, uint32(body.slot))
 		return
 	}
 	if m.promises.Has(msg.From) {
@@ -103,10 +111,10 @@ func (m *multi) countPromise(msg *consensus.Message, q *body, out *consensus.Eff
 	promises := m.promises
 	promises.Add(msg.From)
 	m.setPromises(promises, out)
-	m.fire(out, rulePhase1Quorum, quorumCounted, msg.From, uint32(m.preparedFrom), uint32(countCommon(promises, m.quorums.acceptors)), uint32(m.quorums.phase1))
-	m.chosenBefore = max(m.chosenBefore, q.commit)
-	for range q.count {
-		v := q.nextVote()
+	m.fire(out, rulePhase1Quorum, quorumCounted, msg.From, uint32(m.preparedFrom), uint32(m.quorums.count(promises)), uint32(m.quorums.phase1))
+	m.chosenBefore = max(m.chosenBefore, body.commit)
+	for range body.count {
+		v := body.nextVote()
 		switch {
 		case v.slot < m.preparedFrom:
 		case v.chosen:
@@ -132,33 +140,32 @@ func (m *multi) considerVote(from consensus.NodeID, slot consensus.Index, e cons
 	if i == len(m.recovered) || m.recovered[i].slot != slot {
 		m.recovered = slices.Insert(m.recovered, i, recoveredVote{slot: slot})
 	}
-	c := &m.recovered[i]
-	if !sameValue(c.entry, e) || c.entry.Term == 0 {
-		if c.entry.Term < e.Term || m.off.Has(ruleAdoptHighest) {
-			c.by = consensus.NodeSet{}
-		}
+	best := &m.recovered[i]
+	replaces := e.Term > best.entry.Term || m.off.Has(ruleAdoptHighest)
+	if replaces && !sameValue(best.entry, e) {
+		best.acceptedBy = consensus.NodeSet{}
 	}
 	switch {
-	case e.Term > c.entry.Term:
-		c.entry = withOwnCommand(e)
+	case e.Term > best.entry.Term:
+		best.entry = withCopiedCommand(e)
 		m.fireBallot(out, ruleAdoptHighest, m.highestOutcome(from), from, e.Term, uint32(slot))
 	case m.off.Has(ruleAdoptHighest):
-		m.fireBallot(out, ruleAdoptHighest, highestOff, from, e.Term, uint32(slot), uint32(c.entry.Term))
-		c.entry = withOwnCommand(e)
+		m.fireBallot(out, ruleAdoptHighest, highestOff, from, e.Term, uint32(slot), uint32(best.entry.Term))
+		best.entry = withCopiedCommand(e)
 	default:
-		m.fireBallot(out, ruleAdoptHighest, highestKept, from, c.entry.Term, uint32(slot), uint32(e.Term))
+		m.fireBallot(out, ruleAdoptHighest, highestKept, from, best.entry.Term, uint32(slot), uint32(e.Term))
 	}
-	if sameValue(c.entry, e) {
-		c.by.Add(from)
+	if sameValue(best.entry, e) {
+		best.acceptedBy.Add(from)
 	}
 }
 
 // endPhase1: the proposer becomes the leader once a quorum has promised. If the rule is
 // off, one promise is enough.
 func (m *multi) endPhase1(out *consensus.Effects) {
-	have := countCommon(m.promises, m.quorums.acceptors)
+	have := m.quorums.count(m.promises)
 	outcome := quorumReached
-	if !m.quorums.promised(m.promises) {
+	if have < m.quorums.phase1 {
 		if !m.off.Has(rulePhase1Quorum) {
 			return
 		}
@@ -180,9 +187,7 @@ func (m *multi) becomeLeader(out *consensus.Effects) {
 	for i := range m.peers {
 		m.noteProgress(i, out)
 	}
-	for len(m.recovered) > 0 && m.recovered[0].slot <= m.chosenBefore {
-		m.dropRecovered()
-	}
+	m.dropRecoveredBefore(m.nextSlot)
 	outcome := onePhase1Found
 	if len(m.recovered) == 0 && m.chosenBefore < m.preparedFrom {
 		outcome = onePhase1Free
@@ -196,22 +201,27 @@ func (m *multi) becomeLeader(out *consensus.Effects) {
 	}
 }
 
-func (m *multi) dropRecovered() { m.recovered = slices.Delete(m.recovered, 0, 1) }
+// dropRecoveredBefore removes the recovered votes of earlier slots.
+func (m *multi) dropRecoveredBefore(slot consensus.Index) {
+	for len(m.recovered) > 0 && m.recovered[0].slot < slot {
+		m.recovered = slices.Delete(m.recovered, 0, 1)
+	}
+}
 
-// catchUp: a new leader must learn the values that were chosen before it became the leader, before it can execute
-// anything. If it gets no reply for long, it runs phase 1 again.
+// catchUp: a new leader cannot execute anything until it has learned the values that were chosen earlier. It asks the
+// acceptors in turn. If it gets no reply for long, it runs phase 1 again.
 func (m *multi) catchUp(out *consensus.Effects) {
 	if m.commit >= m.chosenBefore || len(m.peers) == 0 {
 		return
 	}
 	m.stalled++
 	if m.stalled > stalledMax {
-		m.fire(out, ruleCatchUp, catchUpAnew, consensus.None, uint32(m.firstUnchosen()), uint32(m.chosenBefore))
+		m.fire(out, ruleCatchUp, catchUpRestarts, consensus.None, uint32(m.firstUnchosen()), uint32(m.chosenBefore))
 		m.giveUp(out)
 		m.startPhase1(out)
 		return
 	}
-	peers := without(m.promises, consensus.SetOf(m.id)).Members()
+	peers := m.promises.Minus(consensus.SetOf(m.id)).Members()
 	if len(peers) == 0 {
 		return
 	}
@@ -225,13 +235,13 @@ func (m *multi) catchUp(out *consensus.Effects) {
 const stalledMax = 20
 
 // handleNack handles the reply that an acceptor has promised a higher ballot.
-func (m *multi) handleNack(msg *consensus.Message, q *body, out *consensus.Effects) {
+func (m *multi) handleNack(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	m.highestSeen = max(m.highestSeen, msg.Term)
-	if m.role == Acceptor || q.refused != m.ballot || msg.Term <= m.ballot {
-		m.fireBallot(out, ruleStale, 0, msg.From, msg.Term, uint32(q.slot))
+	if m.role == Acceptor || body.refused != m.ballot || msg.Term <= m.ballot {
+		m.fireBallot(out, ruleStale, 0, msg.From, msg.Term, uint32(body.slot))
 		return
 	}
-	m.fireBallot(out, ruleNack, nackHeard, msg.From, msg.Term, uint32(q.slot), uint32(q.refused))
+	m.fireBallot(out, ruleNack, nackHeard, msg.From, msg.Term, uint32(body.slot), uint32(body.refused))
 	m.preempt(msg.Term, Owner(msg.Term), out)
 }
 
@@ -250,7 +260,7 @@ func (m *multi) preempt(by consensus.Term, proposer consensus.NodeID, out *conse
 	m.fireBallot(out, ruleStableLeader, stableWaits, proposer, by)
 }
 
-// giveUp ends phase 1 or leading, and rejects the requests that wait. The node cannot know
+// giveUp ends phase 1 or the leadership, and rejects the requests that wait. The node cannot know
 // whether their commands will be chosen.
 func (m *multi) giveUp(out *consensus.Effects) {
 	wasLeader := m.role == Leader

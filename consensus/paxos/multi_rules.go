@@ -15,7 +15,7 @@ const (
 	ruleMultiTime
 )
 
-// Their outcomes, and additional outcomes of shared rules, as positions in Rule.Sentences.
+// The outcomes of these rules, and additional outcomes of shared rules, as positions in Rule.Sentences.
 const (
 	keepRefusedHeartbeat = keepOff + 1
 	learnUpTo            = learnNew + 1
@@ -23,33 +23,33 @@ const (
 	redirectDeposed      = redirectTo + 2
 )
 const oneBallotFound uint8 = 0
-const preemptedTaught uint8 = 2
-const (
+const preemptedByDecision uint8 = 2
+const ( // of ruleDetector
 	detectorSilent uint8 = iota
 	detectorNobody
 )
-const (
+const ( // of ruleOnePhase1
 	onePhase1Found uint8 = iota
 	onePhase1Free
 )
-const (
+const ( // of ruleStableLeader
 	stableWaits uint8 = iota
 	stableOff
 )
-const (
+const ( // of ruleHeartbeat
 	heartbeatSent uint8 = iota
 	heartbeatHeard
 )
-const (
+const ( // of ruleSameBallot
 	sameBallotHeld uint8 = iota
 	sameBallotOff
 )
-const (
+const ( // of ruleCatchUp
 	catchUpAsks uint8 = iota
-	catchUpAnew
+	catchUpRestarts
 )
 
-var multiRules = table("multipaxos", ruleFillGaps, map[consensus.RuleID][]string{
+var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]string{
 	rulePrepare: {"{node} starts phase 1 with ballot {term} for all slots from {a} on. It needs {b} promises."},
 	rulePromise: {
 		promiseGiven:     "{node} promises ballot {term} to {peer}, for all slots. It has accepted nothing from slot {a} on.",
@@ -128,8 +128,8 @@ var multiRules = table("multipaxos", ruleFillGaps, map[consensus.RuleID][]string
 		ID: "catch-up", Title: "New leaders catch up", Source: moderate + "section 4.2",
 		Description: "A new leader gets the values that were chosen before its time from the nodes that know them.",
 		Sentences: []string{
-			catchUpAsks: "{node} lacks the chosen values of slots {a} to {b} and asks {peer} for them.",
-			catchUpAnew: "{node} cannot get the chosen values from slot {a} on and starts phase 1 again.",
+			catchUpAsks:     "{node} lacks the chosen values of slots {a} to {b} and asks {peer} for them.",
+			catchUpRestarts: "{node} cannot get the chosen values from slot {a} on and starts phase 1 again.",
 		},
 	},
 	consensus.Rule{

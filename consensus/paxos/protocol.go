@@ -5,17 +5,17 @@ import "parley/consensus"
 // Synod returns the Synod protocol, for the registry.
 func Synod() consensus.Algorithm {
 	return consensus.Algorithm{Protocol: &synodProtocol, New: newSynod, Describe: DescribeSynod, Contrary: contrary, Lie: lie,
-		Disk: func(d consensus.Disk) ([]byte, error) { return describedDisk(d, true) }}
+		Disk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, true) }}
 }
 
 // MultiPaxos returns Multi-Paxos, for the registry.
 func MultiPaxos() consensus.Algorithm {
 	return consensus.Algorithm{Protocol: &multiProtocol, New: newMulti, Describe: DescribeMulti, Contrary: contrary, Lie: lie,
-		Disk: func(d consensus.Disk) ([]byte, error) { return describedDisk(d, false) }}
+		Disk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, false) }}
 }
 
-// MultiPaxosEpoch1 returns Multi-Paxos as old links have it. It has a mistake: a node that has led while it was more than
-// AheadMax slots behind takes its own disk for damaged, and forgets what it has accepted.
+// MultiPaxosEpoch1 returns the Multi-Paxos that old links run. It has a bug: a node that has led while it was more than
+// AheadMax slots behind treats its own disk as damaged, and forgets what it has accepted.
 func MultiPaxosEpoch1() consensus.Algorithm {
 	a, protocol := MultiPaxos(), multiProtocol
 	protocol.Epoch, a.Protocol = 1, &protocol

@@ -29,22 +29,14 @@ func quorumsOfSizes(acceptors consensus.NodeSet, phase1, phase2 int) quorums {
 	return quorums{acceptors, phase1, phase2}
 }
 
-// possible reports whether there are enough acceptors for both quorums.
-func (q quorums) possible() bool {
+// arePossible reports whether there are enough acceptors for both quorums.
+func (q quorums) arePossible() bool {
 	n := q.acceptors.Len()
 	return q.phase1 >= 1 && q.phase1 <= n && q.phase2 >= 1 && q.phase2 <= n
 }
 
-// meet reports whether every phase 1 quorum overlaps every phase 2 quorum.
-func (q quorums) meet() bool { return q.phase1+q.phase2 > q.acceptors.Len() }
+// overlap reports whether every phase 1 quorum overlaps every phase 2 quorum.
+func (q quorums) overlap() bool { return q.phase1+q.phase2 > q.acceptors.Len() }
 
-// promised reports whether the set contains a phase 1 quorum.
-func (q quorums) promised(by consensus.NodeSet) bool { return countCommon(by, q.acceptors) >= q.phase1 }
-
-// accepted reports whether the set contains a phase 2 quorum.
-func (q quorums) accepted(by consensus.NodeSet) bool { return countCommon(by, q.acceptors) >= q.phase2 }
-
-// countCommon returns how many nodes are in both sets.
-func countCommon(a, b consensus.NodeSet) int {
-	return consensus.NodeSet{a[0] & b[0], a[1] & b[1]}.Len()
-}
+// count returns how many of the nodes are acceptors.
+func (q quorums) count(nodes consensus.NodeSet) int { return nodes.Intersect(q.acceptors).Len() }

@@ -24,12 +24,12 @@ func TestFlexible4_SizesMeetExactlyWhenAllQuorumsDo(t *testing.T) {
 				for a := range 1 << n {
 					for b := range 1 << n {
 						s, u := consensus.NodeSet{uint64(a) << 1}, consensus.NodeSet{uint64(b) << 1}
-						if s.Len() == q1 && u.Len() == q2 && countCommon(s, u) == 0 {
+						if s.Len() == q1 && u.Len() == q2 && s.Intersect(u).Len() == 0 {
 							all = false
 						}
 					}
 				}
-				if got := (quorums{nodes(n), q1, q2}).meet(); got != all {
+				if got := (quorums{nodes(n), q1, q2}).overlap(); got != all {
 					t.Errorf("%d and %d of %d: meet %v, want %v", q1, q2, n, got, all)
 				}
 			}
@@ -39,12 +39,12 @@ func TestFlexible4_SizesMeetExactlyWhenAllQuorumsDo(t *testing.T) {
 
 func TestFlexible4_SizesThatAreLeftOpen(t *testing.T) {
 	for n := 1; n <= consensus.NodesMax; n++ {
-		if q := quorumsOfSizes(nodes(n), 0, 0); q.phase1 != n/2+1 || q.phase2 != n/2+1 || !q.meet() || !q.possible() {
+		if q := quorumsOfSizes(nodes(n), 0, 0); q.phase1 != n/2+1 || q.phase2 != n/2+1 || !q.overlap() || !q.arePossible() {
 			t.Errorf("%d nodes: %+v", n, q)
 		}
 		for size := 1; size <= n; size++ {
 			for _, q := range []quorums{quorumsOfSizes(nodes(n), size, 0), quorumsOfSizes(nodes(n), 0, size)} {
-				if !q.meet() || !q.possible() || q.phase1+q.phase2 != n+1 {
+				if !q.overlap() || !q.arePossible() || q.phase1+q.phase2 != n+1 {
 					t.Errorf("%d nodes, one phase of %d: %d and %d", n, size, q.phase1, q.phase2)
 				}
 			}

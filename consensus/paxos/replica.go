@@ -16,8 +16,8 @@ type replica struct {
 	off   consensus.RuleSet  // rules that are switched off
 	rand  consensus.Rand
 
-	quorums           quorums // in use
-	configuredQuorums quorums // as the options say
+	quorums           quorums // the quorums in use
+	configuredQuorums quorums // the quorums that the options ask for
 	firstQuorums      quorums // the quorums with which the node first ran; zero before its first start
 	quorumsSaved      bool    // firstQuorums are on disk or in a pending write
 
@@ -41,22 +41,11 @@ type replica struct {
 	appliedAhead indexSet        // later slots that are executed already; only while the rule of order is off
 	machine      consensus.Machine
 	sessions     consensus.Sessions
-	lessor       consensus.Lessor // of the machine's deadlines
-	waiting      []waiting
+	lessor       consensus.Lessor // waits for the machine's deadlines
+	waiting      []pendingRequest
 }
 
-// waiting is a client's request that this node has accepted and not answered yet.
-type waiting struct {
-	client consensus.NodeID
-	seq    uint32
-	// slot is where the command was proposed last, or 0 if it has no slot yet.
-	slot    consensus.Index
-	fixed   bool  // the client asked for this slot (Synod)
-	lost    uint8 // number of slots that other values have won (Synod)
-	command []byte
-}
-
-// unsavedMax is the number of bytes of unsaved records that cause a write of their own.
+// unsavedMax is the size in bytes at which unsaved records are written without waiting for another write.
 const unsavedMax = 4096
 
 func newReplica(c *consensus.Config) replica {
@@ -64,7 +53,7 @@ func newReplica(c *consensus.Config) replica {
 		id: c.ID, nodes: c.Nodes, off: c.Settings.Off, rand: consensus.Rand(c.Seed),
 		machine: c.Machine, executes: true,
 	}
-	r.peers = without(c.Nodes, consensus.SetOf(c.ID)).Members()
+	r.peers = c.Nodes.Minus(consensus.SetOf(c.ID)).Members()
 	return r
 }
 
@@ -72,19 +61,19 @@ func newReplica(c *consensus.Config) replica {
 func (r *replica) clone() replica {
 	c := *r
 	c.log = r.log.share()
-	c.chosenAhead, c.appliedAhead = r.chosenAhead.clone(), r.appliedAhead.clone()
-	c.unsaved = append([]byte(nil), r.unsaved...)
+	c.chosenAhead, c.appliedAhead = slices.Clone(r.chosenAhead), slices.Clone(r.appliedAhead)
+	c.unsaved = slices.Clone(r.unsaved)
 	c.machine = r.machine.Clone()
 	c.sessions = r.sessions.Clone()
 	c.lessor = r.lessor.Clone()
-	c.waiting = append([]waiting(nil), r.waiting...)
+	c.waiting = slices.Clone(r.waiting)
 	return c
 }
 
 // validate decodes a message. It reports whether the message comes from another node of the cluster and
 // has a ballot that its kind may have. Messages can come from untrusted programs.
-func (r *replica) validate(m *consensus.Message) (body, bool) {
-	q, ok := decode(m.Kind, m.Data)
+func (r *replica) validate(m *consensus.Message) (messageBody, bool) {
+	body, ok := decode(m.Kind, m.Data)
 	switch m.Kind {
 	case KindPrepare, KindAccept, KindHeartbeat:
 		ok = ok && isBallot(m.Term, m.From)
@@ -93,7 +82,7 @@ func (r *replica) validate(m *consensus.Message) (body, bool) {
 	case KindAccepted, KindNack:
 		ok = ok && Round(m.Term) > 0
 	}
-	return q, ok && r.nodes.Has(m.From) && m.From != r.id && m.Term < BallotMax
+	return body, ok && r.nodes.Has(m.From) && m.From != r.id && m.Term < BallotMax
 }
 
 // Quorums.
@@ -106,9 +95,9 @@ func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
 	r.configuredQuorums = wanted
 	before := r.quorums
 	switch {
-	case r.off.Has(ruleQuorumsMeet) && wanted.possible():
+	case r.off.Has(ruleQuorumsMeet) && wanted.arePossible():
 		r.quorums = wanted
-		if !wanted.meet() && before != r.quorums {
+		if !wanted.overlap() && before != r.quorums {
 			r.noteQuorums(meetOff, wanted, out)
 		}
 	case r.firstQuorums.phase1 > 0:
@@ -116,7 +105,7 @@ func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
 		if wanted != r.firstQuorums && (changed || before != r.quorums) {
 			r.noteQuorums(meetFixed, wanted, out)
 		}
-	case !wanted.possible() || !wanted.meet():
+	case !wanted.arePossible() || !wanted.overlap():
 		r.quorums = majorities(wanted.acceptors)
 		r.noteQuorums(meetRefused, wanted, out)
 	default:
@@ -127,6 +116,7 @@ func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
 	}
 }
 
+// noteQuorums fires the rule that quorums overlap. The outcome decides what {c} and {d} mean in its sentence.
 func (r *replica) noteQuorums(outcome uint8, wanted quorums, out *consensus.Effects) {
 	c, d := uint32(wanted.acceptors.Len()), uint32(r.quorums.phase1)
 	if outcome == meetFixed {
@@ -192,220 +182,35 @@ func (r *replica) persistFirst(out *consensus.Effects) {
 	r.fire(out, rulePersist, outcome, consensus.None, uint32(len(out.Write)))
 }
 
-// put stores an accepted proposal in a slot.
-func (r *replica) put(slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
+// storeAccepted stores an accepted proposal in a slot.
+func (r *replica) storeAccepted(slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
 	r.log.set(slot, e)
 	out.Write = mark.AppendEntry(out.Write, recordAccept, slot, &e)
 	r.noteEntry(slot, true, out)
 }
 
-// Learning what is chosen.
-
-// isChosen reports whether the node knows the slot to be chosen.
-func (r *replica) isChosen(slot consensus.Index) bool {
-	return slot <= r.commit || r.chosenAhead.has(slot)
-}
-
-// firstUnchosen returns the first slot that is not known to be chosen.
-func (r *replica) firstUnchosen() consensus.Index { return r.commit + 1 }
-
-// learn stores that a value is chosen in a slot, and reports whether this is new. Call
-// settle after the last value of a step.
-func (r *replica) learn(slot consensus.Index, e consensus.Entry, out *consensus.Effects) bool {
-	if r.isChosen(slot) || slot > r.commit+AheadMax {
-		return false
+// noteRestart notes how the node started. If the end of the disk is broken, it writes the
+// disk again, because nothing can be appended after a broken record.
+func (r *replica) noteRestart(d *Disk, size, validBytes int, err error, out *consensus.Effects) {
+	outcome := restartEmpty
+	switch {
+	case err != nil:
+		outcome = restartDamaged
+	case validBytes < size:
+		outcome = restartTorn
+	case size > 0:
+		outcome = restartWhole
 	}
-	if have := r.log.at(slot); have.Term > 0 && sameValue(have, e) {
-		r.unsaved = appendPair(r.unsaved, recordChosen, slot, have.Term)
-	} else {
-		e.Command = append(make([]byte, 0, len(e.Command)), e.Command...)
-		r.log.set(slot, e)
-		out.Write = mark.AppendEntry(out.Write, recordLearn, slot, &e)
-		r.noteEntry(slot, false, out)
-	}
-	if slot != r.firstUnchosen() {
-		r.chosenAhead.add(slot)
-		out.Note(consensus.Note{Kind: consensus.NoteChosen, A: uint32(slot)})
-		return true
-	}
-	r.commit = slot
-	for r.chosenAhead.takeFirst(r.firstUnchosen()) {
-		r.commit++
-	}
-	return true
-}
-
-// settle notes the new commit index and executes the chosen slots.
-func (r *replica) settle(out *consensus.Effects) {
-	r.noteCommit(out)
-	r.execute(out)
-}
-
-// Executing.
-
-// execute: a learner executes the chosen commands in the order of their slots, up to the
-// first open one (Paxos Made Simple, section 3; Paxos Made Moderately Complex, section 2.1,
-// R2 and R3).
-func (r *replica) execute(out *consensus.Effects) {
-	if !r.executes {
-		return
-	}
-	if r.off.Has(ruleInOrder) {
-		for _, slot := range r.chosenAhead {
-			if !r.appliedAhead.has(slot) {
-				r.appliedAhead.add(slot)
-				r.fire(out, ruleInOrder, orderOff, consensus.None, uint32(slot), uint32(r.firstUnchosen()))
-				r.perform(slot, out)
-			}
-		}
-	}
-	first := r.applied + 1
-	for r.applied < r.commit {
-		r.applied++
-		if !r.appliedAhead.takeFirst(r.applied) {
-			r.perform(r.applied, out)
-		}
-	}
-	if r.applied >= first {
-		outcome := orderOne
-		if r.applied > first {
-			outcome = orderMany
-		}
-		r.fire(out, ruleInOrder, outcome, consensus.None, uint32(first), uint32(r.applied))
+	r.fire(out, ruleRestart, outcome, consensus.None, uint32(r.commit), uint32(r.log.last), uint32(size-validBytes))
+	if validBytes < size {
+		out.Write = append(d.Encode(), out.Write...)
+		out.Replace = true
 	}
 }
 
-// perform executes the command of one slot and answers its client.
-func (r *replica) perform(slot consensus.Index, out *consensus.Effects) {
-	e := r.log.at(slot)
-	note := e.Note(consensus.NoteApply, slot)
-	if isNoop(e) || r.slotRequests && isSlotCommand(e.Command) {
-		out.Note(note)
-		return
-	}
-	result, repeated := r.performOnce(slot, e, out)
-	if repeated {
-		note.Sub = 1
-	}
-	out.Note(note)
-	r.answer(e.Client, e.Seq, slot, result, out)
-}
+// Messages.
 
-// performOnce: a command can be chosen in two slots if its client sent it twice. It is
-// executed only once (Paxos Made Moderately Complex, section 2.1: a replica performs a
-// command for the first slot and skips it in others).
-func (r *replica) performOnce(slot consensus.Index, e consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
-	if r.off.Has(ruleOnce) && r.sessions.Last(e.Client) >= e.Seq {
-		r.fire(out, ruleOnce, onceOff, e.Client, uint32(slot), e.Seq)
-		return r.machine.Apply(e.Command), false
-	}
-	result, repeated = r.sessions.Apply(r.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
-	if repeated {
-		r.fire(out, ruleOnce, onceSkipped, e.Client, uint32(slot), e.Seq)
-	}
-	return result, repeated
-}
-
-// Clients.
-
-// queueExpiries queues a command for each deadline that has passed, like the request of a client.
-func (r *replica) queueExpiries(own []consensus.Request) {
-	for _, q := range own {
-		r.waiting = append(r.waiting, waiting{client: q.Client, seq: q.Seq, command: q.Command})
-	}
-}
-
-// answerRepeated: if the request was executed before, the node repeats the stored answer.
-// If it is waiting already, it is not accepted again.
-func (r *replica) answerRepeated(q *consensus.Request, out *consensus.Effects) bool {
-	if r.off.Has(ruleOnce) {
-		return false
-	}
-	switch last := r.sessions.Last(q.Client); {
-	case q.Seq == last:
-		r.fire(out, ruleOnce, onceRemembered, q.Client, q.Seq)
-		result, _ := r.sessions.Apply(r.machine, *q)
-		r.reply(q.Client, q.Seq, consensus.StatusDone, r.id, result, out)
-		return true
-	case q.Seq < last:
-		r.fire(out, ruleOnce, onceLate, q.Client, q.Seq)
-		return true
-	}
-	for i := range r.waiting {
-		if w := &r.waiting[i]; w.client == q.Client && w.seq == q.Seq {
-			r.fire(out, ruleOnce, onceWaits, q.Client, q.Seq, uint32(w.slot))
-			return true
-		}
-	}
-	return false
-}
-
-// answer answers the request whose command was executed, and drops older requests of the
-// same client.
-func (r *replica) answer(client consensus.NodeID, seq uint32, slot consensus.Index, result []byte, out *consensus.Effects) {
-	for i := 0; i < len(r.waiting); {
-		w := &r.waiting[i]
-		if w.fixed || w.client != client || w.seq > seq || client == consensus.Clock && w.seq != seq {
-			i++
-			continue
-		}
-		if w.seq == seq {
-			r.fire(out, ruleAnswer, answerExecuted, client, uint32(slot), seq)
-			r.reply(client, seq, consensus.StatusDone, r.id, result, out)
-		}
-		r.dropWaiting(i)
-	}
-}
-
-func (r *replica) dropWaiting(i int) { r.waiting = slices.Delete(r.waiting, i, i+1) }
-
-func (r *replica) reply(client consensus.NodeID, seq uint32, status consensus.Status, leader consensus.NodeID, result []byte, out *consensus.Effects) {
-	out.Answer(consensus.Reply{Client: client, Seq: seq, Status: status, Leader: leader}, result)
-}
-
-// Asking for chosen values, and sending them.
-
-// ask asks a node for chosen values that this node does not know. top is the highest slot
-// that this node has seen.
-func (r *replica) ask(peer consensus.NodeID, top consensus.Index, out *consensus.Effects) {
-	known := uint64(0)
-	for _, slot := range r.chosenAhead {
-		if d := slot - r.firstUnchosen(); d < 64 {
-			known |= 1 << d
-		}
-	}
-	out.Send(consensus.Message{From: r.id, To: peer, Kind: KindAsk, Term: r.term},
-		appendAsk(out.Buffer(), r.firstUnchosen(), top, known))
-}
-
-// sendChosen sends chosen values that the other node does not know, as many as fit into a
-// message. It returns their number.
-func (r *replica) sendChosen(peer consensus.NodeID, q *body, out *consensus.Effects) int {
-	b := appendLearn(out.Buffer(), r.commit)
-	count, size := 0, 0
-	top := r.commit
-	if n := len(r.chosenAhead); n > 0 {
-		top = r.chosenAhead[n-1]
-	}
-	for slot := q.slot; slot <= top && slot-q.slot < AheadMax && count < learnMax && size < learnBytes; slot++ {
-		if d := slot - q.slot; !r.isChosen(slot) || d < 64 && q.known>>d&1 == 1 {
-			continue
-		}
-		e := r.log.at(slot)
-		b = appendVote(b, vote{slot: slot, entry: e, chosen: true})
-		count++
-		size += len(e.Command)
-	}
-	if count > 0 {
-		out.Send(consensus.Message{
-			From: r.id, To: peer, Kind: KindLearn, Term: r.term,
-			Flags: consensus.FlagReply | consensus.FlagYes | consensus.FlagPayload,
-		}, closeVotes(b, KindLearn, count))
-	}
-	return count
-}
-
-// broadcast sends the same message to all other nodes of a set.
+// broadcast sends the same message to all other nodes of a set, and returns their number.
 func (r *replica) broadcast(set consensus.NodeSet, m consensus.Message, data []byte, out *consensus.Effects) int {
 	count := 0
 	m.From = r.id
@@ -422,6 +227,17 @@ func (r *replica) broadcast(set consensus.NodeSet, m consensus.Message, data []b
 		count++
 	}
 	return count
+}
+
+// sendNack tells a proposer that the acceptor has promised a higher ballot (section 2.5).
+func (r *replica) sendNack(m *consensus.Message, slot consensus.Index, promised consensus.Term, phase byte, out *consensus.Effects) {
+	if r.off.Has(ruleNack) {
+		r.fireBallot(out, ruleNack, nackOff, m.From, promised, uint32(slot), uint32(m.Term))
+		return
+	}
+	r.fireBallot(out, ruleNack, nackSent, m.From, promised, uint32(slot), uint32(m.Term))
+	out.Send(consensus.Message{From: r.id, To: m.From, Kind: KindNack, Term: promised, Flags: consensus.FlagReply | consensus.FlagNo},
+		appendNack(out.Buffer(), slot, m.Term, phase))
 }
 
 // Each change of a variable adds a note, so that the notes of a run describe the whole

@@ -1,6 +1,10 @@
 package paxos
 
-import "parley/consensus"
+import (
+	"slices"
+
+	"parley/consensus"
+)
 
 // The rules of both algorithms, as positions in their tables, counted from 1. The rules that
 // belong to only one algorithm follow after ruleShared. Recordings name rules by their ID string,
@@ -40,79 +44,79 @@ const (
 )
 
 // The outcomes of the shared rules, as positions in Rule.Sentences.
-const (
+const ( // of ruleRestart
 	restartEmpty uint8 = iota
 	restartWhole
 	restartTorn
 	restartDamaged
 )
-const (
+const ( // of rulePersist
 	persistDone uint8 = iota
 	persistOff
 )
-const (
+const ( // of ruleQuorumsMeet
 	meetRefused uint8 = iota
 	meetFixed
 	meetOff
 )
-const (
+const ( // of ruleUniqueBallots
 	uniqueOff uint8 = iota
 	uniqueExhausted
 )
-const (
+const ( // of rulePromise
 	promiseGiven uint8 = iota
 	promiseWithVotes
 	promiseAgain
 )
-const (
+const ( // of ruleKeepPromise
 	keepRefusedPrepare uint8 = iota
 	keepRefusedAccept
 	keepOff
 )
-const (
+const ( // of rulePhase1Quorum
 	quorumCounted uint8 = iota
 	quorumReached
 	quorumOff
 )
-const (
+const ( // of ruleAdopt
 	adoptBound uint8 = iota
 	adoptOff
 )
-const (
+const ( // of ruleAdoptHighest
 	highestTaken uint8 = iota
 	highestKept
 	highestOff
 	highestOwn
 )
-const (
+const ( // of ruleAccepted
 	acceptedNew uint8 = iota
 	acceptedAgain
 )
-const (
+const ( // of ruleAcceptRaises
 	raisesDone uint8 = iota
 	raisesOff
 )
-const (
+const ( // of ruleChosen
 	chosenQuorum uint8 = iota
 	chosenCounted
 	chosenOff
 )
-const (
+const ( // of ruleNack
 	nackSent uint8 = iota
 	nackHeard
 	nackOff
 )
 const learnNew uint8 = 0
-const (
+const ( // of ruleAsk
 	askAsked uint8 = iota
-	askTaught
+	askAnswered
 )
-const (
+const ( // of ruleInOrder
 	orderOne uint8 = iota
 	orderMany
 	orderOff
 )
-const (
+const ( // of ruleOnce
 	onceSkipped uint8 = iota
 	onceRemembered
 	onceWaits
@@ -122,23 +126,23 @@ const (
 const answerExecuted uint8 = 0
 const requestTaken uint8 = 0
 const redirectTo uint8 = 0
-const (
+const ( // of ruleFillGaps
 	fillNoop uint8 = iota
 	fillOff
 )
-const (
+const ( // of ruleRetransmit
 	retransmitPrepare uint8 = iota
 	retransmitAccept
 )
 
-// The papers.
+// The papers that Rule.Source cites. A section follows.
 const (
 	simple   = "Paxos Made Simple, "
 	moderate = "Paxos Made Moderately Complex, "
 	flexible = "Flexible Paxos, "
 )
 
-// The invariants.
+// The IDs of the invariants.
 const (
 	agreement     = "paxos.agreement"
 	validity      = "paxos.validity"
@@ -148,15 +152,15 @@ const (
 	linear        = "paxos.linearizability"
 )
 
-// table returns the rules of an algorithm. The shared rules come first, with the additional sentences
-// in tells. The algorithm's own rules follow. Each ID begins with the name of the algorithm. progress is the
-// shared rule without which this algorithm can stop making progress.
-func table(name string, progress consensus.RuleID, tells map[consensus.RuleID][]string, own ...consensus.Rule) []consensus.Rule {
-	rules := append(append(make([]consensus.Rule, 0, len(sharedRules)+len(own)), sharedRules[:]...), own...)
+// ruleTable returns the rules of an algorithm: first the shared rules, then its own. It puts the algorithm's name in
+// front of each ID, and adds moreSentences to the shared rules. Without the shared rule progress, this algorithm can
+// get stuck.
+func ruleTable(name string, progress consensus.RuleID, moreSentences map[consensus.RuleID][]string, own ...consensus.Rule) []consensus.Rule {
+	rules := slices.Concat(sharedRules[:], own)
 	for i := range rules {
 		r := &rules[i]
 		r.ID = name + "." + r.ID
-		r.Sentences = append(r.Sentences[:len(r.Sentences):len(r.Sentences)], tells[consensus.RuleID(i+1)]...)
+		r.Sentences = append(slices.Clip(r.Sentences), moreSentences[consensus.RuleID(i+1)]...)
 		r.Progress = r.Progress || consensus.RuleID(i+1) == progress
 	}
 	return rules
@@ -333,8 +337,8 @@ var sharedRules = [ruleShared]consensus.Rule{
 		ID: "ask", Title: "Ask for missed decisions", Source: simple + "section 2.3; " + moderate + "section 4.2",
 		Description: "A node that may have missed a decision asks the others for it.",
 		Sentences: []string{
-			askAsked:  "{node} asks {peer} which values are chosen from slot {a} on.",
-			askTaught: "{node} sends {peer} {b} chosen values that {peer} does not know, from slot {a} on.",
+			askAsked:    "{node} asks {peer} which values are chosen from slot {a} on.",
+			askAnswered: "{node} sends {peer} {b} chosen values that {peer} does not know, from slot {a} on.",
 		},
 		Quiet: 1 << askAsked,
 	},

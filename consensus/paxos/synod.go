@@ -1,6 +1,8 @@
 package paxos
 
 import (
+	"slices"
+
 	"parley/consensus"
 )
 
@@ -18,7 +20,7 @@ type synod struct {
 
 	// The proposer's state: at most one proposal for a slot, ascending by slot.
 	proposals []proposal
-	retry     alarm // of the proposals
+	retry     retryTimer
 
 	askNext int // position in peers of the next node to ask for decisions
 }
@@ -34,7 +36,7 @@ type instance struct {
 	// learner knows.
 	tally        consensus.NodeSet
 	value        consensus.Entry
-	idle         uint8 // ticks of the learn timer since the last message about the slot
+	idle         uint8 // ticks of the learn timer since the last message about the slot; wraps around
 	emptyProbes  uint8 // how often findOut has found no accepted value in the slot
 	mayBeDecided bool  // another node knows of this slot or of a later one
 }
@@ -72,9 +74,9 @@ func (s *synod) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputMessage:
 		s.receive(&in.Message, out)
 	case consensus.InputTimer:
-		s.expire(in.Timer, in.Now, out)
+		s.handleTimer(in.Timer, in.Now, out)
 	case consensus.InputRequest:
-		s.request(&in.Request, out)
+		s.handleRequest(&in.Request, out)
 	case consensus.InputConfigure:
 		s.configure(&in.Settings, out)
 	}
@@ -92,7 +94,7 @@ func (s *synod) deadlineDelay() consensus.Duration {
 
 // start starts the node with the state on its disk.
 func (s *synod) start(disk []byte, out *consensus.Effects) {
-	d, good, err := readDisk(disk, AheadMax)
+	d, validBytes, err := readDisk(disk, AheadMax)
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: s.role})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm})
 	s.restore(&d, out)
@@ -110,47 +112,47 @@ func (s *synod) start(disk []byte, out *consensus.Effects) {
 		}
 	}
 	s.setQuorums(s.opt.quorums, out)
-	s.noteRestart(&d, len(disk), good, err, out)
+	s.noteRestart(&d, len(disk), validBytes, err, out)
 	s.waitToAsk(out)
 }
 
 // receive passes a message to its handler. It ignores invalid messages.
 func (s *synod) receive(m *consensus.Message, out *consensus.Effects) {
-	q, ok := s.validate(m)
+	body, ok := s.validate(m)
 	if !ok || m.Kind == KindHeartbeat {
 		s.fire(out, ruleMalformed, 0, m.From)
 		return
 	}
 	switch m.Kind {
 	case KindPrepare:
-		s.prepare(m, &q, out)
+		s.handlePrepare(m, &body, out)
 	case KindPromise:
-		s.countPromise(m, &q, out)
+		s.countPromise(m, &body, out)
 	case KindAccept:
-		s.accept(m, &q, out)
+		s.handleAccept(m, &body, out)
 	case KindAccepted:
-		s.countAccepted(m, &q, out)
+		s.countAccepted(m, &body, out)
 	case KindNack:
-		s.handleNack(m, &q, out)
+		s.handleNack(m, &body, out)
 	case KindLearn:
-		s.handleLearn(m, &q, out)
+		s.handleLearn(m, &body, out)
 	case KindAsk:
-		s.answerAsk(m, &q, out)
+		s.answerAsk(m, &body, out)
 	}
 }
 
-// expire handles a timer.
-func (s *synod) expire(t consensus.TimerID, now consensus.Time, out *consensus.Effects) {
+// handleTimer handles a timer.
+func (s *synod) handleTimer(t consensus.TimerID, now consensus.Time, out *consensus.Effects) {
 	switch t {
 	case RetryTimer:
-		s.retry.expired(s.proposals)
+		s.retry.expire(s.proposals)
 		s.retryProposals(out)
 	case LearnTimer:
 		s.findOut(out)
 		s.waitToAsk(out)
 	case SynodDeadlineTimer:
 		s.queueExpiries(s.lessor.HandleTimer(s.machine, s.term, now, out))
-		s.settleSynod(out)
+		s.settleAndPropose(out)
 	}
 }
 
@@ -171,13 +173,15 @@ func (s *synod) configure(settings *consensus.Settings, out *consensus.Effects) 
 func (s *synod) Clone() consensus.Engine {
 	c := *s
 	c.replica = s.replica.clone()
-	c.open = append([]instance(nil), s.open...)
-	c.proposals = append([]proposal(nil), s.proposals...)
+	c.open = slices.Clone(s.open)
+	c.proposals = slices.Clone(s.proposals)
 	return &c
 }
 
-// isProposer and isAcceptor report whether the node has the role.
+// isProposer reports whether the options let the node propose.
 func (s *synod) isProposer() bool { return s.opt.proposers.Has(s.id) }
+
+// isAcceptor reports whether the node is one of the acceptors.
 func (s *synod) isAcceptor() bool { return s.quorums.acceptors.Has(s.id) }
 
 // instance returns the state of a slot after commit, at most AheadMax after it.
@@ -188,8 +192,8 @@ func (s *synod) instance(slot consensus.Index) *instance {
 	return &s.open[slot-s.base-1]
 }
 
-// inReach reports whether a slot is not too far ahead for this node.
-func (s *synod) inReach(slot consensus.Index, from consensus.NodeID, out *consensus.Effects) bool {
+// isInReach reports whether a slot is at most AheadMax beyond the commit index. If not, it fires the rule that says so.
+func (s *synod) isInReach(slot consensus.Index, from consensus.NodeID, out *consensus.Effects) bool {
 	if slot <= s.commit+AheadMax {
 		return true
 	}
@@ -215,23 +219,4 @@ func (s *synod) noteRole(out *consensus.Effects) {
 		}
 	}
 	s.setRole(out, role)
-}
-
-// noteRestart notes how the node started. If the end of the disk is broken, it writes the
-// disk again, because nothing can be appended after a broken record.
-func (r *replica) noteRestart(d *Disk, size, good int, err error, out *consensus.Effects) {
-	outcome := restartEmpty
-	switch {
-	case err != nil:
-		outcome = restartDamaged
-	case good < size:
-		outcome = restartTorn
-	case size > 0:
-		outcome = restartWhole
-	}
-	r.fire(out, ruleRestart, outcome, consensus.None, uint32(r.commit), uint32(r.log.last), uint32(size-good))
-	if good < size {
-		out.Write = append(d.Encode(), out.Write...)
-		out.Replace = true
-	}
 }

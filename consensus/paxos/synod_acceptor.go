@@ -2,21 +2,21 @@ package paxos
 
 import "parley/consensus"
 
-// prepare handles a prepare request, phase 1b: an acceptor promises to ignore lower ballots
+// handlePrepare handles a prepare request, phase 1b: an acceptor promises to ignore lower ballots
 // and reports the proposal that it has accepted, if any. It rejects the request if it has
 // promised a higher ballot (section 2.2, phase 1 (b)).
-func (s *synod) prepare(m *consensus.Message, q *body, out *consensus.Effects) {
-	if s.answerDecided(m.From, q.slot, out) || !s.isAcceptor() || !s.inReach(q.slot, m.From, out) {
+func (s *synod) handlePrepare(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	if s.answerDecided(m.From, body.slot, out) || !s.isAcceptor() || !s.isInReach(body.slot, m.From, out) {
 		return
 	}
-	s.observeBallot(q.slot, m.Term)
-	in := s.instance(q.slot)
+	s.observeBallot(body.slot, m.Term)
+	in := s.instance(body.slot)
 	if m.Term < in.promised {
-		s.fireBallot(out, ruleKeepPromise, keepRefusedPrepare, m.From, m.Term, uint32(q.slot), uint32(in.promised))
-		s.refuse(m, q.slot, in.promised, 1, out)
+		s.fireBallot(out, ruleKeepPromise, keepRefusedPrepare, m.From, m.Term, uint32(body.slot), uint32(in.promised))
+		s.sendNack(m, body.slot, in.promised, phaseOne, out)
 		return
 	}
-	e := s.log.at(q.slot)
+	e := s.log.at(body.slot)
 	outcome := promiseGiven
 	switch {
 	case m.Term == in.promised:
@@ -25,17 +25,17 @@ func (s *synod) prepare(m *consensus.Message, q *body, out *consensus.Effects) {
 		outcome = promiseWithVotes
 	}
 	if m.Term > in.promised {
-		s.promise(q.slot, m.Term, out)
+		s.promise(body.slot, m.Term, out)
 	}
-	s.fireBallot(out, rulePromise, outcome, m.From, m.Term, uint32(q.slot), uint32(e.Term))
-	b := appendPromise(out.Buffer(), q.slot, 0)
+	s.fireBallot(out, rulePromise, outcome, m.From, m.Term, uint32(body.slot), uint32(e.Term))
+	b := appendPromise(out.Buffer(), body.slot, 0)
 	count, flags := 0, consensus.FlagReply|consensus.FlagYes
 	if e.Term > 0 {
-		b = appendVote(b, vote{slot: q.slot, entry: e})
+		b = appendVote(b, vote{slot: body.slot, entry: e})
 		count, flags = 1, flags|payloadFlag(e)
 	}
 	out.Send(consensus.Message{From: s.id, To: m.From, Kind: KindPromise, Term: m.Term, Flags: flags}, closeVotes(b, KindPromise, count))
-	s.giveWay(q.slot, m.Term, out)
+	s.giveWay(body.slot, m.Term, out)
 }
 
 // promise stores a promise for a slot.
@@ -45,40 +45,40 @@ func (s *synod) promise(slot consensus.Index, ballot consensus.Term, out *consen
 	s.setTerm(ballot, slot, out)
 }
 
-// accept handles an accept request, phase 2b: an acceptor accepts the proposal unless it
+// handleAccept handles an accept request, phase 2b: an acceptor accepts the proposal unless it
 // has promised a higher ballot (section 2.2, phase 2 (b) and P1a).
-func (s *synod) accept(m *consensus.Message, q *body, out *consensus.Effects) {
-	if s.answerDecided(m.From, q.slot, out) || !s.isAcceptor() || !s.inReach(q.slot, m.From, out) {
+func (s *synod) handleAccept(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	if s.answerDecided(m.From, body.slot, out) || !s.isAcceptor() || !s.isInReach(body.slot, m.From, out) {
 		return
 	}
-	s.observeValue(q.slot, m.Term)
-	in := s.instance(q.slot)
+	s.observeValue(body.slot, m.Term)
+	in := s.instance(body.slot)
 	if m.Term < in.promised {
 		if !s.off.Has(ruleKeepPromise) {
-			s.fireBallot(out, ruleKeepPromise, keepRefusedAccept, m.From, m.Term, uint32(q.slot), uint32(in.promised))
-			s.refuse(m, q.slot, in.promised, 2, out)
+			s.fireBallot(out, ruleKeepPromise, keepRefusedAccept, m.From, m.Term, uint32(body.slot), uint32(in.promised))
+			s.sendNack(m, body.slot, in.promised, phaseTwo, out)
 			return
 		}
-		s.fireBallot(out, ruleKeepPromise, keepOff, m.From, m.Term, uint32(q.slot), uint32(in.promised))
+		s.fireBallot(out, ruleKeepPromise, keepOff, m.From, m.Term, uint32(body.slot), uint32(in.promised))
 	}
-	v := withBallot(withOwnCommand(q.value), m.Term)
+	v := withBallot(withCopiedCommand(body.value), m.Term)
 	outcome := acceptedAgain
-	if have := s.log.at(q.slot); have.Term != m.Term || !sameValue(have, v) {
+	if have := s.log.at(body.slot); have.Term != m.Term || !sameValue(have, v) {
 		outcome = acceptedNew
-		s.raisePromise(q.slot, m, in.promised, out)
-		s.put(q.slot, v, out)
+		s.raisePromise(body.slot, m, in.promised, out)
+		s.storeAccepted(body.slot, v, out)
 	}
-	s.fireBallot(out, ruleAccepted, outcome, m.From, m.Term, uint32(q.slot))
+	s.fireBallot(out, ruleAccepted, outcome, m.From, m.Term, uint32(body.slot))
 	reply := consensus.Message{From: s.id, To: m.From, Kind: KindAccepted, Term: m.Term, Flags: consensus.FlagReply | consensus.FlagYes}
-	s.giveWay(q.slot, m.Term, out)
+	s.giveWay(body.slot, m.Term, out)
 	if !s.opt.tellLearners {
-		out.Send(reply, appendAccepted(out.Buffer(), q.slot))
+		out.Send(reply, appendAccepted(out.Buffer(), body.slot))
 		return
 	}
 	reply.Flags |= payloadFlag(v)
-	out.Send(reply, appendAcceptedValue(out.Buffer(), q.slot, v))
-	s.tellLearners(q.slot, v, m.From, out)
-	s.settleSynod(out)
+	out.Send(reply, appendAcceptedValue(out.Buffer(), body.slot, v))
+	s.notifyLearners(body.slot, v, m.From, out)
+	s.settleAndPropose(out)
 }
 
 // raisePromise: an acceptor that accepts a proposal also promises its ballot. Otherwise an
@@ -96,9 +96,9 @@ func (s *synod) raisePromise(slot consensus.Index, m *consensus.Message, promise
 	s.fireBallot(out, ruleAcceptRaises, raisesDone, m.From, m.Term, uint32(slot), uint32(promised))
 }
 
-// tellLearners tells all learners which proposal this acceptor has accepted (section 2.3).
-// It leaves out the node except, which knows it already.
-func (s *synod) tellLearners(slot consensus.Index, v consensus.Entry, except consensus.NodeID, out *consensus.Effects) {
+// notifyLearners sends all learners the proposal that this acceptor has accepted (section 2.3).
+// It leaves out the node except, which has the proposal already.
+func (s *synod) notifyLearners(slot consensus.Index, v consensus.Entry, except consensus.NodeID, out *consensus.Effects) {
 	to := s.opt.learners
 	to.Remove(except)
 	s.broadcast(to, consensus.Message{Kind: KindAccepted, Term: v.Term, Flags: consensus.FlagReply | consensus.FlagYes | payloadFlag(v)},
@@ -108,18 +108,7 @@ func (s *synod) tellLearners(slot consensus.Index, v consensus.Entry, except con
 	}
 }
 
-// refuse tells a proposer that the acceptor has promised a higher ballot (section 2.5).
-func (r *replica) refuse(m *consensus.Message, slot consensus.Index, promised consensus.Term, phase byte, out *consensus.Effects) {
-	if r.off.Has(ruleNack) {
-		r.fireBallot(out, ruleNack, nackOff, m.From, promised, uint32(slot), uint32(m.Term))
-		return
-	}
-	r.fireBallot(out, ruleNack, nackSent, m.From, promised, uint32(slot), uint32(m.Term))
-	out.Send(consensus.Message{From: r.id, To: m.From, Kind: KindNack, Term: promised, Flags: consensus.FlagReply | consensus.FlagNo},
-		appendNack(out.Buffer(), slot, m.Term, phase))
-}
-
-// giveWay: if the node is also a proposer in this slot, it reacts to the higher ballot.
+// giveWay: if the node is also a proposer in this slot, it abandons a ballot that is lower than the given one.
 func (s *synod) giveWay(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
 	if p := s.proposal(slot); p != nil && p.phase != phaseWaits && ballot > p.ballot {
 		s.preempt(p, ballot, out)
@@ -141,7 +130,7 @@ func (s *synod) observeValue(slot consensus.Index, ballot consensus.Term) {
 }
 
 // answerDecided: the reply to any request about a decided slot is the decision, because no
-// other value can be chosen there (section 2.3).
+// other value can be chosen there (section 2.3). The result reports whether the slot is decided.
 func (s *synod) answerDecided(peer consensus.NodeID, slot consensus.Index, out *consensus.Effects) bool {
 	if !s.isChosen(slot) {
 		return false

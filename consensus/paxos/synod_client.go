@@ -27,128 +27,94 @@ const slotWord = "propose"
 
 // isSlotCommand reports whether a command asks for a slot.
 func isSlotCommand(command []byte) bool {
-	n := len(slotWord)
-	return len(command) >= n && string(command[:n]) == slotWord && (len(command) == n || command[n] == ' ')
+	word, _, _ := bytes.Cut(command, []byte(" "))
+	return string(word) == slotWord
 }
 
-// slotCommand parses a command that asks for a slot, or says what is wrong with it.
-func slotCommand(command []byte) (slot consensus.Index, value []byte, problem string) {
-	rest := bytes.Trim(command[len(slotWord):], " ")
-	digits := 0
-	for digits < len(rest) && rest[digits] >= '0' && rest[digits] <= '9' {
-		digits++
-	}
-	value = bytes.Trim(rest[digits:], " ")
-	if digits == 0 || digits < len(rest) && rest[digits] != ' ' || len(value) == 0 {
+// parseSlotCommand parses a command that asks for a slot, or says what is wrong with it.
+func parseSlotCommand(command []byte) (slot consensus.Index, value []byte, problem string) {
+	const digitsMax = 10
+	number, value, _ := bytes.Cut(bytes.Trim(command[len(slotWord):], " "), []byte(" "))
+	if len(value) == 0 || len(bytes.TrimLeft(number, "0123456789")) > 0 {
 		return 0, nil, "propose takes a slot and a value: propose SLOT VALUE"
 	}
-	n := uint64(SlotMax) + 1
-	if digits <= 10 {
-		n, _ = strconv.ParseUint(string(rest[:digits]), 10, 64)
-	}
-	if n == 0 || n > uint64(SlotMax) {
+	n, _ := strconv.ParseUint(string(number), 10, 64)
+	if len(number) > digitsMax || n == 0 || n > uint64(SlotMax) {
 		return 0, nil, "there is no such slot: they are numbered from 1 to " + strconv.Itoa(int(SlotMax))
 	}
-	return consensus.Index(n), value, ""
+	return consensus.Index(n), bytes.TrimLeft(value, " "), ""
 }
 
-// request handles a client's request.
-func (s *synod) request(q *consensus.Request, out *consensus.Effects) {
-	bySlot := isSlotCommand(q.Command)
+// handleRequest handles a client's request.
+func (s *synod) handleRequest(request *consensus.Request, out *consensus.Effects) {
+	bySlot := isSlotCommand(request.Command)
 	switch {
-	case !q.Valid():
-		s.fire(out, ruleMalformed, 0, q.Client)
+	case !request.Valid():
+		s.fire(out, ruleMalformed, 0, request.Client)
 	case !s.isProposer() || !bySlot && !s.executes && s.nextServer() != consensus.None:
-		s.redirect(q, out)
+		s.redirect(request, out)
 	case bySlot:
-		s.requestSlot(q, out)
-	case !s.answerRepeated(q, out) && !s.refuseBusy(q, s.opt.pendingMax, out):
-		s.forgetOlder(q)
-		s.waiting = append(s.waiting, waiting{client: q.Client, seq: q.Seq, command: append([]byte(nil), q.Command...)})
-		s.settleSynod(out)
+		s.requestSlot(request, out)
+	case !s.answerRepeated(request, out) && !s.refuseBusy(request, s.opt.pendingMax, out):
+		s.dropOlderRequests(request)
+		s.waiting = append(s.waiting, pendingRequest{client: request.Client, seq: request.Seq, command: slices.Clone(request.Command)})
+		s.settleAndPropose(out)
 	}
 }
 
 // redirect: a node that is not a proposer names one. It prefers a proposer that is also a
 // learner, because only such a node can return the result of a command.
-func (s *synod) redirect(q *consensus.Request, out *consensus.Effects) {
+func (s *synod) redirect(request *consensus.Request, out *consensus.Effects) {
 	to := s.nextServer()
-	s.fire(out, ruleRedirect, redirectTo, q.Client, q.Seq, uint32(to))
-	s.reply(q.Client, q.Seq, consensus.StatusNotLeader, to, nil, out)
+	s.fire(out, ruleRedirect, redirectTo, request.Client, request.Seq, uint32(to))
+	s.reply(request.Client, request.Seq, consensus.StatusNotLeader, to, nil, out)
 }
 
-// nextServer returns the next node that is both proposer and learner. If there is none and this
-// node is not a proposer, it returns a proposer.
+// nextServer returns the next node after this one that is both proposer and learner. If there is none and this
+// node is not a proposer, it returns the first proposer. Otherwise it returns None.
 func (s *synod) nextServer() consensus.NodeID {
-	found := consensus.None
-	for _, peer := range s.peers {
-		if !s.opt.proposers.Has(peer) || !s.opt.learners.Has(peer) {
-			continue
-		}
-		if peer > s.id {
-			return peer
-		}
-		if found == consensus.None {
-			found = peer
-		}
+	proposers := s.opt.proposers.Minus(consensus.SetOf(s.id))
+	servers := proposers.Intersect(s.opt.learners).Members()
+	if len(servers) > 0 {
+		next, _ := slices.BinarySearch(servers, s.id)
+		return servers[next%len(servers)]
 	}
-	if found != consensus.None || s.isProposer() {
-		return found
-	}
-	for _, peer := range s.peers {
-		if s.opt.proposers.Has(peer) {
-			return peer
-		}
+	if !s.isProposer() && proposers.Len() > 0 {
+		return proposers.Members()[0]
 	}
 	return consensus.None
 }
 
-// refuseBusy refuses a request if too many are waiting, and reports whether it did.
-func (r *replica) refuseBusy(q *consensus.Request, bound int, out *consensus.Effects) bool {
-	if len(r.waiting) < bound && r.log.last < SlotMax {
-		return false
-	}
-	r.fire(out, ruleBusy, 0, q.Client, q.Seq, uint32(len(r.waiting)))
-	r.reply(q.Client, q.Seq, consensus.StatusBusy, r.id, nil, out)
-	return true
-}
-
-// forgetOlder drops older requests of the client. Commands that were proposed may still be
-// chosen.
-func (r *replica) forgetOlder(q *consensus.Request) {
-	r.waiting = slices.DeleteFunc(r.waiting, func(w waiting) bool { return w.client == q.Client && w.seq < q.Seq })
-}
-
 // requestSlot handles a request for one slot. If the slot is decided, the answer is the
 // decision.
-func (s *synod) requestSlot(q *consensus.Request, out *consensus.Effects) {
-	slot, _, problem := slotCommand(q.Command)
+func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) {
+	slot, _, problem := parseSlotCommand(request.Command)
 	if problem == "" && slot > s.commit+AheadMax {
 		problem = "slot " + strconv.Itoa(int(slot)) + " is too far ahead: the first open one is " + strconv.Itoa(int(s.firstUnchosen()))
 	}
 	switch {
 	case problem != "":
-		s.fire(out, ruleSlotRequest, slotRequestRefused, q.Client, q.Seq)
-		s.reply(q.Client, q.Seq, consensus.StatusDone, s.id, []byte(problem), out)
+		s.fire(out, ruleSlotRequest, slotRequestRefused, request.Client, request.Seq)
+		s.reply(request.Client, request.Seq, consensus.StatusDone, s.id, []byte(problem), out)
 	case s.isChosen(slot):
-		s.fire(out, ruleSlotRequest, slotRequestDecided, q.Client, uint32(slot), q.Seq)
-		s.replyDecided(q.Client, q.Seq, slot, out)
-	case s.waitsFor(q):
-		s.fire(out, ruleOnce, onceWaits, q.Client, q.Seq, uint32(slot))
-	case !s.refuseBusy(q, s.opt.pendingMax, out):
-		s.forgetOlder(q)
-		s.fire(out, ruleSlotRequest, slotRequestTaken, q.Client, uint32(slot), q.Seq)
-		s.waiting = append(s.waiting, waiting{
-			client: q.Client, seq: q.Seq, slot: slot, fixed: true, command: append([]byte(nil), q.Command...),
+		s.fire(out, ruleSlotRequest, slotRequestDecided, request.Client, uint32(slot), request.Seq)
+		s.replyDecided(request.Client, request.Seq, slot, out)
+	case s.waitsFor(request):
+		s.fire(out, ruleOnce, onceWaits, request.Client, request.Seq, uint32(slot))
+	case !s.refuseBusy(request, s.opt.pendingMax, out):
+		s.dropOlderRequests(request)
+		s.fire(out, ruleSlotRequest, slotRequestTaken, request.Client, uint32(slot), request.Seq)
+		s.waiting = append(s.waiting, pendingRequest{
+			client: request.Client, seq: request.Seq, slot: slot, fixed: true, command: slices.Clone(request.Command),
 		})
 		s.proposeFor(len(s.waiting)-1, slot, out)
-		s.settleSynod(out)
+		s.settleAndPropose(out)
 	}
 }
 
 // waitsFor reports whether a request is waiting already.
-func (s *synod) waitsFor(q *consensus.Request) bool {
-	return slices.ContainsFunc(s.waiting, func(w waiting) bool { return w.client == q.Client && w.seq == q.Seq })
+func (s *synod) waitsFor(request *consensus.Request) bool {
+	return slices.ContainsFunc(s.waiting, func(w pendingRequest) bool { return w.client == request.Client && w.seq == request.Seq })
 }
 
 // proposeWaiting proposes the waiting commands, each in the first undecided slot in which this node
@@ -217,9 +183,9 @@ func (s *synod) proposeFor(i int, slot consensus.Index, out *consensus.Effects) 
 	return s.isChosen(slot)
 }
 
-// slotDecided: a request for this slot gets the decision. A command that lost the slot
+// updateWaiting handles the decision of a slot. A request for this slot gets the decision. A command that lost the slot
 // waits for another one. A command that won it waits to be executed.
-func (s *synod) slotDecided(slot consensus.Index, v consensus.Entry, out *consensus.Effects) {
+func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *consensus.Effects) {
 	for i := 0; i < len(s.waiting); {
 		w := &s.waiting[i]
 		switch {
@@ -252,7 +218,7 @@ func valueText(e consensus.Entry) string {
 		return "no-op"
 	}
 	if isSlotCommand(e.Command) {
-		if _, v, problem := slotCommand(e.Command); problem == "" {
+		if _, v, problem := parseSlotCommand(e.Command); problem == "" {
 			return string(v)
 		}
 	}

@@ -1,34 +1,37 @@
 package paxos
 
-import "parley/consensus"
+import (
+	"slices"
+
+	"parley/consensus"
+)
 
 // countForLearner: if acceptors tell the learners what they accept, a learner detects by
 // itself that a quorum has accepted the same proposal (section 2.3). If the rule of one
 // ballot is off, it counts acceptors of all ballots.
 func (s *synod) countForLearner(slot consensus.Index, acceptor consensus.NodeID, v consensus.Entry, out *consensus.Effects) {
 	in := s.instance(slot)
-	mixed := s.off.Has(ruleOneBallot)
+	countsAllBallots := s.off.Has(ruleOneBallot)
 	if v.Term > in.value.Term {
-		in.value = withOwnCommand(v)
-		if !mixed {
+		in.value = withCopiedCommand(v)
+		if !countsAllBallots {
 			in.tally = consensus.NodeSet{}
 		}
 	}
 	if v.Term < in.value.Term {
-		if !mixed {
+		if !countsAllBallots {
 			s.fireBallot(out, ruleOneBallot, oneBallotStale, acceptor, v.Term, uint32(slot), uint32(in.value.Term))
 			return
 		}
 		s.fireBallot(out, ruleOneBallot, oneBallotOff, acceptor, v.Term, uint32(slot), uint32(in.value.Term))
 	}
 	in.tally.Add(acceptor)
-	have := countCommon(in.tally, s.quorums.acceptors)
-	enough := s.quorums.accepted(in.tally)
-	if !enough && !s.off.Has(ruleChosen) {
-		return
-	}
+	have := s.quorums.count(in.tally)
 	outcome := chosenQuorum
-	if !enough {
+	if have < s.quorums.phase2 {
+		if !s.off.Has(ruleChosen) {
+			return
+		}
 		outcome = chosenOff
 	}
 	s.fireBallot(out, ruleChosen, outcome, in.value.Client, in.value.Term, uint32(slot), uint32(have), uint32(s.quorums.phase2), in.value.Seq)
@@ -36,12 +39,12 @@ func (s *synod) countForLearner(slot consensus.Index, acceptor consensus.NodeID,
 }
 
 // handleLearn handles decisions from another node. If this node was proposing in such a slot, it
-// stops. It tells the others too, unless the sender is doing that.
-func (s *synod) handleLearn(m *consensus.Message, q *body, out *consensus.Effects) {
+// stops. It also announces the decision, unless the message is an announcement to all.
+func (s *synod) handleLearn(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	learned := 0
-	for range q.count {
-		v := q.nextVote()
-		if !v.chosen || s.isChosen(v.slot) || !s.inReach(v.slot, m.From, out) {
+	for range body.count {
+		v := body.nextVote()
+		if !v.chosen || s.isChosen(v.slot) || !s.isInReach(v.slot, m.From, out) {
 			continue
 		}
 		learned++
@@ -54,8 +57,8 @@ func (s *synod) handleLearn(m *consensus.Message, q *body, out *consensus.Effect
 			s.announce(v.slot, s.log.at(v.slot), to, passOnHeard, out)
 		}
 	}
-	s.settleSynod(out)
-	if learned > 0 && q.commit > s.commit { // the sender knows more decisions
+	s.settleAndPropose(out)
+	if learned > 0 && body.commit > s.commit { // the sender knows more decisions
 		s.fire(out, ruleAsk, askAsked, m.From, uint32(s.firstUnchosen()))
 		s.ask(m.From, s.highestSlot(), out)
 	}
@@ -68,12 +71,12 @@ func (s *synod) decide(slot consensus.Index, v consensus.Entry, out *consensus.E
 		return
 	}
 	s.dropProposal(slot)
-	s.slotDecided(slot, s.log.at(slot), out)
+	s.updateWaiting(slot, s.log.at(slot), out)
 }
 
-// settleSynod follows every step that may have decided a slot. It executes decisions,
+// settleAndPropose follows every step that may have decided a slot. It executes decisions,
 // deletes the state of decided slots, and proposes waiting commands.
-func (s *synod) settleSynod(out *consensus.Effects) {
+func (s *synod) settleAndPropose(out *consensus.Effects) {
 	s.settle(out)
 	s.forget(out)
 	s.proposeWaiting(out)
@@ -82,37 +85,34 @@ func (s *synod) settleSynod(out *consensus.Effects) {
 // forget: a node deletes its promises and accepted proposals in decided slots, because it
 // replies to requests there with the decision (Paxos Made Moderately Complex, section 4.2).
 func (s *synod) forget(out *consensus.Effects) {
-	n := int(s.commit - s.base)
-	if n == 0 {
+	decided := int(s.commit - s.base)
+	if decided == 0 {
 		return
 	}
-	known := min(n, len(s.open))
-	hadPromises := false
-	for i := range known {
-		hadPromises = hadPromises || s.open[i].promised > 0
-	}
-	s.open = s.open[:copy(s.open, s.open[known:])]
+	stored := min(decided, len(s.open))
+	hadPromises := slices.ContainsFunc(s.open[:stored], func(in instance) bool { return in.promised > 0 })
+	s.open = slices.Delete(s.open, 0, stored)
 	s.base = s.commit
 	if hadPromises {
-		s.fire(out, ruleForget, 0, consensus.None, uint32(s.base)-uint32(n)+1, uint32(s.base))
+		s.fire(out, ruleForget, 0, consensus.None, uint32(s.base)-uint32(decided)+1, uint32(s.base))
 	}
 }
 
-// announce tells others which value is chosen in a slot.
+// announce sends the chosen value of a slot to a set of nodes. The outcome belongs to rulePassOn.
 func (s *synod) announce(slot consensus.Index, v consensus.Entry, to consensus.NodeSet, outcome uint8, out *consensus.Effects) {
 	if s.off.Has(rulePassOn) {
 		s.fireBallot(out, rulePassOn, passOnOff, v.Client, v.Term, uint32(slot))
 		return
 	}
-	b := closeVotes(appendVote(appendLearn(out.Buffer(), s.commit), vote{slot: slot, entry: v, chosen: true}), KindLearn, 1)
+	b := appendDecision(out.Buffer(), s.commit, slot, v)
 	if s.broadcast(to, consensus.Message{Kind: KindLearn, Term: v.Term, Flags: payloadFlag(v)}, b, out) > 0 {
 		s.fireBallot(out, rulePassOn, outcome, v.Client, v.Term, uint32(slot), v.Seq)
 	}
 }
 
-// announceTo tells one node which value is chosen in a slot.
+// announceTo sends the chosen value of a slot to one node.
 func (s *synod) announceTo(peer consensus.NodeID, slot consensus.Index, v consensus.Entry, flags consensus.MessageFlags, out *consensus.Effects) {
-	b := closeVotes(appendVote(appendLearn(out.Buffer(), s.commit), vote{slot: slot, entry: v, chosen: true}), KindLearn, 1)
+	b := appendDecision(out.Buffer(), s.commit, slot, v)
 	out.Send(consensus.Message{From: s.id, To: peer, Kind: KindLearn, Term: v.Term, Flags: flags | payloadFlag(v)}, b)
 }
 
@@ -139,37 +139,40 @@ func (s *synod) findOut(out *consensus.Effects) {
 	blocked := s.blockingSlot()
 	for i := 0; i < len(s.open); i++ {
 		slot := s.base + consensus.Index(i+1)
-		in := &s.open[i]
-		in.idle = min(in.idle+1, 255)
-		if s.isChosen(slot) || s.proposal(slot) != nil {
-			continue
-		}
-		fill := slot <= blocked
-		active := in.highestSeen > 0 || in.mayBeDecided
-		if !(active || fill) || !s.isProposer() || len(s.proposals) >= s.opt.window || in.idle < 2<<in.emptyProbes {
-			continue
-		}
-		if coin := s.rand.Uint64(); coin&1 == 0 { // so that two nodes rarely try at the same time
-			continue
-		}
-		in.idle, in.mayBeDecided = 0, false
-		if fill && s.off.Has(ruleFillGaps) {
-			s.fire(out, ruleFillGaps, fillOff, consensus.None, uint32(slot))
-			fill = false
-		}
-		switch {
-		case fill:
-			s.fire(out, ruleFillGaps, fillStarts, consensus.None, uint32(slot))
-			s.propose(proposal{slot: slot, fill: true}, out)
-		case !active:
-		case s.off.Has(ruleFindOut):
-			s.fire(out, ruleFindOut, findOutOff, consensus.None, uint32(slot))
-		default:
-			s.fire(out, ruleFindOut, findOutStarts, consensus.None, uint32(slot))
-			s.propose(proposal{slot: slot}, out)
-		}
+		s.probeIfIdle(slot, slot <= blocked, out)
 	}
-	s.settleSynod(out)
+	s.settleAndPropose(out)
+}
+
+// probeIfIdle counts a tick of the learn timer for an open slot. If the slot has been idle for long, a proposer starts
+// a proposal there. With fill, a later command waits for the slot, so the proposal may be a no-op.
+func (s *synod) probeIfIdle(slot consensus.Index, fill bool, out *consensus.Effects) {
+	in := s.instance(slot)
+	in.idle++
+	used := in.highestSeen > 0 || in.mayBeDecided
+	switch {
+	case s.isChosen(slot) || s.proposal(slot) != nil || !used && !fill:
+		return
+	case !s.isProposer() || len(s.proposals) >= s.opt.window || in.idle < 2<<in.emptyProbes:
+		return
+	case s.rand.Uint64()&1 == 0: // so that two nodes rarely try at the same time
+		return
+	}
+	in.idle, in.mayBeDecided = 0, false
+	if fill && s.off.Has(ruleFillGaps) {
+		s.fire(out, ruleFillGaps, fillOff, consensus.None, uint32(slot))
+		fill = false
+	}
+	switch {
+	case fill:
+		s.fire(out, ruleFillGaps, fillStarts, consensus.None, uint32(slot))
+		s.propose(proposal{slot: slot, fill: true}, out)
+	case used && s.off.Has(ruleFindOut):
+		s.fire(out, ruleFindOut, findOutOff, consensus.None, uint32(slot))
+	case used:
+		s.fire(out, ruleFindOut, findOutStarts, consensus.None, uint32(slot))
+		s.propose(proposal{slot: slot}, out)
+	}
 }
 
 // blockingSlot returns the last open slot before a chosen command that a client waits for, or 0.
@@ -199,11 +202,11 @@ func (s *synod) highestSlot() consensus.Index {
 
 // answerAsk sends a node the decisions that it missed, and stores which slots that node has
 // seen.
-func (s *synod) answerAsk(m *consensus.Message, q *body, out *consensus.Effects) {
-	for slot := s.firstUnchosen(); slot <= min(q.top, s.commit+AheadMax); slot++ {
+func (s *synod) answerAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	for slot := s.firstUnchosen(); slot <= min(body.top, s.commit+AheadMax); slot++ {
 		s.instance(slot).mayBeDecided = true
 	}
-	if n := s.sendChosen(m.From, q, out); n > 0 {
-		s.fire(out, ruleAsk, askTaught, m.From, uint32(q.slot), uint32(n))
+	if n := s.sendChosen(m.From, body, out); n > 0 {
+		s.fire(out, ruleAsk, askAnswered, m.From, uint32(body.slot), uint32(n))
 	}
 }

@@ -24,53 +24,47 @@ const maskMax = 1<<62 - 1
 
 var synodOptionTable = [optSynodCount]consensus.OptionInfo{
 	optSynodPhase1: {
-		Name: "phase1-quorum", Label: "Phase 1 quorum",
-		Min: 0, Max: consensus.NodesMax,
+		Name: "phase1-quorum", Label: "Phase 1 quorum", Max: consensus.NodesMax,
 		Description: "A proposer needs promises from this many acceptors before it proposes. With 0, Parley takes the smallest size that always overlaps a phase 2 quorum, or a majority if both are 0. Fixed when the cluster starts.",
 	},
 	optSynodPhase2: {
-		Name: "phase2-quorum", Label: "Phase 2 quorum",
-		Min: 0, Max: consensus.NodesMax,
+		Name: "phase2-quorum", Label: "Phase 2 quorum", Max: consensus.NodesMax,
 		Description: "A value is chosen once this many acceptors have accepted it with the same ballot. With 0, Parley takes the smallest size that always overlaps a phase 1 quorum, or a majority if both are 0. Fixed when the cluster starts.",
 	},
 	optSynodProposers: {
-		Name: "proposers", Label: "Proposers",
-		Min: 0, Max: maskMax,
+		Name: "proposers", Label: "Proposers", Max: maskMax,
 		Description: "The nodes that propose, as a sum: 1 for N1, 2 for N2, 4 for N3, 8 for N4 and so on. 0 means all nodes.",
 	},
 	optSynodAcceptors: {
-		Name: "acceptors", Label: "Acceptors",
-		Min: 0, Max: maskMax,
+		Name: "acceptors", Label: "Acceptors", Max: maskMax,
 		Description: "The nodes that promise and accept, as a sum like the proposers. 0 means all nodes. Fixed when the cluster starts.",
 	},
 	optSynodLearners: {
-		Name: "learners", Label: "Learners",
-		Min: 0, Max: maskMax,
+		Name: "learners", Label: "Learners", Max: maskMax,
 		Description: "The nodes that execute chosen values, as a sum like the proposers. 0 means all nodes.",
 	},
 	optSynodTellLearners: {
-		Name: "tell-learners", Label: "Acceptors tell all learners", Unit: "on",
-		Min: 0, Max: 1,
+		Name: "tell-learners", Label: "Acceptors tell all learners", Unit: "on", Max: 1,
 		Description: "On: an acceptor tells every learner which proposal it accepted, and each learner detects decisions itself. Off: it tells only the proposer, which passes decisions on. This needs fewer messages but takes longer (Paxos Made Simple, section 2.3).",
 	},
 	optSynodRetry: {
 		Name: "retry", Label: "Retry after", Unit: "ms",
-		Default: int64(100 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 100 * millisecond, Min: millisecond, Max: 60_000 * millisecond,
 		Description: "A proposer that has no quorum after this time repeats its request to the acceptors that have not replied.",
 	},
 	optSynodBackOffMin: {
 		Name: "back-off-min", Label: "Back-off, first", Unit: "ms",
-		Default: int64(50 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 50 * millisecond, Min: millisecond, Max: 60_000 * millisecond,
 		Description: "A proposer that was interrupted by a higher ballot waits a random time up to this before it tries again. The maximum doubles each time.",
 	},
 	optSynodBackOffMax: {
 		Name: "back-off-max", Label: "Back-off, longest", Unit: "ms",
-		Default: int64(consensus.Second), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 1000 * millisecond, Min: millisecond, Max: 60_000 * millisecond,
 		Description: "No back-off is longer than this.",
 	},
 	optSynodLearn: {
 		Name: "learn-interval", Label: "Ask for decisions every", Unit: "ms",
-		Default: int64(250 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 250 * millisecond, Min: millisecond, Max: 60_000 * millisecond,
 		Description: "Each node asks the other nodes in turn, about this often, for decisions that it does not know. The actual wait is random, between half and one and a half times this value.",
 	},
 	optSynodWindow: {
@@ -98,9 +92,9 @@ type synodOptions struct {
 func readSynodOptions(given []int64, nodes consensus.NodeSet) synodOptions {
 	value := func(i int) int64 { return consensus.OptionValue(synodOptionTable[:], given, i) }
 	o := synodOptions{
-		quorums:      quorumsOfSizes(maskOf(value(optSynodAcceptors), nodes), int(value(optSynodPhase1)), int(value(optSynodPhase2))),
-		proposers:    maskOf(value(optSynodProposers), nodes),
-		learners:     maskOf(value(optSynodLearners), nodes),
+		quorums:      quorumsOfSizes(nodes.Masked(value(optSynodAcceptors)), int(value(optSynodPhase1)), int(value(optSynodPhase2))),
+		proposers:    nodes.Masked(value(optSynodProposers)),
+		learners:     nodes.Masked(value(optSynodLearners)),
 		tellLearners: value(optSynodTellLearners) == 1,
 		retry:        consensus.Duration(value(optSynodRetry)),
 		learn:        consensus.Duration(value(optSynodLearn)),
@@ -111,13 +105,4 @@ func readSynodOptions(given []int64, nodes consensus.NodeSet) synodOptions {
 	}
 	o.backOffMax = max(o.backOffMax, o.backOffMin)
 	return o
-}
-
-// maskOf returns the nodes whose bits are set, or all nodes if the mask names none of them.
-func maskOf(mask int64, nodes consensus.NodeSet) consensus.NodeSet {
-	named := consensus.NodeSet{uint64(mask) << 1 & nodes[0]}
-	if named.Len() == 0 {
-		return nodes
-	}
-	return named
 }

@@ -46,7 +46,7 @@ func (h *hand) answer(m consensus.Message) (consensus.Message, bool) {
 	return consensus.Message{}, false
 }
 
-func (h *hand) wantAnswer(m consensus.Message, kind consensus.MessageKind, b consensus.Term) body {
+func (h *hand) wantAnswer(m consensus.Message, kind consensus.MessageKind, b consensus.Term) messageBody {
 	h.t.Helper()
 	a, ok := h.answer(m)
 	if !ok || a.Kind != kind || a.Term != b {
@@ -348,7 +348,7 @@ func TestSimple2_3_LearnerThatMissedADecisionAsks(t *testing.T) {
 	h.run()
 	h.wantChosen(1, "x", 5)
 	h.wantFired(5, ruleAsk, askAsked)
-	h.wantFired(1, ruleAsk, askTaught)
+	h.wantFired(1, ruleAsk, askAnswered)
 }
 
 func TestSimple2_3_AskingHasNoAnswerWhenThereIsNothingToTell(t *testing.T) {

@@ -1,14 +1,15 @@
 package paxos
 
 import (
-	"parley/consensus"
 	"slices"
+
+	"parley/consensus"
 )
 
 // proposal is the state of a proposer in one slot.
 type proposal struct {
 	slot   consensus.Index
-	ballot consensus.Term // of the latest attempt
+	ballot consensus.Term // the ballot of the latest attempt
 	phase  uint8
 
 	// own is a client's value that the proposer wants to propose, if hasOwn is set. If fill
@@ -26,21 +27,13 @@ type proposal struct {
 	proposed bool
 	accepted consensus.NodeSet // the acceptors that accepted value with ballot
 
-	attempts      uint8 // how often a higher ballot interrupted the proposer here
-	wait          consensus.Duration
-	waitStartsNow bool // wait starts with this step
+	attempts      uint8              // how often a higher ballot interrupted the proposer here
+	wait          consensus.Duration // the time until the proposer retries
+	waitStartsNow bool               // wait starts with this step
 }
 
-// The phases of a proposal.
-const (
-	phaseWaits uint8 = iota // the proposer waits for its back-off to end
-	phaseOne
-	phaseTwo
-)
-
-// waitWithoutBackOff is the wait of a proposer without back-off. It is not 0, because the World's time
-// must advance.
-const waitWithoutBackOff = consensus.Millisecond
+// attemptsMax limits proposal.attempts.
+const attemptsMax = 32
 
 // proposal returns the proposal of a slot, or nil. The pointer is valid until a proposal is
 // added or removed.
@@ -108,10 +101,10 @@ func (s *synod) prepareSlot(p *proposal, out *consensus.Effects) {
 
 // countPromise handles a promise, which may report an accepted proposal (section 2.2, phase
 // 2 (a)).
-func (s *synod) countPromise(m *consensus.Message, q *body, out *consensus.Effects) {
-	p := s.proposal(q.slot)
-	if p == nil || p.phase != phaseOne || !s.quorums.acceptors.Has(m.From) || q.count > 1 || !s.isCurrentPromise(p, m, out) {
-		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(q.slot))
+func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	p := s.proposal(body.slot)
+	if p == nil || p.phase != phaseOne || !s.quorums.acceptors.Has(m.From) || body.count > 1 || !s.isCurrentPromise(p, m, out) {
+		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
 		return
 	}
 	if p.promises.Has(m.From) {
@@ -119,9 +112,9 @@ func (s *synod) countPromise(m *consensus.Message, q *body, out *consensus.Effec
 	}
 	p.promises.Add(m.From)
 	out.Tally(p.promises)
-	s.fireBallot(out, rulePhase1Quorum, quorumCounted, m.From, p.ballot, uint32(p.slot), uint32(countCommon(p.promises, s.quorums.acceptors)), uint32(s.quorums.phase1))
-	if q.count == 1 {
-		s.considerVote(p, m.From, q.nextVote().entry, out)
+	s.fireBallot(out, rulePhase1Quorum, quorumCounted, m.From, p.ballot, uint32(p.slot), uint32(s.quorums.count(p.promises)), uint32(s.quorums.phase1))
+	if body.count == 1 {
+		s.considerVote(p, m.From, body.nextVote().entry, out)
 	}
 	s.endPhase1(p, out)
 }
@@ -143,11 +136,11 @@ func (s *synod) considerVote(p *proposal, from consensus.NodeID, e consensus.Ent
 	case e.Term == 0:
 		return
 	case e.Term > p.best.Term:
-		p.best = withOwnCommand(e)
+		p.best = withCopiedCommand(e)
 		s.fireBallot(out, ruleAdoptHighest, s.highestOutcome(from), from, e.Term, uint32(p.slot))
 	case s.off.Has(ruleAdoptHighest):
 		s.fireBallot(out, ruleAdoptHighest, highestOff, from, e.Term, uint32(p.slot), uint32(p.best.Term))
-		p.best = withOwnCommand(e)
+		p.best = withCopiedCommand(e)
 	default:
 		s.fireBallot(out, ruleAdoptHighest, highestKept, from, p.best.Term, uint32(p.slot), uint32(e.Term))
 	}
@@ -156,9 +149,9 @@ func (s *synod) considerVote(p *proposal, from consensus.NodeID, e consensus.Ent
 // endPhase1 starts phase 2 once a quorum has promised. If the rule is off, one promise is
 // enough.
 func (s *synod) endPhase1(p *proposal, out *consensus.Effects) {
-	have := countCommon(p.promises, s.quorums.acceptors)
+	have := s.quorums.count(p.promises)
 	switch {
-	case s.quorums.promised(p.promises):
+	case have >= s.quorums.phase1:
 		s.fireBallot(out, rulePhase1Quorum, quorumReached, consensus.None, p.ballot, uint32(p.slot), uint32(have), uint32(s.quorums.phase1))
 	case s.off.Has(rulePhase1Quorum) && have > 0:
 		s.fireBallot(out, rulePhase1Quorum, quorumOff, consensus.None, p.ballot, uint32(p.slot), uint32(have), uint32(s.quorums.phase1))
@@ -170,15 +163,17 @@ func (s *synod) endPhase1(p *proposal, out *consensus.Effects) {
 	}
 }
 
-// valueFor: the proposer must propose the reported value with the highest ballot. Only if
-// there is none may it propose its own (section 2.2, P2c). A proposer that only looks for a decision (findOut) ends its
-// proposal if no value was reported.
+// valueFor: the proposer must propose the reported value with the highest ballot. It may propose its own value only if
+// none was reported (section 2.2, P2c). A proposer that only looks for a decision (findOut) ends its proposal if no
+// value was reported.
 func (s *synod) valueFor(p *proposal, out *consensus.Effects) (consensus.Entry, bool) {
-	switch bound := p.best.Term > 0; {
-	case bound && !(s.off.Has(ruleAdopt) && (p.hasOwn || p.fill)):
+	reported := p.best.Term > 0
+	ignoresReports := s.off.Has(ruleAdopt) && (p.hasOwn || p.fill)
+	switch {
+	case reported && !ignoresReports:
 		s.fireBallot(out, ruleAdopt, adoptBound, p.best.Client, p.ballot, uint32(p.slot), uint32(p.best.Term), p.best.Seq)
 		return p.best, true
-	case bound:
+	case reported:
 		s.fireBallot(out, ruleAdopt, adoptOff, p.best.Client, p.ballot, uint32(p.slot), uint32(p.best.Term), p.best.Seq)
 	case p.hasOwn:
 		s.fireBallot(out, ruleAdopt, adoptOwnValue, p.own.Client, p.ballot, uint32(p.slot), 0, p.own.Seq)
@@ -211,26 +206,26 @@ func (s *synod) acceptSlot(p *proposal, v consensus.Entry, out *consensus.Effect
 		appendAccept(out.Buffer(), p.slot, 0, v), out)
 	if s.isAcceptor() {
 		p.accepted.Add(s.id)
-		s.put(p.slot, v, out)
+		s.storeAccepted(p.slot, v, out)
 		s.fireBallot(out, ruleAccepted, acceptedOwn, s.id, p.ballot, uint32(p.slot))
 	}
 	out.Tally(p.accepted)
 	slot := p.slot
 	if s.isAcceptor() && s.opt.tellLearners { // this may decide the slot and remove p
-		s.tellLearners(slot, v, consensus.None, out)
+		s.notifyLearners(slot, v, consensus.None, out)
 	}
 	s.endPhase2(slot, out)
 }
 
-// countAccepted handles the message of an acceptor that it has accepted a proposal. A
+// countAccepted handles the reply that an acceptor has accepted a proposal. A
 // proposer counts the acceptors of its ballot. If the message has the value, a learner
 // counts them too.
-func (s *synod) countAccepted(m *consensus.Message, q *body, out *consensus.Effects) {
-	if s.isChosen(q.slot) || !s.quorums.acceptors.Has(m.From) || !s.inReach(q.slot, m.From, out) {
-		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(q.slot))
+func (s *synod) countAccepted(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	if s.isChosen(body.slot) || !s.quorums.acceptors.Has(m.From) || !s.isInReach(body.slot, m.From, out) {
+		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
 		return
 	}
-	p := s.proposal(q.slot)
+	p := s.proposal(body.slot)
 	switch {
 	case p != nil && p.proposed && s.mayCount(p, m, out):
 		if p.accepted.Has(m.From) {
@@ -238,16 +233,16 @@ func (s *synod) countAccepted(m *consensus.Message, q *body, out *consensus.Effe
 		}
 		p.accepted.Add(m.From)
 		out.Tally(p.accepted)
-		s.fireBallot(out, ruleChosen, chosenCounted, m.From, p.ballot, uint32(p.slot), uint32(countCommon(p.accepted, s.quorums.acceptors)), uint32(s.quorums.phase2))
-		s.endPhase2(q.slot, out)
-	case !q.hasValue:
-		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(q.slot))
+		s.fireBallot(out, ruleChosen, chosenCounted, m.From, p.ballot, uint32(p.slot), uint32(s.quorums.count(p.accepted)), uint32(s.quorums.phase2))
+		s.endPhase2(body.slot, out)
+	case !body.hasValue:
+		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
 	}
-	if q.hasValue && s.executes && !s.isChosen(q.slot) {
-		s.observeValue(q.slot, m.Term)
-		s.countForLearner(q.slot, m.From, withBallot(q.value, m.Term), out)
+	if body.hasValue && s.executes && !s.isChosen(body.slot) {
+		s.observeValue(body.slot, m.Term)
+		s.countForLearner(body.slot, m.From, withBallot(body.value, m.Term), out)
 	}
-	s.settleSynod(out)
+	s.settleAndPropose(out)
 }
 
 // mayCount: only acceptors of the same ballot count together (section 2.2). If the rule is
@@ -268,39 +263,37 @@ func (s *synod) mayCount(p *proposal, m *consensus.Message, out *consensus.Effec
 func (s *synod) endPhase2(slot consensus.Index, out *consensus.Effects) {
 	p := s.proposal(slot)
 	if p == nil { // the learner of this node has detected the decision
-		s.settleSynod(out)
+		s.settleAndPropose(out)
 		return
 	}
-	have := countCommon(p.accepted, s.quorums.acceptors)
-	if !s.quorums.accepted(p.accepted) && !(s.off.Has(ruleChosen) && have > 0) {
-		return
-	}
+	have := s.quorums.count(p.accepted)
 	outcome := chosenQuorum
-	if !s.quorums.accepted(p.accepted) {
+	if have < s.quorums.phase2 {
+		if !s.off.Has(ruleChosen) || have == 0 {
+			return
+		}
 		outcome = chosenOff
 	}
 	v := p.value
 	s.fireBallot(out, ruleChosen, outcome, v.Client, p.ballot, uint32(slot), uint32(have), uint32(s.quorums.phase2), v.Seq)
 	to := s.nodes
-	if s.opt.tellLearners { // they detect the decision themselves
-		for _, id := range s.opt.learners.Members() {
-			to.Remove(id)
-		}
+	if s.opt.tellLearners { // learners detect the decision themselves
+		to = to.Minus(s.opt.learners)
 	}
 	s.announce(slot, v, to, passOnDecided, out)
 	s.decide(slot, v, out)
-	s.settleSynod(out)
+	s.settleAndPropose(out)
 }
 
 // handleNack handles the reply that an acceptor has promised a higher ballot.
-func (s *synod) handleNack(m *consensus.Message, q *body, out *consensus.Effects) {
-	p := s.proposal(q.slot)
-	if p == nil || p.phase == phaseWaits || p.ballot != q.refused || m.Term <= p.ballot {
-		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(q.slot))
+func (s *synod) handleNack(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	p := s.proposal(body.slot)
+	if p == nil || p.phase == phaseWaits || p.ballot != body.refused || m.Term <= p.ballot {
+		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
 		return
 	}
-	s.observeBallot(q.slot, m.Term)
-	s.fireBallot(out, ruleNack, nackHeard, m.From, m.Term, uint32(q.slot), uint32(q.refused))
+	s.observeBallot(body.slot, m.Term)
+	s.fireBallot(out, ruleNack, nackHeard, m.From, m.Term, uint32(body.slot), uint32(body.refused))
 	s.preempt(p, m.Term, out)
 }
 
@@ -311,7 +304,7 @@ func (s *synod) handleNack(m *consensus.Message, q *body, out *consensus.Effects
 func (s *synod) preempt(p *proposal, by consensus.Term, out *consensus.Effects) {
 	s.fireBallot(out, rulePreempted, p.phase-phaseOne, Owner(by), by, uint32(p.slot), uint32(p.ballot))
 	p.phase = phaseWaits
-	p.attempts = min(p.attempts+1, 32)
+	p.attempts = min(p.attempts+1, attemptsMax)
 	out.Tally(consensus.NodeSet{})
 	if s.off.Has(ruleBackOff) {
 		s.setWait(p, waitWithoutBackOff)
@@ -331,114 +324,20 @@ func (s *synod) preempt(p *proposal, by consensus.Term, out *consensus.Effects) 
 // proposer tries a new one; otherwise it repeats its request to the acceptors that have not
 // replied.
 func (s *synod) retryProposals(out *consensus.Effects) {
-	for {
-		p := s.dueProposal()
-		if p == nil {
-			break
-		}
+	for p := s.dueProposal(); p != nil; p = s.dueProposal() {
 		switch p.phase {
 		case phaseWaits:
 			s.prepareSlot(p, out)
 		case phaseOne:
 			s.setWait(p, s.opt.retry)
-			n := s.broadcast(without(s.quorums.acceptors, p.promises), consensus.Message{Kind: KindPrepare, Term: p.ballot}, appendPrepare(out.Buffer(), p.slot), out)
+			n := s.broadcast(s.quorums.acceptors.Minus(p.promises), consensus.Message{Kind: KindPrepare, Term: p.ballot}, appendPrepare(out.Buffer(), p.slot), out)
 			s.fireBallot(out, ruleRetransmit, retransmitPrepare, consensus.None, p.ballot, uint32(p.slot), uint32(n))
 		case phaseTwo:
 			s.setWait(p, s.opt.retry)
-			n := s.broadcast(without(s.quorums.acceptors, p.accepted), consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(p.value)},
+			n := s.broadcast(s.quorums.acceptors.Minus(p.accepted), consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(p.value)},
 				appendAccept(out.Buffer(), p.slot, 0, p.value), out)
 			s.fireBallot(out, ruleRetransmit, retransmitAccept, consensus.None, p.ballot, uint32(p.slot), uint32(n))
 		}
 	}
-	s.settleSynod(out)
-}
-
-// dueProposal returns the first proposal whose wait is over, or nil.
-func (s *synod) dueProposal() *proposal {
-	for i := range s.proposals {
-		if p := &s.proposals[i]; p.wait <= 0 {
-			return p
-		}
-	}
-	return nil
-}
-
-// setWait sets the wait of a proposal, from now on.
-func (s *synod) setWait(p *proposal, d consensus.Duration) {
-	p.wait, p.waitStartsNow = max(d, 1), true
-	s.retry.dirty = true
-}
-
-// alarm is the single timer for the waits of all proposals. It uses the time for which the
-// timer ran, not only the clock: if the clock is changed meanwhile, only this one wait is
-// wrong.
-type alarm struct {
-	on    bool
-	dirty bool // a wait has changed
-	at    consensus.Time
-	span  consensus.Duration
-}
-
-// expired subtracts the time of the timer from all waits.
-func (a *alarm) expired(waits []proposal) {
-	for i := range waits {
-		waits[i].wait = max(waits[i].wait-a.span, 0)
-	}
-	a.on, a.dirty = false, true
-}
-
-// set starts the timer with the shortest wait.
-func (a *alarm) set(now consensus.Time, waits []proposal, out *consensus.Effects) {
-	if !a.dirty {
-		return
-	}
-	a.dirty = false
-	elapsed := consensus.Duration(0)
-	if a.on {
-		elapsed = min(max(now-a.at, 0), a.span)
-	}
-	shortest := consensus.Duration(-1)
-	for i := range waits {
-		w := &waits[i]
-		if !w.waitStartsNow {
-			w.wait = max(w.wait-elapsed, 1)
-		}
-		w.waitStartsNow = false
-		if shortest < 0 || w.wait < shortest {
-			shortest = w.wait
-		}
-	}
-	if shortest < 0 {
-		if a.on {
-			a.on = false
-			out.Cancel(RetryTimer)
-		}
-		return
-	}
-	a.on, a.at, a.span = true, now, shortest
-	out.Set(RetryTimer, shortest)
-}
-
-// without returns the nodes of a that are not in b.
-func without(a, b consensus.NodeSet) consensus.NodeSet {
-	return consensus.NodeSet{a[0] &^ b[0], a[1] &^ b[1]}
-}
-
-// withOwnCommand returns e with a copy of its command, which may point into a message.
-func withOwnCommand(e consensus.Entry) consensus.Entry {
-	e.Command = append(make([]byte, 0, len(e.Command)), e.Command...)
-	return e
-}
-
-func withBallot(e consensus.Entry, b consensus.Term) consensus.Entry {
-	e.Term = b
-	return e
-}
-
-// payloadFlag is the flag of a message that carries a client's command.
-func payloadFlag(e consensus.Entry) consensus.MessageFlags {
-	if isNoop(e) {
-		return 0
-	}
-	return consensus.FlagPayload
+	s.settleAndPropose(out)
 }

@@ -22,32 +22,32 @@ const (
 	requestSkipsSlots = requestTaken + 1
 	fillStarts        = fillOff + 1
 )
-const (
+const ( // of ruleOneBallot
 	oneBallotStale uint8 = iota
 	oneBallotOff
 	oneBallotCarried
 )
-const (
+const ( // of ruleBackOff
 	backOffWaits uint8 = iota
 	backOffOff
 )
-const (
+const ( // of rulePassOn
 	passOnDecided uint8 = iota
 	passOnHeard
 	passOnOff
 )
-const (
+const ( // of ruleFindOut
 	findOutStarts uint8 = iota
 	findOutNothing
 	findOutOff
 )
-const (
+const ( // of ruleSlotRequest
 	slotRequestTaken uint8 = iota
 	slotRequestDecided
 	slotRequestRefused
 )
 
-var synodRules = table("synod", ruleNack, map[consensus.RuleID][]string{
+var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleID][]string{
 	rulePrepare: {"{node} starts phase 1 with ballot {term} in slot {a}. It needs {b} promises."},
 	rulePromise: {
 		promiseGiven:     "{node} promises ballot {term} to {peer} in slot {a}. It has accepted nothing there.",

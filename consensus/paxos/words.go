@@ -2,7 +2,7 @@ package paxos
 
 import "parley/consensus"
 
-// word is a word of the legend.
+// word returns a Word. It keeps the rows of the tables short.
 func word(concept, name, description string) consensus.Word {
 	return consensus.Word{Concept: concept, Name: name, Description: description}
 }
@@ -38,7 +38,7 @@ var multiWords = []consensus.Word{
 	missingWord,
 }
 
-// synodWords are Synod's names for them.
+// synodWords are Synod's names for concepts that other algorithms have too.
 var synodWords = []consensus.Word{
 	word(consensus.ConceptTerm, "ballot", "A proposal number: a round number and a proposer. Each slot has its own ballots."),
 	word(consensus.ConceptOwner, "unique ballots", "A ballot contains the ID of its proposer, so no other node can use it."),
@@ -87,7 +87,7 @@ var synodHeadlines = consensus.Headlines{
 	Decided:   "All slots up to {decided} are chosen.",
 }
 
-// missingWord lists what visitors would look for in vain.
+// missingWord lists the parts of Paxos that Parley does not have.
 var missingWord = consensus.Word{
 	Concept: consensus.ConceptMissing, Name: "not in Parley",
 	Description: "Changes of membership, snapshots, leases and reads without the log exist here only for Raft. Fast Paxos and EPaxos are missing too.",

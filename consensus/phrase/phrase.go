@@ -1,10 +1,9 @@
 // Package phrase carries sentences with values to the place where they are shown, so that they can be
 // translated there.
 //
-// A phrase is an English string in which each value stands between two invisible marks, the isolates
-// of Unicode. So it fits into every frame and HTTP answer that has room for a text. Split returns its
-// format, which is the key of its translation in web/texts, and its values. A sentence without values
-// is a phrase as it is.
+// A phrase is an English string in which two invisible marks, the isolates of Unicode, enclose each value. So any field
+// for a text can carry a phrase. Split returns its format, which is the key of its translation in web/texts, and its
+// values. A sentence without values is a phrase too.
 package phrase
 
 import (
@@ -18,12 +17,12 @@ const (
 )
 
 // Format returns a phrase. The format has the placeholders {1}, {2} and so on, each once and in this
-// order. A value is a string, which may be a phrase itself, an int or an error.
+// order. A value is a string, which may be a phrase itself, an int or an error. Format panics for other types.
 func Format(format string, values ...any) string {
 	var b strings.Builder
 	for i, value := range values {
 		before, after, _ := strings.Cut(format, placeholder(i))
-		b.WriteString(before + string(valueBegin) + text(value) + string(valueEnd))
+		b.WriteString(before + string(valueBegin) + valueText(value) + string(valueEnd))
 		format = after
 	}
 	return b.String() + format
@@ -31,7 +30,7 @@ func Format(format string, values ...any) string {
 
 func placeholder(i int) string { return "{" + strconv.Itoa(i+1) + "}" }
 
-func text(value any) string {
+func valueText(value any) string {
 	switch v := value.(type) {
 	case int:
 		return strconv.Itoa(v)
@@ -78,6 +77,7 @@ type Error string
 // Errorf returns the phrase of Format as an error.
 func Errorf(format string, values ...any) error { return Error(Format(format, values...)) }
 
+// Error returns the message in English, without its marks.
 func (e Error) Error() string { return English(string(e)) }
 
 // Phrase returns the message with its marks. Other types of errors can have this method too.

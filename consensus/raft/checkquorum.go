@@ -2,7 +2,7 @@ package raft
 
 import "parley/consensus"
 
-// beginQuorumCheck begins the time in which a majority must answer the leader.
+// beginQuorumCheck starts a period in which a majority must answer the leader.
 func (r *Raft) beginQuorumCheck(out *consensus.Effects) {
 	if !r.opt.checkQuorum {
 		return

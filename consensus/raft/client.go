@@ -1,33 +1,37 @@
 package raft
 
-import "parley/consensus"
+import (
+	"slices"
 
-// waiting is a request that the leader has appended to its log in this term and not
+	"parley/consensus"
+)
+
+// pendingRequest is a request that the leader has appended to its log in this term and not
 // answered yet. Only a leader has such requests.
-type waiting struct {
+type pendingRequest struct {
 	index  consensus.Index
 	seq    uint32
 	client consensus.NodeID
 }
 
-// request handles a client's request (§5.1, §8). Reads are commands like all others, unless an option
+// handleRequest handles a client's request (§5.1, §8). Reads are commands like all others, unless an option
 // says otherwise; see read.go.
-func (r *Raft) request(q *consensus.Request, out *consensus.Effects) {
+func (r *Raft) handleRequest(request *consensus.Request, out *consensus.Effects) {
 	switch {
-	case !q.Valid():
-		r.fire(out, ruleMalformed, 0, q.Client)
-	case r.readsWithoutLog(q, out):
+	case !request.Valid():
+		r.fire(out, ruleMalformed, 0, request.Client)
+	case r.tryReadWithoutLog(request, out):
 	case r.role != Leader:
-		r.redirect(q.Client, q.Seq, out)
-	case r.answerRepeated(q, out):
+		r.redirect(request.Client, request.Seq, out)
+	case r.answerRepeated(request, out):
 	case r.transferee != consensus.None:
-		r.fire(out, ruleTransfer, transferBusy, q.Client, q.Seq, uint32(r.transferee))
-		out.Answer(consensus.Reply{Client: q.Client, Seq: q.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
+		r.fire(out, ruleTransfer, transferBusy, request.Client, request.Seq, uint32(r.transferee))
+		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
 	case len(r.pending) >= r.opt.pendingMax || r.log.last() >= LogMax:
-		r.fire(out, ruleBusy, 0, q.Client, q.Seq, uint32(len(r.pending)))
-		out.Answer(consensus.Reply{Client: q.Client, Seq: q.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
+		r.fire(out, ruleBusy, 0, request.Client, request.Seq, uint32(len(r.pending)))
+		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
 	default:
-		r.propose(q, out)
+		r.propose(request, out)
 	}
 }
 
@@ -41,26 +45,26 @@ func (r *Raft) redirect(client consensus.NodeID, seq uint32, out *consensus.Effe
 	out.Answer(consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusNotLeader, Leader: r.leader}, nil)
 }
 
-// answerRepeated: if the request was applied before, the server repeats the stored answer.
-// If it is in the log already, it is not appended again (§8).
-func (r *Raft) answerRepeated(q *consensus.Request, out *consensus.Effects) bool {
+// answerRepeated: if the request was applied before, the server repeats the stored answer. If it is in the log already,
+// it is not appended again (§8). The result reports whether the request is such a repetition.
+func (r *Raft) answerRepeated(request *consensus.Request, out *consensus.Effects) bool {
 	if r.off.Has(ruleApplyOnce) {
 		return false
 	}
-	last := r.sessions.Last(q.Client)
-	if q.Seq == last {
-		r.fire(out, ruleApplyOnce, onceRemembered, q.Client, q.Seq)
-		result, _ := r.sessions.Apply(r.machine, *q)
-		out.Answer(consensus.Reply{Client: q.Client, Seq: q.Seq, Status: consensus.StatusDone, Leader: r.id}, result)
+	last := r.sessions.Last(request.Client)
+	if request.Seq == last {
+		r.fire(out, ruleApplyOnce, onceRemembered, request.Client, request.Seq)
+		result, _ := r.sessions.Apply(r.machine, *request)
+		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: r.id}, result)
 		return true
 	}
-	if q.Seq < last {
-		r.fire(out, ruleApplyOnce, onceLate, q.Client, q.Seq)
+	if request.Seq < last {
+		r.fire(out, ruleApplyOnce, onceLate, request.Client, request.Seq)
 		return true
 	}
-	for i := range r.pending {
-		if w := &r.pending[i]; w.client == q.Client && w.seq == q.Seq {
-			r.fire(out, ruleApplyOnce, onceWaits, q.Client, q.Seq, uint32(w.index))
+	for _, pending := range r.pending {
+		if pending.client == request.Client && pending.seq == request.Seq {
+			r.fire(out, ruleApplyOnce, onceWaits, request.Client, request.Seq, uint32(pending.index))
 			return true
 		}
 	}
@@ -69,14 +73,11 @@ func (r *Raft) answerRepeated(q *consensus.Request, out *consensus.Effects) bool
 
 // propose: the leader appends the command to its log and sends it to all others. It answers
 // when the entry is applied (§5.3).
-func (r *Raft) propose(q *consensus.Request, out *consensus.Effects) {
-	r.appendOwn(out, &consensus.Entry{
-		Term: r.term, Client: q.Client, Seq: q.Seq,
-		Command: q.Command,
-	})
+func (r *Raft) propose(request *consensus.Request, out *consensus.Effects) {
+	r.appendOwn(out, &consensus.Entry{Term: r.term, Client: request.Client, Seq: request.Seq, Command: request.Command})
 	i := r.log.last()
-	r.pending = append(r.pending, waiting{i, q.Seq, q.Client})
-	r.fire(out, ruleLeaderAppendOnly, appendOnlyAdded, q.Client, uint32(i), q.Seq)
+	r.pending = append(r.pending, pendingRequest{i, request.Seq, request.Client})
+	r.fire(out, ruleLeaderAppendOnly, appendOnlyAdded, request.Client, uint32(i), request.Seq)
 	r.replicateAll(out)
 	r.advanceCommit(out)
 }
@@ -87,19 +88,19 @@ func (r *Raft) answer(i consensus.Index, result []byte, out *consensus.Effects) 
 	if len(r.pending) == 0 || r.pending[0].index != i {
 		return
 	}
-	w := r.pending[0]
-	r.pending = r.pending[:copy(r.pending, r.pending[1:])]
-	r.fire(out, ruleAnswerApplied, 0, w.client, uint32(i), w.seq)
-	out.Answer(consensus.Reply{Client: w.client, Seq: w.seq, Status: consensus.StatusDone, Leader: r.id}, result)
+	pending := r.pending[0]
+	r.pending = slices.Delete(r.pending, 0, 1)
+	r.fire(out, ruleAnswerApplied, 0, pending.client, uint32(i), pending.seq)
+	out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: r.id}, result)
 }
 
-// turnAwayPending: a leader that steps down rejects the requests that wait, because it
+// rejectPending: a leader that steps down rejects the requests that wait, because it
 // cannot know whether they will be committed. If they are, the next leader applies them
 // once.
-func (r *Raft) turnAwayPending(out *consensus.Effects) {
-	for _, w := range r.pending {
-		r.fire(out, ruleRedirect, redirectDeposed, w.client, w.seq)
-		out.Answer(consensus.Reply{Client: w.client, Seq: w.seq, Status: consensus.StatusNotLeader}, nil)
+func (r *Raft) rejectPending(out *consensus.Effects) {
+	for _, pending := range r.pending {
+		r.fire(out, ruleRedirect, redirectDeposed, pending.client, pending.seq)
+		out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusNotLeader}, nil)
 	}
 	r.pending = r.pending[:0]
 }

@@ -10,22 +10,22 @@ import (
 // entries before it are committed too (§5.3, §5.4.2; Figure 2, leaders).
 func (r *Raft) advanceCommit(out *consensus.Effects) {
 	c := r.config()
-	if r.copies(c.voters, r.commit+1) < majority(c.voters) && !r.off.Has(ruleCommitMajority) {
-		return // as after most replies
+	if r.countCopies(c.voters, r.commit+1) < majority(c.voters) && !r.off.Has(ruleCommitMajority) {
+		return // This is the usual case, and it needs no sorting.
 	}
 	i := r.log.last() // if the rule is off, the leader's own copy is enough
 	if !r.off.Has(ruleCommitMajority) {
 		i = consensus.Index(r.reachedByQuorum(func(p *progress) uint32 { return uint32(p.match) }))
 	}
-	if i <= r.commit || !r.mayCount(i, out) {
+	if i <= r.commit || !r.mayCountCopies(i, out) {
 		return
 	}
 	r.setCommit(out, i)
-	switch have := r.copies(c.voters, i); {
+	switch have := r.countCopies(c.voters, i); {
 	case have < majority(c.voters):
 		r.fire(out, ruleCommitMajority, commitMajorityOff, consensus.None, uint32(i), uint32(have), uint32(len(c.voters)))
 	case c.Joint():
-		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(i), uint32(r.copies(c.outgoing, i)), uint32(have))
+		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(i), uint32(r.countCopies(c.outgoing, i)), uint32(have))
 	default:
 		r.fire(out, ruleCommitMajority, commitMajority, consensus.None, uint32(i), uint32(have), uint32(len(c.voters)))
 	}
@@ -47,8 +47,7 @@ func (r *Raft) reachedByQuorum(value func(*progress) uint32) uint32 {
 
 // reachedByMajority returns the highest value that a majority of the voters has reached.
 func (r *Raft) reachedByMajority(voters []consensus.NodeID, value func(*progress) uint32) uint32 {
-	var space [16]uint32
-	values := space[:0]
+	values := make([]uint32, 0, 16) // on the stack for usual clusters
 	for _, id := range voters {
 		values = append(values, value(&r.progress[id]))
 	}
@@ -56,8 +55,8 @@ func (r *Raft) reachedByMajority(voters []consensus.NodeID, value func(*progress
 	return values[len(values)-majority(voters)]
 }
 
-// copies returns how many of the voters are known to have index i.
-func (r *Raft) copies(voters []consensus.NodeID, i consensus.Index) (n int) {
+// countCopies returns how many of the voters are known to have index i.
+func (r *Raft) countCopies(voters []consensus.NodeID, i consensus.Index) (n int) {
 	for _, id := range voters {
 		if r.progress[id].match >= i {
 			n++
@@ -70,10 +69,10 @@ func (r *Raft) copies(voters []consensus.NodeID, i consensus.Index) (n int) {
 // everything that is committed (§8).
 func (r *Raft) hasCommittedInTerm() bool { return r.log.term(r.commit) == r.term }
 
-// mayCount: a leader counts copies only for entries of its own term. Older entries are
+// mayCountCopies: a leader counts copies only for entries of its own term. Older entries are
 // committed together with the first entry of its own term after them. An older entry can
 // still be overwritten even if a majority has it (§5.4.2, Figure 8).
-func (r *Raft) mayCount(i consensus.Index, out *consensus.Effects) bool {
+func (r *Raft) mayCountCopies(i consensus.Index, out *consensus.Effects) bool {
 	term := r.log.term(i)
 	if term == r.term {
 		return true
@@ -118,6 +117,7 @@ func (r *Raft) apply(out *consensus.Effects) {
 	}
 }
 
+// applyEntry applies the entry at index i, and answers its client if the request is pending.
 func (r *Raft) applyEntry(i consensus.Index, out *consensus.Effects) {
 	var e consensus.Entry
 	r.log.read(i, &e)

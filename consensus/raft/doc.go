@@ -3,10 +3,10 @@
 // Comments name the sections of that paper. "Thesis" is Ongaro's "Consensus: Bridging
 // Theory and Practice", 2014.
 //
-// A [Raft] is one server, with the state of the paper's Figure 2. Each rule is one small
-// function that checks its condition first, and one row in the table of rules. The row says
-// what the rule demands, which invariant needs it, and what happens without it. Some rules
-// can be switched off: the code then makes the mistake of an implementation that lacks the rule.
+// A [Raft] is one server, with the state of the paper's Figure 2. Each rule is one small function and one row in the
+// table of rules. The comment of the function states the rule after a colon. The row says what the rule demands, which
+// invariant needs it, and what happens without it. Some rules can be switched off: the code then makes the mistake of
+// an implementation that lacks the rule.
 //
 // Read these files first. With the default options, they are all that runs:
 //
@@ -14,12 +14,12 @@
 //	election.go     terms, timeouts and votes               sections 5.1, 5.2, 5.4.1
 //	replication.go  AppendEntries at the leader             section 5.3
 //	follower.go     AppendEntries at a follower             section 5.3
-//	progress.go     what a leader knows of one follower
+//	progress.go     a leader's view of one follower
 //	commit.go       when entries are committed and applied  sections 5.3, 5.4.2
 //	client.go       requests, redirects, answers            section 8
 //	persist.go      the contents of the disk                Figure 2, section 5.5
 //
-// The mechanisms that production systems add begin with an option or an operator:
+// The mechanisms that production systems add run only if an option or an operator turns them on:
 //
 //	prevote.go      PreVote, and servers that stay with their leader   thesis 9.6, 4.2.3
 //	checkquorum.go  a leader that hears no majority steps down         thesis 6.2
@@ -35,11 +35,12 @@
 //
 // The rest:
 //
+//	state.go             changes of variables, and their notes
 //	log.go               the log in memory
-//	message.go           the bytes of the messages of Figure 2; message_more.go has the others
-//	lies.go              what a node says when it lies
+//	message.go           the bytes of the basic messages; mechanism_messages.go has the others
+//	lies.go              the messages of a node that lies
 //	options.go           the options that users can set; presets.go has the values of real systems
-//	rules.go             the table of rules; rules_more.go has those of the mechanisms
+//	rules.go             the table of rules; mechanism_rules.go has those of the mechanisms
 //	protocol.go          the rest of the Protocol
 //	code.go              the pseudocode
 //	words.go             Raft's names for what other algorithms have too

@@ -2,9 +2,9 @@ package raft
 
 import "parley/consensus"
 
-// seeTerm: a server that receives a newer term adopts it and becomes a follower (§5.1;
+// adoptNewerTerm: a server that receives a newer term adopts it and becomes a follower (§5.1;
 // Figure 2, all servers).
-func (r *Raft) seeTerm(m *consensus.Message, out *consensus.Effects) (newer bool) {
+func (r *Raft) adoptNewerTerm(m *consensus.Message, out *consensus.Effects) (newer bool) {
 	if m.Term <= r.term {
 		return false
 	}
@@ -14,7 +14,7 @@ func (r *Raft) seeTerm(m *consensus.Message, out *consensus.Effects) (newer bool
 	return true
 }
 
-// becomeFollower ends leading or an election. A candidate's election timer keeps running; a
+// becomeFollower ends the leadership or the candidacy. A candidate's election timer keeps running; a
 // leader has none and starts one. The role changes before the term, so that no server seems
 // to lead a term that it did not win.
 func (r *Raft) becomeFollower(out *consensus.Effects) {
@@ -23,8 +23,8 @@ func (r *Raft) becomeFollower(out *consensus.Effects) {
 	r.setVotes(out, consensus.NodeSet{})
 	if wasLeader {
 		r.progress, r.transferee, r.round, r.lease = nil, consensus.None, 0, lease{}
-		r.turnAwayPending(out)
-		r.turnAwayReads(out)
+		r.rejectPending(out)
+		r.rejectReads(out)
 		for _, t := range [...]consensus.TimerID{HeartbeatTimer, QuorumTimer, TransferTimer, LeaseTimer} {
 			out.Cancel(t)
 		}
@@ -63,12 +63,12 @@ func (r *Raft) electionTimeout() consensus.Duration {
 	return r.opt.electionMin + r.spreadByPriority(consensus.Duration(spread))
 }
 
-// electionTimedOut: a server that heard from no leader during its election timeout tries to become the
+// handleElectionTimeout: a server that heard from no leader during its election timeout tries to become the
 // leader (§5.2; Figure 2, followers).
-func (r *Raft) electionTimedOut(out *consensus.Effects) {
+func (r *Raft) handleElectionTimeout(out *consensus.Effects) {
 	r.contact.recent = false
 	switch {
-	case r.term >= TermMax:
+	case r.term >= TermMax: // there is no later term
 	case !r.mayLead(out):
 		r.setLeader(out, consensus.None)
 	case r.opt.preVote:
@@ -81,7 +81,7 @@ func (r *Raft) electionTimedOut(out *consensus.Effects) {
 }
 
 // startElection: a candidate starts a new term, votes for itself and asks all other voters for their
-// votes (§5.2; Figure 2, candidates). reason is an outcome of ruleElectionTimeout.
+// votes (§5.2; Figure 2, candidates). The reason is an outcome of ruleElectionTimeout.
 func (r *Raft) startElection(reason uint8, out *consensus.Effects) {
 	r.setVotes(out, consensus.NodeSet{})
 	r.setTerm(out, r.term+1)
@@ -105,23 +105,17 @@ func (r *Raft) startElection(reason uint8, out *consensus.Effects) {
 
 // askVoters sends a RequestVote or a PreVote for a term to all other voters.
 func (r *Raft) askVoters(kind consensus.MessageKind, term consensus.Term, transfer bool, out *consensus.Effects) {
-	q := voteRequest{lastIndex: r.log.last(), lastTerm: r.log.lastTerm(), transfer: transfer}
-	c, encoded := r.config(), false
-	for _, peer := range c.peers {
-		switch m := (consensus.Message{From: r.id, To: peer, Kind: kind, Term: term}); {
-		case !c.Votes(peer):
-		case encoded:
-			out.Resend(m)
-		default:
-			out.Send(m, q.append(out.Buffer()))
-			encoded = true
+	request := voteRequest{lastIndex: r.log.last(), lastTerm: r.log.lastTerm(), transfer: transfer}
+	for _, peer := range r.config().peers {
+		if r.config().Votes(peer) {
+			out.Send(consensus.Message{From: r.id, To: peer, Kind: kind, Term: term}, request.append(out.Buffer()))
 		}
 	}
 }
 
-// requestVote replies to a RequestVote (Figure 2, receiver implementation).
-func (r *Raft) requestVote(m *consensus.Message, q voteRequest, out *consensus.Effects) {
-	granted := r.mayVote(m, q, out)
+// handleRequestVote replies to a RequestVote (Figure 2, receiver implementation).
+func (r *Raft) handleRequestVote(m *consensus.Message, request voteRequest, out *consensus.Effects) {
+	granted := r.mayVote(m, request, out)
 	if granted {
 		r.fireVoteGranted(m.From, out)
 		r.setVote(out, m.From)
@@ -133,12 +127,12 @@ func (r *Raft) requestVote(m *consensus.Message, q voteRequest, out *consensus.E
 }
 
 // mayVote decides on a vote: it checks the term, earlier votes and the logs.
-func (r *Raft) mayVote(m *consensus.Message, q voteRequest, out *consensus.Effects) bool {
+func (r *Raft) mayVote(m *consensus.Message, request voteRequest, out *consensus.Effects) bool {
 	if m.Term < r.term { // §5.1
 		r.fire(out, ruleTermStale, staleVote, m.From, uint32(m.Term))
 		return false
 	}
-	return r.voteIsFree(m.From, out) && r.logIsUpToDate(m.From, q, out)
+	return r.voteIsFree(m.From, out) && r.logIsUpToDate(m.From, request, out)
 }
 
 // voteIsFree: a server votes for at most one candidate in a term, the first one that asks
@@ -154,16 +148,16 @@ func (r *Raft) voteIsFree(candidate consensus.NodeID, out *consensus.Effects) bo
 // logIsUpToDate: a server does not vote for a candidate whose log is less up-to-date than
 // its own. The log with the later last term is more up-to-date; with equal last terms, the
 // longer log is (§5.4.1).
-func (r *Raft) logIsUpToDate(candidate consensus.NodeID, q voteRequest, out *consensus.Effects) bool {
+func (r *Raft) logIsUpToDate(candidate consensus.NodeID, request voteRequest, out *consensus.Effects) bool {
 	index, term := r.log.last(), r.log.lastTerm()
-	if q.isUpToDate(index, term) {
+	if request.isUpToDate(index, term) {
 		return true
 	}
 	outcome := upToDateRefused
 	if r.off.Has(ruleUpToDate) {
 		outcome = upToDateOff
 	}
-	r.fire(out, ruleUpToDate, outcome, candidate, uint32(index), uint32(term), uint32(q.lastIndex), uint32(q.lastTerm))
+	r.fire(out, ruleUpToDate, outcome, candidate, uint32(index), uint32(term), uint32(request.lastIndex), uint32(request.lastTerm))
 	return outcome == upToDateOff
 }
 
@@ -185,14 +179,14 @@ func (r *Raft) fireVoteGranted(candidate consensus.NodeID, out *consensus.Effect
 }
 
 // countVote handles the reply to a RequestVote.
-func (r *Raft) countVote(m *consensus.Message, q voteReply, out *consensus.Effects) {
+func (r *Raft) countVote(m *consensus.Message, reply voteReply, out *consensus.Effects) {
 	switch {
 	case r.ignoreStale(m, out):
 		return
 	case r.role != Candidate:
 		r.fire(out, ruleStaleAnswer, staleElection, m.From)
 		return
-	case !q.granted:
+	case !reply.granted:
 		r.fire(out, ruleMajorityWins, majorityRefused, m.From)
 		return
 	}
@@ -208,7 +202,7 @@ func (r *Raft) countVote(m *consensus.Message, q voteReply, out *consensus.Effec
 	}
 }
 
-// ignoreStale: a reply from an older term has no meaning any more (§5.1).
+// ignoreStale: a reply from an older term is ignored (§5.1). The result reports whether the reply is that old.
 func (r *Raft) ignoreStale(m *consensus.Message, out *consensus.Effects) bool {
 	if m.Term >= r.term {
 		return false
@@ -217,7 +211,8 @@ func (r *Raft) ignoreStale(m *consensus.Message, out *consensus.Effects) bool {
 	return true
 }
 
-// winIfElected: a candidate with the votes of a majority becomes the leader (§5.2).
+// winIfElected: a candidate with the votes of a majority becomes the leader (§5.2). If the rule is off, one vote
+// less is enough. The result reports whether the candidate has won.
 func (r *Raft) winIfElected(out *consensus.Effects) bool {
 	c := r.config()
 	votes, outcome := r.votes.Intersect(c.Voters).Len(), majorityWon

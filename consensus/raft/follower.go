@@ -2,21 +2,15 @@ package raft
 
 import "parley/consensus"
 
-// appendEntries replies to an AppendEntries (Figure 2, receiver implementation).
-func (r *Raft) appendEntries(m *consensus.Message, q *appendRequest, out *consensus.Effects) {
-	if r.rejectStale(m, q, out) {
+// handleAppendEntries replies to an AppendEntries (Figure 2, receiver implementation).
+func (r *Raft) handleAppendEntries(m *consensus.Message, request *appendRequest, out *consensus.Effects) {
+	if r.rejectStale(m, request, out) || !r.acceptLeader(m, out) || !r.isConsistent(m.From, request, out) {
 		return
 	}
-	if !r.acceptLeader(m, out) {
-		return
-	}
-	if !r.isConsistent(m.From, q, out) {
-		return
-	}
-	last := r.takeEntries(m.From, q, out)
+	last := r.storeEntries(m.From, request, out)
 	r.keepLaterEntries(m.From, last, out)
-	r.followCommit(m.From, q.commit, last, out)
-	r.answerAppend(m.From, &appendReply{success: true, prevIndex: q.prevIndex, match: q.prevIndex + consensus.Index(q.count), round: q.round}, out)
+	r.followCommit(m.From, request.commit, last, out)
+	r.sendAppendReply(m.From, &appendReply{success: true, prevIndex: request.prevIndex, match: request.prevIndex + consensus.Index(request.count), round: request.round}, out)
 }
 
 // acceptLeader follows the sender of entries or of a snapshot. It returns false if the server leads this term itself.
@@ -30,9 +24,9 @@ func (r *Raft) acceptLeader(m *consensus.Message, out *consensus.Effects) bool {
 	return true
 }
 
-// rejectStale: AppendEntries with an older term come from a deposed leader. The reply tells
-// it the newer term (§5.1; Figure 2, receiver 1).
-func (r *Raft) rejectStale(m *consensus.Message, q *appendRequest, out *consensus.Effects) bool {
+// rejectStale: an AppendEntries with an older term comes from a deposed leader. The follower rejects it with the newer
+// term (§5.1; Figure 2, receiver 1). The result reports whether it did.
+func (r *Raft) rejectStale(m *consensus.Message, request *appendRequest, out *consensus.Effects) bool {
 	if m.Term >= r.term {
 		return false
 	}
@@ -41,30 +35,30 @@ func (r *Raft) rejectStale(m *consensus.Message, q *appendRequest, out *consensu
 		return false
 	}
 	r.fire(out, ruleTermStale, staleAppend, m.From, uint32(m.Term))
-	r.answerAppend(m.From, &appendReply{prevIndex: max(q.prevIndex, 1), conflictIndex: r.log.last() + 1}, out)
+	r.sendAppendReply(m.From, &appendReply{prevIndex: max(request.prevIndex, 1), conflictIndex: r.log.last() + 1}, out)
 	return true
 }
 
 // isConsistent: a follower accepts entries only if its log matches the leader's just before
-// them. Otherwise it rejects them and tells where its log differs (§5.3; Figure 2, receiver
+// them. Otherwise it rejects them and reports where its log differs (§5.3; Figure 2, receiver
 // 2).
-func (r *Raft) isConsistent(leader consensus.NodeID, q *appendRequest, out *consensus.Effects) bool {
-	own := r.log.term(q.prevIndex)
-	if own == q.prevTerm || q.prevIndex < r.snapshot.index { // a snapshot has committed entries only
+func (r *Raft) isConsistent(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) bool {
+	ownTerm := r.log.term(request.prevIndex)
+	if ownTerm == request.prevTerm || request.prevIndex < r.snapshot.index { // a snapshot has committed entries only
 		return true
 	}
 	if r.off.Has(ruleConsistency) {
-		r.fire(out, ruleConsistency, consistencyOff, leader, uint32(q.prevIndex), uint32(q.prevTerm))
+		r.fire(out, ruleConsistency, consistencyOff, leader, uint32(request.prevIndex), uint32(request.prevTerm))
 		return true
 	}
-	refusal := appendReply{prevIndex: q.prevIndex, conflictTerm: own, conflictIndex: r.log.last() + 1, wiped: r.wiped, round: q.round}
-	if own == 0 {
-		r.fire(out, ruleConsistency, consistencyShort, leader, uint32(q.prevIndex), uint32(r.log.last()))
+	refusal := appendReply{prevIndex: request.prevIndex, conflictTerm: ownTerm, conflictIndex: r.log.last() + 1, wiped: r.wiped, round: request.round}
+	if ownTerm == 0 {
+		r.fire(out, ruleConsistency, consistencyShort, leader, uint32(request.prevIndex), uint32(r.log.last()))
 	} else {
-		refusal.conflictIndex = r.firstOfTerm(q.prevIndex)
-		r.fire(out, ruleConsistency, consistencyTerm, leader, uint32(q.prevIndex), uint32(own), uint32(q.prevTerm))
+		refusal.conflictIndex = r.firstOfTerm(request.prevIndex)
+		r.fire(out, ruleConsistency, consistencyTerm, leader, uint32(request.prevIndex), uint32(ownTerm), uint32(request.prevTerm))
 	}
-	r.answerAppend(leader, &refusal, out)
+	r.sendAppendReply(leader, &refusal, out)
 	return false
 }
 
@@ -76,14 +70,14 @@ func (r *Raft) firstOfTerm(i consensus.Index) consensus.Index {
 	return i
 }
 
-// takeEntries appends the entries that the log lacks, and returns the index of the last new
+// storeEntries appends the entries that the log lacks, and returns the index of the last new
 // entry (Figure 2, receiver 3 and 4).
-func (r *Raft) takeEntries(leader consensus.NodeID, q *appendRequest, out *consensus.Effects) (last consensus.Index) {
-	i, rest := min(q.prevIndex, r.log.last()), q.entries // equal unless the consistency check is off
-	first := consensus.Index(0)                          // of those that are appended
-	for range q.count {
+func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) (last consensus.Index) {
+	i, rest := min(request.prevIndex, r.log.last()), request.entries // i is prevIndex, unless the consistency check is off
+	first := consensus.Index(0)                                      // the index of the first entry that is appended
+	for range request.count {
 		var e consensus.Entry
-		rest = takeEntry(rest, &e)
+		rest = decodeEntry(rest, &e)
 		i++
 		if !r.makeRoom(leader, i, e.Term, out) {
 			continue
@@ -98,8 +92,8 @@ func (r *Raft) takeEntries(leader consensus.NodeID, q *appendRequest, out *conse
 		r.fire(out, ruleAppendNew, appendNewOne, leader, uint32(first))
 	case first > 0:
 		r.fire(out, ruleAppendNew, appendNewMany, leader, uint32(first), uint32(r.log.last()))
-	case q.count > 0:
-		r.fire(out, ruleAppendNew, appendNewHad, leader, uint32(q.count), uint32(i))
+	case request.count > 0:
+		r.fire(out, ruleAppendNew, appendNewHad, leader, uint32(request.count), uint32(i))
 	default:
 		r.fire(out, ruleHeartbeat, heartbeatHeard, leader)
 	}
@@ -123,23 +117,23 @@ func (r *Raft) makeRoom(leader consensus.NodeID, i consensus.Index, term consens
 	if i > r.log.last() {
 		return true
 	}
-	own := r.log.term(i)
-	if own == term || i <= r.snapshot.index {
+	ownTerm := r.log.term(i)
+	if ownTerm == term || i <= r.snapshot.index {
 		return false
 	}
 	if r.off.Has(ruleTruncate) {
-		r.fire(out, ruleTruncate, truncateOff, leader, uint32(i), uint32(own), uint32(term))
+		r.fire(out, ruleTruncate, truncateOff, leader, uint32(i), uint32(ownTerm), uint32(term))
 		return false
 	}
 	outcome := truncateOne
 	if i < r.log.last() {
 		outcome = truncateMany
 	}
-	r.fire(out, ruleTruncate, outcome, leader, uint32(i), uint32(own), uint32(term), uint32(r.log.last()))
+	r.fire(out, ruleTruncate, outcome, leader, uint32(i), uint32(ownTerm), uint32(term), uint32(r.log.last()))
 	r.removeFrom(out, i)
 	return true
 }
 
-func (r *Raft) answerAppend(leader consensus.NodeID, q *appendReply, out *consensus.Effects) {
-	r.send(out, leader, KindAppendEntriesReply, replyFlags(q.success), q.append(out.Buffer()))
+func (r *Raft) sendAppendReply(leader consensus.NodeID, reply *appendReply, out *consensus.Effects) {
+	r.send(out, leader, KindAppendEntriesReply, replyFlags(reply.success), reply.append(out.Buffer()))
 }

@@ -12,7 +12,7 @@ func (r *Raft) Inspect() consensus.State {
 	s := consensus.State{
 		Role: r.role, Term: r.term, Vote: r.vote, Leader: r.leader,
 		Commit: r.commit, Applied: r.applied,
-		First: r.log.base + 1, Entries: r.log.after(r.log.base),
+		First: r.log.base + 1, Entries: r.log.entriesAfter(r.log.base),
 		Machine: r.machine.Inspect(),
 	}
 	if r.role == Leader {
@@ -79,67 +79,69 @@ func Describe(m consensus.Message) []consensus.Field {
 	valid := false
 	switch m.Kind {
 	case KindRequestVote, KindPreVote:
-		var q voteRequest
-		if q, valid = decodeVoteRequest(m.Data); valid {
+		var body voteRequest
+		if body, valid = decodeVoteRequest(m.Data); valid {
 			f.Text("candidateId", m.From.String())
-			f.Number("lastLogIndex", uint32(q.lastIndex))
-			f.Number("lastLogTerm", uint32(q.lastTerm))
-			if q.transfer {
+			f.Number("lastLogIndex", uint32(body.lastIndex))
+			f.Number("lastLogTerm", uint32(body.lastTerm))
+			if body.transfer {
 				f.boolean("leadershipTransfer", true)
 			}
 		}
 	case KindRequestVoteReply, KindPreVoteReply:
-		var q voteReply
-		if q, valid = decodeVoteReply(m.Data); valid {
-			f.boolean("voteGranted", q.granted)
+		var body voteReply
+		if body, valid = decodeVoteReply(m.Data); valid {
+			f.boolean("voteGranted", body.granted)
 		}
 	case KindAppendEntries:
-		var q appendRequest
-		if q, valid = decodeAppendRequest(m.Data, m.Term); valid {
+		var body appendRequest
+		if body, valid = decodeAppendRequest(m.Data, m.Term); valid {
 			f.Text("leaderId", m.From.String())
-			f.Number("prevLogIndex", uint32(q.prevIndex))
-			f.Number("prevLogTerm", uint32(q.prevTerm))
-			f.Number("leaderCommit", uint32(q.commit))
-			f.round(q.round)
-			f.entries(&q)
+			f.Number("prevLogIndex", uint32(body.prevIndex))
+			f.Number("prevLogTerm", uint32(body.prevTerm))
+			f.Number("leaderCommit", uint32(body.commit))
+			f.round(body.round)
+			f.entries(&body)
 		}
 	case KindAppendEntriesReply:
-		var q appendReply
-		if q, valid = decodeAppendReply(m.Data); valid {
-			f.boolean("success", q.success)
-			f.Number("prevLogIndex", uint32(q.prevIndex))
-			if q.success {
-				f.Number("matchIndex", uint32(q.match))
+		var body appendReply
+		if body, valid = decodeAppendReply(m.Data); valid {
+			f.boolean("success", body.success)
+			f.Number("prevLogIndex", uint32(body.prevIndex))
+			if body.success {
+				f.Number("matchIndex", uint32(body.match))
 			} else {
-				f.Number("conflictTerm", uint32(q.conflictTerm))
-				f.Number("conflictIndex", uint32(q.conflictIndex))
+				f.Number("conflictTerm", uint32(body.conflictTerm))
+				f.Number("conflictIndex", uint32(body.conflictIndex))
 			}
-			f.round(q.round)
+			f.round(body.round)
 		}
 	case KindInstallSnapshot:
-		var q installRequest
-		if q, valid = decodeInstallRequest(m.Data, m.Term); valid {
+		var body installRequest
+		if body, valid = decodeInstallRequest(m.Data, m.Term); valid {
 			f.Text("leaderId", m.From.String())
-			f.Number("lastIncludedIndex", uint32(q.last.index))
-			f.Number("lastIncludedTerm", uint32(q.last.term))
-			f.Number("offset", q.offset)
-			f.Text("data", phrase.Format("{1} of {2} bytes", len(q.data), int(q.size)))
-			f.boolean("done", int(q.offset)+len(q.data) == int(q.size))
+			f.Number("lastIncludedIndex", uint32(body.last.index))
+			f.Number("lastIncludedTerm", uint32(body.last.term))
+			f.Number("offset", body.offset)
+			f.Text("data", phrase.Format("{1} of {2} bytes", len(body.data), int(body.size)))
+			f.boolean("done", int(body.offset)+len(body.data) == int(body.size))
 		}
 	case KindInstallSnapshotReply:
-		var q installReply
-		if q, valid = decodeInstallReply(m.Data); valid {
-			f.Number("lastIncludedIndex", uint32(q.index))
-			if f.boolean("done", q.received == installed); q.received != installed {
-				f.Number("offset", q.received)
+		var body installReply
+		if body, valid = decodeInstallReply(m.Data); valid {
+			f.Number("lastIncludedIndex", uint32(body.index))
+			f.boolean("done", body.received == receivedAll)
+			if body.received != receivedAll {
+				f.Number("offset", body.received)
 			}
 		}
 	case KindReadIndex, KindReadIndexReply:
-		var q readMessage
-		if q, valid = decodeReadMessage(m.Data); valid {
-			f.Text("client", q.client.String())
-			if f.Number("number", q.seq); m.Kind == KindReadIndexReply {
-				f.Number("readIndex", uint32(q.index))
+		var body readMessage
+		if body, valid = decodeReadMessage(m.Data); valid {
+			f.Text("client", body.client.String())
+			f.Number("number", body.seq)
+			if m.Kind == KindReadIndexReply {
+				f.Number("readIndex", uint32(body.index))
 			}
 		}
 	case KindTimeoutNow:
@@ -166,24 +168,26 @@ func (f *fieldList) round(round uint32) {
 // entriesShown bounds how many entries of a message are listed one by one.
 const entriesShown = 64
 
-func (f *fieldList) entries(q *appendRequest) {
-	if q.count == 0 {
+// entries adds the entries of an AppendEntries.
+func (f *fieldList) entries(request *appendRequest) {
+	if request.count == 0 {
 		f.Text("entries[]", "none: a heartbeat")
 		return
 	}
-	f.Text("entries[]", strconv.Itoa(q.count))
-	rest := q.entries
-	for i := range min(q.count, entriesShown) {
+	f.Text("entries[]", strconv.Itoa(request.count))
+	rest := request.entries
+	for i := range min(request.count, entriesShown) {
 		var e consensus.Entry
-		rest = takeEntry(rest, &e)
+		rest = decodeEntry(rest, &e)
 		text := e.String()
 		if e.Client == consensus.None && e.Seq == seqStub {
 			text = "without its command"
 		}
-		f.Text(phrase.Format("entries[{1}]", i), phrase.Format("index {1}, term {2}: {3}", int(q.prevIndex)+1+i, int(e.Term), text))
+		f.Text(phrase.Format("entries[{1}]", i), phrase.Format("index {1}, term {2}: {3}", int(request.prevIndex)+1+i, int(e.Term), text))
 	}
 }
 
+// logSummary describes a log by its last entry.
 func logSummary(last consensus.Index, term consensus.Term) string {
 	if last == 0 {
 		return "empty"

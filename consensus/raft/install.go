@@ -20,7 +20,7 @@ func (r *Raft) probeCompacted(out *consensus.Effects) {
 
 // beginSnapshot: a leader that no longer has the next entry of a follower sends its snapshot. It returns how many
 // messages it has sent: none if the follower is getting a snapshot already.
-func (r *Raft) beginSnapshot(peer consensus.NodeID, same *batch, out *consensus.Effects) (messages int) {
+func (r *Raft) beginSnapshot(peer consensus.NodeID, lastSent *batch, out *consensus.Effects) (messages int) {
 	p := &r.progress[peer]
 	if p.snapshot != nil {
 		return 0
@@ -32,64 +32,64 @@ func (r *Raft) beginSnapshot(peer consensus.NodeID, same *batch, out *consensus.
 	p.probe(p.next)
 	p.snapshot = &s
 	r.fire(out, ruleInstall, installBegins, peer, uint32(p.next), uint32(s.index), uint32(len(s.data)))
-	r.sendPiece(peer, same, out)
+	r.sendPiece(peer, lastSent, out)
 	return 1
 }
 
 // sendPiece sends the next piece of a snapshot. Each heartbeat repeats it until the follower has answered.
-func (r *Raft) sendPiece(peer consensus.NodeID, same *batch, out *consensus.Effects) {
+func (r *Raft) sendPiece(peer consensus.NodeID, lastSent *batch, out *consensus.Effects) {
 	p := &r.progress[peer]
 	rest := p.snapshot.data[p.offset:]
-	q := installRequest{
+	request := installRequest{
 		last: p.snapshot.position, offset: p.offset, size: uint32(len(p.snapshot.data)), round: r.round,
 		data: rest[:min(len(rest), r.opt.pieceSize)],
 	}
-	r.send(out, peer, KindInstallSnapshot, consensus.FlagPayload, q.append(out.Buffer()))
-	*same = batch{}
+	r.send(out, peer, KindInstallSnapshot, consensus.FlagPayload, request.append(out.Buffer()))
+	*lastSent = batch{}
 }
 
-// installAnswered handles the reply to an InstallSnapshot.
-func (r *Raft) installAnswered(peer consensus.NodeID, q *installReply, out *consensus.Effects) {
-	var same batch
+// handleInstallReply handles the reply to an InstallSnapshot.
+func (r *Raft) handleInstallReply(peer consensus.NodeID, reply *installReply, out *consensus.Effects) {
+	var lastSent batch
 	switch p := &r.progress[peer]; {
-	case q.index > r.log.last():
+	case reply.index > r.log.last():
 		r.fire(out, ruleMalformed, 0, peer)
-	case q.received == installed:
-		r.advanceMatch(peer, q.index, out)
-	case p.snapshot == nil || q.index != p.snapshot.index || q.received == p.offset || q.received >= uint32(len(p.snapshot.data)):
+	case reply.received == receivedAll:
+		r.advanceMatch(peer, reply.index, out)
+	case p.snapshot == nil || reply.index != p.snapshot.index || reply.received == p.offset || reply.received >= uint32(len(p.snapshot.data)):
 		r.fire(out, ruleStaleAnswer, stalePiece, peer)
-	case q.received == 0: // the follower has restarted, and there may be a newer snapshot
+	case reply.received == 0: // the follower has restarted, and there may be a newer snapshot
 		p.snapshot = nil
-		r.beginSnapshot(peer, &same, out)
+		r.beginSnapshot(peer, &lastSent, out)
 	default:
-		p.offset = q.received
+		p.offset = reply.received
 		r.fire(out, ruleInstall, installNextPiece, peer, p.offset)
-		r.sendPiece(peer, &same, out)
+		r.sendPiece(peer, &lastSent, out)
 	}
 }
 
 // The follower's side.
 
-// incomingSnapshot has the pieces of a snapshot that a follower has got so far.
+// incomingSnapshot has the pieces of a snapshot that a follower has received so far.
 type incomingSnapshot struct {
-	term  consensus.Term // of the leader that sends it
+	term  consensus.Term // the term of the leader that sends the pieces
 	index consensus.Index
 	data  []byte
 }
 
-// installSnapshot replies to an InstallSnapshot (Figure 13, receiver implementation).
-func (r *Raft) installSnapshot(m *consensus.Message, q *installRequest, out *consensus.Effects) {
-	reply := installReply{index: q.last.index, received: installed, round: q.round}
+// handleInstallSnapshot replies to an InstallSnapshot (Figure 13, receiver implementation).
+func (r *Raft) handleInstallSnapshot(m *consensus.Message, request *installRequest, out *consensus.Effects) {
+	reply := installReply{index: request.last.index, received: receivedAll, round: request.round}
 	switch {
 	case m.Term < r.term:
 		r.fire(out, ruleTermStale, staleSnapshot, m.From, uint32(m.Term))
-		reply = installReply{} // only its term counts
+		reply = installReply{} // the sender needs only the newer term
 	case !r.acceptLeader(m, out):
 		return
-	case q.last.index <= r.commit || r.log.term(q.last.index) == q.last.term: // receiver 6
-		r.fire(out, ruleInstall, installNeedless, m.From, uint32(q.last.index))
-		r.followCommit(m.From, q.last.index, q.last.index, out)
-	case !r.takePiece(m.From, q, out):
+	case request.last.index <= r.commit || r.log.term(request.last.index) == request.last.term: // receiver 6
+		r.fire(out, ruleInstall, installNeedless, m.From, uint32(request.last.index))
+		r.followCommit(m.From, request.last.index, request.last.index, out)
+	case !r.storePiece(m.From, request, out):
 		reply.received = uint32(len(r.incoming.data))
 	case !r.install(m.From, out):
 		r.fire(out, ruleMalformed, 0, m.From)
@@ -98,23 +98,24 @@ func (r *Raft) installSnapshot(m *consensus.Message, q *installRequest, out *con
 	r.send(out, m.From, KindInstallSnapshotReply, replyFlags(reply.index != 0), reply.append(out.Buffer()))
 }
 
-// takePiece keeps a piece if it is the next one, and reports whether the snapshot is complete (receiver 2 to 4).
-func (r *Raft) takePiece(leader consensus.NodeID, q *installRequest, out *consensus.Effects) bool {
-	in := &r.incoming
-	if in.term != r.term || in.index != q.last.index {
-		*in = incomingSnapshot{term: r.term, index: q.last.index}
+// storePiece keeps a piece if it is the next one, and reports whether the snapshot is complete (receiver 2 to 4).
+func (r *Raft) storePiece(leader consensus.NodeID, request *installRequest, out *consensus.Effects) bool {
+	incoming := &r.incoming
+	if incoming.term != r.term || incoming.index != request.last.index {
+		*incoming = incomingSnapshot{term: r.term, index: request.last.index}
 	}
-	if int(q.offset) == len(in.data) {
-		in.data = append(in.data, q.data...)
+	if int(request.offset) == len(incoming.data) {
+		incoming.data = append(incoming.data, request.data...)
 	}
-	if len(in.data) >= int(q.size) {
+	if len(incoming.data) >= int(request.size) {
 		return true
 	}
-	r.fire(out, ruleInstall, installPiece, leader, uint32(len(in.data)), q.size)
+	r.fire(out, ruleInstall, installPiece, leader, uint32(len(incoming.data)), request.size)
 	return false
 }
 
-// install: the follower discards its log, and takes state and configuration from the snapshot (receiver 7 and 8).
+// install: the follower discards its log, and takes state and configuration from the snapshot (receiver 7 and 8). It
+// returns false if the snapshot is invalid.
 func (r *Raft) install(leader consensus.NodeID, out *consensus.Effects) bool {
 	s, index := snapshotOf(r.incoming.data), r.incoming.index
 	r.incoming = incomingSnapshot{}

@@ -1,18 +1,22 @@
 package raft
 
-import "parley/consensus"
+import (
+	"slices"
 
-// A follower that answers a heartbeat votes for nobody else during the shortest election timeout (see
-// staysWithLeader). So when a quorum has answered, no other leader can exist until then, and the leader can
-// answer reads alone. This depends on clocks: the leader measures the time on its own, and each follower on another
-// one (thesis 6.4.1).
+	"parley/consensus"
+)
 
-// lease is what a leader knows about its lease.
+// A follower that answers a heartbeat votes for no other server during the shortest election timeout (see
+// staysWithLeader). So after a quorum has answered, no other leader can be elected during that time, and the leader can
+// answer reads alone. This depends on clocks, because the leader and each follower measure the time separately (thesis
+// 6.4.1).
+
+// lease is the state of a leader's lease.
 type lease struct {
 	held      bool
 	end       consensus.Time // on the leader's clock
-	rounds    []roundStart   // that no quorum has answered yet, oldest first
-	forfeited bool           // there is no lease any more in this term
+	rounds    []roundStart   // the rounds that no quorum has answered yet, oldest first
+	forfeited bool           // the leader takes no more leases in this term
 }
 
 // roundStart says when a round of heartbeats began.
@@ -52,15 +56,16 @@ func (r *Raft) noteRoundStart() {
 
 // extendLease: the lease counts from the start of the last round that a quorum has answered, not from the answers.
 func (r *Raft) extendLease(out *consensus.Effects) {
-	l, answered := &r.lease, 0
-	for confirmed := r.confirmedRound(); answered < len(l.rounds) && l.rounds[answered].round <= confirmed; {
+	l, confirmed := &r.lease, r.confirmedRound()
+	answered := 0
+	for answered < len(l.rounds) && l.rounds[answered].round <= confirmed {
 		answered++
 	}
 	if answered == 0 {
 		return
 	}
 	end := l.rounds[answered-1].at + r.opt.leaseSpan()
-	l.rounds = append(l.rounds[:0], l.rounds[answered:]...)
+	l.rounds = slices.Delete(l.rounds, 0, answered)
 	if end <= r.now {
 		return
 	}
@@ -73,13 +78,13 @@ func (r *Raft) extendLease(out *consensus.Effects) {
 	r.fire(out, ruleLease, outcome, consensus.None, milliseconds(end-r.now))
 }
 
-// leaseExpired tells that the lease has ended. Reads wait for a round of heartbeats again.
-func (r *Raft) leaseExpired(out *consensus.Effects) {
+// expireLease ends the lease when its time is over. Reads wait for a round of heartbeats again.
+func (r *Raft) expireLease(out *consensus.Effects) {
 	r.lease.held = false
 	r.fire(out, ruleLease, leaseOver, consensus.None)
 }
 
-// dropLease ends the lease. The next round of heartbeats brings a new one.
+// dropLease ends the lease early. The next round of heartbeats brings a new one.
 func (r *Raft) dropLease(out *consensus.Effects) {
 	r.lease = lease{forfeited: r.lease.forfeited}
 	out.Cancel(LeaseTimer)

@@ -6,24 +6,24 @@ import (
 	"parley/consensus"
 )
 
-// contrary returns the opposite of an answer, see consensus.Algorithm. A server that falsely says
-// that it has the leader's entries claims those before the request's: that is enough for the leader to count it.
+// contrary returns the opposite of a reply; see consensus.Algorithm. A false success claims that the logs match up to
+// the request's prevIndex. That is enough for the leader to count the server.
 func contrary(m consensus.Message) (consensus.Message, bool) {
 	switch m.Kind {
 	case KindRequestVoteReply:
-		q, ok := decodeVoteReply(m.Data)
+		body, ok := decodeVoteReply(m.Data)
 		if !ok {
 			return m, false
 		}
-		m.Data = voteReply{!q.granted}.append(nil)
+		m.Data = voteReply{!body.granted}.append(nil)
 	case KindAppendEntriesReply:
-		q, ok := decodeAppendReply(m.Data)
+		body, ok := decodeAppendReply(m.Data)
 		if !ok {
 			return m, false
 		}
-		lie := appendReply{success: !q.success, prevIndex: q.prevIndex, match: q.prevIndex}
-		if q.success {
-			lie = appendReply{prevIndex: max(q.prevIndex, 1), conflictIndex: max(q.prevIndex, 1)}
+		lie := appendReply{success: !body.success, prevIndex: body.prevIndex, match: body.prevIndex}
+		if body.success {
+			lie = appendReply{prevIndex: max(body.prevIndex, 1), conflictIndex: max(body.prevIndex, 1)}
 		}
 		m.Data = lie.append(nil)
 	default:
@@ -73,14 +73,14 @@ func lie(how consensus.Lie, m consensus.Message) []consensus.Message {
 
 // withEntries returns the body of an AppendEntries after a change to each of its entries.
 func withEntries(m *consensus.Message, change func(*consensus.Entry)) []byte {
-	q, ok := decodeAppendRequest(m.Data, m.Term)
+	body, ok := decodeAppendRequest(m.Data, m.Term)
 	if !ok {
 		return m.Data
 	}
-	data := q.appendHead(nil)
-	for rest := q.entries; len(rest) > 0; {
+	data := body.appendHead(nil)
+	for rest := body.entries; len(rest) > 0; {
 		var e consensus.Entry
-		rest = takeEntry(rest, &e)
+		rest = decodeEntry(rest, &e)
 		change(&e)
 		data = appendEntry(data, &e)
 	}

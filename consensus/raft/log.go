@@ -6,16 +6,15 @@ import (
 	"parley/consensus"
 )
 
-// log is a server's log in memory; the first index is 1 (Figure 2). It is a list of full
-// chunks, which never change, and a tail that grows. Copies share this memory, so a copy
-// costs the same for every length. The original keeps appending to the shared tail. The
-// copy allocates its own tail when it grows, and so does a log after it was truncated.
+// log is a server's log in memory; the first index is 1 (Figure 2). It is a list of full chunks, which never change,
+// and a tail that grows. Copies share this memory, so a copy costs the same for every length. The original keeps
+// appending to the shared tail. A copy, or a log that was truncated, allocates its own tail when it grows.
 //
 // A chunk holds its entries without pointers, so that the garbage collector need not scan
 // them.
 type log struct {
-	full []chunk // of exactly chunkSize entries
-	tail chunk   // fewer than chunkSize
+	full []chunk // each has exactly chunkSize entries
+	tail chunk   // has fewer than chunkSize entries
 
 	offset   consensus.Index // the index before the first entry of the chunks; offset <= base
 	base     consensus.Index // the entries up to here were compacted (§7)
@@ -28,13 +27,13 @@ const chunkSize = 64
 
 // chunk holds consecutive entries; their commands follow one another in one slice.
 type chunk struct {
-	entries  []stored
+	entries  []storedEntry
 	commands []byte
 }
 
-// stored is an entry. Its command ends at end in the chunk's commands and starts where the
-// command before it ends.
-type stored struct {
+// storedEntry is an entry without pointers. Its command is in chunk.commands, from the end of the entry before it up to
+// its own end.
+type storedEntry struct {
 	term   consensus.Term
 	seq    uint32
 	end    uint32
@@ -51,7 +50,7 @@ func (c *chunk) start(n int) uint32 {
 
 func (c *chunk) add(e *consensus.Entry) {
 	c.commands = append(c.commands, e.Command...)
-	c.entries = append(c.entries, stored{e.Term, e.Seq, uint32(len(c.commands)), e.Client})
+	c.entries = append(c.entries, storedEntry{e.Term, e.Seq, uint32(len(c.commands)), e.Client})
 }
 
 // cut returns the first n entries. The memory after them is never written again.
@@ -92,8 +91,8 @@ func (l *log) read(i consensus.Index, e *consensus.Entry) {
 	}
 }
 
-// size returns the number of bytes of the command at index i.
-func (l *log) size(i consensus.Index) int {
+// commandSize returns the number of bytes of the command at index i.
+func (l *log) commandSize(i consensus.Index) int {
 	c, n := l.find(i)
 	return int(c.entries[n].end - c.start(n))
 }
@@ -115,17 +114,17 @@ func (l *log) lastTerm() consensus.Term { return l.term(l.last()) }
 
 // add appends an entry. Its command is copied.
 func (l *log) add(e *consensus.Entry) {
-	t := &l.tail
-	if len(t.entries) == cap(t.entries) {
-		t.entries = append(make([]stored, 0, chunkSize), t.entries...)
-		if k := len(l.full); k > 0 && t.commands == nil {
-			t.commands = make([]byte, 0, len(l.full[k-1].commands)+chunkSize) // commands are much alike
+	tail := &l.tail
+	if len(tail.entries) == cap(tail.entries) {
+		tail.entries = append(make([]storedEntry, 0, chunkSize), tail.entries...)
+		if k := len(l.full); k > 0 && tail.commands == nil {
+			tail.commands = make([]byte, 0, len(l.full[k-1].commands)+chunkSize) // this chunk will be about as large as the last one
 		}
 	}
-	t.add(e)
-	if len(t.entries) == chunkSize {
-		l.full = append(l.full, *t)
-		*t = chunk{}
+	tail.add(e)
+	if len(tail.entries) == chunkSize {
+		l.full = append(l.full, *tail)
+		*tail = chunk{}
 	}
 }
 
@@ -156,8 +155,8 @@ func (l *log) share() log {
 	return c
 }
 
-// after returns the entries after index i in one slice.
-func (l *log) after(i consensus.Index) []consensus.Entry {
+// entriesAfter returns the entries after index i in one slice.
+func (l *log) entriesAfter(i consensus.Index) []consensus.Entry {
 	all := make([]consensus.Entry, 0, l.last()-i)
 	for i++; i <= l.last(); i++ {
 		all = append(all, l.at(i))

@@ -67,8 +67,8 @@ func TestLogCopiesShareNoRoom(t *testing.T) {
 
 func checkLog(t *rapid.T, l *log, want []consensus.Entry) {
 	same := func(a, b consensus.Entry) bool { return a.Term == b.Term && a.Seq == b.Seq }
-	if !slices.EqualFunc(l.after(l.base), want, same) {
-		t.Fatalf("the log is %v, want %v", l.after(l.base), want)
+	if !slices.EqualFunc(l.entriesAfter(l.base), want, same) {
+		t.Fatalf("the log is %v, want %v", l.entriesAfter(l.base), want)
 	}
 	if int(l.last()) != len(want) {
 		t.Fatalf("the log ends at %d, want %d", l.last(), len(want))

@@ -9,12 +9,13 @@ import (
 // configuration is a Membership, with the lists that a server needs of it. It never changes.
 type configuration struct {
 	consensus.Membership
-	index            consensus.Index    // of the entry or snapshot that holds it; 0: the cluster began with it
+	index            consensus.Index    // the index of the entry or snapshot that holds it; 0 for the first configuration
 	members          consensus.NodeSet  // voters of both halves, and learners
 	voters, outgoing []consensus.NodeID // ascending
 	peers            []consensus.NodeID // all members but this server, ascending
 }
 
+// newConfig returns the configuration of the entry or snapshot at index i.
 func (r *Raft) newConfig(m consensus.Membership, i consensus.Index) configuration {
 	return configuration{
 		Membership: m, index: i, members: m.All(), voters: m.Voters.Members(), outgoing: m.Outgoing.Members(),
@@ -39,8 +40,8 @@ func (r *Raft) configsUpTo(i consensus.Index) int {
 	return n
 }
 
-// configChanged tells that another configuration is in force.
-func (r *Raft) configChanged(out *consensus.Effects) {
+// noteConfig notes that another configuration is in force.
+func (r *Raft) noteConfig(out *consensus.Effects) {
 	c := r.config()
 	out.Members(&c.Membership, c.index)
 	if r.role != Leader {
@@ -72,7 +73,7 @@ func (r *Raft) appendConfig(m consensus.Membership, out *consensus.Effects) {
 	before := r.log.last()
 	r.appendOwn(out, &consensus.Entry{Term: r.term, Seq: seqOf(&m), Command: m.Append(nil)})
 	r.trackPeers(before, out)
-	r.dropLease(out) // another quorum has confirmed it
+	r.dropLease(out) // the quorum that confirmed the lease may no longer be one
 	r.replicateAll(out)
 	r.advanceCommit(out)
 }
@@ -100,25 +101,25 @@ func (r *Raft) trackPeers(last consensus.Index, out *consensus.Effects) {
 	}
 }
 
-// change begins a change of the configuration. If one voter comes or goes, all old and new majorities overlap, so
-// one entry is enough (thesis 4.1). Otherwise the cluster goes through a joint configuration, in which each
+// beginChange begins a change of the configuration. If one voter is added or removed, all old and new majorities
+// overlap, so one entry is enough (thesis 4.1). Otherwise the cluster goes through a joint configuration, in which each
 // decision needs a majority of the old voters and one of the new voters (§6).
-func (r *Raft) change(next consensus.Membership, out *consensus.Effects) {
+func (r *Raft) beginChange(next consensus.Membership, out *consensus.Effects) {
 	if !r.hasCommittedInTerm() { // see checkChange
 		r.fire(out, ruleChangeAfterCommit, 0, consensus.None)
 	}
 	old, i := r.config().Voters, uint32(r.log.last()+1)
-	switch changes := old.Minus(next.Voters).Len() + next.Voters.Minus(old).Len(); {
-	case changes > 1 || changes == 1 && r.opt.joint:
+	changes := old.Minus(next.Voters).Len() + next.Voters.Minus(old).Len()
+	if changes > 1 || changes == 1 && r.opt.joint {
 		next.Outgoing = old
 		r.fire(out, ruleJoint, jointEntered, consensus.None, i, uint32(old.Len()), uint32(next.Voters.Len()))
-	default:
+	} else {
 		r.fire(out, ruleConfig, configAppended, consensus.None, i, uint32(next.Voters.Len()), uint32(next.Voters.Len()/2+1))
 	}
 	r.appendConfig(next, out)
 }
 
-// finishChange does what a leader has to do when a configuration is committed.
+// finishChange completes a change of the configuration once its entry is committed.
 func (r *Raft) finishChange(out *consensus.Effects) {
 	r.leaveJointIfDue(out)
 	r.stepDownIfRemoved(out)
@@ -144,12 +145,12 @@ func (r *Raft) leaveJoint(outcome uint8, out *consensus.Effects) {
 	r.appendConfig(next, out)
 }
 
-// stepDownIfRemoved: a leader that is no voter any more goes on, without counting itself, until that configuration is
-// committed. Then it steps down (§6; thesis 4.2.2).
+// stepDownIfRemoved: a leader that has lost its vote keeps leading, without counting itself, until that configuration
+// is committed. Then it steps down (§6; thesis 4.2.2).
 func (r *Raft) stepDownIfRemoved(out *consensus.Effects) {
 	if c := r.config(); !c.Votes(r.id) && r.commit >= c.index {
 		r.fire(out, ruleLeaderRemoved, 0, consensus.None, uint32(c.index))
-		r.broadcastHeartbeat(out) // with the commit index
+		r.broadcastHeartbeat(out) // so that the followers learn the commit index
 		r.stepDown(out)
 	}
 }
@@ -157,11 +158,13 @@ func (r *Raft) stepDownIfRemoved(out *consensus.Effects) {
 // mayLead: only a voter with data starts an election. A server that has just lost its vote still does so while
 // that change may not be committed: it can be the only one with the latest entries (thesis 4.2.2).
 func (r *Raft) mayLead(out *consensus.Effects) bool {
-	c, outcome := r.config(), votersOnlyNonMember
-	switch n := len(r.configs); {
+	c, n := r.config(), len(r.configs)
+	isLosingVote := n > 1 && c.index > r.commit && r.configs[n-2].Votes(r.id)
+	outcome := votersOnlyNonMember
+	switch {
 	case r.isWitness():
 		outcome = votersOnlyWitness
-	case c.Votes(r.id), n > 1 && c.index > r.commit && r.configs[n-2].Votes(r.id):
+	case c.Votes(r.id) || isLosingVote:
 		return true
 	case c.Learners.Has(r.id):
 		outcome = votersOnlyLearner
@@ -178,7 +181,7 @@ func (r *Raft) fireJoint(out *consensus.Effects, outcome uint8, peer consensus.N
 }
 
 // forceNewCluster makes this server the only voter and the leader, without asking anybody. This is not Raft. It is what
-// operators do when a majority is gone for good, and committed entries that this server lacks are lost.
+// operators do when a majority is lost permanently. Committed entries that this server lacks are lost.
 func (r *Raft) forceNewCluster(out *consensus.Effects) {
 	r.becomeFollower(out)
 	r.setTerm(out, r.term+1)

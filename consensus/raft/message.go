@@ -14,9 +14,9 @@ const (
 	KindAppendEntries                                      // a leader sends entries, or a heartbeat without any
 	KindAppendEntriesReply                                 // a follower accepted or rejected them
 	KindPreVote                                            // a server asks whether it would get a vote; the term is that of the election
-	KindPreVoteReply                                       // a yes has the term of the question, a no has the sender's own term
+	KindPreVoteReply                                       // a grant has the term of the PreVote, a refusal the sender's own term
 	KindInstallSnapshot                                    // a leader sends a piece of its snapshot
-	KindInstallSnapshotReply                               // a follower says how much of it it has
+	KindInstallSnapshotReply                               // a follower reports how many bytes of the snapshot it has
 	KindReadIndex                                          // a follower asks which index it must apply before a read
 	KindReadIndexReply                                     // the leader names the index
 	KindTimeoutNow                                         // a leader tells its successor to start an election
@@ -34,28 +34,28 @@ const (
 type voteRequest struct {
 	lastIndex consensus.Index
 	lastTerm  consensus.Term
-	transfer  bool // the leader has told the candidate to start this election; one more byte
+	transfer  bool // the leader has asked the candidate to start this election
 }
 
+// voteRequestSize is the size of a voteRequest in bytes. A transfer adds one byte.
 const voteRequestSize = 8
 
 func (q voteRequest) append(b []byte) []byte {
-	b = binary.LittleEndian.AppendUint32(b, uint32(q.lastIndex))
-	b = binary.LittleEndian.AppendUint32(b, uint32(q.lastTerm))
+	b = appendNumbers(b, uint32(q.lastIndex), uint32(q.lastTerm))
 	if q.transfer {
 		b = append(b, 1)
 	}
 	return b
 }
 
-func decodeVoteRequest(b []byte) (q voteRequest, ok bool) {
-	q.transfer = len(b) == voteRequestSize+1 && b[voteRequestSize] == 1
-	if len(b) != voteRequestSize && !q.transfer {
-		return q, false
+func decodeVoteRequest(b []byte) (request voteRequest, ok bool) {
+	request.transfer = len(b) == voteRequestSize+1 && b[voteRequestSize] == 1
+	if len(b) != voteRequestSize && !request.transfer {
+		return request, false
 	}
-	q.lastIndex = consensus.Index(binary.LittleEndian.Uint32(b))
-	q.lastTerm = consensus.Term(binary.LittleEndian.Uint32(b[4:]))
-	return q, q.lastIndex <= LogMax && (q.lastIndex == 0) == (q.lastTerm == 0)
+	request.lastIndex = consensus.Index(binary.LittleEndian.Uint32(b))
+	request.lastTerm = consensus.Term(binary.LittleEndian.Uint32(b[4:]))
+	return request, request.lastIndex <= LogMax && (request.lastIndex == 0) == (request.lastTerm == 0)
 }
 
 // voteReply is the body of a RequestVote's answer.
@@ -63,9 +63,9 @@ type voteReply struct{ granted bool }
 
 func (q voteReply) append(b []byte) []byte { return append(b, flag(q.granted)) }
 
-func decodeVoteReply(b []byte) (q voteReply, ok bool) {
+func decodeVoteReply(b []byte) (reply voteReply, ok bool) {
 	if len(b) != 1 || b[0] > 1 {
-		return q, false
+		return reply, false
 	}
 	return voteReply{b[0] == 1}, true
 }
@@ -75,11 +75,12 @@ type appendRequest struct {
 	prevIndex consensus.Index // the index just before the entries
 	prevTerm  consensus.Term  // the term of the leader's entry there
 	commit    consensus.Index // the leader's commitIndex
-	count     int             // of entries
+	count     int             // the number of entries
 	entries   []byte          // their encoding
 	round     uint32          // see appendRound
 }
 
+// Sizes in bytes.
 const (
 	appendRequestSize = 14 // without entries
 	entrySize         = 11 // without command
@@ -87,9 +88,7 @@ const (
 
 // appendHead writes the body up to the entries. Add them with appendEntry.
 func (q *appendRequest) appendHead(b []byte) []byte {
-	b = binary.LittleEndian.AppendUint32(b, uint32(q.prevIndex))
-	b = binary.LittleEndian.AppendUint32(b, uint32(q.prevTerm))
-	b = binary.LittleEndian.AppendUint32(b, uint32(q.commit))
+	b = appendNumbers(b, uint32(q.prevIndex), uint32(q.prevTerm), uint32(q.commit))
 	return binary.LittleEndian.AppendUint16(b, uint16(q.count))
 }
 
@@ -101,7 +100,7 @@ func appendRound(b []byte, round uint32) []byte {
 	return binary.LittleEndian.AppendUint32(b, round)
 }
 
-// decodeRound decodes the end of a body.
+// decodeRound reads what appendRound wrote. It returns false if b holds anything else.
 func decodeRound(b []byte) (round uint32, ok bool) {
 	if len(b) == 4 {
 		round = binary.LittleEndian.Uint32(b)
@@ -119,37 +118,37 @@ func appendEntry(b []byte, e *consensus.Entry) []byte {
 }
 
 // decodeAppendRequest decodes an AppendEntries with the given term and checks all of it, so
-// that takeEntry cannot fail later. It allocates nothing.
-func decodeAppendRequest(b []byte, term consensus.Term) (q appendRequest, ok bool) {
+// that decodeEntry cannot fail later. It allocates nothing.
+func decodeAppendRequest(b []byte, term consensus.Term) (body appendRequest, ok bool) {
 	if len(b) < appendRequestSize {
-		return q, false
+		return body, false
 	}
 	le := binary.LittleEndian
-	q = appendRequest{
+	body = appendRequest{
 		prevIndex: consensus.Index(le.Uint32(b)), prevTerm: consensus.Term(le.Uint32(b[4:])),
 		commit: consensus.Index(le.Uint32(b[8:])), count: int(le.Uint16(b[12:])), entries: b[appendRequestSize:],
 	}
-	if q.prevIndex > LogMax-consensus.Index(q.count) || q.commit > LogMax || (q.prevIndex == 0) != (q.prevTerm == 0) {
-		return q, false
+	if body.prevIndex > LogMax-consensus.Index(body.count) || body.commit > LogMax || (body.prevIndex == 0) != (body.prevTerm == 0) {
+		return body, false
 	}
-	rest := q.entries
-	for range q.count {
+	rest := body.entries
+	for range body.count {
 		if len(rest) < entrySize || len(rest) < entrySize+int(le.Uint16(rest[9:])) {
-			return q, false
+			return body, false
 		}
 		var e consensus.Entry
-		rest = takeEntry(rest, &e)
+		rest = decodeEntry(rest, &e)
 		if !wellFormed(&e, term) {
-			return q, false
+			return body, false
 		}
 	}
-	q.entries = q.entries[:len(q.entries)-len(rest)]
-	q.round, ok = decodeRound(rest)
-	return q, ok
+	body.entries = body.entries[:len(body.entries)-len(rest)]
+	body.round, ok = decodeRound(rest)
+	return body, ok
 }
 
-// takeEntry decodes the first entry of b into e. Its command points into b.
-func takeEntry(b []byte, e *consensus.Entry) (rest []byte) {
+// decodeEntry decodes the first entry of b into e. Its command points into b.
+func decodeEntry(b []byte, e *consensus.Entry) (rest []byte) {
 	le := binary.LittleEndian
 	n := entrySize + int(le.Uint16(b[9:]))
 	e.Term, e.Client = consensus.Term(le.Uint32(b)), consensus.NodeID(b[4])
@@ -193,39 +192,41 @@ type appendReply struct {
 	round         uint32 // repeats the request's; see appendRound
 }
 
+// appendReplySize is the size of an appendReply in bytes, without the round.
 const appendReplySize = 13
 
+// append writes the body. Its first byte is 1 for a success, 2 for a rejection by a wiped follower, and 0 for other
+// rejections.
 func (q *appendReply) append(b []byte) []byte {
 	index, term := q.conflictIndex, q.conflictTerm
 	if q.success {
 		index, term = q.match, 0
 	}
 	b = append(b, flag(q.success)|flag(q.wiped)<<1)
-	b = binary.LittleEndian.AppendUint32(b, uint32(q.prevIndex))
-	b = binary.LittleEndian.AppendUint32(b, uint32(index))
-	b = binary.LittleEndian.AppendUint32(b, uint32(term))
+	b = appendNumbers(b, uint32(q.prevIndex), uint32(index), uint32(term))
 	return appendRound(b, q.round)
 }
 
-func decodeAppendReply(b []byte) (q appendReply, ok bool) {
+func decodeAppendReply(b []byte) (reply appendReply, ok bool) {
 	if len(b) < appendReplySize || b[0] > 2 {
-		return q, false
+		return reply, false
 	}
 	le := binary.LittleEndian
-	q.success, q.wiped, q.prevIndex = b[0] == 1, b[0] == 2, consensus.Index(le.Uint32(b[1:]))
+	reply.success, reply.wiped, reply.prevIndex = b[0] == 1, b[0] == 2, consensus.Index(le.Uint32(b[1:]))
 	index, term := consensus.Index(le.Uint32(b[5:])), consensus.Term(le.Uint32(b[9:]))
-	q.round, ok = decodeRound(b[appendReplySize:])
-	if !ok || q.prevIndex > LogMax || index > LogMax+1 {
-		return q, false
+	reply.round, ok = decodeRound(b[appendReplySize:])
+	if !ok || reply.prevIndex > LogMax || index > LogMax+1 {
+		return reply, false
 	}
-	if q.success {
-		q.match = index
-		return q, term == 0 && q.match >= q.prevIndex
+	if reply.success {
+		reply.match = index
+		return reply, term == 0 && reply.match >= reply.prevIndex
 	}
-	q.conflictIndex, q.conflictTerm = index, term
-	return q, q.conflictIndex >= 1 && q.prevIndex >= 1
+	reply.conflictIndex, reply.conflictTerm = index, term
+	return reply, reply.conflictIndex >= 1 && reply.prevIndex >= 1
 }
 
+// flag returns 1 for true and 0 for false.
 func flag(yes bool) byte {
 	if yes {
 		return 1

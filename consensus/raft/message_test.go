@@ -45,7 +45,7 @@ func TestMessagesEncodeAndDecode(t *testing.T) {
 		rest := got.entries
 		for i := range log {
 			var e consensus.Entry
-			rest = takeEntry(rest, &e)
+			rest = decodeEntry(rest, &e)
 			if e.Term != log[i].Term || e.Client != log[i].Client || e.Seq != log[i].Seq || !bytes.Equal(e.Command, log[i].Command) {
 				t.Errorf("entry %d became %+v", i, e)
 			}

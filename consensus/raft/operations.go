@@ -8,8 +8,8 @@ import (
 	"parley/consensus/phrase"
 )
 
-// The operations, as places in Protocol.Operations. Those up to opRemove change members, and can be combined. Add new
-// ones at the end, because a trace has their places.
+// The operations, as positions in Protocol.Operations. Those up to opRemove change members, and can be combined. Add new
+// ones at the end, because traces contain these numbers.
 const (
 	opAddLearner uint8 = iota
 	opAddVoter
@@ -23,7 +23,7 @@ const (
 	opForce
 )
 
-// kinds is a short name for the table.
+// kinds keeps the rows of operationTable short.
 type kinds = []consensus.MemberKind
 
 var operationTable = [...]consensus.OperationInfo{
@@ -101,13 +101,14 @@ func (r *Raft) operate(operations []consensus.Operation, out *consensus.Effects)
 		r.leaveJoint(jointLeft, out)
 	default:
 		next, _ := r.changedMembers(operations)
-		r.change(next, out)
+		r.beginChange(next, out)
 	}
 }
 
 // CheckOperations returns why the server refuses the operations now, or nil.
 func (r *Raft) CheckOperations(operations []consensus.Operation) error {
-	if len(operations) == 0 || slices.ContainsFunc(operations, func(o consensus.Operation) bool { return o.Kind > opRemove && len(operations) > 1 }) {
+	mustBeAlone := func(o consensus.Operation) bool { return o.Kind > opRemove }
+	if len(operations) == 0 || len(operations) > 1 && slices.ContainsFunc(operations, mustBeAlone) {
 		return errors.New("only changes of members can be combined")
 	}
 	first, name := operations[0], r.id.String()
@@ -126,8 +127,10 @@ func (r *Raft) CheckOperations(operations []consensus.Operation) error {
 		return phrase.Errorf("{1} is handing over the leadership to {2}; wait until that is over", name, r.transferee.String())
 	case first.Kind == opTransfer:
 		return r.checkTransfer(first.Node)
+	case first.Kind == opLeaveJoint:
+		return r.checkChange(true)
 	}
-	if err := r.checkChange(first.Kind == opLeaveJoint); err != nil || first.Kind == opLeaveJoint {
+	if err := r.checkChange(false); err != nil {
 		return err
 	}
 	_, err := r.changedMembers(operations)
@@ -170,7 +173,7 @@ func (r *Raft) checkChange(leavesJoint bool) error {
 	return nil
 }
 
-// changedMembers returns the configuration after some changes, or why they make no sense.
+// changedMembers returns the configuration after some changes, or an error if they are not possible.
 func (r *Raft) changedMembers(operations []consensus.Operation) (consensus.Membership, error) {
 	m := r.config().Membership
 	var named consensus.NodeSet
@@ -200,7 +203,7 @@ func (r *Raft) changedMembers(operations []consensus.Operation) (consensus.Membe
 	return m, nil
 }
 
-// checkMember returns why an operation makes no sense for its server. A learner has caught up when it has nine
+// checkMember returns an error if an operation does not apply to its server. A learner has caught up when it has nine
 // tenths of the committed entries, as in etcd.
 func (r *Raft) checkMember(o consensus.Operation) error {
 	c, name := r.config(), o.Node.String()

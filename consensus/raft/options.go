@@ -2,8 +2,8 @@ package raft
 
 import "parley/consensus"
 
-// The options, as places in Protocol.Options. The page shows them in this order, by groups. Add new ones
-// at the end, because a trace has the place of an option that changes. The default of a new
+// The options, as positions in Protocol.Options. The page shows them in this order, by groups. Add new ones
+// at the end, because a trace contains the index of an option that changes. The default of a new
 // option must keep the old behaviour, so that old runs keep their digests.
 const (
 	optElectionMin = iota
@@ -46,48 +46,48 @@ const inflightMax = 16
 var optionTable = [optCount]consensus.OptionInfo{
 	optElectionMin: {
 		Name: "election-timeout-min", Label: "Election timeout, shortest", Unit: "ms",
-		Default: int64(150 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 150 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A server starts an election when it has heard from no leader for at least this long. Choose it well above the round-trip time of a message (section 5.6).",
 		Group:       groupElections, Source: paper + "section 5.6",
 		Tradeoff: "Shorter: a dead leader is replaced sooner. But a slow one is replaced too.",
 	},
 	optElectionMax: {
 		Name: "election-timeout-max", Label: "Election timeout, longest", Unit: "ms",
-		Default: int64(300 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 300 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "Each election timeout is chosen at random between the shortest and this one. A wider range means fewer split votes (section 9.3).",
 		Group:       groupElections, Source: paper + "section 9.3",
 		Tradeoff: "Longer: fewer split votes. But elections begin later.",
 	},
 	optHeartbeat: {
 		Name: "heartbeat", Label: "Heartbeat interval", Unit: "ms",
-		Default: int64(50 * consensus.Millisecond), Min: int64(consensus.Millisecond), Max: int64(60 * consensus.Second),
+		Default: 50 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A leader sends heartbeats at this interval. Choose it well below the election timeout.",
 		Group:       groupElections, Source: paper + "section 5.2",
 		Tradeoff: "Shorter: a lost heartbeat causes no election. But there are more messages.",
 	},
 	optEntriesMax: {
-		Name: "max-entries", Label: "Entries per message", Unit: "",
+		Name: "max-entries", Label: "Entries per message",
 		Default: 64, Min: 1, Max: 1024,
 		Description: "One AppendEntries carries at most this many entries.",
 		Group:       groupReplication, Source: thesis + "section 10.2.2",
 		Tradeoff: "Larger batches need fewer messages and writes. But each message is larger.",
 	},
 	optBytesMax: {
-		Name: "max-bytes", Label: "Bytes per message", Unit: "",
+		Name: "max-bytes", Label: "Bytes per message",
 		Default: 64 << 10, Min: 256, Max: 512 << 10,
 		Description: "One AppendEntries carries at most this many bytes of entries, but always at least one entry.",
 		Group:       groupReplication, Source: thesis + "section 10.2.2",
 		Tradeoff: "More: a follower catches up in fewer round trips. But each message is larger.",
 	},
 	optInflight: {
-		Name: "inflight", Label: "Messages in flight", Unit: "",
+		Name: "inflight", Label: "Messages in flight",
 		Default: 4, Min: 1, Max: inflightMax,
 		Description: "A leader sends a follower at most this many AppendEntries with entries before it waits for a reply. With 1 it sends them one at a time, as in the paper.",
 		Group:       groupReplication, Source: thesis + "section 10.2.2",
 		Tradeoff: "Pipelining: entries need not wait for earlier replies. But more is sent again after a loss.",
 	},
 	optPendingMax: {
-		Name: "max-pending", Label: "Requests waiting", Unit: "",
+		Name: "max-pending", Label: "Requests waiting",
 		Default: 256, Min: 1, Max: 4096,
 		Description: "A leader holds at most this many requests that are not applied yet. It rejects further ones as busy.",
 		Group:       groupReplication, Source: "Parley: every queue is bounded",
@@ -199,6 +199,7 @@ type options struct {
 	parallelWrite                                bool
 }
 
+// readOptions returns the options with the given values. It turns on the options that another one includes.
 func readOptions(given []int64) options {
 	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], given, i) }
 	on := func(i int) bool { return value(i) != 0 }

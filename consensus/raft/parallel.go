@@ -1,15 +1,19 @@
 package raft
 
-import "parley/consensus"
+import (
+	"slices"
+
+	"parley/consensus"
+)
 
 // writesInParallel reports whether the server is a leader that sends entries while it writes them.
 func (r *Raft) writesInParallel() bool {
 	return r.opt.parallelWrite && r.role == Leader && !r.off.Has(rulePersist)
 }
 
-// writeInParallel: a leader need not have an entry on its own disk to send it. It only must not count itself before
-// then. A majority of followers can even commit the entry without it (thesis 10.2.1). A new term and the vote
-// must still be durable first, so for such a step the result is false.
+// writeInParallel: a leader may send an entry before it is on its own disk, but must not count its own copy until then.
+// A majority of followers can even commit the entry without the leader (thesis 10.2.1). The result reports whether the
+// messages of this step leave at once. They do not after a new term, because term and vote must be durable first.
 func (r *Raft) writeInParallel(newTerm bool, out *consensus.Effects) bool {
 	r.unconfirmed = append(r.unconfirmed, position{r.log.last(), r.term})
 	out.Confirm, out.Loose = true, !newTerm
@@ -25,7 +29,7 @@ func (r *Raft) countOwnCopy(out *consensus.Effects) {
 		return
 	}
 	durable := r.unconfirmed[0]
-	r.unconfirmed = append(r.unconfirmed[:0], r.unconfirmed[1:]...)
+	r.unconfirmed = slices.Delete(r.unconfirmed, 0, 1)
 	if r.role == Leader && durable.term == r.term && durable.index > r.progress[r.id].match {
 		r.progress[r.id].match = durable.index
 		r.fire(out, ruleParallelWrite, parallelDurable, consensus.None, uint32(durable.index))

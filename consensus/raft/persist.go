@@ -31,24 +31,25 @@ const (
 	recordTruncate = 3
 	recordSnapshot = 5
 
+	// Sizes of payloads, in bytes.
 	stateSize         = 5
 	truncateSize      = 4
 	snapshotRecordMax = 32 << 10
 )
 
 // Encode returns the bytes of a disk that holds d.
-func (d Disk) Encode() []byte { return (&contents{Disk: d}).append(nil) }
+func (d Disk) Encode() []byte { return (&diskContents{Disk: d}).append(nil) }
 
-// contents is everything on a disk. The log follows the snapshot, if there is one.
-type contents struct {
+// diskContents is everything on a disk. The log follows the snapshot, if there is one.
+type diskContents struct {
 	Disk
 	snapshot []byte // its encoding
 }
 
 // base returns the index before the first entry of the log.
-func (d *contents) base() consensus.Index { return snapshotOf(d.snapshot).index }
+func (d *diskContents) base() consensus.Index { return snapshotOf(d.snapshot).index }
 
-func (d *contents) append(b []byte) []byte {
+func (d *diskContents) append(b []byte) []byte {
 	b = appendState(b, d.Term, d.Vote)
 	for piece := range slices.Chunk(d.snapshot, snapshotRecordMax) {
 		b = record.Close(append(mark.Open(b, recordSnapshot, len(piece)), piece...), len(b))
@@ -74,27 +75,26 @@ func appendTruncate(b []byte, i consensus.Index) []byte {
 	return record.Close(b, start)
 }
 
-// readDisk returns what a disk holds, and how many of its bytes are whole records.
-// Of a damaged disk it returns the state before the
-// damage, and an error that says where that is. A write that a crash interrupted is no
+// readDisk returns what a disk holds, and how many of its bytes are valid records. If the disk is damaged, it returns
+// the state before the damage, and an error with the position. A write that a crash interrupted does not count as
 // damage; see record.Mark.Read.
-func readDisk(b []byte) (d contents, good int, err error) {
-	good, err = mark.Read("raft disk", b, d.replay)
-	return d, good, err
+func readDisk(b []byte) (d diskContents, validBytes int, err error) {
+	validBytes, err = mark.Read("raft disk", b, d.replay)
+	return d, validBytes, err
 }
 
 // replay applies one record to d, or says what is wrong with it.
-func (d *contents) replay(kind byte, p []byte) (wrong string) {
+func (d *diskContents) replay(kind byte, payload []byte) (problem string) {
 	le := binary.LittleEndian
 	switch {
-	case kind == recordState && len(p) == stateSize:
-		term, vote := consensus.Term(le.Uint32(p)), consensus.NodeID(p[4])
+	case kind == recordState && len(payload) == stateSize:
+		term, vote := consensus.Term(le.Uint32(payload)), consensus.NodeID(payload[4])
 		if term < d.Term || term > TermMax || vote != consensus.None && !vote.IsNode() {
 			return "has an invalid term or vote"
 		}
 		d.Term, d.Vote = term, vote
-	case kind == recordEntry && len(p) >= record.EntrySize:
-		i, e := record.Entry(p)
+	case kind == recordEntry && len(payload) >= record.EntrySize:
+		i, e := record.Entry(payload)
 		if int(i) != int(d.base())+len(d.Log)+1 || i > LogMax {
 			return "has an entry with the wrong index"
 		}
@@ -102,14 +102,14 @@ func (d *contents) replay(kind byte, p []byte) (wrong string) {
 			return "has an invalid entry"
 		}
 		d.Log = append(d.Log, e)
-	case kind == recordTruncate && len(p) == truncateSize:
-		i := int64(le.Uint32(p)) - int64(d.base())
+	case kind == recordTruncate && len(payload) == truncateSize:
+		i := int64(le.Uint32(payload)) - int64(d.base())
 		if i <= 0 || i > int64(len(d.Log)) {
 			return "removes missing entries"
 		}
 		d.Log = d.Log[:i-1]
 	case kind == recordSnapshot && len(d.Log) == 0:
-		d.snapshot = append(d.snapshot, p...)
+		d.snapshot = append(d.snapshot, payload...)
 	default:
 		return "has an unknown kind"
 	}
@@ -118,22 +118,23 @@ func (d *contents) replay(kind byte, p []byte) (wrong string) {
 
 // start starts the server with the state on its disk (section 5.5).
 func (r *Raft) start(disk []byte, out *consensus.Effects) {
-	d, good, err := readDisk(disk)
+	d, validBytes, err := readDisk(disk)
 	r.term, r.vote = d.Term, d.Vote
 	if s := snapshotOf(d.snapshot); len(d.snapshot) > 0 && (s.term > d.Term || !r.restore(s)) {
-		d.Log, good, err = nil, 0, errors.New("raft disk: the snapshot is invalid")
+		d.Log, validBytes, err = nil, 0, errors.New("raft disk: the snapshot is invalid")
 	}
 	for _, e := range d.Log {
-		if r.log.add(&e); e.Client == consensus.None {
-			r.readEntry(&e, r.log.last())
+		r.log.add(&e)
+		if e.Client == consensus.None {
+			r.trackEntry(&e, r.log.last())
 		}
 	}
-	r.tellAll(out)
+	r.noteState(out)
 	switch {
 	case err != nil:
-		r.fire(out, ruleRestart, restartDamaged, consensus.None, uint32(r.log.last()), uint32(len(disk)-good))
-	case good < len(disk):
-		r.fire(out, ruleRestart, restartTorn, consensus.None, uint32(r.log.last()), uint32(len(disk)-good))
+		r.fire(out, ruleRestart, restartDamaged, consensus.None, uint32(r.log.last()), uint32(len(disk)-validBytes))
+	case validBytes < len(disk):
+		r.fire(out, ruleRestart, restartTorn, consensus.None, uint32(r.log.last()), uint32(len(disk)-validBytes))
 	case r.snapshot.index > 0:
 		r.fire(out, ruleRestart, restartSnapshot, consensus.None, uint32(r.log.last()), uint32(r.snapshot.index))
 	case len(disk) > 0:
@@ -141,7 +142,7 @@ func (r *Raft) start(disk []byte, out *consensus.Effects) {
 	default:
 		r.fire(out, ruleRestart, restartEmpty, consensus.None)
 	}
-	if good < len(disk) { // nothing can be appended after a broken record
+	if validBytes < len(disk) { // nothing can be appended after a broken record
 		r.rewriteDisk(out)
 	}
 	if r.opt.leases && len(disk) > 0 { // it may have confirmed a lease just before its crash
@@ -152,13 +153,13 @@ func (r *Raft) start(disk []byte, out *consensus.Effects) {
 
 // rewriteDisk replaces the contents of the disk by the server's present state.
 func (r *Raft) rewriteDisk(out *consensus.Effects) {
-	d := contents{Disk{Term: r.term, Vote: r.vote, Log: r.log.after(r.snapshot.index)}, r.snapshot.data}
+	d := diskContents{Disk{Term: r.term, Vote: r.vote, Log: r.log.entriesAfter(r.snapshot.index)}, r.snapshot.data}
 	out.Write, out.Replace, r.unsaved = d.append(out.Write[:0]), true, false
 }
 
-// save writes the term and the vote if they changed. They go before the entries of the same
+// saveTermAndVote writes the term and the vote if they changed. They go before the entries of the same
 // step, so that no disk ever holds an entry with a later term than its own.
-func (r *Raft) save(out *consensus.Effects) {
+func (r *Raft) saveTermAndVote(out *consensus.Effects) {
 	if r.unsaved {
 		out.Write = appendState(out.Write, r.term, r.vote)
 		r.unsaved = false
@@ -167,9 +168,9 @@ func (r *Raft) save(out *consensus.Effects) {
 
 // persistFirst ends each step: a server writes its state before it replies (Figure 2,
 // persistent state). The host holds the messages back until the write is durable, unless
-// the rule is off. newTerm says that the term has changed in this step.
+// the rule is off. The flag newTerm says that the term has changed in this step.
 func (r *Raft) persistFirst(newTerm bool, out *consensus.Effects) {
-	r.save(out)
+	r.saveTermAndVote(out)
 	if len(out.Write) == 0 {
 		return
 	}

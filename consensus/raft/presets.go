@@ -2,6 +2,7 @@ package raft
 
 import "parley/consensus"
 
+// ms is a millisecond as the value of an option.
 const ms = int64(consensus.Millisecond)
 
 // presets have the defaults of real systems. Each source is the name of the setting there.

@@ -13,9 +13,9 @@ func (r *Raft) noteContact() {
 	r.contact = leaderContact{recent: r.opt.preVote || r.opt.sticky, at: r.now}
 }
 
-// believesInLeader reports whether the server leads, or has heard from a leader within the shortest election
-// timeout. If so, it fires the rule, whose first three outcomes say why.
-func (r *Raft) believesInLeader(rule consensus.RuleID, candidate consensus.NodeID, out *consensus.Effects) bool {
+// hasLiveLeader reports whether the server leads, or has heard from a leader within the shortest election timeout. If
+// so, it fires the rule with the outcome heardLeader, heardItself or heardLease.
+func (r *Raft) hasLiveLeader(rule consensus.RuleID, candidate consensus.NodeID, out *consensus.Effects) bool {
 	since, outcome := r.now-r.contact.at, heardLeader
 	switch {
 	case r.role == Leader:
@@ -29,14 +29,14 @@ func (r *Raft) believesInLeader(rule consensus.RuleID, candidate consensus.NodeI
 	return true
 }
 
-// staysWithLeader: a server that believes in a leader ignores a RequestVote and does not adopt its term. The
-// exception is an election that the leader itself has asked for (§6; thesis 4.2.3).
-func (r *Raft) staysWithLeader(m *consensus.Message, q voteRequest, out *consensus.Effects) bool {
-	return r.opt.sticky && m.Term >= r.term && !q.transfer && r.believesInLeader(ruleStickiness, m.From, out)
+// staysWithLeader: a server that has a live leader ignores a RequestVote and does not adopt its term. The exception is
+// an election that the leader itself has asked for (§6; thesis 4.2.3).
+func (r *Raft) staysWithLeader(m *consensus.Message, request voteRequest, out *consensus.Effects) bool {
+	return r.opt.sticky && m.Term >= r.term && !request.transfer && r.hasLiveLeader(ruleStickiness, m.From, out)
 }
 
-// startPreVote: before a server starts a new term, it asks whether it could win. No term and no vote
-// changes by that, so a server that cannot win disturbs nobody (thesis 9.6).
+// startPreVote: before a server starts a new term, it asks whether it could win. This changes no term and no vote, so a
+// server that cannot win does not disturb the cluster (thesis 9.6).
 func (r *Raft) startPreVote(out *consensus.Effects) {
 	r.setVotes(out, consensus.NodeSet{})
 	r.setRole(out, PreCandidate)
@@ -51,9 +51,9 @@ func (r *Raft) startPreVote(out *consensus.Effects) {
 	r.askVoters(KindPreVote, r.term+1, false, out)
 }
 
-// preVote replies to a PreVote. A server says yes if it believes in no leader and would vote for the candidate.
-// It can say yes to several.
-func (r *Raft) preVote(m *consensus.Message, q voteRequest, out *consensus.Effects) {
+// handlePreVote replies to a PreVote. A server grants it if it has no live leader and would vote for the candidate. It
+// can grant several in one term.
+func (r *Raft) handlePreVote(m *consensus.Message, request voteRequest, out *consensus.Effects) {
 	reply := consensus.Message{From: r.id, To: m.From, Kind: KindPreVoteReply, Term: r.term}
 	granted := false
 	switch {
@@ -61,8 +61,8 @@ func (r *Raft) preVote(m *consensus.Message, q voteRequest, out *consensus.Effec
 		if !r.answersStalePreVote(m, out) {
 			return
 		}
-	case r.believesInLeader(rulePreVote, m.From, out):
-	case !q.isUpToDate(r.log.last(), r.log.lastTerm()) && !r.off.Has(ruleUpToDate):
+	case r.hasLiveLeader(rulePreVote, m.From, out):
+	case !request.isUpToDate(r.log.last(), r.log.lastTerm()) && !r.off.Has(ruleUpToDate):
 		r.fire(out, rulePreVote, preVoteBehind, m.From)
 	default:
 		r.fire(out, rulePreVote, preVoteGranted, m.From, uint32(m.Term))
@@ -72,8 +72,8 @@ func (r *Raft) preVote(m *consensus.Message, q voteRequest, out *consensus.Effec
 	out.Send(reply, voteReply{granted}.append(out.Buffer()))
 }
 
-// answersStalePreVote: a server with an older term gets a no with the newer term. With PreVote, that server would
-// never reach the newer term by its own elections.
+// answersStalePreVote: a PreVote from an older term gets a refusal with the newer term. Otherwise its sender would
+// never learn that term, because it starts no election.
 func (r *Raft) answersStalePreVote(m *consensus.Message, out *consensus.Effects) bool {
 	outcome := stalePreVoteAnswered
 	if r.off.Has(ruleStalePreVote) {
@@ -83,17 +83,18 @@ func (r *Raft) answersStalePreVote(m *consensus.Message, out *consensus.Effects)
 	return outcome == stalePreVoteAnswered
 }
 
-// countPreVote handles the reply to a PreVote. With a yes of a majority, the election starts.
-func (r *Raft) countPreVote(m *consensus.Message, q voteReply, out *consensus.Effects) {
+// countPreVote handles the reply to a PreVote. The election starts when a majority has granted it.
+func (r *Raft) countPreVote(m *consensus.Message, reply voteReply, out *consensus.Effects) {
 	switch {
-	case !q.granted && r.seeTerm(m, out):
-	case r.role != PreCandidate || q.granted && m.Term != r.term+1:
+	case !reply.granted && r.adoptNewerTerm(m, out):
+	case r.role != PreCandidate || reply.granted && m.Term != r.term+1:
 		r.fire(out, ruleStaleAnswer, stalePreVote, m.From)
-	case !q.granted:
+	case !reply.granted:
 		r.fire(out, rulePreVote, preVoteRefused, m.From)
 	default:
 		r.setVotes(out, r.votes.Union(consensus.SetOf(m.From)))
-		if r.fire(out, rulePreVote, preVoteCounted, m.From); r.config().IsQuorum(r.votes) {
+		r.fire(out, rulePreVote, preVoteCounted, m.From)
+		if r.config().IsQuorum(r.votes) {
 			r.startElection(electionPreVoted, out)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"parley/consensus/phrase"
 )
 
-// progress is what a leader knows about one follower.
+// progress is a leader's view of one follower.
 //
 // A follower is in one of three states, which have the names that etcd gives them:
 //
@@ -20,12 +20,12 @@ type progress struct {
 	match consensus.Index // matchIndex: the last entry known to match; match < next
 	// ends holds the last index of each AppendEntries with entries that is in flight in the
 	// state replicate, ascending.
-	ends     [inflightMax]consensus.Index
-	underway uint8
-	probing  bool
-	waits    bool // for the reply to a probe
+	ends          [inflightMax]consensus.Index
+	inflightCount uint8 // how many of ends are in use
+	probing       bool
+	awaitsReply   bool // a probe is in flight
 
-	snapshot *snapshot // the one that is being sent; nil in the other states
+	snapshot *snapshot // the snapshot that is being sent; nil in the other states
 	offset   uint32    // how many of its bytes the follower has
 
 	round      uint32 // the last round of heartbeats that the follower has answered; see read.go
@@ -50,43 +50,43 @@ func newProgress(last consensus.Index) progress {
 	return progress{next: last + 1, probing: true}
 }
 
-// mayShip reports whether the leader may send another AppendEntries with entries.
-func (p *progress) mayShip(inflight int) bool {
+// maySend reports whether the leader may send another AppendEntries with entries.
+func (p *progress) maySend(inflight int) bool {
 	if p.probing {
-		return !p.waits
+		return !p.awaitsReply
 	}
-	return int(p.underway) < inflight
+	return int(p.inflightCount) < inflight
 }
 
-// shipped records that the leader sent entries up to index end.
-func (p *progress) shipped(end consensus.Index) {
+// recordSent records that the leader sent entries up to index end.
+func (p *progress) recordSent(end consensus.Index) {
 	if p.probing {
-		p.waits = true
+		p.awaitsReply = true
 		return
 	}
-	p.ends[p.underway] = end
-	p.underway++
+	p.ends[p.inflightCount] = end
+	p.inflightCount++
 	p.next = end + 1
 }
 
-// accepted records that the follower's log matches the leader's up to match.
-func (p *progress) accepted(match consensus.Index) {
+// recordMatch records that the follower's log matches the leader's up to match.
+func (p *progress) recordMatch(match consensus.Index) {
 	done := uint8(0)
-	for done < p.underway && p.ends[done] <= match {
+	for done < p.inflightCount && p.ends[done] <= match {
 		done++
 	}
-	copy(p.ends[:], p.ends[done:p.underway])
-	p.underway -= done
+	copy(p.ends[:], p.ends[done:p.inflightCount])
+	p.inflightCount -= done
 	p.match = max(p.match, match)
 	p.next = max(p.next, p.match+1)
-	p.probing, p.waits = false, false
+	p.probing, p.awaitsReply = false, false
 	if p.snapshot != nil && p.match >= p.snapshot.index {
 		p.snapshot = nil
 	}
 }
 
-// late reports whether a rejection of entries after prev is outdated.
-func (p *progress) late(prev consensus.Index) bool {
+// isStaleRejection reports whether a rejection of entries after prev is outdated.
+func (p *progress) isStaleRejection(prev consensus.Index) bool {
 	if p.snapshot != nil {
 		return true
 	}
@@ -96,8 +96,8 @@ func (p *progress) late(prev consensus.Index) bool {
 	return prev <= p.match || prev >= p.next
 }
 
-// probe forgets what is in flight. The leader tries again from next.
+// probe enters the state Probe and forgets the messages in flight. The leader tries again from next.
 func (p *progress) probe(next consensus.Index) {
-	p.next, p.probing, p.waits = max(next, p.match+1), true, false
-	p.ends, p.underway, p.snapshot, p.offset = [inflightMax]consensus.Index{}, 0, nil, 0
+	p.next, p.probing, p.awaitsReply = max(next, p.match+1), true, false
+	p.ends, p.inflightCount, p.snapshot, p.offset = [inflightMax]consensus.Index{}, 0, nil, 0
 }

@@ -13,9 +13,9 @@ func (r *Raft) appendOwn(out *consensus.Effects, e *consensus.Entry) {
 
 // replicateAll sends every follower the entries that it may get now (§5.3).
 func (r *Raft) replicateAll(out *consensus.Effects) {
-	var same batch
+	var lastSent batch
 	for _, peer := range r.config().peers {
-		r.replicate(peer, &same, out)
+		r.replicate(peer, &lastSent, out)
 	}
 }
 
@@ -24,22 +24,22 @@ func (r *Raft) replicateAll(out *consensus.Effects) {
 type batch struct {
 	from  consensus.Index // at least 1
 	count int
-	stubs bool // for a witness
+	stubs bool // the entries are sent as stubs, to a witness
 }
 
-// replicate: while the leader has entries from a follower's nextIndex on, it sends them
-// (§5.3; Figure 2, leaders). The number of messages in flight is limited.
-func (r *Raft) replicate(peer consensus.NodeID, same *batch, out *consensus.Effects) (messages int) {
+// replicate: while the leader has entries from a follower's nextIndex on, it sends them (§5.3; Figure 2, leaders). The
+// number of messages in flight is limited. It returns how many it has sent.
+func (r *Raft) replicate(peer consensus.NodeID, lastSent *batch, out *consensus.Effects) (messages int) {
 	p := &r.progress[peer]
 	if p.next <= r.log.base { // the entries are gone
-		return r.beginSnapshot(peer, same, out)
+		return r.beginSnapshot(peer, lastSent, out)
 	}
 	p.snapshot = nil // a late reply can show that the follower needs none
-	for p.next <= r.log.last() && p.mayShip(r.opt.inflight) {
-		n := r.batchFrom(p.next)
-		r.sendAppend(peer, batch{p.next, n, r.config().Witnesses.Has(peer)}, same, out)
+	for p.next <= r.log.last() && p.maySend(r.opt.inflight) {
+		n := r.batchSize(p.next)
+		r.sendAppend(peer, batch{p.next, n, r.config().Witnesses.Has(peer)}, lastSent, out)
 		before := p.next
-		p.shipped(p.next + consensus.Index(n) - 1)
+		p.recordSent(p.next + consensus.Index(n) - 1)
 		if p.next != before {
 			r.noteProgress(out, peer)
 		}
@@ -48,12 +48,12 @@ func (r *Raft) replicate(peer consensus.NodeID, same *batch, out *consensus.Effe
 	return messages
 }
 
-// batchFrom returns how many entries from index i on fit into one message, but at least
+// batchSize returns how many entries from index i on fit into one message, but at least
 // one.
-func (r *Raft) batchFrom(i consensus.Index) int {
+func (r *Raft) batchSize(i consensus.Index) int {
 	n, bytes := 0, 0
 	for ; i <= r.log.last() && n < r.opt.entriesMax; i++ {
-		bytes += entrySize + r.log.size(i)
+		bytes += entrySize + r.log.commandSize(i)
 		if n > 0 && bytes > r.opt.bytesMax {
 			break
 		}
@@ -62,28 +62,29 @@ func (r *Raft) batchFrom(i consensus.Index) int {
 	return n
 }
 
-// sendAppend sends an AppendEntries with the entries of b, if any.
-func (r *Raft) sendAppend(peer consensus.NodeID, b batch, same *batch, out *consensus.Effects) {
+// sendAppend sends an AppendEntries with the entries of b, if any. It reuses the last encoding if b equals lastSent.
+func (r *Raft) sendAppend(peer consensus.NodeID, b batch, lastSent *batch, out *consensus.Effects) {
 	m := consensus.Message{From: r.id, To: peer, Kind: KindAppendEntries, Term: r.term}
 	if b.count > 0 {
 		m.Flags = consensus.FlagPayload
 	}
-	if b == *same {
+	if b == *lastSent {
 		out.Resend(m)
 		return
 	}
-	*same = b
+	*lastSent = b
 	prev := b.from - 1
-	q := appendRequest{prevIndex: prev, prevTerm: r.log.term(prev), commit: r.commit, count: b.count, round: r.round}
-	data := q.appendHead(out.Buffer())
+	request := appendRequest{prevIndex: prev, prevTerm: r.log.term(prev), commit: r.commit, count: b.count, round: r.round}
+	data := request.appendHead(out.Buffer())
 	for i := b.from; i < b.from+consensus.Index(b.count); i++ {
 		var e consensus.Entry
-		if r.log.read(i, &e); b.stubs {
+		r.log.read(i, &e)
+		if b.stubs {
 			e = stubOf(e)
 		}
 		data = appendEntry(data, &e)
 	}
-	out.Send(m, appendRound(data, q.round))
+	out.Send(m, appendRound(data, request.round))
 }
 
 // sendHeartbeats: a leader sends heartbeats often enough to prevent elections (§5.2; Figure
@@ -99,21 +100,21 @@ func (r *Raft) sendHeartbeats(out *consensus.Effects) {
 // everything that was sent before, so it also detects lost messages (§5.3: the leader
 // retries AppendEntries indefinitely).
 func (r *Raft) broadcastHeartbeat(out *consensus.Effects) {
-	var same batch
+	var lastSent batch
 	for _, peer := range r.config().peers {
 		if p := &r.progress[peer]; p.next <= r.log.base {
-			r.sendPiece(peer, &same, out)
+			r.sendPiece(peer, &lastSent, out)
 		} else {
-			r.sendAppend(peer, batch{from: p.next}, &same, out)
+			r.sendAppend(peer, batch{from: p.next}, &lastSent, out)
 		}
 	}
 }
 
-// acceptsReply reports whether a reply to AppendEntries or InstallSnapshot is one of a follower to its present
-// leader. Each such reply, even a rejection, shows that the follower still accepts this leader.
-func (r *Raft) acceptsReply(m *consensus.Message, round uint32, out *consensus.Effects) bool {
+// acceptReply reports whether a reply to AppendEntries or InstallSnapshot comes from a follower of this leader. If so,
+// it records that the follower is active. Even a rejection shows that the follower still accepts this leader.
+func (r *Raft) acceptReply(m *consensus.Message, round uint32, out *consensus.Effects) bool {
 	switch {
-	case r.seeTerm(m, out) || r.ignoreStale(m, out):
+	case r.adoptNewerTerm(m, out) || r.ignoreStale(m, out):
 	case r.role != Leader:
 		r.fire(out, ruleStaleAnswer, staleDeposed, m.From)
 	case !r.config().members.Has(m.From):
@@ -130,27 +131,27 @@ func (r *Raft) acceptsReply(m *consensus.Message, round uint32, out *consensus.E
 	return false
 }
 
-// appendAnswered handles the reply to an AppendEntries (§5.3; Figure 2, leaders).
-func (r *Raft) appendAnswered(peer consensus.NodeID, q *appendReply, out *consensus.Effects) {
+// handleAppendReply handles the reply to an AppendEntries (§5.3; Figure 2, leaders).
+func (r *Raft) handleAppendReply(peer consensus.NodeID, reply *appendReply, out *consensus.Effects) {
 	p := &r.progress[peer]
-	var same batch
+	var lastSent batch
 	switch {
-	case q.match > r.log.last(): // more than the leader has
+	case reply.match > r.log.last(): // the follower claims more entries than the leader has
 		r.fire(out, ruleMalformed, 0, peer)
-	case q.success:
-		r.advanceMatch(peer, q.match, out)
-	case q.wiped && q.conflictTerm == 0 && q.conflictIndex <= p.match:
-		r.forgetMatch(peer, q.conflictIndex, out)
-		r.replicate(peer, &same, out)
-	case p.late(q.prevIndex):
-		r.fire(out, ruleStaleAnswer, staleRefusal, peer, uint32(q.prevIndex))
+	case reply.success:
+		r.advanceMatch(peer, reply.match, out)
+	case reply.wiped && reply.conflictTerm == 0 && reply.conflictIndex <= p.match:
+		r.forgetMatch(peer, reply.conflictIndex, out)
+		r.replicate(peer, &lastSent, out)
+	case p.isStaleRejection(reply.prevIndex):
+		r.fire(out, ruleStaleAnswer, staleRefusal, peer, uint32(reply.prevIndex))
 	default:
-		r.backUp(peer, q, out)
-		r.replicate(peer, &same, out) // and tries again
+		r.backtrack(peer, reply, out)
+		r.replicate(peer, &lastSent, out)
 	}
 }
 
-// forgetMatch: matchIndex never goes back in the paper, because disks lose nothing there. A follower whose
+// forgetMatch: in the paper, matchIndex never decreases, because disks lose nothing. A follower whose
 // disk was wiped would never catch up, so the leader starts again where that follower's log ends.
 func (r *Raft) forgetMatch(peer consensus.NodeID, next consensus.Index, out *consensus.Effects) {
 	p := &r.progress[peer]
@@ -164,19 +165,19 @@ func (r *Raft) forgetMatch(peer consensus.NodeID, next consensus.Index, out *con
 // leaders), and may commit entries.
 func (r *Raft) advanceMatch(peer consensus.NodeID, match consensus.Index, out *consensus.Effects) {
 	p := &r.progress[peer]
-	next, matched := p.next, p.match
-	p.accepted(match)
-	advanced := p.match > matched
-	if advanced || p.next != next {
+	oldNext, oldMatch := p.next, p.match
+	p.recordMatch(match)
+	advanced := p.match > oldMatch
+	if advanced || p.next != oldNext {
 		r.noteProgress(out, peer)
 	}
 	if advanced {
 		r.fire(out, ruleMatchIndex, 0, peer, uint32(p.match))
 		r.advanceCommit(out)
 	}
-	var same batch
+	var lastSent batch
 	from := p.next
-	if sent := r.replicate(peer, &same, out); sent > 0 && from > r.log.base {
+	if sent := r.replicate(peer, &lastSent, out); sent > 0 && from > r.log.base {
 		r.fire(out, ruleReplicate, replicateMore, peer, uint32(from))
 	} else if !advanced && sent == 0 {
 		r.fire(out, ruleHeartbeat, heartbeatAnswered, peer)
@@ -186,24 +187,24 @@ func (r *Raft) advanceMatch(peer consensus.NodeID, match consensus.Index, out *c
 	}
 }
 
-// backUp moves nextIndex back after a rejection, past all entries of the conflicting term
+// backtrack moves nextIndex back after a rejection, past all entries of the conflicting term
 // at once (§5.3, the optimization). If the leader has entries of that term, nextIndex moves
 // just after its last one; otherwise to the follower's first. If the rule is off, nextIndex
 // moves back by one.
-func (r *Raft) backUp(peer consensus.NodeID, q *appendReply, out *consensus.Effects) {
+func (r *Raft) backtrack(peer consensus.NodeID, reply *appendReply, out *consensus.Effects) {
 	p := &r.progress[peer]
-	next, outcome := q.conflictIndex, backtrackShort
+	next, outcome := reply.conflictIndex, backtrackShort
 	if r.off.Has(ruleBacktrack) {
-		next, outcome = q.prevIndex, backtrackOff
-	} else if q.conflictTerm != 0 {
+		next, outcome = reply.prevIndex, backtrackOff
+	} else if reply.conflictTerm != 0 {
 		outcome = backtrackSkip
-		if own := r.lastOfTerm(q.conflictTerm, q.prevIndex); own != 0 {
+		if own := r.lastOfTerm(reply.conflictTerm, reply.prevIndex); own != 0 {
 			next, outcome = own+1, backtrackShared
 		}
 	}
-	p.probe(min(next, q.prevIndex)) // whatever was answered, it goes back
+	p.probe(min(next, reply.prevIndex)) // nextIndex must decrease, whatever the reply says
 	r.noteProgress(out, peer)
-	r.fire(out, ruleBacktrack, outcome, peer, uint32(p.next), uint32(q.prevIndex), uint32(q.conflictTerm))
+	r.fire(out, ruleBacktrack, outcome, peer, uint32(p.next), uint32(reply.prevIndex), uint32(reply.conflictTerm))
 }
 
 // lastOfTerm returns the last index up to i with an entry of the given term, or 0. Terms
@@ -217,6 +218,7 @@ func (r *Raft) lastOfTerm(term consensus.Term, i consensus.Index) consensus.Inde
 	return 0
 }
 
+// noteProgress notes nextIndex and matchIndex of a follower.
 func (r *Raft) noteProgress(out *consensus.Effects, peer consensus.NodeID) {
 	p := &r.progress[peer]
 	out.Note(consensus.Note{Kind: consensus.NoteProgress, Peer: peer, A: uint32(p.next), B: uint32(p.match)})

@@ -21,7 +21,7 @@ func TestSection5_3_CommandGoesToAllOthers(t *testing.T) {
 			t.Fatalf("%v was sent %+v", id, q)
 		}
 		var e consensus.Entry
-		if takeEntry(q[0].entries, &e); string(e.Command) != "set x 1" || e.Client != consensus.Client(1) || e.Seq != 1 {
+		if decodeEntry(q[0].entries, &e); string(e.Command) != "set x 1" || e.Client != consensus.Client(1) || e.Seq != 1 {
 			t.Errorf("%v was sent the entry %+v", id, e)
 		}
 	}
@@ -289,7 +289,7 @@ func TestSection5_3_HeartbeatRepairsALoss(t *testing.T) {
 			c.cut = nil
 			c.heartbeat(1)
 			c.flush()
-			if p := c.raft(1).progress[2]; p.match != 21 || p.next != 22 || p.underway != 0 {
+			if p := c.raft(1).progress[2]; p.match != 21 || p.next != 22 || p.inflightCount != 0 {
 				t.Errorf("after the heartbeat the leader knows %+v of N2", p)
 			}
 			if got := c.raft(2).log.last(); got != 21 {
@@ -484,7 +484,7 @@ func TestBatchBytesAreBounded(t *testing.T) {
 
 	r := c.raft(1)
 	r.opt.bytesMax = 1
-	if n := r.batchFrom(1); n != 1 {
+	if n := r.batchSize(1); n != 1 {
 		t.Errorf("a batch of %d entries", n)
 	}
 }

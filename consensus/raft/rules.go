@@ -7,7 +7,7 @@ import (
 )
 
 // The rules of the basic algorithm, as positions in ruleTable, counted from 1. Recordings name rules by
-// their ID string, traces by this number. So new rules go to the end of rules_more.go.
+// their ID string, traces by this number. So new rules go to the end of mechanism_rules.go.
 const (
 	ruleRestart consensus.RuleID = iota + 1
 	ruleTermNewer
@@ -44,20 +44,20 @@ const (
 
 // The outcomes of the rules, as positions in Rule.Sentences. The outcome of ruleTermNewer is the
 // earlier role of the server.
-const (
+const ( // of ruleRestart
 	restartEmpty uint8 = iota
 	restartWhole
 	restartTorn
 	restartDamaged
 	restartSnapshot
 )
-const (
+const ( // of ruleTermStale
 	staleVote uint8 = iota
 	staleAppend
 	staleAccepted
 	staleSnapshot
 )
-const (
+const ( // of ruleStaleAnswer
 	staleTerm uint8 = iota
 	staleElection
 	staleRefusal
@@ -66,93 +66,93 @@ const (
 	stalePreVote
 	stalePiece
 )
-const (
+const ( // of ruleElectionTimeout
 	electionFirst uint8 = iota
 	electionAgain
 	electionPreVoted
 	electionTransfer
 )
-const (
+const ( // of ruleRandomized
 	randomizedDrawn uint8 = iota
 	randomizedOff
 )
-const (
+const ( // of ruleVoteOnce
 	voteGranted uint8 = iota
 	voteRefused
 	voteRepeated
 	voteOff
 )
-const (
+const ( // of ruleUpToDate
 	upToDateRefused uint8 = iota
 	upToDateOff
 )
-const (
+const ( // of ruleMajorityWins
 	majorityWon uint8 = iota
 	majorityCounted
 	majorityRefused
 	majorityOff
 )
-const (
+const ( // of ruleHeartbeat
 	heartbeatSent uint8 = iota
 	heartbeatHeard
 	heartbeatAnswered
 	heartbeatFollow
 )
-const (
+const ( // of ruleNoop
 	noopAdded uint8 = iota
 	noopOff
 )
-const (
+const ( // of ruleLeaderAppendOnly
 	appendOnlyAdded uint8 = iota
 	appendOnlyRival
 )
 const replicateMore uint8 = 0
-const (
+const ( // of ruleConsistency
 	consistencyShort uint8 = iota
 	consistencyTerm
 	consistencyOff
 )
-const (
+const ( // of ruleTruncate
 	truncateOne uint8 = iota
 	truncateMany
 	truncateOff
 )
-const (
+const ( // of ruleAppendNew
 	appendNewOne uint8 = iota
 	appendNewMany
 	appendNewHad
 	appendNewOff
 )
-const (
+const ( // of rulePersist
 	persistDone uint8 = iota
 	persistOff
 )
-const (
+const ( // of ruleBacktrack
 	backtrackShort uint8 = iota
 	backtrackShared
 	backtrackSkip
 	backtrackOff
 )
-const (
+const ( // of ruleCommitMajority
 	commitMajority uint8 = iota
 	commitMajorityOff
 )
-const (
+const ( // of ruleCommitCurrent
 	currentTermHeld uint8 = iota
 	currentTermOff
 )
-const (
+const ( // of ruleApplyInOrder
 	appliedOne uint8 = iota
 	appliedMany
 )
-const (
+const ( // of ruleApplyOnce
 	onceSkipped uint8 = iota
 	onceRemembered
 	onceWaits
 	onceLate
 	onceOff
 )
-const (
+const ( // of ruleRedirect
 	redirectLeader uint8 = iota
 	redirectNobody
 	redirectDeposed
@@ -170,7 +170,7 @@ const (
 	quorumInForce      = "raft.quorum-in-force"
 )
 
-// The beginnings of sources.
+// The documents that Rule.Source cites. A section follows.
 const (
 	paper  = "Raft (extended version), "
 	thesis = "Ongaro's thesis, "

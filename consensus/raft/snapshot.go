@@ -11,7 +11,7 @@ type snapshot struct {
 	data []byte
 }
 
-// snapshotOf returns the snapshot with an encoding. Only restore checks it.
+// snapshotOf returns the snapshot that data encodes. It does not check the data; restore does.
 func snapshotOf(data []byte) snapshot {
 	s := snapshot{data: data}
 	decodeNumbers(data, (*uint32)(&s.index), (*uint32)(&s.term))
@@ -28,15 +28,15 @@ func (s *snapshot) split() (members, state []byte, ok bool) {
 	return rest[:size], rest[size:], true
 }
 
-// withoutState returns what a witness gets of a snapshot.
+// withoutState returns the snapshot for a witness, which has no sessions and no state machine.
 func (s snapshot) withoutState() snapshot {
 	_, state, _ := s.split()
 	s.data = s.data[:len(s.data)-len(state)]
 	return s
 }
 
-// compactable returns the index up to which the server can replace its log.
-func (r *Raft) compactable() consensus.Index {
+// compactableIndex returns the index up to which the server can replace its log.
+func (r *Raft) compactableIndex() consensus.Index {
 	if r.isWitness() {
 		return r.commit
 	}
@@ -47,7 +47,7 @@ func (r *Raft) compactable() consensus.Index {
 // if a rule is off.
 func (r *Raft) canCompact() bool {
 	_, saves := r.machine.(consensus.Saver)
-	return saves && r.compactable() > r.snapshot.index && r.applied <= r.commit
+	return saves && r.compactableIndex() > r.snapshot.index && r.applied <= r.commit
 }
 
 // compactIfDue: each server takes snapshots by itself, when it has applied enough entries (§7). It waits longer if the
@@ -56,7 +56,7 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 	if !r.canCompact() {
 		return
 	}
-	entries, rest := int(r.compactable()-r.snapshot.index), int(r.log.last()-r.compactable())
+	entries, rest := int(r.compactableIndex()-r.snapshot.index), int(r.log.last()-r.compactableIndex())
 	if entries >= max(r.opt.snapshotEvery, len(r.snapshot.data)/consensus.CommandMax, rest/4) {
 		r.compact(out)
 	}
@@ -65,11 +65,12 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 // compact takes a snapshot and removes the entries that it replaces (§7). Some of them can stay in memory, so that
 // a follower that is a little behind needs no snapshot.
 func (r *Raft) compact(out *consensus.Effects) {
-	i := r.compactable()
+	i := r.compactableIndex()
 	r.configs = r.configs[r.configsUpTo(i)-1:]
 	members := r.membersToSave(out)
 	data := append(appendNumbers(nil, uint32(i), uint32(r.log.term(i)), uint32(len(members))), members...)
-	if r.stubs = r.isWitness(); !r.stubs {
+	r.stubs = r.isWitness()
+	if !r.stubs {
 		data = r.machine.(consensus.Saver).Save(r.sessionsToSave(out).Save(data))
 	}
 	r.snapshot = snapshotOf(data)
@@ -82,6 +83,7 @@ func (r *Raft) compact(out *consensus.Effects) {
 	}
 }
 
+// noteCompacted notes up to which index the log is compacted.
 func (r *Raft) noteCompacted(out *consensus.Effects) {
 	r.applied = max(r.applied, r.log.base) // a witness applies nothing
 	out.Note(consensus.Note{Kind: consensus.NoteCompact, A: uint32(r.log.base)})
@@ -109,7 +111,7 @@ func (r *Raft) sessionsToSave(out *consensus.Effects) *consensus.Sessions {
 	return &r.sessions
 }
 
-// restore replaces the log and the state by a snapshot. If that is invalid, it returns false and changes nothing.
+// restore replaces the log and the state by a snapshot. If the snapshot is invalid, it returns false and changes nothing.
 func (r *Raft) restore(s snapshot) bool {
 	members, state, ok := s.split()
 	config := r.firstConfig()

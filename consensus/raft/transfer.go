@@ -13,7 +13,7 @@ func (r *Raft) beginTransfer(to consensus.NodeID, out *consensus.Effects) {
 }
 
 // handOverIfCaughtUp: when the successor has the whole log, the leader tells it to start an election at once. If the
-// message is lost, the next reply of the successor repeats it.
+// message is lost, the leader repeats it after the next reply of the successor. The result reports whether it was sent.
 func (r *Raft) handOverIfCaughtUp(out *consensus.Effects) bool {
 	if r.progress[r.transferee].match < r.log.last() {
 		return false
@@ -24,7 +24,7 @@ func (r *Raft) handOverIfCaughtUp(out *consensus.Effects) bool {
 	return true
 }
 
-// abortTransfer: if the successor has not taken over after an election timeout, the leader goes on.
+// abortTransfer: if the successor has not taken over after an election timeout, the leader accepts commands again.
 func (r *Raft) abortTransfer(out *consensus.Effects) {
 	if r.transferee != consensus.None {
 		r.fire(out, ruleTransfer, transferAborted, r.transferee)
@@ -32,8 +32,8 @@ func (r *Raft) abortTransfer(out *consensus.Effects) {
 	}
 }
 
-// timeoutNow: the successor starts an election without waiting and without PreVote.
-func (r *Raft) timeoutNow(m *consensus.Message, out *consensus.Effects) {
+// handleTimeoutNow: the successor starts an election without waiting and without PreVote.
+func (r *Raft) handleTimeoutNow(m *consensus.Message, out *consensus.Effects) {
 	if m.Term < r.term || r.role == Leader || r.term >= TermMax {
 		r.fire(out, ruleTransfer, transferLate, m.From, uint32(m.Term))
 	} else if r.mayLead(out) {
@@ -42,7 +42,7 @@ func (r *Raft) timeoutNow(m *consensus.Message, out *consensus.Effects) {
 }
 
 // rank returns how many voters have a higher priority than a server. The preferred server has the highest one. The
-// next numbers follow, and N1 follows the last one.
+// servers with higher IDs follow in order, and then those with lower IDs.
 func (r *Raft) rank(id consensus.NodeID) (higher int) {
 	for _, other := range r.config().voters {
 		if other-r.opt.preferred < id-r.opt.preferred { // numbers below the preferred one wrap around

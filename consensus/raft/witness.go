@@ -5,18 +5,18 @@ import "parley/consensus"
 // A witness is a voter without data (thesis 11.7.2). It gets a stub in the place of each command. That is enough to
 // compare logs and to confirm entries. It has no state machine, so it never leads and answers no read.
 
-// seqStub is the Entry.Seq of a stub. Its command has the number of the request (4 bytes), the hash of the real
-// command (4) and the client (1).
+// seqStub is the Entry.Seq of a stub. It equals consensus.SeqRed, which Raft does not use. The command of a stub has
+// stubSize bytes: the number of the request (4), the hash of the real command (4) and the client (1).
 const (
 	seqStub  = consensus.SeqJoint + 1
 	stubSize = 9
 )
 
-// isWitness reports whether the server is a witness. One that has stubs stays a witness, even if the entry that
+// isWitness reports whether the server is a witness. A server that has stubs stays a witness, even if the entry that
 // added it is replaced later.
 func (r *Raft) isWitness() bool { return r.stubs || r.config().Witnesses.Has(r.id) }
 
-// stubOf returns what a witness gets of an entry.
+// stubOf returns the stub that a witness gets instead of an entry. Entries without a client stay as they are.
 func stubOf(e consensus.Entry) consensus.Entry {
 	if e.Client == consensus.None {
 		return e
@@ -25,7 +25,7 @@ func stubOf(e consensus.Entry) consensus.Entry {
 	return consensus.Entry{Term: e.Term, Seq: seqStub, Command: append(stub, byte(e.Client))}
 }
 
-// noteEntry adds the note about an entry in the log. A stub has the note of the entry that it stands for, so that
+// noteEntry adds the note about an entry in the log. A stub has the note of the entry that it replaces, so that
 // the logs of all servers can be compared.
 func noteEntry(out *consensus.Effects, e *consensus.Entry, i consensus.Index) {
 	n := out.NoteEntry(consensus.NoteEntry, i, e)

@@ -19,12 +19,12 @@ import (
 // Mark distinguishes the records of one engine from those of another.
 type Mark byte
 
-// HeadSize and SumSize are the numbers of bytes before and after a payload. EntrySize is the
-// size of an entry's payload without its command.
+// Sizes in bytes.
 const (
-	HeadSize  = 4
-	SumSize   = 4
-	EntrySize = 13
+	HeadSize  = 4  // before a payload
+	SumSize   = 4  // after a payload
+	PairSize  = 8  // the payload of AppendPair
+	EntrySize = 13 // the payload of AppendEntry, without the command
 )
 
 // Open starts a record with a payload of the given size.
@@ -33,17 +33,17 @@ func (m Mark) Open(b []byte, kind byte, size int) []byte {
 	return append(b, kind, lo, hi, byte(m)^kind^lo^hi)
 }
 
-// Close ends the record that starts at start.
+// Close ends the record that begins at b[start]: it appends the checksum.
 func Close(b []byte, start int) []byte {
 	return binary.LittleEndian.AppendUint32(b, uint32(consensus.Hash(b[start:])))
 }
 
 // AppendPair appends a record of two numbers.
-func (m Mark) AppendPair(b []byte, kind byte, one, two uint32) []byte {
+func (m Mark) AppendPair(b []byte, kind byte, first, second uint32) []byte {
 	start := len(b)
-	b = m.Open(b, kind, 8)
-	b = binary.LittleEndian.AppendUint32(b, one)
-	b = binary.LittleEndian.AppendUint32(b, two)
+	b = m.Open(b, kind, PairSize)
+	b = binary.LittleEndian.AppendUint32(b, first)
+	b = binary.LittleEndian.AppendUint32(b, second)
 	return Close(b, start)
 }
 
@@ -70,9 +70,9 @@ func Entry(payload []byte) (consensus.Index, consensus.Entry) {
 	}
 }
 
-// Entries passes each entry on a disk to tell, whichever engine wrote it: all engines use only the
-// kinds 2 to 4 for entries, and for nothing else that is as large.
-func Entries(disk []byte, tell func(e consensus.Entry)) {
+// Entries passes each entry on a disk to visit, whichever engine wrote the disk. This works because all engines use the
+// kinds 2 to 4 for entries, and their other records of these kinds are shorter than EntrySize.
+func Entries(disk []byte, visit func(e consensus.Entry)) {
 	if len(disk) < HeadSize {
 		return
 	}
@@ -80,44 +80,42 @@ func Entries(disk []byte, tell func(e consensus.Entry)) {
 	_, _ = m.Read("disk", disk, func(kind byte, payload []byte) string { // the engine reports damage
 		if kind >= 2 && kind <= 4 && len(payload) >= EntrySize {
 			_, e := Entry(payload)
-			tell(e)
+			visit(e)
 		}
 		return ""
 	})
 }
 
-// Read passes each record of a disk to take, which may keep the payload. It returns the number
-// of bytes of valid records. It ignores an incomplete last record: a crash interrupted that
-// write before the node sent anything that depends on it. At any other damage, or if take
-// returns what is wrong with a record, Read stops with an error that names the disk and the
-// position.
-func (m Mark) Read(disk string, b []byte, take func(kind byte, payload []byte) (problem string)) (good int, err error) {
+// Read passes each record in b to visit, which may keep the payload. It returns the number of bytes of valid records.
+// It ignores an incomplete last record: a crash interrupted that write before the node sent anything that depends on
+// it. Read stops at any other damage, or if visit returns a problem. The error then has diskName and the position.
+func (m Mark) Read(diskName string, b []byte, visit func(kind byte, payload []byte) (problem string)) (validBytes int, err error) {
 	damaged := func(problem string) (int, error) {
-		return good, errors.New(disk + ": the record at byte " + strconv.Itoa(good) + " " + problem)
+		return validBytes, errors.New(diskName + ": the record at byte " + strconv.Itoa(validBytes) + " " + problem)
 	}
 	b = append([]byte(nil), b...)
-	for good < len(b) {
-		rest := b[good:]
+	for validBytes < len(b) {
+		rest := b[validBytes:]
 		if len(rest) < HeadSize {
-			return good, nil
+			return validBytes, nil
 		}
 		if rest[0]^rest[1]^rest[2]^rest[3] != byte(m) {
 			return damaged("is not a record")
 		}
-		body := HeadSize + int(rest[1]) + int(rest[2])<<8
-		if len(rest) < body+SumSize {
-			return good, nil
+		end := HeadSize + int(rest[1]) + int(rest[2])<<8
+		if len(rest) < end+SumSize {
+			return validBytes, nil
 		}
-		if binary.LittleEndian.Uint32(rest[body:]) != uint32(consensus.Hash(rest[:body])) {
-			if len(rest) == body+SumSize {
-				return good, nil
+		if binary.LittleEndian.Uint32(rest[end:]) != uint32(consensus.Hash(rest[:end])) {
+			if len(rest) == end+SumSize { // the last write was torn
+				return validBytes, nil
 			}
 			return damaged("does not match its checksum")
 		}
-		if problem := take(rest[0], rest[HeadSize:body:body]); problem != "" {
+		if problem := visit(rest[0], rest[HeadSize:end:end]); problem != "" {
 			return damaged(problem)
 		}
-		good += body + SumSize
+		validBytes += end + SumSize
 	}
-	return good, nil
+	return validBytes, nil
 }

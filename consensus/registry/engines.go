@@ -12,22 +12,25 @@ import (
 // Engines returns all algorithms of this program and the own engines that it has loaded, for a tab that runs nodes.
 func Engines() []tab.Engine {
 	var list []tab.Engine
-	for _, a := range append(Algorithms(), OwnAlgorithm()) {
+	for _, algorithm := range append(Algorithms(), OwnAlgorithm()) {
 		list = append(list, tab.Engine{
-			Engine: hosting.Engine{Name: a.Protocol.Name, Epoch: a.Protocol.Epoch, World: sim.Epoch},
-			New: func(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error) {
-				if len(c.Settings.Options) != len(a.Protocol.Options) || !c.Nodes.Has(id) && len(a.Protocol.Operations) == 0 {
-					return nil, phrase.Errorf("the settings do not belong to {1}", a.Protocol.Name)
+			Engine: hosting.Engine{Name: algorithm.Protocol.Name, Epoch: algorithm.Protocol.Epoch, World: sim.Epoch},
+			New: func(id consensus.NodeID, config hosting.Config, file uint64) (consensus.Engine, error) {
+				mayRun := config.Nodes.Has(id) || len(algorithm.Protocol.Operations) > 0 // An operator can add a node later.
+				if !mayRun || len(config.Settings.Options) != len(algorithm.Protocol.Options) {
+					return nil, phrase.Errorf("the settings do not belong to {1}", algorithm.Protocol.Name)
 				}
-				m, err := Machine(c.Machine)
+				machine, err := Machine(config.Machine)
 				if err != nil {
 					return nil, err
 				}
-				a, err := withModule(a, &scenario.Setup{Engine: a.Protocol.Name, File: file})
+				runnable, err := withModule(algorithm, &scenario.Setup{Engine: algorithm.Protocol.Name, File: file})
 				if err != nil {
 					return nil, err
 				}
-				return a.New(consensus.Config{ID: id, Nodes: c.Nodes, Wiped: c.Wiped, Seed: c.Seed, Settings: c.Settings, Machine: m.New(), Info: m.Info}), nil
+				return runnable.New(consensus.Config{
+					ID: id, Nodes: config.Nodes, Wiped: config.Wiped, Seed: config.Seed, Settings: config.Settings, Machine: machine.New(), Info: machine.Info,
+				}), nil
 			},
 		})
 	}

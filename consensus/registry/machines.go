@@ -14,20 +14,20 @@ import (
 	"parley/consensus/phrase"
 )
 
-// machines lists the state machines, the one that clusters open with first.
+// machines lists the state machines. The first one is the default.
 var machines = [...]func() consensus.MachineType{
 	kv.Type, bank.Type, cache.Type, queue.Type, lock.Type, files.Type,
 }
 
-// Machine returns the state machine of that name. The error lists the names there are.
+// Machine returns the state machine of that name. For an unknown name, the error lists the known ones.
 func Machine(name string) (consensus.MachineType, error) {
 	var known []string
-	for _, m := range machines {
-		t := m()
-		if t.Info.Name == name {
-			return t, nil
+	for _, typeOf := range machines {
+		machine := typeOf()
+		if machine.Info.Name == name {
+			return machine, nil
 		}
-		known = append(known, t.Info.Name)
+		known = append(known, machine.Info.Name)
 	}
 	return consensus.MachineType{}, phrase.Errorf("there is no machine {1}; the machines are {2}", strconv.Quote(name), strings.Join(known, ", "))
 }

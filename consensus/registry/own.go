@@ -20,7 +20,7 @@ import (
 var modules struct {
 	sync.Mutex
 	byDigest map[uint64]*guest.Module
-	found    []*guest.Module // those from FindFile, beginning with the oldest
+	found    []*guest.Module // the modules from FindFile, oldest first
 }
 
 // Load compiles an own engine, unless that was done before. From then on, setups with its digest can run. The error
@@ -49,11 +49,12 @@ func Module(digest uint64) *guest.Module {
 	return modules.byDigest[digest]
 }
 
-// FindFile returns the file with a digest and what executes it, or nil. A program sets it if it gets files that it
-// should compile only when a run needs them.
+// FindFile returns the file with a digest and a runtime for it, or nil. A program sets FindFile if it receives files
+// that it should compile only when a run needs them.
 var FindFile = func(digest uint64) (guest.Runtime, []byte) { return nil, nil }
 
-// filesFoundMax is the number of files from FindFile that stay compiled. An author tries one build after the other.
+// filesFoundMax is the number of files from FindFile that stay compiled. The limit matters because the author of an
+// engine loads many builds, one after the other.
 const filesFoundMax = 2
 
 // Find returns the own engine with a digest. The error is a MissingFileError, or that of guest.Load.
@@ -71,7 +72,8 @@ func Find(digest uint64) (*guest.Module, error) {
 	}
 	modules.Lock()
 	defer modules.Unlock()
-	if modules.found = append(modules.found, m); len(modules.found) > filesFoundMax {
+	modules.found = append(modules.found, m)
+	if len(modules.found) > filesFoundMax {
 		modules.found[0].CloseIdle()
 		delete(modules.byDigest, modules.found[0].Digest)
 		modules.found = slices.Delete(modules.found, 0, 1)
@@ -89,6 +91,7 @@ func (e *MissingFileError) Phrase() string {
 	return phrase.Format("this run needs the file of an own engine, with the digest {1}", scenario.FormatFile(e.Digest))
 }
 
+// Error returns the message in English.
 func (e *MissingFileError) Error() string { return phrase.English(e.Phrase()) }
 
 // ErrFilesInTabs says that a setup belongs to a live room in which each tab runs a file of its own.
@@ -102,10 +105,10 @@ func ConfigWithoutFile(setup scenario.Setup) (sim.Config, error) {
 	}
 	m, err := Machine(setup.Machine)
 	if err == nil && len(setup.Disks) > 0 {
-		_, err = OwnAlgorithm().Disk(consensus.Disk{})
+		_, err = OwnAlgorithm().Disk(consensus.Disk{}) // always refuses, and says why
 	}
 	c := sim.Config{Setup: setup, Algorithm: OwnAlgorithm(), Machine: m, Watch: ownRow.Watch(ownProtocol(), setup.Nodes)}
-	c.Host = sim.NewHost(&c) // it only hears of crashes
+	c.Host = sim.NewHost(&c) // this host runs no steps; it only handles crashes
 	return c, err
 }
 
@@ -135,8 +138,8 @@ func withModule(a consensus.Algorithm, setup *scenario.Setup) (consensus.Algorit
 	return a, nil
 }
 
-// FirstPaxosKind is the first of the kinds of messages that have the names of Multi-Paxos, as own engines count them.
-// Those before it have the names of Raft, and the last ones have numbers only. Links depend on these numbers.
+// FirstPaxosKind is the first kind of message that has a name from Multi-Paxos. Own engines count kinds from 1. Earlier
+// kinds have the names of Raft, and the last kinds have only numbers. Links depend on these numbers.
 const FirstPaxosKind = 12
 
 // ownProtocol describes own engines. They are drawn and checked in the words of Raft. An engine that notes no
@@ -145,7 +148,7 @@ var ownProtocol = sync.OnceValue(func() *consensus.Protocol {
 	r := raft.Algorithm().Protocol
 	p := &consensus.Protocol{
 		Name: scenario.OwnEngine, Title: "Own engine", Epoch: 1, TermWord: r.TermWord, IndexWord: r.IndexWord,
-		Clocks: true, Roles: slices.Clone(r.Roles), Headlines: r.Headlines,
+		Clocks: true, Roles: slices.Clone(r.Roles), Headlines: r.Headlines, Messages: ownMessages(),
 		Timers: []consensus.TimerInfo{
 			{Name: "election timeout", Arc: true, Description: "Timer 0 of the engine."},
 			{Name: "heartbeat", Description: "Timer 1 of the engine."},
@@ -155,12 +158,12 @@ var ownProtocol = sync.OnceValue(func() *consensus.Protocol {
 	for i := len(p.Timers); i < consensus.TimersMax; i++ {
 		p.Timers = append(p.Timers, consensus.TimerInfo{Name: "timer " + strconv.Itoa(i), Description: "The engine decides what it is for."})
 	}
-	for _, promise := range r.Invariants {
-		if promise.ID == check.StateMachineSafety {
-			promise.Broken = "{node} and {peer} applied different entries at index {a}."
+	for _, invariant := range r.Invariants {
+		if invariant.ID == check.StateMachineSafety {
+			invariant.Broken = "{node} and {peer} applied different entries at index {a}."
 		}
-		if promise.ID != check.QuorumInForce {
-			p.Invariants = append(p.Invariants, promise)
+		if invariant.ID != check.QuorumInForce {
+			p.Invariants = append(p.Invariants, invariant)
 		}
 	}
 	p.Invariants = append(p.Invariants, consensus.Invariant{
@@ -168,18 +171,24 @@ var ownProtocol = sync.OnceValue(func() *consensus.Protocol {
 		Description: "An engine handles each input without a panic, and calls Parley correctly.",
 		Broken:      "The engine of {node} has crashed with an error.",
 	})
-	p.Messages = slices.Clone(r.Messages[:FirstPaxosKind-1])
+	return p
+})
+
+// ownMessages describes the kinds of messages of own engines; see FirstPaxosKind.
+func ownMessages() []consensus.MessageInfo {
+	messages := slices.Clone(raft.Algorithm().Protocol.Messages[:FirstPaxosKind-1])
 	for _, m := range paxos.MultiPaxos().Protocol.Messages {
-		if m.Kind += FirstPaxosKind - 1; m.Reply != 0 {
+		m.Kind += FirstPaxosKind - 1
+		if m.Reply != 0 {
 			m.Reply += FirstPaxosKind - 1
 		}
-		p.Messages = append(p.Messages, m)
+		messages = append(messages, m)
 	}
-	for i := len(p.Messages); i < guest.KindsMax; i++ {
+	for i := len(messages); i < guest.KindsMax; i++ {
 		number := strconv.Itoa(i + 1)
-		p.Messages = append(p.Messages, consensus.MessageInfo{
+		messages = append(messages, consensus.MessageInfo{
 			Kind: consensus.KindEngine + consensus.MessageKind(i), Name: "message " + number, Short: number, Description: "The engine decides what it is for.",
 		})
 	}
-	return p
-})
+	return messages
+}

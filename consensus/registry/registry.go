@@ -84,32 +84,33 @@ func find(name string) (Row, error) {
 
 // Known returns the names that a scenario may use.
 func Known() scenario.Known {
-	k := scenario.Known{Disk: func(engine string, d consensus.Disk) ([]byte, error) {
+	known := scenario.Known{Disk: func(engine string, d consensus.Disk) ([]byte, error) {
 		a, err := Algorithm(engine)
 		if err != nil {
 			return nil, err
 		}
 		return a.Disk(d)
-	}, OnDisk: onDisk, Own: ownProtocol()}
+	}, OnDisk: inspectDisk, Own: ownProtocol()}
 	for _, m := range machines {
-		k.Machines = append(k.Machines, m().Info)
+		known.Machines = append(known.Machines, m().Info)
 	}
 	for _, a := range Algorithms() {
-		k.Protocols = append(k.Protocols, a.Protocol)
+		known.Protocols = append(known.Protocols, a.Protocol)
 	}
 	for _, r := range Earlier {
-		k.Earlier = append(k.Earlier, r.Algorithm().Protocol)
+		known.Earlier = append(known.Earlier, r.Algorithm().Protocol)
 	}
-	return k
+	return known
 }
 
-// onDisk starts a node to see what it has on its disk. It finds nothing on a disk that Config refuses.
-func onDisk(engine string, disk []byte) consensus.Disk {
+// inspectDisk starts a node from a disk and returns what the node has read. It returns the zero Disk for a disk that
+// Config refuses.
+func inspectDisk(engine string, disk []byte) consensus.Disk {
 	a, err := Algorithm(engine)
-	if err != nil || checkStored(a, machines[0](), disk) != nil {
+	m := machines[0]()
+	if err != nil || checkDisk(a, m, disk) != nil {
 		return consensus.Disk{}
 	}
-	m := machines[0]()
 	s := startAlone(a, m.New(), m.Info, disk, new(consensus.Effects)).Inspect()
 	return consensus.Disk{Term: s.Term, Vote: s.Vote, Log: s.Entries}
 }
@@ -121,13 +122,13 @@ func startAlone(a consensus.Algorithm, m consensus.Machine, info *consensus.Mach
 	return e
 }
 
-// storedIndexMax is the highest index on a disk of a setup. No such disk has room for more entries.
+// storedIndexMax is the highest index on a disk of a setup. Such a disk is too small for more entries.
 const storedIndexMax = 4096
 
-// checkStored returns an error for a disk of a setup that would cost much more than its bytes. Whoever shows a run needs
-// memory for each index, also for those in a snapshot or in a gap. An algorithm that makes up no disks takes none, because
-// it relies on having written them.
-func checkStored(a consensus.Algorithm, m consensus.MachineType, disk []byte) error {
+// checkDisk returns an error for a disk of a setup that would cost much more memory than its size. A program that shows
+// a run needs memory for each index, even in a snapshot or in a gap. checkDisk also refuses all disks for an algorithm
+// whose Disk function always fails, because such an engine trusts its disk.
+func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) error {
 	if _, err := a.Disk(consensus.Disk{}); err != nil {
 		return err
 	}
@@ -136,7 +137,8 @@ func checkStored(a consensus.Algorithm, m consensus.MachineType, disk []byte) er
 	}
 	var out consensus.Effects
 	machine := &firstStateOnly{Saver: m.New().(consensus.Saver)}
-	if startAlone(a, machine, m.Info, disk, &out); machine.refused {
+	startAlone(a, machine, m.Info, disk, &out)
+	if machine.refused {
 		return errors.New("a stored snapshot holds the first state of its machine, or none")
 	}
 	for _, n := range out.Notes {
@@ -150,8 +152,8 @@ func checkStored(a consensus.Algorithm, m consensus.MachineType, disk []byte) er
 	return nil
 }
 
-// firstStateOnly is a state machine that loads only the state that it has at first. A state that no commands have made can
-// break the invariants on which a machine relies.
+// firstStateOnly is a state machine that loads only its initial state. An invented state could break the invariants on
+// which the machine relies.
 type firstStateOnly struct {
 	consensus.Saver
 	refused bool
@@ -163,30 +165,30 @@ func (m *firstStateOnly) Load(state []byte) bool {
 	return !m.refused
 }
 
-// Config returns the configuration of a World for the setup, with the checks of its
-// algorithm. The error names an unknown engine or machine, says why a disk is refused, or is a *MissingFileError.
+// Config returns the configuration of a World for the setup, with the checks of its algorithm. The error names an
+// unknown engine or machine, says why a disk is refused, or is a *MissingFileError.
 func Config(setup scenario.Setup) (sim.Config, error) {
-	r, err := findEpoch(setup.Engine, setup.Earlier)
+	row, err := findEpoch(setup.Engine, setup.Earlier)
 	if err != nil {
 		return sim.Config{}, err
 	}
-	m, err := Machine(setup.Machine)
+	machine, err := Machine(setup.Machine)
 	if err != nil {
 		return sim.Config{}, err
 	}
-	a, err := withModule(r.Algorithm(), &setup)
+	algorithm, err := withModule(row.Algorithm(), &setup)
 	if err != nil {
 		return sim.Config{}, err
 	}
 	for _, disk := range setup.Disks { // any order: the error names no disk
-		if err := checkStored(a, m, disk); err != nil {
+		if err := checkDisk(algorithm, machine, disk); err != nil {
 			return sim.Config{}, err
 		}
 	}
-	return sim.Config{Setup: setup, Algorithm: a, Machine: m, Watch: r.Watch(a.Protocol, setup.Nodes)}, nil
+	return sim.Config{Setup: setup, Algorithm: algorithm, Machine: machine, Watch: row.Watch(algorithm.Protocol, setup.Nodes)}, nil
 }
 
-// Start returns a World at time 0 that will do the actions of a script.
+// Start returns a World at time 0 that will carry out the actions of a script.
 func Start(s scenario.Script) (*sim.World, error) {
 	c, err := Config(s.Setup)
 	if err != nil {

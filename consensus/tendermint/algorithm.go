@@ -2,8 +2,9 @@ package tendermint
 
 import "parley/consensus"
 
-// applyRules applies the "upon" rules of Algorithm 1 until none is enabled. The paper allows any order. Here a node
-// first looks whether it can decide or go to a later round, so that it casts no needless votes.
+// applyRules applies the "upon" rules of Algorithm 1 until none is enabled. Each upon function reports whether its rule
+// was applied. The paper allows any order. Here a node first checks whether it can decide or skip to a later round, so
+// that it casts no needless votes.
 func (t *Tendermint) applyRules(out *consensus.Effects) {
 	for t.uponPrecommitsForBlock(out) ||
 		t.uponLaterRound(out) ||
@@ -26,7 +27,7 @@ func (t *Tendermint) uncheckedRounds() rounds {
 
 // startRound begins a round of the present height (lines 11 to 13).
 func (t *Tendermint) startRound(round int, out *consensus.Effects) {
-	t.round, t.step, t.once = round, propose, once{}
+	t.round, t.step, t.once = round, propose, onceFlags{}
 	out.Cancel(ProposeTimer)
 	out.Cancel(PrevoteTimer)
 	out.Cancel(PrecommitTimer)
@@ -66,7 +67,7 @@ func (t *Tendermint) uponNewProposal(out *consensus.Effects) bool {
 	if t.step != propose {
 		return false
 	}
-	p := t.now().proposal(func(p *statement) bool { return p.validRound == never })
+	p := t.currentRound().proposal(func(p *statement) bool { return p.validRound == never })
 	if p == nil {
 		return false
 	}
@@ -74,13 +75,13 @@ func (t *Tendermint) uponNewProposal(out *consensus.Effects) bool {
 	return true
 }
 
-// uponRepeatedProposal: the proposer says that a quorum has prevoted for its block in an earlier round, and the node
-// has these prevotes too. They count more than a lock that is not younger (lines 28 to 33).
+// uponRepeatedProposal: the proposer claims that a quorum has prevoted for its block in an earlier round, and the node
+// holds these prevotes too. They override a lock of that round or of an earlier one (lines 28 to 33).
 func (t *Tendermint) uponRepeatedProposal(out *consensus.Effects) bool {
 	if t.step != propose {
 		return false
 	}
-	p := t.now().proposal(func(p *statement) bool {
+	p := t.currentRound().proposal(func(p *statement) bool {
 		return p.validRound >= 0 && p.validRound < t.round &&
 			t.isQuorum(t.held.at(termOf(t.height, p.validRound)).votesFor(KindPrevote, p.value))
 	})
@@ -92,11 +93,11 @@ func (t *Tendermint) uponRepeatedProposal(out *consensus.Effects) bool {
 }
 
 // prevoteOn prevotes for a proposed block if it is valid and the node's lock allows it, and for nil otherwise (lines
-// 23 to 27, and 29 to 33). free says that the lock does not bind the node.
+// 23 to 27, and 29 to 33). With free, the lock does not bind the node.
 func (t *Tendermint) prevoteOn(p *statement, free bool, rule consensus.RuleID, out *consensus.Effects) {
 	v := p.value
 	switch {
-	case !valid(p.block):
+	case !isValid(p.block):
 		t.fire(out, ruleValid, 0, nilValue, uint32(p.signer))
 		v = nilValue
 	case free || t.lockedValue == v:
@@ -113,7 +114,7 @@ func (t *Tendermint) prevoteOn(p *statement, free bool, rule consensus.RuleID, o
 // uponAnyPrevotes: a quorum has prevoted, but not for the same value. The node waits a little for the other
 // prevotes (lines 34 and 35).
 func (t *Tendermint) uponAnyPrevotes(out *consensus.Effects) bool {
-	if t.step != prevote || t.once.anyPrevotes || !t.isQuorum(t.now().voters(KindPrevote)) {
+	if t.step != prevote || t.once.anyPrevotes || !t.isQuorum(t.currentRound().voters(KindPrevote)) {
 		return false
 	}
 	t.once.anyPrevotes = true
@@ -128,7 +129,7 @@ func (t *Tendermint) uponPrevotesForBlock(out *consensus.Effects) bool {
 	if t.step < prevote || t.once.prevotesForBlock {
 		return false
 	}
-	r := t.now()
+	r := t.currentRound()
 	p := t.blockWithQuorum(r, KindPrevote)
 	if p == nil {
 		return false
@@ -137,7 +138,7 @@ func (t *Tendermint) uponPrevotesForBlock(out *consensus.Effects) bool {
 	t.save(recordValid, r.certificate(p, KindPrevote), out)
 	if t.step == prevote {
 		t.lockedValue, t.lockedRound = p.value, t.round
-		t.fire(out, rulePrecommit, 0, p.value, t.count(r.votesFor(KindPrevote, p.value), out))
+		t.fire(out, rulePrecommit, 0, p.value, t.quorumSize(r.votesFor(KindPrevote, p.value), out))
 		t.vote(KindPrecommit, p.value, out)
 	}
 	t.validValue, t.validRound = p.block, t.round
@@ -147,7 +148,7 @@ func (t *Tendermint) uponPrevotesForBlock(out *consensus.Effects) bool {
 
 // uponPrevotesForNil: a quorum has prevoted for nil, so the node precommits nil (lines 44 to 46).
 func (t *Tendermint) uponPrevotesForNil(out *consensus.Effects) bool {
-	if t.step != prevote || !t.isQuorum(t.now().votesFor(KindPrevote, nilValue)) {
+	if t.step != prevote || !t.isQuorum(t.currentRound().votesFor(KindPrevote, nilValue)) {
 		return false
 	}
 	t.fire(out, rulePrecommitNil, 0, nilValue, 0)
@@ -158,7 +159,7 @@ func (t *Tendermint) uponPrevotesForNil(out *consensus.Effects) bool {
 // uponAnyPrecommits: a quorum has precommitted, but not the same block. The node waits a little for the other
 // precommits (lines 47 and 48).
 func (t *Tendermint) uponAnyPrecommits(out *consensus.Effects) bool {
-	if t.once.anyPrecommits || !t.isQuorum(t.now().voters(KindPrecommit)) {
+	if t.once.anyPrecommits || !t.isQuorum(t.currentRound().voters(KindPrecommit)) {
 		return false
 	}
 	t.once.anyPrecommits = true
@@ -167,7 +168,7 @@ func (t *Tendermint) uponAnyPrecommits(out *consensus.Effects) bool {
 	return true
 }
 
-// uponPrecommitsForBlock: a quorum has precommitted the block of some round. The node decides it, and goes on to the
+// uponPrecommitsForBlock: a quorum has precommitted the block of some round. The node decides it, and starts the
 // next height (lines 49 to 54).
 func (t *Tendermint) uponPrecommitsForBlock(out *consensus.Effects) bool {
 	for _, r := range t.uncheckedRounds() {
@@ -175,7 +176,7 @@ func (t *Tendermint) uponPrecommitsForBlock(out *consensus.Effects) bool {
 		if p == nil {
 			continue
 		}
-		v, votes := p.value, t.count(r.votesFor(KindPrecommit, p.value), out)
+		v, votes := p.value, t.quorumSize(r.votesFor(KindPrecommit, p.value), out)
 		out.Fire(ruleDecide, 0, v.client, r.term, uint32(len(t.log)+1), v.seq, v.hash, votes)
 		certificate := r.certificate(p, KindPrecommit)
 		t.save(recordDecided, certificate, out)
@@ -185,10 +186,11 @@ func (t *Tendermint) uponPrecommitsForBlock(out *consensus.Effects) bool {
 	return false
 }
 
-// decide appends the block of a certificate to the log, and begins the next height (lines 51 to 54).
-func (t *Tendermint) decide(certificate []statement, answers bool, out *consensus.Effects) {
+// decide appends the block of a certificate to the log, and begins the next height (lines 51 to 54). It
+// answers the clients only if answerClients is set.
+func (t *Tendermint) decide(certificate []statement, answerClients bool, out *consensus.Effects) {
 	t.decision = append(t.decision, certificate)
-	t.execute(&certificate[0], answers, out)
+	t.execute(&certificate[0], answerClients, out)
 	t.height++
 	t.unchecked = allTerms
 	t.lockedValue, t.lockedRound = nilValue, never
@@ -197,8 +199,8 @@ func (t *Tendermint) decide(certificate []statement, answers bool, out *consensu
 	t.startRound(0, out)
 }
 
-// uponLaterRound: more nodes are in a later round than can lie. So an honest node is there, and this one follows
-// (lines 55 and 56).
+// uponLaterRound: more than f nodes are in a later round, so at least one of them is honest. The node skips to that
+// round (lines 55 and 56).
 func (t *Tendermint) uponLaterRound(out *consensus.Effects) bool {
 	for _, r := range t.uncheckedRounds() {
 		if r.term > t.term() && r.signers().Len() > consensus.LiarsMax(len(t.nodes)) {
@@ -219,7 +221,7 @@ func (t *Tendermint) onTimeoutPropose(out *consensus.Effects) {
 	}
 }
 
-// onTimeoutPrevote: no block has got the prevotes of a quorum, so the node precommits nil (lines 61 to 64).
+// onTimeoutPrevote: no block has received the prevotes of a quorum, so the node precommits nil (lines 61 to 64).
 func (t *Tendermint) onTimeoutPrevote(out *consensus.Effects) {
 	if t.step == prevote {
 		t.fire(out, ruleTimeoutPrevote, 0, nilValue, 0)
@@ -243,12 +245,13 @@ func (t *Tendermint) vote(kind consensus.MessageKind, v value, out *consensus.Ef
 	t.broadcast(statement{kind: kind, value: v}, out)
 }
 
-// schedule starts a timeout. Timeouts grow with the round, so that some round is long enough for the network, however
+// schedule starts a timeout, whose length in round 0 is initial.
+// Timeouts grow with the round, so that some round is long enough for the network, however
 // slow that is (section III).
-func (t *Tendermint) schedule(timer consensus.TimerID, first consensus.Duration, out *consensus.Effects) {
-	after, outcome := first+consensus.Duration(t.round)*t.opt.delta, timeoutsGrown
+func (t *Tendermint) schedule(timer consensus.TimerID, initial consensus.Duration, out *consensus.Effects) {
+	after, outcome := initial+consensus.Duration(t.round)*t.opt.delta, timeoutsGrown
 	if t.off.Has(ruleGrowingTimeouts) {
-		after, outcome = first, timeoutsFixed
+		after, outcome = initial, timeoutsFixed
 	}
 	if t.round > 0 && timer == ProposeTimer {
 		t.fire(out, ruleGrowingTimeouts, outcome, nilValue, uint32(after/consensus.Millisecond))
@@ -270,8 +273,9 @@ func (t *Tendermint) isQuorum(set consensus.NodeSet) bool {
 	return set.Len() >= consensus.TwoThirds(len(t.nodes))
 }
 
-// count returns the size of a quorum that the node acts on. It tells if that is only a majority.
-func (t *Tendermint) count(quorum consensus.NodeSet, out *consensus.Effects) uint32 {
+// quorumSize returns the size of a quorum that the node acts on. If the quorum is only a majority, it fires
+// ruleTwoThirds.
+func (t *Tendermint) quorumSize(quorum consensus.NodeSet, out *consensus.Effects) uint32 {
 	if quorum.Len() < consensus.TwoThirds(len(t.nodes)) {
 		t.fire(out, ruleTwoThirds, 0, nilValue, uint32(quorum.Len()))
 	}
@@ -280,5 +284,5 @@ func (t *Tendermint) count(quorum consensus.NodeSet, out *consensus.Effects) uin
 
 // blockWithQuorum returns the proposal of a round whose block is valid and has the votes of a quorum, or nil.
 func (t *Tendermint) blockWithQuorum(r round, kind consensus.MessageKind) *statement {
-	return r.proposal(func(p *statement) bool { return t.isQuorum(r.votesFor(kind, p.value)) && valid(p.block) })
+	return r.proposal(func(p *statement) bool { return t.isQuorum(r.votesFor(kind, p.value)) && isValid(p.block) })
 }

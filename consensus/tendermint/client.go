@@ -6,26 +6,26 @@ import (
 	"parley/consensus"
 )
 
-// request handles a client's request. Any node takes it. Reads are commands like all others.
-func (t *Tendermint) request(q *consensus.Request, out *consensus.Effects) {
-	if !q.Valid() {
-		out.Fire(ruleMalformed, 0, q.Client, t.term())
+// handleRequest handles a client's request. Any node takes it. Reads are commands like all others.
+func (t *Tendermint) handleRequest(request *consensus.Request, out *consensus.Effects) {
+	if !request.Valid() {
+		out.Fire(ruleMalformed, 0, request.Client, t.term())
 		return
 	}
-	t.spread(consensus.Entry{Client: q.Client, Seq: q.Seq, Command: slices.Clone(q.Command)}, out)
+	t.spread(consensus.Entry{Client: request.Client, Seq: request.Seq, Command: slices.Clone(request.Command)}, out)
 }
 
 // spread sends a command to all nodes, because any of them may be the next proposer.
 func (t *Tendermint) spread(e consensus.Entry, out *consensus.Effects) {
 	out.Fire(ruleSpread, 0, e.Client, t.term(), 0, e.Seq)
-	q := body{commands: []consensus.Entry{e}}
-	t.sendToAll(consensus.Message{Kind: KindCommand, Flags: consensus.FlagPayload, Term: t.term(), Data: q.encode()}, out)
-	t.takeCommand(e, out)
+	body := messageBody{commands: []consensus.Entry{e}}
+	t.sendToAll(consensus.Message{Kind: KindCommand, Flags: consensus.FlagPayload, Term: t.term(), Data: body.encode()}, out)
+	t.addToPool(e, out)
 }
 
-// takeCommand adds a command to the pool. A client has one command there, its latest. If the command was executed
+// addToPool adds a command to the pool. A client has one command there, its latest. If the command was executed
 // before, the node repeats its answer.
-func (t *Tendermint) takeCommand(e consensus.Entry, out *consensus.Effects) {
+func (t *Tendermint) addToPool(e consensus.Entry, out *consensus.Effects) {
 	if last := t.sessions.Last(e.Client); e.Seq <= last {
 		if e.Seq == last {
 			result, _ := t.sessions.Apply(t.machine, consensus.Request{Client: e.Client, Seq: e.Seq})
@@ -33,20 +33,20 @@ func (t *Tendermint) takeCommand(e consensus.Entry, out *consensus.Effects) {
 		}
 		return
 	}
-	if !slices.ContainsFunc(t.pool, func(o consensus.Entry) bool { return settles(&o, &e) }) {
-		t.dropSettled(&e)
+	if !slices.ContainsFunc(t.pool, func(o consensus.Entry) bool { return supersedes(&o, &e) }) {
+		t.dropSuperseded(&e)
 		t.pool = append(t.pool, e)
 	}
 }
 
-// settles reports whether a command makes another one needless: it is the same, or a later one of the same client.
-func settles(e, other *consensus.Entry) bool {
+// supersedes reports whether a command makes another one needless: it is the same, or a later one of the same client.
+func supersedes(e, other *consensus.Entry) bool {
 	return e.Client == other.Client && (e.Seq == other.Seq || e.Seq > other.Seq && e.Client.IsClient())
 }
 
-// dropSettled removes the commands from the pool that a command makes needless.
-func (t *Tendermint) dropSettled(e *consensus.Entry) {
-	t.pool = slices.DeleteFunc(t.pool, func(o consensus.Entry) bool { return settles(e, &o) })
+// dropSuperseded removes the commands from the pool that a command makes needless.
+func (t *Tendermint) dropSuperseded(e *consensus.Entry) {
+	t.pool = slices.DeleteFunc(t.pool, func(o consensus.Entry) bool { return supersedes(e, &o) })
 }
 
 // getValue returns a new block: the oldest commands of the pool, or a no-op if there are none (line 18).
@@ -57,8 +57,8 @@ func (t *Tendermint) getValue() []consensus.Entry {
 	return slices.Clone(t.pool[:min(len(t.pool), t.opt.blockSize)])
 }
 
-// valid is the paper's valid(v). A block has at most BlockMax commands, or else one entry without a client.
-func valid(block []consensus.Entry) bool {
+// isValid is the paper's valid(v). A block has at most BlockMax commands, or else one entry without a client.
+func isValid(block []consensus.Entry) bool {
 	if len(block) == 1 && block[0].Client == consensus.None {
 		return true
 	}
@@ -71,10 +71,10 @@ func isCommand(e *consensus.Entry) bool {
 }
 
 // execute appends a decided block to the log, and applies its commands. A request is applied once, even if it is in
-// several blocks.
-func (t *Tendermint) execute(p *statement, answers bool, out *consensus.Effects) {
+// several blocks. The node answers the clients only if answerClients is set.
+func (t *Tendermint) execute(p *statement, answerClients bool, out *consensus.Effects) {
 	t.noteBlock(p, out)
-	t.shown.block = nil
+	t.noted.block = nil
 	out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(len(t.log) + len(p.block))})
 	for _, e := range p.block {
 		e.Term = termOf(t.height, 0)
@@ -84,13 +84,13 @@ func (t *Tendermint) execute(p *statement, answers bool, out *consensus.Effects)
 			out.Note(note)
 			continue
 		}
-		t.dropSettled(&e)
+		t.dropSuperseded(&e)
 		result, repeated := t.sessions.Apply(t.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
 		if repeated {
 			note.Sub = 1
 		}
 		out.Note(note)
-		if answers && !repeated && e.Client.IsClient() {
+		if answerClients && !repeated && e.Client.IsClient() {
 			t.answer(&e, result, out)
 		}
 	}

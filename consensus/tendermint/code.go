@@ -39,6 +39,7 @@ var code = []consensus.CodeLine{
 	line("Clients", "a decided command: execute it once, answer the client", 0, ruleAnswer),
 }
 
+// line returns a line of the pseudocode that is highlighted when one of the rules fires.
 func line(block, text string, indent uint8, rules ...consensus.RuleID) consensus.CodeLine {
 	l := consensus.CodeLine{Block: block, Text: text, Indent: indent}
 	for _, r := range rules {

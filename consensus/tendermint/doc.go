@@ -6,7 +6,7 @@
 // proposes a block, and all nodes vote twice: a prevote, then a precommit. A consensus.Term holds both numbers, and
 // is written "3.1": height 3, round 1.
 //
-// Proposals and votes are signed statements. The signatures are not computed. The World guarantees what they would:
+// Proposals and votes are signed statements. The signatures are not computed. The World gives the same guarantee:
 // a node makes statements only in its own name, and cannot change those that it passes on.
 //
 // The files:
@@ -18,7 +18,7 @@
 //	client.go      commands, blocks and answers
 //	persist.go     the contents of the disk
 //	message.go     the bytes of messages
-//	lies.go        what a node says when it lies
+//	lies.go        the messages of a node that lies
 //	options.go     the options that users can set
 //	rules.go       the table of rules
 //	protocol.go    the rest of the Protocol

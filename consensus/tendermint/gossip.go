@@ -7,16 +7,17 @@ import (
 	"parley/consensus"
 )
 
-// The paper assumes gossip: what one honest node receives, reaches all honest nodes (section II-A). Here a node sends its
-// own statements to everybody once. Besides, it regularly tells one node after the other what it holds, and gets what
-// it lacks. That repairs losses, and it uncovers a liar who has told different nodes different things.
+// The paper assumes gossip: if one honest node receives a statement, all honest nodes receive it (section II-A). Here a
+// node sends its own statements to all nodes once. It also regularly sends a summary of its statements to the next node
+// in turn, which replies with the missing ones. This repairs losses, and it exposes a liar that has sent different
+// statements to different nodes.
 
 const (
 	// heightsKept is the number of decided heights of which a node still collects statements, for evidence.
 	heightsKept = 4
 	// heightsAhead is the number of later heights of which a node keeps statements.
 	heightsAhead = 16
-	// gossipBytes is the size of commands after which a message takes no further round.
+	// gossipBytes is the size in bytes at which no further round is added to a gossip message.
 	gossipBytes = 128 << 10
 )
 
@@ -52,20 +53,20 @@ func (t *Tendermint) collectEvidence(s *statement, out *consensus.Effects) {
 	}
 }
 
-// summary stands for the statements that a node holds of one round.
+// summary is a checksum of the statements that a node holds of one round.
 type summary struct {
 	term  consensus.Term
 	count uint32
-	sum   uint32 // of their hashes, so the order does not matter
+	sum   uint32 // the sum of their hashes, so their order does not matter
 }
 
 func (r round) summary() summary {
-	m := summary{term: r.term, count: uint32(len(r.statements))}
+	result := summary{term: r.term, count: uint32(len(r.statements))}
 	for i := range r.statements {
 		s := &r.statements[i]
-		m.sum += uint32(consensus.Mix(uint64(s.value.hash)<<32 | uint64(uint16(s.validRound))<<16 | uint64(s.signer)<<8 | uint64(s.kind)))
+		result.sum += uint32(consensus.Mix(uint64(s.value.hash)<<32 | uint64(uint16(s.validRound))<<16 | uint64(s.signer)<<8 | uint64(s.kind)))
 	}
-	return m
+	return result
 }
 
 // scheduleGossip sets the time of the next status.
@@ -77,33 +78,33 @@ func (t *Tendermint) scheduleGossip(out *consensus.Effects) {
 	}
 }
 
-// sendStatus tells the next node in turn what this one holds.
+// sendStatus sends the next node in turn a summary of each round that this node holds.
 func (t *Tendermint) sendStatus(out *consensus.Effects) {
 	n := len(t.nodes)
 	if n == 1 {
 		return
 	}
-	peer := t.nodes[(slices.Index(t.nodes, t.id)+1+t.gossips%(n-1))%n]
-	t.gossips++
-	var q body
+	peer := t.nodes[(slices.Index(t.nodes, t.id)+1+t.statusesSent%(n-1))%n]
+	t.statusesSent++
+	var body messageBody
 	for _, r := range t.held.between(0, t.height) {
-		q.summaries = append(q.summaries, r.summary())
+		body.summaries = append(body.summaries, r.summary())
 	}
 	out.Fire(ruleGossip, gossipAsked, peer, t.term())
-	out.Send(consensus.Message{From: t.id, To: peer, Kind: KindStatus, Term: t.term()}, q.encode())
+	out.Send(consensus.Message{From: t.id, To: peer, Kind: KindStatus, Term: t.term()}, body.encode())
 	t.scheduleGossip(out)
 }
 
-// passOn answers a status. A peer that is behind gets the decisions that it lacks, each with its precommits. It also
-// gets each round in which it holds something else than this node. If it holds more, this node waits for its own turn to
-// ask.
-func (t *Tendermint) passOn(peer consensus.NodeID, height int, theirs []summary, out *consensus.Effects) {
-	var q body
-	bytes := 0
+// answerStatus replies to a status. A peer that is behind gets the decisions that it lacks, each with its precommits.
+// It also gets each round whose summary differs, unless the peer holds more statements of that round. This node gets
+// those when it sends its own status.
+func (t *Tendermint) answerStatus(peer consensus.NodeID, height int, theirs []summary, out *consensus.Effects) {
+	var body messageBody
+	size := 0
 	add := func(statements []statement) {
-		if bytes < gossipBytes {
-			q.statements = append(q.statements, statements...)
-			bytes += len((&body{statements: statements}).encode())
+		if size < gossipBytes {
+			body.statements = append(body.statements, statements...)
+			size += len((&messageBody{statements: statements}).encode())
 		}
 	}
 	for h := height; h < min(t.height, height+heightsAhead); h++ {
@@ -116,8 +117,8 @@ func (t *Tendermint) passOn(peer consensus.NodeID, height int, theirs []summary,
 			add(r.statements)
 		}
 	}
-	if len(q.statements) > 0 {
-		out.Fire(ruleGossip, gossipPassed, peer, t.term(), uint32(len(q.statements)))
-		out.Send(consensus.Message{From: t.id, To: peer, Kind: KindGossip, Term: t.term()}, q.encode())
+	if len(body.statements) > 0 {
+		out.Fire(ruleGossip, gossipPassed, peer, t.term(), uint32(len(body.statements)))
+		out.Send(consensus.Message{From: t.id, To: peer, Kind: KindGossip, Term: t.term()}, body.encode())
 	}
 }

@@ -8,10 +8,10 @@ import (
 	"parley/consensus/phrase"
 )
 
-// shown is what the notes of a node have told about it so far. They use the words that all algorithms share: the
-// leader is the proposer of the round, and the vote is the proposer of the block on which the node is locked. The log
-// ends with the undecided block that the node stands for.
-type shown struct {
+// notedState is the state that the notes of a node have reported so far. Notes use the words that all algorithms share.
+// The leader is the proposer of the round. The vote is the proposer of the block on which the node is locked. The log
+// ends with the undecided block that the node supports.
+type notedState struct {
 	term  consensus.Term
 	role  uint8
 	lock  consensus.Term // 0: none
@@ -21,29 +21,31 @@ type shown struct {
 
 // noteChanges ends each step. It adds a note for everything that has changed.
 func (t *Tendermint) noteChanges(out *consensus.Effects) {
-	s := &t.shown
-	if role := t.role(); role != s.role {
-		if s.role = role; role == Validator {
-			s.tally = consensus.NodeSet{} // this role has none
+	noted := &t.noted
+	if role := t.role(); role != noted.role {
+		noted.role = role
+		if role == Validator {
+			noted.tally = consensus.NodeSet{} // a validator has not voted
 		}
 		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: role})
 	}
-	if s.term != t.term() {
-		s.term = t.term()
-		out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: s.term})
-		out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: t.proposer(s.term)})
+	if noted.term != t.term() {
+		noted.term = t.term()
+		out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: noted.term})
+		out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: t.proposer(noted.term)})
 	}
-	if lock, by := t.lock(); lock != s.lock {
-		s.lock = lock
-		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: by, Term: lock})
+	if lock, proposer := t.lock(); lock != noted.lock {
+		noted.lock = lock
+		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: proposer, Term: lock})
 	}
-	if tally := t.tally(); tally != s.tally {
-		s.tally = tally
+	if tally := t.tally(); tally != noted.tally {
+		noted.tally = tally
 		out.Tally(tally)
 	}
-	t.noteBlock(t.favourite(), out)
+	t.noteBlock(t.supportedProposal(), out)
 }
 
+// role returns Proposer, or the role that belongs to the step.
 func (t *Tendermint) role() uint8 {
 	if t.proposer(t.term()) == t.id {
 		return Proposer
@@ -65,24 +67,26 @@ func (t *Tendermint) tally() consensus.NodeSet {
 	if t.step == propose {
 		return consensus.NodeSet{}
 	}
-	return t.now().votesFor(KindProposal+consensus.MessageKind(t.step), t.voted)
+	return t.currentRound().votesFor(KindProposal+consensus.MessageKind(t.step), t.voted)
 }
 
-// favourite returns the proposal on which the node is locked, or else the one for which it has just prevoted, or nil.
-func (t *Tendermint) favourite() *statement {
+// supportedProposal returns the proposal on which the node is locked, or else the one for which it has just prevoted,
+// or nil.
+func (t *Tendermint) supportedProposal() *statement {
 	if lock, _ := t.lock(); lock != 0 {
 		return t.held.at(lock).proposal(func(p *statement) bool { return p.value == t.lockedValue })
 	}
-	return t.now().proposal(func(p *statement) bool { return t.step == prevote && p.value == t.voted })
+	return t.currentRound().proposal(func(p *statement) bool { return t.step == prevote && p.value == t.voted })
 }
 
-// noteBlock tells that the log ends with the block of a proposal. p may be nil.
+// noteBlock notes that the log ends with the block of a proposal. p may be nil.
 func (t *Tendermint) noteBlock(p *statement, out *consensus.Effects) {
-	old, next := t.shown.block, consensus.Index(len(t.log)+1)
+	old, next := t.noted.block, consensus.Index(len(t.log)+1)
 	if old != nil && p != nil && old.value == p.value {
 		return
 	}
-	if t.shown.block = p; old != nil {
+	t.noted.block = p
+	if old != nil {
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(next)})
 	}
 	for i, e := range t.undecided() {
@@ -90,10 +94,10 @@ func (t *Tendermint) noteBlock(p *statement, out *consensus.Effects) {
 	}
 }
 
-// undecided returns the entries that are shown behind the decided ones. The term of an entry is round 0 of its height.
+// undecided returns the entries that are shown after the decided ones. The term of an entry is round 0 of its height.
 func (t *Tendermint) undecided() (entries []consensus.Entry) {
-	if t.shown.block != nil {
-		entries = slices.Clone(t.shown.block.block)
+	if t.noted.block != nil {
+		entries = slices.Clone(t.noted.block.block)
 	}
 	for i := range entries {
 		entries[i].Term = termOf(t.height, 0)
@@ -132,7 +136,7 @@ func (t *Tendermint) fields() []consensus.Field {
 		addStatements(&f, pair[:])
 	}
 	f.Group = "Statements of this round"
-	addStatements(&f, t.now().statements)
+	addStatements(&f, t.currentRound().statements)
 	return f.All
 }
 
@@ -144,12 +148,13 @@ func (v value) String() string {
 	case v.client == consensus.None && v.seq == consensus.SeqRed:
 		return consensus.Red
 	}
-	return "#" + strconv.FormatUint(uint64(v.hash>>16|1<<16), 16)[1:]
+	return "#" + strconv.FormatUint(uint64(v.hash>>16|1<<16), 16)[1:] // four digits, with leading zeros
 }
 
 // statementsShown bounds how many statements are listed one by one.
 const statementsShown = 64
 
+// addStatements adds a field for each statement, up to statementsShown.
 func addStatements(f *consensus.FieldList, statements []statement) {
 	for _, s := range statements[:min(len(statements), statementsShown)] {
 		signer, term := s.signer.String(), protocol.TermText(s.term)
@@ -165,22 +170,22 @@ func addStatements(f *consensus.FieldList, statements []statement) {
 // Describe returns the fields of a message in the paper's terms.
 func Describe(m consensus.Message) []consensus.Field {
 	var f consensus.FieldList
-	q, ok := decode(&m)
+	body, ok := decode(&m)
 	if !ok {
 		f.Text("data", phrase.Format("{1} bytes, not a valid message", len(m.Data)))
 		return f.All
 	}
 	f.Number("height", uint32(heightOf(m.Term)))
 	f.Number("round", uint32(roundOf(m.Term)))
-	addStatements(&f, q.statements)
+	addStatements(&f, body.statements)
 	if m.Kind == KindProposal {
-		f.Text("validRound", strconv.Itoa(q.statements[0].validRound))
-		q.commands = q.statements[0].block
+		f.Text("validRound", strconv.Itoa(body.statements[0].validRound))
+		body.commands = body.statements[0].block
 	}
-	for i, e := range q.commands[:min(len(q.commands), BlockMax)] {
+	for i, e := range body.commands[:min(len(body.commands), BlockMax)] {
 		f.Text(phrase.Format("command {1}", i+1), e.String())
 	}
-	for _, r := range q.summaries[:min(len(q.summaries), statementsShown)] {
+	for _, r := range body.summaries[:min(len(body.summaries), statementsShown)] {
 		f.Number(phrase.Format("statements of round {1}", protocol.TermText(r.term)), r.count)
 	}
 	return f.All

@@ -23,19 +23,20 @@ const roundsClaimed = 3
 // lie returns what a liar sends instead of a message; see consensus.Algorithm. It changes only statements that the
 // liar has signed itself.
 func lie(how consensus.Lie, m consensus.Message) (instead []consensus.Message) {
-	q, ok := decode(&m)
-	if !ok || len(q.statements) == 0 {
+	body, ok := decode(&m)
+	if !ok || len(body.statements) == 0 {
 		return nil
 	}
-	if m.Kind == KindGossip { // it does not pass on the truth about itself
-		all := len(q.statements)
-		q.statements = slices.DeleteFunc(q.statements, func(s statement) bool { return s.signer == m.From && falsify(how, s) != nil })
-		if m.Data = q.encode(); len(q.statements) == all {
+	if m.Kind == KindGossip { // The liar leaves out those of its own statements that it has falsified.
+		all := len(body.statements)
+		body.statements = slices.DeleteFunc(body.statements, func(s statement) bool { return s.signer == m.From && falsify(how, s) != nil })
+		if len(body.statements) == all {
 			return nil
 		}
+		m.Data = body.encode()
 		return []consensus.Message{m}
 	}
-	for _, s := range falsify(how, q.statements[0]) {
+	for _, s := range falsify(how, body.statements[0]) {
 		instead = append(instead, s.message())
 	}
 	return instead
@@ -51,9 +52,9 @@ func falsify(how consensus.Lie, s statement) []statement {
 	case how == consensus.VoteTwice && isVote:
 		return []statement{s, s.opposite()}
 	case how == consensus.VoteAll && s.kind == KindPrevote:
-		all := []statement{red, red.as(KindPrecommit)}
+		all := []statement{red, red.withKind(KindPrecommit)}
 		if s.value != nilValue && s.value != red.value {
-			all = append(all, s, s.as(KindPrecommit))
+			all = append(all, s, s.withKind(KindPrecommit))
 		}
 		return all
 	case how == consensus.ClaimTerm && isVote && roundOf(s.term)+roundsClaimed < consensus.TermRounds:
@@ -82,18 +83,18 @@ func (s statement) opposite() statement {
 	return s
 }
 
-// as returns the same vote with another kind.
-func (s statement) as(kind consensus.MessageKind) statement {
+// withKind returns the same vote with another kind.
+func (s statement) withKind(kind consensus.MessageKind) statement {
 	s.kind = kind
 	return s
 }
 
 // contrary returns the opposite of a vote; see consensus.Algorithm.
 func contrary(m consensus.Message) (consensus.Message, bool) {
-	q, ok := decode(&m)
+	body, ok := decode(&m)
 	if !ok || m.Kind != KindPrevote && m.Kind != KindPrecommit {
 		return m, false
 	}
-	opposite := q.statements[0].opposite()
+	opposite := body.statements[0].opposite()
 	return opposite.message(), true
 }

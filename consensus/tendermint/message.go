@@ -11,7 +11,7 @@ const (
 	KindPrevote                                 // a node's first vote in a round
 	KindPrecommit                               // its second vote
 	KindCommand                                 // a node passes on the command of a client
-	KindStatus                                  // a node tells which statements it holds
+	KindStatus                                  // a node sends a summary of the statements that it holds
 	KindGossip                                  // statements of any nodes, which the receiver lacks
 )
 
@@ -19,20 +19,20 @@ const (
 const (
 	// BlockMax is the largest number of commands of a valid block.
 	BlockMax = 32
-	// heightMax is the last height.
+	// heightMax is the last height. It leaves room for the heights ahead, so that no term overflows.
 	heightMax = 1<<32/consensus.TermRounds - 2*heightsAhead
 	// listMax bounds each list of a message.
 	listMax = 1 << 15
 )
 
-// body is the content of every message, and of every record of a disk. Unused lists are empty.
-type body struct {
+// messageBody is the content of every message, and of every record of a disk. Unused lists are empty.
+type messageBody struct {
 	statements []statement
 	summaries  []summary
 	commands   []consensus.Entry
 }
 
-func (q *body) code(c *wire.Coder) {
+func (q *messageBody) code(c *wire.Coder) {
 	wire.List(c, &q.statements, listMax, codeStatement)
 	wire.List(c, &q.summaries, listMax, func(c *wire.Coder, m *summary) {
 		c.Number((*uint32)(&m.term))
@@ -42,6 +42,7 @@ func (q *body) code(c *wire.Coder) {
 	wire.List(c, &q.commands, listMax, codeEntry)
 }
 
+// codeStatement encodes or decodes a statement. A proposal carries its block, and a vote only the value.
 func codeStatement(c *wire.Coder, s *statement) {
 	c.Byte((*byte)(&s.kind))
 	c.Byte((*byte)(&s.signer))
@@ -72,33 +73,34 @@ func codeEntry(c *wire.Coder, e *consensus.Entry) {
 	c.Bytes(&e.Command, consensus.CommandMax)
 }
 
+// isTerm reports whether a term has a valid height.
 func isTerm(t consensus.Term) bool { return heightOf(t) >= 1 && heightOf(t) <= heightMax }
 
-func (q *body) encode() []byte {
+func (q *messageBody) encode() []byte {
 	c := wire.Coder{Out: make([]byte, 0, 64)}
 	q.code(&c)
 	return c.Out
 }
 
-func decodeBody(b []byte) (q body, ok bool) {
+func decodeBody(b []byte) (body messageBody, ok bool) {
 	c := wire.Coder{In: b, Reading: true}
-	q.code(&c)
+	body.code(&c)
 	c.End()
-	return q, c.Problem == ""
+	return body, c.Problem == ""
 }
 
 // decode decodes a message, and checks that its content fits its kind.
-func decode(m *consensus.Message) (q body, ok bool) {
-	if q, ok = decodeBody(m.Data); !ok || !isTerm(m.Term) {
-		return q, false
+func decode(m *consensus.Message) (body messageBody, ok bool) {
+	if body, ok = decodeBody(m.Data); !ok || !isTerm(m.Term) {
+		return body, false
 	}
 	switch m.Kind {
 	case KindProposal, KindPrevote, KindPrecommit:
-		return q, len(q.statements) == 1 && q.statements[0].kind == m.Kind && q.statements[0].signer == m.From && q.statements[0].term == m.Term
+		return body, len(body.statements) == 1 && body.statements[0].kind == m.Kind && body.statements[0].signer == m.From && body.statements[0].term == m.Term
 	case KindCommand:
-		return q, len(q.commands) == 1 && isCommand(&q.commands[0])
+		return body, len(body.commands) == 1 && isCommand(&body.commands[0])
 	}
-	return q, m.Kind == KindStatus || m.Kind == KindGossip
+	return body, m.Kind == KindStatus || m.Kind == KindGossip
 }
 
 // message returns the message in which the signer of a statement sends it. The receiver is not set.
@@ -109,5 +111,5 @@ func (s *statement) message() consensus.Message {
 	} else if s.value == nilValue {
 		flags = consensus.FlagNo
 	}
-	return consensus.Message{From: s.signer, Kind: s.kind, Flags: flags, Term: s.term, Data: (&body{statements: []statement{*s}}).encode()}
+	return consensus.Message{From: s.signer, Kind: s.kind, Flags: flags, Term: s.term, Data: (&messageBody{statements: []statement{*s}}).encode()}
 }

@@ -2,7 +2,7 @@ package tendermint
 
 import "parley/consensus"
 
-// The options, as places in Protocol.Options. Add new ones at the end.
+// The options, as positions in Protocol.Options. Add new ones at the end.
 const (
 	optPropose = iota
 	optVote
@@ -12,6 +12,7 @@ const (
 	optCount
 )
 
+// ms is a millisecond as the value of an option.
 const ms = int64(consensus.Millisecond)
 
 var optionTable = [optCount]consensus.OptionInfo{

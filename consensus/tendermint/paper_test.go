@@ -401,7 +401,7 @@ func TestLiesLeaveTheStatementsOfOthersAlone(t *testing.T) {
 	own := statement{kind: KindPrevote, signer: 1, term: termOf(1, 1), value: valueOf("blue")}
 	other := own
 	other.signer = 2
-	gossip := consensus.Message{From: 1, Kind: KindGossip, Term: own.term, Data: (&body{statements: []statement{own, other}}).encode()}
+	gossip := consensus.Message{From: 1, Kind: KindGossip, Term: own.term, Data: (&messageBody{statements: []statement{own, other}}).encode()}
 	for _, info := range lieTable {
 		for _, m := range append(lie(info.Lie, gossip), lie(info.Lie, own.message())...) {
 			q, ok := decode(&m)
@@ -425,8 +425,8 @@ func FuzzMessages(f *testing.F) {
 	s := statement{kind: KindProposal, signer: 1, term: termOf(1, 0), validRound: never}
 	s.setBlock(blocks["blue"])
 	f.Add(uint8(KindProposal), uint32(s.term), s.message().Data)
-	f.Add(uint8(KindStatus), uint32(termOf(heightMax, 0)), (&body{summaries: []summary{{s.term, 1, 2}}}).encode())
-	f.Add(uint8(KindCommand), uint32(s.term), (&body{commands: blocks["blue"]}).encode())
+	f.Add(uint8(KindStatus), uint32(termOf(heightMax, 0)), (&messageBody{summaries: []summary{{s.term, 1, 2}}}).encode())
+	f.Add(uint8(KindCommand), uint32(s.term), (&messageBody{commands: blocks["blue"]}).encode())
 	f.Fuzz(func(t *testing.T, kind uint8, term uint32, data []byte) {
 		n, m := newNode(t, 4), consensus.Message{From: 1, Kind: consensus.MessageKind(kind), Term: consensus.Term(term), Data: data}
 		n.take(consensus.Input{Kind: consensus.InputMessage, Message: m})

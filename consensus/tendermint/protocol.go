@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // Algorithm returns Tendermint for a host.
 func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, Contrary: contrary, Lie: lie, Disk: diskOf}
+	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, Contrary: contrary, Lie: lie, Disk: encodeDisk}
 }
 
 var protocol = consensus.Protocol{
@@ -26,8 +26,8 @@ var protocol = consensus.Protocol{
 	Headlines:  headlines,
 }
 
-// invariantTable has the promises to honest nodes and clients. The last two are what honest nodes promise. The checks
-// look at them only when agreement has broken, to find out who is to blame.
+// invariantTable has the guarantees for honest nodes and clients. The last two invariants describe how an honest node
+// behaves. The checks use them only after agreement has broken, to identify the liar.
 var invariantTable = []consensus.Invariant{
 	{
 		ID: agreement, Name: "Agreement", Source: paper + "section II-C",
@@ -56,6 +56,7 @@ var invariantTable = []consensus.Invariant{
 	},
 }
 
+// accountability is the source of the rules and invariants that identify liars.
 const accountability = "Buchman, Tendermint: Byzantine Fault Tolerance in the Age of Blockchains, 2016"
 
 var messageTable = []consensus.MessageInfo{

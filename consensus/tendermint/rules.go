@@ -35,20 +35,24 @@ const (
 
 // The outcomes of the rules, as positions in Rule.Sentences. Those of ruleHold are consensus.Statement, and those of
 // ruleEvidence are the steps.
-const (
+const ( // of ruleRestart
+	restartEmpty uint8 = iota
+	restartWhole
+)
+const ( // of ruleValidValue
 	validNoted uint8 = iota
 	validProposed
 	validIgnored
 )
-const (
+const ( // of ruleLock
 	lockKept uint8 = iota
 	lockIgnored
 )
-const (
+const ( // of ruleGrowingTimeouts
 	timeoutsGrown uint8 = iota
 	timeoutsFixed
 )
-const (
+const ( // of ruleGossip
 	gossipAsked uint8 = iota
 	gossipPassed
 )
@@ -62,6 +66,7 @@ const (
 	lockRespected   = "tendermint.lock-respected"
 )
 
+// The beginnings of Rule.Source.
 const (
 	paper = "The latest gossip on BFT consensus, "
 	lines = "Tendermint, Algorithm 1, lines "
@@ -72,7 +77,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		ID: "tendermint.restart", Title: "Start from the disk", Source: lines + "1 to 10",
 		Description: "A node writes its votes, its lock and its decisions to its disk before it sends anything. After a crash it goes on from there, and so never contradicts itself.",
 		Protects:    agreement,
-		Sentences:   []string{"{node} starts with an empty disk.", "{node} starts from its disk, in round {term}."},
+		Sentences:   []string{restartEmpty: "{node} starts with an empty disk.", restartWhole: "{node} starts from its disk, in round {term}."},
 	},
 	ruleSpread - 1: {
 		ID: "tendermint.spread", Title: "Pass on commands", Source: lines + "17 and 18",
@@ -208,7 +213,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			consensus.PrevoteNil:   "{node} holds a prevote of {a:node} for nil in round {term}.",
 			consensus.PrecommitNil: "{node} holds a precommit of {a:node} for nil in round {term}.",
 		},
-		Quiet: 1<<5 - 1,
+		Quiet: 1<<5 - 1, // all five
 	},
 	ruleGossip - 1: {
 		ID: "tendermint.gossip", Title: "Pass on proposals and votes", Source: paper + "section II-A",
@@ -222,7 +227,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Quiet: 1<<gossipAsked | 1<<gossipPassed,
 	},
 	ruleEvidence - 1: {
-		ID: "tendermint.evidence", Title: "Keep evidence of lies", Source: "Buchman, Tendermint: Byzantine Fault Tolerance in the Age of Blockchains, 2016",
+		ID: "tendermint.evidence", Title: "Keep evidence of lies", Source: accountability,
 		Description: "Two different votes or proposals of one node in one round prove that it lies. A node keeps them as evidence, which anybody can check.",
 		Sentences: []string{
 			propose:   "{node} holds two different proposals for round {term}. {peer} has signed both.",

@@ -33,11 +33,11 @@ var nilValue value
 
 // setBlock sets the block of a proposal, which must not be empty, and its value.
 func (s *statement) setBlock(block []consensus.Entry) {
-	hash := consensus.Hash((&body{commands: block}).encode())
+	hash := consensus.Hash((&messageBody{commands: block}).encode())
 	s.block, s.value = block, value{max(uint32(hash), 1), block[0].Client, block[0].Seq}
 }
 
-// equal reports whether two statements of the same round say the same.
+// equal reports whether two statements of the same round are identical.
 func (s *statement) equal(o *statement) bool {
 	return s.kind == o.kind && s.signer == o.signer && s.value == o.value && s.validRound == o.validRound
 }
@@ -84,7 +84,7 @@ func (r round) signersOf(passes func(*statement) bool) (set consensus.NodeSet) {
 	return set
 }
 
-// signers returns the nodes that have said anything in the round.
+// signers returns the nodes that have signed any statement in the round.
 func (r round) signers() consensus.NodeSet {
 	return r.signersOf(func(*statement) bool { return true })
 }
@@ -128,28 +128,31 @@ func (all rounds) at(term consensus.Term) round {
 
 // between returns the rounds of the heights from first to last.
 func (all rounds) between(first, last int) rounds {
-	return all.within(terms{termOf(max(first, 0), 0), termOf(last+1, 0) - 1})
+	return all.within(termRange{termOf(max(first, 0), 0), termOf(last+1, 0) - 1})
 }
 
 // ofHeight returns the rounds of one height.
 func (all rounds) ofHeight(height int) rounds { return all.between(height, height) }
 
-// terms are the terms from first to last.
-type terms struct{ first, last consensus.Term }
+// termRange is a range of terms, with both ends included.
+type termRange struct{ first, last consensus.Term }
 
-var allTerms, noTerms = terms{0, math.MaxUint32 - 1}, terms{math.MaxUint32, 0}
+// allTerms and noTerms are the largest range and the empty range.
+var allTerms, noTerms = termRange{0, math.MaxUint32 - 1}, termRange{math.MaxUint32, 0}
 
-// with returns the smallest range that also has a term.
-func (r terms) with(t consensus.Term) terms { return terms{min(r.first, t), max(r.last, t)} }
+// with returns the smallest range that includes both r and t.
+func (r termRange) with(t consensus.Term) termRange {
+	return termRange{min(r.first, t), max(r.last, t)}
+}
 
 // within returns the rounds of a range of terms.
-func (all rounds) within(r terms) rounds {
+func (all rounds) within(r termRange) rounds {
 	from, _ := all.find(r.first)
 	to, _ := all.find(r.last + 1)
 	return all[from:max(from, to)]
 }
 
-// add adds a statement. It reports whether that is new.
+// add adds a statement. It reports whether the statement is new.
 func (all *rounds) add(s statement) bool {
 	i, ok := all.find(s.term)
 	if !ok {
@@ -168,6 +171,7 @@ func (all *rounds) dropBefore(height int) {
 	*all = slices.Delete(*all, 0, len(all.between(0, max(height, 1)-1)))
 }
 
+// clone returns an independent copy. The statements are shared, because their lists only grow.
 func (all rounds) clone() rounds {
 	c := slices.Clone(all)
 	for i := range c {

@@ -9,7 +9,7 @@ import (
 // Tendermint is one node. Only Step changes its state.
 type Tendermint struct {
 	id    consensus.NodeID
-	nodes []consensus.NodeID // all of them, ascending; never changes
+	nodes []consensus.NodeID // all nodes, ascending; never changes
 	opt   options
 	off   consensus.RuleSet // rules that are switched off
 
@@ -23,13 +23,13 @@ type Tendermint struct {
 	validValue  []consensus.Entry
 	validRound  int
 
-	once  once
+	once  onceFlags
 	voted value // the node's last vote in this round
 
-	held      rounds         // the paper's log of messages
-	evidence  [][2]statement // two statements that contradict each other, for each node that is known to lie
-	unchecked terms          // the rules have to look at these rounds again; none between steps
-	gossips   int            // how many statuses the node has sent
+	held         rounds         // the paper's log of messages
+	evidence     [][2]statement // two statements that contradict each other, for each node that is known to lie
+	unchecked    termRange      // the rounds that the rules must check again; empty between steps
+	statusesSent int            // how many statuses the node has sent
 
 	pool     []consensus.Entry // commands that wait for a block, the oldest first
 	log      []consensus.Entry // the commands of all decided blocks; only grows
@@ -37,7 +37,7 @@ type Tendermint struct {
 	sessions consensus.Sessions
 	lessor   consensus.Lessor
 
-	shown shown
+	noted notedState
 }
 
 // step is the part of a round that a node is in (line 4).
@@ -55,10 +55,10 @@ func stepAfter(kind consensus.MessageKind) step { return step(kind - KindProposa
 // never is the lockedRound and the validRound of a node that has no such value.
 const never = -1
 
-// once says which of the rules that apply once in a round have been applied.
-type once struct{ began, anyPrevotes, prevotesForBlock, anyPrecommits bool }
+// onceFlags says which of the rules that apply once in a round have been applied.
+type onceFlags struct{ began, anyPrevotes, prevotesForBlock, anyPrecommits bool }
 
-// The roles, as places in Protocol.Roles. The proposer keeps its role for the whole round. The others show their step.
+// The roles, as positions in Protocol.Roles. The proposer keeps its role for the whole round. The others show their step.
 const (
 	Validator uint8 = iota
 	Prevoted
@@ -66,7 +66,7 @@ const (
 	Proposer
 )
 
-// The timers, as places in Protocol.Timers.
+// The timers, as positions in Protocol.Timers.
 const (
 	ProposeTimer consensus.TimerID = iota
 	PrevoteTimer
@@ -92,9 +92,9 @@ func (t *Tendermint) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputMessage:
 		t.receive(&in.Message, out)
 	case consensus.InputTimer:
-		t.expire(in.Timer, in.Now, out)
+		t.handleTimer(in.Timer, in.Now, out)
 	case consensus.InputRequest:
-		t.request(&in.Request, out)
+		t.handleRequest(&in.Request, out)
 	case consensus.InputConfigure:
 		t.opt, t.off = readOptions(in.Settings.Options), in.Settings.Off
 		t.unchecked = allTerms // a quorum may be smaller now
@@ -103,29 +103,29 @@ func (t *Tendermint) Step(in *consensus.Input, out *consensus.Effects) {
 	t.applyRules(out)
 	t.noteChanges(out)
 	// No node leads for long, so all wait for deadlines. They wait in turn, so that usually one of them is enough.
-	late := consensus.Duration(slices.Index(t.nodes, t.id)) * t.opt.propose
-	t.lessor.Update(t.machine, true, t.term(), in.Now, late, out)
+	delay := consensus.Duration(slices.Index(t.nodes, t.id)) * t.opt.propose
+	t.lessor.Update(t.machine, true, t.term(), in.Now, delay, out)
 }
 
 // receive passes a message to its handler. It ignores invalid messages and those from outside the cluster.
 func (t *Tendermint) receive(m *consensus.Message, out *consensus.Effects) {
-	q, ok := decode(m)
+	body, ok := decode(m)
 	switch {
 	case !ok || m.From == t.id || !slices.Contains(t.nodes, m.From):
 		out.Fire(ruleMalformed, 0, m.From, t.term())
 	case m.Kind == KindCommand:
-		t.takeCommand(q.commands[0], out)
+		t.addToPool(body.commands[0], out)
 	case m.Kind == KindStatus:
-		t.passOn(m.From, heightOf(m.Term), q.summaries, out)
+		t.answerStatus(m.From, heightOf(m.Term), body.summaries, out)
 	default:
-		for _, s := range q.statements {
+		for _, s := range body.statements {
 			t.hold(s, out)
 		}
 	}
 }
 
-// expire handles a timer.
-func (t *Tendermint) expire(timer consensus.TimerID, now consensus.Time, out *consensus.Effects) {
+// handleTimer handles a timer.
+func (t *Tendermint) handleTimer(timer consensus.TimerID, now consensus.Time, out *consensus.Effects) {
 	switch timer {
 	case ProposeTimer:
 		t.onTimeoutPropose(out)
@@ -136,8 +136,8 @@ func (t *Tendermint) expire(timer consensus.TimerID, now consensus.Time, out *co
 	case GossipTimer:
 		t.sendStatus(out)
 	case DeadlineTimer:
-		for _, q := range t.lessor.HandleTimer(t.machine, t.term(), now, out) {
-			t.spread(consensus.Entry{Client: q.Client, Seq: q.Seq, Command: q.Command}, out)
+		for _, request := range t.lessor.HandleTimer(t.machine, t.term(), now, out) {
+			t.spread(consensus.Entry{Client: request.Client, Seq: request.Seq, Command: request.Command}, out)
 		}
 	}
 }
@@ -185,8 +185,8 @@ func (t *Tendermint) term() consensus.Term { return termOf(t.height, t.round) }
 // termAt returns a round of the present height, as a number for the sentence of a rule.
 func (t *Tendermint) termAt(round int) uint32 { return uint32(termOf(t.height, round)) }
 
-// now returns the statements of the present round.
-func (t *Tendermint) now() round { return t.held.at(t.term()) }
+// currentRound returns the statements of the present round.
+func (t *Tendermint) currentRound() round { return t.held.at(t.term()) }
 
 // fire notes that a rule fired. Its sentence has the value as {entry}, and the number as {a}.
 func (t *Tendermint) fire(out *consensus.Effects, rule consensus.RuleID, outcome uint8, v value, a uint32) {

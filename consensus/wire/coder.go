@@ -3,15 +3,18 @@
 // allocated, and each value has only one valid encoding.
 package wire
 
-import "strconv"
+import (
+	"encoding/binary"
+	"math"
+	"strconv"
+)
 
-// Coder writes values to Out, or reads them from In if Reading is set. After the first error it
-// does nothing any more, and Problem says what the error was. Writing does not change the values, so
-// several goroutines can write the same value at once.
+// Coder writes values to Out, or reads them from In if Reading is set. Problem describes the first error; after it, the
+// Coder reads nothing more. Writing does not change the values, so several goroutines can write the same value at once.
 type Coder struct {
 	Out, In []byte
 	Reading bool
-	Problem string // the end of a sentence that begins with the name of the format
+	Problem string // a clause such as "it ends too early", where "it" is the input; empty if there is no error
 }
 
 // Fail sets the error, unless there is one already.
@@ -55,33 +58,19 @@ func (c *Coder) Flag(v *bool) {
 	}
 }
 
-// Wide encodes a number as an unsigned LEB128 varint in its shortest form.
+// Wide encodes a number of 64 bits as an unsigned LEB128 varint in its shortest form.
 func (c *Coder) Wide(v *uint64) {
 	if !c.Reading {
-		u := *v
-		for u >= 0x80 {
-			c.Out = append(c.Out, byte(u)|0x80)
-			u >>= 7
-		}
-		c.Out = append(c.Out, byte(u))
+		c.Out = binary.AppendUvarint(c.Out, *v)
 		return
 	}
-	var u uint64
-	for i := 0; ; i++ {
-		if i == len(c.In) {
-			c.Fail("it ends too early")
-			return
-		}
-		b := c.In[i]
-		if i == 9 && b > 1 || i > 0 && b == 0 {
-			c.Fail("a number is not in its shortest form, or too large")
-			return
-		}
-		u |= uint64(b&0x7f) << (7 * i)
-		if b < 0x80 {
-			*v, c.In = u, c.In[i+1:]
-			return
-		}
+	switch u, size := binary.Uvarint(c.In); {
+	case size == 0 && len(c.In) < binary.MaxVarintLen64:
+		c.Fail("it ends too early")
+	case size <= 0 || size > 1 && c.In[size-1] == 0:
+		c.Fail("a number is not in its shortest form, or too large")
+	default:
+		*v, c.In = u, c.In[size:]
 	}
 }
 
@@ -89,7 +78,7 @@ func (c *Coder) Wide(v *uint64) {
 func (c *Coder) Number(v *uint32) {
 	u := uint64(*v)
 	c.Wide(&u)
-	if u > 1<<32-1 {
+	if u > math.MaxUint32 {
 		c.Fail("a number is too large")
 	}
 	if c.Reading {
@@ -119,8 +108,8 @@ func (c *Coder) Fixed(v *uint64, size int) {
 	}
 }
 
-// Count encodes the length of a list or text. The length is at most max, and each element has at
-// least size bytes. After an error it returns 0.
+// Count encodes the length n of a list or text, and returns the length that it wrote or read. The length is at most
+// max, and each element has at least size bytes. After an error it returns 0.
 func (c *Coder) Count(n, max, size int) int {
 	u := uint64(n)
 	c.Wide(&u)

@@ -2,26 +2,29 @@ package wire
 
 import (
 	"cmp"
+	"math"
 	"reflect"
 	"slices"
 )
 
-// Coded is a type with an encoding of its own. Value uses it instead of that of the type's kind.
+// Coded is a slice type with an encoding of its own, which Value uses instead of the usual one.
 type Coded interface{ Code(*Coder) }
 
 // Value encodes or decodes everything that p points to, so a struct needs no code of its own. It is slower
 // than the other methods.
 //
 // A struct is its exported fields in order. An array is its elements. A string, slice or
-// map begins with its length. The keys of a map are unsigned numbers, in rising order. An empty slice or map is
+// map begins with its length. The keys of a map are unsigned numbers, in ascending order. An empty slice or map is
 // decoded as nil.
 //
-// The only bound of a length is the size of the input. So the memory that decoding takes grows with the input,
-// whatever length that claims.
+// Only the size of the input bounds a length. Decoding allocates memory as it reads elements, so a false length costs
+// none.
 func (c *Coder) Value(p any) { c.value(reflect.ValueOf(p).Elem()) }
 
-const unbounded = 1<<31 - 1
+// unbounded is the limit of a length that only the input bounds.
+const unbounded = math.MaxInt32
 
+// value encodes or decodes v by its kind. It panics for a kind that has no encoding.
 func (c *Coder) value(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Bool:
@@ -60,7 +63,7 @@ func (c *Coder) value(v reflect.Value) {
 	}
 }
 
-// code encodes or decodes a value with a method of the Coder, and returns the value. It sets a decoded one.
+// code encodes or decodes a value with a method of the Coder, and returns the value. It passes a decoded value to set.
 func code[T any](c *Coder, method func(*T), value T, set func(T)) T {
 	method(&value)
 	if c.Reading {
@@ -87,6 +90,7 @@ func (c *Coder) slice(v reflect.Value) {
 	}
 }
 
+// sortedMap encodes or decodes a map whose keys are unsigned numbers.
 func (c *Coder) sortedMap(v reflect.Value) {
 	keys := v.MapKeys()
 	slices.SortFunc(keys, func(a, b reflect.Value) int { return cmp.Compare(a.Uint(), b.Uint()) })

@@ -1,4 +1,4 @@
-// Package registrytest lets tests play links of an earlier epoch whose runs differ from the first moment on.
+// Package registrytest adds an engine of an earlier epoch to the registry, so that tests can play old links.
 package registrytest
 
 import (
@@ -10,7 +10,8 @@ import (
 // EarlierEngine is the line of a script that runs the engine of KeepEarlierRaft.
 const EarlierEngine = "engine raft epoch 77 world 1\n"
 
-// KeepEarlierRaft adds a Raft of another epoch to the registry, which draws other timeouts. Call it from init.
+// KeepEarlierRaft adds a Raft of another epoch to the registry. It draws other timeouts, so its runs differ from the
+// first moment on. Call it from init.
 func KeepEarlierRaft() {
 	registry.Earlier = append(registry.Earlier, registry.Row{Watch: registry.WatchLogs, Algorithm: func() consensus.Algorithm {
 		a := raft.Algorithm()

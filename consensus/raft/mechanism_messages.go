@@ -2,6 +2,7 @@ package raft
 
 import (
 	"encoding/binary"
+	"math"
 
 	"parley/consensus"
 )
@@ -9,8 +10,8 @@ import (
 // installRequest is the body of an InstallSnapshot: one piece of a snapshot (Figure 13).
 type installRequest struct {
 	last   position // lastIncludedIndex and lastIncludedTerm
-	offset uint32   // of the piece in the snapshot, in bytes
-	size   uint32   // of the whole snapshot; the paper's done is offset+len(data) == size
+	offset uint32   // where the piece begins in the snapshot, in bytes
+	size   uint32   // the size of the whole snapshot; the paper's done is offset+len(data) == size
 	round  uint32   // as in appendRequest
 	data   []byte
 }
@@ -25,29 +26,29 @@ func (q *installRequest) append(b []byte) []byte {
 	return append(appendNumbers(b, uint32(q.last.index), uint32(q.last.term), q.offset, q.size, q.round), q.data...)
 }
 
-func decodeInstallRequest(b []byte, term consensus.Term) (q installRequest, ok bool) {
-	q.data, ok = decodeNumbers(b, (*uint32)(&q.last.index), (*uint32)(&q.last.term), &q.offset, &q.size, &q.round)
-	return q, ok && q.last.index >= 1 && q.last.index <= LogMax && q.last.term >= 1 && q.last.term <= term &&
-		len(q.data) > 0 && uint64(q.offset)+uint64(len(q.data)) <= uint64(q.size)
+func decodeInstallRequest(b []byte, term consensus.Term) (body installRequest, ok bool) {
+	body.data, ok = decodeNumbers(b, (*uint32)(&body.last.index), (*uint32)(&body.last.term), &body.offset, &body.size, &body.round)
+	return body, ok && body.last.index >= 1 && body.last.index <= LogMax && body.last.term >= 1 && body.last.term <= term &&
+		len(body.data) > 0 && uint64(body.offset)+uint64(len(body.data)) <= uint64(body.size)
 }
 
 // installReply is the body of an InstallSnapshot's answer.
 type installReply struct {
 	index    consensus.Index // lastIncludedIndex of the request
-	received uint32          // how many bytes the follower has; installed: it needs no more
+	received uint32          // how many bytes the follower has, or receivedAll
 	round    uint32          // as in appendReply
 }
 
-// installed is installReply.received of a follower that has everything up to the index.
-const installed = 1<<32 - 1
+// receivedAll is installReply.received of a follower that has everything up to the index.
+const receivedAll = math.MaxUint32
 
 func (q installReply) append(b []byte) []byte {
 	return appendNumbers(b, uint32(q.index), q.received, q.round)
 }
 
-func decodeInstallReply(b []byte) (q installReply, ok bool) {
-	b, ok = decodeNumbers(b, (*uint32)(&q.index), &q.received, &q.round)
-	return q, ok && len(b) == 0
+func decodeInstallReply(b []byte) (reply installReply, ok bool) {
+	b, ok = decodeNumbers(b, (*uint32)(&reply.index), &reply.received, &reply.round)
+	return reply, ok && len(b) == 0
 }
 
 // readMessage is the body of a ReadIndex and of its answer. The client's request identifies the read.
@@ -61,12 +62,12 @@ func (q readMessage) append(b []byte) []byte {
 	return append(appendNumbers(b, q.seq, uint32(q.index)), byte(q.client))
 }
 
-func decodeReadMessage(b []byte) (q readMessage, ok bool) {
-	if b, ok = decodeNumbers(b, &q.seq, (*uint32)(&q.index)); !ok || len(b) != 1 {
-		return q, false
+func decodeReadMessage(b []byte) (body readMessage, ok bool) {
+	if b, ok = decodeNumbers(b, &body.seq, (*uint32)(&body.index)); !ok || len(b) != 1 {
+		return body, false
 	}
-	q.client = consensus.NodeID(b[0])
-	return q, q.client.IsClient()
+	body.client = consensus.NodeID(b[0])
+	return body, body.client.IsClient()
 }
 
 // appendNumbers writes numbers with four bytes each.

@@ -33,8 +33,8 @@ const (
 	ruleEnd
 )
 
-// The outcomes of these rules. rulePreVote and ruleStickiness begin with the same three.
-const (
+// The outcomes of these rules, as positions in Rule.Sentences. ruleStickiness shares the first three of rulePreVote.
+const ( // of rulePreVote
 	heardLeader uint8 = iota
 	heardItself
 	heardLease
@@ -44,72 +44,72 @@ const (
 	preVoteCounted
 	preVoteRefused
 )
-const (
+const ( // of ruleStalePreVote
 	stalePreVoteAnswered uint8 = iota
 	stalePreVoteOff
 )
-const (
+const ( // of ruleCheckQuorum
 	quorumHeard uint8 = iota
 	quorumLost
 )
-const (
+const ( // of ruleTransfer
 	transferWaits uint8 = iota
 	transferSent
 	transferBusy
 	transferAborted
 	transferLate
 )
-const (
+const ( // of ruleConfig
 	configAppended uint8 = iota
 	configAdopted
 	configReverted
 	configRefused
 )
-const (
+const ( // of ruleJoint
 	jointEntered uint8 = iota
 	jointCounted
 	jointWon
 	jointCommitted
 )
-const (
+const ( // of ruleJointCommitted
 	jointLeft uint8 = iota
 	jointLeftEarly
 )
-const (
+const ( // of ruleVotersOnly
 	votersOnlyNonMember uint8 = iota
 	votersOnlyLearner
 	votersOnlyWitness
 )
-const (
+const ( // of ruleInstall
 	installBegins uint8 = iota
 	installNextPiece
 	installPiece
 	installDone
 	installNeedless
 )
-const (
+const ( // of ruleReadIndex
 	readConfirming uint8 = iota
 	readAnswered
 )
-const (
+const ( // of ruleReadAfterCommit
 	readHeld uint8 = iota
 	readTooEarly
 )
-const (
+const ( // of ruleLease
 	leaseGained uint8 = iota
 	leaseExtended
 	leaseAnswers
 	leaseOver
 	leaseForfeited
 )
-const (
+const ( // of ruleFollowerRead
 	followerAsks uint8 = iota
 	followerIndexed
 	followerWaits
 	followerAnswers
 	followerLate
 )
-const (
+const ( // of ruleParallelWrite
 	parallelSent uint8 = iota
 	parallelDurable
 )

@@ -1,0 +1,148 @@
+package paxos
+
+import "parley/consensus"
+
+// Learning what is chosen.
+
+// isChosen reports whether the node knows the slot to be chosen.
+func (r *replica) isChosen(slot consensus.Index) bool {
+	return slot <= r.commit || r.chosenAhead.has(slot)
+}
+
+// firstUnchosen returns the first slot that is not known to be chosen.
+func (r *replica) firstUnchosen() consensus.Index { return r.commit + 1 }
+
+// learn stores that a value is chosen in a slot, and reports whether this is new. Call
+// settle after the last value of a step.
+func (r *replica) learn(slot consensus.Index, e consensus.Entry, out *consensus.Effects) bool {
+	if r.isChosen(slot) || slot > r.commit+AheadMax {
+		return false
+	}
+	if have := r.log.at(slot); have.Term > 0 && sameValue(have, e) {
+		r.unsaved = appendPair(r.unsaved, recordChosen, slot, have.Term)
+	} else {
+		e = withCopiedCommand(e)
+		r.log.set(slot, e)
+		out.Write = mark.AppendEntry(out.Write, recordLearn, slot, &e)
+		r.noteEntry(slot, false, out)
+	}
+	if slot != r.firstUnchosen() {
+		r.chosenAhead.add(slot)
+		out.Note(consensus.Note{Kind: consensus.NoteChosen, A: uint32(slot)})
+		return true
+	}
+	r.commit = slot
+	for r.chosenAhead.takeFirst(r.firstUnchosen()) {
+		r.commit++
+	}
+	return true
+}
+
+// settle notes the new commit index and executes the chosen slots.
+func (r *replica) settle(out *consensus.Effects) {
+	r.noteCommit(out)
+	r.execute(out)
+}
+
+// Executing.
+
+// execute: a learner executes the chosen commands in the order of their slots, up to the
+// first open one (Paxos Made Simple, section 3; Paxos Made Moderately Complex, section 2.1,
+// R2 and R3).
+func (r *replica) execute(out *consensus.Effects) {
+	if !r.executes {
+		return
+	}
+	if r.off.Has(ruleInOrder) {
+		for _, slot := range r.chosenAhead {
+			if !r.appliedAhead.has(slot) {
+				r.appliedAhead.add(slot)
+				r.fire(out, ruleInOrder, orderOff, consensus.None, uint32(slot), uint32(r.firstUnchosen()))
+				r.perform(slot, out)
+			}
+		}
+	}
+	first := r.applied + 1
+	for r.applied < r.commit {
+		r.applied++
+		if !r.appliedAhead.takeFirst(r.applied) {
+			r.perform(r.applied, out)
+		}
+	}
+	if r.applied >= first {
+		outcome := orderOne
+		if r.applied > first {
+			outcome = orderMany
+		}
+		r.fire(out, ruleInOrder, outcome, consensus.None, uint32(first), uint32(r.applied))
+	}
+}
+
+// perform executes the command of one slot and answers its client.
+func (r *replica) perform(slot consensus.Index, out *consensus.Effects) {
+	e := r.log.at(slot)
+	if isNoop(e) || r.slotRequests && isSlotCommand(e.Command) {
+		out.NoteEntry(consensus.NoteApply, slot, &e)
+		return
+	}
+	result, repeated := r.performOnce(slot, e, out)
+	out.NoteEntry(consensus.NoteApply, slot, &e).Sub = flag(repeated)
+	r.answer(e.Client, e.Seq, slot, result, out)
+}
+
+// performOnce: a command can be chosen in two slots if its client sent it twice. It is
+// executed only once (Paxos Made Moderately Complex, section 2.1: a replica performs a
+// command for the first slot and skips it in others).
+func (r *replica) performOnce(slot consensus.Index, e consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
+	if r.off.Has(ruleOnce) && r.sessions.Last(e.Client) >= e.Seq {
+		r.fire(out, ruleOnce, onceOff, e.Client, uint32(slot), e.Seq)
+		return r.machine.Apply(e.Command), false
+	}
+	result, repeated = r.sessions.Apply(r.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
+	if repeated {
+		r.fire(out, ruleOnce, onceSkipped, e.Client, uint32(slot), e.Seq)
+	}
+	return result, repeated
+}
+
+// Asking for chosen values, and sending them.
+
+// ask asks a node for chosen values that this node does not know. top is the highest slot
+// that this node has seen.
+func (r *replica) ask(peer consensus.NodeID, top consensus.Index, out *consensus.Effects) {
+	known := uint64(0)
+	for _, slot := range r.chosenAhead {
+		if d := slot - r.firstUnchosen(); d < knownBits {
+			known |= 1 << d
+		}
+	}
+	out.Send(consensus.Message{From: r.id, To: peer, Kind: KindAsk, Term: r.term},
+		appendAsk(out.Buffer(), r.firstUnchosen(), top, known))
+}
+
+// sendChosen sends chosen values that the other node does not know, as many as fit into a
+// message. It returns their number.
+func (r *replica) sendChosen(peer consensus.NodeID, body *messageBody, out *consensus.Effects) int {
+	b := appendLearn(out.Buffer(), r.commit)
+	count, size := 0, 0
+	top := r.commit
+	if n := len(r.chosenAhead); n > 0 {
+		top = r.chosenAhead[n-1]
+	}
+	for slot := body.slot; slot <= top && slot-body.slot < AheadMax && count < learnMax && size < learnBytes; slot++ {
+		if d := slot - body.slot; !r.isChosen(slot) || d < knownBits && body.known>>d&1 == 1 {
+			continue
+		}
+		e := r.log.at(slot)
+		b = appendVote(b, vote{slot: slot, entry: e, chosen: true})
+		count++
+		size += len(e.Command)
+	}
+	if count > 0 {
+		out.Send(consensus.Message{
+			From: r.id, To: peer, Kind: KindLearn, Term: r.term,
+			Flags: consensus.FlagReply | consensus.FlagYes | consensus.FlagPayload,
+		}, closeVotes(b, KindLearn, count))
+	}
+	return count
+}

@@ -1,0 +1,114 @@
+package raft
+
+import "parley/consensus"
+
+// The functions of this file change the variables of a server. Each change adds a note, so that the notes of a run
+// describe the whole state.
+
+// fire notes that a rule fired in the current term.
+func (r *Raft) fire(out *consensus.Effects, rule consensus.RuleID, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
+	out.Fire(rule, outcome, peer, r.term, numbers...)
+}
+
+func (r *Raft) setRole(out *consensus.Effects, role uint8) {
+	if r.role != role {
+		r.role = role
+		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: role})
+	}
+}
+
+// setTerm starts a newer term, in which the server has not voted and knows no leader.
+func (r *Raft) setTerm(out *consensus.Effects, term consensus.Term) {
+	r.term, r.unsaved = term, true
+	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: term})
+	r.setVote(out, consensus.None)
+	r.setLeader(out, consensus.None)
+	r.rejectReads(out)
+	r.contact.recent = r.contact.recent && r.opt.leases // a lease does not end with its term
+}
+
+func (r *Raft) setVote(out *consensus.Effects, to consensus.NodeID) {
+	if r.vote != to {
+		r.vote, r.unsaved = to, true
+		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: to, Term: r.term})
+	}
+}
+
+func (r *Raft) setLeader(out *consensus.Effects, leader consensus.NodeID) {
+	if r.leader != leader {
+		r.leader = leader
+		out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: leader})
+	}
+}
+
+func (r *Raft) setVotes(out *consensus.Effects, votes consensus.NodeSet) {
+	if r.votes != votes {
+		r.votes = votes
+		out.Tally(votes)
+	}
+}
+
+func (r *Raft) setCommit(out *consensus.Effects, i consensus.Index) {
+	if r.commit != i {
+		r.commit = i
+		out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(i)})
+	}
+}
+
+// addEntry appends an entry to the log and to the disk.
+func (r *Raft) addEntry(out *consensus.Effects, e *consensus.Entry) {
+	r.saveTermAndVote(out)
+	r.log.add(e)
+	i := r.log.last()
+	out.Write = mark.AppendEntry(out.Write, recordEntry, i, e)
+	noteEntry(out, e, i)
+	if e.Client == consensus.None && e.Seq != consensus.SeqNoOp && r.trackEntry(e, i) {
+		r.noteConfig(out)
+	}
+}
+
+// trackEntry records a stub or a configuration that was added to the log. It reports whether the entry is a
+// configuration.
+func (r *Raft) trackEntry(e *consensus.Entry, i consensus.Index) bool {
+	if e.Seq == seqStub {
+		r.stubs = true
+		return false
+	}
+	members, ok := consensus.DecodeMembership(e.Command)
+	if ok {
+		r.configs = append(r.configs, r.newConfig(members, i))
+	}
+	return ok
+}
+
+// removeFrom removes the entries from index i on.
+func (r *Raft) removeFrom(out *consensus.Effects, i consensus.Index) {
+	r.saveTermAndVote(out)
+	r.log.truncate(i)
+	out.Write = appendTruncate(out.Write, i)
+	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(i)})
+	// Committed entries never conflict with a leader's (sections 5.3, 5.4), unless a rule
+	// is off.
+	r.setCommit(out, min(r.commit, i-1))
+	r.revertConfig(i, out)
+}
+
+// noteState adds notes of all variables after a start.
+func (r *Raft) noteState(out *consensus.Effects) {
+	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: r.role})
+	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: r.term})
+	out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: r.vote, Term: r.term})
+	out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: r.leader})
+	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(r.log.last()) + 1})
+	if r.snapshot.index > 0 {
+		out.Note(consensus.Note{Kind: consensus.NoteCompact, A: uint32(r.snapshot.index)})
+		out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(r.commit)})
+	}
+	for i := r.log.base + 1; i <= r.log.last(); i++ {
+		e := r.log.at(i)
+		noteEntry(out, &e, i)
+	}
+	if c := r.config(); c.index > 0 {
+		out.Members(&c.Membership, c.index)
+	}
+}

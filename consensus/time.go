@@ -1,0 +1,58 @@
+package consensus
+
+import "strconv"
+
+// Time is a moment in nanoseconds. The World's time starts at 0. A node's clock may have an
+// offset and drift.
+type Time int64
+
+// Duration is a span of time in nanoseconds.
+type Duration = Time
+
+// Spans of time.
+const (
+	Microsecond Duration = 1000
+	Millisecond          = 1000 * Microsecond
+	Second               = 1000 * Millisecond
+)
+
+// String returns the exact time in the largest unit that gives at least 1: "1.2034567s",
+// "10ms", "200us", "50ns", "0s".
+func (t Time) String() string {
+	switch size := Magnitude(int64(t)); {
+	case size == 0 || size >= uint64(Second):
+		return FormatDecimal(int64(t), int64(Second)) + "s"
+	case size >= uint64(Millisecond):
+		return FormatDecimal(int64(t), int64(Millisecond)) + "ms"
+	case size >= uint64(Microsecond):
+		return FormatDecimal(int64(t), int64(Microsecond)) + "us"
+	}
+	return FormatDecimal(int64(t), 1) + "ns"
+}
+
+// FormatDecimal returns v/scale without rounding; scale is a power of ten.
+func FormatDecimal(v, scale int64) string {
+	size, unit := Magnitude(v), uint64(scale)
+	b := make([]byte, 0, 24)
+	if v < 0 {
+		b = append(b, '-')
+	}
+	b = strconv.AppendUint(b, size/unit, 10)
+	if part := size % unit; part != 0 {
+		b = append(b, '.')
+		for part != 0 {
+			unit /= 10
+			b = append(b, '0'+byte(part/unit))
+			part %= unit
+		}
+	}
+	return string(b)
+}
+
+// Magnitude returns |v|, also for the smallest int64.
+func Magnitude(v int64) uint64 {
+	if v < 0 {
+		return -uint64(v)
+	}
+	return uint64(v)
+}
