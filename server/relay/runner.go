@@ -207,6 +207,9 @@ func (r *runner) restore() *room.Closure {
 		return room.CloseTooLarge
 	case errors.Is(err, fs.ErrNotExist):
 		return room.CloseNoRoom
+	case errors.Is(err, errStoreRead):
+		r.log(slog.LevelError, "a room cannot be read", "error", err)
+		return room.CloseReadFailed
 	case err != nil:
 		r.log(slog.LevelError, "a room cannot be restored", "error", err)
 		return room.CloseOtherVersion

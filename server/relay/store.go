@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"sync"
 
@@ -37,10 +38,13 @@ func (r *Relay) writeRoom(id string, s summary, record []byte) error {
 	return r.config.Store.Write(id, append(append(line, '\n'), record...))
 }
 
+// errStoreRead says that the store has failed to return a file. The file itself may be in order.
+var errStoreRead = errors.New("read the file of the room")
+
 func (r *Relay) readRoom(id string) (s summary, record []byte, err error) {
 	content, err := r.config.Store.Read(id)
 	if err != nil {
-		return s, nil, err
+		return s, nil, fmt.Errorf("%w: %w", errStoreRead, err)
 	}
 	line, record, _ := bytes.Cut(content, []byte{'\n'})
 	err = json.Unmarshal(line, &s)

@@ -157,3 +157,37 @@ func TestWritesCountAsEffort(t *testing.T) {
 		}
 	})
 }
+
+// flaky is a store whose files cannot be read at times.
+type flaky struct {
+	Memory
+	fails atomic.Bool
+}
+
+func (f *flaky) Read(id string) ([]byte, error) {
+	if f.fails.Load() {
+		return nil, syscall.EMFILE
+	}
+	return f.Memory.Read(id)
+}
+
+// If the file of a room cannot be read, tabs are told to connect again, and find the room later. If the file is gone, so is
+// the room.
+func TestARoomWhoseFileCannotBeRead(t *testing.T) {
+	store := new(flaky)
+	_ = store.Write("class", []byte("{}\nabc"))
+	_ = store.Write("gone", []byte("{}\n"))
+	b := start(t, Config{Store: store})
+	store.fails.Store(true)
+	b.dial("class", nil).closed(1011, "cannot read this room now")
+	if log := b.log.String(); !strings.Contains(log, "too many open files") {
+		t.Errorf("the log says\n%s", log)
+	}
+	store.fails.Store(false)
+	b.enter("class", "abc")
+	_ = store.Remove("gone")
+	b.dial("gone", nil).closed(hosting.CloseNoRoom, "There is no such room")
+	if _, err := b.relay.Find(t.Context(), "gone"); err == nil {
+		t.Error("a room without a file is found")
+	}
+}

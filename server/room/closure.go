@@ -45,5 +45,6 @@ var (
 	CloseTooSlow      = &Closure{closeFull, "The connection was too slow to follow the room. The page connects again by itself."}
 	CloseBug          = &Closure{closeError, "The room has failed because of a bug in the server. It is being restored."}
 	CloseStoreFailed  = &Closure{closeError, "The server cannot store this room. It goes on from what was stored last."}
+	CloseReadFailed   = &Closure{closeError, "The server cannot read this room now. The page connects again by itself."}
 	CloseDiskFull     = &Closure{closeError, "The server's disk is full. Tell the person who runs the server."}
 )
