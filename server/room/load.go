@@ -110,7 +110,7 @@ func (r *Room) finishMoment() bool {
 		case opRequest:
 			r.refuse(op.asker, op.request, errors.New("the room has gone on to another run"))
 		case opMove:
-			r.seat(op.node).member = op.to
+			r.setHolder(r.seat(op.node), op.to)
 		}
 	}
 	r.pending = nil
