@@ -1,6 +1,7 @@
 package room
 
 import (
+	"reflect"
 	"testing"
 
 	"parley/consensus"
@@ -143,6 +144,45 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 		now := attachment{kind: attachedMember, events: 9, places: []hosting.Place{{Node: 1}}}
 		if c.change(&now); now.isCloseTo(&old) == c.renews {
 			t.Errorf("%s: it is renewed: %t", name, !c.renews)
+		}
+	}
+}
+
+func TestAnAttachmentKeepsAllItsFields(t *testing.T) {
+	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 5, 6, 7, 8, []hosting.Place{{Node: 9, Boot: 10, Seq: 11}}}
+	written, read := wire.Coder{}, attachment{}
+	a.code(&written)
+	if read.code(&wire.Coder{In: written.Out, Reading: true}); !reflect.DeepEqual(read, a) {
+		t.Errorf("%+v is read as %+v", a, read)
+	}
+}
+
+// After the room was restored, a connection is what it was: it has its address, and gets nothing twice. It is not taken
+// back if it has a trace that the room does not know.
+func TestWhatAReattachedConnectionKeeps(t *testing.T) {
+	l := newLab(t, classScript, 6)
+	ada := l.enter("Ada", l.owner, "192.0.2.1")
+	ada.conduct(frame.Play, 0, 0)
+	ada.act("crash n1")
+	l.until(2 * Second)
+	l.rest(ada)
+	before, record := *l.room.peers[ada.peer], l.room.Stop(l.now)
+	for name, change := range map[string]func(*attachment){
+		"another run":  func(a *attachment) { a.run++ },
+		"more events":  func(a *attachment) { a.events++ },
+		"more texts":   func(a *attachment) { a.texts++ },
+		"more actions": func(a *attachment) { a.actions++ },
+		"":             func(*attachment) {},
+	} {
+		a, coder := *before.attached, wire.Coder{}
+		change(&a)
+		a.code(&coder)
+		r, err := Restore(l.c, roomID, record, l.now)
+		if err != nil || r.Reattach(l.now, 2, append(coder.Out, 0)) || r.Reattach(l.now, 1, coder.Out) != (name == "") {
+			t.Fatalf("%s: it is taken back wrongly, or %v", name, err)
+		}
+		if c := r.peers[1]; c != nil && (c.member.from != ada.from || c.instance != ada.instance || c.lastHeard != before.lastHeard || c.events != ada.log.Len() || c.actions != 1) {
+			t.Errorf("the connection %+v has become %+v", before, *c)
 		}
 	}
 }

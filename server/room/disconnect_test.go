@@ -1,9 +1,14 @@
 package room
 
 import (
+	"cmp"
+	"strings"
 	"testing"
 
+	"parley/consensus"
 	"parley/consensus/frame"
+	"parley/consensus/hosting"
+	"parley/consensus/sim"
 )
 
 // The others see how a member has left this time. How they left before does not matter.
@@ -23,6 +28,279 @@ func TestASeatShowsTheLatestWayOfLeaving(t *testing.T) {
 		step.do()
 		if l.until(2 * Second); ada.room.Seats[1].State != step.want {
 			t.Errorf("after step %d the seat is in state %d, want %d", i+1, ada.room.Seats[1].State, step.want)
+		}
+	}
+}
+
+// heldClass returns a class whose run has just begun, and waits for Eve's tab. Operations are pending until time passes.
+func heldClass(t *testing.T) (*lab, []*tab) {
+	t.Helper()
+	l, tabs := class(t, "nodes 5\n", 81)
+	tabs[4].mute = true
+	tabs[0].conduct(frame.Play, 0, 0)
+	if l.pump(); l.room.work == nil {
+		t.Fatal("the World waits for no tab")
+	}
+	return l, tabs
+}
+
+// whereNodesRun returns for each node the tabs that have an engine for it: "down" if the node is down, "-" for none.
+func (l *lab) whereNodesRun() string {
+	var all []string
+	for _, s := range l.room.seats {
+		where := ""
+		if !l.room.world.Up(s.node) {
+			where = "down"
+		}
+		for _, x := range l.tabs {
+			if x.open && x.engines[s.node] != nil {
+				where += x.name
+			}
+		}
+		all = append(all, cmp.Or(where, "-"))
+	}
+	return strings.Join(all, " ")
+}
+
+// didSince returns the actions of the room from the first on, without their times.
+func (l *lab) didSince(first int) string {
+	var all []string
+	for _, d := range l.room.actions[first:] {
+		all = append(all, strings.SplitN(d.Line, " ", 3)[2])
+	}
+	return strings.Join(all, ", ")
+}
+
+func give(node consensus.NodeID, to *tab) frame.Conduct {
+	return frame.Conduct{Verb: frame.Give, Node: node, Member: to.joined.Member}
+}
+
+// Each node that is up has an engine in one tab at most. A node that somebody has crashed stays down, wherever its seat
+// goes. In a lesson, nodes move without a crash.
+func TestWhereNodesRun(t *testing.T) {
+	for _, lesson := range []string{"", "stop"} {
+		l, tabs := class(t, "nodes 5\n", 82)
+		ada, ben, cleo, dan := tabs[0], tabs[1], tabs[2], tabs[3]
+		ada.ask(frame.Load{Script: "nodes 5\n", Lesson: lesson})
+		ada.conduct(frame.SetPace, 0, uint64(100*consensus.Millisecond))
+		ada.conduct(frame.Play, 0, 0)
+		l.until(Second)
+		restartRelay := func() {
+			l.kill()
+			for _, x := range []*tab{ada, ben, cleo, tabs[4]} {
+				x.connect()
+			}
+		}
+		for _, c := range []struct {
+			what           string
+			do             func()
+			where, did     string
+			onlyIfNoLesson bool // a lesson does none of these actions
+		}{
+			{"a node is given", func() { ada.ask(give(2, cleo)) }, "Ada Cleo Cleo Dan Eve", "crash n2, restart n2", true},
+			{"it is left", func() { cleo.conduct(frame.Release, 2, 0) }, "Ada - Cleo Dan Eve", "crash n2, restart n2", true},
+			{"the relay restarts", func() { restartRelay(); dan.connect() }, "Ada - Cleo Dan Eve", "", false},
+			{"it is taken", func() { ben.conduct(frame.Claim, 0, 0) }, "Ada Ben Cleo Dan Eve", "crash n2, restart n2", true},
+			{"it is crashed", func() { ada.act("crash n2") }, "Ada down Cleo Dan Eve", "crash n2", false},
+			{"its tab reloads", func() { ben.shut(); ben.connect() }, "Ada down Cleo Dan Eve", "", false},
+			{"the relay restarts again", func() { restartRelay(); dan.connect() }, "Ada down Cleo Dan Eve", "", false},
+			{"it is given while it is down", func() { ada.ask(give(2, ada)) }, "Ada down Cleo Dan Eve", "", false},
+			{"it is started", func() { ada.act("restart n2") }, "Ada Ada Cleo Dan Eve", "restart n2", false},
+			{"a tab reloads", func() { cleo.shut(); cleo.connect() }, "Ada Ada Cleo Dan Eve", "crash n3, restart n3", true},
+			{"its node crashes while it sleeps", func() { cleo.lose(); ada.act("crash n3"); l.until(Second); cleo.connect() }, "Ada Ada down Dan Eve", "crash n3", false},
+			{"a tab closes, and its node is given", func() { dan.shut(); l.until(Second); restartRelay(); ada.ask(give(4, ada)) }, "Ada Ada down Ada Eve", "crash n4, restart n4", true},
+		} {
+			before := len(l.room.actions)
+			c.do()
+			if l.until(Second); lesson != "" && c.onlyIfNoLesson {
+				c.did = ""
+			}
+			if where, did := l.whereNodesRun(), l.didSince(before); where != c.where || did != c.did {
+				t.Fatalf("lesson %q, %s: the nodes run at %q after %q, want %q after %q", lesson, c.what, where, did, c.where, c.did)
+			}
+		}
+		l.rest(ada)
+		l.same()
+		ada.ask(frame.Load{Script: "nodes 5\n"})
+		if l.pump(); len(ada.engines) > 0 {
+			t.Errorf("in the lobby of the next run, a tab has the engines %v", ada.engines)
+		}
+	}
+}
+
+// The script starts a node whose tab is closed. It crashes again at once, and starts when the tab is back.
+func TestANodeDoesNotRunInAClosedTab(t *testing.T) {
+	l, tabs := class(t, "nodes 5\nat 100ms crash n2\nat 2s restart n2\n", 83)
+	tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))
+	tabs[0].conduct(frame.Play, 0, 0)
+	l.until(Second)
+	tabs[1].shut()
+	l.until(2 * Second)
+	want(t, tabs[0], "crash n2", frame.TabGone)
+	tabs[1].connect()
+	if l.until(Second); l.whereNodesRun() != "Ada Ben Cleo Dan Eve" {
+		t.Errorf("the nodes run at %q", l.whereNodesRun())
+	}
+}
+
+// Changes of seats that wait for a slow tab take effect, whatever happens meanwhile.
+func TestSeatsThatAreOnTheirWay(t *testing.T) {
+	for name, c := range map[string]struct {
+		meanwhile func(l *lab, ada, fay *tab)
+		want      string
+	}{
+		"nothing":             {func(*lab, *tab, *tab) {}, "Ada Fay Gil Dan Eve"},
+		"Fay is removed":      {func(_ *lab, ada, fay *tab) { ada.ask(frame.Conduct{Verb: frame.Remove, Member: fay.joined.Member}) }, "Ada - Gil Dan Eve"},
+		"Ben is removed":      {func(_ *lab, ada, _ *tab) { ada.ask(frame.Conduct{Verb: frame.Remove, Member: 2}) }, "Ada Fay Gil Dan Eve"},
+		"Ben closes his tab":  {func(l *lab, _, _ *tab) { l.tabs[1].shut() }, "Ada Fay Gil Dan Eve"},
+		"Ben reloads his tab": {func(l *lab, _, _ *tab) { l.tabs[1].lose(); l.tabs[1].load(); l.tabs[1].connect() }, "Ada Fay Gil Dan Eve"},
+		"the next run begins": {func(_ *lab, ada, _ *tab) { ada.ask(frame.Load{Script: "nodes 5\n"}); ada.conduct(frame.Play, 0, 0) }, "Ada Fay Gil Dan Eve"},
+	} {
+		l, tabs := heldClass(t)
+		ada, fay, gil := tabs[0], l.newTab("Fay", ""), l.newTab("Gil", "")
+		fay.connect()
+		gil.connect()
+		l.pump()
+		ada.ask(give(2, fay))
+		ada.ask(give(3, gil))
+		ada.act("latency 20ms")
+		l.pump()
+		c.meanwhile(l, ada, fay)
+		l.pump()
+		tabs[4].mute = false
+		if l.until(Second); l.seatHolders() != c.want || l.whereNodesRun() != c.want {
+			t.Errorf("%s: the seats are held by %q, and the nodes run at %q; Gil is told %q", name, l.seatHolders(), l.whereNodesRun(), gil.why)
+		}
+		ada.answeredOnce()
+		l.rest(ada)
+		l.same()
+	}
+}
+
+// The relay is killed after a tab has closed, and before its node has crashed. The node crashes afterwards.
+func TestACrashThatWaitsSurvivesTheRelay(t *testing.T) {
+	l, tabs := heldClass(t)
+	tabs[1].shut()
+	l.pump()
+	l.kill()
+	tabs[0].connect()
+	l.until(Second)
+	want(t, tabs[0], "crash n2", frame.TabGone)
+}
+
+func TestARunThatEndsRefusesTheActionsThatWait(t *testing.T) {
+	l, tabs := heldClass(t)
+	ada := tabs[0]
+	ada.act("crash n1")
+	l.pump()
+	l.room.EndRun(l.now)
+	if l.until(Second); ada.said() != errRunFull.Error() {
+		t.Errorf("the action is answered with %q", ada.acted)
+	}
+	ada.ask(give(2, ada)) // for the next run
+	if l.until(Second); l.seatHolders() != "Ada Ada Cleo Dan Eve" {
+		t.Errorf("the seats are held by %s", l.seatHolders())
+	}
+	ada.answeredOnce()
+}
+
+// A tab that comes back continues only if it has the engine of before, and the relay still has all that it has missed.
+func TestWhichTabsCatchUp(t *testing.T) {
+	const restart = "crash n2, restart n2"
+	forget := func(l *lab, _ *tab) { s := l.room.seat(2); s.inputs = s.inputs[1:] }
+	for name, c := range map[string]struct {
+		lesson     string
+		meanwhile  func(l *lab, ben *tab)
+		did, where string
+	}{
+		"the same engine":      {"", func(*lab, *tab) {}, "", "Ben"},
+		"another worker":       {"", func(_ *lab, ben *tab) { ben.instance++ }, restart, "Ben"},
+		"another boot":         {"", func(_ *lab, ben *tab) { ben.engines[2].boot++ }, restart, "Ben"},
+		"steps of the future":  {"", func(_ *lab, ben *tab) { ben.engines[2].seq += 1000 }, restart, "Ben"},
+		"an input is gone":     {"", func(l *lab, ben *tab) { forget(l, ben); forget(l, ben) }, restart, "Ben"},
+		"a new engine, lesson": {"stop", func(_ *lab, ben *tab) { ben.load() }, "", "Ben"},
+		"no start, lesson":     {"stop", func(l *lab, ben *tab) { ben.load(); forget(l, ben) }, "", "-"},
+	} {
+		l, tabs := class(t, "nodes 5\n", 84)
+		ada, ben := tabs[0], tabs[1]
+		ada.ask(frame.Load{Script: "nodes 5\n", Lesson: c.lesson})
+		ada.conduct(frame.SetPace, 0, uint64(consensus.Second/2))
+		ada.conduct(frame.Play, 0, 0)
+		l.until(Second)
+		ben.lose()
+		l.until(Second)
+		c.meanwhile(l, ben)
+		ben.connect()
+		if l.until(Second); l.didSince(0) != c.did || l.whereNodesRun() != "Ada "+c.where+" Cleo Dan Eve" || l.seatHolders() != "Ada Ben Cleo Dan Eve" {
+			t.Errorf("%s: after %q the nodes run at %q", name, l.didSince(0), l.whereNodesRun())
+		}
+		l.rest(ada)
+		l.same()
+	}
+}
+
+// Of the inputs that a tab has missed, the relay keeps the latest ones that fit.
+func TestKeptInputsAreBounded(t *testing.T) {
+	r := newLab(t, "nodes 1\n", 1).room
+	s := r.seat(1)
+	for s.seq = 1; s.seq <= 10; s.seq++ {
+		r.keepInput(s, &sim.Work{Input: consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{Data: make([]byte, inputsMax/4)}}})
+	}
+	if len(s.inputs) != 3 || s.inputs[0].seq != 8 || s.inputBytes != 3*len(s.inputs[0].frame) {
+		t.Errorf("%d inputs are kept, and count as %d bytes", len(s.inputs), s.inputBytes)
+	}
+}
+
+// The relay's engine has gone on without a slow tab. The tab's answer is still checked when it comes.
+func TestALateLieCostsTheNode(t *testing.T) {
+	l, tabs := heldClass(t)
+	eve := tabs[4]
+	l.until(Second)
+	eve.mute, eve.lie = false, func(fx *consensus.Effects) { fx.Set(7, consensus.Second); eve.lie = nil }
+	if l.until(Second); eve.code != hosting.CloseEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
+		t.Errorf("the tab is closed with %d, and the seats are held by %s", eve.code, l.seatHolders())
+	}
+}
+
+// A tab that loses its connection before it has answered gets its work again.
+func TestUnansweredWorkIsSentAgain(t *testing.T) {
+	l, tabs := heldClass(t)
+	eve := tabs[4]
+	eve.mute = false
+	eve.connect() // the relay has not noticed that the first connection is broken
+	if l.until(Second); l.whereNodesRun() != "Ada Ben Cleo Dan Eve" || l.didSince(0) != "" || len(l.room.conns) != 5 {
+		t.Errorf("after %q the nodes run at %q, with %d connections", l.didSince(0), l.whereNodesRun(), len(l.room.conns))
+	}
+}
+
+// A disk can be large, so a tab gets it only for the start that it has to answer, and only once.
+func TestADiskIsSentOnce(t *testing.T) {
+	l, tabs := heldClass(t)
+	eve := tabs[4]
+	for i, c := range []struct {
+		seq  uint32
+		sent int
+	}{{2, 0}, {1, 1}, {1, 0}} {
+		eve.missed = nil
+		eve.say(hosting.WantDisk{Place: hosting.Place{Node: 5, Boot: 1, Seq: c.seq}})
+		if l.pump(); len(eve.missed) != c.sent {
+			t.Errorf("request %d gets %d frames", i+1, len(eve.missed))
+		}
+	}
+}
+
+// A guest who reloads again and again stops making their node crash. That does not happen to an owner.
+func TestReloadsCrashANodeOnlyAFewTimes(t *testing.T) {
+	for who, reloads := range []int{memberCrashes.Burst + 2, memberCrashes.Burst} {
+		l, tabs := class(t, "nodes 5\n", 85)
+		tabs[0].conduct(frame.Play, 0, 0)
+		for range memberCrashes.Burst + 2 {
+			l.until(Second / 4)
+			tabs[who].shut()
+			tabs[who].connect()
+		}
+		if l.until(Second); len(l.room.actions) != 2*reloads || strings.Contains(l.whereNodesRun(), "down") {
+			t.Errorf("%s has caused %d actions, and the nodes run at %q", tabs[who].name, len(l.room.actions), l.whereNodesRun())
 		}
 	}
 }

@@ -2,6 +2,7 @@ package room
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"parley/consensus/frame"
@@ -225,13 +226,7 @@ func TestExactLimits(t *testing.T) {
 func TestStrangersKeepNoClassOut(t *testing.T) {
 	l := newLab(t, classScript, 97)
 	l.room.config.Limits.Members = 4
-	enter := func(token, address string) *tab {
-		x := l.newTab("Somebody", token)
-		x.from = limit.VisitorOf(address)
-		x.connect()
-		l.pump()
-		return x
-	}
+	enter := func(token, address string) *tab { return l.enter("Somebody", token, address) }
 	const school = "198.51.100.1"
 	teacher, early := enter(l.owner, school), enter("", "203.0.113.1")
 	strangers := []*tab{enter("", "192.0.2.1"), enter("", "192.0.2.2"), enter("", "192.0.2.3")}
@@ -243,5 +238,81 @@ func TestStrangersKeepNoClassOut(t *testing.T) {
 		if x.code != closeFull {
 			t.Errorf("stranger %d is closed with %d", i+1, x.code)
 		}
+	}
+}
+
+// The class of an owner displaces the newest stranger without a node, and nobody else.
+func TestWhoIsDisplacedByAClass(t *testing.T) {
+	l := newLab(t, classScript, 98)
+	l.room.config.Limits.Members = 5
+	const school = "198.51.100.1"
+	teacher, first, second := l.enter("Ada", l.owner, school), l.enter("First", "", "192.0.2.1"), l.enter("Second", "", "192.0.2.2")
+	seated, phone := l.enter("Seated", "", "192.0.2.3"), l.enter("Phone", l.owner, "")
+	seated.conduct(frame.Claim, 1, 0)
+	if unknown := l.enter("Unknown", "", ""); unknown.open {
+		t.Error("an unknown address counts as that of an owner")
+	}
+	for i, displaced := range []*tab{second, first} {
+		if pupil := l.enter("Pupil", "", school); !pupil.open || displaced.code != closeFull {
+			t.Errorf("pupil %d is closed with %d, and %s with %d", i+1, pupil.code, displaced.name, displaced.code)
+		}
+	}
+	if late := l.enter("Late", "", school); late.open || !teacher.open || !seated.open || !phone.open {
+		t.Errorf("without strangers, the room has the members %+v", teacher.room.Members)
+	}
+}
+
+func TestNewcomersFromOneAddressAreLimited(t *testing.T) {
+	l := newLab(t, "nodes 1\n", 99)
+	const school = "198.51.100.1"
+	joins := func(token, address string) (why string) {
+		x := l.newTab("Eve", token)
+		x.from = limit.VisitorOf(address)
+		x.connect()
+		l.pump()
+		x.shut()
+		l.tabs = nil
+		return x.why
+	}
+	for i := range visitorJoins.Burst {
+		if why := joins("", school) + joins("", ""); why != "" {
+			t.Fatalf("newcomer %d: %s", i+1, why)
+		}
+	}
+	if why := joins("", school); !strings.HasPrefix(why, "many people from your network have joined this room") {
+		t.Errorf("one too many: %q", why)
+	}
+	if why := joins(l.owner, school) + joins("", "192.0.2.1") + joins("", ""); why != "" {
+		t.Errorf("the owner, or somebody from elsewhere: %s", why)
+	}
+}
+
+// Guests and owners each have a rate of their own for requests. Each request gets its answer at once, while the others get
+// the state of the room only a few times a second.
+func TestRequestsAreLimitedForEachMember(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 89)
+	l.hibernates = true
+	ada := tabs[0]
+	l.until(Minute)
+	for _, x := range tabs[1:3] {
+		for range guestRequests.Burst + 1 {
+			x.ask(frame.Conduct{Verb: frame.Rename, Text: x.name})
+		}
+		if l.pump(); len(x.refused) != 1 {
+			t.Errorf("%s is refused %d times", x.name, len(x.refused))
+		}
+		x.answeredOnce()
+	}
+	pace := PaceMin
+	for range guestRequests.Burst + 1 {
+		pace++
+		ada.conduct(frame.SetPace, 0, pace)
+	}
+	if l.pump(); ada.room.Pace != pace || tabs[4].room.Pace == pace {
+		t.Errorf("the owner has set the pace %d and sees %d, the others see %d", pace, ada.room.Pace, tabs[4].room.Pace)
+	}
+	ada.answeredOnce()
+	if l.until(Second); tabs[4].room.Pace != pace {
+		t.Errorf("a second later the others see %d", tabs[4].room.Pace)
 	}
 }

@@ -106,7 +106,11 @@ func TestOnlyTheTraitorActsInAGame(t *testing.T) {
 		}
 	}
 	refused(traitor, "", func() { traitor.act("lie " + self + " silent to " + next) })
-	refused(traitor, "has to lie", func() { traitor.act("lie " + self + " honest to" + strings.Replace(" n1 n2 n3 n4", " "+self, "", 1)) })
+	rest := strings.Replace(" n1 n2 n3 n4", " "+self, "", 1)
+	refused(traitor, "has to lie", func() { traitor.act("lie " + self + " honest to" + rest) })
+	refused(traitor, "", func() { traitor.act("lie " + self + " honest to" + strings.Replace(rest, " "+next, "", 1)) })
+	refused(traitor, "has to lie", func() { traitor.act("lie " + self + " honest to " + next) })
+	traitor.answeredOnce()
 	refused(traitor, "during the game", func() { traitor.act("lie " + next + " silent to " + self) })
 	refused(traitor, "during the game", func() { traitor.act("crash " + self) })
 	refused(owner, "during the game", func() { owner.act("lie " + self + " silent to " + next) })
@@ -126,5 +130,61 @@ func TestAGameNeedsPlayers(t *testing.T) {
 	owner.conduct(frame.GameOn, 0, 0)
 	if l.until(Second); len(owner.refused) != 2 || owner.room.Game != frame.GameLobby || owner.room.State != frame.Lobby {
 		t.Errorf("alone, the owner gets %+v, and was refused %q", owner.room, owner.refused)
+	}
+}
+
+// The World runs for one turn at a time. Meanwhile each tab has what its node has done and what clients have asked, and
+// nothing of the network. Closing a tab changes nothing.
+func TestTheTurnsOfAGame(t *testing.T) {
+	l, owner, traitor, _ := dealtGame(t)
+	if l.room.game.Until != consensus.Millisecond {
+		t.Errorf("before the first turn the World may run until %v", l.room.game.Until)
+	}
+	for turn := 1; turn <= frame.GameTurns+1; turn++ { // the vote follows the last turn
+		until := l.room.world.Now()
+		if turn <= frame.GameTurns {
+			until += turnTime
+		}
+		owner.conduct(frame.GameOn, 0, 0)
+		l.until(12 * Second)
+		if turn == 1 {
+			traitor.shut()
+		} else {
+			traitor.lose()
+		}
+		traitor.connect()
+		l.until(Second)
+		played := min(turn, frame.GameTurns)
+		if at := l.room.world.Now(); l.room.game.Until != until || at > until || owner.head.Time != at || traitor.head.Time != at {
+			t.Fatalf("in turn %d the World may run until %v, want %v; it is at %v, and shown at %v", turn, l.room.game.Until, until, at, traitor.head.Time)
+		}
+		if traitor.count(trace.Invoke) != played || traitor.count(trace.Crash) > 0 || !slices.ContainsFunc(traitor.log.Texts(), func(s string) bool { return strings.Contains(s, "blue") }) {
+			t.Errorf("after turn %d the traitor has %d commands, %d crashes and the texts %q", turn, traitor.count(trace.Invoke), traitor.count(trace.Crash), traitor.log.Texts())
+		}
+		for _, kind := range []trace.Kind{trace.Send, trace.Deliver, trace.Loss, trace.Delay, trace.Violation} {
+			if traitor.count(kind) > 0 {
+				t.Errorf("the traitor gets events of kind %d", kind)
+			}
+		}
+	}
+}
+
+// Guests who have chosen a node keep it, and the others get what is left. Owners, absent guests and projectors get none.
+func TestWhoGetsANodeInAGame(t *testing.T) {
+	l := newLab(t, classScript, 1)
+	ada, ben, _, projector, absent := l.enter("Ada", l.owner, ""), l.guest("Ben"), l.guest("Cleo"), l.guest("Projector"), l.guest("Absent")
+	ada.conduct(frame.NewGame, 0, 0)
+	ada.conduct(frame.Claim, 1, 0)
+	l.pump()
+	ben.conduct(frame.Claim, 3, 0)
+	ben.conduct(frame.Claim, 4, 0)
+	ben.ask(frame.Choose{})
+	projector.ask(frame.Choose{})
+	absent.conduct(frame.Claim, 2, 0)
+	l.refuses(ada, frame.Conduct{Verb: frame.Pause}, "the run has not begun")
+	absent.lose()
+	ada.conduct(frame.Play, 0, 0)
+	if l.until(Second); l.seatHolders() != "Cleo - Ben -" || ada.room.Game != frame.GameDealt {
+		t.Errorf("in stage %d the seats are held by %s", ada.room.Game, l.seatHolders())
 	}
 }

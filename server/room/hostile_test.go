@@ -72,12 +72,21 @@ func TestHostilePeers(t *testing.T) {
 		"a node of others":  {code: 4006, member: func(l *lab, x *tab) { x.say(done(1, 1, 1)) }},
 		"no node":           {code: 4006, member: func(l *lab, x *tab) { x.say(done(77, 1, 1)) }},
 		"work of nobody":    {code: 4006, member: func(l *lab, x *tab) { x.say(done(5, 1, 1_000_000)) }},
+		"before any boot":   {code: 4006, member: func(l *lab, x *tab) { x.say(done(5, 0, 1)) }},
 		"a boot to come":    {code: 4006, member: func(l *lab, x *tab) { x.say(done(5, 9, 1)) }},
 		"before the first":  {code: 4006, member: func(l *lab, x *tab) { x.say(done(5, 1, 0)) }},
 		"a disk of others":  {code: 4006, member: func(l *lab, x *tab) { x.say(hosting.WantDisk{Place: work.Place}) }},
 		"a part too many": {code: 4000, member: func(l *lab, x *tab) {
 			l.wait(x, 5)
 			x.say(&hosting.Done{Place: l.room.seat(5).sent.Place, Size: 100, First: 9, Effects: []byte("part")})
+		}},
+		"a part too long": {code: 4000, member: func(l *lab, x *tab) {
+			l.wait(x, 5)
+			x.say(&hosting.Done{Place: l.room.seat(5).sent.Place, Size: 3, Effects: []byte("part")})
+		}},
+		"an empty part": {code: 4000, member: func(l *lab, x *tab) {
+			l.wait(x, 5)
+			x.say(&hosting.Done{Place: l.room.seat(5).sent.Place, Size: 3})
 		}},
 		"wrong effects": {code: 4007, member: func(l *lab, x *tab) {
 			x.lie = func(fx *consensus.Effects) { fx.Set(7, consensus.Second) }

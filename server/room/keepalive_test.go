@@ -112,3 +112,53 @@ func TestARoomAtRestIsLeftAlone(t *testing.T) {
 		l.same()
 	}
 }
+
+// A relay wakes a room only when Next says so. Each of these things still happens in time.
+func TestARoomAsksToBeWoken(t *testing.T) {
+	limits := DefaultLimits()
+	for name, c := range map[string]struct {
+		begin func(l *lab, tabs []*tab) (happened func() bool)
+		after Moment
+	}{
+		"a stranger says nothing": {after: limits.Hello, begin: func(l *lab, _ []*tab) func() bool {
+			x := l.stranger()
+			return func() bool { return !x.open }
+		}},
+		"a second tab takes over": {after: limits.Probe, begin: func(l *lab, tabs []*tab) func() bool {
+			x := l.newTab("Ben", tabs[1].token)
+			x.connect()
+			return func() bool { return x.joined.Member != 0 }
+		}},
+		"the World stops waiting for a tab": {after: limits.Patience, begin: func(l *lab, tabs []*tab) func() bool {
+			tabs[4].mute = true
+			tabs[0].conduct(frame.Play, 0, 0)
+			tabs[0].conduct(frame.Pause, 0, 0)
+			return func() bool { return l.room.work == nil }
+		}},
+		"a tab is shown as away": {after: limits.Lost, begin: func(_ *lab, tabs []*tab) func() bool {
+			tabs[4].mute = true
+			tabs[0].conduct(frame.Play, 0, 0)
+			tabs[0].conduct(frame.Pause, 0, 0)
+			return func() bool { return tabs[0].room.Seats[4].State == frame.SeatAway }
+		}},
+		"the others see somebody leave": {after: tickEvery, begin: func(_ *lab, tabs []*tab) func() bool {
+			tabs[4].lose()
+			return func() bool { return !tabs[0].room.Members[4].Here }
+		}},
+		"the others see a latency": {after: latenciesEvery, begin: func(_ *lab, tabs []*tab) func() bool {
+			tabs[4].lag = 30 * Millisecond
+			tabs[0].conduct(frame.Play, 0, 0)
+			return func() bool { return tabs[0].room.Seats[4].Latency == 30_000 && tabs[0].room.Seats[3].Latency == 0 }
+		}},
+	} {
+		l, tabs := class(t, "nodes 5\n", 24)
+		l.hibernates = true
+		happened := c.begin(l, tabs)
+		if l.until(c.after - 1); happened() {
+			t.Errorf("%s: too early", name)
+		}
+		if l.until(1); !happened() {
+			t.Errorf("%s: too late", name)
+		}
+	}
+}

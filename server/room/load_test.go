@@ -1,6 +1,7 @@
 package room
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -144,5 +145,16 @@ func TestEarlierRunsAreBounded(t *testing.T) {
 	}
 	if ada.said() != "you have asked for much in a short time: wait a few seconds" {
 		t.Error("an owner can load runs without end")
+	}
+}
+
+func TestTheLimitsOfWhatIsLoaded(t *testing.T) {
+	l, ada := quiet(t, classScript)
+	ada.ask(frame.Load{Script: fmt.Sprintln("nodes", NodesMax), Lesson: "az/0-9"})
+	if l.pump(); len(ada.room.Seats) != NodesMax || ada.room.Lesson != "az/0-9" {
+		t.Errorf("the largest run is refused: %s", ada.said())
+	}
+	for _, name := range []string{"a.b", "A", "a:", "a{", "a b"} {
+		l.refuses(ada, frame.Load{Script: classScript, Lesson: name}, "there is no such lesson")
 	}
 }

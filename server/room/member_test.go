@@ -12,8 +12,12 @@ import (
 )
 
 // guest lets somebody join without a node.
-func (l *lab) guest(name string) *tab {
-	x := l.newTab(name, "")
+func (l *lab) guest(name string) *tab { return l.enter(name, "", "") }
+
+// enter lets somebody join from an address.
+func (l *lab) enter(name, token, address string) *tab {
+	x := l.newTab(name, token)
+	x.from = limit.VisitorOf(address)
 	x.connect()
 	l.until(Second)
 	return x

@@ -11,7 +11,9 @@ import (
 	"parley/consensus/frame"
 	"parley/consensus/guest"
 	"parley/consensus/guest/guesttest"
+	"parley/consensus/hosting"
 	"parley/consensus/phrase"
+	"parley/consensus/sim"
 	"parley/consensus/trace"
 )
 
@@ -310,4 +312,108 @@ func TestOwnEnginesSurviveTheRelay(t *testing.T) {
 		t.Errorf("a late comer has %+v with %d violations, the owner has %+v", late.head, late.count(trace.Violation), tabs[0].head)
 	}
 	t.Logf("%d steps with %d events take %d bytes", tabs[0].works*5, late.log.Len(), l.room.tape.stored.Len())
+}
+
+// What one member does with their tab and their file concerns only their own node, and only if it has to.
+func TestWhatMakesAnOwnEngineRestart(t *testing.T) {
+	l, tabs := ownClass(t)
+	ada, ben, cleo, dan := tabs[0], tabs[1], tabs[2], tabs[3]
+	ada.conduct(frame.SetPace, 0, uint64(consensus.Second/4))
+	for _, c := range []struct {
+		what       string
+		do         func()
+		where, did string
+	}{
+		{"the same file", func() { ben.bring(guesttest.Raft) }, "Ada Ben Cleo Dan Eve", ""},
+		{"another file", func() { ben.bring(guesttest.OtherRaft) }, "Ada Ben Cleo Dan Eve", "crash n2, restart n2"},
+		{"another worker", func() { ben.lose(); ben.instance++; ben.connect() }, "Ada Ben Cleo Dan Eve", "crash n2, restart n2"},
+		{"the seat is given", func() { ada.ask(give(2, cleo)) }, "Ada Cleo Cleo Dan Eve", "crash n2, restart n2"},
+		{"a file that fails", func() { dan.bring(guesttest.Traps) }, "Ada Cleo Cleo down Eve", "crash n4, restart n4"},
+		{"its tab says that it is there", func() { dan.say(hosting.Here{}) }, "Ada Cleo Cleo down Eve", ""},
+		{"its tab connects again", func() { dan.lose(); dan.connect() }, "Ada Cleo Cleo down Eve", ""},
+		{"another member brings a file", func() { ben.bring(guesttest.Raft) }, "Ada Cleo Cleo down Eve", ""},
+		{"the failed node is given", func() { ada.ask(give(4, ben)) }, "Ada Cleo Cleo Ben Eve", "restart n4"},
+		{"the owner crashes it", func() { ada.act("crash n4") }, "Ada Cleo Cleo down Eve", "crash n4"},
+		{"it is given while it is down", func() { ada.ask(give(4, ada)) }, "Ada Cleo Cleo down Eve", ""},
+		{"the owner starts it", func() { ada.act("restart n4") }, "Ada Cleo Cleo Ada Eve", "restart n4"},
+	} {
+		before := len(l.room.actions)
+		c.do()
+		l.until(2 * Second)
+		l.checkTabs()
+		// A node whose engine is lost while it has work fails at once, without a crash as an action.
+		if where, did := l.whereNodesRun(), l.didSince(before); where != c.where || did != c.did && !strings.HasSuffix(c.did, ", "+did) {
+			t.Fatalf("%s: the nodes run at %q after %q, want %q after %q", c.what, where, did, c.where, c.did)
+		}
+	}
+	ada.ask(frame.Load{Script: classScript})
+	if l.until(Second); len(ada.room.Runs) > 0 || ada.room.Seats[0].File != (frame.File{}) {
+		t.Errorf("the next run, with Parley's engines, is %+v", ada.room)
+	}
+}
+
+// Only files that restart a node count against a member's limit.
+func TestHowOftenAFileCanBeBrought(t *testing.T) {
+	l, tabs := class(t, ownScript, 1)
+	ben, fay := tabs[1], l.guest("Fay")
+	for i, c := range []struct {
+		who     *tab
+		refused int
+	}{{ben, 0}, {fay, 0}, {ben, 1}} { // in the lobby, without a node, with one
+		for range memberCrashes.Burst + 1 {
+			c.who.bring(guesttest.Raft)
+		}
+		if l.pump(); len(c.who.refused) != c.refused {
+			t.Errorf("case %d: %s is refused %q", i+1, c.who.name, c.who.refused)
+		}
+		tabs[0].conduct(frame.Play, 0, 0)
+		l.pump()
+	}
+}
+
+func TestWhatAStepCostsAnOwnEngine(t *testing.T) {
+	var a allowance
+	for _, c := range []struct {
+		kind        consensus.NoteKind
+		index, last uint32
+		cells       int
+	}{{consensus.NoteEntry, 10, 10, 10}, {consensus.NoteEntry, 4, 10, 0}, {consensus.NoteTruncate, 4, 3, 0}, {consensus.NoteCompact, 5, 5, 2}} {
+		fx, before := consensus.Effects{Notes: []consensus.Note{{Kind: c.kind, A: c.index}}}, a.Used
+		a.charge(&fx, 7)
+		want := usage{Tape: before.Tape + 7, Events: before.Events + 2, Bytes: before.Bytes + sim.BytesOfStep(&consensus.Input{}, &fx) + c.cells*cellSize}
+		if a.Used != want || a.LastIndex != c.last || a.Longest != 10 {
+			t.Errorf("after %+v the engine has used %+v, want %+v", c, a, want)
+		}
+	}
+	fromN2 := consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 2}}
+	for _, c := range []struct {
+		input consensus.Input
+		sends []consensus.Message
+		cost  int
+	}{
+		{fromN2, []consensus.Message{{To: 2, Data: make([]byte, messageUnit-1)}}, 0},
+		{fromN2, []consensus.Message{{To: 2, Data: make([]byte, messageUnit)}}, 1},
+		{fromN2, []consensus.Message{{To: 2}, {To: 2}}, 1},
+		{fromN2, []consensus.Message{{To: 3}}, 1},
+		{consensus.Input{Kind: consensus.InputTimer, Message: fromN2.Message}, []consensus.Message{{To: 2}}, 1},
+	} {
+		if got := messageCost(&c.input, &consensus.Effects{Messages: c.sends}); got != c.cost {
+			t.Errorf("%d messages to %v count as %d, want %d", len(c.sends), c.sends[0].To, got, c.cost)
+		}
+	}
+}
+
+// A node may use less of a run than is left for all.
+func TestTheShareOfAnOwnEngine(t *testing.T) {
+	r := newLab(t, ownScript, 1).room
+	r.seats[0].own.Allowance.Used.Bytes = 1000
+	r.tape.stored.WriteString("abc")
+	left := usage{Tape: tapeMax - 3, Bytes: ownBytesMax - 1000, Events: r.config.Limits.Events - r.world.Events()}
+	for used, want := range map[usage]bool{
+		{left.Tape - 1, left.Bytes - 1, left.Events - 1}: true, {Tape: left.Tape}: false, {Bytes: left.Bytes}: false, {Events: left.Events}: false,
+	} {
+		if r.hasShare(used) != want {
+			t.Errorf("a node that has used %+v may continue: %t", used, !want)
+		}
+	}
 }

@@ -200,3 +200,17 @@ func TestUpdatesAndWritesAreRateLimited(t *testing.T) {
 		t.Errorf("in ten seconds it was told %d times and stored %d times", told, stored)
 	}
 }
+
+// In a run in which nothing is left to happen, a step ends at once.
+func TestAStepWithoutAnEvent(t *testing.T) {
+	l, ada := quiet(t, "nodes 1\nat 10ms crash n1\n")
+	ada.conduct(frame.Play, 0, 0)
+	l.until(3 * Second)
+	ada.conduct(frame.Step, 0, 0)
+	l.until(Second)
+	at := ada.head.Time
+	ada.act("restart n1")
+	if l.until(Second); l.room.stepping || ada.head.Time > at+actionTimeUnit {
+		t.Errorf("the run has gone on from %v to %v", at, ada.head.Time)
+	}
+}

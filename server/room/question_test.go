@@ -1,6 +1,8 @@
 package room
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -170,21 +172,37 @@ func led(l *lab) bool {
 // When a leader crashes with a write that is not committed, the room asks whether the next leader has it.
 func TestWillTheWriteSurvive(t *testing.T) {
 	const script = "nodes 3\nclients 1\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\nat 100ms request c1 via n1: set x 1\n"
-	for fault, want := range map[string]frame.Choice{"": frame.Yes, "at 105ms partition n1 | n2 n3\n": frame.No} {
-		l := newLab(t, script+fault, 62)
-		ada := l.newTab("Ada", l.owner)
-		ada.connect()
-		ada.conduct(frame.SetAsking, 0, uint64(frame.AsksOn))
+	for name, c := range map[string]struct {
+		more, lesson, action string
+		asking               frame.Asking
+		at                   consensus.Time // in milliseconds; N1 gets the write at 110, and commits it at 130
+		want                 frame.Choice   // 0: nothing is asked
+	}{
+		"it is on its way":   {"", "", "crash n1", frame.AsksOn, 112, frame.Yes},
+		"it is cut off":      {"at 105ms partition n1 | n2 n3\n", "", "crash n1", frame.AsksOn, 112, frame.No},
+		"it is committed":    {"", "", "crash n1", frame.AsksOn, 132, 0},
+		"a follower crashes": {"", "", "crash n2", frame.AsksOn, 122, 0},
+		"nobody crashes":     {"", "", "pause n1 1s", frame.AsksOn, 112, 0},
+		"in a lesson":        {"", "stop", "crash n1", frame.AsksOn, 112, 0},
+		"without questions":  {"", "", "crash n1", frame.AsksNever, 112, 0},
+	} {
+		l, ada := quiet(t, script)
+		ada.ask(frame.Load{Script: script + c.more, Lesson: c.lesson})
+		ada.conduct(frame.SetAsking, 0, uint64(c.asking))
+		ada.conduct(frame.SetHurry, 0, 0)
 		ada.conduct(frame.Play, 0, 0)
-		for l.room.world.Now() < 112*consensus.Millisecond { // N1 has the entry, and has sent it on
+		for l.room.world.Now() < c.at*consensus.Millisecond {
 			l.until(100 * Millisecond)
 		}
-		ada.act("crash n1")
+		ada.act(c.action)
 		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
-		l.until(3 * Second)
-		i := slices.IndexFunc(ada.asked.List, func(q frame.Question) bool { return q.Kind == frame.WillSurvive })
-		if i < 0 || ada.asked.List[i].Node != 1 || ada.asked.List[i].Index != 2 || ada.asked.List[i].Right != want {
-			t.Errorf("with %q the questions are %+v, want the right answer %d", fault, ada.asked.List, want)
+		l.until(Second)
+		var got frame.Question
+		if i := slices.IndexFunc(l.room.questions.list, func(q question) bool { return q.Kind == frame.WillSurvive }); i >= 0 {
+			got = ada.asked.List[i]
+		}
+		if got.Right != c.want || (got.Node == 1 && got.Index == 2) != (c.want != 0) {
+			t.Errorf("%s: the question is %+v, want the right answer %d", name, got, c.want)
 		}
 		l.rest(ada)
 		l.same()
@@ -294,4 +312,138 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	ada.conduct(frame.SetAsking, 0, 0)
 	l.rest(ada)
 	l.same()
+}
+
+// describeQuestions returns the questions about elections and requests, each with its state or its right answer.
+func describeQuestions(list []question) string {
+	var all []string
+	for _, q := range list {
+		subject := q.Node.String()
+		if q.Kind == frame.WhoLeads {
+			subject = fmt.Sprint("term ", q.Term)
+		}
+		state := map[frame.Choice]string{0: "closed", frame.Yes: "yes", frame.No: "no", frame.Moot: "moot"}[q.Right]
+		if q.Open {
+			state = "open"
+		}
+		all = append(all, subject+" "+cmp.Or(state, consensus.NodeID(q.Right).String()))
+	}
+	return strings.Join(all, ", ")
+}
+
+func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 63)
+	tabs[4].conduct(frame.Release, 5, 0)
+	tabs[3].lose()
+	l.pump()
+	r := l.room
+	r.asking = frame.AsksWaits
+	becomes := func(id consensus.NodeID, leads bool) trace.Event {
+		role := slices.IndexFunc(r.protocol.Roles, func(o consensus.RoleInfo) bool { return o.Leads == leads && (leads || o.Seeks) })
+		return trace.Event{Kind: trace.Role, Node: id, Sub: uint8(role)}
+	}
+	withReply := r.protocol.Messages[slices.IndexFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool { return m.Reply != 0 })]
+	asks := func(id uint32, from, to consensus.NodeID, term consensus.Term) trace.Event {
+		return trace.Event{Kind: trace.Send, ID: id, Node: from, Peer: to, Term: term, Sub: uint8(withReply.Kind)}
+	}
+	sendsEntry := func(id uint32, to consensus.NodeID) trace.Event {
+		e := asks(id, 3, to, 2)
+		e.Flags = consensus.FlagPayload
+		return e
+	}
+	replies := func(from, to consensus.NodeID, yes bool) trace.Event {
+		e := trace.Event{Kind: trace.Send, Node: from, Peer: to, Flags: consensus.FlagReply | consensus.FlagNo}
+		if yes {
+			e.Flags = consensus.FlagReply | consensus.FlagYes
+		}
+		return e
+	}
+	want := ""
+	for _, c := range []struct {
+		what   string
+		passes Moment
+		event  trace.Event
+		want   string // "": as before
+	}{
+		{"N1 is a candidate", 0, becomes(1, false), ""},
+		{"it sends what needs no reply", 0, trace.Event{Kind: trace.Send, Node: 1, Peer: 2, Sub: uint8(withReply.Reply)}, ""},
+		{"it asks N2", 0, asks(1, 1, 2, 1), "term 1 open, N2 open"},
+		{"it asks N3", 0, asks(2, 1, 3, 1), "term 1 open, N2 open, N3 open"},
+		{"it asks a node whose member is away", 0, asks(3, 1, 4, 1), ""},
+		{"it asks a node of the relay", 0, asks(4, 1, 5, 1), ""},
+		{"N3 is a candidate too", 0, becomes(3, false), ""},
+		{"it asks N2, which has a question", 0, asks(5, 3, 2, 1), ""},
+		{"that request arrives", 0, trace.Event{Kind: trace.Deliver, Node: 2, ID: 5}, ""},
+		{"the request of N1 arrives", 0, trace.Event{Kind: trace.Deliver, Node: 2, ID: 1}, "term 1 open, N2 closed, N3 open"},
+		{"N2 replies to N3", 0, replies(2, 3, false), ""},
+		{"N3 replies to an earlier request", 0, replies(3, 1, false), ""},
+		{"N2 replies neither yes nor no", 0, trace.Event{Kind: trace.Send, Node: 2, Peer: 1, Flags: consensus.FlagReply}, ""},
+		{"N2 replies to N1", 0, replies(2, 1, true), "term 1 open, N2 yes, N3 open"},
+		{"it replies again", 0, replies(2, 1, false), ""},
+		{"it crashes afterwards", 0, trace.Event{Kind: trace.Crash, Node: 2}, ""},
+		{"another message is lost", 0, trace.Event{Kind: trace.Loss, Node: 3, ID: 4}, ""},
+		{"the request to N3 is lost", 0, trace.Event{Kind: trace.Loss, Node: 1, ID: 2}, "term 1 open, N2 yes, N3 moot"},
+		{"the next election begins", 0, asks(6, 3, 2, 2), "N3 moot, term 2 open, N2 open"},
+		{"N2 crashes", 0, trace.Event{Kind: trace.Crash, Node: 2}, "N3 moot, term 2 open, N2 moot"},
+		{"N3 wins", 0, becomes(3, true), "N3 moot, term 2 N3, N2 moot"},
+		{"it sends a heartbeat", 0, asks(7, 3, 1, 2), ""},
+		{"it sends an entry", 0, sendsEntry(8, 1), "term 2 N3, N1 open"},
+		{"it sends another one soon", quietTime - 1, sendsEntry(9, 2), ""},
+		{"and one later", 1, sendsEntry(10, 2), "term 2 N3, N1 open, N2 open"},
+		{"the first entry arrives", 0, trace.Event{Kind: trace.Deliver, Node: 1, ID: 8}, "term 2 N3, N1 closed, N2 open"},
+		{"another one follows without a reply", quietTime, sendsEntry(11, 1), "term 2 N3, N2 open, N1 open"},
+		{"N1 is a candidate again", 0, becomes(1, false), ""},
+		{"it asks the relay's node", 0, asks(12, 1, 5, 3), "N2 open, N1 open, term 3 open"},
+	} {
+		r.now, r.questions.changed = r.now+c.passes, false
+		r.updateQuestions(&c.event)
+		want = cmp.Or(c.want, want)
+		if got := describeQuestions(r.questions.list); got != want || r.questions.changed != (c.want != "") {
+			t.Fatalf("%s: the questions are %q, want %q; they are sent again: %t", c.what, got, want, r.questions.changed)
+		}
+	}
+}
+
+// The World stops just before the first request for a vote arrives. Of all answers, it inverts the wrong ones only, and
+// only in a room that obeys.
+func TestOnlyWrongAnswersAreObeyed(t *testing.T) {
+	const script = "nodes 5\nlatency 10ms jitter 0s disk 0s\nat 0s latency n1 > n2 20ms\nat 1ms timeout n1\n"
+	for asking, lies := range map[frame.Asking]int{frame.AsksWaits: 0, frame.AsksObeys: 1} {
+		l, tabs := class(t, script, 64)
+		ada := tabs[0]
+		ada.conduct(frame.SetAsking, 0, uint64(asking))
+		ada.conduct(frame.Play, 0, 0)
+		l.waits(ada)
+		if at := l.room.world.Now(); at != 11*consensus.Millisecond-1 {
+			t.Errorf("the World waits at %v", at)
+		}
+		for i, choice := range []frame.Choice{frame.Yes, frame.No, frame.Yes, frame.Yes} {
+			x := tabs[i+1]
+			x.ask(frame.Choose{Question: x.openQuestion(frame.ToNode, x.node()).Number, Choice: choice})
+			l.pump()
+			x.answeredOnce()
+		}
+		l.until(3 * Second)
+		if len(ada.dids) != lies || lies > 0 && l.room.actions[0].Member != tabs[2].joined.Member {
+			t.Errorf("at level %d the room has done %+v", asking, l.room.actions)
+		}
+	}
+}
+
+// A step ends at a question, and the next step goes on without the answers.
+func TestAStepStopsAtAQuestion(t *testing.T) {
+	l, tabs := class(t, "nodes 5\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\n", 65)
+	ada := tabs[0]
+	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	for i := 0; i < 20 && ada.asked.Left == 0; i++ {
+		ada.conduct(frame.Step, 0, 0)
+		l.until(Second)
+	}
+	if ada.head.Time != 11*consensus.Millisecond-1 || ada.asked.Left == 0 {
+		t.Fatalf("the steps end at %v, with the questions %+v", ada.head.Time, ada.asked)
+	}
+	ada.conduct(frame.Step, 0, 0)
+	if l.until(Second); ada.head.Time != 11*consensus.Millisecond || ada.asked.Left != 0 {
+		t.Errorf("the next step ends at %v, with the questions %+v", ada.head.Time, ada.asked)
+	}
 }

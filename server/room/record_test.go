@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/frame"
+	"parley/consensus/guest/guesttest"
 	"parley/consensus/hosting"
 	"parley/consensus/scenario"
 	"parley/consensus/trace"
@@ -296,5 +297,49 @@ func TestAnAddedMachineHasASeat(t *testing.T) {
 	l.same()
 	if state, _ := l.solo().Inspect(6); state.Commit < 10 {
 		t.Errorf("N6 has committed up to %d", state.Commit)
+	}
+}
+
+// Whatever kind of run another version has left, the room begins it again with nothing of its course.
+func TestNothingIsLeftOfARunOfAnotherVersion(t *testing.T) {
+	for name, play := range map[string]func() *lab{
+		"a question": func() *lab { l, ada, _, _ := lessonRoom(t); l.pose(ada, 1); return l },
+		"a game":     func() *lab { l, _, _, _ := dealtGame(t); return l },
+		"own engines": func() *lab {
+			l, tabs := ownClass(t)
+			tabs[1].bring(guesttest.Traps)
+			l.until(Second)
+			return l
+		},
+	} {
+		l := play()
+		rec, _ := decodeRecord(l.room.Stop(l.now))
+		rec.Digest, rec.WorldEpoch = rec.Digest+1, rec.WorldEpoch-1
+		r, err := Restore(l.c, roomID, rec.encode(), l.now)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		again, _ := decodeRecord(r.save())
+		if again.State != frame.Lobby || len(again.Questions)+len(again.Tape)+len(again.Actions) > 0 || again.AnswerTime != 0 || again.Seats[1].Own != (ownSeat{}) ||
+			again.Game != (game{Stage: min(rec.Game.Stage, frame.GameLobby)}) || again.Lesson != rec.Lesson || again.Asking != rec.Asking || again.Boots < l.room.seat(2).boot {
+			t.Errorf("%s: the room is %+v", name, again)
+		}
+	}
+}
+
+// A room that is stopped continues at the same moment. A room that has ended is not stored again.
+func TestWhatStopStores(t *testing.T) {
+	l, ada := quiet(t, classScript)
+	ada.conduct(frame.Play, 0, 0)
+	l.until(3 * Second)
+	at := l.room.world.Now()
+	if l.stop(); l.room.world.Now() != at {
+		t.Errorf("the run was at %v, and continues at %v", at, l.room.world.Now())
+	}
+	ada.connect()
+	ada.conduct(frame.End, 0, 0)
+	l.pump()
+	if _, due := l.room.Next(); due || l.room.Stop(l.now) != nil || l.room.Reattach(l.now, 99, ada.kept) {
+		t.Error("a room that has ended goes on")
 	}
 }

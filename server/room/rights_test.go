@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/hosting"
-	"parley/server/limit"
 )
 
 // The owners decide what the others may do: watch, act on their own node, send requests as clients, or everything. Only
@@ -124,13 +123,7 @@ func TestTheKeyOutlastsOthers(t *testing.T) {
 // A teacher shares one address with the class. The key still opens the room after pupils from there were sent away.
 func TestABanDoesNotKeepTheOwnerOut(t *testing.T) {
 	l := newLab(t, classScript, 54)
-	enter := func(name, token string) *tab {
-		x := l.newTab(name, token)
-		x.from = limit.VisitorOf("192.0.2.1")
-		x.connect()
-		l.until(Second)
-		return x
-	}
+	enter := func(name, token string) *tab { return l.enter(name, token, "192.0.2.1") }
 	ada := enter("Ada", l.owner)
 	for range 2 { // after the first time newcomers can only watch, after the second they cannot enter
 		ada.ask(frame.Conduct{Verb: frame.Remove, Member: enter("Eve", "").joined.Member})
@@ -150,13 +143,7 @@ func TestABanDoesNotKeepTheOwnerOut(t *testing.T) {
 func TestAFullRoomKeepsItsOwner(t *testing.T) {
 	l := newLab(t, classScript, 53)
 	l.room.config.Limits.Members = 3
-	enter := func(name, token, address string) *tab {
-		x := l.newTab(name, token)
-		x.from = limit.VisitorOf(address)
-		x.connect()
-		l.until(Second)
-		return x
-	}
+	enter := l.enter
 	ada, ben, eve := enter("Ada", l.owner, "192.0.2.1"), enter("Ben", "", "198.51.100.1"), enter("Eve", "", "192.0.2.1")
 	for _, x := range []*tab{ada, ben, eve} {
 		x.shut()

@@ -60,6 +60,7 @@ func TestEverySentence(t *testing.T) {
 	l.refuses(ben, frame.Load{Script: "nodes 3\n"}, "only the owner does that, and that is Ada")
 	l.refuses(ben, frame.GetRun{Number: 7}, "the room does not keep run 7 any more")
 	l.refuses(ada, ask(frame.SetRights, 0, 0, 4), "there are no such rights")
+	l.refuses(ada, ask(frame.SetAsking, 0, 0, uint64(frame.AsksObeys)+1), "a room cannot ask like that")
 	l.refuses(ada, line("crash n1"), "nothing can be done yet: the run begins when Ada starts it")
 	l.refuses(ben, ask(frame.Play, 0, 0, 0), "only the owner does that, and that is Ada")
 	l.refuses(ada, ask(frame.Pause, 0, 0, 0), "the run has not begun")
@@ -89,6 +90,10 @@ func TestEverySentence(t *testing.T) {
 		l.refuses(ben, ask(v, 0, 0, 0), "only the owner does that, and that is Ada")
 	}
 	l.refuses(ada, line("restart n1"), "N1 is already up")
+	ada.conduct(frame.SetRights, 0, uint64(frame.MayNode))
+	l.pump()
+	l.refuses(ben, line("request c1: set x 1"), "only the owner acts for clients in this room, and that is Ada")
+	l.refuses(ben, line("cut c1 > n1"), "you can do this to your own node only: Ada decides about the others")
 	l.refuses(ada, line("crash n8"), "there are 5 nodes, n1 to n5")
 	l.refuses(ada, frame.NewActLine(scenario.Action{Kind: scenario.Crash, Node: 8}), "there are 5 nodes, n1 to n5")
 	l.refuses(ada, frame.NewActLine(scenario.Action{Kind: scenario.Timeout, Node: 1, Timer: 7}), "Raft has no timer 8; it has 1 (election timeout) 2 (heartbeat) 3 (deadline) 4 (quorum check) 5 (handover) 6 (lease)")
@@ -532,4 +537,91 @@ func TestNodesMoveSeldom(t *testing.T) {
 	l.rest(ada)
 	l.settle()
 	l.same()
+}
+
+// A recording is bounded in bytes too: guests may fill three quarters of it, and owners all but a reserve.
+func TestTheBytesOfARecording(t *testing.T) {
+	l, tabs := class(t, classScript, 8)
+	ada, ben := tabs[0], tabs[1]
+	ada.conduct(frame.Play, 0, 0)
+	ada.act("latency 20ms")
+	l.rest(ada)
+	if size := len(l.room.recording()); l.room.scriptSize != size {
+		t.Fatalf("the recording has %d bytes, and counts as %d", size, l.room.scriptSize)
+	}
+	const action = "request c1: set x 1"
+	l.room.scriptSize = scenario.TextMax/4*3 - 1
+	ben.act(action)
+	l.until(Second)
+	l.refuses(ben, line(action), "the members have done as much as the recording of this run can hold for them: only the owner can act now")
+	ben.conduct(frame.Release, 2, 0) // without a crash
+	ada.conduct(frame.Release, 1, 0)
+	if l.until(Second); l.didSince(1) != action+", crash n1, restart n1" || l.whereNodesRun() != "- - Cleo Dan Eve" {
+		t.Errorf("after %q the nodes run at %q", l.didSince(1), l.whereNodesRun())
+	}
+	l.room.scriptSize = scenario.TextMax - bytesReserved - len(ben.acted[0])
+	l.refuses(ada, line(action), "this run has as many actions as its recording can hold: nothing more can be done in it")
+}
+
+func TestARunThatTakesAllItsMemoryIsOver(t *testing.T) {
+	l, ada := quiet(t, classScript)
+	ada.conduct(frame.Play, 0, 0)
+	l.rest(ada)
+	for _, c := range []struct {
+		left  int
+		state frame.RoomState
+		head  frame.HeadState
+	}{{1, frame.Paused, frame.Going}, {0, frame.Over, frame.Heavy}} {
+		l.room.config.Limits.Memory = l.room.Stats().Memory + c.left
+		if l.until(Second); ada.room.State != c.state || ada.head.State != c.head {
+			t.Errorf("with %d bytes left, the room is in state %d and its head says %d", c.left, ada.room.State, ada.head.State)
+		}
+	}
+}
+
+// Only taking a node counts against a guest's limit, and only during the run.
+func TestHowOftenANodeCanBeTaken(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 15)
+	for i, c := range []struct{ who, refused int }{{1, 0}, {0, 0}, {1, 1}, {2, 1}} { // in the lobby, the owner, two guests
+		x := tabs[c.who]
+		node := x.node()
+		for range memberChanges.Burst + 1 {
+			x.conduct(frame.Release, node, 0)
+			l.until(Second / 4)
+			x.conduct(frame.Claim, node, 0)
+			l.until(Second / 4)
+		}
+		if len(x.refused) != c.refused {
+			t.Errorf("case %d: %s is refused %q", i+1, x.name, x.refused)
+		}
+		tabs[0].conduct(frame.Play, 0, 0)
+		l.pump()
+	}
+}
+
+// A member who gave no name may give one when they come back. A second tab of a removed member is removed too.
+func TestAMemberWithoutAName(t *testing.T) {
+	l, ada := quiet(t, classScript)
+	x := l.guest("")
+	x.name = "Fay\u00a0Ray"
+	x.connect()
+	if l.until(Second); ada.room.Members[1].Name != "Fay Ray" {
+		t.Errorf("the members are %+v", ada.room.Members)
+	}
+	second := l.enter("Fay", x.token, "")
+	ada.ask(frame.Conduct{Verb: frame.Remove, Member: x.joined.Member})
+	if l.pump(); second.code != hosting.CloseRemoved {
+		t.Errorf("the second tab is closed with %d", second.code)
+	}
+}
+
+func TestByeCrashesTheNodeOfATab(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 16)
+	tabs[0].conduct(frame.Play, 0, 0)
+	l.until(Second)
+	tabs[1].say(hosting.Bye{})
+	if l.until(Second); tabs[1].code != closeLeft || tabs[0].room.Seats[1].State != frame.SeatGone {
+		t.Errorf("the tab is closed with %d, and its seat is %+v", tabs[1].code, tabs[0].room.Seats[1])
+	}
+	want(t, tabs[0], "crash n2", frame.TabGone)
 }

@@ -118,6 +118,7 @@ type tab struct {
 	kept      []byte // what the host keeps with the connection
 	again     bool   // the connection outlived the room: it may be told something twice
 	request   uint32
+	answers   map[uint32]int // how often each request was answered
 }
 
 type queuedFrame struct {
@@ -132,7 +133,7 @@ type engine struct {
 }
 
 func (l *lab) newTab(name, token string) *tab {
-	x := &tab{l: l, name: name, token: token, disks: map[consensus.NodeID][]byte{}}
+	x := &tab{l: l, name: name, token: token, disks: map[consensus.NodeID][]byte{}, answers: map[uint32]int{}}
 	l.tabs = append(l.tabs, x)
 	x.load()
 	return x
@@ -231,10 +232,11 @@ func (x *tab) receive(b []byte) {
 		}
 		return
 	}
-	_, f, err := frame.Decode(b)
+	request, f, err := frame.Decode(b)
 	if err != nil {
 		x.l.t.Fatal(err)
 	}
+	x.answers[request]++
 	switch f := f.(type) {
 	case frame.Joined:
 		x.joined, x.token = f, f.Token
@@ -537,6 +539,16 @@ func (l *lab) same() {
 	for _, x := range l.tabs {
 		if x.open && x.head.Events != 0 && x.head.Events == uint32(s.Events) && x.head.Digest != uint64(s.Digest) {
 			l.t.Fatalf("%s was shown another run", x.name)
+		}
+	}
+}
+
+// answeredOnce checks that each request of a tab has got exactly one answer.
+func (x *tab) answeredOnce() {
+	x.l.t.Helper()
+	for request := uint32(1); request <= x.request; request++ {
+		if n := x.answers[request]; n != 1 {
+			x.l.t.Errorf("request %d of %s has got %d answers", request, x.name, n)
 		}
 	}
 }

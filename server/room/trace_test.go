@@ -1,6 +1,9 @@
 package room
 
 import (
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -127,5 +130,25 @@ func TestDidPrecedesItsEvents(t *testing.T) {
 	see(late)
 	if got := len(kinds); got != 5 || kinds[0] != "did" || kinds[1] != "crash" || kinds[2] != "acted" || kinds[3] != "did" || kinds[4] != "crash" {
 		t.Errorf("%q", kinds)
+	}
+}
+
+// A latecomer gets all texts of a run, however long they are together. A tab that claims to have more begins again.
+func TestTextsComeInPieces(t *testing.T) {
+	l, ada := quiet(t, "nodes 1\nclients 1\n")
+	ada.conduct(frame.Play, 0, 0)
+	for i := range 2 * chunkTextBytes / 1000 {
+		ada.act(fmt.Sprint("request c1: set x", i, " ", strings.Repeat("y", 1000)))
+		l.until(Second / 2)
+	}
+	l.rest(ada)
+	late := l.guest("Zoe")
+	for i, claim := range []func(){func() {}, func() { late.log.AddText("more") }, func() { late.dids = append(late.dids, "more") }, func() { late.run++ }} {
+		late.lose()
+		claim()
+		late.connect()
+		if l.until(Second); late.opened != 1+i || late.head != ada.head || len(late.log.Texts()) != l.room.world.Texts() || !slices.Equal(late.log.Texts(), ada.log.Texts()) {
+			t.Errorf("case %d: the run was sent %d times, with %d of %d texts", i, late.opened, len(late.log.Texts()), l.room.world.Texts())
+		}
 	}
 }

@@ -156,3 +156,127 @@ func TestADiskIsWantedLate(t *testing.T) {
 	l.rest(ada)
 	l.same()
 }
+
+// Gil answers at once. How long the World waits depends on Fay.
+func TestHowLongTheWorldWaitsForAnAnswer(t *testing.T) {
+	const whole = frame.AnswerTime * Millisecond
+	for name, c := range map[string]struct {
+		before, then func(l *lab, ada, fay *tab) // before the question is asked, and a second after it
+		waits        Moment                      // from the question on
+		misses       int
+		excused      bool
+	}{
+		"she is silent": {waits: whole, misses: 1, excused: true},
+		"she skips":     {then: func(_ *lab, _, fay *tab) { fay.ask(frame.Choose{}) }, waits: Second, excused: true},
+		"she leaves":    {then: func(_ *lab, _, fay *tab) { fay.lose() }, waits: Second + returnTime, misses: 1, excused: true},
+		"she has left":  {before: func(l *lab, _, fay *tab) { fay.lose(); l.until(Minute) }, waits: Second},
+		"she is an owner": {waits: Second, before: func(_ *lab, ada, fay *tab) {
+			ada.ask(frame.Conduct{Verb: frame.Appoint, Member: fay.joined.Member})
+		}},
+		"she only watches": {before: func(l *lab, _, fay *tab) { l.room.member(fay.joined.Member).watchOnly, l.room.dirty = true, true }, waits: Second, excused: true},
+		"the owner plays":  {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Play, 0, 0) }, waits: Second, excused: true},
+		"the owner pauses": {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Pause, 0, 0) }, waits: whole, misses: 1, excused: true},
+		"the owner plays while she is away": {waits: Second, then: func(_ *lab, ada, fay *tab) {
+			fay.lose()
+			ada.conduct(frame.Play, 0, 0)
+		}},
+	} {
+		l, ada, fay, gil := lessonRoom(t)
+		l.hibernates = true
+		if c.before != nil {
+			c.before(l, ada, fay)
+		}
+		asked := l.now
+		gil.ask(frame.Choose{Question: l.pose(ada, 1), Choice: 1})
+		if c.then != nil {
+			c.then(l, ada, fay)
+		}
+		for l.pump(); l.room.questions.deadline != 0 && l.now < asked+Minute; {
+			l.until(Second / 2)
+		}
+		if m := l.room.member(fay.joined.Member); l.now-asked != c.waits || m.misses != c.misses || m.isExcused() != c.excused {
+			t.Errorf("%s: the World has waited for %d ms; she has %d misses, and is excused: %t", name, (l.now-asked)/Millisecond, m.misses, m.isExcused())
+		}
+	}
+}
+
+// A question that two pupils behind one router miss counts once for newcomers from there, and not for others.
+func TestNewcomersInheritTheMissesOfTheirAddress(t *testing.T) {
+	l, ada, _, _ := lessonRoom(t)
+	const school = "192.0.2.1"
+	l.enter("Hal", "", school)
+	l.enter("Ida", "", school)
+	l.pose(ada, 1)
+	l.until(frame.AnswerTime * Millisecond)
+	for address, want := range map[string]int{school: 1, "198.51.100.1": 0, "": 0} {
+		if m := l.room.member(l.enter("Late", "", address).joined.Member); m.misses != want || m.isExcused() != (want > 0) {
+			t.Errorf("a newcomer from %q has %d misses", address, m.misses)
+		}
+	}
+}
+
+// The time for answers stands still while the room is empty, and not when only one member is away.
+func TestTheTimeForAnswersPassesWhileSomebodyIsThere(t *testing.T) {
+	l, ada, fay, gil := lessonRoom(t)
+	l.pose(ada, 1)
+	gil.lose()
+	l.until(3 * Second)
+	gil.connect()
+	if l.pump(); gil.asked.Left != frame.AnswerTime-4000 {
+		t.Errorf("after 4 s, %d ms are left", gil.asked.Left)
+	}
+	for _, x := range []*tab{ada, fay, gil} {
+		x.lose()
+	}
+	l.until(Minute)
+	fay.connect()
+	if l.pump(); fay.asked.Left != frame.AnswerTime-4000 {
+		t.Errorf("after the break, %d ms are left", fay.asked.Left)
+	}
+}
+
+// The World stops for the next question of a lesson only if the room waits for answers, and the page still expects it.
+func TestWhenTheWorldStopsForALesson(t *testing.T) {
+	const due = 900 * consensus.Millisecond
+	for name, c := range map[string]struct {
+		then  frame.Conduct
+		stops bool
+	}{
+		"it is expected":                 {frame.Conduct{Verb: frame.Play}, true},
+		"an earlier question is asked":   {frame.Conduct{Verb: frame.Pose, Value: 1}, true},
+		"it is no longer expected":       {frame.Conduct{Verb: frame.Expect}, false},
+		"the room asks without stopping": {frame.Conduct{Verb: frame.SetAsking, Value: uint64(frame.AsksOn)}, false},
+	} {
+		l, ada, fay, gil := lessonRoom(t)
+		ada.conduct(frame.Expect, 0, uint64(due))
+		ada.ask(c.then)
+		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
+		l.until(Second / 2)
+		for _, x := range []*tab{fay, gil} {
+			x.ask(frame.Choose{Question: 1, Choice: 1})
+		}
+		if l.until(3 * Second); (ada.head.Time == due) != c.stops {
+			t.Errorf("%s: the World is at %v", name, ada.head.Time)
+		}
+	}
+}
+
+// The World waits for a tab as long as Limits.Patience while the room has credit. When slow answers have used that up, it
+// waits only briefly.
+func TestSlowTabsUseUpTheCredit(t *testing.T) {
+	for _, lag := range []Moment{200 * Millisecond, Second} { // in time, and too late
+		l, tabs := class(t, "nodes 5\n", 80)
+		patience := func() Moment { return l.room.tabDeadline(&task{sentAt: l.now}) - l.now }
+		if got := patience(); got != l.c.Limits.Patience {
+			t.Errorf("at first the World waits for %d ms", got/Millisecond)
+		}
+		for _, x := range tabs {
+			x.lag = lag
+		}
+		tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))
+		tabs[0].conduct(frame.Play, 0, 0)
+		if l.until(20 * Second); patience() >= l.c.Limits.Patience {
+			t.Errorf("after answers that take %d ms, the World still waits for %d ms", lag/Millisecond, patience()/Millisecond)
+		}
+	}
+}
