@@ -44,7 +44,7 @@ func EachLine(r io.Reader, read func(line []byte) error) error {
 		line, err := lines.ReadSlice('\n')
 		switch {
 		case errors.Is(err, bufio.ErrBufferFull):
-			return phrase.Errorf("line {1}: {2}", number, phrase.Format("it is longer than {1} bytes", LineMax))
+			return longLineError(number)
 		case err != nil && err != io.EOF:
 			return err
 		}
@@ -54,9 +54,15 @@ func EachLine(r io.Reader, read func(line []byte) error) error {
 		}
 		switch {
 		case wrong != nil && (err == nil || number == 1):
-			return phrase.Errorf("line {1}: {2}", number, wrong)
+			return lineError(number, wrong)
 		case err != nil:
 			return nil
 		}
 	}
+}
+
+func lineError(number int, err error) error { return phrase.Errorf("line {1}: {2}", number, err) }
+
+func longLineError(number int) error {
+	return lineError(number, phrase.Errorf("it is longer than {1} bytes", LineMax))
 }

@@ -3,6 +3,7 @@ package foreign
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -11,8 +12,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"parley/consensus/phrase"
 )
 
 // A log for ShiViz is text. Its first line is a regular expression that finds the host, the vector clock and the text
@@ -39,8 +38,11 @@ type layout struct {
 	lines int // of each event
 }
 
+// negatedClass finds classes such as [^\n]. A line break in them does not begin another line of an event.
+var negatedClass = regexp.MustCompile(`\[\^[^]]*]`)
+
 func compileLayout(expression string) (layout, error) {
-	lines := strings.Count(expression, `\n`) + 1
+	lines := strings.Count(negatedClass.ReplaceAllString(expression, ""), `\n`) + 1
 	if len(expression) > expressionMax || lines > eventLinesMax {
 		return layout{}, errExpression
 	}
@@ -98,41 +100,42 @@ func recognizeShiViz(head []byte) bool {
 	return found
 }
 
+type shivizReader struct {
+	layout    layout
+	separator layout // matches the line between two executions; its Regexp may be nil
+	clocks    clocks
+
+	number    int // the number of the current line, from 1
+	hasHeader bool
+	window    []byte // the last lines that belong to no event yet
+	ended     bool   // the first execution is over
+}
+
 // readShiViz reads the first execution in a log for ShiViz.
 func readShiViz(r io.Reader, add func(Record) error) error {
 	buffered := bufio.NewReader(r)
 	head, _ := buffered.Peek(buffered.Size()) // an error comes again below
 	reader := shivizReader{clocks: clocks{hosts: map[string]*host{}, add: add}}
 	reader.layout, _ = usualLayout(head)
+	err := reader.readLines(buffered)
+	return cmp.Or(err, reader.clocks.flush()) // The events before an error are kept.
+}
 
-	lines := bufio.NewScanner(buffered)
+func (r *shivizReader) readLines(file io.Reader) error {
+	lines := bufio.NewScanner(file)
 	lines.Buffer(nil, LineMax)
-	for reader.number = 1; !reader.ended && lines.Scan(); reader.number++ {
-		if err := reader.read(lines.Bytes()); err != nil {
-			return phrase.Errorf("line {1}: {2}", reader.number, err)
+	for r.number = 1; !r.ended && lines.Scan(); r.number++ {
+		if err := r.readLine(lines.Bytes()); err != nil {
+			return lineError(r.number, err)
 		}
 	}
-	switch err := lines.Err(); {
-	case errors.Is(err, bufio.ErrTooLong):
-		return phrase.Errorf("line {1}: {2}", reader.number, phrase.Format("it is longer than {1} bytes", LineMax))
-	case err != nil:
-		return err
+	if errors.Is(lines.Err(), bufio.ErrTooLong) {
+		return longLineError(r.number)
 	}
-	return reader.clocks.flush()
+	return lines.Err()
 }
 
-type shivizReader struct {
-	layout    layout
-	separator layout // of executions, if there is one
-	clocks    clocks
-
-	number    int // of the line
-	hasHeader bool
-	window    []byte // the last lines, as far as they belong to no event yet
-	ended     bool
-}
-
-func (r *shivizReader) read(line []byte) (err error) {
+func (r *shivizReader) readLine(line []byte) (err error) {
 	switch {
 	case r.number == 1 && isExpression(line):
 		r.hasHeader = true

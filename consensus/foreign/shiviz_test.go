@@ -61,6 +61,13 @@ func printEvents(header, layout string, events []loggedEvent) string {
 
 const goVectorHeader = `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)` + "\n\n"
 
+func TestShiVizKeepsEventsBeforeAnError(t *testing.T) {
+	file := "a {\"a\":1}\nfirst\n" + strings.Repeat("x", LineMax+1)
+	if source, err := Read(strings.NewReader(file), Options{}, nil); err == nil || !source.Done || len(source.Nodes) != 1 {
+		t.Errorf("got the nodes %q and the error %v", source.Nodes, err)
+	}
+}
+
 // TestShiVizFindsMessages compares the messages that follow from the clocks with those that were sent.
 func TestShiVizFindsMessages(t *testing.T) {
 	for name, c := range map[string]struct{ header, layout, footer string }{
@@ -69,6 +76,7 @@ func TestShiVizFindsMessages(t *testing.T) {
 		"lines of Windows":            {strings.ReplaceAll(goVectorHeader, "\n", "\r\n"), "%s %s\r\n%s\r\n", ""},
 		"text first":                  {"\n\n", "%[3]s\n%[1]s %[2]s\n", ""},
 		"one line":                    {"", "%s %s %s\n", ""},
+		"all but a line break":        {`(?<host>\S*) (?<clock>{[^\n]*})\n(?<event>[^\r\n]*)` + "\n\n", "%s %s\n%s\n", ""},
 		"among other lines":           {`\[(?<host>\w+)\] (?<event>.*) at (?<clock>{.*})` + "\n\n", "noise\nINFO [%[1]s] %[3]s at %[2]s\n", ""},
 		"quoted clocks":               {`host=(?<host>.*)\nclock="(?<clock>.*)"\n(?<event>.*)` + "\n\n", "host=%s\nclock=%q\n%s\n\n", ""},
 		"two executions": {strings.TrimSpace(goVectorHeader) + "\n^== (?<trace>.*)\n== first\n", "%s %s\n%s\n",
