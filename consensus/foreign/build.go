@@ -115,6 +115,7 @@ func valueOf[T any](p *T) (v T) {
 // describeAs takes the description that the trace has of itself.
 func (b *builder) describeAs(a About) {
 	b.about, b.source.Title, b.source.Note = a, clip(a.Title, scenario.TitleMax), clip(a.Note, textMax)
+	b.about.Services = a.Services[:min(len(a.Services), nodesMax)]
 	for _, name := range a.Clients {
 		b.clients.meet(name)
 	}
@@ -127,6 +128,7 @@ func (b *builder) describeAs(a About) {
 func (b *builder) meet(name string) bool {
 	switch {
 	case slices.Contains(b.names, name):
+	case !b.begun && b.isService(name): // It gets its number when its first record is applied.
 	case name == "" || len(name) > nameMax || slices.Contains(b.clients.names, name):
 		return false
 	case len(b.names) == nodesMax || b.begun && len(b.names) >= scenario.MachinesMax:
@@ -145,11 +147,21 @@ func (b *builder) node(name string) *node {
 	}
 	i := slices.Index(b.names, name)
 	for len(b.nodes) <= i {
-		n := b.addNode()
-		b.emit(trace.Event{Kind: trace.Added, Node: n.id})
-		b.show(n)
+		b.showAdded(b.addNode())
 	}
 	return b.nodes[i]
+}
+
+func (b *builder) isService(name string) bool { return slices.Contains(b.about.Services, name) }
+
+// showAdded shows a node that is not one of the first members.
+func (b *builder) showAdded(n *node) {
+	e := trace.Event{Kind: trace.Added, Node: n.id}
+	if b.isService(n.name) {
+		e.Sub = trace.AddedService
+	}
+	b.emit(e)
+	b.show(n)
 }
 
 func (b *builder) addNode() *node {

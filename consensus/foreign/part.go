@@ -93,17 +93,23 @@ func (b *builder) enterPart(t consensus.Time) {
 func (b *builder) beginPart() {
 	p := &b.part
 	p.begun, p.founders, b.now = true, len(b.nodes), p.from
+	if i := slices.IndexFunc(b.names[:len(b.nodes)], b.isService); i > 0 {
+		p.founders = i
+	}
 	p.text("")
 	opened := frame.Opened{Protocol: protocol(), Title: b.source.Title, Setup: scenario.Defaults()}
-	opened.Setup.Nodes, opened.Setup.Clients = len(b.nodes), len(b.clients.places)
+	opened.Setup.Nodes, opened.Setup.Clients = p.founders, len(b.clients.places)
 	if b.clients.machine != nil && p.from == 0 { // the page judges the answers too, from an empty machine
 		opened.Machine = *b.clients.machine
 	}
 	p.show(opened)
 	highest := slices.MaxFunc(b.nodes, func(x, y *node) int { return cmp.Compare(x.log.last(), y.log.last()) })
 	b.makeRoomForIndexes(highest)
-	for _, n := range b.nodes {
+	for _, n := range b.nodes[:p.founders] {
 		b.show(n)
+	}
+	for _, n := range b.nodes[p.founders:] {
+		b.showAdded(n)
 	}
 	if len(b.groups) > 0 {
 		b.showPartition()

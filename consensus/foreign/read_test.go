@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -186,6 +187,21 @@ func TestAnswersAreJudged(t *testing.T) {
 	} {
 		if got := read(t, Options{}, fmt.Sprintf(file, c.write, c.read)).broken(); (got[linearizability] != nil) != c.wrong {
 			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
+func TestServicesAreNoMembers(t *testing.T) {
+	const file = `{"about":{"nodes":["a","b"],"services":["store"]}}
+{"time":1,"node":"a","sent":{"to":"store"}}
+{"time":2,"node":"store","received":{"from":"a"}}
+{"time":4,"node":"b","term":1}
+`
+	for _, from := range []consensus.Duration{0, 2 * consensus.Second} {
+		s := read(t, Options{From: from}, file)
+		isAdded := slices.ContainsFunc(s.events, func(e trace.Event) bool { return e.Kind == trace.Added && e.Sub == trace.AddedService })
+		if s.setup.Nodes != 2 || s.nodes != 3 || !isAdded {
+			t.Errorf("from %v: %d of %d nodes are members; a service is added: %t", from, s.setup.Nodes, s.nodes, isAdded)
 		}
 	}
 }

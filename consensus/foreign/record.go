@@ -75,6 +75,9 @@ type About struct {
 	// Nodes and Clients are the names in the order in which they are drawn. Others are added when they appear.
 	Nodes   []string `json:"nodes,omitempty"`
 	Clients []string `json:"clients,omitempty"`
+	// Services are the names of processes that the nodes use, such as a store. They are drawn when they first appear,
+	// and count in no majority.
+	Services []string `json:"services,omitempty"`
 	// Machine names the state machine of Parley whose commands and results the clients use, such as "kv". Then their
 	// answers are judged.
 	Machine string `json:"machine,omitempty"`

@@ -109,7 +109,7 @@ const (
 
 	// More actions. ID is the number of the action.
 	Wipe    // the disk of Node, which is down, is empty now
-	Added   // Node is a new machine; its number is the next one
+	Added   // Node is a new machine; its number is the next one. Sub is 0 or AddedService.
 	Removed // the machine Node, which is down, is gone for good
 	Operate // an operator asks Node for the operations in text D; Sub is the first, an index into Protocol.Operations
 	Liar    // Node tells the consensus.Lie Sub from now on; A-D are the audience, as in consensus.Lies.With
@@ -132,6 +132,9 @@ func (k Kind) IsNote() bool { return k >= Rule && k <= Compact || k == Members }
 
 // CrashTrapped is the Sub of a Crash that a mistake of the engine has caused.
 const CrashTrapped = 1
+
+// AddedService is the Sub of an Added for a service that the nodes of a real system use. A service is never a member.
+const AddedService = 1
 
 // Cause says why a message was lost. The field Rule of a Loss has it.
 type Cause uint16

@@ -117,7 +117,10 @@ func (r *run) describe() {
 	for i := range r.Nodes {
 		r.nodes = append(r.nodes, &node{name: "n" + strconv.Itoa(first+i)})
 	}
-	about := foreign.About{Title: clip(strings.Join(r.Command, " ")), Nodes: names(r.nodes), Machine: "kv", Note: foreign.NoteUnrepeatable, Guessed: true}
+	about := foreign.About{
+		Title: clip(strings.Join(r.Command, " ")), Note: foreign.NoteUnrepeatable,
+		Nodes: names(r.nodes), Services: []string{linKV, linTSO}, Machine: "kv", Guessed: true,
+	}
 	for i := range r.Clients {
 		c := &client{name: "c" + strconv.Itoa(i+1), node: r.nodes[i%r.Nodes]}
 		r.workload.clients = append(r.workload.clients, c)

@@ -68,6 +68,9 @@ func (s *Run) WritesInBackground(st *trace.State, n *trace.Node) bool {
 // Standing returns the name of the symbol for a node that is not a plain voter of the configuration in force, or "".
 // An "unaware" node was removed, but is still a voter in its own configuration.
 func (s *Run) Standing(st *trace.State, n *trace.Node) string {
+	if s.isAddedService(n.ID) {
+		return "service"
+	}
 	m := s.Members(st)
 	kind := m.Kind(n.ID)
 	assumed := s.Source.Real && n.MembersIndex == 0 // the trace has not said what its configuration is
@@ -75,6 +78,12 @@ func (s *Run) Standing(st *trace.State, n *trace.Node) string {
 		return "unaware"
 	}
 	return [...]string{consensus.NonMember: "outside", consensus.Learner: "learner", consensus.Witness: "witness", consensus.Voter: ""}[kind]
+}
+
+// isAddedService reports whether a node in the trace of a real system is a service that the members use.
+func (s *Run) isAddedService(id consensus.NodeID) bool {
+	i := int(id) - 1 - s.Setup.Nodes
+	return i >= 0 && i < len(s.index.added) && s.Event(int(s.index.added[i])).Sub == trace.AddedService
 }
 
 // describeOperations names the operations in the text of an action, with the labels of the menu.

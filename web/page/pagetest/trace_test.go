@@ -67,6 +67,18 @@ func TestARealTraceIsShownWithItsOwnNames(t *testing.T) {
 	}
 }
 
+func TestAServiceInATraceIsCalledAService(t *testing.T) {
+	p := open(t, nil)
+	p.dropTrace(`{"about":{"nodes":["n1"],"services":["lin-kv"]}}
+{"node":"n1","sent":{"to":"lin-kv"}}
+`)
+	run := &p.Side().Run
+	end := run.State(run.Len())
+	if label, _ := run.Symbol(run.Standing(end, end.Node(2))); label != "service" || run.Standing(end, end.Node(1)) != "" {
+		t.Errorf("lin-kv has the label %q, and n1 the symbol %q", label, run.Standing(end, end.Node(1)))
+	}
+}
+
 func TestTheDiagramFitsTheLatencyOfATrace(t *testing.T) {
 	p := open(t, nil)
 	usual := p.Window().Span
