@@ -12,7 +12,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// Bounds of what a record may say.
+// Bounds of the values in a record.
 const (
 	nodesMax = scenario.NodesShown
 	nameMax  = 200 // bytes
@@ -22,35 +22,43 @@ const (
 	textMax  = 300 // characters that are kept of a note, a command or a result
 )
 
-// builder makes a trace of records.
+// builder turns records into the events of a trace.
 type builder struct {
 	options Options
-	source  frame.Source // what is known without counting; see describe
+	source  frame.Source // the fields that are set while reading; describe adds the others
 	about   About
 
 	order   order
-	begun   bool           // the first record has had its turn
-	origin  consensus.Time // the clock of that record
+	begun   bool           // the first record was applied
+	origin  consensus.Time // the time of the earliest record
 	zone    *time.Location
 	now     consensus.Time // counted from origin
 	nodes   []*node
-	names   []string // of the nodes, and of those that are about to be added
-	groups  []consensus.NodeSet
+	names   []string            // by node number; the last ones may have no node yet
+	groups  []consensus.NodeSet // the current partition
 	network network
 	clients clients
 	judge   judge
 	part    part
 
 	bytes, bytesShown int64 // how much was read, now and at the last flush
-	has               struct{ roles, terms, logs, entryTerms, data, commits, sent, received, tooManyNodes bool }
+	has               contents
+}
+
+// contents says which kinds of information the records so far have had.
+type contents struct {
+	roles, terms, commits  bool
+	logs, entryTerms, data bool
+	sent, received         bool
+	tooManyNodes           bool
 }
 
 func newBuilder(o Options, show func(frame.Frame)) *builder {
 	b := &builder{options: o, source: frame.Source{Foreign: true, Real: true, Growing: o.Growing}}
-	b.order = order{byName: map[string]*queue{}, sending: map[messageKey][]*held{}}
+	b.order = order{byName: map[string]*queue{}, sending: map[messageKey][]*heldRecord{}}
 	b.network.flights = map[messageKey][]*flight{}
 	b.part = part{show: show, from: max(o.From, 0), numbers: map[string]uint32{}}
-	b.network.kinds = slices.Clone(protocol().Messages)
+	b.network.kinds = slices.Clone(traceProtocol().Messages)
 	b.judge.begin()
 	return b
 }
@@ -61,19 +69,19 @@ func (b *builder) add(r Record) error {
 		return err
 	}
 	if r.About != nil && !b.begun {
-		b.describeAs(*r.About)
+		b.setAbout(*r.About)
 	}
 	if b.zone == nil && !r.Time.IsZero() {
 		b.zone = r.Time.Location()
 	}
-	h, queue := &held{Record: r, bytes: b.bytes}, r.Node
+	h, queue := &heldRecord{Record: r, bytes: b.bytes}, r.Node
 	switch {
 	case r.Request != nil || r.Answer != nil:
 		queue = "" // all clients must have the same clock, or their history cannot be judged
 		if !b.begun {
-			b.clients.meet(r.Node)
+			b.clients.admit(r.Node)
 		}
-	case r.Node != "" && b.meet(r.Node):
+	case r.Node != "" && b.admitNode(r.Node):
 		h.sent, h.received = b.envelopeOf(r.Sent, r.Node, true), b.envelopeOf(r.Received, r.Node, false)
 		b.has.sent, b.has.received = b.has.sent || h.sent != nil, b.has.received || h.received != nil
 	case r.Partition != nil:
@@ -112,20 +120,20 @@ func valueOf[T any](p *T) (v T) {
 	return v
 }
 
-// describeAs takes the description that the trace has of itself.
-func (b *builder) describeAs(a About) {
+// setAbout takes the title, the note and the names from the first record of a trace.
+func (b *builder) setAbout(a About) {
 	b.about, b.source.Title, b.source.Note = a, clip(a.Title, scenario.TitleMax), clip(a.Note, textMax)
 	b.about.Services = a.Services[:min(len(a.Services), nodesMax)]
 	for _, name := range a.Clients {
-		b.clients.meet(name)
+		b.clients.admit(name)
 	}
 	for _, name := range a.Nodes {
-		b.meet(name)
+		b.admitNode(name)
 	}
 }
 
-// meet reports whether a name is that of a node. It notes a new name, if there is room for it.
-func (b *builder) meet(name string) bool {
+// admitNode reports whether a name belongs to a node. It registers a new name, unless there are too many nodes.
+func (b *builder) admitNode(name string) bool {
 	switch {
 	case slices.Contains(b.names, name):
 	case !b.begun && b.isService(name): // It gets its number when its first record is applied.
@@ -140,9 +148,9 @@ func (b *builder) meet(name string) bool {
 	return true
 }
 
-// node returns the node with a name, or nil if there is no room for it.
+// node returns the node with a name, and adds it if it is new. It returns nil if admitNode refuses the name.
 func (b *builder) node(name string) *node {
-	if !b.meet(name) {
+	if !b.admitNode(name) {
 		return nil
 	}
 	i := slices.Index(b.names, name)
@@ -170,29 +178,30 @@ func (b *builder) addNode() *node {
 	return n
 }
 
-// id returns the number of a node, or None.
-func (b *builder) id(name string) consensus.NodeID {
+// idOf returns the number of a node, or None.
+func (b *builder) idOf(name string) consensus.NodeID {
 	if n := b.node(name); n != nil {
 		return n.id
 	}
 	return consensus.None
 }
 
-// set returns the nodes with the names.
-func (b *builder) set(names []string) (set consensus.NodeSet) {
+// nodeSet returns the nodes with the names.
+func (b *builder) nodeSet(names []string) (set consensus.NodeSet) {
 	for _, name := range names {
-		set.Add(b.id(name))
+		set.Add(b.idOf(name))
 	}
 	return set
 }
 
-// release gives records their turn: all, or those that have waited long enough.
+// release applies waiting records in their order: all of them, or those that have waited long enough.
 func (b *builder) release(all bool) {
 	for o := &b.order; o.waiting > 0; {
 		q := o.next(b.network.inFlight)
 		h := q.records[0]
-		full := o.waiting > HeldMax || b.bytes-h.bytes > heldBytesMax
-		if !all && !full && (!b.options.Growing || o.timed && o.clock-h.clock < heldGrowing) {
+		isFull := o.waiting > HeldMax || b.bytes-h.bytes > heldBytesMax
+		isDue := b.options.Growing && (!o.timed || o.clock-h.clock >= heldGrowing)
+		if !all && !isFull && !isDue {
 			return
 		}
 		if !b.begun {
@@ -200,11 +209,11 @@ func (b *builder) release(all bool) {
 		}
 		b.advance(q)
 		b.apply(o.take(q))
-		b.settle(b.now)
+		b.expireFlights(b.now)
 	}
 }
 
-// begin fixes the order of the nodes that are known, and the beginning of time.
+// begin numbers the nodes that are known so far, and finds the time at which the trace begins.
 func (b *builder) begin() {
 	b.begun = true
 	b.names = slices.DeleteFunc(b.names, func(name string) bool { return slices.Contains(b.clients.names, name) })
@@ -216,7 +225,7 @@ func (b *builder) begin() {
 	}
 	b.origin = b.order.clock
 	for _, q := range b.order.queues {
-		if i := slices.IndexFunc(q.records, func(h *held) bool { return !h.Time.IsZero() }); i >= 0 {
+		if i := slices.IndexFunc(q.records, func(h *heldRecord) bool { return !h.Time.IsZero() }); i >= 0 {
 			b.origin = min(b.origin, q.records[i].clock)
 		}
 	}
@@ -241,25 +250,19 @@ func (b *builder) advance(q *queue) {
 }
 
 // apply makes the events of a record.
-func (b *builder) apply(h *held) {
+func (b *builder) apply(h *heldRecord) {
 	if h.Partition != nil {
-		b.groups = nil
-		var placed consensus.NodeSet // a node is only in the first group that names it
-		for _, names := range *h.Partition {
-			if group := b.set(names).Minus(placed); group.Len() > 0 && len(b.groups) < scenario.GroupsMax {
-				b.groups, placed = append(b.groups, group), placed.Union(group)
-			}
-		}
-		b.showPartition()
+		b.setPartition(*h.Partition)
 	}
 	if h.Request != nil || h.Answer != nil {
-		b.serve(&h.Record)
-		return
+		b.applyToClient(&h.Record)
+	} else if n := b.node(h.Node); n != nil {
+		b.applyToNode(n, h)
 	}
-	n := b.node(h.Node)
-	if n == nil {
-		return
-	}
+}
+
+// applyToNode makes the events of a node's record, in the order of the fields of Record.
+func (b *builder) applyToNode(n *node, h *heldRecord) {
 	if h.Start && n.recorded || !n.up {
 		n.restart()
 		b.show(n)
@@ -273,7 +276,7 @@ func (b *builder) apply(h *held) {
 	b.judgeNode(n)
 	n.log.forgetChanges()
 	if h.Note != "" {
-		b.emit(trace.Event{Kind: trace.Remark, Node: n.id, D: b.part.text(clip(h.Note, textMax))})
+		b.emit(trace.Event{Kind: trace.Remark, Node: n.id, D: b.part.textNumber(clip(h.Note, textMax))})
 	}
 	if h.sent != nil {
 		b.send(n, h.sent)
@@ -293,21 +296,31 @@ func (b *builder) apply(h *held) {
 	}
 }
 
+// setPartition replaces the partition. A node belongs to the first group that names it.
+func (b *builder) setPartition(groups [][]string) {
+	b.groups = nil
+	var placed consensus.NodeSet
+	for _, names := range groups {
+		if group := b.nodeSet(names).Minus(placed); group.Len() > 0 && len(b.groups) < scenario.GroupsMax {
+			b.groups, placed = append(b.groups, group), placed.Union(group)
+		}
+	}
+	b.showPartition()
+}
+
 func (b *builder) showPartition() {
 	if len(b.groups) == 0 {
 		b.emit(trace.Event{Kind: trace.Partition})
 	}
 	for i, group := range b.groups {
-		e := trace.Event{Kind: trace.Partition, Sub: uint8(i)}
-		e.SetNodeSet(group)
-		b.emit(e)
+		b.emitSet(trace.Event{Kind: trace.Partition, Sub: uint8(i)}, group)
 	}
 }
 
 // finish ends the trace. Messages that were sent at the last moment stay in flight.
 func (b *builder) finish() {
 	b.source.Done = true
-	b.settle(b.now)
+	b.expireFlights(b.now)
 	b.judgeAnswers()
 	b.flush()
 }

@@ -2,6 +2,7 @@ package foreign
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"io"
 	"maps"
@@ -28,14 +29,14 @@ type ccfEvent struct {
 		Last   uint64 `json:"last_idx"`
 		Commit uint64 `json:"commit_idx"`
 	}
-	// Configurations are all that are active, with the newest last.
+	// Configurations has the active configurations, with the newest last.
 	Configurations []struct{ Nodes map[string]struct{} }
 
 	Packet *ccfPacket
 	From   string `json:"from_node_id"`
 	To     string `json:"to_node_id"`
 
-	// The function commit has the new commit index in one of these, depending on the release.
+	// The function commit logs the new commit index in Index or in Args, depending on the release of CCF.
 	Index uint64 `json:"idx"`
 	Args  struct {
 		Index uint64 `json:"idx"`
@@ -102,7 +103,7 @@ func readCCF(r io.Reader, add func(Record) error) error {
 			return err
 		}
 		var at time.Time
-		_ = at.UnmarshalJSON(l.Time) // a count is no time
+		_ = at.UnmarshalJSON(l.Time) // A count of lines leaves the time zero.
 		for _, record := range n.records(&l.Event) {
 			record.Time, record.Node = at, l.Event.State.Node
 			if err := add(record); err != nil {
@@ -113,6 +114,7 @@ func readCCF(r io.Reader, add func(Record) error) error {
 	})
 }
 
+// ccfNode is the state of a node after its last event.
 type ccfNode struct {
 	leads        bool
 	last, commit uint64
@@ -122,12 +124,9 @@ type ccfNode struct {
 // records returns the records for an event, without time and node.
 func (n *ccfNode) records(e *ccfEvent) []Record {
 	state := e.State
-	role := ccfRoles[state.Role]
-	if role == "" {
-		role = Follower
-	}
+	role := cmp.Or(ccfRoles[state.Role], Follower)
 	var records []Record
-	if n.leads && role != Leader { // it drops the entries that it has not signed, but no longer as a leader
+	if n.leads && role != Leader { // The node steps down before it drops its unsigned entries.
 		records = append(records, Record{Role: role})
 	}
 
@@ -163,11 +162,11 @@ func (n *ccfNode) records(e *ccfEvent) []Record {
 	return append(records, record)
 }
 
-// newEntries returns the entries that the node has got since its last event, as far as their terms are known.
+// newEntries returns the entries that the node has appended since its last event, as far as their terms are known.
 func (n *ccfNode) newEntries(e *ccfEvent) []Entry {
 	after := n.last
 	switch {
-	case n.leads, e.Function == "bootstrap": // CCF's scripts replace the first events of a cluster by that one
+	case n.leads, e.Function == "bootstrap": // CCF's scripts replace the first events of a cluster by "bootstrap".
 		return entriesOfTerm(after, e.State.Last, e.State.Term)
 	case e.Function == "add_configuration" && e.State.Last > 0:
 		// The last entry is new and may replace another. CCF's scripts remove the event that would say so.

@@ -18,22 +18,22 @@ const (
 	logicalStep = 10 * time.Millisecond
 )
 
-// clocks turns events with vector clocks into records. An event has received a message if its clock knows of an event
-// at another host that the one before it did not know.
+// clocks turns events with vector clocks into records. An event has received a message if its clock has a higher count
+// for another host than the clock of the previous event.
 type clocks struct {
 	hosts map[string]*host
 	add   func(Record) error
 
 	byNumber []*host
-	bytes    int // of the events that wait
-	depth    int // the largest one in earlier batches
+	bytes    int // the size of the events that wait
+	depth    int // the largest depth of an event so far
 }
 
 type host struct {
 	name    string
 	number  int
 	waiting []*clockEvent
-	before  vector // of the last event whose messages were found
+	latest  vector // the clock of the last event that findSenders has handled
 }
 
 // vector is a vector clock, by the numbers of hosts.
@@ -52,16 +52,17 @@ type clockEvent struct {
 	text        string
 	nanoseconds int64 // since 1970, or 0
 
-	past     uint64 // the sum of its clock, which is larger than that of each cause
-	depth    int    // the length of the longest chain of causes, as in a Lamport clock
-	previous *clockEvent
-	senders  []*clockEvent
+	clockSum uint64        // the sum of the counts in clock; each cause has a smaller one
+	depth    int           // the length of the longest chain of causes, as in a Lamport clock
+	previous *clockEvent   // the event before it on the same host
+	senders  []*clockEvent // the events whose messages it has received
 	sentTo   []*host
 }
 
+// count returns the number of the event on its own host, from 1.
 func (e *clockEvent) count() uint32 { return e.clock[e.host.number] }
 
-// hold takes an event. Its clock has a count for its own host.
+// hold adds an event of the named host to the batch. The clock must have a count for that host.
 func (c *clocks) hold(name string, clock map[string]uint32, text string, nanoseconds int64) error {
 	e := &clockEvent{text: text, nanoseconds: nanoseconds}
 	for _, other := range slices.Sorted(maps.Keys(clock)) {
@@ -76,7 +77,7 @@ func (c *clocks) hold(name string, clock map[string]uint32, text string, nanosec
 	e.host, e.clock = c.hosts[name], make(vector, len(c.hosts))
 	for other, count := range clock {
 		e.clock[c.hosts[other].number] = count
-		e.past += uint64(count)
+		e.clockSum += uint64(count)
 	}
 	e.host.waiting = append(e.host.waiting, e)
 	if c.bytes += eventBytes + len(text) + 4*len(e.clock); c.bytes > batchBytes {
@@ -103,7 +104,20 @@ func (c *clocks) flush() error {
 	}
 	c.bytes = 0
 
-	slices.SortStableFunc(events, func(a, b *clockEvent) int { return cmp.Compare(a.past, b.past) })
+	c.sortByDepth(events)
+	for _, e := range events {
+		for _, record := range e.records() {
+			if err := c.add(record); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// sortByDepth computes the depth of each event of a batch, and sorts the events by it.
+func (c *clocks) sortByDepth(events []*clockEvent) {
+	slices.SortStableFunc(events, func(a, b *clockEvent) int { return cmp.Compare(a.clockSum, b.clockSum) })
 	earlier := c.depth
 	for _, e := range events {
 		e.depth = earlier + 1
@@ -116,28 +130,21 @@ func (c *clocks) flush() error {
 		c.depth = max(c.depth, e.depth)
 	}
 	slices.SortStableFunc(events, func(a, b *clockEvent) int { return cmp.Compare(a.depth, b.depth) })
-	for _, e := range events {
-		for _, record := range e.records() {
-			if err := c.add(record); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
-// findSenders finds the events from which e has received a message.
+// findSenders finds the events from which e has received a message. An event is no sender if another sender has passed
+// its count on.
 func (c *clocks) findSenders(e *clockEvent) {
 	var learned []*clockEvent
 	for number, count := range e.clock {
-		if other := c.byNumber[number]; other != e.host && count > e.host.before.at(number) {
+		if other := c.byNumber[number]; other != e.host && count > e.host.latest.at(number) {
 			i, found := slices.BinarySearchFunc(other.waiting, count, func(w *clockEvent, count uint32) int { return cmp.Compare(w.count(), count) })
 			if found {
 				learned = append(learned, other.waiting[i])
 			}
 		}
 	}
-	e.host.before = e.clock
+	e.host.latest = e.clock
 	for _, sender := range learned {
 		passedOn := func(other *clockEvent) bool {
 			return other != sender && other.clock.at(sender.host.number) >= sender.count()

@@ -7,18 +7,18 @@
 //	record.go   records; their JSON is Parley's own format
 //	format.go   the table of formats, and how they read lines
 //	lines.go    Parley's own format
-//	etcd.go     the trace of etcd's raft; ccf.go has that of CCF, and infer.go what both need
+//	etcd.go     the trace of etcd's raft; ccf.go has that of CCF; infer.go has helpers for both
 //	shiviz.go   logs for ShiViz; clocks.go finds their messages
 //	read.go     Read: from bytes to frames
 //	journal.go  journals, which have events already
 //	order.go    puts the records of all nodes into one order, although their clocks differ
-//	build.go    takes the records in that order
-//	node.go     what is known about a node
-//	log.go      what is known about its log
+//	build.go    applies the records in that order
+//	node.go     the known state of a node
+//	log.go      the known entries of its log
 //	mirror.go   turns changes of a node into events
-//	network.go  finds out which message arrived when
+//	network.go  pairs sent messages with received ones
 //	clients.go  requests and answers
 //	part.go     the part of the trace that is shown
-//	judge.go    the checks, as far as the trace has what they need
+//	judge.go    checks the invariants of Raft
 //	source.go   describes the trace, and says what it lacks
 package foreign

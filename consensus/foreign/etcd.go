@@ -15,7 +15,7 @@ type etcdLine struct {
 	Event etcdEvent
 }
 
-// loggerTime is a time that a library for logs has written. It stays zero if its form is unknown.
+// loggerTime is a time that a logging library has written. It stays zero if its form is unknown.
 type loggerTime time.Time
 
 func (t *loggerTime) UnmarshalJSON(b []byte) error {
@@ -44,7 +44,7 @@ type etcdEvent struct {
 type etcdMessage struct {
 	Type, From, To                           string
 	Term, Index, LogTerm, Commit, RejectHint uint64
-	// Entries is their number. For a snapshot, it is the last index.
+	// Entries is the number of entries. For a snapshot, it is the last index.
 	Entries uint64
 	Reject  bool
 }
@@ -112,7 +112,7 @@ func (r *etcdReader) read(at time.Time, e *etcdEvent) error {
 	}
 	record := Record{Time: at, Node: e.Node}
 	switch {
-	case e.Name == "InitState": // its commit index is that of the snapshot on the disk
+	case e.Name == "InitState": // The commit index of this event is that of the snapshot on the disk.
 		n.log.resize(e.Last)
 		n.starting, n.handling, n.before = true, nil, *e
 		record.Start, record.Snapshot, record.Last = true, e.State.Commit, &Entry{Index: e.Last}
@@ -135,7 +135,7 @@ func (r *etcdReader) read(at time.Time, e *etcdEvent) error {
 			record.Vote = new("")
 		}
 	}
-	if e.Name == "ApplyConfChange" { // it still has the old configuration
+	if e.Name == "ApplyConfChange" { // This event still has the old configuration.
 		e.Conf = n.before.Conf
 	} else if !slices.Equal(e.Conf[0], n.before.Conf[0]) {
 		record.Voters, changed = e.Conf[0], true
@@ -186,7 +186,7 @@ func (n *etcdNode) followMessage(e *etcdEvent, record *Record) {
 // followLog infers how the log has changed since the node's last event, and puts that into a record. If the entries
 // after an index were dropped for others that are unknown, it returns that index.
 func (r *etcdReader) followLog(n *etcdNode, e *etcdEvent, record *Record) (kept uint64, dropped bool) {
-	request, reply := n.handling, e.Message
+	request := n.handling
 	switch {
 	case e.Role == "StateLeader" && n.before.Role == "StateLeader" && e.State.Term == n.before.State.Term:
 		record.Entries = entriesOfTerm(n.log.last, e.Last, e.State.Term)
@@ -194,14 +194,13 @@ func (r *etcdReader) followLog(n *etcdNode, e *etcdEvent, record *Record) (kept 
 	case n.before.State.Term == 1 && n.before.Last == 0 && e.Name == "ApplyConfChange" && request == nil:
 		record.Entries = entriesOfTerm(0, e.Last, 1) // a new cluster begins with an entry for each member
 
-	case request == nil || request.Term != e.State.Term:
+	case request == nil || request.Term != e.State.Term: // The node handles no message of its leader.
 
 	case request.Type == "MsgSnap" && e.Name == "ApplyConfChange": // the node restores the snapshot
 		record.Snapshot = request.Entries
 		n.log = termLog{}
 
-	case request.Type == "MsgApp" && reply != nil && reply.Type == "MsgAppResp" && reply.From == e.Node &&
-		!reply.Reject && request.Index >= n.before.State.Commit && reply.Index > request.Index:
+	case e.acceptsEntries(request) && request.Index >= n.before.State.Commit:
 		record.Entries = r.entriesOf(request)
 		kept = request.Index
 		dropped = n.log.last > kept && (len(record.Entries) == 0 || record.Entries[0].Index > kept+1)
@@ -216,6 +215,13 @@ func (r *etcdReader) followLog(n *etcdNode, e *etcdEvent, record *Record) (kept 
 	return kept, dropped
 }
 
+// acceptsEntries reports whether the event sends a reply that accepts new entries of a request.
+func (e *etcdEvent) acceptsEntries(request *etcdMessage) bool {
+	reply := e.Message
+	isReply := request.Type == "MsgApp" && reply != nil && reply.Type == "MsgAppResp" && reply.From == e.Node
+	return isReply && !reply.Reject && reply.Index > request.Index
+}
+
 // entriesOf returns the last entries of a message, as far as their terms are known.
 func (r *etcdReader) entriesOf(m *etcdMessage) []Entry {
 	entries := entriesOfTerm(m.Index, m.Index+m.Entries, m.Term)
@@ -223,7 +229,7 @@ func (r *etcdReader) entriesOf(m *etcdMessage) []Entry {
 		return entries
 	}
 	leader := r.nodes[m.From]
-	if leader == nil || leader.before.State.Term != m.Term { // in a later term it may have another log
+	if leader == nil || leader.before.State.Term != m.Term { // In a later term, the sender may have another log.
 		return nil
 	}
 	for i := len(entries) - 1; i >= 0; i-- {

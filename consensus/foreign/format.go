@@ -11,7 +11,7 @@ import (
 
 // Format is a kind of file that has records.
 type Format struct {
-	Name string // "etcd"
+	Name string // for example "etcd"
 	// Recognize reports whether a file has this format. It gets the first whole lines: at least one, and at most
 	// LineMax bytes. It is asked again with more lines if no format has recognized them.
 	Recognize func(head []byte) bool
@@ -24,11 +24,11 @@ type Format struct {
 var Formats = []Format{
 	{"etcd", recognizeEtcd, readEtcd},
 	{"CCF", recognizeCCF, readCCF},
-	{"Parley", recognizeLines, readLines}, // the logs above may have a field "node" too
+	{"Parley", recognizeLines, readLines}, // It comes after them, because their lines may have a field "node" too.
 	{"ShiViz", recognizeShiViz, readShiViz},
 }
 
-// Bounds of what is read.
+// Bounds of reading.
 const (
 	// LineMax is the largest size of a line in bytes.
 	LineMax = 1 << 20
@@ -48,13 +48,13 @@ func EachLine(r io.Reader, read func(line []byte) error) error {
 		case err != nil && err != io.EOF:
 			return err
 		}
-		var wrong error
+		var readErr error
 		if line = bytes.TrimSpace(line); len(line) > 0 {
-			wrong = read(line)
+			readErr = read(line)
 		}
 		switch {
-		case wrong != nil && (err == nil || number == 1):
-			return lineError(number, wrong)
+		case readErr != nil && (err == nil || number == 1):
+			return lineError(number, readErr)
 		case err != nil:
 			return nil
 		}

@@ -7,15 +7,15 @@ import (
 	"parley/consensus/phrase"
 )
 
-// This file has what readers need to infer the things that a format leaves out.
+// This file helps the readers of formats to infer the entries that a trace leaves out.
 
-// Bounds of what is inferred.
+// Bounds of inferring.
 const (
 	inferredMax = 1024 // entries from one line
 	spansMax    = 256  // terms of one log
 )
 
-// nodeNamed returns what a reader knows of a node. It adds a node that is new.
+// nodeNamed returns a reader's state for a node, and adds the node if it is new. It fails if there are too many nodes.
 func nodeNamed[Node any](nodes map[string]*Node, name string) (*Node, error) {
 	if nodes[name] == nil {
 		if len(nodes) == consensus.NodesMax {
@@ -57,7 +57,7 @@ func (l *termLog) term(index uint64) uint64 {
 	return 0
 }
 
-// put stores an entry. Unless the log has it already, it is then the last one.
+// put stores an entry. If the entry is new, it becomes the last one of the log.
 func (l *termLog) put(e Entry) {
 	if l.term(e.Index) != e.Term {
 		l.resize(e.Index - 1)

@@ -22,7 +22,7 @@ var journalBegin = regexp.MustCompile(`^\s*\{[^\n]*"kind"\s*:\s*"begin"`)
 
 func isJournal(head []byte) bool { return journalBegin.Match(head) }
 
-// readJournal is Read for a journal. One without the right digest is foreign, and is judged again.
+// readJournal is Read for a journal. If the digest does not fit the events, the journal is foreign and is judged again.
 func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err error) {
 	var text bytes.Buffer
 	if _, err := text.ReadFrom(io.LimitReader(r, journalMax+1)); err != nil {
@@ -96,7 +96,7 @@ func checksOf(p *consensus.Protocol, events []trace.Event) (checks []frame.Check
 		if first >= 0 {
 			c.At, c.Broken = events[first].T, []string{events[first].Sentence(p)}
 		}
-		if first >= 0 || invariant.Name != linearizability { // that is not decided by events
+		if first >= 0 || invariant.Name != linearizability { // Events do not show that answers are linearizable.
 			checks = append(checks, c)
 		}
 	}

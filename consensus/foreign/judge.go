@@ -29,17 +29,17 @@ const (
 	votesMax = 256
 )
 
-// judge runs the checks on all of a trace. It tells them only what is certain, so that a gap in the trace raises no
+// judge runs the checks on the whole trace. It gives them only certain facts, so that a gap in the trace raises no
 // alarm. None of the invariants depends on how the records of different nodes are ordered.
 type judge struct {
 	elections, logs checker
-	entriesChecked  uint64           // how many entries logs has seen
+	entriesChecked  uint64           // how many entries the checker of logs has seen
 	firstData       map[place]uint32 // the hash of the first data that was seen at a place
 	votes           []vote
 	broken          map[string]*breach // by the name of the invariant
 }
 
-// checker is a check.Checker, and what it has been told.
+// checker is a check.Checker, with a mirror of the events that it has observed.
 type checker struct {
 	*check.Checker
 	mirror
@@ -47,6 +47,7 @@ type checker struct {
 	events   int
 }
 
+// place identifies an entry by its index and its term.
 type place struct {
 	index uint32
 	term  consensus.Term
@@ -78,7 +79,7 @@ func (j *judge) renewLogs(shift uint64) {
 
 // newChecker returns a checker of the invariants with these names.
 func newChecker(names ...string) checker {
-	c := checker{protocol: protocol()}
+	c := checker{protocol: traceProtocol()}
 	c.protocol.Invariants = slices.Clone(c.protocol.Invariants)
 	for i := range c.protocol.Invariants {
 		if v := &c.protocol.Invariants[i]; !slices.Contains(names, v.Name) {
@@ -89,19 +90,26 @@ func newChecker(names ...string) checker {
 	return c
 }
 
+// noteVote keeps a vote with the time at which it was first seen.
 func (j *judge) noteVote(v vote) {
-	if !slices.ContainsFunc(j.votes, func(o vote) bool { o.at = v.at; return o == v }) {
+	isSame := func(o vote) bool { return o.voter == v.voter && o.candidate == v.candidate && o.term == v.term }
+	if !slices.ContainsFunc(j.votes, isSame) {
 		j.votes = append(j.votes[max(0, len(j.votes)-votesMax):], v)
 	}
 }
 
-// judgeNode tells the checks what has changed at a node.
+// judgeNode gives the changes of a node to the checks.
 func (b *builder) judgeNode(n *node) {
-	j := &b.judge
-	if !n.termKnown || b.about.Guessed {
-		return
+	if n.termKnown && !b.about.Guessed {
+		b.judgeElection(n)
+		b.judgeLogs(n)
 	}
-	if t := &j.elections.nodes[n.id-1]; n.vote != consensus.None && (n.vote != t.vote || n.term != t.term) {
+}
+
+// judgeElection gives the term and the role of a node to the checker of elections.
+func (b *builder) judgeElection(n *node) {
+	j := &b.judge
+	if seen := &j.elections.nodes[n.id-1]; n.vote != consensus.None && (n.vote != seen.vote || n.term != seen.term) {
 		j.noteVote(vote{n.id, n.vote, n.term, b.now})
 	}
 	j.elections.nodes[n.id-1].vote = n.vote
@@ -111,8 +119,13 @@ func (b *builder) judgeNode(n *node) {
 	observe := b.observer(&j.elections)
 	j.elections.emitTerm(n, n.role, observe)
 	j.elections.emitRole(n, n.role, observe)
+}
 
+// judgeLogs checks the log of a node. If that log is too far ahead for the checker, or the checker is too large, a new
+// checker begins near the end of the longest log, with all nodes.
+func (b *builder) judgeLogs(n *node) {
 	const near = check.AheadMax / 2
+	j := &b.judge
 	if last := n.log.last(); last <= j.logs.shift+j.entriesChecked+near && j.logs.events <= checkedMax {
 		b.judgeLog(n)
 		return
@@ -127,7 +140,7 @@ func (b *builder) judgeNode(n *node) {
 	}
 }
 
-// judgeLog tells the checker of logs what has changed at a node. A node counts as a leader only if its log is known.
+// judgeLog gives the changes of a node to the checker of logs. A node counts as a leader only if its log is known.
 func (b *builder) judgeLog(n *node) {
 	j := &b.judge
 	c, observe, role := &j.logs, b.observer(&j.logs), n.role
@@ -141,9 +154,9 @@ func (b *builder) judgeLog(n *node) {
 	if !n.log.known {
 		return
 	}
-	c.emitLog(n, min(lowest(n.log.removed), lowest(n.log.forgotten)), j.identify, func(e trace.Event) {
+	c.emitLog(n, min(n.log.removed.get(), n.log.forgotten.get()), j.setHash, func(e trace.Event) {
 		if e.Kind == trace.Entry && e.Term == 0 {
-			e.Kind = trace.Compact // the checker's word for entries that it cannot see
+			e.Kind = trace.Compact // The checker treats an unknown entry like one in a snapshot.
 		} else if e.Kind == trace.Entry {
 			j.entriesChecked++
 		}
@@ -151,20 +164,20 @@ func (b *builder) judgeLog(n *node) {
 	})
 	c.emitRole(n, role, observe)
 	c.emitCommit(n, observe)
-	t := &c.nodes[n.id-1]
-	for i := max(t.applied, n.log.before, n.log.snapshot, c.shift) + 1; i <= t.commit; i++ {
+	seen := &c.nodes[n.id-1]
+	for i := max(seen.applied, n.log.before, n.log.snapshot, c.shift) + 1; i <= seen.commit; i++ {
 		e := trace.Event{Kind: trace.Apply, Node: n.id, A: c.index(i), Term: n.log.at(i).term}
 		if e.Term != 0 {
-			j.identify(&e, n.log.at(i))
+			j.setHash(&e, n.log.at(i))
 			observe(e)
 		}
 	}
-	t.applied = t.commit
+	seen.applied = seen.commit
 }
 
-// identify gives an entry its hash. That is 0 for unknown data, and for the first data that was seen at its place. So
-// unknown data differs from nothing but data that is in conflict anyway.
-func (j *judge) identify(e *trace.Event, c *cell) {
+// setHash sets the hash in the event of an entry. The hash stays 0 for unknown data, and for the first data that was
+// seen at its place. So unknown data causes no violation by itself.
+func (j *judge) setHash(e *trace.Event, c *cell) {
 	if at := (place{e.A, e.Term}); j.firstData[at] == 0 && c.hash != 0 {
 		j.firstData[at] = c.hash
 	} else if c.hash != j.firstData[at] {
@@ -176,18 +189,18 @@ func (j *judge) identify(e *trace.Event, c *cell) {
 func (b *builder) observer(c *checker) func(trace.Event) {
 	return func(e trace.Event) {
 		c.events++
-		c.Observe(&e, func(v trace.Event) { b.violated(c, v) })
+		c.Observe(&e, func(v trace.Event) { b.reportViolation(c, v) })
 	}
 }
 
-// violated shows a violation, and keeps it if it is the first of its invariant.
-func (b *builder) violated(c *checker, v trace.Event) {
+// reportViolation shows a violation, and keeps it if it is the first of its invariant.
+func (b *builder) reportViolation(c *checker, v trace.Event) {
 	name, index := c.protocol.Invariants[v.Sub].Name, uint64(v.A)+c.shift
 	sentences := []string{b.violationSentence(name, &v, strconv.FormatUint(index, 10))}
 	if name == electionSafety {
 		sentences = append(sentences, b.explainLeaders(&v))
 	}
-	v.A, v.ID = b.part.mirror.index(index), b.part.text(strings.Join(sentences, "\n"))
+	v.A, v.ID = b.part.mirror.index(index), b.part.textNumber(strings.Join(sentences, "\n"))
 	b.emit(v)
 	if b.judge.broken[name] == nil {
 		b.judge.broken[name] = &breach{b.now, sentences}

@@ -46,7 +46,7 @@ func decodeLine(line []byte, into any) error {
 	return errors.New("it is not a JSON object")
 }
 
-// lineTime is a time in a line: a text as in RFC 3339, or a number of seconds.
+// lineTime is the time of a record in JSON: a string as in RFC 3339, or a number of seconds.
 type lineTime time.Time
 
 var errTime = errors.New("its time is neither a number of seconds nor like 2026-01-31T12:03:07.218Z")

@@ -2,22 +2,21 @@ package foreign
 
 import (
 	"math"
+	"slices"
 
 	"parley/consensus"
 )
 
 const (
-	// cellsMax is the number of entries at the end of a log that are kept, at least.
+	// cellsMax is the number of entries that remain when a log is shortened. That happens at twice this length.
 	cellsMax = 4096
 	// gapMax is the largest number of unknown entries that are drawn. A larger gap is drawn like a snapshot.
 	gapMax = 256
 	// dataMax is the number of characters that are kept of an entry's data.
 	dataMax = 60
-	// unchanged is an index after all others.
-	unchanged = math.MaxUint64
 )
 
-// cell is an entry of a log. Its term is 0 if it is unknown, and so is the hash of its data.
+// cell is an entry of a log. Its term and the hash of its data are 0 if they are unknown.
 type cell struct {
 	term consensus.Term
 	hash uint32
@@ -28,12 +27,20 @@ type cell struct {
 type log struct {
 	known    bool   // the trace has said where the log ends, since the node started
 	snapshot uint64 // the entries up to here are in a snapshot, or were never seen
-	before   uint64 // the index before cells
+	before   uint64 // the index before that of cells[0]
 	cells    []cell
 
-	// The lowest indexes that the current record has touched, counted down from unchanged so that 0 means none.
-	removed, forgotten, changed uint64
+	// The first entries that the current record has removed, made unknown, and completed.
+	removed, forgotten, changed lowestIndex
 }
+
+// lowestIndex keeps the lowest of some indexes. It counts down from math.MaxUint64, so its zero value has no index.
+type lowestIndex uint64
+
+func (x *lowestIndex) add(i uint64) { *x = max(*x, lowestIndex(math.MaxUint64-i)) }
+
+// get returns the lowest index, or math.MaxUint64 if none was added.
+func (x lowestIndex) get() uint64 { return math.MaxUint64 - uint64(x) }
 
 func (l *log) last() uint64 { return l.before + uint64(len(l.cells)) }
 
@@ -45,12 +52,6 @@ func (l *log) at(i uint64) *cell {
 	return &l.cells[i-l.before-1]
 }
 
-// touch notes an index in one of the fields removed, forgotten and changed.
-func touch(field *uint64, i uint64) { *field = max(*field, unchanged-i) }
-
-// lowest returns the index in such a field.
-func lowest(field uint64) uint64 { return unchanged - field }
-
 func (l *log) forgetChanges() { l.removed, l.forgotten, l.changed = 0, 0, 0 }
 
 // truncate removes the entries from index i on. i is at least 1.
@@ -58,7 +59,7 @@ func (l *log) truncate(i uint64) {
 	if i > l.last() {
 		return
 	}
-	touch(&l.removed, i)
+	l.removed.add(i)
 	l.before, l.snapshot = min(l.before, i-1), min(l.snapshot, i-1)
 	l.cells = l.cells[:i-1-l.before]
 }
@@ -73,7 +74,7 @@ func (l *log) extend(to uint64, term consensus.Term) {
 	}
 	if len(l.cells) >= 2*cellsMax {
 		l.before += uint64(len(l.cells) - cellsMax)
-		l.cells = append([]cell(nil), l.cells[len(l.cells)-cellsMax:]...)
+		l.cells = slices.Clone(l.cells[len(l.cells)-cellsMax:])
 	}
 }
 
@@ -82,7 +83,7 @@ func (l *log) forget(after, upTo uint64) {
 	for i := max(after, l.before) + 1; i <= upTo; i++ {
 		if c := l.at(i); c.term != 0 {
 			*c = cell{}
-			touch(&l.forgotten, i)
+			l.forgotten.add(i)
 		}
 	}
 }
@@ -115,8 +116,9 @@ func (b *builder) updateLog(n *node, r *Record, leading bool) {
 	}
 }
 
-// put stores an entry. alone says that the trace does not tell what happened to the entries before it.
-func (b *builder) put(n *node, e Entry, leading, alone bool) {
+// put stores an entry in the log of a node. onlyLast says that the record has only the end of the log, so earlier entries
+// may have changed unseen.
+func (b *builder) put(n *node, e Entry, leading, onlyLast bool) {
 	l, c := &n.log, cell{term: consensus.Term(e.Term), data: clip(e.Data, dataMax)}
 	b.has.entryTerms, b.has.data = b.has.entryTerms || e.Term != 0, b.has.data || e.Data != ""
 	if e.Data != "" {
@@ -135,13 +137,13 @@ func (b *builder) put(n *node, e Entry, leading, alone bool) {
 			between = n.term
 		case c.term != 0 && end.term == c.term: // terms never fall in a log
 			between = c.term
-		case alone || e.Index > l.last()+1:
+		case onlyLast || e.Index > l.last()+1:
 			l.forget(n.commit, l.last())
 		}
 		l.extend(e.Index, between)
 	}
 	if old := l.at(e.Index); old != nil && old.learn(c) {
-		touch(&l.changed, e.Index)
+		l.changed.add(e.Index)
 	}
 	b.copyUnknown(n, e.Index)
 }
@@ -149,7 +151,7 @@ func (b *builder) put(n *node, e Entry, leading, alone bool) {
 // differ reports whether two values are known and different.
 func differ[T ~uint32](x, y T) bool { return x != y && x != 0 && y != 0 }
 
-// learn takes what another description of the same entry knows, and reports whether that was new.
+// learn copies the known fields from another description of the same entry. It reports whether the cell has changed.
 func (c *cell) learn(other cell) bool {
 	old := *c
 	if other.term != 0 {
@@ -174,7 +176,7 @@ func (b *builder) copyUnknown(n *node, index uint64) {
 			if c == nil || c.term != 0 || known == nil || !c.learn(*known) {
 				break
 			}
-			touch(&n.log.changed, i)
+			n.log.changed.add(i)
 		}
 	}
 }

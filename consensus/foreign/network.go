@@ -22,6 +22,9 @@ const (
 	fieldsMax = 24
 	// searchMax is the number of equal messages in flight among which a receiver chooses.
 	searchMax = 64
+	// labelMax and valueMax are the numbers of characters that are kept of a kind or a field's name, and of a value.
+	labelMax = 40
+	valueMax = 120
 )
 
 // messageKey is the same for a sent message and the received one.
@@ -39,7 +42,7 @@ type envelope struct {
 	fields string // see frame.Source
 }
 
-// grants reports whether the message is a yes of a kind. m may be nil.
+// grants reports whether the message is a positive reply of the given kind. m may be nil.
 func (m *envelope) grants(kind string) bool {
 	return m != nil && m.kind == kind && m.flags&consensus.FlagYes != 0
 }
@@ -54,7 +57,7 @@ func (b *builder) envelopeOf(m *Message, node string, sent bool) *envelope {
 	if sent {
 		key.from, key.to, other = node, m.To, m.To
 	}
-	if other == node || !b.meet(other) {
+	if other == node || !b.admitNode(other) {
 		return nil
 	}
 	e := &envelope{key: key, kind: m.Kind, term: consensus.Term(m.Term), fields: fieldsOf(m)}
@@ -85,7 +88,7 @@ func fieldsOf(m *Message) string {
 			encoded, _ := json.Marshal(m.Fields[name]) // a value that JSON cannot hold is shown as nothing
 			value = string(encoded)
 		}
-		text.WriteString(clip(name, 40) + "\t" + clip(value, 120) + "\n")
+		text.WriteString(clip(name, labelMax) + "\t" + clip(value, valueMax) + "\n")
 	}
 	return text.String()
 }
@@ -96,8 +99,8 @@ type flight struct {
 	from, to *node
 	sent     consensus.Time
 	ended    bool
-	cause    trace.Cause // why it will not arrive, as far as that was known when it was sent
-	event    *pending    // its Send; nil: it is not shown
+	cause    trace.Cause   // why it will not arrive, as far as that was known when it was sent
+	event    *pendingEvent // its Send; nil: it is not shown
 }
 
 // network has the messages whose fate is not known yet.
@@ -109,41 +112,43 @@ type network struct {
 	unsent  int // the number of messages that were received and never sent
 }
 
-func (w *network) inFlight(key messageKey) bool { return len(w.flights[key]) > 0 }
+func (net *network) inFlight(key messageKey) bool { return len(net.flights[key]) > 0 }
 
 // earlyBy returns by how much a time is too early for the arrival of a message.
-func (w *network) earlyBy(key messageKey, t consensus.Time) consensus.Duration {
-	if !w.inFlight(key) {
+func (net *network) earlyBy(key messageKey, t consensus.Time) consensus.Duration {
+	if !net.inFlight(key) {
 		return 0
 	}
-	return w.flights[key][0].sent - t
+	return net.flights[key][0].sent - t
 }
 
-// typical returns how long a message is drawn if the trace does not say it.
-func (w *network) typical() consensus.Duration { return cmp.Or(w.latency, consensus.Millisecond) }
+// typicalLatency returns the latency that is drawn for a message whose arrival is not in the trace.
+func (net *network) typicalLatency() consensus.Duration {
+	return cmp.Or(net.latency, consensus.Millisecond)
+}
 
-// arriving returns which of several equal messages arrives now: the oldest that is not much slower than usual. The older
+// chooseArrival returns which of several equal messages arrives now: the oldest that is not much slower than usual. The older
 // ones are probably lost.
-func (w *network) arriving(equal []*flight, now consensus.Time) int {
+func (net *network) chooseArrival(equal []*flight, now consensus.Time) int {
 	i := len(equal) - 1
-	for i > max(0, len(equal)-searchMax) && now-equal[i-1].sent <= 2*w.latency {
+	for i > max(0, len(equal)-searchMax) && now-equal[i-1].sent <= 2*net.latency {
 		i--
 	}
 	return i
 }
 
-// kind returns the number of a kind of message. It describes a new one.
-func (w *network) kind(name string) uint8 {
-	name = cmp.Or(clip(name, 40), "message")
-	i := slices.IndexFunc(w.kinds, func(m consensus.MessageInfo) bool { return m.Name == name })
-	if i < 0 && len(w.kinds) < kindsMax {
-		kind := consensus.KindEngine + consensus.MessageKind(len(w.kinds))
-		i, w.kinds = len(w.kinds), append(w.kinds, consensus.MessageInfo{Kind: kind, Name: name, Short: initials(name)})
+// kindNumber returns the number of a kind of message, and adds the kind if it is new.
+func (net *network) kindNumber(name string) uint8 {
+	name = cmp.Or(clip(name, labelMax), "message")
+	i := slices.IndexFunc(net.kinds, func(m consensus.MessageInfo) bool { return m.Name == name })
+	if i < 0 && len(net.kinds) < kindsMax {
+		kind := consensus.KindEngine + consensus.MessageKind(len(net.kinds))
+		i, net.kinds = len(net.kinds), append(net.kinds, consensus.MessageInfo{Kind: kind, Name: name, Short: initials(name)})
 	}
 	if i < 0 {
 		i = kindsMax - 1
 	}
-	return uint8(w.kinds[i].Kind)
+	return uint8(net.kinds[i].Kind)
 }
 
 // initials returns the first letters of the words of a name, at most three: "RV" for "request_vote".
@@ -151,7 +156,8 @@ func initials(name string) string {
 	var letters []rune
 	last := ' '
 	for _, r := range name {
-		if unicode.IsLetter(r) && (!unicode.IsLetter(last) || unicode.IsUpper(r) && unicode.IsLower(last)) && len(letters) < 3 {
+		beginsWord := !unicode.IsLetter(last) || unicode.IsUpper(r) && unicode.IsLower(last)
+		if unicode.IsLetter(r) && beginsWord && len(letters) < 3 {
 			letters = append(letters, unicode.ToUpper(r))
 		}
 		last = r
@@ -159,60 +165,62 @@ func initials(name string) string {
 	return string(letters)
 }
 
-// sendEvent shows that a message is sent now. Its arrival is open.
-func (b *builder) sendEvent(from, to *node, m *envelope) *pending {
-	if !b.part.open() {
+// showSend shows that a message is sent now. The time of its arrival is set later. It returns nil outside the part.
+func (b *builder) showSend(from, to *node, m *envelope) *pendingEvent {
+	if !b.part.isOpen() {
 		return nil
 	}
-	return b.emitSend(trace.Event{Node: from.id, Peer: to.id, Sub: b.network.kind(m.kind), Term: m.term, Flags: m.flags, D: b.part.text(m.fields)})
+	return b.emitSend(trace.Event{Node: from.id, Peer: to.id, Sub: b.network.kindNumber(m.kind), Term: m.term, Flags: m.flags, D: b.part.textNumber(m.fields)})
 }
 
+// send puts a message of a node in flight.
 func (b *builder) send(n *node, m *envelope) {
-	w, to := &b.network, b.node(m.key.to)
+	net, to := &b.network, b.node(m.key.to)
 	if to == nil {
 		return
 	}
-	f := &flight{key: m.key, from: n, to: to, sent: b.now, event: b.sendEvent(n, to, m)}
+	f := &flight{key: m.key, from: n, to: to, sent: b.now, event: b.showSend(n, to, m)}
 	if !to.up {
 		f.cause = trace.CauseDown
 	} else if (&trace.State{Groups: b.groups}).Partitioned(n.id, to.id) {
 		f.cause = trace.CausePartition
 	}
-	w.flights[m.key], w.byAge = append(w.flights[m.key], f), append(w.byAge, f)
+	net.flights[m.key], net.byAge = append(net.flights[m.key], f), append(net.byAge, f)
 	if m.grants(RequestVoteReply) {
 		b.judge.noteVote(vote{n.id, to.id, m.term, b.now})
 	}
 }
 
+// receive finds the sent message that a node has received, and shows its arrival.
 func (b *builder) receive(n *node, m *envelope) {
-	w, from := &b.network, b.node(m.key.from)
+	net, from := &b.network, b.node(m.key.from)
 	if from == nil {
 		return
 	}
 	if m.grants(RequestVoteReply) {
 		b.judge.noteVote(vote{from.id, n.id, m.term, b.now})
 	}
-	var event *pending
-	if equal := w.flights[m.key]; len(equal) > 0 {
-		i := w.arriving(equal, b.now)
+	var event *pendingEvent
+	if equal := net.flights[m.key]; len(equal) > 0 {
+		i := net.chooseArrival(equal, b.now)
 		f := equal[i]
-		removeAt(w.flights, m.key, i)
+		removeAt(net.flights, m.key, i)
 		f.ended, event = true, f.event
-		if latency := min(b.now-f.sent, skewMax); len(equal) == 1 { // otherwise it is a guess
-			w.latency = (15*cmp.Or(w.latency, latency) + latency) / 16
+		if latency := min(b.now-f.sent, skewMax); len(equal) == 1 { // Among equal messages, the choice was a guess.
+			net.latency = (15*cmp.Or(net.latency, latency) + latency) / 16
 		}
 	} else {
-		w.unsent++
+		net.unsent++
 	}
-	if event == nil { // it was sent before the trace or the part began
-		event = b.sendEvent(from, n, m)
+	if event == nil { // The message was sent before the trace or the part began.
+		event = b.showSend(from, n, m)
 	}
 	b.deliver(event)
 }
 
-// patience returns how long a message may take before it counts as lost.
-func (b *builder) patience() consensus.Duration {
-	if b.order.logical { // the time says nothing about the fate of a message
+// lossTimeout returns how long a message may take before it counts as lost.
+func (b *builder) lossTimeout() consensus.Duration {
+	if b.order.logical { // Logical times do not show that a message is late.
 		return scenario.RunMax
 	}
 	if b.options.Growing {
@@ -221,26 +229,26 @@ func (b *builder) patience() consensus.Duration {
 	return 2 * skewMax
 }
 
-// settle gives up the messages that have not arrived by a time, or when the trace has ended.
-func (b *builder) settle(now consensus.Time) {
-	for w := &b.network; len(w.byAge) > 0; w.byAge = w.byAge[1:] {
-		f := w.byAge[0]
-		crowded := len(w.byAge) > flightsMax || len(b.part.pending) > pendingMax
-		if !f.ended && !crowded && !b.source.Done && now-f.sent < b.patience() {
+// expireFlights ends the flights that have lasted too long at the time now. At the end of the trace it ends all flights.
+func (b *builder) expireFlights(now consensus.Time) {
+	for net := &b.network; len(net.byAge) > 0; net.byAge = net.byAge[1:] {
+		f := net.byAge[0]
+		crowded := len(net.byAge) > flightsMax || len(b.part.pending) > pendingMax
+		if !f.ended && !crowded && !b.source.Done && now-f.sent < b.lossTimeout() {
 			break
 		}
-		if w.byAge[0] = nil; f.ended {
+		if net.byAge[0] = nil; f.ended {
 			continue
 		}
-		removeAt(w.flights, f.key, slices.Index(w.flights[f.key], f))
+		removeAt(net.flights, f.key, slices.Index(net.flights[f.key], f))
 		if f.event == nil {
 			continue
 		}
-		f.event.arrives(f.event.T + w.typical())
+		f.event.setArrival(f.event.T + net.typicalLatency())
 		switch {
-		case !b.has.received || b.order.byName[f.to.name] == nil: // the trace cannot say that it arrived
+		case !b.has.received || b.order.byName[f.to.name] == nil: // The trace has no arrivals at this node.
 			f.event.end = trace.Deliver
-		case now-f.sent > 4*w.typical() || !b.source.Done:
+		case now-f.sent > 4*net.typicalLatency() || !b.source.Done:
 			f.event.end, f.event.cause = trace.Loss, f.cause
 		}
 	}

@@ -9,7 +9,7 @@ import (
 // roles are the names of the roles, in the order of Raft's protocol.
 var roles = []string{Follower, Candidate, Leader, PreCandidate}
 
-// The places in roles.
+// The roles as events have them. They are indexes into roles.
 const (
 	follower uint8 = iota
 	candidate
@@ -17,20 +17,20 @@ const (
 	preCandidate
 )
 
-// node is what the records so far say about a node.
+// node is the state of a node according to the records so far.
 type node struct {
 	id       consensus.NodeID
 	name     string
 	recorded bool // the trace has records of its own, and not only its name
 	up       bool
-	starts   int
+	starts   int // how often it has started
 
 	term      consensus.Term
 	termKnown bool
 	role      uint8
 	vote      consensus.NodeID
 	leader    consensus.NodeID
-	tally     consensus.NodeSet
+	tally     consensus.NodeSet // the votes that it has as a candidate
 	voters    consensus.NodeSet // empty: unknown
 	commit    uint64
 	log       log
@@ -48,7 +48,7 @@ func (n *node) restart() {
 }
 
 // update changes a node as a record says. It adds what follows from the rules of Raft.
-func (b *builder) update(n *node, h *held) {
+func (b *builder) update(n *node, h *heldRecord) {
 	if h.Term != nil {
 		if term := consensus.Term(*h.Term); term != n.term && n.termKnown {
 			n.vote, n.leader, n.tally = consensus.None, consensus.None, consensus.NodeSet{}
@@ -59,12 +59,12 @@ func (b *builder) update(n *node, h *held) {
 		n.term, n.termKnown, b.has.terms = consensus.Term(*h.Term), true, true
 	}
 	if h.Vote != nil {
-		n.vote = b.id(*h.Vote)
+		n.vote = b.idOf(*h.Vote)
 	} else if h.sent.grants(RequestVoteReply) && h.sent.term == n.term {
-		n.vote = b.id(h.Sent.To)
+		n.vote = b.idOf(h.Sent.To)
 	}
 	if h.Voters != nil {
-		n.voters = b.set(h.Voters)
+		n.voters = b.nodeSet(h.Voters)
 	}
 	b.updateLog(n, &h.Record, n.role == leader && (h.Role == "" || h.Role == Leader))
 	b.updateRole(n, h)
@@ -73,8 +73,8 @@ func (b *builder) update(n *node, h *held) {
 	}
 }
 
-// updateRole changes the role of a node, the votes that it has, and the leader that it knows.
-func (b *builder) updateRole(n *node, h *held) {
+// updateRole changes the role of a node, the votes that it has, and its leader.
+func (b *builder) updateRole(n *node, h *heldRecord) {
 	if h.Role != "" {
 		role := uint8(max(slices.Index(roles, h.Role), 0))
 		if role != n.role && role != leader {
@@ -89,15 +89,17 @@ func (b *builder) updateRole(n *node, h *held) {
 		n.tally.Add(n.id)
 	}
 	m := h.received
-	if n.role == candidate && m.grants(RequestVoteReply) && m.term == n.term || n.role == preCandidate && m.grants(PreVoteReply) {
-		n.tally.Add(b.id(h.Received.From))
+	isVote := n.role == candidate && m.grants(RequestVoteReply) && m.term == n.term
+	isPreVote := n.role == preCandidate && m.grants(PreVoteReply)
+	if isVote || isPreVote {
+		n.tally.Add(b.idOf(h.Received.From))
 	}
 	switch {
 	case n.role == leader:
 		n.leader = n.id
 	case h.Leader != nil:
-		n.leader = b.id(*h.Leader)
+		n.leader = b.idOf(*h.Leader)
 	case m != nil && m.kind == AppendEntries && m.term == n.term && n.role == follower:
-		n.leader = b.id(h.Received.From)
+		n.leader = b.idOf(h.Received.From)
 	}
 }

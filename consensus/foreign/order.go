@@ -8,11 +8,11 @@ import (
 	"parley/consensus"
 )
 
-// Bounds of the waiting of records.
+// Bounds and times for ordering records.
 const (
 	// heldBytesMax is the largest size of the records that wait, in bytes of their file.
 	heldBytesMax = 32 << 20
-	// heldGrowing is how long the records of a growing trace wait, in its time.
+	// heldGrowing is how long the records of a growing trace wait, by the clock of the trace.
 	heldGrowing = 200 * consensus.Millisecond
 	// skewMax is the largest difference between two clocks that is found by messages without an ID. Equal heartbeats
 	// would be confused beyond it.
@@ -21,8 +21,8 @@ const (
 	stepUntimed = 5 * consensus.Millisecond
 )
 
-// held is a record that waits for its turn.
-type held struct {
+// heldRecord is a record that waits until it is the next in the order.
+type heldRecord struct {
 	Record
 	number         int            // its place in the file
 	bytes          int64          // how much of the file had been read
@@ -32,26 +32,27 @@ type held struct {
 
 // queue has the waiting records of one node or client.
 type queue struct {
-	records []*held
+	records []*heldRecord
 	shift   consensus.Duration // is added to its clock, so that it receives no message before that was sent
 }
 
-// order holds records back. The next one is the earliest that does not receive a message whose sending still waits.
+// order merges the records of all nodes by time. A record that receives a message waits for the record that sends it.
 type order struct {
 	queues  []*queue
 	byName  map[string]*queue
-	sending map[messageKey][]*held // the waiting records that send a message
-	count   int                    // of all records so far
-	waiting int
-	clock   consensus.Time // of the last record in the file
-	timed   bool           // a record had a time
-	logical bool           // a time was made up
+	sending map[messageKey][]*heldRecord // the waiting records that send a message
+	count   int                          // the number of all records so far
+	waiting int                          // the number of records in the queues
+	clock   consensus.Time               // the time of the last record that was read
+	timed   bool                         // a record had a time
+	logical bool                         // a time was made up
 }
 
 // add lets a record wait in the queue with a name.
-func (o *order) add(name string, h *held) {
+func (o *order) add(name string, h *heldRecord) {
 	if !h.Time.IsZero() {
-		o.clock = consensus.Time(min(max(h.Time.Unix(), 0), secondsMax/2)*1e9 + int64(h.Time.Nanosecond()))
+		seconds := min(max(h.Time.Unix(), 0), secondsMax/2) // The other half is room for queue.shift.
+		o.clock = consensus.Time(seconds)*consensus.Second + consensus.Time(h.Time.Nanosecond())
 		o.timed = true
 	}
 	o.logical = o.logical || h.logical
@@ -80,7 +81,7 @@ func (o *order) next(inFlight func(messageKey) bool) *queue {
 		if h := q.records[0]; h.received != nil && !inFlight(h.received.key) && o.willBeSent(h) {
 			best = &blocked
 		}
-		if *best == nil || q.before(*best) {
+		if *best == nil || q.isBefore(*best) {
 			*best = q
 		}
 	}
@@ -88,7 +89,7 @@ func (o *order) next(inFlight func(messageKey) bool) *queue {
 }
 
 // willBeSent reports whether a waiting record sends the message that h receives.
-func (o *order) willBeSent(h *held) bool {
+func (o *order) willBeSent(h *heldRecord) bool {
 	senders := o.sending[h.received.key]
 	return len(senders) > 0 && (h.Received.ID != "" || senders[0].clock-h.clock <= skewMax)
 }
@@ -96,12 +97,12 @@ func (o *order) willBeSent(h *held) bool {
 // time returns the corrected time of the first record.
 func (q *queue) time() consensus.Time { return q.records[0].clock + q.shift }
 
-func (q *queue) before(other *queue) bool {
+func (q *queue) isBefore(other *queue) bool {
 	return cmp.Or(cmp.Compare(q.time(), other.time()), cmp.Compare(q.records[0].number, other.records[0].number)) < 0
 }
 
 // take removes the first record of a queue.
-func (o *order) take(q *queue) *held {
+func (o *order) take(q *queue) *heldRecord {
 	h := q.records[0]
 	q.records[0], q.records = nil, q.records[1:]
 	o.waiting--
@@ -111,7 +112,7 @@ func (o *order) take(q *queue) *held {
 	return h
 }
 
-// correct moves the clock of a queue forward.
+// correct moves the clock of a queue forward. The bound keeps its times from overflowing.
 func (q *queue) correct(by consensus.Duration) { q.shift = min(q.shift+by, math.MaxInt64/4) }
 
 // removeAt removes element i of the list for a message. That is quick near both ends of the list.

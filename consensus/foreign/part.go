@@ -12,65 +12,66 @@ import (
 
 // Bounds of the part that is shown. It ends when it reaches one of them.
 const (
-	// EventsMax is the number of its events.
+	// EventsMax is the largest number of events. The events of its last moment may exceed it.
 	EventsMax = 400_000
-	// textBytesMax is the size of its texts.
+	// textBytesMax is the largest size of all texts.
 	textBytesMax = 16 << 20
-	// shiftFrom is the index from which the indexes are shown smaller than they are.
-	shiftFrom = 10_000
 )
+
+// shiftFrom is the highest first index of a part that needs no mirror.shift.
+const shiftFrom = 10_000
 
 // pendingMax is the largest number of events that wait for the fate of a message before them.
 const pendingMax = 200_000
 
-// part is the part of the trace that is shown. Its events wait until all messages before them have arrived or are given
-// up, because a Send says when its message arrives.
+// part is the part of the trace that is shown. A Send has the time at which its message arrives. So events wait until
+// all earlier messages have arrived or count as lost.
 type part struct {
 	show        func(frame.Frame) // nil: nothing is shown
 	from, until consensus.Time
-	begun, cut  bool
-	founders    int // the number of nodes at its beginning
+	begun, cut  bool // cut: the part has reached a bound before the end of the trace
+	founders    int  // the number of members at its beginning
 	mirror      mirror
 	topIndex    uint64 // the highest index so far
 
-	events   int // how many were made
-	messages uint32
-	pending  []*pending
-	ends     []trace.Event // of messages that were given up, by time
-	ready    []trace.Event
+	events   int    // how many were made
+	messages uint32 // the ID of the last Send
+	pending  []*pendingEvent
+	ends     []trace.Event // the Deliver or Loss of each expired message, by time
+	ready    []trace.Event // the events for the next flush
 	sender   sender
 	shown    consensus.Time // the time of the last event that was ready
 
 	texts     []string
-	numbers   map[string]uint32 // of the texts
+	numbers   map[string]uint32 // the place of each text in texts
 	textBytes int
 }
 
-// pending is an event that waits.
-type pending struct {
+// pendingEvent is an event that waits for the arrival or loss of a message.
+type pendingEvent struct {
 	trace.Event
-	open  bool       // it is a Send that does not say yet when it arrives
-	end   trace.Kind // of a message that was given up: Deliver, Loss, or None if it stays in flight
-	cause trace.Cause
+	lacksArrival bool       // it is a Send whose time of arrival is not known yet
+	end          trace.Kind // how an expired message ends: Deliver, Loss, or None if it stays in flight
+	cause        trace.Cause
 }
 
-func (p *pending) arrives(t consensus.Time) {
+func (p *pendingEvent) setArrival(t consensus.Time) {
 	p.A, p.B = trace.Halves(int64(t))
-	p.open = false
+	p.lacksArrival = false
 }
 
-// ending returns the Deliver or the Loss of a message.
-func (p *pending) ending(kind trace.Kind) trace.Event {
+// endEvent returns the Deliver or the Loss of a message.
+func (p *pendingEvent) endEvent(kind trace.Kind) trace.Event {
 	return trace.Event{Kind: kind, ID: p.ID, Node: p.Peer, Peer: p.Node, Sub: p.Sub, Flags: p.Flags, Term: p.Term, Rule: consensus.RuleID(p.cause)}
 }
 
-// open reports whether what happens now is shown.
-func (p *part) open() bool { return p.begun && !p.cut }
+// isOpen reports whether the current moment is in the part.
+func (p *part) isOpen() bool { return p.begun && !p.cut }
 
-// text returns the number of a text.
-func (p *part) text(text string) uint32 {
+// textNumber returns the number of a text, and adds the text if it is new. Outside the part, a new text gets 0.
+func (p *part) textNumber(text string) uint32 {
 	n, known := p.numbers[text]
-	if !known && p.open() {
+	if !known && p.isOpen() {
 		n = uint32(len(p.texts))
 		p.numbers[text], p.texts, p.textBytes = n, append(p.texts, text), p.textBytes+len(text)
 	}
@@ -83,7 +84,7 @@ func (b *builder) enterPart(t consensus.Time) {
 	if p.show != nil && !p.begun && t >= p.from && len(b.nodes) > 0 {
 		b.beginPart()
 	}
-	if p.open() {
+	if p.isOpen() {
 		p.until = min(t, p.from+scenario.RunMax-2*skewMax)
 		p.cut = p.until < t || t > b.now && (p.events >= EventsMax || p.textBytes >= textBytesMax)
 	}
@@ -96,8 +97,8 @@ func (b *builder) beginPart() {
 	if i := slices.IndexFunc(b.names[:len(b.nodes)], b.isService); i > 0 {
 		p.founders = i
 	}
-	p.text("")
-	opened := frame.Opened{Protocol: protocol(), Title: b.source.Title, Setup: scenario.Defaults()}
+	p.textNumber("")
+	opened := frame.Opened{Protocol: traceProtocol(), Title: b.source.Title, Setup: scenario.Defaults()}
 	opened.Setup.Nodes, opened.Setup.Clients = p.founders, len(b.clients.places)
 	if b.clients.machine != nil && p.from == 0 { // the page judges the answers too, from an empty machine
 		opened.Machine = *b.clients.machine
@@ -116,8 +117,8 @@ func (b *builder) beginPart() {
 	}
 }
 
-// makeRoomForIndexes chooses what is subtracted from the indexes, when the part gets its first one. It ends the part, and
-// returns false, if a later index is too far away for a trace.State.
+// makeRoomForIndexes chooses mirror.shift when the part gets its first index. If a later index is too large for a
+// trace.State, it ends the part and returns false.
 func (b *builder) makeRoomForIndexes(n *node) bool {
 	p, index := &b.part, max(n.log.last(), n.commit)
 	switch m := &p.mirror; {
@@ -134,14 +135,14 @@ func (b *builder) makeRoomForIndexes(n *node) bool {
 }
 
 // emit adds an event that happens now.
-func (b *builder) emit(e trace.Event) { b.emitPending(&pending{Event: e}) }
+func (b *builder) emit(e trace.Event) { b.emitPending(&pendingEvent{Event: e}) }
 
-func (b *builder) emitPending(e *pending) *pending {
+func (b *builder) emitPending(e *pendingEvent) *pendingEvent {
 	p := &b.part
-	if p.open() && (p.events >= 2*EventsMax || p.textBytes >= 2*textBytesMax) { // all of them at one moment
+	if p.isOpen() && (p.events >= 2*EventsMax || p.textBytes >= 2*textBytesMax) { // enterPart cuts only between two moments.
 		p.cut, p.until = true, b.now+1
 	}
-	if !p.open() {
+	if !p.isOpen() {
 		return nil
 	}
 	e.T = b.now - p.from
@@ -150,27 +151,27 @@ func (b *builder) emitPending(e *pending) *pending {
 	return e
 }
 
-// emitSend adds a Send whose arrival is open. It returns nil if that is not shown.
-func (b *builder) emitSend(e trace.Event) *pending {
-	if !b.part.open() {
+// emitSend adds a Send without a time of arrival. It returns nil outside the part.
+func (b *builder) emitSend(e trace.Event) *pendingEvent {
+	if !b.part.isOpen() {
 		return nil
 	}
 	b.part.messages++
 	e.Kind, e.ID = trace.Send, b.part.messages
-	return b.emitPending(&pending{Event: e, open: true})
+	return b.emitPending(&pendingEvent{Event: e, lacksArrival: true})
 }
 
 // deliver shows that a message arrives now. send may be nil.
-func (b *builder) deliver(send *pending) {
+func (b *builder) deliver(send *pendingEvent) {
 	if send != nil {
-		send.arrives(b.now - b.part.from)
-		b.emit(send.ending(trace.Deliver))
+		send.setArrival(b.now - b.part.from)
+		b.emit(send.endEvent(trace.Deliver))
 	}
 }
 
-// drain makes the events ready that wait for nothing.
+// drain moves events from pending to ready, up to the first Send without a time of arrival.
 func (p *part) drain() {
-	for ; len(p.pending) > 0 && !p.pending[0].open; p.pending = p.pending[1:] {
+	for ; len(p.pending) > 0 && !p.pending[0].lacksArrival; p.pending = p.pending[1:] {
 		e := p.pending[0]
 		p.pending[0] = nil
 		p.endBefore(e.T)
@@ -178,7 +179,7 @@ func (p *part) drain() {
 		if e.end == trace.None {
 			continue
 		}
-		end := e.ending(e.end)
+		end := e.endEvent(e.end)
 		if end.T = consensus.Time(trace.Wide(e.A, e.B)); e.end == trace.Loss { // it is lost half way
 			end.T = (e.T + end.T) / 2
 		}
@@ -187,7 +188,7 @@ func (p *part) drain() {
 	}
 }
 
-// endBefore makes the ends of messages ready that come before a time.
+// endBefore moves the events before time t from ends to ready.
 func (p *part) endBefore(t consensus.Time) {
 	for ; len(p.ends) > 0 && p.ends[0].T < t; p.ends = p.ends[1:] {
 		p.ready, p.shown = append(p.ready, p.ends[0]), p.ends[0].T

@@ -46,7 +46,7 @@ func Read(r io.Reader, o Options, show func(frame.Frame)) (frame.Source, error) 
 	if len(b.nodes) == 0 {
 		return frame.Source{}, cmp.Or(err, errors.New("it has no record of any node"))
 	}
-	if err != nil { // what was read before is worth looking at
+	if err != nil { // The records before the error are still shown.
 		b.source.Note = phrase.Format("The rest of the file could not be read: {1}.", err)
 	}
 	b.finish()
@@ -79,7 +79,7 @@ func recognize(r io.Reader) (head []byte, format *Format, err error) {
 	return nil, nil, err
 }
 
-// input is the file. It lets the builder show what it has before each read, because a read may wait for long.
+// input reads the file. It flushes the builder before a read, because a read may block for a long time.
 type input struct {
 	from    io.Reader
 	builder *builder
@@ -93,14 +93,14 @@ func (in *input) Read(p []byte) (n int, err error) {
 		}
 		if n, err = in.from.Read(p); n == 0 && err == nil && b.options.Growing {
 			b.release(true)
-			b.settle(b.now + b.patience())
+			b.expireFlights(b.now + b.lossTimeout())
 		}
 	}
 	b.bytes += int64(n)
 	return n, err
 }
 
-// progressEvery is the number of bytes of a file after which the builder shows what it has.
+// progressEvery is the number of bytes of a file after which the builder is flushed.
 const progressEvery = 1 << 20
 
 // clip returns a text from a file in a form that can be shown: valid UTF-8 of at most that many characters, on one line,
@@ -111,7 +111,7 @@ func clip(text string, characters int) string {
 		if characters--; characters < 0 {
 			return b.String() + "…"
 		}
-		if r < ' ' || r >= 0x7f && r < 0xa0 || r >= '\u2066' && r <= '\u2069' || r >= '\u202a' && r <= '\u202e' {
+		if phrase.IsControl(r) {
 			r = ' '
 		}
 		b.WriteRune(r)

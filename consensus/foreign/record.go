@@ -41,14 +41,14 @@ type Record struct {
 	Last *Entry `json:"last,omitempty"`
 	// Role is Follower, PreCandidate, Candidate or Leader. Every other role is shown as a follower.
 	Role string `json:"role,omitempty"`
-	// Leader is the leader that this node knows, or "" for nobody.
+	// Leader is the node that this node takes for the leader, or "" for nobody.
 	Leader *string `json:"leader,omitempty"`
 	Commit *uint64 `json:"commit,omitempty"`
 
 	// Note is a line for the feed.
 	Note string   `json:"note,omitempty"`
 	Sent *Message `json:"sent,omitempty"`
-	// Pause says that the node's process stands still for this many seconds, and Wake that it goes on.
+	// Pause says that the node's process is suspended for this many seconds. Wake says that it continues.
 	Pause float64 `json:"pause,omitempty"`
 	Wake  bool    `json:"wake,omitempty"`
 	// Crash says that the node has stopped.

@@ -35,7 +35,7 @@ var errExpression = errors.New("it is no regular expression that Go accepts, or 
 // layout finds events in lines.
 type layout struct {
 	*regexp.Regexp
-	lines int // of each event
+	lines int // the number of lines of each event
 }
 
 // negatedClass finds classes such as [^\n]. A line break in them does not begin another line of an event.
@@ -65,7 +65,7 @@ func (l layout) group(match [][]byte, name string) []byte {
 	return nil
 }
 
-// clock returns the vector clock in a match, or nil if it is none or lacks the host's own count.
+// clock returns the vector clock in a match, or nil if the clock is invalid or lacks the host's own count.
 func (l layout) clock(match [][]byte) (clock map[string]uint32) {
 	text := bytes.ReplaceAll(l.group(match, "clock"), []byte(`\"`), []byte(`"`)) // TLC prints it as a quoted string
 	if json.Unmarshal(text, &clock) != nil || clock[string(l.group(match, "host"))] == 0 {
@@ -114,7 +114,7 @@ type shivizReader struct {
 // readShiViz reads the first execution in a log for ShiViz.
 func readShiViz(r io.Reader, add func(Record) error) error {
 	buffered := bufio.NewReader(r)
-	head, _ := buffered.Peek(buffered.Size()) // an error comes again below
+	head, _ := buffered.Peek(buffered.Size()) // readLines gets the same error.
 	reader := shivizReader{clocks: clocks{hosts: map[string]*host{}, add: add}}
 	reader.layout, _ = usualLayout(head)
 	err := reader.readLines(buffered)

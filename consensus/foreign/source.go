@@ -12,8 +12,8 @@ import (
 	"parley/consensus/registry"
 )
 
-// protocol returns the description of Raft without what a trace cannot have: rules, timers and options.
-func protocol() consensus.Protocol {
+// traceProtocol returns the description of Raft without what a trace cannot have: rules, timers and options.
+func traceProtocol() consensus.Protocol {
 	raft, _ := registry.Algorithm("raft")
 	p := *raft.Protocol
 	p.Rules, p.Code, p.Timers, p.Options, p.Presets, p.Lies = nil, nil, nil, nil, nil, nil
@@ -32,12 +32,15 @@ func (b *builder) nameOf(id consensus.NodeID) string {
 	return shownName(b.names[id-1], "N")
 }
 
-// shownName returns a name as people read it. A number gets a letter, so that it is not taken for a term.
+// shownNameMax is the number of characters that are shown of a name.
+const shownNameMax = 24
+
+// shownName returns a name for the page. A short number gets a letter, so that it is not taken for a term.
 func shownName(name, letter string) string {
 	if len(name) <= 3 && strings.Trim(name, "0123456789") == "" {
 		return letter + name
 	}
-	return clip(name, 24)
+	return clip(name, shownNameMax)
 }
 
 // datedFrom is a time in 1973. Earlier times count from the beginning of a run.
@@ -81,16 +84,19 @@ func (b *builder) checks() (checks []frame.Check) {
 		}
 		return lacks
 	}
-	roles, terms := unless(b.has.roles, phrase.Format("the trace has no roles")), unless(b.has.terms, phrase.Format("the trace has no terms"))
-	logs, commits := unless(b.has.logs, phrase.Format("the trace has no logs")), unless(b.has.commits, phrase.Format("the trace has no commit indexes"))
+	// Each of these says what the trace lacks, or is empty.
+	roles := unless(b.has.roles, phrase.Format("the trace has no roles"))
+	terms := unless(b.has.terms, phrase.Format("the trace has no terms"))
+	logs := unless(b.has.logs, phrase.Format("the trace has no logs"))
+	commits := unless(b.has.commits, phrase.Format("the trace has no commit indexes"))
 	entries := unless(b.has.entryTerms, phrase.Format("the trace has no terms of entries"))
 	terms = cmp.Or(terms, unless(!b.about.Guessed, phrase.Format("roles and logs are only guessed")))
 	c := &b.clients
 	answers := cmp.Or(
-		unless(c.asked > 0, phrase.Format("the trace has no requests of clients")),
+		unless(c.count > 0, phrase.Format("the trace has no requests of clients")),
 		unless(c.judge != nil, phrase.Format("the trace names no state machine")),
 		unless(!c.clipped, phrase.Format("a command or a result is too long, or has control characters")),
-		unless(c.judging() && !c.judge.GaveUp, phrase.Format("there are too many requests")))
+		unless(c.isJudging() && !c.judge.GaveUp, phrase.Format("there are too many requests")))
 	for _, check := range []frame.Check{
 		{Name: electionSafety, Lacks: cmp.Or(roles, terms)},
 		{Name: leaderAppendOnly, Lacks: cmp.Or(logs, roles, terms)},
@@ -107,7 +113,7 @@ func (b *builder) checks() (checks []frame.Check) {
 	return checks
 }
 
-// missing returns sentences that say what the trace lacks, and how that is made up for.
+// missing returns sentences that say what the trace lacks, and what the page draws instead.
 func (b *builder) missing() (all []string) {
 	say := func(applies bool, sentence string) {
 		if applies {

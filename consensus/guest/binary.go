@@ -12,10 +12,11 @@ import (
 
 // The binary format is that of the WebAssembly Core Specification 2.0, section 5.
 const (
-	header   = "\x00asm\x01\x00\x00\x00"
-	pageSize = 64 << 10
-	tableMax = 1 << 20 // elements
-	listMax  = 200_000 // types, functions, or elements of another list
+	header        = "\x00asm\x01\x00\x00\x00"
+	pageSize      = 64 << 10
+	tableMax      = 1 << 20 // elements
+	listMax       = 200_000 // types, functions, or elements of another list
+	wasiParamsMax = 16      // parameters of an import of WASI
 
 	customSection    = 0
 	typeSection      = 1
@@ -31,7 +32,7 @@ const (
 	dataSection      = 11
 	dataCountSection = 12
 	tagSection       = 13 // for exceptions
-	// sectionOrder has the sections but the custom ones, in the order that they must have.
+	// sectionOrder has the IDs of the sections in their required order. Custom sections may stand anywhere.
 	sectionOrder = "\x01\x02\x03\x04\x05\x06\x07\x08\x09\x0c\x0a\x0b"
 
 	functionKind = 0
@@ -48,11 +49,11 @@ const (
 	exportInitialize = "_initialize"    // () is optional. It starts the runtime of a language.
 )
 
-// All exports, and the numbers of their parameters.
-var (
-	exportNames  = []string{exportStart, exportMessage, exportTimer, exportRequest, exportInitialize}
-	exportParams = []int{4, 5, 1, 3, 0}
-)
+// exports has the number of parameters of each export.
+var exports = []struct {
+	name   string
+	params int
+}{{exportStart, 4}, {exportMessage, 5}, {exportTimer, 1}, {exportRequest, 3}, {exportInitialize, 0}}
 
 var errDamaged = errors.New("the file of the engine is damaged: build it again")
 
@@ -63,12 +64,19 @@ type layout struct {
 	initializes bool        // it exports exportInitialize
 }
 
-// signature is the type of a function.
+// signature is the type of a function. Each byte is the type of one value.
 type signature struct{ params, results string }
 
 // i32s returns a signature that has only values of the type i32.
 func i32s(params, results int) signature {
 	return signature{strings.Repeat("\x7f", params), strings.Repeat("\x7f", results)}
+}
+
+// fitsWASI reports whether a function has at least that many parameters, each an i32 or i64, and at most an i32 as its result.
+func (s signature) fitsWASI(params int) bool {
+	const i32, i64 = "\x7f", "\x7e"
+	hasIntegers := strings.Trim(s.params, i32+i64) == ""
+	return hasIntegers && len(s.params) >= params && len(s.params) <= wasiParamsMax && (s.results == "" || s.results == i32)
 }
 
 // reader reads a module. After the first error, it is empty and returns zeros.
@@ -94,7 +102,7 @@ func (r *reader) byte() byte {
 	return 0
 }
 
-// number reads an unsigned number. It also skips a signed one.
+// number reads an unsigned number in LEB128. It can also be used to skip a signed one.
 func (r *reader) number() (v uint32) {
 	for shift := 0; ; shift += 7 {
 		b := r.byte()
@@ -104,6 +112,7 @@ func (r *reader) number() (v uint32) {
 	}
 }
 
+// vector reads a length and that many bytes.
 func (r *reader) vector() []byte { return r.bytes(r.number()) }
 
 // count reads the length of a list whose elements have at least one byte.
@@ -127,7 +136,7 @@ type preparer struct {
 	layout
 	types      []signature
 	signatures []signature // by function
-	fuel       int         // the index of the global with the fuel; the next one is scratch
+	fuel       int         // the index of the global with the fuel; the next global holds temporary values
 	seen       [13]bool    // by section
 }
 
@@ -151,11 +160,11 @@ func prepare(file []byte) ([]byte, layout, error) {
 			return nil, layout{}, errDamaged
 		}
 		allowed = allowed[place+1:]
-		if id == exportSection && !p.seen[globalSection] {
-			globals, _ := p.section(globalSection, []byte{0})
+		if id == exportSection && !p.seen[globalSection] { // The fuel needs a section of globals.
+			globals, _ := p.rewriteSection(globalSection, []byte{0})
 			out = appendVector(append(out, globalSection), globals)
 		}
-		content, err := p.section(id, content)
+		content, err := p.rewriteSection(id, content)
 		if err != nil {
 			return nil, layout{}, err
 		}
@@ -169,8 +178,8 @@ func prepare(file []byte) ([]byte, layout, error) {
 	return out, p.layout, nil
 }
 
-// section returns the new content of a section, or nil if it is left out.
-func (p *preparer) section(id byte, content []byte) (_ []byte, err error) {
+// rewriteSection returns the new content of a section, or nil if it is left out.
+func (p *preparer) rewriteSection(id byte, content []byte) (_ []byte, err error) {
 	p.seen[id] = true
 	r := &reader{rest: content}
 	switch id {
@@ -187,15 +196,7 @@ func (p *preparer) section(id byte, content []byte) (_ []byte, err error) {
 			p.signatures = append(p.signatures, p.readType(r))
 		}
 	case tableSection:
-		if r.count() > 0 {
-			const functions = 0x70
-			elements, hasMaximum := r.byte(), r.byte() != 0
-			if content[0] > 1 || elements != functions || r.number() > tableMax {
-				err = errUnsupported
-			} else if hasMaximum {
-				r.number()
-			}
-		}
+		err = skipTable(r)
 	case memorySection:
 		content, err = limitMemory(r)
 	case globalSection:
@@ -237,6 +238,7 @@ func (p *preparer) readTypes(r *reader) error {
 	return nil
 }
 
+// readType reads the index of a type, and returns that type.
 func (p *preparer) readType(r *reader) signature {
 	if i := r.number(); uint64(i) < uint64(len(p.types)) {
 		return p.types[i]
@@ -245,10 +247,10 @@ func (p *preparer) readType(r *reader) signature {
 	return signature{}
 }
 
-// readImport reads an import, and finds the function that answers it.
+// readImport reads an import, and finds the function that implements it.
 func (p *preparer) readImport(r *reader) error {
 	module, name := string(r.vector()), string(r.vector())
-	title := strconv.Quote(clip(module+"."+name, 100))
+	title := strconv.Quote(phrase.Clip(module+"."+name, 100))
 	if module == "gojs" {
 		return errors.New("the engine was built for a page: build it with GOOS=wasip1 GOARCH=wasm go build -buildmode=c-shared")
 	}
@@ -259,7 +261,7 @@ func (p *preparer) readImport(r *reader) error {
 	s := p.readType(r)
 	fits := s == i32s(f.params, f.results)
 	if module == wasiModule {
-		fits = len(s.params) >= f.params && len(s.params) <= 16 && strings.Trim(s.params, "\x7e\x7f") == "" && (s.results == "" || s.results == "\x7f")
+		fits = s.fitsWASI(f.params)
 	}
 	if !fits {
 		return phrase.Errorf("the engine imports {1} with the wrong type: it has {2} parameters and {3} results, each an i32", title, f.params, f.results)
@@ -272,17 +274,18 @@ func (p *preparer) readImport(r *reader) error {
 // limitMemory returns a section with one memory that cannot grow beyond MemoryMax.
 func limitMemory(r *reader) ([]byte, error) {
 	const hasMaximum = 1
-	count, flags, first, most := r.count(), r.byte(), r.number(), uint32(MemoryMax/pageSize)
+	count, flags, initial := r.count(), r.byte(), r.number()
+	maximum := uint32(MemoryMax / pageSize)
 	if count != 1 || flags > hasMaximum {
 		return nil, errUnsupported
 	}
 	if flags == hasMaximum {
-		most = min(most, r.number())
+		maximum = min(maximum, r.number())
 	}
-	if first > most {
+	if initial > maximum {
 		return nil, phrase.Errorf("the engine begins with more than {1} MiB of memory, which is the limit", MemoryMax>>20)
 	}
-	return appendNumber(appendNumber([]byte{1, hasMaximum}, int(first)), int(most)), nil
+	return appendNumber(appendNumber([]byte{1, hasMaximum}, int(initial)), int(maximum)), nil
 }
 
 // addExport checks the exports, and adds the fuel to them.
@@ -304,14 +307,13 @@ func (p *preparer) addExport(r *reader) ([]byte, error) {
 	if _, isProgram := functions["_start"]; isProgram && !p.initializes {
 		return nil, errors.New("the engine is a program with a main function: build it as a library (in Go: -buildmode=c-shared; in Rust: a cdylib)")
 	}
-	for i, name := range exportNames {
-		params := exportParams[i]
-		s, ok := functions[name]
-		if !ok && name != exportInitialize {
-			return nil, missingExport(name)
+	for _, want := range exports {
+		s, ok := functions[want.name]
+		if !ok && want.name != exportInitialize {
+			return nil, missingExport(want.name)
 		}
-		if s != i32s(params, 0) {
-			return nil, phrase.Errorf("the engine exports {1} with the wrong type: it has {2} parameters, each an i32, and no result", name, params)
+		if s != i32s(want.params, 0) {
+			return nil, phrase.Errorf("the engine exports {1} with the wrong type: it has {2} parameters, each an i32, and no result", want.name, want.params)
 		}
 	}
 	if !hasMemory {
@@ -347,8 +349,9 @@ func (p *preparer) addCounters(r *reader) ([]byte, error) {
 	return content, nil
 }
 
-// joinSegments returns a data section with one segment that begins at address 0. Go's linker writes tens of thousands, and
-// they took a third of the time of a short run. Segments that are far apart, or have no fixed address, stay as they are.
+// joinSegments returns a data section with one segment that begins at address 0. Go's linker writes tens of thousands
+// of segments, which would take a third of the time of a short run.
+// Segments that are far apart, or have no fixed address, stay as they are.
 func joinSegments(content []byte) []byte {
 	r := reader{rest: content}
 	var image []byte

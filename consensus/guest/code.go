@@ -18,9 +18,13 @@ const (
 	opBulk        = 0xfc // the prefix of bulk memory and other instructions
 	opVector      = 0xfd // the prefix of SIMD
 
-	noValues     = 0x40 // the type of a block
-	localsMax    = 50_000
-	allLocalsMax = 1 << 22 // of all functions. A few bytes declare thousands, and a runtime needs memory for each.
+	noValues = 0x40 // the type of a block without parameters and results
+)
+
+// Bounds of the code.
+const (
+	localsMax    = 50_000  // locals of one function
+	allLocalsMax = 1 << 22 // locals of all functions. A few bytes declare thousands, and a runtime needs memory for each.
 	bodyMax      = 7 << 20 // bytes of a function with its counters. The limit of browsers is a little higher.
 )
 
@@ -35,6 +39,7 @@ func addCounter(out, body []byte, fuel int) ([]byte, error) {
 	if _, err := readLocals(&r); err != nil {
 		return nil, err
 	}
+	// A round costs 1, and 1 more for each 2 KiB of the function. 63 is the largest constant that fits into one byte.
 	cost := []byte{opConst, byte(min(1+len(body)>>11, 63))}
 	perRound := appendCharge(nil, fuel, cost)
 	copied := len(body) - len(r.rest) // body is in out up to here
@@ -50,7 +55,7 @@ func addCounter(out, body []byte, fuel int) ([]byte, error) {
 		case op == opLoop:
 			after := len(body) - len(r.rest)
 			out, copied = append(append(out, body[copied:after]...), perRound...), after
-		case copies: // The number of bytes is on top of the stack. The scratch global holds it meanwhile.
+		case copies: // The number of bytes is on top of the stack. The global after the fuel holds it while 1/64 of it is charged.
 			out, copied = append(out, body[copied:before]...), before
 			size := appendNumber([]byte{opGlobalGet}, fuel+1)
 			out = appendNumber(append(out, opGlobalSet), fuel+1)
@@ -77,7 +82,8 @@ func readLocals(r *reader) (locals uint64, err error) {
 	return locals, nil
 }
 
-// appendCharge appends instructions that take the result of the instructions in cost from the fuel.
+// appendCharge appends instructions that subtract from the fuel, and trap if it is then below 0. The instructions in cost
+// compute the amount.
 func appendCharge(b []byte, fuel int, cost []byte) []byte {
 	get := appendNumber([]byte{opGlobalGet}, fuel)
 	b = appendNumber(append(append(append(b, get...), cost...), opSubtract, opGlobalSet), fuel)
@@ -96,7 +102,7 @@ func skipOperands(r *reader, op byte, globals int) (copies bool, err error) {
 	case op >= opBlock && op <= opIf:
 		return false, skipType(r)
 	case op == 0x0c, op == 0x0d, op == 0x10, op >= 0x20 && op <= 0x26, op >= 0x3f && op <= 0x42, op == 0xd0, op == 0xd2:
-		// br, br_if, call, locals, table.get and set, memory.size and grow, whole constants, ref.null, ref.func
+		// br, br_if, call, locals, table.get and set, memory.size and grow, integer constants, ref.null, ref.func
 		r.number()
 	case op == 0x11: // call_indirect
 		r.number()
@@ -175,7 +181,7 @@ func skipVector(r *reader) error {
 		r.bytes(16)
 	case op >= 21 && op <= 34, op >= 84 && op <= 91: // with the number of a lane
 		r.byte()
-	case op > 255: // Their results differ between processors.
+	case op > 255: // relaxed SIMD, whose results differ between processors
 		return errUnsupported
 	}
 	return nil

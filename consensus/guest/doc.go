@@ -1,4 +1,4 @@
-// Package guest runs an engine from outside, which is one file of WebAssembly, as a consensus.Engine. People call
+// Package guest runs an engine from outside, which is one file of WebAssembly, as a consensus.Engine. The page calls
 // it an own engine. docs/engines.md is the manual for its authors, and imports.go has the functions that it can call.
 //
 // All rules are in this package: what an engine may import, how much memory and work it may use, and what its calls
@@ -13,12 +13,13 @@
 //
 //	module.go   Runtime, Load, and the instances that are kept
 //	binary.go   reads the file, and adds the limits
+//	lengths.go  checks the lengths in the sections that need no change
 //	code.go     adds the counter to one function
 //	engine.go   the Engine, and its tape
 //	process.go  one running instance
 //	imports.go  the functions of the module "parley"
 //	wasi.go     the functions of WASI
-//	notes.go    what an engine shows of itself becomes notes
+//	notes.go    turns the states that an engine reports into notes
 //	remote.go   checks the effects of an engine that runs in a stranger's tab
-//	inspect.go  states and messages, for people
+//	inspect.go  describes states and messages for the inspector
 package guest

@@ -14,10 +14,10 @@ func (m *Module) New(c consensus.Config) consensus.Engine {
 	return &engine{tape: t, node: t.newNode()}
 }
 
-// engine is a place on a tape.
+// engine is a node that has done the first steps of a tape.
 type engine struct {
 	tape *tape
-	done int // the number of its steps; they are the first ones of the tape
+	done int // the number of steps that it has done
 	node node
 }
 
@@ -35,10 +35,10 @@ type step struct {
 	input
 	calls   []call
 	failure consensus.Failure
-	size    int // of the tape up to and including this step, in bytes
+	size    int // the size of the tape up to and including this step, in bytes
 }
 
-// What a step and a call count on a tape, without their data.
+// The bytes that a step and a call add to the size of a tape, without their data.
 const (
 	stepSize = 160
 	callSize = 64
@@ -48,7 +48,7 @@ const (
 type input struct {
 	export string
 	args   [5]uint32
-	count  int // of args
+	count  int // the number of args that are used
 	now    consensus.Time
 	data   string
 }
@@ -83,7 +83,7 @@ func (e *engine) Step(in *consensus.Input, out *consensus.Effects) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	e.node.begin(&x, out)
-	if e.done < len(t.steps) && t.steps[e.done].input != x {
+	if e.done < len(t.steps) && t.steps[e.done].input != x { // This clone leaves the shared tape.
 		e.tape = &tape{module: t.module, config: t.config, steps: slices.Clip(t.steps[:e.done])}
 	}
 	if e.done == len(e.tape.steps) {

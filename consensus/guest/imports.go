@@ -20,7 +20,7 @@ type function struct {
 	unit int
 	// do changes the node or its effects, so the call goes on the tape. An error is a mistake of the engine.
 	do func(n *node, c *call) (uint32, error)
-	// shorten removes from a call what the node knows already.
+	// shorten removes the data that the node has already from a call, so that the tape stays small.
 	shorten func(n *node, c *call)
 	// direct changes only the process.
 	direct func(p *process, args []uint32) uint32
@@ -41,7 +41,7 @@ var parleyFunctions = []*function{
 	// read(address) copies the bytes that Parley has ready: those of the input, or the result of the last call
 	// of apply, save or machine.
 	{name: "read", params: 1, direct: func(p *process, args []uint32) uint32 {
-		if p.called += len(p.node.ready) >> 14; p.called <= CallsMax { // Large copies count as many calls.
+		if p.callCount += len(p.node.ready) >> 14; p.callCount <= CallsMax { // Each 16 KiB count as one more call.
 			p.write(args[0], []byte(p.node.ready))
 		}
 		return 0
@@ -96,7 +96,7 @@ var printFunction = &function{name: "print", params: 2, unit: 1, do: func(n *nod
 // printedMax is the number of printed bytes that a node keeps.
 const printedMax = 8 << 10
 
-// findFunction returns the function that answers an import, or nil.
+// findFunction returns the function that implements an import, or nil.
 func findFunction(module, name string) *function {
 	named := func(f *function) bool { return f.name == name }
 	if i := slices.IndexFunc(parleyFunctions, named); i >= 0 && module == parleyModule {
@@ -121,12 +121,13 @@ type node struct {
 	sessions     consensus.Sessions
 	notes        notes
 	printed      string // the end of what the engine has printed
-	printedBytes int    // the length of all of it
+	printedBytes int    // the number of all bytes that the engine has printed
 
 	ready string // the bytes for the next call of read
 	out   *consensus.Effects
 }
 
+// begin prepares the node for a step.
 func (n *node) begin(x *input, out *consensus.Effects) { n.ready, n.out = x.data, out }
 
 func (n *node) clone() node {
@@ -146,7 +147,7 @@ func (n *node) offer(b string) uint32 {
 // nodeOrNone returns the node with a number. 0 is no node.
 func (n *node) nodeOrNone(number uint32) (consensus.NodeID, error) {
 	if number > uint32(n.nodes.Len()) {
-		return consensus.None, phrase.Errorf("there is no node {1}; the nodes are 1 to {2}", signed(number), n.nodes.Len())
+		return consensus.None, phrase.Errorf("there is no node {1}; the nodes are 1 to {2}", formatSigned(number), n.nodes.Len())
 	}
 	return consensus.NodeID(number), nil
 }
@@ -156,10 +157,15 @@ func clientOf(number uint32) (consensus.NodeID, error) {
 	if id := consensus.NodeID(number); uint32(id) == number && id.IsClient() {
 		return id, nil
 	}
-	return consensus.None, phrase.Errorf("there is no client {1}; use the number that came with the request", signed(number))
+	return consensus.None, phrase.Errorf("there is no client {1}; use the number that came with the request", formatSigned(number))
 }
 
-func signed(number uint32) string { return strconv.Itoa(int(int32(number))) }
+// formatSigned formats a parameter as the i32 that the engine has passed.
+func formatSigned(number uint32) string { return strconv.Itoa(int(int32(number))) }
+
+func longMessageError() error {
+	return phrase.Errorf("a message has at most {1} bytes", consensus.MessageMax)
+}
 
 const allFlags = consensus.FlagReply | consensus.FlagYes | consensus.FlagNo | consensus.FlagPayload
 
@@ -174,7 +180,7 @@ func (n *node) send(c *call) (uint32, error) {
 	case kind < 1 || kind > KindsMax:
 		return 0, phrase.Errorf("the kinds of messages are 1 to {1}", KindsMax)
 	case len(c.data) > consensus.MessageMax:
-		return 0, phrase.Errorf("a message has at most {1} bytes", consensus.MessageMax)
+		return 0, longMessageError()
 	}
 	m := consensus.Message{From: n.id, To: to, Kind: consensus.KindEngine + consensus.MessageKind(kind-1), Term: consensus.Term(c.args[2]), Flags: flags}
 	n.out.Send(m, c.data)
@@ -190,10 +196,10 @@ func (n *node) setTimer(c *call) (uint32, error) {
 }
 
 func (n *node) answer(c *call) (uint32, error) {
-	client, err := clientOf(c.args[0])
 	if len(c.data) > consensus.MessageMax {
-		err = phrase.Errorf("a message has at most {1} bytes", consensus.MessageMax)
+		return 0, longMessageError()
 	}
+	client, err := clientOf(c.args[0])
 	if err == nil {
 		n.out.Answer(consensus.Reply{Client: client, Seq: c.args[1], Status: consensus.StatusDone}, c.data)
 	}
@@ -211,11 +217,12 @@ func (n *node) refuse(c *call) (uint32, error) {
 }
 
 func (n *node) apply(c *call) (uint32, error) {
-	index, number, result, repeated := c.args[0], c.args[2], []byte(nil), false
 	if len(c.data) > consensus.CommandMax {
 		return 0, phrase.Errorf("a command has at most {1} bytes", consensus.CommandMax)
 	}
-	if client, err := clientOf(c.args[1]); err == nil { // Otherwise addApplied refuses all but 0.
+	index, number := c.args[0], c.args[2]
+	result, repeated := []byte(nil), false
+	if client, err := clientOf(c.args[1]); err == nil { // addApplied reports a wrong client, and accepts 0.
 		result, repeated = n.sessions.Apply(n.machine, consensus.Request{Client: client, Seq: number, Command: c.data})
 	}
 	n.usesMachine = true

@@ -7,12 +7,15 @@ import (
 	"unicode/utf8"
 
 	"parley/consensus"
+	"parley/consensus/phrase"
 )
 
-// Bounds of what people see.
+// Bounds of what the inspector shows.
 const (
-	printedLines = 12
-	valueMax     = 400 // bytes
+	printedLines = 12  // the last lines that an engine has printed
+	membersMax   = 32  // members of a JSON object
+	nameMax      = 40  // bytes of a member's name
+	valueMax     = 400 // bytes of a value or a line
 )
 
 // Inspect returns what the engine has noted, and the last lines that it has printed.
@@ -36,7 +39,7 @@ func (e *engine) Inspect() consensus.State {
 	if printed := strings.TrimSpace(readable(n.printed)); printed != "" {
 		lines := strings.Split(printed, "\n")
 		for i, line := range lines[max(0, len(lines)-printedLines):] {
-			fields.Text(strconv.Itoa(i+1), clip(line, valueMax))
+			fields.Text(strconv.Itoa(i+1), phrase.Clip(line, valueMax))
 		}
 	}
 	if state.Fields = fields.All; n.usesMachine {
@@ -46,7 +49,7 @@ func (e *engine) Inspect() consensus.State {
 }
 
 // Describe returns the fields of a message of an own engine. It is the function for consensus.Algorithm.Describe. A JSON
-// object has one field for each of its members. Other data is one field, as text if it is text.
+// object has one field for each of its members. Other data is one field, as text or in hexadecimal.
 func Describe(m consensus.Message) []consensus.Field {
 	var fields consensus.FieldList
 	fields.Number("term", uint32(m.Term))
@@ -54,14 +57,14 @@ func Describe(m consensus.Message) []consensus.Field {
 	switch members := splitObject(text); {
 	case text == "":
 	case readable(text) != text:
-		fields.Text("data", clip(hex.EncodeToString(m.Data[:min(len(m.Data), valueMax)]), valueMax))
+		fields.Text("data", phrase.Clip(hex.EncodeToString(m.Data[:min(len(m.Data), valueMax)]), valueMax))
 	case members == nil:
-		fields.Text("data", clip(text, valueMax))
+		fields.Text("data", phrase.Clip(text, valueMax))
 	default:
-		for _, member := range members[:min(len(members), 32)] {
+		for _, member := range members[:min(len(members), membersMax)] {
 			name, value, _ := strings.Cut(member, ":")
 			if name = strings.Trim(name, "\" \n\t"); name != "" && !strings.EqualFold(name, "term") {
-				fields.Text(clip(name, 40), clip(strings.TrimSpace(value), valueMax))
+				fields.Text(phrase.Clip(name, nameMax), phrase.Clip(strings.TrimSpace(value), valueMax))
 			}
 		}
 	}
@@ -94,20 +97,12 @@ func splitObject(text string) (members []string) {
 	return nil
 }
 
-// readable returns a text without the characters that control a terminal or the direction of writing.
+// readable replaces the control characters of a text, except line breaks and tabs.
 func readable(text string) string {
 	return strings.Map(func(r rune) rune {
-		if r < ' ' && r != '\n' && r != '\t' || r >= 0x7f && r < 0xa0 || r >= 0x202a && r <= 0x202e || r >= 0x2066 && r <= 0x2069 {
+		if phrase.IsControl(r) && r != '\n' && r != '\t' {
 			return utf8.RuneError
 		}
 		return r
 	}, text)
-}
-
-// clip returns at most size bytes of a text.
-func clip(text string, size int) string {
-	if len(text) <= size {
-		return text
-	}
-	return strings.ToValidUTF8(text[:size-len("…")], "") + "…"
 }

@@ -1,10 +1,10 @@
 package guest
 
-// A runtime allocates by the lengths that a file claims, before it reads what they count. So this file walks through the
-// sections that need no change. A length without its content makes the reader fail.
+// A runtime allocates memory for the length that a list claims, before it reads the elements. So the functions in this
+// file read through the sections that need no change. The reader fails if a length is larger than its content.
 
 // functionNames returns a custom section with the names of the functions, which the stack of a trap shows. It returns nil
-// if the section has none, or if they are damaged. Other custom sections refer to places in the code, and those move.
+// if the section has none, or if they are damaged. Other custom sections are dropped, because the counters move the code that they refer to.
 func functionNames(r *reader) []byte {
 	const sectionName, ofFunctions = "name", 1
 	for isNames := string(r.vector()) == sectionName; isNames && len(r.rest) > 0; {
@@ -24,7 +24,24 @@ func functionNames(r *reader) []byte {
 	return nil
 }
 
-// skipConstant reads a constant expression in a module with so many globals.
+// skipTable reads the section of tables. It accepts at most one table, of functions.
+func skipTable(r *reader) error {
+	const functionReferences = 0x70
+	count := r.count()
+	if count == 0 {
+		return nil
+	}
+	elements, hasMaximum := r.byte(), r.byte() != 0
+	if count > 1 || elements != functionReferences || r.number() > tableMax {
+		return errUnsupported
+	}
+	if hasMaximum {
+		r.number()
+	}
+	return nil
+}
+
+// skipConstant reads a constant expression. globals is the number of globals that it may use.
 func skipConstant(r *reader, globals int) error {
 	for op := r.byte(); op != opEnd && !r.failed; op = r.byte() {
 		if _, err := skipOperands(r, op, globals); err != nil {
@@ -34,7 +51,7 @@ func skipConstant(r *reader, globals int) error {
 	return nil
 }
 
-// skipGlobals reads so many globals.
+// skipGlobals reads the definitions of count globals.
 func skipGlobals(r *reader, count int) error {
 	for range count {
 		if err := skipType(r); err != nil {
@@ -50,9 +67,9 @@ func skipGlobals(r *reader, count int) error {
 
 // The flags of a segment of elements or data.
 const (
-	segmentPassive     = 1 << iota // it has no place
-	segmentNamesTarget             // if it has a place, the number of a table or memory comes first
-	segmentHasExpressions
+	segmentPassive        = 1 << iota // the segment has no offset
+	segmentNamesTarget                // the index of a table or memory comes before the offset
+	segmentHasExpressions             // the elements are expressions, and not indexes of functions
 )
 
 // skipSegmentPlace reads the beginning of a segment, and returns its flags.

@@ -14,8 +14,8 @@ import (
 // TestManualHasTheInterface compares the functions in docs/engines.md with those of this package.
 func TestManualHasTheInterface(t *testing.T) {
 	var want, got []string
-	for i, name := range exportNames {
-		want = append(want, fmt.Sprint(name, " ", exportParams[i], " 0"))
+	for _, e := range exports {
+		want = append(want, fmt.Sprint(e.name, " ", e.params, " 0"))
 	}
 	for _, f := range parleyFunctions {
 		want = append(want, fmt.Sprint(f.name, " ", f.params, " ", f.results))

@@ -45,7 +45,7 @@ const (
 	I64 = 0x7e
 )
 
-// Host answers a call of import number i. Of an i64, args has the low half. It may use the Instance that calls.
+// Host handles a call of import number i. args has only the low half of an i64. A Host may use the calling Instance.
 type Host func(i int, args []uint32) uint32
 
 // Program is a compiled module. It is safe for concurrent use.
@@ -68,7 +68,7 @@ type Instance interface {
 	Close()
 }
 
-// FuelGlobal is the name under which a prepared module exports the rest of its fuel.
+// FuelGlobal is the name under which a prepared module exports its remaining fuel.
 const FuelGlobal = "parley_fuel"
 
 // Module is the file of an engine, ready to run. It is safe for concurrent use.
@@ -109,8 +109,8 @@ func (m *Module) takeProcess(t *tape) *process {
 	return nil
 }
 
-// keepProcess keeps a process for its next step. Nobody says when a run is over, so the processes that have waited
-// longest are closed. There is room for three clusters on each processor.
+// keepProcess keeps a process for its next step. The module does not learn when a run is over. So it keeps three
+// clusters of at least five nodes for each processor, and closes the process that has waited longest.
 func (m *Module) keepProcess(p *process) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -121,7 +121,7 @@ func (m *Module) keepProcess(p *process) {
 	}
 }
 
-// CloseIdle frees the memory of all instances. The module stays usable: a node that goes on starts its engine again.
+// CloseIdle frees the memory of all instances. The module stays usable: a node starts its engine again at its next step.
 func (m *Module) CloseIdle() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

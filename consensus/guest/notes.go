@@ -16,22 +16,22 @@ const (
 	Candidate
 	Leader
 	PreCandidate
-	roles
+	roleCount
 )
 
-// indexMax is the highest index that an engine can note.
+// indexMax is the first index that an engine cannot note.
 const indexMax = 1 << 20
 
-// notes has what an engine shows of itself. An engine notes whole states, in any order. The checks need the changes,
-// and in an order: a leader steps down before its term or its log changes. So flush makes the notes when a step is over.
+// notes has the state that an engine has reported. An engine reports whole states, in any order. The checks need changes
+// in a fixed order: a leader steps down before its term or its log changes. So flush makes the notes when a step is over.
 type notes struct {
-	now, shown       state // shown is the state after the last step
-	log, shownLog    log
-	hasState, hasLog bool   // the engine has noted one since its start
-	stateOut, logOut bool   // flush has made the first notes of it
-	unchanged        uint32 // up to this index, log has not changed in this step
+	now, shown               state // shown is the state after the last step
+	log, shownLog            log
+	hasState, hasLog         bool   // the engine has reported a state, or a log, since its start
+	stateFlushed, logFlushed bool   // flush has made the first notes of the state, or of the log
+	unchanged                uint32 // up to this index, log has not changed in this step
 
-	applied     []consensus.Note // in this step
+	applied     []consensus.Note // the entries that were applied in this step
 	lastApplied uint32
 	votes       consensus.NodeSet // the nodes that have granted this candidate their vote
 	shownVotes  consensus.NodeSet
@@ -54,6 +54,7 @@ type log struct {
 // cell is an entry of a log, as an engine has it in its memory.
 type cell struct{ term, client, number uint32 }
 
+// cellSize is the size of a cell in the engine's memory, in bytes.
 const cellSize = 12
 
 func readCell(b []byte) cell {
@@ -78,7 +79,7 @@ func (s *notes) clone() notes {
 }
 
 func (n *node) noteState(c *call) (uint32, error) {
-	if c.args[0] >= roles {
+	if c.args[0] >= roleCount {
 		return 0, errors.New("the roles are 0 (follower), 1 (candidate), 2 (leader) and 3 (pre-candidate)")
 	}
 	vote, err1 := n.nodeOrNone(c.args[2])
@@ -87,7 +88,8 @@ func (n *node) noteState(c *call) (uint32, error) {
 	return 0, cmp.Or(err1, err2)
 }
 
-// shortenLog removes the entries that the node knows from a call of note_log. Their number replaces the address.
+// shortenLog removes the first entries from a call of note_log, as far as the node has them already. Their number replaces
+// the address in the call.
 func (n *node) shortenLog(c *call) {
 	known, same := n.notes.log.after(c.args[0]-1), 0
 	for same < len(known) && len(c.data) > same*cellSize && known[same] == readCell(c.data[same*cellSize:]) {
@@ -96,6 +98,7 @@ func (n *node) shortenLog(c *call) {
 	c.args[1], c.data = uint32(same), slices.Clone(c.data[same*cellSize:])
 }
 
+// noteLog replaces the log. The call has been through shortenLog.
 func (n *node) noteLog(c *call) (uint32, error) {
 	s, first, same := &n.notes, c.args[0], c.args[1]
 	if first < 1 || uint64(first)+uint64(c.args[2]) > indexMax {
@@ -138,7 +141,8 @@ func (s *notes) addApplied(index, client, number uint32, repeated bool) error {
 	return nil
 }
 
-// countVote looks at a message that the node has handled. The ring draws the votes of a candidate, and engines do not note them.
+// countVote counts a handled message if it grants a vote. The page draws the votes of a candidate, but engines do not
+// report them.
 func (s *notes) countVote(m *consensus.Message) {
 	if s.shown.role == Candidate && m.Term == s.shown.term && m.Flags&consensus.FlagYes != 0 {
 		s.votes.Add(m.From)
@@ -147,7 +151,7 @@ func (s *notes) countVote(m *consensus.Message) {
 
 // flush adds the notes for what has changed in a step.
 func (s *notes) flush(self consensus.NodeID, out *consensus.Effects) {
-	now, was, first := s.now, s.shown, s.hasState && !s.stateOut
+	now, was, first := s.now, s.shown, s.hasState && !s.stateFlushed
 	if first || was.role == Leader && (now.role != Leader || now.term != was.term) {
 		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: Follower})
 		was.role = Follower
@@ -161,15 +165,7 @@ func (s *notes) flush(self consensus.NodeID, out *consensus.Effects) {
 	if s.hasLog {
 		s.flushLog(out)
 	}
-	if now.role == Follower || now.term != was.term {
-		s.votes, s.shownVotes = consensus.NodeSet{}, consensus.NodeSet{}
-	}
-	if now.role == Candidate {
-		s.votes.Add(self)
-	}
-	if s.votes != s.shownVotes {
-		out.Tally(s.votes)
-	}
+	s.flushVotes(self, out)
 	if now.role != was.role {
 		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: now.role})
 	}
@@ -179,13 +175,33 @@ func (s *notes) flush(self consensus.NodeID, out *consensus.Effects) {
 	if now.commit != was.commit {
 		out.Note(consensus.Note{Kind: consensus.NoteCommit, A: now.commit})
 	}
+	s.flushApplied(out)
+	s.shown, s.stateFlushed = now, s.hasState
+}
+
+// flushVotes adds a note if the votes for this node have changed.
+func (s *notes) flushVotes(self consensus.NodeID, out *consensus.Effects) {
+	if s.now.role == Follower || s.now.term != s.shown.term {
+		s.votes, s.shownVotes = consensus.NodeSet{}, consensus.NodeSet{}
+	}
+	if s.now.role == Candidate {
+		s.votes.Add(self)
+	}
+	if s.votes != s.shownVotes {
+		out.Tally(s.votes)
+	}
+	s.shownVotes = s.votes
+}
+
+// flushApplied adds the notes for the applied entries, with their terms if the log still has them.
+func (s *notes) flushApplied(out *consensus.Effects) {
 	for _, note := range s.applied {
 		if cells := s.log.after(note.A - 1); len(cells) > 0 {
 			note.Term = consensus.Term(cells[0].term)
 		}
 		out.Note(note)
 	}
-	s.shown, s.stateOut, s.shownVotes, s.applied = now, s.hasState, s.votes, s.applied[:0]
+	s.applied = s.applied[:0]
 }
 
 // flushLog adds the notes for the changes of the log.
@@ -195,13 +211,16 @@ func (s *notes) flushLog(out *consensus.Effects) {
 	for a, b := now.after(same), was.after(same); len(a) > 0 && len(b) > 0 && a[0] == b[0]; a, b = a[1:], b[1:] {
 		same++
 	}
-	// A snapshot from the leader replaces entries that were not committed here. They may have been wrong.
-	if certain := max(s.shown.commit, was.base); now.base > certain && was.last() > certain && (s.shown.role != Leader || s.now.role != Leader) {
-		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: certain + 1})
+	committed := max(s.shown.commit, was.base)
+	staysLeader := s.shown.role == Leader && s.now.role == Leader
+	switch {
+	case now.base > committed && was.last() > committed && !staysLeader:
+		// A snapshot from the leader replaces entries that were not committed here. They may have been wrong.
+		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: committed + 1})
 		same = now.base
-	} else if !s.logOut { // The trace has the log from before a crash.
+	case !s.logFlushed: // The trace has the log from before a crash.
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: now.last() + 1})
-	} else if same < was.last() {
+	case same < was.last():
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: same + 1})
 	}
 	if now.base > was.base {
@@ -214,5 +233,5 @@ func (s *notes) flushLog(out *consensus.Effects) {
 		}
 		out.Note(note)
 	}
-	s.shownLog, s.logOut, s.unchanged = *now, true, now.last()
+	s.shownLog, s.logFlushed, s.unchanged = *now, true, now.last()
 }

@@ -16,23 +16,23 @@ type process struct {
 	slept    consensus.Duration // how far WASI's clock is ahead of the node's
 
 	// These belong to the step that is running.
-	node    *node
-	now     consensus.Time
-	calls   []call
-	called  int // the number of calls of imports
-	bytes   int // the number of bytes that imports have read or written
-	failure consensus.Failure
+	node      *node
+	now       consensus.Time
+	calls     []call
+	callCount int // the number of calls of imports
+	byteCount int // the number of bytes that imports have read or written
+	failure   consensus.Failure
 }
 
 func newProcess(t *tape) (p *process, err error) {
 	p = &process{tape: t, random: consensus.Rand(t.config.Seed)}
-	p.instance, err = t.module.program.Instantiate(p.answer)
+	p.instance, err = t.module.program.Instantiate(p.handleImport)
 	return p, err
 }
 
 // run gives the engine an input. It returns the calls that have changed n or its effects.
 func (p *process) run(x *input, n *node) ([]call, consensus.Failure) {
-	p.node, p.now, p.calls, p.called, p.bytes = n, x.now, nil, 0, 0
+	p.node, p.now, p.calls, p.callCount, p.byteCount = n, x.now, nil, 0, 0
 	printedBefore := n.printedBytes
 	p.instance.SetFuel(StepFuel)
 	var trap error
@@ -50,19 +50,26 @@ func (p *process) run(x *input, n *node) ([]call, consensus.Failure) {
 	default:
 		p.fail(consensus.Trapped, trap)
 	}
-	if p.failure.Kind == consensus.Trapped { // The runtime of a language prints the place of a panic.
-		printed := strings.TrimSpace(n.printed[max(0, len(n.printed)-(n.printedBytes-printedBefore)):])
-		for _, beginning := range []string{"panic: ", "fatal error: ", "panicked at "} { // of Go and Rust
-			if i := strings.Index(printed, beginning); i >= 0 {
-				printed = printed[i:]
-				break
-			}
-		}
-		p.failure.Text = clip(readable(printed), consensus.FailureTextMax*3/4) + "\n" + p.failure.Text
-		p.failure.Text = clip(strings.TrimSpace(p.failure.Text), consensus.FailureTextMax)
+	if p.failure.Kind == consensus.Trapped {
+		printedInStep := n.printed[max(0, len(n.printed)-(n.printedBytes-printedBefore)):]
+		p.failure.Text = describeTrap(printedInStep, p.failure.Text)
 	}
 	p.node = nil
 	return p.calls, p.failure
+}
+
+// describeTrap puts the output of a step before the text of its trap. The runtimes of Go and Rust print the place of a
+// panic, so the output is kept from there on.
+func describeTrap(printed, trap string) string {
+	printed = strings.TrimSpace(printed)
+	for _, beginning := range []string{"panic: ", "fatal error: ", "panicked at "} {
+		if i := strings.Index(printed, beginning); i >= 0 {
+			printed = printed[i:]
+			break
+		}
+	}
+	text := phrase.Clip(readable(printed), consensus.FailureTextMax*3/4) + "\n" + trap
+	return phrase.Clip(strings.TrimSpace(text), consensus.FailureTextMax)
 }
 
 // fail ends the step. The engine has no fuel left, so it traps in its next call or loop.
@@ -73,9 +80,9 @@ func (p *process) fail(kind consensus.FailureKind, why error) {
 	p.instance.SetFuel(-1)
 }
 
-// answer is the Host of the instance.
-func (p *process) answer(i int, args []uint32) uint32 {
-	if p.called++; p.called > CallsMax {
+// handleImport handles a call of import number i. It is the Host of the instance.
+func (p *process) handleImport(i int, args []uint32) uint32 {
+	if p.callCount++; p.callCount > CallsMax {
 		p.fail(consensus.Halted, phrase.Errorf("{1} called Parley more than {2} times in one step. Look for a loop without an end.", p.node.id.String(), CallsMax))
 	}
 	if p.failure.Kind != consensus.NoFailure {
@@ -111,19 +118,19 @@ func (p *process) do(c call) uint32 {
 
 var errOutside = errors.New("the engine gave Parley an address outside its memory")
 
-// allow reports whether the step may move that many more bytes. Otherwise it ends the step.
-func (p *process) allow(size uint64) bool {
-	if uint64(p.bytes)+size > StepBytesMax {
+// countBytes counts bytes that the step moves. If they exceed StepBytesMax, it ends the step and returns false.
+func (p *process) countBytes(size uint64) bool {
+	if uint64(p.byteCount)+size > StepBytesMax {
 		p.fail(consensus.Trapped, phrase.Errorf("the engine gave Parley more than {1} MiB in one step", StepBytesMax>>20))
 		return false
 	}
-	p.bytes += int(size)
+	p.byteCount += int(size)
 	return true
 }
 
 // read returns bytes of the engine's memory. If that fails, it ends the step and returns nil.
 func (p *process) read(address uint32, size uint64) []byte {
-	if size == 0 || !p.allow(size) {
+	if size == 0 || !p.countBytes(size) {
 		return nil
 	}
 	b := make([]byte, size)

@@ -11,28 +11,29 @@ import (
 // Limits of an engine that runs in a stranger's tab. They are lower than those of an engine that its author runs,
 // because the pages of all members of a room have to show its effects.
 const (
-	// RemoteIndexMax is the highest index that it can note.
+	// RemoteIndexMax is the highest index that such an engine can note.
 	RemoteIndexMax = 1 << 16
 	// RemoteResultMax is the largest size of its answer to a client, in bytes.
 	RemoteResultMax = 16 << 10
 )
 
-// ErrImpossible says that effects do not come from this package.
+// ErrImpossible is the error for effects that no own engine can have.
 var ErrImpossible = errors.New("the tab has sent effects that no own engine can have")
 
-// AdmitRemote checks effects that a stranger has sent for node self, in a cluster of so many nodes. It returns an error
-// unless an own engine can have them. It makes their texts readable. A failure always becomes a trap, so that it costs
-// this node and not the run.
+// AdmitRemote checks effects that a stranger has sent for node self. nodes is the size of the cluster. It returns an
+// error unless an own engine can have these effects. It replaces the control characters in their texts. A failure always
+// becomes a trap, which crashes this node and does not end the run.
 func AdmitRemote(fx *consensus.Effects, self consensus.NodeID, nodes int) error {
 	if fx.Failure.Kind != consensus.NoFailure {
-		text := readablePhrase(clip(fx.Failure.Text, consensus.FailureTextMax))
-		*fx = consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: clip(text, consensus.FailureTextMax)}}
+		text := readablePhrase(phrase.Clip(fx.Failure.Text, consensus.FailureTextMax))
+		*fx = consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Clip(text, consensus.FailureTextMax)}}
 		return nil
 	}
 	possible := !fx.Loose && !fx.Confirm && len(fx.Own) == 0
 	for _, m := range fx.Messages {
-		possible = possible && m.To != consensus.None && m.To != self && int(m.To) <= nodes &&
-			m.Kind >= consensus.KindEngine && m.Kind < consensus.KindEngine+KindsMax && m.Flags&^allFlags == 0
+		isToPeer := m.To != consensus.None && m.To != self && int(m.To) <= nodes
+		hasOwnKind := m.Kind >= consensus.KindEngine && m.Kind < consensus.KindEngine+KindsMax
+		possible = possible && isToPeer && hasOwnKind && m.Flags&^allFlags == 0
 	}
 	for _, t := range fx.Timers {
 		possible = possible && t.Timer < consensus.TimersMax
@@ -42,7 +43,8 @@ func AdmitRemote(fx *consensus.Effects, self consensus.NodeID, nodes int) error 
 		if r.Result = []byte(readable(string(r.Result))); len(r.Result) > RemoteResultMax {
 			return phrase.Errorf("in a room, an answer has at most {1} bytes", RemoteResultMax)
 		}
-		possible = possible && r.Client.IsClient() && int(r.Leader) <= nodes && (r.Status == consensus.StatusDone || r.Status == consensus.StatusNotLeader)
+		hasOwnStatus := r.Status == consensus.StatusDone || r.Status == consensus.StatusNotLeader
+		possible = possible && r.Client.IsClient() && int(r.Leader) <= nodes && hasOwnStatus
 	}
 	for _, n := range fx.Notes {
 		if n.Kind != consensus.NoteTally && n.A > RemoteIndexMax {
@@ -61,7 +63,7 @@ func isPossibleNote(n consensus.Note, nodes int) bool {
 	used := consensus.Note{Kind: n.Kind}
 	switch n.Kind {
 	case consensus.NoteRole:
-		used.Sub = n.Sub % roles
+		used.Sub = n.Sub % roleCount
 	case consensus.NoteTerm:
 		used.Term = n.Term
 	case consensus.NoteVote:
@@ -88,8 +90,8 @@ func isPossibleNote(n consensus.Note, nodes int) bool {
 	return n == used
 }
 
-// readablePhrase is readable for a phrase, which keeps its values. A text with placeholders of its own loses its
-// marks, because a translation would repeat the values at each depth.
+// readablePhrase is like readable, but keeps the marks around the values of a phrase. A text with placeholders of its own
+// loses its marks, because a translation would repeat the values at each depth.
 func readablePhrase(text string) string {
 	if strings.Contains(text, "{") {
 		return readable(phrase.English(text))

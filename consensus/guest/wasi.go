@@ -19,7 +19,8 @@ const (
 	clockStart = 1_000_000_000 * consensus.Second
 )
 
-// wasiRefusal answers all other functions. Most of them are about files, and runtimes ask for those until they get this error.
+// wasiRefusal implements the functions that wasiFunctions lacks. Most of them are about files. The runtime of a language
+// asks for open files until it gets this error.
 var wasiRefusal = &function{direct: func(*process, []uint32) uint32 { return wasiBadFile }}
 
 var wasiFunctions = []*function{
@@ -40,7 +41,7 @@ var wasiFunctions = []*function{
 	}},
 	{name: "random_get", params: 2, direct: func(p *process, args []uint32) uint32 {
 		var b []byte
-		if size := args[1]; p.allow(uint64(size)) {
+		if size := args[1]; p.countBytes(uint64(size)) {
 			for len(b) < int(size) {
 				b = binary.LittleEndian.AppendUint64(b, p.random.Uint64())
 			}
@@ -50,7 +51,7 @@ var wasiFunctions = []*function{
 	}},
 	{name: "fd_write", params: 4, direct: writeFile},
 	{name: "proc_exit", params: 1, direct: func(p *process, args []uint32) uint32 {
-		p.fail(consensus.Trapped, phrase.Errorf("the engine exited with status {1}", signed(args[0])))
+		p.fail(consensus.Trapped, phrase.Errorf("the engine exited with status {1}", formatSigned(args[0])))
 		return wasiSuccess
 	}},
 }

@@ -71,6 +71,22 @@ func English(phrase string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(phrase, string(valueBegin), ""), string(valueEnd), "")
 }
 
+// IsControl reports whether a character controls a terminal or the direction of writing. The marks of a phrase are such
+// characters, so a text from a stranger must lose them before it becomes a value.
+func IsControl(r rune) bool {
+	isCode := r < ' ' || r >= 0x7f && r < 0xa0
+	isDirection := r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069'
+	return isCode || isDirection
+}
+
+// Clip returns at most size bytes of a text. A text that is cut ends with an ellipsis, so size must be at least 3.
+func Clip(text string, size int) string {
+	if len(text) <= size {
+		return text
+	}
+	return strings.ToValidUTF8(text[:size-len("…")], "") + "…"
+}
+
 // Error is a phrase as an error.
 type Error string
 

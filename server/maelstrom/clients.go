@@ -11,8 +11,8 @@ import (
 	"parley/consensus/machine/kv"
 )
 
-// The clients go on to a new key when the present one reaches one of these bounds. That keeps the search for an order
-// short: it takes exponential time in the number of open requests.
+// The clients change to a new key when the current one reaches one of these bounds. That keeps the check for
+// linearizability short, whose time is exponential in the number of open requests.
 const (
 	keyRequestsMax = 40 // requests that were not refused
 	keyOpenMax     = 8  // requests that wait for their answer, and changes that never got one
@@ -21,14 +21,14 @@ const (
 // requestsMax bounds the requests of a run.
 const requestsMax = 100_000
 
-// workload is what the clients do.
+// workload has the clients and their requests.
 type workload struct {
 	History
 	random  *rand.Rand
 	clients []*client
 	// key gets the requests. Some reads go to the key before it, to find writes that were lost later.
 	key, keyBefore *key
-	moments        int  // requests and answers so far
+	moments        int  // the number of requests and answers so far
 	ending         bool // the time is over, and the last answers are awaited
 }
 
@@ -39,10 +39,11 @@ type client struct {
 	waiting *operation
 }
 
+// key is a key of the store.
 type key struct {
 	number         int
-	value          int // of the last change that was confirmed
-	requests, open int
+	value          int // the value of the last confirmed change, or 0
+	requests, open int // see keyRequestsMax and keyOpenMax
 }
 
 // operation is a request and its end. Its number is its msg_id, and the value that it writes. So each value is
@@ -57,7 +58,7 @@ type operation struct {
 	answer       foreign.Answer
 	// The times of the request and of its end, and their places among all such moments.
 	asked, ended     time.Time
-	askedAt, endedAt int
+	askedAt, endedAt int // see workload.moments
 }
 
 // command returns the operation as a command of the machine kv. A key gets a letter, so that nobody takes it for a value.
@@ -90,8 +91,8 @@ func (r *run) clientNamed(name string) *client {
 	return nil
 }
 
-// draw returns the next operation.
-func (w *workload) draw() *operation {
+// nextOperation returns a random operation. Half of the operations are reads, three in ten writes, and two in ten cas.
+func (w *workload) nextOperation() *operation {
 	if w.key == nil {
 		w.key = &key{number: 1}
 	} else if w.key.requests >= keyRequestsMax || w.key.open >= keyOpenMax {
@@ -109,8 +110,8 @@ func (w *workload) draw() *operation {
 	return o
 }
 
-// request lets a client that is not waiting send a request, and plans the next request.
-func (r *run) request() {
+// sendRequest lets a client that is not waiting send a request, and plans the next request.
+func (r *run) sendRequest() {
 	w := &r.workload
 	if w.ending {
 		return
@@ -119,12 +120,12 @@ func (r *run) request() {
 		r.stop(fmt.Errorf("the clients have sent %d requests, which is the limit. Choose a lower -rate or -time-limit", requestsMax))
 		return
 	}
-	r.after(time.Duration(2*w.random.Float64()/r.Rate*float64(time.Second)), r.request)
+	r.after(time.Duration(2*w.random.Float64()/r.Rate*float64(time.Second)), r.sendRequest)
 	idle := slices.DeleteFunc(slices.Clone(w.clients), func(c *client) bool { return c.waiting != nil })
 	if len(idle) == 0 {
 		return
 	}
-	c, o := idle[w.random.IntN(len(idle))], w.draw()
+	c, o := idle[w.random.IntN(len(idle))], w.nextOperation()
 	w.moments++
 	o.client, o.node, o.asked, o.askedAt = c.name, c.node.name, r.time(), w.moments
 	o.answer.Unknown = true
@@ -135,16 +136,16 @@ func (r *run) request() {
 	r.offer(c.node, newMessage(c.name, o.node, o.body()).line)
 	r.after(r.Timeout, func() {
 		if c.waiting == o {
-			r.finish(c, foreign.Answer{Unknown: true})
+			r.endRequest(c, foreign.Answer{Unknown: true})
 		}
 	})
 }
 
-// hearAnswer takes a message to a client, from any node or service. Late and repeated answers are ignored.
-func (r *run) hearAnswer(c *client, from string, m *message) {
-	id, ok := number(m.Body["in_reply_to"])
+// handleAnswer handles a message to a client, from any node or service. Late and repeated answers are ignored.
+func (r *run) handleAnswer(c *client, from string, m *message) {
+	id, ok := wholeNumber(m.Body["in_reply_to"])
 	if !ok {
-		r.fail(from, `has sent %s the answer %s. Put the msg_id of the request into "in_reply_to"`, c.name, clip(text(m.Body)))
+		r.fail(from, `has sent %s the answer %s. Put the msg_id of the request into "in_reply_to"`, c.name, clip(toJSON(m.Body)))
 		return
 	}
 	o := c.waiting
@@ -152,7 +153,7 @@ func (r *run) hearAnswer(c *client, from string, m *message) {
 		return
 	}
 	answer := foreign.Answer{From: from}
-	code, _ := number(m.Body["code"])
+	code, _ := wholeNumber(m.Body["code"])
 	switch kind := m.kind(); {
 	case kind == "error" && code == codeNoKey && o.kind == "read":
 		answer.Result = kv.NoKey
@@ -161,14 +162,14 @@ func (r *run) hearAnswer(c *client, from string, m *message) {
 	case kind == "error":
 		answer.Unknown, answer.Result = true, "error "+strconv.FormatUint(code, 10)
 	case kind != o.kind+"_ok":
-		r.fail(from, `has answered a %s with %s. The type of the answer must be "%[1]s_ok" or "error"`, o.kind, clip(text(m.Body)))
+		r.fail(from, `has answered a %s with %s. The type of the answer must be "%[1]s_ok" or "error"`, o.kind, clip(toJSON(m.Body)))
 		return
 	case o.kind == "read":
 		answer.Result = readResult(m.Body["value"])
 	default:
 		answer.Result, o.key.value = kv.OK, o.number
 	}
-	r.finish(c, answer)
+	r.endRequest(c, answer)
 }
 
 // readResult returns the value of a read_ok as the machine kv would answer it.
@@ -176,14 +177,14 @@ func readResult(value any) string {
 	if value == nil {
 		return kv.NoKey
 	}
-	if n, ok := number(value); ok {
+	if n, ok := wholeNumber(value); ok {
 		return strconv.FormatUint(n, 10)
 	}
-	return clip(text(value))
+	return clip(toJSON(value))
 }
 
-// finish ends the request of a client.
-func (r *run) finish(c *client, answer foreign.Answer) {
+// endRequest ends the request of a client.
+func (r *run) endRequest(c *client, answer foreign.Answer) {
 	o := c.waiting
 	c.waiting = nil
 	r.workload.moments++

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"strconv"
 	"strings"
+
+	"parley/consensus/phrase"
 )
 
 // object is a JSON object. Numbers that were read are of the type json.Number, so they keep all their digits.
@@ -29,7 +31,7 @@ const (
 )
 
 // definiteErrors has the name of each error which says that a request was not carried out and never will be. After
-// every other error, that is unknown.
+// any other error, the outcome of the request is unknown.
 var definiteErrors = map[uint64]string{
 	1:                      "node not found",
 	codeNotSupported:       "not supported",
@@ -44,7 +46,7 @@ var definiteErrors = map[uint64]string{
 
 func newMessage(src, dest string, body object) *message {
 	m := &message{Src: src, Dest: dest, Body: body}
-	m.line = []byte(text(m) + "\n")
+	m.line = []byte(toJSON(m) + "\n")
 	return m
 }
 
@@ -68,25 +70,20 @@ func (m *message) kind() string {
 	return kind
 }
 
-// number returns a value that was read, and whether it is a whole number that is not negative.
-func number(value any) (uint64, bool) {
+// wholeNumber converts a JSON value to an integer. It returns false unless the value is a whole number that is not negative.
+func wholeNumber(value any) (uint64, bool) {
 	digits, _ := value.(json.Number)
 	n, err := strconv.ParseUint(strings.TrimSuffix(string(digits), ".0"), 10, 64)
 	return n, err == nil
 }
 
-// text returns the JSON of a value that was read from JSON or consists of such values.
-func text(value any) string {
+// toJSON returns the JSON of a value that was read from JSON or consists of such values.
+func toJSON(value any) string {
 	b, _ := json.Marshal(value)
 	return string(b)
 }
 
-// clipMax is the largest number of bytes that is shown of a stranger's text.
+// clipMax is the largest number of bytes that is shown of a text from a node.
 const clipMax = 100
 
-func clip(s string) string {
-	if len(s) <= clipMax {
-		return s
-	}
-	return strings.ToValidUTF8(s[:clipMax], "") + "…"
-}
+func clip(s string) string { return phrase.Clip(s, clipMax) }

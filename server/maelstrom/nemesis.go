@@ -15,7 +15,7 @@ var Faults = map[string]func(r *run, victims []*node) (end func()){
 	"pause":     (*run).pauseNodes,
 }
 
-// beginFault begins a fault, and plans its end and the next fault. Every second fault on average hits a node that
+// beginFault begins a fault, and plans its end and the next fault. Half of the faults aim at a node that
 // seems to lead, because most mistakes show when the leader changes.
 func (r *run) beginFault(random *rand.Rand) {
 	if r.workload.ending {
@@ -40,11 +40,11 @@ func (r *run) partition(victims []*node) (end func()) {
 	others := slices.DeleteFunc(slices.Clone(r.nodes), func(n *node) bool { return slices.Contains(victims, n) })
 	r.network.isolated = victims
 	r.record(foreign.Record{Partition: &[][]string{names(victims)}}) // the others and the services are the rest
-	r.tell("partition: %s | %s", list(victims), list(others))
+	r.announce("partition: %s | %s", joinNames(victims), joinNames(others))
 	return func() {
 		r.network.isolated = nil
 		r.record(foreign.Record{Partition: &[][]string{}})
-		r.tell("the partition ends")
+		r.announce("the partition ends")
 	}
 }
 
@@ -54,29 +54,29 @@ func (r *run) killNodes(victims []*node) (end func()) {
 		n.raft = raftGuess{}
 		r.record(foreign.Record{Node: n.name, Crash: true})
 	}
-	r.tell("kill: %s", list(victims))
+	r.announce("kill: %s", joinNames(victims))
 	return func() {
 		for _, n := range victims {
 			r.start(n)
 		}
-		r.tell("start again: %s", list(victims))
+		r.announce("start again: %s", joinNames(victims))
 	}
 }
 
 func (r *run) pauseNodes(victims []*node) (end func()) {
-	set := func(paused bool, record foreign.Record) {
+	setPaused := func(paused bool, record foreign.Record) {
 		for _, n := range victims {
 			n.paused, record.Node = paused, n.name
-			_ = pauseGroup(n.process.id, paused) // it fails if the process has ended, and that news will come
+			_ = pauseGroup(n.process.id, paused) // It fails only if the process has ended, which handleOutput reports.
 			r.record(record)
 		}
 	}
-	set(true, foreign.Record{Pause: r.FaultInterval.Seconds()})
-	r.tell("pause: %s", list(victims))
+	setPaused(true, foreign.Record{Pause: r.FaultInterval.Seconds()})
+	r.announce("pause: %s", joinNames(victims))
 	return func() {
-		set(false, foreign.Record{Wake: true})
-		r.tell("resume: %s", list(victims))
+		setPaused(false, foreign.Record{Wake: true})
+		r.announce("resume: %s", joinNames(victims))
 	}
 }
 
-func list(nodes []*node) string { return strings.Join(names(nodes), " ") }
+func joinNames(nodes []*node) string { return strings.Join(names(nodes), " ") }

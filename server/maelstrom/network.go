@@ -24,24 +24,24 @@ const flyingMax = 64 << 20
 // stops them. The services are on the larger side of a partition.
 type network struct {
 	random   *rand.Rand
-	sent     int     // messages so far
-	flying   int     // bytes
+	sent     int     // the number of messages so far
+	flying   int     // the bytes of the messages in flight
 	isolated []*node // one side of the partition; empty if there is none
 }
 
-// route takes a message that a node has written.
+// route passes a message that a node has written on to its destination.
 func (r *run) route(from *node, m *message) {
 	switch c := r.clientNamed(m.Dest); {
 	case c != nil:
-		r.hearAnswer(c, from.name, m)
+		r.handleAnswer(c, from.name, m)
 	case m.Dest == initClient:
-		r.hearInit(from, m)
+		r.handleInit(from, m)
 	case r.nodeNamed(m.Dest) != nil || m.Dest == linKV || m.Dest == linTSO:
 		if r.network.flying > flyingMax {
 			r.fail(from.name, "has sent a message while more than %d MiB were on their way. Send fewer or smaller messages", flyingMax>>20)
 			return
 		}
-		r.send(from.raft.sent(from.name, m), m)
+		r.send(from.raft.recordOfSent(from.name, m), m)
 	case m.Dest == "n0":
 		r.fail(from.name, "has sent a message to n0, but the first node is n1. Use the node_ids of init, or choose -from-zero")
 	default:
@@ -71,12 +71,12 @@ func (r *run) send(sent foreign.Record, m *message) {
 func (r *run) deliver(received *foreign.Message, m *message) {
 	from, to := r.nodeNamed(received.From), r.nodeNamed(m.Dest)
 	switch isolated := r.network.isolated; {
-	case slices.Contains(isolated, from) != slices.Contains(isolated, to):
-	case to == nil:
+	case slices.Contains(isolated, from) != slices.Contains(isolated, to): // The partition stops it.
+	case to == nil: // It goes to a service.
 		r.record(foreign.Record{Node: m.Dest, Received: received})
 		r.serve(m)
 	case r.offer(to, m.line):
 		r.record(foreign.Record{Node: to.name, Received: received})
-		to.raft.received(received.From, m)
+		to.raft.noteReceived(received.From, m)
 	}
 }

@@ -24,8 +24,8 @@ type node struct {
 	process *process // nil while the node is down
 	ready   bool     // its process has answered init
 	paused  bool
-	lines   int  // that it has written
-	warned  bool // that its inbox was full
+	lines   int  // the number of lines that it has written
+	warned  bool // the user was told that its inbox is full
 	raft    raftGuess
 }
 
@@ -55,7 +55,7 @@ func (r *run) start(n *node) {
 		}
 		n.log = &logFile{file: file}
 	}
-	p, err := startProcess(r.ctx, r.Command, n, r.news)
+	p, err := startProcess(r.ctx, r.Command, n, r.output)
 	if err != nil {
 		r.stop(fmt.Errorf("%w. Name a file that can be run, such as ./my-node, or an interpreter and a script, such as python3 raft.py", err))
 		return
@@ -80,10 +80,10 @@ func (r *run) awaitInit(n *node, p *process) {
 	})
 }
 
-// hearInit takes the answer of a node to init.
-func (r *run) hearInit(n *node, m *message) {
+// handleInit handles the answer of a node to init.
+func (r *run) handleInit(n *node, m *message) {
 	if m.kind() != "init_ok" {
-		r.fail(n.name, `has answered init with %s. The type of the answer must be "init_ok"`, clip(text(m.Body)))
+		r.fail(n.name, `has answered init with %s. The type of the answer must be "init_ok"`, clip(toJSON(m.Body)))
 		return
 	}
 	n.ready = true
@@ -107,14 +107,14 @@ func (n *node) close() {
 	}
 }
 
-// hear takes the news of a process.
-func (r *run) hear(news news) {
-	n := news.node
+// handleOutput handles a line or the end of a process.
+func (r *run) handleOutput(out output) {
+	n := out.node
 	switch {
-	case errors.Is(news.err, errLongLine):
+	case errors.Is(out.err, errLongLine):
 		r.fail(n.name, "has written more than %d MiB without a line break. End each message with one, and send long logs in parts", lineMax>>20)
-	case news.err != nil:
-		r.fail(n.name, "has ended by itself (%v). A node must go on reading its standard input. Its standard error is in %s", news.err, n.log.file.Name())
+	case out.err != nil:
+		r.fail(n.name, "has ended by itself (%v). A node must go on reading its standard input. Its standard error is in %s", out.err, n.log.file.Name())
 		r.record(foreign.Record{Node: n.name, Crash: true})
 	case r.lines == linesMax:
 		busiest := slices.MaxFunc(r.nodes, func(a, b *node) int { return a.lines - b.lines })
@@ -123,12 +123,12 @@ func (r *run) hear(news news) {
 	default:
 		r.lines++
 		n.lines++
-		r.hearLine(n, news.line)
+		r.handleLine(n, out.line)
 	}
 }
 
-// hearLine takes a line that a node has written.
-func (r *run) hearLine(n *node, line []byte) {
+// handleLine handles a line that a node has written.
+func (r *run) handleLine(n *node, line []byte) {
 	if len(bytes.TrimSpace(line)) == 0 {
 		return
 	}
@@ -140,7 +140,7 @@ func (r *run) hearLine(n *node, line []byte) {
 	r.route(n, m)
 }
 
-// offer puts a line into the inbox of a node, and reports whether it has taken it.
+// offer puts a line into the inbox of a node, and reports whether the inbox had room. A node that is down has no inbox.
 func (r *run) offer(n *node, line []byte) bool {
 	if n.process == nil {
 		return false
@@ -148,7 +148,7 @@ func (r *run) offer(n *node, line []byte) bool {
 	taken := n.process.offer(line)
 	if !taken && !n.paused && !n.warned {
 		n.warned = true
-		r.tell("%s reads its standard input too slowly or not at all, so messages to it are lost. Look for a handler that blocks", n.name)
+		r.announce("%s reads its standard input too slowly or not at all, so messages to it are lost. Look for a handler that blocks", n.name)
 	}
 	return taken
 }

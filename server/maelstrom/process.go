@@ -23,8 +23,8 @@ var logMax = 64 << 20
 
 var errLongLine = errors.New("the line is too long")
 
-// news is a line that a process has written, or the reason why it writes no more.
-type news struct {
+// output is a line that a process has written, or the reason why it writes no more.
+type output struct {
 	node *node
 	line []byte
 	err  error
@@ -36,22 +36,22 @@ type process struct {
 	inbox      chan []byte
 	inboxBytes atomic.Int64
 	cancel     context.CancelFunc
-	gone       chan struct{}
+	gone       chan struct{} // is closed when the process has ended
 }
 
-// startProcess starts the program of a node. It sends no more news after ctx has ended or kill was called.
-func startProcess(ctx context.Context, command []string, n *node, to chan<- news) (*process, error) {
+// startProcess starts the program of a node. The process sends no more output to the channel after ctx has ended or kill was called.
+func startProcess(ctx context.Context, command []string, n *node, to chan<- output) (*process, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	report := func(line []byte, err error) {
 		select {
-		case to <- news{n, line, err}:
+		case to <- output{n, line, err}:
 		case <-ctx.Done():
 		}
 	}
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.SysProcAttr = groupAttributes()
 	cmd.Cancel = func() error { return killGroup(cmd.Process.Pid) }
-	cmd.WaitDelay = time.Second // its children may keep the pipes open
+	cmd.WaitDelay = time.Second // Child processes may keep the pipes open.
 	cmd.Stdout, cmd.Stderr = &lineWriter{report: report}, n.log
 	stdin, err := cmd.StdinPipe()
 	if err == nil {
@@ -65,7 +65,7 @@ func startProcess(ctx context.Context, command []string, n *node, to chan<- news
 	go p.feed(stdin)
 	go func() {
 		defer close(p.gone)
-		_ = cmd.Wait() // ProcessState tells more
+		_ = cmd.Wait() // ProcessState has the same information, also for exit status 0.
 		killOrphans(p.id)
 		report(nil, errors.New(cmd.ProcessState.String()))
 	}()
@@ -120,7 +120,7 @@ func (w *lineWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// logFile keeps the first logMax bytes of a node's standard error. Writing never fails, so that the node goes on.
+// logFile keeps the first logMax bytes of a node's standard error. Writing never fails, so that the node keeps running.
 type logFile struct {
 	file *os.File
 	size int

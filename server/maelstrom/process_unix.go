@@ -10,7 +10,7 @@ const CanPause = true
 // killGroup ends a process and those that it has started, unless they have left its group.
 func killGroup(id int) error { return syscall.Kill(-id, syscall.SIGKILL) }
 
-// pauseGroup stops the same processes, or lets them go on.
+// pauseGroup suspends or resumes the group of a process.
 func pauseGroup(id int, paused bool) error {
 	if paused {
 		return syscall.Kill(-id, syscall.SIGSTOP)

@@ -183,14 +183,14 @@ func (n *raftNode) handle(m *message) {
 	switch leader := n.engine.Inspect().Leader; {
 	case m.kind() == "raft":
 		in := consensus.Input{Kind: consensus.InputMessage}
-		_ = json.Unmarshal([]byte(text(m.Body["message"])), &in.Message)
+		_ = json.Unmarshal([]byte(toJSON(m.Body["message"])), &in.Message)
 		n.step(in)
 	case leader == consensus.None:
 		reply(m, errorBody(codeUnavailable, "no leader"))
 	case leader != idOf(n.name):
 		write(m.Src, nameOf(leader), m.Body)
 	default:
-		seq, _ := number(m.Body["msg_id"])
+		seq, _ := wholeNumber(m.Body["msg_id"])
 		n.asked[uint32(seq)] = m
 		n.step(consensus.Input{Kind: consensus.InputRequest, Request: consensus.Request{Client: idOf(m.Src), Seq: uint32(seq), Command: []byte(commandIn(m.Body, 0))}})
 	}

@@ -16,25 +16,25 @@ const (
 	numberMax     = 100_000 // terms and indexes; larger ones mean something else, such as a time
 )
 
-// raftKinds has the kinds of Raft's requests and their replies, by the plain form of their usual types. A type with
+// raftKinds has the kinds of Raft's requests and their replies, by their usual types after normalize. A type with
 // more letters after these, such as request_vote_res, is the reply.
-var raftKinds = map[string][2]string{
+var raftKinds = map[string]struct{ request, reply string }{
 	"requestvote":     {foreign.RequestVote, foreign.RequestVoteReply},
 	"appendentries":   {foreign.AppendEntries, foreign.AppendEntriesReply},
 	"prevote":         {foreign.PreVote, foreign.PreVoteReply},
 	"installsnapshot": {foreign.InstallSnapshot, foreign.InstallSnapshotReply},
 }
 
-// plain makes vote_granted, voteGranted and vote-granted the same name.
-func plain(name string) string {
+// normalize returns the same name for vote_granted, voteGranted and vote-granted.
+func normalize(name string) string {
 	return strings.ToLower(strings.ReplaceAll(strings.ReplaceAll(name, "_", ""), "-", ""))
 }
 
-// field returns the value of the field that has a plain name, or nil.
+// field returns the value of the field with a normalized name, or nil.
 func field(body any, name string) any {
 	fields, _ := body.(object)
 	for other, value := range fields {
-		if plain(other) == name {
+		if normalize(other) == name {
 			return value
 		}
 	}
@@ -43,7 +43,7 @@ func field(body any, name string) any {
 
 // smallNumber returns the field with a term or an index, and whether there is one.
 func smallNumber(body any, name string) (uint64, bool) {
-	if n, ok := number(field(body, name)); ok && n <= numberMax {
+	if n, ok := wholeNumber(field(body, name)); ok && n <= numberMax {
 		return n, true
 	}
 	return 0, false
@@ -51,27 +51,15 @@ func smallNumber(body any, name string) (uint64, bool) {
 
 // describe returns a message as the trace has it.
 func describe(m *message) *foreign.Message {
-	d := &foreign.Message{To: m.Dest, Kind: clip(m.kind()), Fields: object{}}
+	d := &foreign.Message{To: m.Dest, Kind: guessKind(m), Fields: object{}}
 	for _, name := range slices.Sorted(maps.Keys(m.Body)) {
 		value := m.Body[name]
-		if written := text(value); len(written) > clipMax {
+		if written := toJSON(value); len(written) > clipMax {
 			value = clip(written)
 		}
 		if name != "type" && len(d.Fields) < fieldsMax {
 			d.Fields[clip(name)] = value
 		}
-	}
-	for prefix, kinds := range raftKinds {
-		switch rest, found := strings.CutPrefix(plain(m.kind()), prefix); {
-		case !found:
-		case slices.Contains([]string{"", "req", "request", "args", "rpc"}, rest):
-			d.Kind = kinds[0]
-		default:
-			d.Kind = kinds[1]
-		}
-	}
-	if d.Kind == foreign.RequestVote && field(m.Body, "prevote") == true {
-		d.Kind = foreign.PreVote
 	}
 	d.Term, _ = smallNumber(m.Body, "term")
 	for _, name := range []string{"votegranted", "granted", "success"} {
@@ -84,11 +72,29 @@ func describe(m *message) *foreign.Message {
 	return d
 }
 
-// raftGuess is what the messages of a node suggest about it. It only gives colour to the page. Nothing is judged by it.
+// guessKind returns the kind of Raft's message that the type of a message names. Other types are returned as they are.
+func guessKind(m *message) string {
+	kind := clip(m.kind())
+	for prefix, kinds := range raftKinds {
+		switch rest, found := strings.CutPrefix(normalize(m.kind()), prefix); {
+		case !found:
+		case slices.Contains([]string{"", "req", "request", "args", "rpc"}, rest):
+			kind = kinds.request
+		default:
+			kind = kinds.reply
+		}
+	}
+	if kind == foreign.RequestVote && field(m.Body, "prevote") == true {
+		return foreign.PreVote
+	}
+	return kind
+}
+
+// raftGuess is the state of a node as its messages suggest it. The page draws that state, but no check uses it.
 type raftGuess struct {
 	term, commit uint64
 	leads        bool
-	logTerms     []uint64 // of the entries that the trace has, from index 1; 0 is unknown
+	logTerms     []uint64 // the terms of the entries in the trace, from index 1; 0 is unknown
 	unanswered   map[call]*appendEntries
 }
 
@@ -101,24 +107,24 @@ type appendEntries struct {
 	commit  uint64
 }
 
-// received notes an AppendEntries. It counts when the node accepts it.
-func (g *raftGuess) received(from string, m *message) {
+// noteReceived keeps an AppendEntries until the node replies. Its entries count only if the reply accepts them.
+func (g *raftGuess) noteReceived(from string, m *message) {
 	if field(m.Body, "prevlogindex") == nil {
 		return
 	}
 	if g.unanswered == nil || len(g.unanswered) == unansweredMax {
 		g.unanswered = map[call]*appendEntries{}
 	}
-	g.unanswered[call{from, clip(text(m.Body["msg_id"]))}] = g.readEntries(m)
+	g.unanswered[call{from, clip(toJSON(m.Body["msg_id"]))}] = g.readEntries(m)
 }
 
-// sent returns the record of a message that the node has sent, with what that tells about the node.
-func (g *raftGuess) sent(node string, m *message) foreign.Record {
+// recordOfSent returns the record of a message that the node has sent, with the state that the message implies.
+func (g *raftGuess) recordOfSent(node string, m *message) foreign.Record {
 	d := describe(m)
 	r := foreign.Record{Node: node, Sent: d}
 	accepts := d.OK != nil && *d.OK
 	switch {
-	case d.Term == 0 || d.Term < g.term: // its threads may write their messages in another order
+	case d.Term == 0 || d.Term < g.term: // The threads of a node may write their messages out of order.
 		return r
 	case d.Kind == foreign.RequestVote && (d.Term > g.term || !g.leads):
 		r.Role, r.Vote = foreign.Candidate, &node
@@ -129,7 +135,7 @@ func (g *raftGuess) sent(node string, m *message) foreign.Record {
 		r.Role, r.Vote = foreign.Follower, &d.To
 	case d.Kind == foreign.AppendEntriesReply && accepts:
 		r.Role, r.Leader = foreign.Follower, &d.To
-		request := call{m.Dest, clip(text(m.Body["in_reply_to"]))}
+		request := call{m.Dest, clip(toJSON(m.Body["in_reply_to"]))}
 		g.learn(&r, g.unanswered[request])
 		delete(g.unanswered, request)
 	case d.Term > g.term && (d.Kind == foreign.RequestVoteReply || d.Kind == foreign.AppendEntriesReply):
@@ -196,14 +202,14 @@ func (g *raftGuess) learn(r *foreign.Record, a *appendEntries) {
 // machine kv. It returns "" if it finds none.
 func commandIn(entry any, depth int) string {
 	fields, _ := entry.(object)
-	key := "k" + text(fields["key"])
+	key := "k" + toJSON(fields["key"])
 	switch fields["type"] {
 	case "read":
 		return clip("get " + key)
 	case "write":
-		return clip("set " + key + " " + text(fields["value"]))
+		return clip("set " + key + " " + toJSON(fields["value"]))
 	case "cas":
-		return clip("cas " + key + " " + text(fields["from"]) + " " + text(fields["to"]))
+		return clip("cas " + key + " " + toJSON(fields["from"]) + " " + toJSON(fields["to"]))
 	}
 	for _, inner := range fields {
 		if _, isObject := inner.(object); isObject && depth > 0 {

@@ -12,7 +12,7 @@
 //	services.go  lin-kv and lin-tso
 //	clients.go   the workload
 //	nemesis.go   the faults
-//	raft.go      what the usual messages of Raft tell about a node
+//	raft.go      guesses the state of a node from the usual messages of Raft
 //	verdict.go   whether the answers are linearizable, in words
 package maelstrom
 
@@ -57,13 +57,13 @@ type Config struct {
 
 	// Trace gets the records, a line with each Write.
 	Trace io.Writer
-	// Tell gets sentences about the run while it goes on.
+	// Tell gets sentences about the run while it is in progress.
 	Tell func(sentence string)
 	// Begun is called when all nodes have answered init.
 	Begun func()
 }
 
-// run is a run that goes on.
+// run is the state of a running cluster.
 type run struct {
 	Config
 	ctx   context.Context
@@ -71,10 +71,10 @@ type run struct {
 	begun time.Time
 	trace *json.Encoder
 
-	news   chan news // from the processes
-	agenda []task    // in the order of their times
+	output chan output // from the processes
+	agenda []task      // in the order of their times
 	nodes  []*node
-	lines  int // that the nodes have written
+	lines  int // the number of lines that all nodes have written
 
 	network  network
 	services services
@@ -90,11 +90,11 @@ type task struct {
 // Run runs a cluster until its time is over or ctx ends. An error says why it ended before that. The history has what
 // happened until the end, also with an error. No process is left when Run returns.
 func Run(ctx context.Context, c Config) (*History, error) {
-	r := &run{Config: c, begun: time.Now(), trace: json.NewEncoder(c.Trace), news: make(chan news)}
+	r := &run{Config: c, begun: time.Now(), trace: json.NewEncoder(c.Trace), output: make(chan output)}
 	r.ctx, r.stop = context.WithCancelCause(context.WithoutCancel(ctx))
 	defer context.AfterFunc(ctx, func() { r.stop(errOver) })()
-	r.network.random, r.workload.random = r.random(1), r.random(2)
-	r.describe()
+	r.network.random, r.workload.random = r.random(networkStream), r.random(workloadStream)
+	r.createMembers()
 	for _, n := range r.nodes {
 		r.start(n)
 	}
@@ -108,8 +108,8 @@ func Run(ctx context.Context, c Config) (*History, error) {
 	return &r.workload.History, nil
 }
 
-// describe names the nodes and clients, and writes the first record.
-func (r *run) describe() {
+// createMembers names the nodes and clients, and writes the first record.
+func (r *run) createMembers() {
 	first := 1
 	if r.FromZero {
 		first = 0
@@ -129,7 +129,7 @@ func (r *run) describe() {
 	r.record(foreign.Record{About: &about})
 }
 
-// loop does the tasks at their times and takes the news of the processes, until the run is stopped.
+// loop does the tasks at their times and handles the output of the processes, until the run is stopped.
 func (r *run) loop() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -140,8 +140,8 @@ func (r *run) loop() {
 		}
 		select {
 		case <-r.ctx.Done():
-		case n := <-r.news:
-			r.hear(n)
+		case out := <-r.output:
+			r.handleOutput(out)
 		case <-timer.C:
 			for now := r.now(); len(r.agenda) > 0 && r.agenda[0].at <= now && r.ctx.Err() == nil; {
 				do := r.agenda[0].do
@@ -154,11 +154,11 @@ func (r *run) loop() {
 
 // begin starts clients and faults.
 func (r *run) begin() {
-	r.tell("all nodes have answered init; the clients begin")
+	r.announce("all nodes have answered init; the clients begin")
 	r.Begun()
-	r.request()
+	r.sendRequest()
 	if len(r.Faults) > 0 {
-		random := r.random(3)
+		random := r.random(faultStream)
 		r.after(r.FaultInterval, func() { r.beginFault(random) })
 	}
 	r.after(r.TimeLimit, func() {
@@ -187,22 +187,30 @@ func (r *run) record(record foreign.Record) {
 	}
 }
 
-func (r *run) tell(format string, values ...any) {
-	r.Tell(clock(r.time()) + "  " + fmt.Sprintf(format, values...))
+// announce gives a sentence with the current time to Config.Tell.
+func (r *run) announce(format string, values ...any) {
+	r.Tell(formatClock(r.time()) + "  " + fmt.Sprintf(format, values...))
 }
 
-// fail ends the run because of something that a node has done. The trace says so too.
+// fail ends the run because of a mistake of the named node, and adds the error to the trace.
 func (r *run) fail(name string, format string, values ...any) {
 	err := fmt.Errorf("%s %s", name, fmt.Sprintf(format, values...))
 	r.record(foreign.Record{Node: name, Note: err.Error()})
 	r.stop(err)
 }
 
+// The streams of random numbers.
+const (
+	networkStream = iota + 1
+	workloadStream
+	faultStream
+)
+
 // random returns one of the streams that follow from the seed.
 func (r *run) random(stream uint64) *rand.Rand { return rand.New(rand.NewPCG(r.Seed, stream)) }
 
-// clock returns a time as the page shows it.
-func clock(t time.Time) string { return t.Format("15:04:05.000") }
+// formatClock returns a time as the page shows it.
+func formatClock(t time.Time) string { return t.Format("15:04:05.000") }
 
 // errOver is the cause of a run that ends as it should.
 var errOver = errors.New("the run is over")

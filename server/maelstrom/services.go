@@ -6,7 +6,7 @@ import (
 	"parley/consensus/foreign"
 )
 
-// The services of Maelstrom that nodes can ask. Those that are not linearizable are missing.
+// The services of Maelstrom that nodes can ask. Its services that are not linearizable are not offered.
 const (
 	linKV  = "lin-kv"
 	linTSO = "lin-tso"
@@ -32,7 +32,7 @@ func (r *run) serve(request *message) {
 	switch c := r.clientNamed(request.Src); {
 	case err != nil: // a stored value is nested too deeply for a reply
 	case c != nil:
-		r.hearAnswer(c, request.Dest, reply)
+		r.handleAnswer(c, request.Dest, reply)
 	case r.nodeNamed(request.Src) != nil:
 		r.send(foreign.Record{Node: request.Dest, Sent: describe(reply)}, reply)
 	}
@@ -40,7 +40,7 @@ func (r *run) serve(request *message) {
 
 // answer carries out a request, and returns the body of the reply.
 func (s *services) answer(m *message) object {
-	key := text(m.Body["key"])
+	key := toJSON(m.Body["key"])
 	value, found := s.store[key]
 	switch kind := m.kind(); {
 	case m.Dest == linTSO && kind == "ts":
@@ -49,15 +49,15 @@ func (s *services) answer(m *message) object {
 	case m.Dest == linTSO || kind != "read" && kind != "write" && kind != "cas":
 		return errorBody(codeNotSupported, "the service does not know this type of request")
 	case kind == "write":
-		return s.put(key, text(m.Body["value"]), "write_ok")
+		return s.put(key, toJSON(m.Body["value"]), "write_ok")
 	case !found && (kind == "read" || m.Body["create_if_not_exists"] != true):
 		return errorBody(codeNoKey, "the key does not exist")
 	case kind == "read":
 		return object{"type": "read_ok", "value": json.RawMessage(value)}
-	case found && value != text(m.Body["from"]):
+	case found && value != toJSON(m.Body["from"]):
 		return errorBody(codePreconditionFailed, "the value is "+clip(value))
 	}
-	return s.put(key, text(m.Body["to"]), "cas_ok")
+	return s.put(key, toJSON(m.Body["to"]), "cas_ok")
 }
 
 // put stores a value, and returns a reply of the given type.

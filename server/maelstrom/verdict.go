@@ -27,8 +27,8 @@ var (
 		"If they need long to elect a leader or to answer, raise -time-limit or -timeout")
 )
 
-// Judge writes how the requests ended, and whether the answers are linearizable. It returns nil if they are, and
-// if a write has succeeded: a cluster that refuses everything is linearizable too.
+// Judge writes how the requests ended, and whether the answers are linearizable. It returns nil only if they are and
+// a write has succeeded, because a cluster that refuses everything is linearizable too.
 func (h *History) Judge(w io.Writer) error {
 	var refused, unknown, written int
 	for _, o := range h.operations {
@@ -43,7 +43,7 @@ func (h *History) Judge(w io.Writer) error {
 	}
 	all := len(h.operations)
 	fmt.Fprintf(w, "Requests: %d. Succeeded: %d. Refused: %d. Outcome unknown: %d.\n", all, all-refused-unknown, refused, unknown)
-	switch verdict := check(h.operations); {
+	switch verdict := checkOrder(h.operations); {
 	case verdict.Outcome == linear.Broken:
 		h.explain(w, strings.TrimPrefix(verdict.Key, "k"))
 		return ErrNotLinearizable
@@ -56,8 +56,9 @@ func (h *History) Judge(w io.Writer) error {
 	return nil
 }
 
-// check searches for an order. A refused request has not happened, and says nothing about the value of its key.
-func check(operations []*operation) linear.Verdict {
+// checkOrder searches for an order of the operations that explains their answers. It leaves out refused requests, because they
+// have no effect.
+func checkOrder(operations []*operation) linear.Verdict {
 	var history []linear.Op
 	for _, o := range operations {
 		op := linear.Op{Command: o.command(), From: o.askedAt}
@@ -76,15 +77,15 @@ func (o *operation) needs(other *operation) bool {
 	return other.kind != "read" && (o.from == other.number || o.kind == "read" && o.answer.Result == strconv.Itoa(other.number))
 }
 
-// shrink returns a few of the operations that still have no order, and prefers early ones. A write stays while another
-// operation needs its value. So what is left would have an order if all the operations had one.
+// shrink removes operations, the late ones first, as long as the rest is not linearizable. A write stays while another
+// operation needs its value. So the removal itself never causes the violation.
 func shrink(operations []*operation) []*operation {
 	for before := 0; before != len(operations); {
 		before = len(operations)
 		for i := len(operations) - 1; i >= 0; i-- {
 			rest := slices.Delete(slices.Clone(operations), i, i+1)
 			needed := slices.ContainsFunc(rest, func(o *operation) bool { return o.needs(operations[i]) })
-			if !needed && check(rest).Outcome == linear.Broken {
+			if !needed && checkOrder(rest).Outcome == linear.Broken {
 				operations = rest
 			}
 		}
@@ -100,7 +101,7 @@ func (h *History) explain(w io.Writer, key string) {
 	table := tabwriter.NewWriter(&lines, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "sent\tended\tclient\tnode\trequest\tanswer")
 	for _, o := range few {
-		ended, answer := clock(o.ended), o.answer.Result
+		ended, answer := formatClock(o.ended), o.answer.Result
 		switch {
 		case o.answer.Unknown:
 			ended, answer = "", "unknown: it may happen at any later time, or never"
@@ -110,14 +111,14 @@ func (h *History) explain(w io.Writer, key string) {
 		if o.answer.From != "" && o.answer.From != o.node {
 			answer += " (from " + o.answer.From + ")"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", clock(o.asked), ended, o.client, o.node, o.words(), answer)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", formatClock(o.asked), ended, o.client, o.node, o.describe(), answer)
 	}
 	table.Flush()
-	fmt.Fprintf(w, "%s\n%s\n", &lines, reason(few))
+	fmt.Fprintf(w, "%s\n%s\n", &lines, explainViolation(few))
 }
 
-// words returns the request in the words of the protocol.
-func (o *operation) words() string {
+// describe returns the request in the words of the protocol.
+func (o *operation) describe() string {
 	switch o.kind {
 	case "write":
 		return fmt.Sprint("write ", o.number)
@@ -127,8 +128,8 @@ func (o *operation) words() string {
 	return o.kind
 }
 
-// reason returns sentences about operations that shrink has left.
-func reason(few []*operation) string {
+// explainViolation explains why the operations that shrink has left are not linearizable.
+func explainViolation(few []*operation) string {
 	first, last := few[0], few[len(few)-1]
 	switch {
 	case len(few) == 1:

@@ -12,7 +12,7 @@ import (
 
 func parse(t *testing.T, src, dest, body string) *message {
 	t.Helper()
-	m, err := parseMessage([]byte(text(object{"src": src, "dest": dest, "body": json.RawMessage(body)})))
+	m, err := parseMessage([]byte(toJSON(object{"src": src, "dest": dest, "body": json.RawMessage(body)})))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,9 +33,9 @@ func historyOf(t *testing.T, steps ...string) *History {
 		}
 		r.workload.operations = append(r.workload.operations, o)
 		if !strings.Contains(fields, "in_reply_to") {
-			fields += `, "in_reply_to": ` + text(o.number)
+			fields += `, "in_reply_to": ` + toJSON(o.number)
 		}
-		r.hearAnswer(&client{waiting: o}, "n2", parse(t, "n2", "c1", "{"+fields+"}"))
+		r.handleAnswer(&client{waiting: o}, "n2", parse(t, "n2", "c1", "{"+fields+"}"))
 		o.asked, o.ended = time.Unix(int64(i), 0).UTC(), time.Unix(int64(i), 1e6).UTC()
 	}
 	return &r.workload.History
@@ -108,7 +108,7 @@ func TestServices(t *testing.T) {
 		{linTSO, `{"type": "ts"}`, `"ts":1`},
 		{linTSO, `{"type": "ts"}`, `"ts":2`},
 	} {
-		if got := text(s.answer(parse(t, "n1", c[0], c[1]))); !strings.Contains(got, c[2]) {
+		if got := toJSON(s.answer(parse(t, "n1", c[0], c[1]))); !strings.Contains(got, c[2]) {
 			t.Errorf("%s: got %s, want %s", c[1], got, c[2])
 		}
 	}

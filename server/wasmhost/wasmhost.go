@@ -62,6 +62,7 @@ func callHost(i int, f guest.Import) api.GoFunc {
 	}
 }
 
+// program implements guest.Program.
 type program struct {
 	runtime  wazero.Runtime
 	compiled wazero.CompiledModule
@@ -78,13 +79,14 @@ func (p program) Instantiate(host guest.Host) (guest.Instance, error) {
 	return x, nil
 }
 
+// instance implements guest.Instance.
 type instance struct {
 	ctx     context.Context
 	host    guest.Host
 	module  api.Module
 	fuel    api.MutableGlobal
-	exports map[string]api.Function // Looking one up allocates a stack for it.
-	args    []uint32
+	exports map[string]api.Function // a cache, because each lookup allocates a stack
+	args    []uint32                // the buffer for the arguments of an import
 }
 
 func (x *instance) Call(name string, args ...uint32) error {

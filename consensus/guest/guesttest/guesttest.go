@@ -79,9 +79,9 @@ func (e *engine) text() (b []byte) {
 	return b
 }
 
-// stepWildly makes random effects. A room would refuse nearly all of them, so it leaves most impossible ones out.
+// stepWildly makes random effects. It leaves out most impossible ones, because a room would refuse the whole step.
 func (e *engine) stepWildly(in *consensus.Input, out *consensus.Effects) {
-	byteOf := func() uint8 { return uint8(e.number()) }
+	randomByte := func() uint8 { return uint8(e.number()) }
 	add := func(fx consensus.Effects) {
 		if e.admits(fx) || e.random.Below(20_000) == 0 {
 			out.Notes, out.Messages = append(out.Notes, fx.Notes...), append(out.Messages, fx.Messages...)
@@ -92,24 +92,24 @@ func (e *engine) stepWildly(in *consensus.Input, out *consensus.Effects) {
 		n := consensus.Note{Kind: consensus.NoteKind(e.random.Below(16)), A: e.number()}
 		switch e.random.Below(4) {
 		case 0:
-			n.Sub, n.A = byteOf(), 0
+			n.Sub, n.A = randomByte(), 0
 		case 1:
-			n.Term, n.Peer = consensus.Term(e.number()), consensus.NodeID(byteOf())
+			n.Term, n.Peer = consensus.Term(e.number()), consensus.NodeID(randomByte())
 		case 2:
 			n.Term, n.Peer, n.B = consensus.Term(e.number()), consensus.Client(1+int(e.random.Below(consensus.ClientsMax))), e.number()
 		}
 		add(consensus.Effects{Notes: []consensus.Note{n}})
 	}
 	add(consensus.Effects{Messages: []consensus.Message{{
-		To: consensus.NodeID(byteOf()), Kind: consensus.MessageKind(e.random.Below(60)), Flags: consensus.MessageFlags(byteOf()),
+		To: consensus.NodeID(randomByte()), Kind: consensus.MessageKind(e.random.Below(60)), Flags: consensus.MessageFlags(randomByte()),
 		Term: consensus.Term(e.number()), Data: e.text(),
 	}}})
-	add(consensus.Effects{Timers: []consensus.TimerChange{{Timer: consensus.TimerID(byteOf()), After: consensus.Duration(int32(e.number())) << (byteOf() % 40)}}})
+	add(consensus.Effects{Timers: []consensus.TimerChange{{Timer: consensus.TimerID(randomByte()), After: consensus.Duration(int32(e.number())) << (randomByte() % 40)}}})
 	add(consensus.Effects{Replies: []consensus.Reply{{
-		Client: in.Request.Client, Seq: in.Request.Seq, Status: consensus.Status(e.random.Below(4)), Leader: consensus.NodeID(byteOf()), Result: e.text(),
+		Client: in.Request.Client, Seq: in.Request.Seq, Status: consensus.Status(e.random.Below(4)), Leader: consensus.NodeID(randomByte()), Result: e.text(),
 	}}})
 	out.Write, out.Replace = e.text(), e.random.Below(10) == 0
 	if e.random.Below(200) == 0 {
-		out.Failure = consensus.Failure{Kind: consensus.FailureKind(byteOf()), Text: string(e.text())}
+		out.Failure = consensus.Failure{Kind: consensus.FailureKind(randomByte()), Text: string(e.text())}
 	}
 }

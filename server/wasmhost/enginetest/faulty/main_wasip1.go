@@ -1,5 +1,5 @@
 // Faulty is an own engine for tests. It has no consensus. A node makes the mistake that a client's command names, and
-// answers all other commands with what it can observe.
+// gives other commands to the state machine. "observe" answers with the time, randomness and files that it can see.
 package main
 
 import (
