@@ -15,9 +15,11 @@ type node = consensus.NodeID
 
 const (
 	clients = 8
-	keysMax = 22 // from e to z
-	// hop is the longest way of a message, with a write to a disk.
+	keysMax = 22 // the keys are the letters from e to z
+	// hop is the longest time that a message takes, together with one write to a disk.
 	hop = 15 * ms
+	// fastPace is a value for the dial Pace: 200 requests per second.
+	fastPace = 200_000
 )
 
 // driver makes a run, and acts on what it sees. When a step of its play fails, it skips the other steps. So a play is a
@@ -27,9 +29,9 @@ type driver struct {
 	setup   scenario.Setup // a play can change it before it calls start
 	variant int            // see choose
 	rand    consensus.Rand
-	keys    []string // that were written
+	keys    []string // the keys that were written
 	missed  string   // why the play has stopped before its situation
-	doubt   string   // why a play that went on may not have reached it
+	doubt   string   // why a play that ran to its end may have missed its situation
 	err     error
 }
 
@@ -59,47 +61,48 @@ func (d *driver) start(nodes int) {
 	d.wait(ms)
 }
 
-// startLed starts the cluster with N1 as its leader. All nodes have the same log.
-func (d *driver) startLed(nodes int) {
+// startWithLeader starts the cluster with N1 as its leader. All nodes have the same log.
+func (d *driver) startWithLeader(nodes int) {
 	d.start(nodes)
 	d.elect(1)
 	d.wait(2 * hop)
 }
 
-// stopped reports whether the steps of the play are skipped.
-func (d *driver) stopped() bool { return d.err != nil || d.missed != "" || d.over() }
+// isStopped reports whether the steps of the play are skipped.
+func (d *driver) isStopped() bool { return d.err != nil || d.missed != "" || d.isOver() }
 
-// require ends the play unless a step has succeeded.
+// require ends the play unless a step has succeeded. why is the phrase for the report.
 func (d *driver) require(succeeded bool, why string) {
 	if !succeeded && d.missed == "" {
 		d.missed = why
 	}
 }
 
-// until waits until done returns true, and reports whether that happened in time.
-func (d *driver) until(limit consensus.Duration, done func() bool) bool {
-	return !d.stopped() && d.advance(min(d.world.Now()+max(limit, 0), scenario.RunMax), done)
+// waitUntil waits until done returns true, and reports whether that happened in time.
+func (d *driver) waitUntil(limit consensus.Duration, done func() bool) bool {
+	return !d.isStopped() && d.advance(min(d.world.Now()+max(limit, 0), scenario.RunMax), done)
 }
 
-func (d *driver) wait(span consensus.Duration) { d.until(span, nil) }
+func (d *driver) wait(span consensus.Duration) { d.waitUntil(span, nil) }
 
 // act does an action, if it is possible. A timer that does not run cannot expire, for example.
 func (d *driver) act(a scenario.Action) {
-	if !d.stopped() {
+	if !d.isStopped() {
 		_ = d.world.Act(a)
 		d.wait(0)
 	}
 }
 
-func (d *driver) each(kind scenario.ActionKind, nodes []node) {
+func (d *driver) actOnEach(kind scenario.ActionKind, nodes []node) {
 	for _, n := range nodes {
 		d.act(scenario.Action{Kind: kind, Node: n})
 	}
 }
 
-func (d *driver) crash(nodes ...node)   { d.each(scenario.Crash, nodes) }
-func (d *driver) restart(nodes ...node) { d.each(scenario.Restart, nodes) }
+func (d *driver) crash(nodes ...node)   { d.actOnEach(scenario.Crash, nodes) }
+func (d *driver) restart(nodes ...node) { d.actOnEach(scenario.Restart, nodes) }
 
+// reboot crashes nodes and restarts them at once.
 func (d *driver) reboot(nodes ...node) {
 	d.crash(nodes...)
 	d.restart(nodes...)
@@ -109,16 +112,16 @@ func (d *driver) reboot(nodes ...node) {
 // ticksMax is the number of ticks after which the election timeout of an engine must be over.
 const ticksMax = 50
 
-// expire lets the election timers of nodes expire. If an engine counts ticks, it gets them until it does something.
+// expire lets the election timers of nodes expire. An engine that counts ticks gets ticks until it sends or writes.
 func (d *driver) expire(nodes ...node) {
-	if !d.judge.expires && d.now() > ms { // At the beginning, nobody has a lease.
+	if !d.judge.allowsEarlyTimeouts && d.now() > ms { // An early timeout would break a lease. At the beginning, no node has one.
 		return
 	}
 	for _, n := range nodes {
 		for range ticksMax {
 			before := len(d.events)
 			d.act(scenario.Action{Kind: scenario.Timeout, Node: n})
-			if !d.judge.ticks || slices.ContainsFunc(d.events[before:], func(e trace.Event) bool { return e.Kind == trace.Send || e.Kind == trace.Write }) {
+			if !d.judge.countsTicks || slices.ContainsFunc(d.events[before:], func(e trace.Event) bool { return e.Kind == trace.Send || e.Kind == trace.Write }) {
 				break
 			}
 		}
@@ -141,14 +144,14 @@ func (d *driver) connect(nodes ...node) {
 func (d *driver) cut(from, to node) { d.act(scenario.Action{Kind: scenario.Cut, Node: from, Peer: to}) }
 func (d *driver) heal()             { d.act(scenario.Action{Kind: scenario.Heal}) }
 
-// turn sets a dial of a link, of a node (to is None), or everywhere (both are None).
-func (d *driver) turn(dial scenario.Dial, from, to node, value int64) {
+// setDial sets a dial of a link, of a node (to is None), or everywhere (both are None).
+func (d *driver) setDial(dial scenario.Dial, from, to node, value int64) {
 	d.act(scenario.Action{Kind: scenario.Turn, Dial: dial, Node: from, Peer: to, Value: value})
 }
 
-// delayNext delays the next message from one node to another. Later ones overtake it. It returns when the message arrives.
+// delayNext delays the next message from one node to another. Later ones overtake it. It returns the time of arrival.
 func (d *driver) delayNext(from, to node, span consensus.Duration) (arrival consensus.Time) {
-	if d.untilSent(from, to); d.stopped() {
+	if d.waitForSend(from, to); d.isStopped() {
 		return 0
 	}
 	for _, f := range slices.Backward(d.state.Messages) {
@@ -167,19 +170,19 @@ func (d *driver) now() consensus.Time {
 	return d.world.Now()
 }
 
-// untilEvent waits for an event, and reports whether it came in time.
-func (d *driver) untilEvent(limit consensus.Duration, wanted func(trace.Event) bool) bool {
+// waitForEvent waits for an event, and reports whether it came in time.
+func (d *driver) waitForEvent(limit consensus.Duration, wanted func(trace.Event) bool) bool {
 	seen := len(d.events)
-	return d.until(limit, func() bool {
+	return d.waitUntil(limit, func() bool {
 		news := d.events[seen:]
 		seen = len(d.events)
 		return slices.ContainsFunc(news, wanted)
 	})
 }
 
-// untilSent waits until a node sends a message to another one.
-func (d *driver) untilSent(from, to node) {
-	sent := d.untilEvent(3*d.judge.timeout, func(e trace.Event) bool { return e.Kind == trace.Send && e.Node == from && e.Peer == to })
+// waitForSend waits until a node sends a message to another one.
+func (d *driver) waitForSend(from, to node) {
+	sent := d.waitForEvent(3*d.judge.timeout, func(e trace.Event) bool { return e.Kind == trace.Send && e.Node == from && e.Peer == to })
 	d.require(sent, phrase.Format("{1} sent no message to {2}", from.String(), to.String()))
 }
 
@@ -190,11 +193,12 @@ func (d *driver) isLeader(n node) bool {
 	})
 }
 
-// campaign lets the timer of a node expire until it leads, and reports whether it does. It returns at that moment.
-// The first attempts are quick, because the node may only lack some terms. The others outlast voters that stay with their leader.
+// campaign lets the timer of a node expire until it leads, and reports whether it does. It returns as soon as the node leads.
+// The first attempts are quick, because the node may only be some terms behind. Later attempts wait longer, because voters
+// may ignore candidates for a while after they have heard from a leader.
 func (d *driver) campaign(n node, attempts int) bool {
 	for attempt := range attempts {
-		if d.stopped() || d.isLeader(n) {
+		if d.isStopped() || d.isLeader(n) {
 			break
 		}
 		if !d.leads.Has(n) {
@@ -204,18 +208,18 @@ func (d *driver) campaign(n node, attempts int) bool {
 		if attempt >= 3 {
 			patience = max(5*hop, d.judge.timeout/8)
 		}
-		if !d.until(patience, func() bool { return d.isLeader(n) }) && d.judge.notesRole && !d.stopped() {
+		if !d.waitUntil(patience, func() bool { return d.isLeader(n) }) && d.judge.notesRole && !d.isStopped() {
 			// With PreVote, the election itself has only just begun.
-			if role := d.judge.protocol.Roles[d.state.Node(n).Role]; role.Seeks && !role.Polls && d.now()-d.campaignSince(n) < 2*hop {
-				d.until(2*hop, func() bool { return d.isLeader(n) })
+			if role := d.judge.protocol.Roles[d.state.Node(n).Role]; role.Seeks && !role.Polls && d.now()-d.lastTermChange(n) < 2*hop {
+				d.waitUntil(2*hop, func() bool { return d.isLeader(n) })
 			}
 		}
 	}
-	return !d.stopped() && d.isLeader(n)
+	return !d.isStopped() && d.isLeader(n)
 }
 
-// campaignSince returns when a node last changed its term.
-func (d *driver) campaignSince(n node) consensus.Time {
+// lastTermChange returns when a node last changed its term.
+func (d *driver) lastTermChange(n node) consensus.Time {
 	for _, e := range slices.Backward(d.events) {
 		if e.Kind == trace.Term && e.Node == n {
 			return e.T
@@ -224,7 +228,7 @@ func (d *driver) campaignSince(n node) consensus.Time {
 	return 0
 }
 
-// elect makes a node the leader. With voters, only they reach it.
+// elect makes a node the leader. If voters are given, it first connects the node to them only.
 func (d *driver) elect(n node, voters ...node) {
 	if len(voters) > 0 {
 		d.connect(append(voters, n)...)
@@ -234,7 +238,7 @@ func (d *driver) elect(n node, voters ...node) {
 
 // ask gives a command to a client that is free, and returns that client. It asks the node via first, unless that is None.
 func (d *driver) ask(via node, command string) node {
-	if d.stopped() {
+	if d.isStopped() {
 		return consensus.None
 	}
 	free := slices.IndexFunc(d.state.Clients, func(c trace.ClientState) bool { return !c.Busy && !c.Pause.Running() })
@@ -256,7 +260,7 @@ func (d *driver) submit(via node) (client node) {
 	key := string(rune('e' + len(d.keys)%keysMax)) // The built-in load has the keys before these.
 	d.keys = append(d.keys, key)
 	client = d.ask(via, "set "+key+" "+strconv.Itoa(len(d.keys)))
-	d.untilEvent(2*hop, func(e trace.Event) bool { return e.Kind == trace.Deliver && e.Peer == client })
+	d.waitForEvent(2*hop, func(e trace.Event) bool { return e.Kind == trace.Deliver && e.Peer == client })
 	return client
 }
 
@@ -265,7 +269,7 @@ func (d *driver) lastKey() string { return d.keys[len(d.keys)-1] }
 
 // await waits for the answer to a client.
 func (d *driver) await(client node) {
-	d.require(d.until(3*d.judge.timeout, func() bool { return d.isFree(client) }), phrase.Format("a request got no answer when the trial needed it"))
+	d.require(d.waitUntil(3*d.judge.timeout, func() bool { return d.isFree(client) }), phrase.Format("a request got no answer when the trial needed it"))
 }
 
 // write writes a new key, and waits for the answer.
@@ -273,40 +277,41 @@ func (d *driver) write(via node) { d.await(d.submit(via)) }
 
 // askUntil keeps a client writing until done returns true, and reports whether that happened in time.
 func (d *driver) askUntil(limit consensus.Duration, done func() bool) bool {
-	for end := d.now() + limit; !d.stopped() && d.now() < end; {
+	for end := d.now() + limit; !d.isStopped() && d.now() < end; {
 		client := d.ask(consensus.None, "set a 0")
-		if d.until(end-d.now(), func() bool { return done() || client != consensus.None && d.isFree(client) }) && done() {
+		if d.waitUntil(end-d.now(), func() bool { return done() || client != consensus.None && d.isFree(client) }) && done() {
 			return true
 		}
 	}
 	return false
 }
 
-// impatient lets the clients that ask from now on try another node after the time for an election.
-func (d *driver) impatient() {
+// shortenPatience lets the clients that ask from now on try another node after the time for an election.
+func (d *driver) shortenPatience() {
 	patience := trace.Turn{Which: uint8(scenario.Patience), Value: int64(d.judge.timeout)}
-	if !d.stopped() && !slices.Contains(d.state.Dials, patience) {
-		d.turn(scenario.Patience, 0, 0, patience.Value)
+	if !d.isStopped() && !slices.Contains(d.state.Dials, patience) {
+		d.setDial(scenario.Patience, 0, 0, patience.Value)
 	}
 }
 
 // expectProgress waits until the cluster answers a request, or until it has a leader if the engine answers none yet. If that
 // takes too long, the run has a fault.
 func (d *driver) expectProgress() {
-	if d.stopped() {
+	if d.isStopped() {
 		return
 	}
-	if !d.judge.answers {
-		d.until(2*d.patienceFor(), func() bool { return d.leads.Len() > 0 })
+	if !d.judge.answersRequests {
+		d.waitUntil(2*d.stallLimit(), func() bool { return d.leads.Len() > 0 })
 		return
 	}
 	d.expectAnswer()
 }
 
+// expectAnswer sends requests until one is answered. If that takes too long, the run has a fault.
 func (d *driver) expectAnswer() {
-	d.impatient()
+	d.shortenPatience()
 	before := d.answered
-	d.askUntil(3*d.patienceFor(), func() bool { return d.answered > before })
+	d.askUntil(3*d.stallLimit(), func() bool { return d.answered > before })
 }
 
 // leader returns the node that leads the latest term, or N1 if none leads.
@@ -320,12 +325,12 @@ func (d *driver) leader() node {
 	return leader
 }
 
-// readBack reads each key that was written. So the judge of answers sees a write that is lost.
+// readBack reads each key that was written, so that a lost write shows as a wrong answer.
 func (d *driver) readBack() {
 	d.expectProgress()
 	for _, key := range d.keys[:min(len(d.keys), keysMax)] {
 		client := d.ask(d.leader(), "get "+key)
-		d.until(3*d.judge.timeout, func() bool { return d.isFree(client) })
+		d.waitUntil(3*d.judge.timeout, func() bool { return d.isFree(client) })
 	}
 }
 
@@ -340,30 +345,30 @@ func (d *driver) finish() {
 	d.restart(d.all()...)
 	for _, t := range slices.Clone(d.state.Dials) {
 		if dial := scenario.Dial(t.Which); d.disturbs(t) && dial != scenario.Patience {
-			d.turn(dial, t.From, t.To, d.setup.Dials[dial])
+			d.setDial(dial, t.From, t.To, d.setup.Dials[dial])
 		}
 	}
 	d.readBack()
 	d.judgeAnswers()
 	d.missed = cmp.Or(missed, d.doubt)
-	d.require(!d.over(), phrase.Format("the run had too many events"))
+	d.require(!d.isOver(), phrase.Format("the run had too many events"))
 }
 
 // snapshotRequests is the number of requests in which an engine must make a snapshot, if the judge is to try them.
 const snapshotRequests = 300
 
-// loadUntilSnapshot lets all clients send requests until a node has a new snapshot, and reports whether it has. If the
-// engine notes none, its disk becomes smaller.
+// loadUntilSnapshot lets all clients send requests until a node has a new snapshot, and reports whether it has. For an
+// engine that notes no log, a disk that shrinks by more than a quarter counts as a snapshot.
 func (d *driver) loadUntilSnapshot(n node) bool {
-	d.turn(scenario.Pace, 0, 0, 200_000)
+	d.setDial(scenario.Pace, 0, 0, fastPace)
 	d.compacted.Remove(n)
 	before, largest, made := d.answered, 0, false
-	d.until(100*min(d.judge.timeout, timeoutMin), func() bool {
+	d.waitUntil(100*min(d.judge.timeout, timeoutMin), func() bool {
 		size := len(d.world.Disk(n))
 		largest = max(largest, size)
 		made = d.compacted.Has(n) || !d.judge.notesLog && size < largest*3/4-32
 		return made || d.answered > before+snapshotRequests
 	})
-	d.turn(scenario.Pace, 0, 0, 0)
+	d.setDial(scenario.Pace, 0, 0, 0)
 	return made
 }

@@ -81,7 +81,7 @@ func TestNoFalseAlarm(t *testing.T) {
 						t.Errorf("%s, run %d: %s", info.ID, number, phrase.English(c.text))
 					}
 				}
-				if blind := !j.notesLog && strings.HasPrefix(info.ID, "figure"); blind && reached > 0 || !blind && j.expires && 3*reached < int(info.Runs) {
+				if blind := !j.notesLog && strings.HasPrefix(info.ID, "figure"); blind && reached > 0 || !blind && j.allowsEarlyTimeouts && 3*reached < int(info.Runs) {
 					t.Errorf("%s: %d of %d runs reached their situation", info.ID, reached, info.Runs)
 				}
 			}
@@ -248,8 +248,8 @@ func TestReport(t *testing.T) {
 // TestWaitsFollowTheEngine measures the timeouts of engines.
 func TestWaitsFollowTheEngine(t *testing.T) {
 	for traits, least := range map[string]consensus.Duration{"": 300 * ms, "ticks": 300 * ms, "slow": 2000 * ms} {
-		if j := must(New(studentWith(t, traits+" skeleton"))); j.timeout < least || j.timeout > 2*least || j.ticks != (traits == "ticks") {
-			t.Errorf("%q: the timeout is %s, ticks: %t", traits, j.timeout, j.ticks)
+		if j := must(New(studentWith(t, traits+" skeleton"))); j.timeout < least || j.timeout > 2*least || j.countsTicks != (traits == "ticks") {
+			t.Errorf("%q: the timeout is %s, ticks: %t", traits, j.timeout, j.countsTicks)
 		}
 	}
 }

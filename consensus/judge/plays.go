@@ -17,7 +17,7 @@ func calm(d *driver) {
 	d.wait(2 * electionsMax * d.judge.timeout)
 }
 
-// succession takes the leader away twice. The timers of the engine do the rest.
+// succession crashes or isolates the leader twice. The engine's own timers must bring a new one.
 func succession(d *driver) {
 	d.setup.Dials[scenario.Jitter] = d.judge.setup.Dials[scenario.Jitter]
 	d.start(3 + 2*d.choose(2))
@@ -45,22 +45,23 @@ func splitVote(d *driver) {
 
 // rivals lets N1 and then N3 ask N2 for its vote in the same term. In between, N2 restarts or hears from N1.
 func rivals(d *driver) {
+	const hearsFromLeader, restarts = 1, 2
 	between := d.choose(3)
-	if d.choose(2) == 0 || !d.judge.answers {
+	if d.choose(2) == 0 || !d.judge.answersRequests {
 		d.start(3)
 	} else { // N1 gets an entry that N2 lacks. So N2 rejects its first message, and the log of N3 stays good enough.
-		d.startLed(3)
+		d.startWithLeader(3)
 		d.connect(2, 3)
 		d.submit(1)
 		d.wait(ms)
 		d.reboot(1)
 	}
 	d.elect(1, 2)
-	if between == 1 {
-		d.untilSent(2, 1)
+	if between == hearsFromLeader {
+		d.waitForSend(2, 1)
 	}
 	d.connect(2, 3)
-	if between == 2 {
+	if between == restarts {
 		d.reboot(2)
 	}
 	d.contest(3, []node{2, 3}, 1, []node{1, 2})
@@ -70,7 +71,7 @@ func rivals(d *driver) {
 func (d *driver) contest(n node, voters []node, old node, oldVoters []node) {
 	d.connect(voters...)
 	d.campaign(n, 3)
-	if d.judge.answers {
+	if d.judge.answersRequests {
 		d.submit(n)
 		d.wait(4 * hop)
 		d.connect(oldVoters...)
@@ -83,7 +84,7 @@ func (d *driver) contest(n node, voters []node, old node, oldVoters []node) {
 func doubledVote(d *driver) {
 	d.start(5)
 	d.connect(1, 2)
-	d.turn(scenario.Copies, 2, 1, scenario.Million)
+	d.setDial(scenario.Copies, 2, 1, scenario.Million)
 	d.campaign(1, 1)
 	d.contest(3, []node{3, 4, 5}, 1, []node{1, 2})
 }
@@ -105,7 +106,7 @@ func lateVote(d *driver) {
 
 // firstRequests has no faults. Clients ask all nodes at once.
 func firstRequests(d *driver) {
-	if d.start(3 + 2*d.choose(2)); d.stopped() {
+	if d.start(3 + 2*d.choose(2)); d.isStopped() {
 		return
 	}
 	d.expectAnswer()
@@ -117,7 +118,7 @@ func firstRequests(d *driver) {
 
 // catchUp lets N3 miss some writes. Then the cluster needs it, because N1 or N2 is down.
 func catchUp(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.crash(3)
 	for range 4 {
 		d.write(1)
@@ -129,15 +130,15 @@ func catchUp(d *driver) {
 
 // staleCandidate lets N3 stand for election although it lacks a committed entry.
 func staleCandidate(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.connect(1, 2)
 	d.write(1)
 	d.failOver(3, 2, 3)
 }
 
-// longCandidate does the same with N1, whose log is the longest.
+// longCandidate lets N1 stand for election although it lacks a committed entry. Its log is the longest.
 func longCandidate(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.connect(2, 3)
 	for range 3 {
 		d.submit(1)
@@ -157,7 +158,7 @@ func (d *driver) failOver(first node, majority ...node) {
 
 // lateEntries lets a message of the leader reach N2 after later ones. N2 must keep the entries that it has acknowledged.
 func lateEntries(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.connect(1, 2)
 	if d.choose(2) == 0 { // Otherwise the late message is a heartbeat.
 		d.submit(1)
@@ -168,9 +169,9 @@ func lateEntries(d *driver) {
 	d.failOver(2, 2, 3)
 }
 
-// lateReply lets a reply of N2 reach the leader when that has a newer entry, which N2 never gets.
+// lateReply lets a reply of N2 arrive after the leader has appended a newer entry, which N2 never gets.
 func lateReply(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.connect(1, 2)
 	if d.choose(2) == 0 { // Otherwise the reply is to a heartbeat.
 		d.submit(1)
@@ -183,11 +184,11 @@ func lateReply(d *driver) {
 	d.failOver(2, 2, 3)
 }
 
-// replyOfOldTerm lets a reply of N2 reach N1 when that leads again, with other entries at the same indexes.
+// replyOfOldTerm lets a reply of N2 arrive when N1 leads again, with other entries at the same indexes.
 func replyOfOldTerm(d *driver) {
-	d.startLed(5)
+	d.startWithLeader(5)
 	d.connect(1, 2)
-	d.turn(scenario.Latency, 2, 1, int64(4*d.judge.timeout))
+	d.setDial(scenario.Latency, 2, 1, int64(4*d.judge.timeout))
 	arrival := d.now() + 4*d.judge.timeout
 	for range 4 {
 		d.submit(1)
@@ -206,7 +207,7 @@ func replyOfOldTerm(d *driver) {
 	d.connect(1, 2, 3)
 	d.submit(1)
 	d.wait(last + hop - d.now())
-	d.turn(scenario.Latency, 2, 1, d.setup.Dials[scenario.Latency])
+	d.setDial(scenario.Latency, 2, 1, d.setup.Dials[scenario.Latency])
 	d.restart(2)
 	d.failOver(4, 2, 4, 5)
 }
@@ -215,7 +216,7 @@ func replyOfOldTerm(d *driver) {
 
 // powerCut crashes all nodes at once. All of them come back, or all but the leader.
 func powerCut(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.write(1)
 	d.write(1)
 	d.crash(1, 2, 3)
@@ -225,23 +226,23 @@ func powerCut(d *driver) {
 
 // forgetfulFollower restarts N2 as soon as a write is answered that only N1 and N2 have. Its disk may be slow.
 func forgetfulFollower(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.connect(1, 2)
-	d.turn(scenario.DiskTime, 2, 0, int64(d.choose(2))*int64(4*hop))
+	d.setDial(scenario.DiskTime, 2, 0, int64(d.choose(2))*int64(4*hop))
 	d.write(1)
 	d.reboot(2)
-	d.turn(scenario.DiskTime, 2, 0, d.setup.Dials[scenario.DiskTime])
+	d.setDial(scenario.DiskTime, 2, 0, d.setup.Dials[scenario.DiskTime])
 	d.failOver(3, 2, 3)
 }
 
 // tornWrite crashes N2 while it writes, so that a part of the bytes stays. What it writes after them must survive the next crash.
 func tornWrite(d *driver) {
 	d.setup.Dials[scenario.TornTail] = scenario.Million
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.write(1)
 	d.connect(1, 2)
 	d.submit(1)
-	d.require(d.until(d.judge.timeout, func() bool { return d.state.Node(2).Writing }), phrase.Format("a follower wrote nothing to its disk"))
+	d.require(d.waitUntil(d.judge.timeout, func() bool { return d.state.Node(2).Writing }), phrase.Format("a follower wrote nothing to its disk"))
 	d.reboot(2)
 	d.write(1)
 	d.reboot(2)
@@ -252,7 +253,7 @@ func tornWrite(d *driver) {
 
 // leaderInMinority leaves the leader with one of four followers. Both sides get writes.
 func leaderInMinority(d *driver) {
-	d.startLed(5)
+	d.startWithLeader(5)
 	d.write(1)
 	d.act(scenario.Action{Kind: scenario.Partition, Groups: []consensus.NodeSet{consensus.SetOf(1, 2)}})
 	d.submit(1)
@@ -265,9 +266,9 @@ func leaderInMinority(d *driver) {
 	d.readBack()
 }
 
-// oldLeaderReturns lets N3 hear from a leader that does not know of its successor.
+// oldLeaderReturns lets N3 hear from an old leader that has not heard of the new one.
 func oldLeaderReturns(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.elect(2, 3)
 	d.write(2)
 	if d.choose(2) == 0 { // Otherwise N1 learns of the new term at once.
@@ -282,7 +283,7 @@ func oldLeaderReturns(d *driver) {
 
 // oneWay lets the leader only send, or only receive.
 func oneWay(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	deaf := d.choose(2) == 0
 	for _, n := range []node{2, 3} {
 		if deaf {
@@ -302,7 +303,7 @@ func oneWay(d *driver) {
 // figure7 gives N3 followers with all kinds of logs. N5 lacks entries, N2 has extra ones, and N1 both. N3 meets them
 // when it is elected, or after it has committed more. In the end only the repaired logs are left.
 func figure7(d *driver) {
-	d.startLed(5)
+	d.startWithLeader(5)
 	d.write(1)
 	d.wait(4 * hop)
 	d.connect(2, 3, 4)
@@ -316,7 +317,7 @@ func figure7(d *driver) {
 	d.submit(2)
 	d.submit(2)
 	d.elect(3)
-	d.requireLogs(func() bool { return d.conflict(1, 3) && d.state.Node(2).Last() > d.state.Node(4).Last() })
+	d.compareWithFigure(func() bool { return d.logsConflict(1, 3) && d.state.Node(2).Last() > d.state.Node(4).Last() })
 	for range 3 * d.choose(2) {
 		d.write(3)
 	}
@@ -330,27 +331,28 @@ func figure7(d *driver) {
 	d.readBack()
 }
 
-// figure8 follows the figure. An entry of N1 reaches a majority only in a later term, and N5 has another one of a term between.
+// figure8 follows Figure 8 of the paper. An entry of N1 reaches a majority only in a later term. N5 has another entry at
+// that index, from a term in between.
 //
 // Many leaders begin their term with an entry, and send it together with the old ones. Then the old ones arrive alone only if a
 // message is full. So in some variants N3 is far behind, and N1 has many old entries.
 func figure8(d *driver) {
 	variant := d.choose(6)
-	behind, old := max(0, variant-3)*45, 1
+	behind, old := max(0, variant-3)*45, 1 // how many entries N3 lacks, and how many old entries N1 has
 	if behind > 0 {
 		d.setup.Clients, old = 28, 20
 	}
-	d.startLed(5)
+	d.startWithLeader(5)
 	if behind > 0 {
 		d.crash(3)
-		d.turn(scenario.Pace, 0, 0, 200_000)
-		d.until(10*d.judge.timeout, func() bool { return d.answered >= behind-8 })
-		d.turn(scenario.Pace, 0, 0, 0)
+		d.setDial(scenario.Pace, 0, 0, fastPace)
+		d.waitUntil(10*d.judge.timeout, func() bool { return d.answered >= behind-8 })
+		d.setDial(scenario.Pace, 0, 0, 0)
 		d.wait(d.judge.timeout / 2)
 	}
 	d.wait(2 * hop)
 	d.connect(1, 2) // (a)
-	if d.stopped() {
+	if d.isStopped() {
 		return
 	}
 	index := d.state.Node(1).Last() + 1
@@ -358,7 +360,7 @@ func figure8(d *driver) {
 		d.ask(1, "set a 0")
 	}
 	d.submit(1)
-	d.untilSent(1, 2)
+	d.waitForSend(1, 2)
 	d.wait(hop * consensus.Duration(1+old/2))
 	d.restart(3)
 	entry := d.state.Node(1).At(index)
@@ -371,27 +373,27 @@ func figure8(d *driver) {
 	d.restart(1)
 	d.elect(1) // (c)
 	if d.judge.notesLog {
-		d.until(3*d.judge.timeout, func() bool { return sameRequest(d.state.Node(3).At(index), entry) })
+		d.waitUntil(3*d.judge.timeout, func() bool { return sameRequest(d.state.Node(3).At(index), entry) })
 	} else {
 		for range 1 + variant {
-			d.untilSent(3, 1)
+			d.waitForSend(3, 1)
 		}
 	}
 	d.crash(3) // before it gets more
 	d.wait(2 * hop)
-	reached := !d.stopped() && d.conflict(1, 5) && sameRequest(d.state.Node(3).At(index), entry)
+	reached := !d.isStopped() && d.logsConflict(1, 5) && sameRequest(d.state.Node(3).At(index), entry)
 	d.crash(1)
 	d.restart(3, 5)
 	d.failOver(5, 3, 4, 5) // (d), or (e) if N3 has an entry of the last term of N1
-	d.requireLogs(func() bool { return reached })
+	d.compareWithFigure(func() bool { return reached })
 }
 
 func sameRequest(a, b trace.Cell) bool {
 	return a.Set && b.Set && a.Client == b.Client && a.Seq == b.Seq
 }
 
-// conflict reports whether two nodes have different entries at some index.
-func (d *driver) conflict(a, b node) bool {
+// logsConflict reports whether two nodes have different entries at some index.
+func (d *driver) logsConflict(a, b node) bool {
 	other, index := d.state.Node(b), consensus.Index(0)
 	return slices.ContainsFunc(d.state.Node(a).Log, func(c trace.Cell) bool {
 		index++
@@ -399,10 +401,10 @@ func (d *driver) conflict(a, b node) bool {
 	})
 }
 
-// requireLogs notes whether the logs are as a figure has them. The play goes on in any case.
-func (d *driver) requireLogs(asInFigure func() bool) {
+// compareWithFigure notes a doubt unless the logs are those of the figure. The play continues in any case.
+func (d *driver) compareWithFigure(asInFigure func() bool) {
 	switch {
-	case d.stopped():
+	case d.isStopped():
 	case !d.judge.notesLog:
 		d.doubt = phrase.Format("the engine notes no log, so nobody can see whether the logs were those of the figure")
 	case !asInFigure():
@@ -412,10 +414,10 @@ func (d *driver) requireLogs(asInFigure func() bool) {
 
 // Snapshots.
 
-// leaveBehind lets the leader replace entries by a snapshot.
-func (d *driver) leaveBehind() {
+// forceSnapshot sends requests until N1 has replaced the current entries by a snapshot.
+func (d *driver) forceSnapshot() {
 	for range 2 { // The first snapshot may end before the entries that matter.
-		d.require(!d.stopped() && d.loadUntilSnapshot(1), phrase.Format("the leader made no snapshot when the trial needed it"))
+		d.require(!d.isStopped() && d.loadUntilSnapshot(1), phrase.Format("the leader made no snapshot when the trial needed it"))
 	}
 	d.wait(4 * hop)
 }
@@ -423,18 +425,19 @@ func (d *driver) leaveBehind() {
 // farBehind lets N3 miss entries that the leader no longer has. The transfer is undisturbed, interrupted, or has copies
 // and late messages. Then N3 restarts, and is the only node with the last write.
 func farBehind(d *driver) {
+	const interrupted, unreliable = 1, 2
 	disturbance := d.choose(3)
-	if disturbance == 2 {
+	if disturbance == unreliable {
 		d.setup.Dials[scenario.Copies], d.setup.Dials[scenario.Reorder] = scenario.Million/3, scenario.Million
 		d.setup.Dials[scenario.Jitter] = int64(hop)
 	}
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.crash(3)
 	d.write(1)
-	d.leaveBehind()
+	d.forceSnapshot()
 	d.restart(3)
-	if disturbance == 1 {
-		d.until(d.judge.timeout, func() bool { return d.state.Node(3).Writing })
+	if disturbance == interrupted {
+		d.waitUntil(d.judge.timeout, func() bool { return d.state.Node(3).Writing })
 		d.reboot(3)
 	}
 	d.crash(2)
@@ -447,10 +450,10 @@ func farBehind(d *driver) {
 
 // repeatAfterSnapshot repeats a request that is only in snapshots by now.
 func repeatAfterSnapshot(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	client := d.loseAnswer()
 	d.act(scenario.Action{Kind: scenario.Pause, Node: client, Value: int64(60 * consensus.Second)})
-	d.leaveBehind()
+	d.forceSnapshot()
 	d.reboot(1, 2, 3)
 	d.heal()
 	d.expectProgress()
@@ -462,7 +465,7 @@ func repeatAfterSnapshot(d *driver) {
 
 // staleRead asks a deposed leader, or a follower that is cut off, for a write that it has missed.
 func staleRead(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.write(1)
 	leader, stale := node(1), node(3)
 	if d.choose(2) == 0 {
@@ -476,12 +479,12 @@ func staleRead(d *driver) {
 	d.wait(6 * hop)
 }
 
-// readAtNewLeader asks a new leader for a write before it knows that the write is committed.
+// readAtNewLeader asks a new leader for a write before that leader has learned that the write is committed.
 func readAtNewLeader(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.connect(1, 2)
 	client := d.submit(1)
-	d.untilSent(2, 1)
+	d.waitForSend(2, 1)
 	d.cut(1, 2)
 	d.await(client)
 	d.elect(2, 3)
@@ -492,21 +495,22 @@ func readAtNewLeader(d *driver) {
 // loseAnswer lets N1 carry out a command that fails if it is done twice. The answer is lost.
 func (d *driver) loseAnswer() (client node) {
 	d.write(1)
-	d.impatient()
+	d.shortenPatience()
 	client = d.ask(1, "delete "+d.lastKey())
 	d.cut(1, client)
-	d.untilSent(1, client)
+	d.waitForSend(1, client)
 	d.wait(hop)
 	return client
 }
 
+// awaitRepeated waits until a client that repeats its request gets an answer or gives up.
 func (d *driver) awaitRepeated(client node) {
-	d.until(scenario.AttemptsMax*d.judge.timeout, func() bool { return d.isFree(client) })
+	d.waitUntil(scenario.AttemptsMax*d.judge.timeout, func() bool { return d.isFree(client) })
 }
 
 // repeatedRequest lets a client ask again: the same leader, the next one, or a cluster that has restarted.
 func repeatedRequest(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	client := d.loseAnswer()
 	d.heal()
 	switch d.choose(3) {
@@ -518,10 +522,10 @@ func repeatedRequest(d *driver) {
 	d.awaitRepeated(client)
 }
 
-// replacedRequest lets clients wait at a leader whose entries the next leader replaces. That happens while it follows, or
-// before it leads again.
+// replacedRequest lets clients wait at a leader whose entries the next leader replaces. In one variant the old leader
+// stays a follower, and in the other it is elected again.
 func replacedRequest(d *driver) {
-	d.startLed(3)
+	d.startWithLeader(3)
 	d.connect(2, 3)
 	d.submit(1)
 	d.submit(1)

@@ -21,7 +21,7 @@ const (
 )
 
 const (
-	// stallTimeouts is how many times the time for an election may pass without progress, while a majority is connected.
+	// stallTimeouts is the number of election timeouts that may pass without progress while a majority is connected.
 	stallTimeouts = 40
 	// electionsMax is how many leaders may be elected one after the other while nothing is broken.
 	electionsMax = 8
@@ -48,7 +48,7 @@ type run struct {
 	answers *search.Judge
 	fault   *fault
 
-	// These come from the notes of the engine, or else from its messages.
+	// These come from the notes of the engine. If it notes no roles, leads and terms come from its messages.
 	leads     consensus.NodeSet
 	terms     [consensus.NodesMax + 1]consensus.Term
 	compacted consensus.NodeSet // the nodes that have noted a snapshot
@@ -56,11 +56,11 @@ type run struct {
 	answered    int                // the number of answers to clients
 	healthy     bool               // see isHealthy
 	waited      consensus.Duration // how long clients have asked in vain since the last answer or fault
-	attempts    int                // of clients
-	backlog     int                // attempts before the last fault
+	attempts    int                // the number of requests and retries of clients
+	backlog     int                // the number of attempts before the last fault
 	lastAttempt consensus.Time
 	lastLeader  consensus.Time // the last moment with a leader or a fault
-	elections   int            // since the last fault or answer
+	elections   int            // the number of leaders since the last fault or answer
 }
 
 func (j *Judge) newRun(script scenario.Script) (*run, error) {
@@ -71,14 +71,14 @@ func (j *Judge) newRun(script scenario.Script) (*run, error) {
 	return &run{judge: j, world: w, state: trace.NewState(script.Setup.Nodes, script.Setup.Clients), answers: search.NewJudge(w)}, nil
 }
 
-// over reports whether nothing more is to be learned from the run.
-func (r *run) over() bool {
+// isOver reports whether the run has a fault or too many events.
+func (r *run) isOver() bool {
 	return r.fault != nil || r.world.Full() || len(r.events) > eventsFree+eventsPerSecond*int(r.world.Now()/consensus.Second)
 }
 
-// advance runs until done returns true, at most up to a moment. It reports whether done has. A nil function never does.
+// advance runs until done returns true, at most up to a moment. It reports whether done has returned true. done may be nil.
 func (r *run) advance(until consensus.Time, done func() bool) bool {
-	for r.observe(); !r.over(); r.observe() {
+	for r.observe(); !r.isOver(); r.observe() {
 		if done != nil && done() {
 			return true
 		}
@@ -111,13 +111,14 @@ func (r *run) observe() {
 	}
 }
 
+// fail records a fault, unless the run has one already.
 func (r *run) fail(broke string, at consensus.Time) {
 	if r.fault == nil {
 		r.fault = &fault{broke, at, len(r.events) - 1}
 	}
 }
 
-// judgeAnswers looks for an answer that no single machine gives. Call it at the end of the run.
+// judgeAnswers looks for an answer that is not linearizable. Call it at the end of the run.
 func (r *run) judgeAnswers() {
 	if promise, event, at := r.answers.Broken(); promise != nil && (r.fault == nil || at < r.fault.at) {
 		r.fault = &fault{promise.ID, at, int(event)}
@@ -138,7 +139,7 @@ func (r *run) followLeaders(e *trace.Event) {
 	case e.Kind == trace.Role:
 		r.leads.Remove(e.Node)
 	case e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() && !r.judge.notesRole:
-		if e.Sub == r.judge.heartbeat && e.Flags&consensus.FlagReply == 0 {
+		if e.Sub == r.judge.heartbeatKind && e.Flags&consensus.FlagReply == 0 {
 			r.leads.Add(e.Node)
 		} else if e.Term != r.terms[e.Node] {
 			r.leads.Remove(e.Node)
@@ -147,9 +148,9 @@ func (r *run) followLeaders(e *trace.Event) {
 	}
 }
 
-// patienceFor returns how long the cluster may be without progress. It grows with the requests before the last fault,
+// stallLimit returns how long the cluster may be without progress. It grows with the requests before the last fault,
 // because each may be an entry, and a follower that catches up may get one entry with each heartbeat.
-func (r *run) patienceFor() consensus.Duration {
+func (r *run) stallLimit() consensus.Duration {
 	return r.judge.timeout * consensus.Duration(stallTimeouts+r.backlog/4)
 }
 
@@ -157,17 +158,19 @@ func (r *run) patienceFor() consensus.Duration {
 func (r *run) checkProgress(e *trace.Event) {
 	switch e.Kind {
 	case trace.TimerFire, trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Dial, trace.Pause, trace.Wake:
-		if e.Kind != trace.TimerFire || e.ID != 0 {
-			r.healthy, r.waited, r.lastAttempt, r.lastLeader, r.elections = r.isHealthy(), 0, e.T, e.T, 0
-			r.backlog = r.attempts
+		if e.Kind != trace.TimerFire || e.ID != 0 { // A timer counts as a fault only if an action made it expire.
+			r.healthy, r.backlog = r.isHealthy(), r.attempts
+			r.waited, r.elections = 0, 0
+			r.lastAttempt, r.lastLeader = e.T, e.T
 		}
 	case trace.Answer:
-		r.answered, r.waited, r.lastAttempt, r.elections = r.answered+1, 0, e.T, 0
+		r.answered++
+		r.waited, r.elections, r.lastAttempt = 0, 0, e.T
 	case trace.Invoke, trace.Retry:
 		r.attempts++
 		r.waited += min(e.T-r.lastAttempt, r.judge.timeout) // A client that asks rarely gives the cluster few chances.
-		if r.lastAttempt = e.T; r.healthy && r.waited >= r.patienceFor() {
-			if r.judge.notesRole && !r.judge.protocol.Leaderless && e.T-r.lastLeader > r.patienceFor()/2 {
+		if r.lastAttempt = e.T; r.healthy && r.waited >= r.stallLimit() {
+			if r.judge.notesRole && !r.judge.protocol.Leaderless && e.T-r.lastLeader > r.stallLimit()/2 {
 				r.fail(noLeader, e.T)
 			}
 			r.fail(unanswered, e.T)
@@ -185,12 +188,12 @@ func (r *run) checkProgress(e *trace.Event) {
 	}
 }
 
-// checkLeader looks for a healthy cluster without a leader. That is the only progress of an engine that answers no request yet.
+// checkLeader looks for a healthy cluster without a leader. It applies only to an engine that answers no request yet.
 func (r *run) checkLeader(now consensus.Time) {
 	if r.leads.Len() > 0 || !r.healthy {
 		r.lastLeader = now
 	}
-	if end := r.lastLeader + r.patienceFor(); !r.judge.answers && now >= end {
+	if end := r.lastLeader + r.stallLimit(); !r.judge.answersRequests && now >= end {
 		r.fail(noLeader, end)
 	}
 }
@@ -232,8 +235,8 @@ func (r *run) script() scenario.Script {
 	return scenario.Script{Setup: *r.world.Setup(), Actions: actions, For: r.fault.at + 1}
 }
 
-// found returns the fault for a search.Shrinker, or nil if there is none.
-func (r *run) found() *search.Found {
+// asFound returns the fault for a search.Shrinker, or nil if there is none.
+func (r *run) asFound() *search.Found {
 	if r.fault == nil {
 		return nil
 	}

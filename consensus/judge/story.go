@@ -13,9 +13,10 @@ import (
 )
 
 const (
-	// leadUp is the number of lines that a story tells up to one that matters.
+	// leadUp is the number of lines that a story keeps up to and including an important line.
 	leadUp = 24
-	gap    = "…"
+	// gap is the line that replaces the lines that are left out.
+	gap = "…"
 )
 
 // promise returns the invariant that the fault breaks, or nil.
@@ -48,7 +49,7 @@ func (r *run) panicText() string {
 	return ""
 }
 
-// panicPlace tells panics apart. It is the first line without its digits, because those are often values.
+// panicPlace returns a key that distinguishes panics: their first line without its digits, which are often values.
 func (r *run) panicPlace() string {
 	line, _, _ := strings.Cut(r.panicText(), "\n")
 	return strings.Join(strings.FieldsFunc(line, func(c rune) bool { return c >= '0' && c <= '9' }), "")
@@ -57,7 +58,7 @@ func (r *run) panicPlace() string {
 // summary returns the fault without its story. All broken promises without a clue have the same key, because one
 // mistake can break each of them.
 func (r *run) summary() frame.Fault {
-	found := r.found()
+	found := r.asFound()
 	f := frame.Fault{Key: found.Broke, Broke: r.fault.broke, Script: found.Script.String(), Size: uint32(found.Size())}
 	f.Title, _, _ = r.describe()
 	if c := r.clue(); c != nil {
@@ -68,8 +69,8 @@ func (r *run) summary() frame.Fault {
 	return f
 }
 
-// tell returns the fault with its story.
-func (r *run) tell() frame.Fault {
+// faultWithStory returns the fault with its story.
+func (r *run) faultWithStory() frame.Fault {
 	f, c := r.summary(), r.clue()
 	end := frame.StoryLine{At: r.fault.at, Matters: true}
 	_, end.Text, f.Advice = r.describe()
@@ -111,7 +112,7 @@ func (r *run) missedWrite() string {
 	return ""
 }
 
-// abridge keeps the lines that lead up to one that matters. A line without words stands for the others.
+// abridge keeps the important lines and those shortly before them. It replaces each run of other lines by a gap.
 func abridge(story []frame.StoryLine) (short []frame.StoryLine) {
 	for i, line := range story {
 		if slices.ContainsFunc(story[i:min(i+leadUp, len(story))], func(l frame.StoryLine) bool { return l.Matters }) {
@@ -125,14 +126,14 @@ func abridge(story []frame.StoryLine) (short []frame.StoryLine) {
 
 // describe returns the name of the fault, the sentence for its moment, and what it usually comes from.
 func (r *run) describe() (title, sentence, advice string) {
-	waited := r.patienceFor().String()
+	waited := r.stallLimit().String()
 	switch r.fault.broke {
 	case noLeader:
 		return phrase.Format("No leader"), phrase.Format("A majority runs and is connected, but after {1} it still has no leader.", waited),
 			phrase.Format("Each node needs a running election timer, with a new random time whenever it is set. Restart it only for a message of the leader or a vote that is granted, and take over each newer term (section 5.2).")
 	case unanswered:
 		title, sentence = phrase.Format("No answer"), phrase.Format("A majority runs and is connected, but clients have asked in vain for {1}.", waited)
-		if !r.judge.answers {
+		if !r.judge.answersRequests {
 			return title, sentence, r.nextToBuild()
 		}
 		return title, sentence, phrase.Format("Look at the end of the run. Does the leader send lost entries again, and go back when a follower rejects them? Does a new leader reset nextIndex? Does a node set its timers after a restart? Is a repeated request answered?")
@@ -186,8 +187,8 @@ type teller struct {
 	*run
 	state     *trace.State      // before the event
 	restoring consensus.NodeSet // the nodes that have had no input since their start
-	delayed   []uint32          // the numbers of messages
-	lastInput *trace.Event      // of any node
+	delayed   []uint32          // the IDs of the delayed messages
+	lastInput *trace.Event      // the last input of any node
 }
 
 // isAlone reports whether a partition separates a node from all others.
@@ -195,7 +196,7 @@ func (t *teller) isAlone(id node) bool {
 	return !slices.ContainsFunc(t.state.Nodes, func(n trace.Node) bool { return n.ID != id && !t.state.Partitioned(id, n.ID) })
 }
 
-// sentence returns "" for an event that the story leaves out.
+// sentence returns the line for an event, or "" if the story leaves the event out.
 func (t *teller) sentence(e *trace.Event) string {
 	name, peer := e.Node.String(), e.Peer.String()
 	if e.Kind == trace.Deliver || e.Kind == trace.TimerFire || e.Kind == trace.Boot {
@@ -234,8 +235,8 @@ func (t *teller) sentence(e *trace.Event) string {
 		return t.dialSentence(e)
 	case trace.Vote:
 		switch n := t.state.Node(e.Node); {
-		case t.restoring.Has(e.Node): // It has read the vote from its disk.
-		case e.Peer == e.Node && t.judge.protocol.Roles[n.Role].Seeks && t.isAlone(e.Node): // It does so again and again.
+		case t.restoring.Has(e.Node): // The node has read the vote from its disk.
+		case e.Peer == e.Node && t.judge.protocol.Roles[n.Role].Seeks && t.isAlone(e.Node): // An isolated node campaigns again and again.
 		case e.Peer == e.Node:
 			return phrase.Format("{1} stands for election in term {2}.", name, int(n.Term))
 		case e.Peer != consensus.None:
@@ -273,7 +274,7 @@ func (t *teller) messageName(e *trace.Event) string {
 	return ""
 }
 
-// networkSentence tells the action behind a Heal or a Partition, which can have several events.
+// networkSentence describes the action behind a Heal or a Partition, which can have several events.
 func (t *teller) networkSentence(e *trace.Event) string {
 	a := &t.world.Actions()[e.ID-1]
 	switch {
@@ -292,6 +293,7 @@ func (t *teller) networkSentence(e *trace.Event) string {
 	return phrase.Format("Messages from {1} to {2} arrive again.", e.Node.String(), e.Peer.String())
 }
 
+// dialSentence describes a changed setting. It returns "" for the settings of clients.
 func (t *teller) dialSentence(e *trace.Event) string {
 	dial := scenario.Dial(e.Sub)
 	value := scenario.FormatDial(dial, trace.Wide(e.A, e.B))

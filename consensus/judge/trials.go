@@ -6,7 +6,7 @@ import (
 	"parley/consensus/scenario"
 )
 
-// trial asks one question about an engine.
+// trial is a group of plays that test one aspect of an engine.
 type trial struct {
 	id, name, description string
 	plays                 []play
@@ -83,17 +83,18 @@ func (j *Judge) list(effort int) (list []frame.Trial) {
 // whySkipped says why a trial makes no sense for the engine, or returns "".
 func (j *Judge) whySkipped(t *trial) string {
 	switch {
-	case t.id == "elections" && (j.notesRole || j.answers), t.id == "replication":
+	case t.id == "elections" && (j.notesRole || j.answersRequests), t.id == "replication":
 	case t.id == "elections":
 		return phrase.Format("the engine notes no role and answers no request")
-	case !j.answers:
+	case !j.answersRequests:
 		return phrase.Format("the engine answers no request yet")
-	case t.id == "snapshots" && !j.snapshots:
+	case t.id == "snapshots" && !j.makesSnapshots:
 		return phrase.Format("the engine made no snapshot in {1} requests", snapshotRequests)
 	}
 	return ""
 }
 
+// variants returns the number of runs in one round of the trial.
 func (t *trial) variants() (n int) {
 	for _, p := range t.plays {
 		n += p.variants

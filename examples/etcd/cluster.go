@@ -23,9 +23,9 @@ type cluster struct {
 	logger raft.TraceLogger
 
 	now      time.Time
-	nodes    []*node // by ID-1
-	flying   []*raftpb.Message
-	minority []uint64 // these nodes reach only each other
+	nodes    []*node           // by ID-1
+	flying   []*raftpb.Message // they arrive at the next tick
+	minority []uint64          // these nodes reach only each other
 }
 
 type node struct {
@@ -129,7 +129,7 @@ func (c *cluster) deliver(m *raftpb.Message) {
 	from, to := c.nodes[m.GetFrom()-1], c.nodes[m.GetTo()-1]
 	if to.RawNode != nil && slices.Contains(c.minority, from.id) == slices.Contains(c.minority, to.id) {
 		traceReceived(to.trace, m)
-		_ = to.Step(m) // it refuses replies of nodes that are no members
+		_ = to.Step(m) // Step refuses replies from nodes that are not members.
 		c.handleReady(to)
 	} else if m.GetType() == raftpb.MsgSnap && from.RawNode != nil {
 		from.ReportSnapshot(to.id, raft.SnapshotFailure)

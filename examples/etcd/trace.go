@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"strconv"
 
 	"go.etcd.io/raft/v3"
@@ -64,11 +65,8 @@ var kinds = map[raftpb.MessageType]string{
 
 func describe(m *raftpb.Message) tracer.Message {
 	described := tracer.Message{
-		Kind: kinds[m.GetType()], Term: m.GetTerm(), Entries: len(m.GetEntries()),
+		Kind: cmp.Or(kinds[m.GetType()], m.GetType().String()), Term: m.GetTerm(), Entries: len(m.GetEntries()),
 		Fields: map[string]any{"type": m.GetType().String(), "index": m.GetIndex(), "logTerm": m.GetLogTerm(), "commit": m.GetCommit()},
-	}
-	if described.Kind == "" {
-		described.Kind = m.GetType().String()
 	}
 	if raft.IsResponseMsg(m.GetType()) {
 		described.OK = new(!m.GetReject())
@@ -76,6 +74,7 @@ func describe(m *raftpb.Message) tracer.Message {
 	return described
 }
 
+// name returns the name of a node in the trace, or "" for no node.
 func name(id uint64) string {
 	if id == raft.None {
 		return ""

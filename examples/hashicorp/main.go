@@ -41,9 +41,9 @@ func partitionAndHeal(c *cluster) {
 }
 
 const (
-	timeout = 200 * time.Millisecond // of elections
+	timeout = 200 * time.Millisecond // the election timeout
 	pause   = 20 * time.Millisecond  // between two commands, or two looks at the cluster
-	latency = 5 * time.Millisecond   // of a message
+	latency = 5 * time.Millisecond   // the delay of a message
 )
 
 type cluster struct {

@@ -28,7 +28,7 @@ func newTracedRaft(
 		switch o.Data {
 		case raft.Follower:
 			trace.Role(tracer.Follower, node.CurrentTerm())
-		case raft.Candidate: // until it votes for itself
+		case raft.Candidate: // The library has no state for PreVote. tracedStable reports the candidate when it votes.
 			trace.Role(tracer.PreCandidate, node.CurrentTerm())
 		case raft.Leader:
 			trace.Role(tracer.Leader, node.CurrentTerm())
@@ -41,7 +41,7 @@ func newTracedRaft(
 	return node, nil
 }
 
-// tracedMachine reports the commit index: what is applied is committed.
+// tracedMachine reports the index of each applied entry as the commit index.
 type tracedMachine struct {
 	raft.FSM
 	trace tracer.Node
@@ -52,7 +52,7 @@ func (m tracedMachine) Apply(entry *raft.Log) any {
 	return m.FSM.Apply(entry)
 }
 
-// tracedLogs reports entries. An entry that replaces others also says that they are gone.
+// tracedLogs reports entries. It need not report deletions, because a conflicting entry replaces those after it.
 type tracedLogs struct {
 	raft.LogStore
 	trace tracer.Node
@@ -100,6 +100,7 @@ func (s tracedStable) Set(key, value []byte) error {
 	return nil
 }
 
+// fullTransport is a transport with the optional methods that the library looks for.
 type fullTransport interface {
 	raft.Transport
 	raft.WithPreVote

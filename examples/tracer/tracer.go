@@ -88,13 +88,13 @@ func (t *Tracer) write(l line) {
 	}
 }
 
-// Node reports for one node.
+// Node reports the changes and messages of one node.
 type Node struct {
 	tracer *Tracer
 	name   string
 }
 
-// Node returns what reports for the node with this name.
+// Node returns the reporter for the node with this name.
 func (t *Tracer) Node(name string) Node { return Node{t, name} }
 
 func (n Node) write(l line) {

@@ -12,7 +12,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// Run is what Parley makes of a trace.
+// Run is a trace after Parley has read it.
 type Run struct {
 	frame.Source
 	File    []byte
@@ -22,7 +22,7 @@ type Run struct {
 	Broken  map[string][]string // sentences, by the name of the invariant
 }
 
-// Read reads a trace. It must have all that the invariants of Raft need.
+// Read reads a trace. The test fails if the trace lacks something that an invariant of Raft needs.
 func Read(t *testing.T, file []byte) *Run {
 	t.Helper()
 	run := &Run{File: file, Count: map[trace.Kind]int{}, Broken: map[string][]string{}}
@@ -56,7 +56,8 @@ func Read(t *testing.T, file []byte) *Run {
 	return run
 }
 
-// Healed checks the trace of a cluster whose leader was cut off and replaced, and which then became whole again.
+// Healed checks the trace of a cluster whose leader was cut off and replaced, and whose partition then ended.
+// All nodes must have the same log, with at least that many commands.
 func (r *Run) Healed(t *testing.T, commands int) {
 	t.Helper()
 	if len(r.Broken) > 0 {

@@ -1,5 +1,5 @@
 // Package kits has the skeletons of own engines, which `parley new engine` writes. The folders go and rust are
-// the skeletons. The README of each is its own beginning, followed by steps.md.
+// the skeletons. The README of a skeleton is the README.md of its folder, followed by steps.md.
 package kits
 
 import (
@@ -17,8 +17,8 @@ import (
 //go:embed steps.md go/README.md go/*.go rust/README.md rust/*.toml rust/src
 var sources embed.FS
 
-// added has the files that cannot be in the folders, because they would take effect in this repository.
-var added = map[string]map[string]string{
+// extraFiles has the files that cannot be in the folders, because they would take effect in this repository.
+var extraFiles = map[string]map[string]string{
 	"go":   {"go.mod": "module raft\n\ngo 1.24\n", ".gitignore": "/raft.wasm\n"},
 	"rust": {".gitignore": "/target/\n"},
 }
@@ -51,7 +51,7 @@ func Write(language, folder string) error {
 
 // filesOf returns the files of a skeleton by their names.
 func filesOf(language string) (map[string]string, error) {
-	files := maps.Clone(added[language])
+	files := maps.Clone(extraFiles[language])
 	if files == nil {
 		return nil, ErrLanguage
 	}
@@ -63,11 +63,12 @@ func filesOf(language string) (map[string]string, error) {
 		files[strings.TrimPrefix(name, language+"/")] = string(content)
 		return err
 	})
-	steps, err2 := sources.ReadFile("steps.md")
+	steps, stepsErr := sources.ReadFile("steps.md")
 	files["README.md"] += "\n" + string(steps)
-	return files, errors.Join(err, err2)
+	return files, errors.Join(err, stepsErr)
 }
 
+// create writes a new file, and makes its folder. It fails if the file exists.
 func create(name, content string) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
 		return err

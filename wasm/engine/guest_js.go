@@ -50,7 +50,7 @@ func (p program) Instantiate(host guest.Host) (guest.Instance, error) {
 }
 
 type instance struct {
-	id   int32 // the script's number for it
+	id   int32 // the number of the instance in guests.js
 	host guest.Host
 }
 
@@ -68,7 +68,7 @@ func (x *instance) Call(name string, args ...uint32) error {
 	return nil
 }
 
-// answer answers a call of import number i. The script has written its count arguments to the same place.
+// answer handles a call of import number i. The script has written count values into arguments.
 //
 //lint:ignore U1000 The script calls it.
 //go:wasmexport answer

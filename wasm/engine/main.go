@@ -14,14 +14,16 @@ import (
 	"syscall/js"
 
 	"parley/consensus/frame"
+	"parley/consensus/hosting/tab"
 	"parley/consensus/registry"
+	"parley/wasm/engine/live"
 )
 
 func main() {
 	registry.FindFile = findFile
 	defer reportPanic()
-	queue := make(chan func(), 256)
-	w := newWorker(post, queue)
+	queue := make(chan func(), 256) // JavaScript's calls wait here, so that one goroutine does all the work.
+	w := live.New(post, func(w *live.Worker) (tab.Platform, error) { return openRoom(w, queue) })
 	js.Global().Set("parleyReceive", js.FuncOf(func(_ js.Value, args []js.Value) any {
 		b := bytesOf(args[0])
 		queue <- func() { w.Receive(b) }

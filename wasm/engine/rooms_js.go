@@ -12,12 +12,7 @@ import (
 	"parley/wasm/engine/live"
 )
 
-// newWorker returns a worker that can join live rooms.
-func newWorker(post func([]byte), queue chan<- func()) *live.Worker {
-	return live.New(post, func(w *live.Worker) (tab.Platform, error) { return openRoom(w, queue) })
-}
-
-// platform is what web/static/room.js does for a tab.
+// platform implements tab.Platform with web/static/room.js.
 type platform struct{ js js.Value }
 
 // openRoom loads room.js. The script's callbacks go through the queue, so that they run one after another.
@@ -30,7 +25,7 @@ func openRoom(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 		})
 	}
 	number := func(v js.Value) uint32 { return uint32(v.Int()) }
-	o := js.Global().Call("parleyRoom", map[string]any{
+	script := js.Global().Call("parleyRoom", map[string]any{
 		"opened": queued(func(args []js.Value) func() {
 			socket := number(args[0])
 			return func() { w.Tab().Opened(socket) }
@@ -66,10 +61,10 @@ func openRoom(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 			return func() { w.Tab().Stored(ticket, ok) }
 		}),
 	})
-	if o.IsNull() {
+	if script.IsNull() {
 		return nil, errors.New("the code for live rooms could not be loaded: check your connection and try again")
 	}
-	return &platform{o}, nil
+	return &platform{script}, nil
 }
 
 func (p *platform) Connect(socket uint32, address string) { p.js.Call("connect", socket, address) }
@@ -79,7 +74,7 @@ func (p *platform) Close(code int)                        { p.js.Call("close", c
 func (p *platform) Alarm(after int)                       { p.js.Call("alarm", after) }
 func (p *platform) Report(why string)                     { p.js.Call("report", why) }
 
-// Draw returns a random number.
+// Draw returns a random number. The script draws 16 bits at a time.
 func (p *platform) Draw() (n uint64) {
 	for range 4 {
 		n = n<<16 | uint64(p.js.Call("draw").Int())

@@ -3,10 +3,10 @@
 // Command files makes files of a run (pictures, logs, journals). The script web/static/files.js
 // loads it when a visitor first needs it, and calls these functions:
 //
-//	parleyUse(texts)                    the file with the texts of a language
-//	parleyMake(frames, order)           order has the fields of maker.Order, in lower case
+//	parleyUse(texts)                    takes the file with the texts of a language
+//	parleyMake(frames, order)           makes a file; order has the fields of maker.Order, in lower case
 //	parleyDraft(frames, site, code, example)  opens the editor of figures, see draft.New
-//	parleyEdit(what, value)             does something in it, see draft.Do
+//	parleyEdit(what, value)             changes the figure in the editor, see draft.Do
 //
 // Frames and files are Uint8Arrays. parleyDraft and parleyEdit return an
 // object that draft.js shows. After an error, a function returns the message as a string.

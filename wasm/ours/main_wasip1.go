@@ -30,7 +30,7 @@ var (
 	engine     consensus.Engine
 	protocol   *consensus.Protocol
 	id         consensus.NodeID
-	kindOffset uint32 // from the engine's kinds of messages to those of the interface
+	kindOffset uint32 // the number that the interface has for the engine's first kind of message
 	effects    consensus.Effects
 
 	role, term, vote, leader, commit uint32
@@ -41,7 +41,7 @@ var (
 // cell is an entry as note_log takes it.
 type cell struct{ term, client, number uint32 }
 
-// timeless hides the deadlines of a machine, because an own engine cannot show commands of its own.
+// timeless hides the deadlines of a machine, because an own engine can report only the commands of clients.
 type timeless struct{ consensus.Saver }
 
 func (m timeless) Clone() consensus.Machine { return timeless{m.Saver.Clone().(consensus.Saver)} }
@@ -153,6 +153,7 @@ func roleOf(r consensus.RoleInfo) uint32 {
 	return guest.Follower
 }
 
+// changeLog applies a note to the copy of the log that note_log gets.
 func changeLog(n consensus.Note) {
 	place := func(index uint32) int { return min(int(max(index, first)-first), len(log)) }
 	switch n.Kind {

@@ -3,7 +3,7 @@
 // Command sweeps runs and draws experiments in a Web Worker. Only the pages of experiments load it. The script
 // web/static/sweeps.js calls two functions:
 //
-//	parleyUse(texts)      the file with the texts of a language
+//	parleyUse(texts)      takes the file with the texts of a language
 //	parleySweep(request)  see answer; after an error, the result is {error} with a sentence
 //
 // A worker keeps no results. So the page can give each request to whichever worker is free.

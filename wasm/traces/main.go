@@ -37,7 +37,7 @@ func main() {
 		js.CopyBytesToJS(array, encoded)
 		script.Call("show", array)
 	})
-	if err != nil && !source.Done { // otherwise the source has the error
+	if err != nil && !source.Done { // Otherwise the page has the error already, in the note of the source.
 		script.Call("refuse", phrase.Of(err), !errors.Is(err, foreign.ErrFormat))
 	}
 }
@@ -47,7 +47,7 @@ type stream struct {
 	script js.Value
 	done   js.Func
 	pieces chan js.Value
-	rest   js.Value // what was not read yet of the last piece
+	rest   js.Value // the unread bytes of the last piece
 }
 
 func (s *stream) Read(p []byte) (int, error) {

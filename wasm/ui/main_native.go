@@ -1,10 +1,7 @@
 //go:build !js
 
+// Command ui is built for js/wasm only; this file lets native tools see the
+// package.
 package main
 
-import "os"
-
-func main() {
-	println("ui runs in a browser: make build compiles it for js/wasm")
-	os.Exit(2)
-}
+func main() { panic("ui runs in a browser: build it with GOOS=js GOARCH=wasm") }

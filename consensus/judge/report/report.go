@@ -24,12 +24,13 @@ const (
 // Report is what is known about an engine so far.
 type Report struct {
 	Trials []Trial
-	// Faults are in the order of the trials, each cause once. They come when all trials are over, and their stories after that.
+	// Faults are in the order of the trials, each cause once. They are set when all trials are over, and get
+	// their stories later.
 	Faults []frame.Fault
 
 	engine    string
 	effort    uint32
-	asked     bool // for the list of trials
+	listAsked bool // the task that lists the trials was handed out
 	running   int  // tasks that were handed out and have no result yet
 	collected bool // Faults is filled
 	shortened int  // the number of Faults that were handed out
@@ -38,12 +39,12 @@ type Report struct {
 // Trial is a trial with its results. It ends with its first run that has a fault.
 type Trial struct {
 	frame.Trial
-	Fault int // the place of its fault in Report.Faults, from 1; 0: none, not known yet, or not told
+	Fault int // the place of its fault in Report.Faults, from 1; 0: none, not known yet, or left out
 
 	results []*frame.Examined // by run, as far as they were handed out; nil: it has no result yet
 }
 
-// New begins a report about the engine of a script.
+// New begins a report. engine is a script that names the engine. effort multiplies the number of runs.
 func New(engine string, effort uint32) *Report { return &Report{engine: engine, effort: effort} }
 
 // Tally returns how many runs count so far, how many of them reached their situation, and the last of them.
@@ -76,15 +77,16 @@ func (t *Trial) Verdict() (v Verdict, why string) {
 
 // wantsRun reports whether another run is to be handed out.
 func (t *Trial) wantsRun() bool {
-	return len(t.results) < int(t.Runs) && !slices.ContainsFunc(t.results, func(r *frame.Examined) bool { return r != nil && r.Fault.Key != "" })
+	hasFault := slices.ContainsFunc(t.results, func(r *frame.Examined) bool { return r != nil && r.Fault.Key != "" })
+	return len(t.results) < int(t.Runs) && !hasFault
 }
 
 // Next returns a task. It returns false if there is none until another result has come, or if the report is done.
 func (r *Report) Next() (task frame.Examine, ok bool) {
 	task = frame.Examine{Engine: r.engine, Effort: r.effort}
 	switch i := slices.IndexFunc(r.Trials, func(t Trial) bool { return t.wantsRun() }); {
-	case !r.asked:
-		r.asked = true
+	case !r.listAsked:
+		r.listAsked = true
 	case i >= 0:
 		t := &r.Trials[i]
 		task.Task, task.Trial, task.Run = frame.TryRun, uint32(i), uint32(len(t.results))
@@ -99,7 +101,7 @@ func (r *Report) Next() (task frame.Examine, ok bool) {
 	return task, true
 }
 
-// Take takes the result of a task.
+// Take records the result of a task that Next has handed out.
 func (r *Report) Take(task frame.Examine, result frame.Examined) {
 	r.running--
 	switch task.Task {
@@ -114,7 +116,10 @@ func (r *Report) Take(task frame.Examine, result frame.Examined) {
 	}
 	if !r.collected && r.running == 0 && !slices.ContainsFunc(r.Trials, func(t Trial) bool { return t.wantsRun() }) {
 		r.collected = true
-		r.collect(func(t *Trial) frame.Fault { _, _, last := t.Tally(); return last.Fault })
+		r.collect(func(t *Trial) frame.Fault {
+			_, _, last := t.Tally()
+			return last.Fault
+		})
 		return
 	}
 	if faults := r.Faults; r.Done() { // A short run can show that two faults have the same cause.
@@ -128,10 +133,13 @@ func (r *Report) Take(task frame.Examine, result frame.Examined) {
 	}
 }
 
-// collect keeps the smallest fault of each cause. A fault without a known cause waits until the others are mended.
+// collect keeps the smallest fault of each cause. Faults without a known cause are left out while others have one.
 func (r *Report) collect(faultOf func(*Trial) frame.Fault) {
 	r.Faults = nil
-	explained := slices.ContainsFunc(r.Trials, func(t Trial) bool { key := faultOf(&t).Key; return key != "" && key != frame.Unexplained })
+	explained := slices.ContainsFunc(r.Trials, func(t Trial) bool {
+		key := faultOf(&t).Key
+		return key != "" && key != frame.Unexplained
+	})
 	for i := range r.Trials {
 		f := faultOf(&r.Trials[i])
 		if f.Key == "" || f.Key == frame.Unexplained && explained {

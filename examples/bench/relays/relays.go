@@ -40,7 +40,7 @@ func main() {
 }
 
 // usage answers with the seconds of processor time and the bytes of memory that this program uses. The
-// benchmark's own server has the same function. It is in another module.
+// benchmark's own server has the same function, but in another module.
 func usage(w http.ResponseWriter, _ *http.Request) {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
@@ -57,7 +57,7 @@ const writeTimeout = 10 * time.Second
 // queueMax is how many frames wait for one connection before it is dropped.
 const queueMax = 1024
 
-// gorillaRelay answers with a room for each path: one goroutine for each room, and a reader and a writer for each
+// gorillaRelay serves a room for each path: one goroutine for each room, and a reader and a writer for each
 // connection.
 func gorillaRelay() http.Handler {
 	rooms := map[string]*hub{}
@@ -83,6 +83,7 @@ func gorillaRelay() http.Handler {
 	})
 }
 
+// hub is a room of gorillaRelay.
 type hub struct {
 	join, leave chan *member
 	broadcast   chan []byte
@@ -142,30 +143,33 @@ func (m *member) read(h *hub) {
 	}
 }
 
-// gwsRelay answers with a room for each path: one lock for each room, and the library's own queue for
+// gwsRelay serves a room for each path: one lock for each room, and the library's own queue for
 // each connection.
 func gwsRelay() http.Handler {
-	e := &gwsHandler{rooms: map[string]*gwsRoom{}}
-	upgrader := gws.NewUpgrader(e, &gws.ServerOption{})
+	handler := &gwsHandler{rooms: map[string]*gwsRoom{}}
+	upgrader := gws.NewUpgrader(handler, &gws.ServerOption{})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ws, err := upgrader.Upgrade(w, r)
 		if err != nil {
 			return
 		}
-		e.mu.Lock()
-		c := e.rooms[r.URL.Path]
-		if c == nil {
-			c = &gwsRoom{}
-			e.rooms[r.URL.Path] = c
+		handler.mu.Lock()
+		room := handler.rooms[r.URL.Path]
+		if room == nil {
+			room = &gwsRoom{}
+			handler.rooms[r.URL.Path] = room
 		}
-		e.mu.Unlock()
-		c.mu.Lock()
-		c.members = append(c.members, ws)
-		c.mu.Unlock()
-		ws.Session().Store("crowd", c)
+		handler.mu.Unlock()
+		room.mu.Lock()
+		room.members = append(room.members, ws)
+		room.mu.Unlock()
+		ws.Session().Store(roomKey, room)
 		go ws.ReadLoop()
 	})
 }
+
+// roomKey is the key of a connection's *gwsRoom in its session.
+const roomKey = "room"
 
 type gwsRoom struct {
 	mu      sync.Mutex
@@ -179,27 +183,27 @@ type gwsHandler struct {
 }
 
 func roomOf(ws *gws.Conn) *gwsRoom {
-	c, _ := ws.Session().Load("crowd")
-	return c.(*gwsRoom)
+	room, _ := ws.Session().Load(roomKey)
+	return room.(*gwsRoom)
 }
 
 // OnClose takes a connection out of its room.
-func (e *gwsHandler) OnClose(ws *gws.Conn, _ error) {
-	c := roomOf(ws)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.members = slices.DeleteFunc(c.members, func(m *gws.Conn) bool { return m == ws })
+func (handler *gwsHandler) OnClose(ws *gws.Conn, _ error) {
+	room := roomOf(ws)
+	room.mu.Lock()
+	defer room.mu.Unlock()
+	room.members = slices.DeleteFunc(room.members, func(m *gws.Conn) bool { return m == ws })
 }
 
-// OnMessage hands a message to all in the room.
-func (e *gwsHandler) OnMessage(ws *gws.Conn, message *gws.Message) {
+// OnMessage sends a message to all members of the room.
+func (handler *gwsHandler) OnMessage(ws *gws.Conn, message *gws.Message) {
 	defer func() { _ = message.Close() }()
-	c := roomOf(ws)
+	room := roomOf(ws)
 	b := gws.NewBroadcaster(gws.OpcodeBinary, message.Bytes())
 	defer func() { _ = b.Close() }()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, m := range c.members {
+	room.mu.Lock()
+	defer room.mu.Unlock()
+	for _, m := range room.members {
 		_ = b.Broadcast(m)
 	}
 }

@@ -77,6 +77,8 @@ const (
 	flagPayload = 8
 )
 
+// The kinds are the numbers by which Parley knows the messages of Raft. 5 and 6 belong to PreVote.
+
 func (m RequestVote) header() (kind, term, flags int)      { return 1, m.Term, 0 }
 func (m RequestVoteReply) header() (kind, term, flags int) { return 2, m.Term, verdict(m.VoteGranted) }
 
@@ -91,6 +93,7 @@ func (m AppendEntriesReply) header() (kind, term, flags int)   { return 4, m.Ter
 func (m InstallSnapshot) header() (kind, term, flags int)      { return 7, m.Term, flagPayload }
 func (m InstallSnapshotReply) header() (kind, term, flags int) { return 8, m.Term, flagReply }
 
+// verdict returns the flags of a reply that says yes or no.
 func verdict(yes bool) (flags int) {
 	if yes {
 		return flagReply | flagYes

@@ -1,5 +1,11 @@
 package main
 
+// Times in milliseconds. An election timer runs for electionTimeout up to twice as long.
+const (
+	heartbeatInterval = 50
+	electionTimeout   = 150
+)
+
 // Node is one server of Raft. So far it elects a leader. README.md says what to write next.
 type Node struct {
 	Parley
@@ -8,7 +14,7 @@ type Node struct {
 	id          int
 	peers       []int // the other nodes
 	role        Role
-	leader      int          // of the current term, or 0
+	leader      int          // the leader of the current term, or 0
 	votes       map[int]bool // the nodes that have voted for this candidate
 	commitIndex int
 }
@@ -89,7 +95,9 @@ func (n *Node) sendHeartbeats() {
 	for _, peer := range n.peers {
 		n.Send(peer, AppendEntries{Term: n.CurrentTerm, LeaderID: n.id})
 	}
-	n.SetTimer(HeartbeatTimer, 50)
+	n.SetTimer(HeartbeatTimer, heartbeatInterval)
 }
 
-func (n *Node) resetElectionTimer() { n.SetTimer(ElectionTimer, 150+n.Random(150)) }
+func (n *Node) resetElectionTimer() {
+	n.SetTimer(ElectionTimer, electionTimeout+n.Random(electionTimeout))
+}

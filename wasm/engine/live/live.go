@@ -16,10 +16,10 @@ import (
 type Worker struct {
 	runner *runner.Runner
 	post   func([]byte)
-	open   func(*Worker) (tab.Platform, error)
+	open   func(*Worker) (tab.Platform, error) // loads the code that connects to rooms
 
 	tab    *tab.Tab       // nil before the first room
-	mirror *runner.Mirror // of the last room; nil before its run is known
+	mirror *runner.Mirror // repeats the run of the last room; nil before that run is known
 }
 
 // New returns a worker without a run, in no room. It sends frames with post. It calls open before

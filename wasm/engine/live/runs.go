@@ -14,7 +14,7 @@ import (
 // A room can have one run after another (frame.Load), and keeps the scripts of earlier runs. The relay understands
 // only scripts. So the worker converts links and recordings to scripts, and scripts to links.
 
-// scriptMax is the largest size of a script in a frame for the relay, in bytes.
+// scriptMax is the largest size of a script in a frame for the relay, in bytes. The rest of the frame needs 16.
 const scriptMax = hosting.SizeMax - 16
 
 // load asks the room for another run.

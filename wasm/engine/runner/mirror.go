@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"math"
+
 	"parley/consensus"
 	"parley/consensus/check/jury"
 	"parley/consensus/frame"
@@ -18,12 +20,12 @@ type Mirror struct {
 	jury   jury.Jury
 	script string
 
-	run     *run
-	actions []scenario.Action // the actions that the mirror has not reached yet
-	heads   []frame.Head      // not compared yet, in order
-	seen    int               // number of events that were compared
-	now     consensus.Time    // the time of the last comparison
-	err     error             // why the mirror cannot answer; nil: it can
+	run      *run
+	actions  []scenario.Action // the actions that the mirror has not reached yet
+	heads    []frame.Head      // not compared yet, in order
+	compared int               // the number of events that were compared
+	now      consensus.Time    // the time of the last comparison
+	err      error             // why the mirror cannot answer; nil: it can
 }
 
 // headSpacing is the smallest number of events between two stored heads. The run has to reach the
@@ -80,7 +82,7 @@ func (m *Mirror) answerOrFail(f frame.Frame) (frame.Frame, error) {
 		if f, ok := f.(frame.Inspect); ok {
 			m.reach(int(f.After))
 		} else {
-			m.reach(-1)
+			m.reach(math.MaxInt)
 			m.finish()
 		}
 	}
@@ -90,7 +92,7 @@ func (m *Mirror) answerOrFail(f frame.Frame) (frame.Frame, error) {
 	return m.run.answer(f)
 }
 
-// begin makes the run if there is none yet. It returns false if that is impossible.
+// begin makes the run if there is none yet. It returns false if the mirror has an error.
 func (m *Mirror) begin() bool {
 	if m.run == nil && m.err == nil {
 		m.run, m.err = newRun(m.script)
@@ -98,13 +100,13 @@ func (m *Mirror) begin() bool {
 	return m.err == nil
 }
 
-// reach continues the run to the first head with at least that many events. With -1, it continues to the last head.
+// reach continues the run to the first head with at least that many events, or to the last head.
 func (m *Mirror) reach(events int) {
-	for m.err == nil && len(m.heads) > 0 && (events < 0 || m.seen < events) {
+	for m.err == nil && len(m.heads) > 0 && m.compared < events {
 		h := m.heads[0]
 		m.heads = m.heads[1:]
 		m.runTo(h)
-		m.seen, m.now = int(h.Events), h.Time
+		m.compared, m.now = int(h.Events), h.Time
 	}
 }
 
@@ -143,7 +145,7 @@ func (m *Mirror) finish() {
 	m.run.history.RunUntil(m.now, 0)
 }
 
-// act does the next action at its time.
+// act does the next action at its time. If that fails, it sets err and returns false.
 func (m *Mirror) act() bool {
 	if err := m.run.history.Insert(m.actions[0]); err != nil {
 		m.err = phrase.Errorf("an action of the room is impossible here: {1}", err)

@@ -42,13 +42,13 @@ type Runner struct {
 	hunter   *search.Hunt      // nil: no hunt has begun
 	explorer *explore.Explorer // nil: no exploration has begun
 
-	sentEvents, sentTexts int // how many the page has received
+	sentEvents, sentTexts int // how many events and texts the page has received
 }
 
 // New returns a Runner without a run. It sends frames with post.
 func New(post func([]byte)) *Runner { return &Runner{post: post} }
 
-// Ready says that the worker has started.
+// Ready tells the page that the worker has started, and which algorithms and machines it has.
 func (r *Runner) Ready() {
 	ready, known := frame.Ready{Build: "parley"}, registry.Known()
 	for _, p := range known.Protocols {
@@ -133,7 +133,8 @@ func (r *Runner) open(request uint32, f frame.Open) (frame.Frame, error) {
 	return r.replaceRun(request, opened, nil), nil
 }
 
-// refuseRun returns the answer for a script that cannot be opened. If only its file is missing, the page can ask for that.
+// refuseRun returns the answer for a script that cannot be opened. If only the file of its own engine is
+// missing, the answer has the script, so that the page can ask for the file and try again.
 func refuseRun(err error, script string, until consensus.Time) frame.Refused {
 	refused := Refusal(err)
 	if _, missing := errors.AsType[*registry.MissingFileError](err); missing {

@@ -21,10 +21,10 @@ const (
 type trial struct {
 	frame.Tried
 	protocol   *consensus.Protocol
-	server     consensus.NodeID                         // the node that answered last
+	lastServer consensus.NodeID                         // the node that answered last
 	leads      consensus.NodeSet                        // the nodes that lead
 	applied    [consensus.ClientsMax + 1]uint32         // the last request of each client that took effect
-	asked      [consensus.ClientsMax + 1]consensus.Time // when each client sent its request for the last time
+	askedAt    [consensus.ClientsMax + 1]consensus.Time // when each client sent its request for the last time
 	isNew      [consensus.ClientsMax + 1]bool           // the request of each client was made after the crash
 	tookEffect bool                                     // a request took effect after the crash
 }
@@ -40,16 +40,16 @@ func try(f frame.Try) (frame.Frame, error) {
 		return nil, err
 	}
 	t := trial{protocol: w.Protocol()}
-	t.Fault, t.Noticed, t.Leader, t.Asked, t.Served = -1, -1, -1, -1, -1
-	for at := trialFault; at <= trialTimeout && t.server == consensus.None; at += trialStep {
+	t.Fault, t.Noticed, t.Leader, t.Asked, t.Served = -1, -1, -1, -1, -1 // None of them has happened yet.
+	for at := trialFault; at <= trialTimeout && t.lastServer == consensus.None; at += trialStep {
 		t.run(w, at)
 	}
-	if t.server == consensus.None {
+	if t.lastServer == consensus.None {
 		t.Script = s.String()
 		return t.Tried, nil
 	}
-	crash := scenario.Action{At: w.Now(), Kind: scenario.Crash, Node: t.server}
-	if t.leads.Len() > 0 && !t.leads.Has(t.server) { // where all nodes answer, the next proposer crashes
+	crash := scenario.Action{At: w.Now(), Kind: scenario.Crash, Node: t.lastServer}
+	if t.leads.Len() > 0 && !t.leads.Has(t.lastServer) { // where all nodes answer, the next proposer crashes
 		crash.Node = t.leads.Members()[0]
 	}
 	t.Fault = crash.At
@@ -65,7 +65,7 @@ func try(f frame.Try) (frame.Frame, error) {
 	return t.Tried, nil
 }
 
-// run runs up to a moment and reads what happens.
+// run runs the World up to a moment, and observes its events.
 func (t *trial) run(w *sim.World, until consensus.Time) {
 	w.RunUntil(until, 0)
 	_, events := w.Drain()
@@ -80,14 +80,14 @@ func (t *trial) observe(e *trace.Event) {
 	if t.Served >= 0 {
 		return
 	}
-	since := consensus.Duration(-1)
+	since := consensus.Duration(-1) // the time since the crash; negative before it
 	if t.Fault >= 0 {
 		since = e.T - t.Fault
 	}
 	switch e.Kind {
 	case trace.Crash:
 		t.leads.Remove(e.Node)
-		if since >= 0 && t.leads.Len() > 0 {
+		if since >= 0 && t.leads.Len() > 0 { // Another node leads already.
 			t.Noticed, t.Leader = 0, 0
 		}
 	case trace.Role:
@@ -95,7 +95,7 @@ func (t *trial) observe(e *trace.Event) {
 	case trace.Invoke, trace.Retry:
 		if e.Node.IsClient() {
 			c := e.Node - consensus.ClientFirst
-			t.asked[c] = e.T
+			t.askedAt[c] = e.T
 			t.isNew[c] = t.isNew[c] || e.Kind == trace.Invoke && since > 0
 		}
 	case trace.Apply:
@@ -105,9 +105,9 @@ func (t *trial) observe(e *trace.Event) {
 		}
 	case trace.Answer:
 		if since < 0 {
-			t.server = e.Peer
+			t.lastServer = e.Peer
 		} else if c := e.Node - consensus.ClientFirst; t.tookEffect || t.isNew[c] {
-			t.Asked, t.Served = max(0, t.asked[c]-t.Fault), since
+			t.Asked, t.Served = max(0, t.askedAt[c]-t.Fault), since
 		}
 	}
 }

@@ -16,7 +16,8 @@ const (
 	variantPace  = 50_000                     // thousandths of commands per second
 )
 
-// variants has the place of each algorithm in the registry, and the purposes of the options that are on.
+// variants are the algorithms that are compared under a partial partition. It has the place of each algorithm in the registry,
+// and the purposes of the options that are on.
 var variants = [...]struct {
 	algorithm int
 	on        []consensus.Purpose
@@ -64,15 +65,16 @@ func measure(s *scenario.Script, run *frame.VariantRun) error {
 	w.Drain()
 	w.RunUntil(s.For, 0)
 	_, events := w.Drain()
-	answered := variantFault
+	lastAnswer := variantFault
 	for i := range events {
 		switch e := &events[i]; {
 		case e.Kind == trace.Answer:
-			run.Outage, answered = max(run.Outage, e.T-answered), e.T
+			run.Outage, lastAnswer = max(run.Outage, e.T-lastAnswer), e.T
 		case e.Kind == trace.Role && w.Protocol().Roles[e.Sub].Leads:
 			run.Leaders++
 		}
 	}
-	run.Script, run.Serves, run.Outage = s.String(), answered > s.For-variantSpan/3, max(run.Outage, s.For-answered)
+	run.Script, run.Outage = s.String(), max(run.Outage, s.For-lastAnswer)
+	run.Serves = lastAnswer > s.For-variantSpan/3 // A client got an answer in the last third.
 	return nil
 }
