@@ -145,6 +145,14 @@ func (l *log) compact(i consensus.Index) {
 	}
 }
 
+// bytesUpTo returns the size of the commands in the full chunks up to index i, which must be in the log.
+func (l *log) bytesUpTo(i consensus.Index) (bytes int) {
+	for c := range int(i-l.offset) / chunkSize {
+		bytes += len(l.full[c].commands)
+	}
+	return bytes
+}
+
 // logAfter returns an empty log that follows a snapshot.
 func logAfter(s *snapshot) log { return log{offset: s.index, base: s.index, baseTerm: s.term} }
 

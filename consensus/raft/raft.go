@@ -39,6 +39,8 @@ type Raft struct {
 	configs []configuration // the snapshot's configuration, then those in the log; the last one is in force
 	stubs   bool            // the server has received entries or a snapshot without data; see witness.go
 
+	keptBytes int // of the commands that stay in the log although the snapshot has replaced them on the disk
+
 	// Volatile state of a follower.
 	contact  leaderContact
 	incoming incomingSnapshot

@@ -81,7 +81,11 @@ func (r *Raft) compact(out *consensus.Effects) {
 		r.noteCompacted(out)
 		r.probeCompacted(out)
 	}
+	r.keptBytes = r.log.bytesUpTo(i)
 }
+
+// CachedBytes implements consensus.Caching.
+func (r *Raft) CachedBytes() int { return r.keptBytes }
 
 // noteCompacted notes up to which index the log is compacted.
 func (r *Raft) noteCompacted(out *consensus.Effects) {
@@ -124,7 +128,7 @@ func (r *Raft) restore(s snapshot) bool {
 		return false
 	}
 	r.snapshot, r.log, r.configs, r.stubs = s, logAfter(&s), []configuration{config}, len(state) == 0
-	r.commit, r.applied = s.index, s.index
+	r.commit, r.applied, r.keptBytes = s.index, s.index, 0
 	return true
 }
 

@@ -168,6 +168,7 @@ func (w *World) stopNode(n *node, crash trace.Event) {
 	n.up, n.wakeKey, n.processorKey, n.sendingUntil = false, 0, 0, 0
 	n.crashes++
 	w.host.Crash(n.id)
+	w.countCache(n)
 	w.emit(crash)
 	w.loseWrites(n)
 	for _, waiting := range n.inbox {

@@ -29,12 +29,22 @@ const (
 	noteSize = 32
 )
 
-// Held returns the number of bytes that the World holds: messages, disks and their copies in the nodes, effects that
-// wait for a disk, and texts.
+// Held returns the number of bytes that the World holds: messages, disks and their copies in the nodes, what engines
+// cache, effects that wait for a disk, and texts.
 func (w *World) Held() int { return w.held }
 
 // Heavy reports whether the run is full because the World holds too much.
 func (w *World) Heavy() bool { return w.held > HeldMax }
+
+// countCache counts what the engine of a node keeps beside its disk, after it has taken a step or has crashed.
+func (w *World) countCache(n *node) {
+	size := 0
+	if e, ok := w.host.Engine(n.id).(consensus.Caching); ok {
+		size = e.CachedBytes()
+	}
+	w.held += size - n.cacheSize
+	n.cacheSize = size
+}
 
 // sizeOf returns the size of effects that wait for a disk.
 func sizeOf(fx *consensus.Effects) int {

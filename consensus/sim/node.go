@@ -31,6 +31,7 @@ type node struct {
 
 	effects     consensus.Effects // the effects of its last step, while they wait for the disk
 	effectsSize int               // their size, see sizeOf
+	cacheSize   int               // see countCache
 
 	disk     storage // the durable bytes
 	unsynced []byte  // the bytes of all unfinished writes

@@ -228,6 +228,7 @@ func (w *World) finishWork(fx *consensus.Effects) {
 	w.busy = false
 	k := &w.work
 	n := w.node(k.Node)
+	w.countCache(n)
 	if fx.Failure.Kind == consensus.Halted {
 		w.halted = cmp.Or(fx.Failure.Text, "an engine has stopped the run")
 		fx.Reset()

@@ -195,7 +195,7 @@ func (t *Tendermint) decide(certificate []statement, answerClients bool, out *co
 	t.unchecked = allTerms
 	t.lockedValue, t.lockedRound = nilValue, never
 	t.validValue, t.validRound = nil, never
-	t.held.dropBefore(t.height - heightsKept)
+	t.heldBytes -= t.held.dropBefore(t.height - heightsKept)
 	t.startRound(0, out)
 }
 

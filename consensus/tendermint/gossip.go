@@ -31,7 +31,7 @@ func (t *Tendermint) hold(s statement, out *consensus.Effects) {
 		out.Fire(ruleMalformed, 0, s.signer, t.term())
 		return
 	}
-	if t.held.add(s) {
+	if t.addHeld(s) {
 		t.unchecked = t.unchecked.with(s.term)
 		out.Fire(ruleHold, s.outcome(), s.value.client, s.term, uint32(s.signer), s.value.seq, s.value.hash)
 		t.collectEvidence(&s, out)
@@ -122,3 +122,15 @@ func (t *Tendermint) answerStatus(peer consensus.NodeID, height int, theirs []su
 		out.Send(consensus.Message{From: t.id, To: peer, Kind: KindGossip, Term: t.term()}, body.encode())
 	}
 }
+
+// addHeld adds a statement to those that the node holds, and reports whether it is new.
+func (t *Tendermint) addHeld(s statement) bool {
+	isNew := t.held.add(s)
+	if isNew {
+		t.heldBytes += s.blockSize()
+	}
+	return isNew
+}
+
+// CachedBytes implements consensus.Caching. A node holds the proposals of all rounds, and stores only its own.
+func (t *Tendermint) CachedBytes() int { return t.heldBytes }

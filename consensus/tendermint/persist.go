@@ -55,7 +55,7 @@ func (t *Tendermint) replay(kind byte, statements []statement, out *consensus.Ef
 		return false
 	}
 	for _, each := range statements {
-		t.held.add(each)
+		t.addHeld(each)
 	}
 	switch {
 	case kind == recordSigned:

@@ -166,9 +166,16 @@ func (all *rounds) add(s statement) bool {
 	return true
 }
 
-// dropBefore forgets the heights below this one.
-func (all *rounds) dropBefore(height int) {
-	*all = slices.Delete(*all, 0, len(all.between(0, max(height, 1)-1)))
+// dropBefore forgets the heights below this one, and returns the size of their blocks.
+func (all *rounds) dropBefore(height int) (bytes int) {
+	dropped := all.between(0, max(height, 1)-1)
+	for _, r := range dropped {
+		for i := range r.statements {
+			bytes += r.statements[i].blockSize()
+		}
+	}
+	*all = slices.Delete(*all, 0, len(dropped))
+	return bytes
 }
 
 // clone returns an independent copy. The statements are shared, because their lists only grow.
@@ -178,4 +185,15 @@ func (all rounds) clone() rounds {
 		c[i].statements = slices.Clip(c[i].statements)
 	}
 	return c
+}
+
+// entrySize is the memory of an entry without its command, in bytes.
+const entrySize = 48
+
+// blockSize returns the memory that the block of a proposal takes, in bytes.
+func (s *statement) blockSize() (bytes int) {
+	for i := range s.block {
+		bytes += entrySize + len(s.block[i].Command)
+	}
+	return bytes
 }

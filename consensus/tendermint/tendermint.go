@@ -27,6 +27,7 @@ type Tendermint struct {
 	voted value // the node's last vote in this round
 
 	held         rounds         // the paper's log of messages
+	heldBytes    int            // the size of the blocks in held
 	evidence     [][2]statement // two statements that contradict each other, for each node that is known to lie
 	unchecked    termRange      // the rounds that the rules must check again; empty between steps
 	statusesSent int            // how many statuses the node has sent
