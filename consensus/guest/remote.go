@@ -90,11 +90,15 @@ func isPossibleNote(n consensus.Note, nodes int) bool {
 	return n == used
 }
 
+// markBytesMax is how many bytes the marks around the values of a phrase may take. That is enough for 16 values.
+const markBytesMax = 96
+
 // readablePhrase is like readable, but keeps the marks around the values of a phrase. A text with placeholders of its own
-// loses its marks, because a translation would repeat the values at each depth.
+// loses its marks, because a translation would repeat the values at each depth. So does one with many marks, because it
+// is read again at each depth.
 func readablePhrase(text string) string {
-	if strings.Contains(text, "{") {
-		return readable(phrase.English(text))
+	if plain := phrase.English(text); strings.Contains(text, "{") || len(text)-len(plain) > markBytesMax {
+		return readable(plain)
 	}
 	format, texts := phrase.Split(text)
 	values := make([]any, len(texts))
