@@ -9,6 +9,7 @@ import (
 	"parley/consensus/hosting"
 	"parley/consensus/phrase"
 	"parley/consensus/sim"
+	"parley/consensus/trace"
 	"parley/server/limit"
 )
 
@@ -44,10 +45,12 @@ var (
 	ownMessages = limit.Rate{Burst: 1000, Every: int64(consensus.Millisecond / 10)}
 )
 
+var errNoShare = errors.New("the engine has used up its share of this run: begin the run again")
+
 // usage is what a node has used of a run.
 type usage struct {
 	Tape   int // bytes of the tape
-	Bytes  int // bytes of effects and messages, and of the cells that its log has grown by
+	Bytes  int // bytes of effects, messages and failures, and of the cells that its log has grown by
 	Events int
 }
 
@@ -79,7 +82,7 @@ func (r *Room) checkAnswer(s *seat, answer []byte) (*consensus.Effects, error) {
 	case step.Used.Bytes > ownStepUsage.Bytes || step.Used.Events > ownStepUsage.Events:
 		return nil, guest.ErrImpossible
 	case !r.hasShare(spent.Used):
-		return nil, errors.New("the engine has used up its share of this run: begin the run again")
+		return nil, errNoShare
 	case len(fx.Write) > 0 && !fx.Replace && r.world.DiskSize(s.node)+len(fx.Write) > ownDiskMax:
 		return nil, phrase.Errorf("in a room, a disk holds at most {1} KiB", ownDiskMax>>10)
 	case r.work.Input.Kind == consensus.InputTimer && spent.timers.Take(now, ownTimers, 1) != 0:
@@ -118,6 +121,7 @@ func (r *Room) hasShare(used usage) bool {
 		return false
 	}
 	left := usage{Tape: tapeMax - r.tape.stored.Len(), Bytes: ownBytesMax - bytes, Events: r.config.Limits.Events - r.world.Events()}
+	left.Events = min(left.Events, (r.config.Limits.Memory-r.memory())/trace.EventSize)
 	return used.Tape < left.Tape && used.Bytes < left.Bytes && used.Events < left.Events
 }
 
@@ -125,6 +129,9 @@ func (r *Room) hasShare(used usage) bool {
 func (a *allowance) charge(fx *consensus.Effects, tapeBytes int) {
 	a.Used.Tape += tapeBytes
 	a.Used.Bytes += sim.BytesOfStep(&consensus.Input{}, fx)
+	if fx.Failure.Kind == consensus.Trapped {
+		a.Used.Bytes += consensus.FailureTextMax // as the World counts it
+	}
 	a.Used.Events += 1 + len(fx.Notes) + len(fx.Timers) + len(fx.Messages) + len(fx.Replies)
 	for _, n := range fx.Notes {
 		switch n.Kind {

@@ -20,7 +20,17 @@ func heapInUse() int {
 // Whatever its script, a room works in small slices, stops at its limits, and knows how much memory it takes.
 func TestHeavyRuns(t *testing.T) {
 	const load = "clients 32\npace 100000/s\nlatency 1ms jitter 0ms patience 1ms\n"
+	longRequests := func(n int) (lines string) {
+		for i := range n {
+			lines += fmt.Sprintf("at %dms request c%d: %s\n", 500+i, 1+i%32, strings.Repeat("x", 1000))
+		}
+		return lines
+	}
 	for name, script := range map[string]string{
+		"proposals that fail": "engine tendermint\nnodes 9\nclients 32\noption timeout-propose 1ms\noption timeout-vote 1ms\n" +
+			"off tendermint.growing-timeouts\n" + longRequests(32),
+		"entries beside a snapshot": "nodes 9\nclients 32\nlatency 1ms jitter 0ms\noption snapshot-every 1\noption snapshot-keeps 10000\n" +
+			longRequests(900),
 		"all nodes are down":  "nodes 1\n" + load + "at 0s crash n1\n",
 		"all disks are stuck": "nodes 9\n" + load + "at 300ms disk 60s\n",
 		"nothing arrives":     "nodes 9\n" + load + "at 300ms latency 60s\n",
@@ -60,6 +70,11 @@ func TestEffortCountsBytes(t *testing.T) {
 	ada.ask(frame.Load{Script: "nodes 5\n" + long.String()})
 	if l.pump(); l.room.Effort()-before < SliceEffort/2 {
 		t.Errorf("loading a long script counts %d", l.room.Effort()-before)
+	}
+	before = l.room.Effort()
+	ada.ask(frame.Load{Script: long.String() + "wrong"})
+	if l.pump(); l.room.Effort()-before < SliceEffort/2 {
+		t.Errorf("refusing a long script counts %d", l.room.Effort()-before)
 	}
 	ada.conduct(frame.SetPace, 0, PaceMax)
 	ada.conduct(frame.Play, 0, 0)

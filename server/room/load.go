@@ -41,6 +41,7 @@ func (r *Room) loadRun(now Moment, m *member, f frame.Load, stage frame.Game) er
 	if strings.Trim(f.Lesson, lessonNameLetters) != "" {
 		return errors.New("there is no such lesson")
 	}
+	r.pastEffort += len(f.Script) / scriptBytesPerEffort
 	next, err := r.newRun(r.number+1, f.Script)
 	if err == nil {
 		err = next.world.Schedule(next.script.Actions)
@@ -55,7 +56,7 @@ func (r *Room) loadRun(now Moment, m *member, f frame.Load, stage frame.Game) er
 	if r.finishMoment() {
 		r.archiveRun()
 	}
-	r.pastEffort += r.run.effort() + len(f.Script)/scriptBytesPerEffort
+	r.pastEffort += r.run.effort()
 	r.carrySeatsOver(next)
 	r.run = next
 	r.questions.changed = true

@@ -94,6 +94,8 @@ func (r *Room) checkAction(m *member, a *scenario.Action) error {
 			s.node.String(), s.member.name)
 	case r.hasOwnEngines() && !s.hasFile():
 		return phrase.Errorf("{1} has no engine: it starts when somebody takes it and brings a file", s.node.String())
+	case r.hasOwnEngines() && !r.hasShare(s.own.Allowance.Used):
+		return errNoShare
 	}
 	return nil
 }

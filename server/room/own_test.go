@@ -255,6 +255,37 @@ func TestOwnMessagesDoNotFillTheRoom(t *testing.T) {
 	l.wantDown(2)
 }
 
+// The World keeps the text of each failure. So a node that fails again and again uses up its own share, and no other.
+func TestFailuresCountForTheirNode(t *testing.T) {
+	l, tabs := ownClass(t)
+	l.room.config.Limits.Memory = 8 << 20
+	tabs[1].lie = func(fx *consensus.Effects) { fx.Failure.Kind = consensus.Trapped }
+	l.until(Second / 5)
+	l.rest(tabs[0])
+	for range l.room.config.Limits.Memory / 3 / consensus.FailureTextMax {
+		tabs[1].act("restart n2")
+		l.until(Second / 2)
+	}
+	if got := tabs[1].said(); !strings.Contains(got, "its share") {
+		t.Errorf("the last restart was refused with %q", got)
+	}
+	tabs[0].conduct(frame.Play, 0, 0)
+	l.wantAnswers(tabs[0])
+	l.wantDown(2)
+}
+
+// On a small server the memory of a room runs out before its events do.
+func TestOwnEventsDoNotFillTheRoom(t *testing.T) {
+	l, tabs := ownClass(t)
+	l.room.config.Limits.Memory = 5 << 20
+	tabs[1].lie = func(fx *consensus.Effects) {
+		fx.Notes = append(fx.Notes, slices.Repeat([]consensus.Note{{Kind: consensus.NoteRole}}, 3000)...)
+	}
+	l.until(2 * Second)
+	l.wantAnswers(tabs[0])
+	l.wantDown(2)
+}
+
 // An engine can keep within all limits and still be expensive. The relay has to know that, to share its processors.
 func TestOwnEnginesCountAsEffort(t *testing.T) {
 	l, tabs := ownClass(t)
