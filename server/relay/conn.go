@@ -24,6 +24,8 @@ type conn struct {
 	peer    room.Peer     // used by the runner only
 	wake    chan struct{} // wakes the writer
 
+	pieceBytes int // written since the last whole piece; used by the writer only
+
 	mu          sync.Mutex
 	queue       []outgoing
 	queuedBytes int           // including the message that is being written
@@ -171,8 +173,8 @@ func (c *conn) write(readerDone <-chan struct{}) {
 	within := c.relay.config.Limits.WriteWithin
 	slow := c.abortAfter(within, room.CloseTooSlow)
 	defer slow.Stop()
+	slow.Stop()
 	for {
-		slow.Stop()
 		o, closing := c.next()
 		if closing != nil {
 			c.closeHandshake(closing)
@@ -192,9 +194,25 @@ func (c *conn) write(readerDone <-chan struct{}) {
 		c.mu.Lock()
 		c.addQueued(-min(o.size(), c.queuedBytes)) // the queue may have been dropped
 		c.mu.Unlock()
+		slow.Stop()
+		c.pace(len(o.data), readerDone)
 		if o.reportWritten {
-			time.AfterFunc(c.relay.delayNextPiece(c.visitor), func() { c.runner.post(event{kind: eventWritten, conn: c}) })
+			go c.runner.post(event{kind: eventWritten, conn: c})
 		}
+	}
+}
+
+// pace counts bytes that were written. After each whole piece it waits until the visitor may get more, or until cancel is
+// closed.
+func (c *conn) pace(bytes int, cancel <-chan struct{}) {
+	if c.pieceBytes += bytes; c.pieceBytes < room.PieceSize {
+		return
+	}
+	wait := c.relay.delayNextPiece(c.visitor, c.pieceBytes/room.PieceSize)
+	c.pieceBytes %= room.PieceSize
+	select {
+	case <-time.After(wait):
+	case <-cancel:
 	}
 }
 

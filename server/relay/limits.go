@@ -80,15 +80,11 @@ func (r *Relay) spendEffort(maker limit.Visitor, effort int) (exhausted bool) {
 	return table.Take(now, maker, effortRate, 0) > 0
 }
 
-// pieceRate is how fast a visitor gets the pieces of a long trace. A piece has about 256 KiB. So nobody fills the
-// network by asking for a run again and again.
-var pieceRate = limit.PerSecond(32, 600)
-
-// delayNextPiece counts a piece of a run that a visitor has got, and returns how long the next one has to wait.
-func (r *Relay) delayNextPiece(v limit.Visitor) time.Duration {
+// delayNextPiece counts pieces that a visitor has got, and returns how long the next one has to wait.
+func (r *Relay) delayNextPiece(v limit.Visitor, pieces int) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := int64(r.now())
-	r.usage.pieces.Spend(now, v, pieceRate, 1)
-	return time.Duration(r.usage.pieces.Take(now, v, pieceRate, 0))
+	r.usage.pieces.Spend(now, v, room.PieceRate, pieces)
+	return time.Duration(r.usage.pieces.Take(now, v, room.PieceRate, 0))
 }

@@ -11,6 +11,14 @@ import (
 // visitorMemory is how many bytes the rooms of one visitor may take.
 func (l *Limits) visitorMemory() int { return l.Memory / 4 }
 
+// roomConfig returns the configuration of a room. Its run ends well before the room is too large for its maker, since that
+// would end the room itself.
+func (l *Limits) roomConfig() room.Config {
+	c := room.Config{Limits: l.Room}
+	c.Limits.Memory = min(c.Limits.Memory, l.visitorMemory()/4*3)
+	return c
+}
+
 // usesLittleMemory reports whether the rooms of a visitor take no more memory than a class needs. The caller holds r.mu.
 func (r *Relay) usesLittleMemory(maker limit.Visitor) bool {
 	return r.usage.memory.Of(maker) <= r.config.Limits.Memory/32

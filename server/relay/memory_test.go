@@ -151,6 +151,19 @@ func TestWakingTakesNoRoomOver(t *testing.T) {
 	}
 }
 
+// A guest can make a run grow. That must end the run, and not the room with its members and its key.
+func TestARunEndsBeforeItsRoomIsTooLarge(t *testing.T) {
+	b := start(t, Config{Limits: DefaultLimits().Within(400 << 20)})
+	newRoom := b.relay.newRoom
+	b.relay.newRoom = func(c room.Config, id, script, key string, now room.Moment) (rules, error) {
+		if most := c.Limits.Memory + hosting.EffectsMax; most > b.relay.config.Limits.visitorMemory() {
+			t.Errorf("a room may take %d MiB, which is more than its maker may", most>>20)
+		}
+		return newRoom(c, id, script, key, now)
+	}
+	b.create()
+}
+
 func TestLimitsWithinTheMemoryOfTheProgram(t *testing.T) {
 	small, large := DefaultLimits(), DefaultLimits()
 	small.Program, small.Memory, small.Connections, small.AllQueueBytes = 288<<20, 128<<20, 1536, 24<<20

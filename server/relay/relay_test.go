@@ -13,6 +13,7 @@ import (
 
 	"parley/consensus/hosting"
 	"parley/server/limit"
+	"parley/server/room"
 	"parley/server/roomhttp"
 )
 
@@ -122,15 +123,36 @@ func TestALightRoomGoesFirst(t *testing.T) {
 	})
 }
 
+// Disks, setups and the events of a room that plays fill the network as a long run does.
+func TestAllFramesCountAsPieces(t *testing.T) {
+	b := start(t, Config{})
+	c := b.dial(b.create(), from("stranger"))
+	c.expect("so far ")
+	c.say("!much")
+	for range 8 {
+		c.expect(strings.Repeat("x", 64<<10))
+	}
+	b.relay.mu.Lock()
+	defer b.relay.mu.Unlock()
+	if b.relay.usage.pieces.Used(0, limit.VisitorOf("stranger")) == 0 {
+		t.Error("512 KiB were not counted")
+	}
+}
+
 // A class gets a long run at once, and nobody gets it again and again without waiting.
 func TestPiecesAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, atOnce := &Relay{started: time.Now()}, 0
-		for atOnce < 10_000 && r.delayNextPiece(1) == 0 {
-			atOnce++
+		r := &Relay{started: time.Now()}
+		waitFor := func(address string, pieces int) time.Duration {
+			c, begun := &conn{relay: r, visitor: limit.VisitorOf(address)}, time.Now()
+			for range 4 * pieces {
+				c.pace(room.PieceSize/4, nil)
+			}
+			return time.Since(begun)
 		}
-		if atOnce != pieceRate.Burst || r.delayNextPiece(limit.VisitorOf("192.0.2.1")) != 0 {
-			t.Errorf("a visitor gets %d pieces at once, or makes others wait", atOnce)
+		atOnce, further, other := waitFor("192.0.2.1", room.PieceRate.Burst), waitFor("192.0.2.1", 10), waitFor("198.51.100.1", 10)
+		if atOnce != 0 || further != time.Duration(10*room.PieceRate.Every) || other != 0 {
+			t.Errorf("a visitor waits %v for the first pieces and %v for ten more, and another one %v", atOnce, further, other)
 		}
 	})
 }

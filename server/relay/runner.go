@@ -187,7 +187,7 @@ func (r *runner) restore() *room.Closure {
 	r.awaitTurn(0)
 	s, record, err := r.relay.readRoom(r.entry.id)
 	if err == nil {
-		c, allocated := room.Config{Limits: r.relay.config.Limits.Room}, totalAllocated()
+		c, allocated := r.relay.config.Limits.roomConfig(), totalAllocated()
 		c.Restoring = func(effort, memory int) bool {
 			r.newlyAllocated.Add(int64(totalAllocated() - allocated))
 			r.reportMemory(memory)

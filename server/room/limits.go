@@ -87,6 +87,13 @@ func DefaultLimits() Limits {
 	}
 }
 
+// PieceSize is roughly how many bytes of a long run a connection gets before Out.ReportDrained.
+const PieceSize = 256 << 10
+
+// PieceRate is how many pieces a relay sends to a visitor, in all its rooms. So nobody fills the network by asking for
+// much again and again.
+var PieceRate = limit.PerSecond(64, 600)
+
 // Bounds of the pace, in virtual nanoseconds per second of real time.
 const (
 	PaceDefault = uint64(10 * consensus.Millisecond)

@@ -151,6 +151,14 @@ func (r *Room) Drained(now Moment, p Peer) {
 	r.update(now)
 }
 
+// VisitorOf returns where a connection comes from, 0 if the room does not have it.
+func (r *Room) VisitorOf(p Peer) Visitor {
+	if c := r.peers[p]; c != nil {
+		return c.from
+	}
+	return 0
+}
+
 // Disconnect is called when a connection has ended. Orderly says that the tab closed it, with 1000 or
 // 1001, and that it did not break. An unknown peer is ignored.
 func (r *Room) Disconnect(now Moment, p Peer, orderly bool) {

@@ -240,13 +240,12 @@ export class Room extends DurableObject {
     this.#pollAfterMs = Infinity;
     for (const [number, { bufferedAmount: waiting }] of this.#sockets) {
       const drains = this.#draining.has(number);
-      if (drains && waiting <= lowWater) {
+      if (drains && waiting <= lowWater && go.call("drained", handle, now, number)) {
         this.#draining.delete(number);
-        go.call("drained", handle, now, number);
         hasWork = true;
       } else if (!go.call("checkQueue", handle, now, number, waiting, 0)) {
         hasWork = true;
-      } else if (waiting > 0) {
+      } else if (waiting > 0 || drains) {
         this.#pollAfterMs = Math.min(this.#pollAfterMs, drains ? drainPollMs : queuePollMs);
       }
     }

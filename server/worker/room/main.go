@@ -287,10 +287,21 @@ func closeConn(r *hosted, now float64, peer uint32, c *room.Closure) {
 	r.outs = append(r.outs, room.Out{Peer: room.Peer(peer), Close: c.Code, Why: c.Reason})
 }
 
-// drained is called when the frames of a connection have been written, see room.Out.ReportDrained.
+// pieces counts the pieces of long runs that each visitor gets from the rooms of this isolate.
+var pieces limit.Table
+
+// drained is called when a connection has taken a piece. If its visitor has to wait for the next one, it returns false
+// and has to be called again.
 //
 //go:wasmexport drained
-func drained(h int32, now float64, peer uint32) { rooms[h].Drained(moment(now), room.Peer(peer)) }
+func drained(h int32, now float64, peer uint32) bool {
+	r, p := rooms[h], room.Peer(peer)
+	if pieces.Take(int64(moment(now)), r.VisitorOf(p), room.PieceRate, 1) > 0 {
+		return false
+	}
+	r.Drained(moment(now), p)
+	return true
+}
 
 // disconnect is called when a connection has ended with a close code.
 //
