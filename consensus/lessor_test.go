@@ -45,8 +45,8 @@ func TestEachDeadlinePassesAtItsTime(t *testing.T) {
 		if now += consensus.Millisecond; timer != 0 && timer <= now {
 			timer = 0
 			clone := l.Clone()
-			clone.Passed(m, 1, now+consensus.Second, new(consensus.Effects))
-			for _, q := range l.Passed(m, 1, now, &out) {
+			clone.HandleTimer(m, 1, now+consensus.Second, new(consensus.Effects))
+			for _, q := range l.HandleTimer(m, 1, now, &out) {
 				if m.Apply(q.Command); due[q.Seq] != now || !slices.ContainsFunc(out.Own, func(own consensus.Request) bool { return own.Seq == q.Seq }) {
 					t.Fatalf("at %v, %q passes; it is due at %v", now, q.Command, due[q.Seq])
 				}
@@ -54,7 +54,7 @@ func TestEachDeadlinePassesAtItsTime(t *testing.T) {
 			}
 		}
 		m.Apply(fmt.Appendf(nil, "SET k%d 1 PX %d", random.Below(30), 1+random.Below(300)))
-		l.Follow(m, true, 1, now, late, &out)
+		l.Update(m, true, 1, now, late, &out)
 		for _, change := range out.Timers {
 			timer = now + change.After
 		}
@@ -86,8 +86,8 @@ func TestManyDeadlinesPassInSeveralSteps(t *testing.T) {
 	for i, want := range []int{0, 32, 1, 0} {
 		var out consensus.Effects
 		now := min(consensus.Time(i), 1) * consensus.Second
-		got := len(l.Passed(m, 1, now, &out))
-		l.Follow(m, true, 1, now, 0, &out)
+		got := len(l.HandleTimer(m, 1, now, &out))
+		l.Update(m, true, 1, now, 0, &out)
 		if got != want || len(out.Notes) != max(want, 1-i) || (len(out.Timers) > 0) != (i < 2) {
 			t.Errorf("step %d: %d deadlines pass with %d notes and the timers %v, want %d", i, got, len(out.Notes), out.Timers, want)
 		}

@@ -254,7 +254,7 @@ func TestOptionsAreBounded(t *testing.T) {
 
 func TestAFullLogTakesNoMoreEntries(t *testing.T) {
 	// The harness would need too long for so many entries. The server starts from a snapshot near the end.
-	out := consensus.Effects{Write: (&contents{Disk{Term: 1}, snapshotData(LogMax-3, 1)}).append(nil)} // never reset, so it has the whole disk
+	out := consensus.Effects{Write: (&diskContents{Disk{Term: 1}, snapshotData(LogMax-3, 1)}).append(nil)} // never reset, so it has the whole disk
 	lead := func() *Raft {
 		e := New(consensus.Config{ID: 1, Nodes: consensus.SetOf(1), Machine: new(kv.KV)})
 		e.Step(&consensus.Input{Kind: consensus.InputStart, Disk: out.Write}, &out)

@@ -80,7 +80,7 @@ func TestDescribeKnowsTheMessagesOfTheMechanisms(t *testing.T) {
 		{KindInstallSnapshot, (&installRequest{position{7, 2}, 16, 20, 0, []byte("abc")}).append(nil), "leaderId=N1; lastIncludedIndex=7; lastIncludedTerm=2; offset=16; data=3 of 20 bytes; done=false; "},
 		{KindInstallSnapshot, (&installRequest{position{1, 3}, 16, 20, 0, []byte("abcd")}).append(nil), "leaderId=N1; lastIncludedIndex=1; lastIncludedTerm=3; offset=16; data=4 of 20 bytes; done=true; "},
 		{KindInstallSnapshotReply, installReply{index: 7, received: 16}.append(nil), "lastIncludedIndex=7; done=false; offset=16; "},
-		{KindInstallSnapshotReply, installReply{index: 7, received: installed}.append(nil), "lastIncludedIndex=7; done=true; "},
+		{KindInstallSnapshotReply, installReply{index: 7, received: receivedAll}.append(nil), "lastIncludedIndex=7; done=true; "},
 		{KindReadIndex, readMessage{client: consensus.Client(2), seq: 5}.append(nil), "client=C2; number=5; "},
 		{KindReadIndexReply, readMessage{consensus.Client(2), 5, 7}.append(nil), "client=C2; number=5; readIndex=7; "},
 		{KindTimeoutNow, nil, ""},

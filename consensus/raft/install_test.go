@@ -113,7 +113,7 @@ func TestRepliesThatDoNotFitLeaveASnapshotOnItsWay(t *testing.T) {
 	}{
 		{KindInstallSnapshotReply, installReply{index: 3, received: 32}.append(nil), "it says nothing new"},
 		{KindInstallSnapshotReply, installReply{index: 4, received: size}.append(nil), "it says nothing new"},
-		{KindInstallSnapshotReply, installReply{index: 5, received: installed}.append(nil), "an invalid message"},
+		{KindInstallSnapshotReply, installReply{index: 5, received: receivedAll}.append(nil), "an invalid message"},
 		{KindAppendEntriesReply, (&appendReply{prevIndex: 1, conflictIndex: 1}).append(nil), "a late rejection"},
 		{KindAppendEntriesReply, (&appendReply{success: true, match: 1}).append(nil), "nothing has changed"},
 	} {
@@ -168,7 +168,7 @@ func TestWhatAFollowerDoesWithASnapshot(t *testing.T) {
 			c.wantSaid(1, test.want)
 			c.wantTerms(1, test.terms...)
 			reply, _ := decodeInstallReply(c.intercept(1, 2).Data)
-			if commit := c.raft(1).commit; commit != test.commit || reply.index != commit || (reply.received == installed) != (commit > 0) {
+			if commit := c.raft(1).commit; commit != test.commit || reply.index != commit || (reply.received == receivedAll) != (commit > 0) {
 				t.Errorf("the commit index is %d and the reply %+v, want index %d", commit, reply, test.commit)
 			}
 		})

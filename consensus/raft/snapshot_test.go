@@ -105,7 +105,7 @@ func TestInvalidSnapshotsAreRefused(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, 3)
-			c.node(1).disk = (&contents{Disk{Term: 2}, data}).append(nil)
+			c.node(1).disk = (&diskContents{Disk{Term: 2}, data}).append(nil)
 			c.start(1)
 			c.wantSaid(1, "restarts from a damaged disk", "term 2, log up to index 0")
 			c.sendSnapshot(1, position{5, 2}, data)

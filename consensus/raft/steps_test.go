@@ -112,7 +112,7 @@ func (c *cluster) wantSaid(id consensus.NodeID, texts ...string) {
 	c.t.Helper()
 	said := ""
 	for _, n := range c.node(id).fired {
-		said += "\n" + consensus.Tell(ruleTable[n.Rule-1].Sentences[n.Sub], consensus.Telling{Node: id, Peer: n.Peer, Term: n.Term, A: n.A, B: n.B, C: n.C, D: n.D})
+		said += "\n" + consensus.FillSentence(ruleTable[n.Rule-1].Sentences[n.Sub], consensus.SentenceValues{Node: id, Peer: n.Peer, Term: n.Term, A: n.A, B: n.B, C: n.C, D: n.D})
 	}
 	for _, want := range texts {
 		if text, absent := strings.CutPrefix(want, "not "); strings.Contains(said, text) == absent {
