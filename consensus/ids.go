@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"cmp"
 	"math/bits"
 	"strconv"
 	"strings"
@@ -104,7 +103,10 @@ func (s NodeSet) Minus(t NodeSet) NodeSet { return NodeSet{s[0] &^ t[0], s[1] &^
 // Masked returns the nodes of s whose bit is set in mask: 1 for N1, 2 for N2, 4 for N3 and so on. If the mask names
 // none of them, it returns s.
 func (s NodeSet) Masked(mask int64) NodeSet {
-	return cmp.Or(s.Intersect(NodeSet{uint64(mask) << 1}), s)
+	if named := s.Intersect(NodeSet{uint64(mask) << 1}); named.Len() > 0 {
+		return named
+	}
+	return s
 }
 
 // Members returns the nodes of the set, ascending.

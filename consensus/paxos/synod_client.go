@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 )
@@ -27,22 +28,22 @@ const slotWord = "propose"
 
 // isSlotCommand reports whether a command asks for a slot.
 func isSlotCommand(command []byte) bool {
-	word, _, _ := bytes.Cut(command, []byte(" "))
-	return string(word) == slotWord
+	rest, ok := bytes.CutPrefix(command, []byte(slotWord))
+	return ok && (len(rest) == 0 || rest[0] == ' ')
 }
 
 // parseSlotCommand parses a command that asks for a slot, or says what is wrong with it.
-func parseSlotCommand(command []byte) (slot consensus.Index, value []byte, problem string) {
+func parseSlotCommand(command []byte) (slot consensus.Index, value, problem string) {
 	const digitsMax = 10
-	number, value, _ := bytes.Cut(bytes.Trim(command[len(slotWord):], " "), []byte(" "))
-	if len(value) == 0 || len(bytes.TrimLeft(number, "0123456789")) > 0 {
-		return 0, nil, "propose takes a slot and a value: propose SLOT VALUE"
+	number, value, _ := strings.Cut(strings.Trim(string(command[len(slotWord):]), " "), " ")
+	if value == "" || strings.Trim(number, "0123456789") != "" {
+		return 0, "", "propose takes a slot and a value: propose SLOT VALUE"
 	}
-	n, _ := strconv.ParseUint(string(number), 10, 64)
+	n, _ := strconv.ParseUint(number, 10, 64)
 	if len(number) > digitsMax || n == 0 || n > uint64(SlotMax) {
-		return 0, nil, "there is no such slot: they are numbered from 1 to " + strconv.Itoa(int(SlotMax))
+		return 0, "", "there is no such slot: they are numbered from 1 to " + strconv.Itoa(int(SlotMax))
 	}
-	return consensus.Index(n), bytes.TrimLeft(value, " "), ""
+	return consensus.Index(n), strings.Trim(value, " "), ""
 }
 
 // handleRequest handles a client's request.
@@ -73,14 +74,14 @@ func (s *synod) redirect(request *consensus.Request, out *consensus.Effects) {
 // nextServer returns the next node after this one that is both proposer and learner. If there is none and this
 // node is not a proposer, it returns the first proposer. Otherwise it returns None.
 func (s *synod) nextServer() consensus.NodeID {
-	proposers := s.opt.proposers.Minus(consensus.SetOf(s.id))
-	servers := proposers.Intersect(s.opt.learners).Members()
-	if len(servers) > 0 {
-		next, _ := slices.BinarySearch(servers, s.id)
-		return servers[next%len(servers)]
+	next, _ := slices.BinarySearch(s.peers, s.id)
+	for i := range s.peers {
+		if peer := s.peers[(next+i)%len(s.peers)]; s.opt.proposers.Has(peer) && s.opt.learners.Has(peer) {
+			return peer
+		}
 	}
-	if !s.isProposer() && proposers.Len() > 0 {
-		return proposers.Members()[0]
+	if i := slices.IndexFunc(s.peers, s.opt.proposers.Has); i >= 0 && !s.isProposer() {
+		return s.peers[i]
 	}
 	return consensus.None
 }
@@ -219,7 +220,7 @@ func valueText(e consensus.Entry) string {
 	}
 	if isSlotCommand(e.Command) {
 		if _, v, problem := parseSlotCommand(e.Command); problem == "" {
-			return string(v)
+			return v
 		}
 	}
 	return string(e.Command)

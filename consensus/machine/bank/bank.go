@@ -135,7 +135,7 @@ type step struct {
 func parseSteps(text []byte) (steps []step, problem string) {
 	sum := int64(0)
 	for word, rest := machine.Cut(text); len(word) > 0; word, rest = machine.Cut(rest) {
-		at := bytes.LastIndexAny(word, "+-?")
+		at := max(bytes.LastIndexByte(word, '+'), bytes.LastIndexByte(word, '-'), bytes.LastIndexByte(word, '?'))
 		if at < 1 || word[at] == '?' && at < len(word)-1 {
 			return nil, "a step is written NAME-AMOUNT, NAME+AMOUNT or NAME?, not " + string(word)
 		}
