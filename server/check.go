@@ -211,6 +211,7 @@ func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *a
 	if err != nil {
 		return err
 	}
+	id = strings.NewReplacer("/", "-", `\`, "-").Replace(id) // a page must not choose the folder
 	name := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page)) + "-" + cmp.Or(id, fileName(run.Title))
 	file := filepath.Join(o.posters, name)
 	return errors.Join(os.MkdirAll(o.posters, 0o755), os.WriteFile(file+".svg", svg, 0o644), os.WriteFile(file+".png", png, 0o644))

@@ -111,3 +111,19 @@ func TestFileNames(t *testing.T) {
 		}
 	}
 }
+
+// The pictures of figures are named after their page and their id or title. No id leads out of the folder.
+func TestTheNamesOfPosters(t *testing.T) {
+	dir := t.TempDir()
+	page := filepath.Join(dir, "post.html")
+	figures := `<parley-play src="/s/raft-leader-crash"></parley-play><parley-play id="/../../out" src="/s/raft-leader-crash" t="m3"></parley-play>`
+	if err := os.WriteFile(page, []byte(figures), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	r := parley("", "check", "-posters", filepath.Join(dir, "posters"), page)
+	for name, link := range map[string]string{"post-the-leader-crashes.svg": "/s/raft-leader-crash", "post--..-..-out.svg": "/s/raft-leader-crash?t=m3"} {
+		if svg, err := os.ReadFile(filepath.Join(dir, "posters", name)); string(svg) != parley("", "export", link).stdout {
+			t.Errorf("%s is not the picture of %s: %v, %+v", name, link, err, r)
+		}
+	}
+}
