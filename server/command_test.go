@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"unicode"
@@ -225,6 +226,7 @@ func TestFlagsOverride(t *testing.T) {
 		{[]string{"-nodes", "5"}, "engine raft, nodes 5, seed 9, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 20ms"},
 		{[]string{"-seed", "1"}, "engine raft, nodes 3, seed 1, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 20ms"},
 		{[]string{"-for", "30ms"}, "engine raft, nodes 3, seed 9, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 30ms"},
+		{[]string{"-engine", "synod"}, "engine synod, nodes 3, seed 9, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 20ms"},
 		{[]string{"-engine", "raft"}, "engine raft, nodes 3, seed 9, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 20ms"},
 	} {
 		if got := head(c.args...); got != c.want {
@@ -283,6 +285,14 @@ func TestBadCommands(t *testing.T) {
 		{[]string{"-metrics", "/a/b"}, "", 2, `-metrics: it is not a free path`},
 		{[]string{"-metrics", "/rooms"}, "", 2, `-metrics: it is not a free path`},
 		{[]string{"run", "-script", "-", "-for", "1s"}, "at 2s crash n1\n", 2, `-for 1s ends the run before its last action, "at 2s crash n1"`},
+		{[]string{"search", "-format", "link"}, "", 2, `-format is text or json, not "link"`},
+		{[]string{"explore", "-options", "heartbeat"}, "", 2, `write "heartbeat" like pre-vote=on`},
+		{[]string{"explore", "-engine", "synod", "-off", "raft.vote-once"}, "", 2, "raft.vote-once"},
+		{[]string{"export", "-dir", dir, "#s=raft-minority"}, "", 2, "-dir and -site are for -format html"},
+		{[]string{"export", "-site", "https://parley.example", "#s=raft-minority"}, "", 2, "-dir and -site are for -format html"},
+		{[]string{"export", "-format", "html", "-height", "300", "#s=raft-minority"}, "", 2, "as large as its window"},
+		{[]string{"sweep", "a", "b"}, "", 2, "name one file or link"},
+		{[]string{"check"}, "", 2, "takes pages"},
 		{[]string{"search", "-for", "0"}, "", 2, "-for is more than 0"},
 		{[]string{"run", "-format", "xml"}, "", 2, `-format is text, json or link, not "xml"`},
 		{[]string{"run", "-engine", "zab"}, "", 2, `there is no engine "zab"`},
@@ -463,5 +473,25 @@ at 210ms request c1: get d
 	link := strings.TrimSpace(parley(script, "run", "-script", "-", "-format", "link").stdout)
 	if r := parley("", "replay", link); r.status != 3 || !strings.Contains(r.stderr, says) {
 		t.Errorf("replay: status %d, %q", r.status, r.stderr)
+	}
+}
+
+// The engine follows from the rules that are off, unless a flag names one.
+func TestFlagsDescribeTheCluster(t *testing.T) {
+	o := clusterOptions{machine: "bank", nodes: 3, format: "text", off: "synod.back-off"}
+	if s, err := o.setup(); err != nil || s.Engine != "synod" || s.Machine != "bank" || s.Nodes != 3 || !slices.Equal(s.Off, []string{"synod.back-off"}) {
+		t.Errorf("the cluster is %+v, %v", s, err)
+	}
+	o.off, o.options = "raft.vote-once,raft.majority-wins", "pre-vote=on,heartbeat=20ms"
+	want := []scenario.Option{{Name: "pre-vote", Value: 1}, {Name: "heartbeat", Value: int64(20 * consensus.Millisecond)}}
+	if s, err := o.setup(); err != nil || s.Engine != "raft" || len(s.Off) != 2 || !slices.Equal(s.Options, want) {
+		t.Errorf("the cluster is %+v, %v", s, err)
+	}
+}
+
+func TestARunMayEndWithItsLastAction(t *testing.T) {
+	r := parley("machine bank\nnodes 1\nat 1s crash n1\n", "run", "-script", "-", "-for", "1s")
+	if r.status != 0 || !strings.Contains(r.stdout, "# machine bank\n") || !strings.Contains(r.stdout, "until 1s\n") {
+		t.Errorf("%+v", r)
 	}
 }

@@ -313,6 +313,12 @@ func TestExport(t *testing.T) {
 	if want := out("-t", "150ms"); with.stdout != want {
 		t.Error("the moment of the link was not shown")
 	}
+	if with := parley("", "export", "-format", "mermaid", link+"&until=60ms"); with.stdout != out("-format", "mermaid", "-until", "60ms") {
+		t.Error("the end of the link was ignored")
+	}
+	if with := parley("", "export", "-t", "60ms", "-theme", "light", "/embed?s=raft-minority&t=m3&theme=dark&view=feed,logs,ring"); with.stdout != out("-t", "60ms", "-theme", "light", "-view", "logs") {
+		t.Error("the flags do not override the link, or its first view that can be drawn was not shown")
+	}
 	if with := parley("", "export", link+"&t=m3"); with.stdout != out("-t", "m3") {
 		t.Error("the marker of the link was not shown")
 	}

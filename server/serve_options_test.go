@@ -10,6 +10,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/fstest"
+	"time"
 
 	"parley/server/site"
 	"parley/server/visitor"
@@ -129,6 +131,34 @@ func TestOnlyAProxyMayNameTheVisitor(t *testing.T) {
 		}
 		if limited := o.publicServer(nil, slog.Default()).ConnState != nil; limited == behindProxy {
 			t.Errorf("behind a proxy: %t; connections count for their own address: %t", behindProxy, limited)
+		}
+	}
+}
+
+// Pages at the site's own address may make rooms, although a proxy has changed the host. Only with a data folder are they told
+// that rooms are kept.
+func TestTheFlagsReachTheRooms(t *testing.T) {
+	pages, err := site.New(fstest.MapFS{"index.html": {Data: []byte(`<title></title><meta name="description" content="">`)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, data := range []string{"", t.TempDir()} {
+		o := defaults()
+		o.data, o.url, o.origins, o.newRooms.Burst, o.newRooms.Every = data, "https://parley.example", []string{"https://friend.example"}, 2, time.Hour
+		rooms, h, err := o.openRooms(pages, nil, slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatal(err)
+		}
+		created := fmt.Sprintf(`"kept":%t`, data != "")
+		for _, c := range [][2]string{{"https://stranger.example", "not by another site"}, {o.url, created}, {"https://friend.example", o.url + "/r/"}, {o.url, "many rooms"}} {
+			w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/rooms", strings.NewReader("nodes 1"))
+			r.Header.Set("Origin", c[0])
+			if site.Handler(pages, h).ServeHTTP(w, r); !strings.Contains(w.Body.String(), c[1]) {
+				t.Errorf("a page of %s gets %s, want %s", c[0], w.Body, c[1])
+			}
+		}
+		if err := rooms.Stop(t.Context()); err != nil {
+			t.Error(err)
 		}
 	}
 }

@@ -45,7 +45,7 @@ func TestFormsOfARefusal(t *testing.T) {
 		if w.Code != c.status || h.Get("Retry-After") != c.retry || !strings.Contains(body, c.body) || (body == "") != (c.body == "") {
 			t.Errorf("%+v: %d, Retry-After %q, %s", c, w.Code, h.Get("Retry-After"), body)
 		}
-		if isPage := c.accept != ""; (h.Get("Content-Type") == HTML) != isPage || (h.Get("Access-Control-Allow-Origin") == "*") == isPage || h.Get("Vary") != "Accept, Accept-Language" {
+		if isPage := c.accept != ""; (h.Get("Content-Type") == HTML) != isPage || (h.Get("Content-Type") == JSON) == isPage || (h.Get("Access-Control-Allow-Origin") == "*") == isPage || h.Get("Vary") != "Accept, Accept-Language" {
 			t.Errorf("%+v has the header %v", c, h)
 		}
 	}
@@ -86,6 +86,9 @@ func TestSlotsAreFilledInTheirOrder(t *testing.T) {
 	page, err := ParsePage("page", []byte("(a) (b) (c)"), Slot{"(", ")"}, Slot{"(", ")"}, Slot{"(", ")"})
 	if got := string(page.Fill("", "x")); err != nil || got != "(a) (x) (c)" {
 		t.Errorf("the page is %q, %v", got, err)
+	}
+	if _, err := ParsePage("page", []byte(") (a"), Slot{"(", ")"}); fmt.Sprint(err) != "page has no ) after (" {
+		t.Errorf("a slot without an end: %v", err)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"parley/consensus/registry"
 	"parley/consensus/replay"
@@ -32,6 +33,10 @@ func TestParseAddress(t *testing.T) {
 		"#" + code + "&t=1s":                                {Link: "#" + code + "&t=1s"},
 		" /#s=raft-figure-8\n":                              {Link: "#s=raft-figure-8"},
 		"#1":                                                {}, // a footnote
+		"#chapter-about-the-election-of-leaders":            {},
+		"/search?s=raft-figure-8":                           {},
+		"#" + code[:codeMin]:                                {Link: "#" + code[:codeMin]},
+		"#" + code[:codeMin-1]:                              {},
 		"#results":                                          {},
 		"https://elsewhere.example/article#s=raft-figure-8": {},
 		"mailto:a@b.example":                                {},
@@ -40,7 +45,7 @@ func TestParseAddress(t *testing.T) {
 		"":                                                  {},
 	} {
 		got, ok := ParseAddress(text)
-		if got.Site != want.Site || got.ID != want.ID || got.Link != want.Link || ok != (want.ID != "" || want.Link != "") {
+		if got.Site != want.Site || got.ID != want.ID || got.Link != want.Link || got.Look.Has("s") || ok != (want.ID != "" || want.Link != "") {
 			t.Errorf("%q: %+v, %t, want %+v", text, got, ok, want)
 		}
 	}
@@ -85,6 +90,8 @@ func TestCheck(t *testing.T) {
 		switch r.URL.Path {
 		case "/s/abcdefghijk.json":
 			_, _ = w.Write([]byte(`{"link": "` + link[1:] + `"}`))
+		case "/s/emptyaaaaaa.json":
+			_, _ = w.Write([]byte(`{}`))
 		case "/s/longaaaaaaa.json":
 			_, _ = w.Write([]byte(strings.Repeat(" ", 16<<20)))
 		default:
@@ -102,7 +109,9 @@ func TestCheck(t *testing.T) {
 		"good.html": {loader + `<parley-play id="a" src="/s/abcdefghijk" t="m1" until="900ms" loop></parley-play>
 			<a data-parley-goto="a#m1">N1 crashes</a> <a data-parley-goto="a#e40">Event 40</a>
 			<iframe src="` + site.URL + `/embed?t=m1` + link + `"></iframe> <a href="/s/not-parley">my own page</a> <a href="#s=x">here</a>`, nil},
-		"good.md": {"# Title\n\n[a run](" + site.URL + "/" + link + ")\n\n    <parley-play src=\"/s/an-example\">\n\n```html\n<parley-play src=\"/s/an-example\">\n```\nand `<parley-play>`.\n", nil},
+		"good.md":     {"# Title\n\n[a run](" + site.URL + "/" + link + ")\n\n    <parley-play src=\"/s/an-example\">\n\n```html\n<parley-play src=\"/s/an-example\">\n```\nand `<parley-play>`.\n", nil},
+		"indented.md": {"<div>\n    <parley-play src=\"#s=telepathy\"></parley-play>\n</div>\n", []string{"2: there is no scenario"}},
+		"code.html":   {"<div>\n\n    <parley-play src=\"#s=telepathy\"></parley-play>\n", []string{"3: there is no scenario"}},
 		"moments.html": {loader + `<parley-play id="a" src="/s/abcdefghijk" t="m2"></parley-play>
 			<parley-play id="b" src="/s/abcdefghijk" until="2s"></parley-play>
 			<parley-play id="c" src="/s/abcdefghijk"></parley-play> <a data-parley-goto="c#m2"></a>
@@ -115,8 +124,9 @@ func TestCheck(t *testing.T) {
 			<parley-play src="/s/abcdefghijk" view="cinema"></parley-play>
 			<parley-play src="/s/longaaaaaaa"></parley-play>
 			<a href="` + site.URL + "/" + link[:len(link)-9] + `">cut</a>
-			<parley-play src="missing.html"></parley-play>`,
-			[]string{"1: look up the short link: There is no run", `2: src="telepathy" is neither`, "3: The view is one or more of", "4: look up the short link: " + site.URL, "5: the end of the link is missing", "6: read the figure"}},
+			<parley-play src="missing.html"></parley-play>
+			<parley-play src="/s/emptyaaaaaa" />`,
+			[]string{"1: look up the short link: There is no run", `2: src="telepathy" is neither`, "3: The view is one or more of", "4: look up the short link: " + site.URL, "5: the end of the link is missing", "6: read the figure", "7: look up the short link: there is no recording"}},
 		"untrue.html": {loader + `<a href="` + site.URL + "/" + untrue + `">a run</a>`, []string{"1: the run is not the one that was recorded: the run differs from action 1 on"}},
 	} {
 		file := filepath.Join(t.TempDir(), name)
@@ -165,13 +175,20 @@ func TestCrawl(t *testing.T) {
 		switch r.URL.Path {
 		case "/raft/":
 			_, _ = w.Write([]byte(`<a href="one#part">1</a> <a href="./one?x=1">1</a> <a href="/raft/gone">2</a> <a href="/raft/away">3</a>
-				<a href="/other">4</a> <a href="https://elsewhere.example/raft/">5</a> <a href="paper.pdf">6</a> <a href="/s/raft-figure-8">7</a>`))
+				<a href="/other">4</a> <a href="https://elsewhere.example/raft/">5</a> <a href="paper.pdf">6</a> <a href="/s/raft-figure-8">7</a>
+				<a href="http://elsewhere.invalid/raft/">8</a> <a href="https://` + r.Host + `/raft/secure">9</a>`))
 		case "/raft/one":
 			_, _ = w.Write([]byte(`<a href="/raft/">up</a> <a href="two/three.html">on</a>`))
 		case "/raft/two/three.html":
 			_, _ = w.Write([]byte(`<script src="https://parley.example/embed.js"></script><parley-play src="/s/raft-figure-8"></parley-play>`))
 		case "/raft/away":
 			http.Redirect(w, r, "/other", http.StatusFound)
+		case "/broken/":
+			_, _ = w.Write([]byte(`<a href="page">on</a>`))
+		case "/broken/page":
+			w.WriteHeader(http.StatusInternalServerError)
+		case "/loop/":
+			http.Redirect(w, r, "/loop/", http.StatusFound)
 		case "/endless/":
 			for i := range pagesMax + 1 {
 				_, _ = fmt.Fprintf(w, `<a href="%d">next</a>`, i)
@@ -188,7 +205,7 @@ func TestCrawl(t *testing.T) {
 	if want := map[string]int{"/raft/": 1, "/raft/one": 1, "/raft/two/three.html": 1, "/raft/gone": 1, "/raft/away": 1}; !maps.Equal(asked, want) {
 		t.Errorf("it was asked for %v", asked)
 	}
-	for path, says := range map[string]string{"/nothing/": "answers 404", "/endless/": "more than 1000 pages"} {
+	for path, says := range map[string]string{"/nothing/": "answers 404", "/endless/": "more than 1000 pages", "/broken/": "answers 500", "/loop/": "too many redirects"} {
 		if _, err := Crawl(t.Context(), site.URL+path); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%s: %v", path, err)
 		}
@@ -226,6 +243,13 @@ func TestWhatPagesMaySayAboutRuns(t *testing.T) {
 		{figure(`src="/learn/stop/2"`) + figure(`src="/learn/start"`), `2: there is no lesson "start"`},
 		{figure(`src="/s/abcdefghijk"`), "1: /s/abcdefghijk is a short link without its site"},
 		{figure(`src="#s=telepathy"`), `1: there is no scenario "telepathy"`},
+		{figure(`src="#s=raft-leader-crash" t="999s"`), "1: the run ends at"},
+		{`<a id="a" href="https://parley.example/` + one + `" data-parley-goto="a#m1">`, `1: data-parley-goto names the figure "a"`},
+		{`<a data-parley-goto="b#m1">` + "\n" + figure(`src="#s=telepathy"`), `1: data-parley-goto names the figure "b"`},
+		{figure(`id="a"`), `1: src="" is neither`},
+		{figure(`src="https://blog.example/figure.html"`), `1: src="https://blog.example/figure.html" is neither`},
+		{`<iframe src="missing.html"></iframe>`, "1: read the figure"},
+		{`<iframe src="https://video.example/a.html"></iframe><img src="missing.html"><meta name="author" content="s=telepathy">`, ""},
 		{strings.Repeat(figure(`src="/learn/stop"`), mentionsMax), ""},
 	} {
 		got := ""
@@ -251,6 +275,37 @@ func TestThePageOfTheLargestSizeIsRead(t *testing.T) {
 	for text, fits := range map[string]bool{"abc": true, "abcd": false} {
 		if _, err := readAtMost(strings.NewReader(text), "a.html", 3); (err == nil) != fits {
 			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+// A page on the web shows a figure that parley export has made, and a short link of the site that the checker was given.
+func TestTheFiguresOfAPageOnTheWeb(t *testing.T) {
+	link := recorded(t, run, func(*scenario.Script) {})
+	site := httptest.NewServer(http.FileServerFS(fstest.MapFS{
+		"figure.html":        {Data: []byte(`<a href="https://parley.example/s/raft-figure-8"></a><meta name="parley-recording" content="` + link[1:] + `">`)},
+		"s/abcdefghijk.json": {Data: []byte(`{"link": "s=raft-leader-crash"}`)},
+	}))
+	defer site.Close()
+	var told strings.Builder
+	checker := Checker{Site: site.URL, Captions: &told, Figure: func(_, id string, f *Run) error {
+		fmt.Fprintf(&told, "figure %s: %s %s\n", id, f.Title, f.Look.T)
+		return nil
+	}}
+	mistakes := checker.Check(t.Context(), Parse(site.URL+"/post.html", []byte(`<parley-play id="a" src="figure.html"></parley-play>
+		<parley-play id="b" src="/s/abcdefghijk" t="m2"></parley-play> <a href="https://parley.example/s/raft-figure-8">no figure</a>
+		<a data-parley-goto="a#500ms"></a> <a data-parley-goto="a#600ms"></a>
+		<parley-play src="gone.html"></parley-play>`)))
+	want := "figure a: A crash \nfigure b: The leader crashes m2\n/post.html:3: a#500ms: N1 is down\n/post.html:3: a#600ms:\n"
+	if got := strings.ReplaceAll(told.String(), site.URL, ""); got != want || len(mistakes) != 1 || !strings.Contains(mistakes[0].Error(), "answers 404") {
+		t.Errorf("the checker says %q, and finds %v", got, mistakes)
+	}
+}
+
+func TestWhichNamesAreFolders(t *testing.T) {
+	for name, want := range map[string]bool{"https://blog.example": true, "http://blog.example/raft/": true, "https://blog.example/raft": false, "posts/": false} {
+		if IsFolder(name) != want {
+			t.Errorf("%s stands for all pages below it: %t", name, !want)
 		}
 	}
 }

@@ -137,3 +137,14 @@ func TestLock(t *testing.T) {
 		t.Errorf("after unlock: %v", err)
 	}
 }
+
+func TestOnlyFinishedFilesAreListed(t *testing.T) {
+	dir := t.TempDir()
+	f, _ := open(t, dir)
+	if err := errors.Join(f.Write("a", nil), os.Mkdir(filepath.Join(dir, "lost+found"), 0o755), os.WriteFile(filepath.Join(dir, "b"+unfinishedSuffix), nil, 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	if names, err := f.Names(); fmt.Sprint(names) != "[a]" {
+		t.Errorf("the files are %q, %v", names, err)
+	}
+}

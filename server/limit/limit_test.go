@@ -89,6 +89,9 @@ func TestKeys(t *testing.T) {
 
 // All forms of an address give the same visitor.
 func TestVisitorOf(t *testing.T) {
+	if VisitorOf("") != 0 {
+		t.Error("an unknown address is a visitor")
+	}
 	for a, b := range map[string]string{
 		"2001:db8::1": "2001:db8::/56", "::ffff:192.0.2.1": "192.0.2.1", "fe80::1%eth0": "fe80::2", "unknown": "unknown",
 	} {
@@ -102,7 +105,7 @@ func TestVisitorOf(t *testing.T) {
 func TestManyVisitors(t *testing.T) {
 	var table Table
 	for i := range bucketsMax {
-		table.Take(int64(i), VisitorOf(fmt.Sprint(i)), PerSecond(1, 1), 1)
+		table.Take(0, VisitorOf(fmt.Sprint(i)), PerSecond(1, 1), 1) // all buckets stay in use
 	}
 	if len(table.buckets) > bucketsMax+len(levels) {
 		t.Errorf("%d buckets are there", len(table.buckets))

@@ -1,9 +1,14 @@
 package links
 
 import (
+	"html"
 	"net/url"
 	"strings"
 	"testing"
+
+	"parley/consensus/scenario/library"
+	"parley/web/snippet"
+	"parley/web/texts"
 )
 
 // Search engines may index Parley's own stories, but not what strangers write.
@@ -21,9 +26,10 @@ func TestHeaders(t *testing.T) {
 	h := mounted(t, testConfig())
 	id := keepRun(t, h, "run one")
 	for path, want := range map[string][3]string{
-		"/s/" + id:            {sitePol, "same-origin", ""},
-		"/s/" + id + ".json":  {sitePol, "cross-origin", "*"},
-		"/s/" + id + ".svg":   {"default-src 'none'; style-src 'unsafe-inline'; sandbox", "cross-origin", "*"},
+		"/s/" + id:           {sitePol, "same-origin", ""},
+		"/s/" + id + ".json": {sitePol, "cross-origin", "*"},
+		"/s/" + id + ".svg":  {"default-src 'none'; style-src 'unsafe-inline'; sandbox", "cross-origin", "*"},
+		"/oembed?url=https://parley.example/s/a-story": {sitePol, "cross-origin", "*"},
 		"/embed":              {"frame-ancestors *; default-src 'self'", "cross-origin", ""},
 		"/embed?s=" + id:      {"frame-ancestors *; default-src 'self'", "cross-origin", ""},
 		"/embed?view=nothing": {"frame-ancestors *; default-src 'self'", "cross-origin", ""},
@@ -83,7 +89,7 @@ func TestPagesCarryTheLookOfTheirAddress(t *testing.T) {
 	for path, want := range map[string][]string{
 		"/s/a-story?t=m2&x=y": {
 			`rel="canonical" href="https://parley.example/s/a-story"`, `"og:url" content="https://parley.example/s/a-story?t=m2"`,
-			`"og:image" content="https://parley.example/s/a-story.png?t=m2"`, `"og:title" content="A story"`, `"og:description" content="It is told"`,
+			`"og:image" content="https://parley.example/s/a-story.png?t=m2"`, `property="og:title" content="A story"`, `name="twitter:card"`, `"og:description" content="It is told"`,
 		},
 		"/s/a-story?t=m2&theme=pink":                                {`"og:url" content="https://parley.example/s/a-story"`},
 		"/embed?s=a-story&t=m2":                                     {`href="/s/a-story?t=m2"`, `src="/s/a-story.svg?t=m2"`, `alt="A story. It is told"`},
@@ -98,5 +104,23 @@ func TestPagesCarryTheLookOfTheirAddress(t *testing.T) {
 				t.Errorf("%s has no %s:\n%s", path, part, body)
 			}
 		}
+	}
+}
+
+// A figure shows the parts that its scenario is about, unless its address names others. Its description is in the language of
+// the address.
+func TestTheFigureOfAScenario(t *testing.T) {
+	const name = "raft-figure-8"
+	c := testConfig()
+	c.Read = nil
+	h := mounted(t, c)
+	run, _ := Named(name)
+	chinese, _ := texts.Translate("zh", run.Description)
+	look := `name="parley-look" content="` + url.Values{"view": {library.Parts(name)}}.Encode()
+	if _, page := ask(h, "GET", "/embed?lang=zh&s="+name, ""); chinese == run.Description || !strings.Contains(page, html.EscapeString(chinese)) || !strings.Contains(page, look) {
+		t.Errorf("the figure is %s", page)
+	}
+	if got := (Look{Look: snippet.Look{View: "feed"}}).For(&run).View; got != "feed" {
+		t.Errorf("an address that names the feed shows %s", got)
 	}
 }

@@ -1,12 +1,15 @@
 package links
 
 import (
+	"bytes"
 	"context"
 	"net/http"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"parley/web/snippet"
 )
 
 // No picture is drawn of a run that this engine would play differently.
@@ -60,4 +63,16 @@ func TestASlowPictureIsGivenUp(t *testing.T) {
 			t.Errorf("%d, %s", r.StatusCode, svg)
 		}
 	})
+}
+
+// The card of a run that this engine would play differently shows no moment of it.
+func TestTheCardOfAnotherEpoch(t *testing.T) {
+	run, _ := Named("raft-leader-crash")
+	for _, run.OtherEpoch = range []bool{false, true} {
+		first, _ := drawCard(t.Context(), run, Look{Look: snippet.Look{T: "0s"}})
+		later, err := drawCard(t.Context(), run, Look{Look: snippet.Look{T: "m3"}})
+		if err != nil || bytes.Equal(first, later) != run.OtherEpoch {
+			t.Errorf("another epoch: %t; two moments look the same: %t, %v", run.OtherEpoch, bytes.Equal(first, later), err)
+		}
+	}
 }

@@ -78,6 +78,9 @@ func TestDownloadsShareTheirPrograms(t *testing.T) {
 			t.Fatalf("download %d gets the status %d", i+1, status)
 		}
 	}
+	if r, _ := ask(h, "HEAD", "/s/raft-leader-crash.html", ""); r.Header.Get("Content-Disposition") != `attachment; filename="raft-leader-crash.html"` {
+		t.Errorf("a download has the header %v", r.Header)
+	}
 }
 
 // A request for the head of a picture in the cache counts as one request, so it must not cost a hash of megabytes.

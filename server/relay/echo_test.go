@@ -2,6 +2,7 @@ package relay
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
 
 	"parley/server/room"
@@ -16,6 +17,8 @@ type echo struct {
 	dirty  bool
 	over   bool
 	effort int
+	title  string
+	due    room.Moment // when it wants a Tick; 0: never
 	size   int         // what Stats tells beside the record
 	hoard  [][]byte    // of which Stats does not tell
 	enter  room.Moment // when it is over if nobody has come in; 0: not because of that
@@ -32,7 +35,7 @@ func (e *echo) Connect(_ room.Moment, p room.Peer, _ room.Visitor) {
 	e.outs = append(e.outs, room.Out{Peer: p, Frame: append([]byte("so far "), e.record...)})
 }
 
-func (e *echo) Receive(_ room.Moment, p room.Peer, b []byte) {
+func (e *echo) Receive(now room.Moment, p room.Peer, b []byte) {
 	switch word := string(b); {
 	case word == "!close":
 		delete(e.peers, p)
@@ -40,6 +43,14 @@ func (e *echo) Receive(_ room.Moment, p room.Peer, b []byte) {
 	case word == "!work":
 		e.effort += 1 << 30
 		e.all([]byte("worked"))
+	case word == "!rename":
+		e.title, e.dirty = "Renamed", true
+		e.all([]byte("renamed"))
+	case word == "!unsaved": // only Stop returns this
+		e.record = append(e.record, '*')
+		e.all([]byte("noted"))
+	case word == "!wake":
+		e.due = now + room.Millisecond
 	case word == "!panic":
 		panic("as it was told")
 	case word == "!over":
@@ -80,16 +91,24 @@ func (e *echo) Disconnect(_ room.Moment, p room.Peer, orderly bool) {
 	}
 }
 
-func (e *echo) Tick(room.Moment)          {}
+func (e *echo) Tick(now room.Moment) {
+	if e.due != 0 && now >= e.due {
+		e.due = 0
+		e.all([]byte("woken"))
+	}
+}
+
 func (e *echo) Effort() int               { return e.effort }
 func (e *echo) EndRun(room.Moment)        { e.all([]byte("full")) }
-func (e *echo) Next() (room.Moment, bool) { return e.enter, e.enter != 0 }
+func (e *echo) Next() (room.Moment, bool) { return cmp.Or(e.enter, e.due), cmp.Or(e.enter, e.due) != 0 }
 func (e *echo) Stop(room.Moment) []byte   { return append([]byte{}, e.record...) }
 func (e *echo) Stats() room.Stats {
 	return room.Stats{Events: len(e.record), Memory: 1 + len(e.record) + e.size, Keep: 24 * room.Hour}
 }
 func (e *echo) Over(now room.Moment) bool { return e.over || e.enter != 0 && now >= e.enter }
-func (e *echo) About() room.About         { return room.About{Engine: "raft", Title: "Echo", Nodes: 3} }
+func (e *echo) About() room.About {
+	return room.About{Engine: "raft", Title: cmp.Or(e.title, "Echo"), Nodes: 3}
+}
 
 func (e *echo) Unsaved() []byte {
 	if !e.dirty {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"net"
 	"strings"
 	"testing"
 	"time"
@@ -90,6 +91,7 @@ func TestOneVisitorTakesNotAll(t *testing.T) {
 	two.say("!grow")
 	one.closed(1013, "no memory")
 	two.say("!grow")
+	two.expect("grown", "grown", "full") // its run is ended
 	two.closed(hosting.CloseLarge, "more memory")
 	b.enter(first, "abc") // it has only slept
 }
@@ -172,6 +174,61 @@ func TestLimitsWithinTheMemoryOfTheProgram(t *testing.T) {
 	for memory, want := range map[int64]Limits{384 << 20: small, 2 << 30: large, math.MaxInt64: DefaultLimits()} {
 		if got := DefaultLimits().Within(memory); got != want {
 			t.Errorf("within %d bytes the limits are %+v, want %+v", memory, got, want)
+		}
+	}
+}
+
+// The last quarter of the memory is for visitors who take little. When the program is low on memory, no room is created or
+// woken, and rooms that are awake can still be entered.
+func TestWhoGetsMemoryForARoom(t *testing.T) {
+	const maker = "192.0.2.1"
+	for _, c := range []struct {
+		own, total int
+		low, may   bool
+	}{{101, 2400, false, true}, {101, 2401, false, false}, {100, 3200, false, true}, {0, 0, true, false}} {
+		r := newAwakeRooms(3200)
+		r.usage.memory.Add(limit.VisitorOf(maker), c.own)
+		r.usage.memory.Add(limit.VisitorOf("198.51.100.1"), c.total-c.own)
+		r.lowOnMemory = c.low
+		if err := r.reserveSlot(limit.VisitorOf(maker)); (err == nil) != c.may {
+			t.Errorf("%+v: a new room gets %v", c, err)
+		}
+		r.config.Limits.Connections = 0 // so a connection that gets memory is refused for another reason
+		awake := &entry{id: "awake", summary: summary{Maker: limit.VisitorOf(maker)}, runner: new(runner)}
+		r.add(awake)
+		r.add(&entry{id: "asleep", summary: awake.summary})
+		for id, may := range map[string]bool{"awake": true, "asleep": c.may} {
+			if why := r.join(new(conn), id); (why != room.CloseNoMemory) != may {
+				t.Errorf("%+v: a room that is %s gets %v", c, id, why)
+			}
+		}
+	}
+}
+
+// When all queues together hold too much, the longest ones of the visitor who holds most are cut, until a quarter is free.
+func TestWhichQueuesAreCut(t *testing.T) {
+	r := newAwakeRooms(1000)
+	r.conns, r.config.Limits.AllQueueBytes = map[*conn]struct{}{}, 1000
+	var all []*conn
+	for _, c := range []struct {
+		address string
+		bytes   int
+		closed  string
+	}{
+		{"192.0.2.1", 350, "-"}, {"198.51.100.1", 100, "--"}, {"198.51.100.1", 240, "---"}, {"198.51.100.1", 230, "----"},
+		{"198.51.100.1", 80, "-----"}, {"203.0.113.1", 64, "--xx--"},
+	} {
+		raw, _ := net.Pipe()
+		added := &conn{relay: r.Relay, visitor: limit.VisitorOf(c.address), raw: &meteredConn{Conn: raw}}
+		added.send(outgoing{data: make([]byte, c.bytes-outgoingOverhead)})
+		all, r.conns[added] = append(all, added), struct{}{}
+		r.limitQueues()
+		closed := ""
+		for _, conn := range all {
+			closed += map[bool]string{false: "-", true: "x"}[conn.isClosing()]
+		}
+		if closed != c.closed {
+			t.Errorf("after %+v the closed connections are %s", c, closed)
 		}
 	}
 }

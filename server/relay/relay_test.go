@@ -156,3 +156,12 @@ func TestPiecesAreLimited(t *testing.T) {
 		}
 	})
 }
+
+func TestARoomIsWokenWheneverItAsks(t *testing.T) {
+	b := start(t, Config{})
+	one := b.enter(b.create(), "")
+	for range 2 {
+		one.say("!wake")
+		one.expect("woken")
+	}
+}

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"parley/consensus/frame"
 	"parley/consensus/hosting"
 	"parley/server/limit"
 	"parley/server/room"
@@ -130,5 +132,66 @@ func TestTheOrderOfEviction(t *testing.T) {
 		if err := r.reserveSlot(limit.VisitorOf("teacher")); err != nil || r.rooms[e.id] != nil || len(r.rooms) != r.config.Limits.Rooms-1 {
 			t.Fatalf("the room %q is not the next to go: %v", e.id, err)
 		}
+	}
+}
+
+func TestAShortCodeFindsOnlyARoomThatIsAwake(t *testing.T) {
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.Sleep = 0 })})
+	first, second := b.create(), b.create()
+	one := b.enter(first, "")
+	for _, id := range []string{first, second} {
+		if found, err := b.relay.FindByCode(t.Context(), frame.Code(id)); found != id {
+			t.Errorf("the code of %s finds %q, %v", id, found, err)
+		}
+	}
+	_ = one.ws.CloseNow()
+	b.asleep(first)
+	if found, err := b.relay.FindByCode(t.Context(), frame.Code(first)); !errors.Is(err, roomhttp.ErrNone) {
+		t.Errorf("the code of a room that sleeps finds %q, %v", found, err)
+	}
+}
+
+func TestWhichRoomsMayBeDisplaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const many = 26 // more than a quarter of Limits.ClientRooms
+		for name, c := range map[string]struct {
+			room      entry
+			age       room.Moment
+			its, ours int // the rooms of its maker, and of the visitor who wants another one
+			may       bool
+		}{
+			"empty for an hour":       {entry{}, room.Hour, 1, 1, false},
+			"empty for longer":        {entry{}, room.Hour + 1, 1, 9, true},
+			"paused for longer":       {entry{runner: new(runner), connections: 1}, room.Hour + 1, 1, 1, false},
+			"empty, maker has more":   {entry{}, 0, 2, 1, true},
+			"in use, maker has more":  {entry{connections: 1}, 0, many - 1, 0, false},
+			"in use, maker has many":  {entry{connections: 1}, 0, many, 0, true},
+			"in use, we have as many": {entry{connections: 1}, 0, many, many, false},
+		} {
+			r, we := newAwakeRooms(1000), limit.VisitorOf("198.51.100.1")
+			r.started, r.epoch, c.room.Maker = time.Now(), c.age, limit.VisitorOf("192.0.2.1")
+			r.usage.rooms.Add(c.room.Maker, c.its)
+			r.usage.rooms.Add(we, c.ours)
+			if r.mayDisplace(&c.room, we) != c.may {
+				t.Errorf("%s: it may be displaced: %t", name, !c.may)
+			}
+		}
+	})
+}
+
+// The tabs of a room that is displaced are told that it has ended. Nothing of it is left.
+func TestADisplacedRoomLeavesNothing(t *testing.T) {
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.Rooms, l.ClientRooms = 1, 1 })})
+	one := b.dial(b.create(), from("pupil"))
+	one.say("a")
+	one.expect("so far ", "a")
+	if _, err := b.relay.Create(t.Context(), "teacher", "script"); err != nil {
+		t.Fatal(err)
+	}
+	one.closed(hosting.CloseNoRoom, "has ended")
+	_ = b.relay.Stop(t.Context())
+	maker, used := limit.VisitorOf("a client"), &b.relay.usage
+	if names, _ := b.relay.config.Store.Names(); len(names) != 1 || used.rooms.Of(maker)+used.memory.Of(maker)+used.connections.Total() != 0 || b.relay.queued.Load() != 0 {
+		t.Errorf("the files are %q, and the relay counts %+v", names, used)
 	}
 }

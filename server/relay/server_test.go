@@ -209,6 +209,9 @@ func (c *client) flood(until string) {
 // removed waits until a room is gone.
 func (b *bench) removed(id string) { b.until(func() bool { return b.relay.rooms[id] == nil }) }
 
+// asleep waits until a room has left the memory.
+func (b *bench) asleep(id string) { b.until(func() bool { return b.relay.rooms[id].runner == nil }) }
+
 // limits returns the default limits with a change.
 func limits(change func(*Limits)) Limits {
 	l := DefaultLimits()

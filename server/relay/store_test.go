@@ -79,7 +79,7 @@ func TestSleep(t *testing.T) {
 		one.expect("a")
 		said += "a"
 		_ = one.ws.Close(websocket.StatusNormalClosure, "")
-		b.until(func() bool { return b.relay.rooms[id].runner == nil })
+		b.asleep(id)
 	}
 	if a, err := b.relay.Find(context.Background(), id); err != nil || a != (room.About{Engine: "raft", Title: "Echo", Nodes: 3}) {
 		t.Errorf("a room that sleeps is about %v, %v", a, err)
@@ -190,4 +190,44 @@ func TestARoomWhoseFileCannotBeRead(t *testing.T) {
 	if _, err := b.relay.Find(t.Context(), "gone"); err == nil {
 		t.Error("a room without a file is found")
 	}
+}
+
+// What the relay says about a room follows its last record, also after a restart. The last record is that of Stop.
+func TestARoomIsListedAsItWasStoredLast(t *testing.T) {
+	c := Config{Store: new(Memory)}
+	b := start(t, c)
+	id := b.create()
+	one := b.enter(id, "")
+	one.say("!rename", "!unsaved")
+	one.expect("renamed", "noted")
+	_ = one.ws.CloseNow()
+	_ = b.relay.Stop(t.Context())
+	after := start(t, c)
+	for _, relay := range []*Relay{b.relay, after.relay} {
+		relay.removeExpired()
+		if about, err := relay.Find(t.Context(), id); about.Title != "Renamed" {
+			t.Errorf("the room is %+v, %v", about, err)
+		}
+	}
+	after.enter(id, "*")
+}
+
+// An empty room that cannot be stored stays in memory, so nothing is lost. Once it was restored, it goes back to its record.
+func TestARoomSleepsOnlyWhenItIsStored(t *testing.T) {
+	store := new(full)
+	b := start(t, Config{Store: store, Limits: limits(func(l *Limits) { l.Sleep = time.Millisecond })})
+	id := b.create()
+	one := b.enter(id, "")
+	one.say("!unsaved")
+	one.expect("noted")
+	store.is.Store(true)
+	_ = one.ws.CloseNow()
+	b.until(func() bool { return strings.Contains(b.log.String(), "cannot be stored") })
+	store.is.Store(false)
+	b.asleep(id)
+	two := b.enter(id, "*")
+	store.is.Store(true)
+	two.say("a")
+	two.closed(1011, "disk is full")
+	b.enter(id, "*")
 }

@@ -28,8 +28,8 @@ func TestJoin(t *testing.T) {
 		if w.Code != c.status || !strings.Contains(w.Body.String(), c.says) || c.status != 303 && !strings.Contains(w.Body.String(), "<form>") {
 			t.Errorf("%q: %d %s; want %d and %q", c.typed, w.Code, w.Body, c.status, c.says)
 		}
-		if c.status == 303 && w.Header().Get("Location") != "/r/"+testID {
-			t.Errorf("%q leads to %s", c.typed, w.Header().Get("Location"))
+		if c.status == 303 && (w.Header().Get("Location") != "/r/"+testID || w.Header().Get("Cache-Control") != "no-store") { // tomorrow the code is another room's
+			t.Errorf("%q has the header %v", c.typed, w.Header())
 		}
 	}
 	if w := ask(h, "GET", "/join", "", "Accept-Language", "zh-CN"); !strings.Contains(w.Body.String(), `lang="zh"`) || strings.Contains(w.Body.String(), "Code of the room") {

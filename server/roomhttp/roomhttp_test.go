@@ -48,6 +48,8 @@ func (rooms) Find(_ context.Context, id string) (room.About, error) {
 	switch id {
 	case testID:
 		return room.About{Engine: "raft", Title: `A <class> "5b"`, Nodes: 5}, nil
+	case strings.Repeat("c", 26):
+		return room.About{Nodes: 3}, nil
 	case strings.Repeat("b", 26):
 		return room.About{}, errors.New("the disk burns")
 	}
@@ -102,6 +104,8 @@ func TestAnswers(t *testing.T) {
 		{"POST", "/rooms", "stop", 503, "The server restarts"},
 		{"POST", "/rooms", "fail", 500, "could not make the room"},
 		{"GET", "/r/" + testID, "", 200, `<meta name="parley-room" content="` + testID + `" data-nodes="5" data-kept="true">`},
+		{"GET", "/r/" + strings.Repeat("c", 26), "", 200, "<title>Parley</title>"},
+		{"GET", "/r/" + testID, "", 200, `<meta name="robots" content="noindex">`},
 		{"HEAD", "/r/" + testID, "", 200, ""},
 		{"POST", "/r/" + testID, "", 405, "GET, HEAD"},
 		{"GET", "/r/short", "", 404, "not the address of a room"},
@@ -117,8 +121,8 @@ func TestAnswers(t *testing.T) {
 	if w := ask(h, "POST", "/rooms", "nodes 5", "Origin", "https://elsewhere.example"); w.Code != 403 {
 		t.Errorf("from elsewhere: %d", w.Code)
 	}
-	if w := ask(h, "POST", "/rooms", "nodes 5", "Origin", "https://friend.example"); w.Code != 201 {
-		t.Errorf("from a friend: %d", w.Code)
+	if w := ask(h, "POST", "/rooms", "nodes 5", "Origin", "https://friend.example"); w.Code != 201 || w.Header().Get("Location") != "http://example.com/r/"+testID {
+		t.Errorf("from a friend: %d, %v", w.Code, w.Header())
 	}
 	page := ask(h, "GET", "/r/"+testID, "").Body.String()
 	if !strings.Contains(page, "<title>A &lt;class&gt; &#34;5b&#34; – Parley</title>") || strings.Index(page, "parley-room") > strings.Index(page, "<script>") {

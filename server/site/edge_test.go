@@ -70,6 +70,12 @@ func TestEdgeBounds(t *testing.T) {
 	if _, err := EdgeHeaders(names); err == nil || !strings.Contains(err.Error(), "rules for its headers") {
 		t.Errorf("too many rules: %v", err)
 	}
+	for i := range names {
+		names[i] = assetsFolder + names[i]
+	}
+	if _, err := EdgeHeaders(names); err != nil {
+		t.Errorf("assets need rules of their own: %v", err)
+	}
 	before := securityHeaders
 	defer func() { securityHeaders = before }()
 	securityHeaders = append(slices.Clone(securityHeaders), header{"X-Long", strings.Repeat("x", edgeLineMax)})

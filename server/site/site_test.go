@@ -275,8 +275,8 @@ func TestAt(t *testing.T) {
 			}
 		}
 	}
-	if got := string(s.At("").File("index.html")); got != page {
-		t.Errorf("without an address: %s", got)
+	if r, body := ask(s.At(""), "GET", "/", "Accept-Encoding", "br"); unpacked(t, r, body) != page || r.Header.Get("Content-Encoding") != "br" {
+		t.Errorf("without an address, the page is changed or loses its smallest form: %v", r.Header)
 	}
 }
 
@@ -306,12 +306,12 @@ func TestOtherSitesMayLoadEverythingButThePlayground(t *testing.T) {
 func TestOfExperimentsOnlyTheFigureMayBeFramed(t *testing.T) {
 	files := testFiles()
 	page := &fstest.MapFile{Data: []byte("x")}
-	files["experiments/zh/figure.html"], files["experiments/zh.html"] = page, page
+	files["experiments/zh/figure.html"], files["experiments/zh.html"], files["why/figure.html"] = page, page, page
 	s, err := New(files)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for path, want := range map[string]string{"/experiments/zh/figure.html": "frame-ancestors *", "/experiments/zh": "frame-ancestors 'self'"} {
+	for path, want := range map[string]string{"/experiments/zh/figure.html": "frame-ancestors *", "/experiments/zh": "frame-ancestors 'self'", "/why/figure": "frame-ancestors 'self'"} {
 		r, _ := ask(Secure(s), "GET", path)
 		if got := r.Header.Get("Content-Security-Policy"); r.StatusCode != http.StatusOK || !strings.HasSuffix(got, want) {
 			t.Errorf("%s: %d with the policy %q, want %q", path, r.StatusCode, got, want)

@@ -109,3 +109,14 @@ func TestAWebSocketDoesNotCount(t *testing.T) {
 		}
 	}
 }
+
+// The server reports the end of connections that were refused or evicted, too. That frees no place.
+func TestAConnectionLeavesOnce(t *testing.T) {
+	c, first := Connections{Max: 1, Total: 10}, new(connection)
+	c.Enter(first, "192.0.2.1")
+	c.Leave(first)
+	c.Leave(first)
+	if c.open.Total() != 0 || !c.Enter(new(connection), "192.0.2.1") || c.Enter(new(connection), "192.0.2.1") {
+		t.Errorf("the connections count as %+v", c.open)
+	}
+}

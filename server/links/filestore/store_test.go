@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -148,4 +150,33 @@ func TestLinksKeepTheirAgeOverRestarts(t *testing.T) {
 	s.make("192.0.2.1", "g")
 	s.has(false, "e")
 	s.has(true, "f", "g")
+}
+
+// Whatever is made, opened, evicted and damaged, a store knows the same as one that is opened anew from its files.
+func TestAStoreEqualsItsFiles(t *testing.T) {
+	dir, random := t.TempDir(), rand.New(rand.NewPCG(1, 2))
+	s := open(t, dir, 5)
+	for step := range 60 {
+		id := fmt.Sprint("link", random.IntN(9))
+		switch l := s.byID[id]; {
+		case l == nil:
+			s.make(fmt.Sprint("192.0.", random.IntN(3), ".1"), id)
+		case random.IntN(3) > 0:
+			s.has(true, id)
+		default:
+			if err := os.Truncate(filepath.Join(dir, "links", l.fileName()), 3); err != nil {
+				t.Fatal(err)
+			}
+			s.has(false, id)
+		}
+		if anew := open(t, dir, 5); s.size != anew.size || !reflect.DeepEqual([]any{s.byID, s.byMaker, s.weights}, []any{anew.byID, anew.byMaker, anew.weights}) {
+			t.Fatalf("after step %d the store has %v and %d bytes, and its files say %v and %d", step, s.weights, s.size, anew.weights, anew.size)
+		}
+	}
+}
+
+func TestOneLinkMayFillTheStore(t *testing.T) {
+	s := open(t, t.TempDir(), 1)
+	s.make("", "a", "b")
+	s.has(true, "b")
 }
