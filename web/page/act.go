@@ -100,6 +100,9 @@ func (p *Page) send(a Act) {
 func (p *Page) handleActed(s *player.Side, at consensus.Time, f frame.Acted) {
 	p.Player.Drop(player.NoticeWrong, player.NoticeNote)
 	p.Player.DropMarkersAfter(at)
+	if p.quiz != nil && at < p.quiz.Request.Answered { // the request may now get another answer, or not be sent
+		p.dropQuestion()
+	}
 	if p.forkAt(at) {
 		if at < p.requests.since {
 			p.requests = requestQueue{} // the waiting requests belong to the branch that the visitor has left
@@ -115,7 +118,6 @@ func (p *Page) handleActed(s *player.Side, at consensus.Time, f frame.Acted) {
 	}
 	p.Player.Urgent = true
 	s.Script = player.WithAction(s.Script, at, f.Line)
-	p.Share.KeepOrigin()
 }
 
 // CrashOrRestart crashes a node that is up and restarts one that is down.

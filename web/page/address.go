@@ -119,14 +119,13 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 		p.EnterRoom(id)
 		return
 	}
-	if IsLesson(address) {
-		p.EnterLesson(address)
-		return
-	}
 	if inRoom {
 		p.releaseRoom()
 	}
 	switch {
+	case IsLesson(address):
+		p.EnterLesson(address)
+		return
 	case IsTrace(address):
 		p.readTrace(address[len(traceAddress):])
 		return
@@ -142,11 +141,8 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 	if p.Player.Phase == player.Running && !inRoom {
 		p.rememberRun()
 	}
-	p.exitLesson()
-	p.endComparison()
-	p.forgetRun()
-	p.closeOwn()
-	p.pendingOrigin, p.Share.Origin, p.Share.Open = nil, nil, false // a link that was still loading is abandoned
+	p.leaveRun()
+	p.pendingOrigin, p.Share.Origin = nil, nil // a link that was still loading is abandoned
 	p.Player.Goal = &player.Goal{Cursor: cursor, Frontier: frontier}
 	if script == "" {
 		script, p.Player.Goal = defaultScript(), nil
@@ -154,7 +150,6 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 	if address != "" {
 		p.Share.Origin = &share.Origin{Address: address, Changed: true}
 	}
-	p.Share.KeepOrigin()
 	p.open(p.Player.Sides[0], script)
 }
 

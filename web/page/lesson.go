@@ -98,13 +98,9 @@ func (p *Page) EnterLesson(address string) {
 
 // newLesson enters a lesson that has no steps yet. The story of a run that was found has no name.
 func (p *Page) newLesson(name string) *Lesson {
-	p.endComparison()
-	p.pendingOrigin, p.Share.Origin, p.Share.Open, p.Player.List = nil, nil, false, nil
-	p.closeOwn()
+	p.leaveRun()
+	p.pendingOrigin, p.Share.Origin = nil, nil
 	l := &Lesson{playground: playground{p}, Player: p.Player, Name: name, Chosen: map[int]string{}, folds: p.Fold}
-	if before := p.Lesson(); before != nil {
-		l.folds = before.folds
-	}
 	p.enter(l, l)
 	l.resetPage()
 	return l
@@ -277,7 +273,7 @@ func (p *Page) BackToLesson() {
 	if l == nil {
 		return
 	}
-	p.endComparison()
+	p.leaveRun()
 	p.enter(l, l)
 	l.resetPage()
 	l.GoTo(l.Current)

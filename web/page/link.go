@@ -19,23 +19,18 @@ func (p *Page) openOrigin(o *share.Origin) {
 	if p.Player.Phase == player.Lost {
 		return // the visitor must press "Start again" first
 	}
-	p.endComparison()
-	p.forgetRun()
 	p.StopReading()
 	if p.Player.Phase == player.Running {
 		p.Keep()
 		p.rememberRun()
 	}
-	p.exitLesson()
+	p.leaveRun()
 	s := p.Player.Sides[0]
 	p.previousTrace = nil
 	if s.Traced {
 		p.previousTrace = &savedTrace{append(p.Share.Frames(s), frame.Append(nil, 0, s.Head)), p.Player.CurrentGoal(false)}
 	}
 	p.pendingOrigin, p.Player.Goal = o, nil
-	p.Popover, p.Share.Open = Popover{}, false
-	p.closeOwn()
-	p.Player.Drop(player.NoticeNote, player.NoticeFork, player.NoticeWrong)
 	if s.Ready {
 		p.openPending()
 	}
@@ -94,9 +89,6 @@ func (p *Page) handleLinked(f frame.Linked) {
 	}
 	if namesFoundRun(o.Address) {
 		p.foundRun = &foundRun{Found: search.Found{Broken: true}}
-	}
-	if p.foundRun == nil { // otherwise the storage keeps the visitor's own run
-		p.Share.KeepOrigin()
 	}
 }
 

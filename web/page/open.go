@@ -32,6 +32,17 @@ func (p *Page) forgetRun() {
 	p.Replay.forget()
 }
 
+// leaveRun closes the lesson, the quiz, the comparison, the dialogs and the notices. It is called before a link, a file,
+// a lesson or a room takes the place of the run.
+func (p *Page) leaveRun() {
+	p.exitLesson()
+	p.endQuiz()
+	p.endComparison()
+	p.forgetRun()
+	p.closeOwn()
+	p.Popover, p.Share.Open, p.Player.List = Popover{}, false, nil
+}
+
 // openAll opens scripts, one for each side.
 func (p *Page) openAll(scripts []string) {
 	p.forgetRun()
@@ -65,6 +76,7 @@ func (p *Page) handleOpened(s *player.Side, f frame.Opened) {
 	}
 	p.Player.Frontier, p.Player.Level, p.declinedCures = 0, 0, nil
 	p.Popover, p.FeedPagesBack, p.WordFilter, p.requests = Popover{}, 0, "", requestQueue{}
+	p.dropQuestion()
 	if s == p.Player.Side() {
 		p.Forms.reset(f.Setup, s.Run.Protocol)
 		p.Rules = RuleList{}

@@ -45,10 +45,16 @@ func (p *Page) endQuiz() {
 	}
 }
 
+// dropQuestion forgets the question of the quiz, if there is one. The score stays.
+func (p *Page) dropQuestion() {
+	if q := p.quiz; q != nil {
+		*q = Quiz{Right: q.Right, All: q.All}
+	}
+}
+
 // seekQuestion lets the run play on to the next request.
 func (p *Page) seekQuestion() {
-	q := p.quiz
-	*q = Quiz{Right: q.Right, All: q.All}
+	p.dropQuestion()
 	p.Player.Playing, p.Player.Follow = true, true
 	p.tickQuiz()
 }

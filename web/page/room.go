@@ -197,13 +197,10 @@ func (p *Page) EnterRoom(id string) {
 
 // enterRoom switches the page to a room. It joins at once if it needs no name from the visitor.
 func (p *Page) enterRoom(r *live.Room) {
-	p.exitLesson()
-	p.pausedLesson = nil
-	p.endComparison()
+	p.leaveRun()
 	p.Player.Reset(p.Player.Sides[0])
-	p.Player.Phase, p.Player.Goal, p.Player.List = player.Waiting, nil, nil
-	p.pendingOrigin, p.Share.Origin, p.Share.Open, p.history, p.Popover = nil, nil, false, history{}, Popover{}
-	p.closeOwn()
+	p.Player.Phase, p.Player.Goal = player.Waiting, nil
+	p.pendingOrigin, p.Share.Origin, p.history, p.pausedLesson = nil, nil, history{}, nil
 	p.enter(&roomMode{live: r, page: p}, r)
 	p.openRooms()
 	r.Name, r.Nodes = p.Rooms.Name.Text, p.roomSizes[r.ID]

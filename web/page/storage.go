@@ -83,11 +83,12 @@ func (p *Page) keepIfChanged(key, value string) bool {
 // notice.
 const keepEvery = consensus.Second
 
-// keepScripts stores the recordings for this tab. When they have changed, it stores the moment too.
+// keepScripts stores the recordings and their origin for this tab. When they have changed, it stores the moment too.
 func (p *Page) keepScripts() {
 	if !p.shouldKeep() {
 		return
 	}
+	p.Share.KeepOrigin()
 	beside := ""
 	if p.Player.Comparing() {
 		beside = p.Player.Sides[1].Script

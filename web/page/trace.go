@@ -92,9 +92,7 @@ func (p *Page) ReceiveTrace(f frame.Frame) {
 		r.earlyFrames = append(r.earlyFrames, f)
 	case r.Waiting && opens && p.mayReplace():
 		p.rememberRun()
-		p.exitLesson()
-		p.endComparison()
-		p.forgetRun()
+		p.leaveRun()
 		p.beginTrace(f, nil)
 		p.Tab = TabTrace
 	case r.Waiting && describes:
@@ -119,9 +117,7 @@ func (p *Page) receiveEarlyFrames() {
 // beginTrace replaces the run with that of an Opened frame. at is the moment to show; nil: the beginning.
 func (p *Page) beginTrace(opened frame.Frame, at *player.Goal) {
 	s := p.Player.Sides[0]
-	p.Share.Open, p.Share.Origin, p.pendingOrigin, p.Reading.Waiting = false, nil, nil, false
-	p.Player.List = nil
-	p.closeOwn()
+	p.Share.Origin, p.pendingOrigin, p.Reading.Waiting = nil, nil, false
 	p.Player.Reset(s)
 	s.Traced = true
 	p.handleFrame(s, opened, player.Request{})

@@ -51,7 +51,8 @@ func (s *Share) Changed() bool {
 	return o != nil && (o.Changed || o.Script != s.player.Sides[0].Script)
 }
 
-// KeepOrigin stores for this tab where the run came from, and whether it was changed since then.
+// KeepOrigin stores for this tab where the run came from, and whether it was changed since then. It writes only
+// if that has changed, because writing is slow.
 func (s *Share) KeepOrigin() {
 	address, changed := "", ""
 	if s.Origin != nil && !s.Origin.File {
@@ -60,8 +61,11 @@ func (s *Share) KeepOrigin() {
 	if s.Changed() {
 		changed = "yes"
 	}
-	s.storage.Keep(KeptAddress, address)
-	s.storage.Keep(KeptChanged, changed)
+	if now := [2]string{address, changed}; s.keptOrigin == nil || *s.keptOrigin != now {
+		s.keptOrigin = &now
+		s.storage.Keep(KeptAddress, address)
+		s.storage.Keep(KeptChanged, changed)
+	}
 }
 
 // OpenCommand returns the command that opens a script on the first side. An unchanged recording is opened

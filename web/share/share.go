@@ -62,8 +62,9 @@ type Share struct {
 
 	player          *player.Player
 	storage         player.Keeper
-	renewing        bool   // the links still have the old title
-	copyWhenRenewed string // the name of the item to copy when the links have the new title
+	keptOrigin      *[2]string // the values that KeepOrigin wrote last; nil: none
+	renewing        bool       // the links still have the old title
+	copyWhenRenewed string     // the name of the item to copy when the links have the new title
 }
 
 // New returns the dialog for the run of a player. It is closed at first.
