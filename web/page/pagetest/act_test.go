@@ -232,3 +232,152 @@ func TestWhoseMachineIsShown(t *testing.T) {
 		expect(t, "after the keys "+c.keys, p.Side().ShownNode(), c.want)
 	}
 }
+
+func TestAnActionReachesTheOtherRunOnlyIfItHasAnEffectThere(t *testing.T) {
+	c1 := consensus.Client(1)
+	crash, restart := scenario.Action{Kind: scenario.Crash, Node: 1}, scenario.Action{Kind: scenario.Restart, Node: 1}
+	pause := func(id consensus.NodeID) scenario.Action {
+		return scenario.Action{Kind: scenario.Pause, Node: id, Value: int64(second)}
+	}
+	wake := func(id consensus.NodeID) scenario.Action { return scenario.Action{Kind: scenario.Wake, Node: id} }
+	for _, c := range []struct {
+		first, other string // what has happened in the two runs; the other one has only three nodes
+		action       scenario.Action
+		reaches      bool
+	}{
+		{"heal all", "heal all", crash, true},
+		{"heal all", "crash n1", crash, false},
+		{"crash n1", "crash n1", restart, true},
+		{"crash n1", "heal all", restart, false},
+		{"crash n1", "remove n1", restart, false},
+		{"heal all", "crash n1", scenario.Action{Kind: scenario.Wipe, Node: 1}, true},
+		{"heal all", "remove n1", scenario.Action{Kind: scenario.Wipe, Node: 1}, false},
+		{"heal all", "heal all", pause(1), true},
+		{"heal all", "crash n1", pause(1), false},
+		{"heal all", "pause n1 1s", pause(1), false},
+		{"pause n1 1s", "pause n1 1s", wake(1), true},
+		{"pause n1 1s", "heal all", wake(1), false},
+		{"pause c1 1s", "pause c1 1s", wake(c1), true},
+		{"pause c1 1s", "heal all", wake(c1), false},
+		{"heal all", "heal all", scenario.Action{Kind: scenario.Cut, Node: 1, Peer: 3}, true},
+		{"heal all", "heal all", scenario.Action{Kind: scenario.Cut, Node: 1, Peer: 4}, false},
+		{"heal all", "heal all", scenario.Action{Kind: scenario.Partition, Groups: []consensus.NodeSet{consensus.SetOf(1, 4)}}, false},
+	} {
+		p := comparedAt(t, "nodes 4\nat 1ms "+c.first+"\n", "nodes 3\nat 1ms "+c.other+"\n", 10*ms)
+		p.acted(func() { p.Act(c.action) })
+		if !strings.Contains(p.actionsOf(0), ";") || strings.Contains(p.actionsOf(1), ";") != c.reaches || p.notices() != "" {
+			t.Errorf("%s: the runs have %q and %q, and the page says %q", c.action.String(), p.actionsOf(0), p.actionsOf(1), p.notices())
+		}
+	}
+}
+
+func TestAnActClosesTheSmallPanelAndEndsTheLaterCaptions(t *testing.T) {
+	p := pausedAt(t, "at 10ms mark One\nat 20ms mark Two\n", 15_123_456)
+	p.OpenPopover(page.PopoverActs)
+	p.acted(func() { p.CrashOrRestart(1) })
+	expect(t, "the small panel", p.Popover.Kind, page.PopoverNone)
+	expect(t, "the captions", len(p.Player.Markers), 1)
+	expect(t, "the hints have ended", p.HasActed, true)
+	contains(t, "the recording", p.Side().Script, "at 15.1ms crash n1\n")
+}
+
+func TestIsolatingANodeKeepsTheGroups(t *testing.T) {
+	p := pausedAt(t, "nodes 5\nat 1ms partition n1 | n2 n3 | n4 n5\n", 10*ms)
+	for _, c := range []struct {
+		node consensus.NodeID
+		want string
+	}{{1, "partition n1 | n2 n3 | n4 n5"}, {2, "partition n2 | n1 | n3 | n4 n5"}} {
+		p.acted(func() { p.Isolate(c.node) })
+		contains(t, "the recording", p.Side().Script, "at 10ms "+c.want+"\n")
+	}
+}
+
+func TestWhatKeysOpen(t *testing.T) {
+	for keys, want := range map[string]page.PopoverKind{
+		"n": page.PopoverNew, "n n": page.PopoverNone, "p": page.PopoverPartition, "?": page.PopoverLegend,
+		"x": page.PopoverNone, "1 x": page.PopoverLinkTo, "1 x 9": page.PopoverLink, "1 x 1": page.PopoverNone,
+		"m d 9 Escape": page.PopoverNone, // no message is in flight
+	} {
+		p := pausedAt(t, "nodes 9\n", 0)
+		p.keys(keys)
+		if p.Popover.Kind != want || p.CanUndo() || p.notices() != "" {
+			t.Errorf("%q opens panel %d, want %d; the page says %q after %q", keys, p.Popover.Kind, want, p.notices(), p.actionsOf(0))
+		}
+	}
+	p, _ := pausedAt(t, ledByN4, 100*ms).connect()
+	p.keys("s")
+	expect(t, "s shares", p.Share.Open, true)
+	p.ToggleOwn()
+	p.keys("Escape")
+	expect(t, "a dialog is open after Escape", p.Own.Open || p.Share.Open, false)
+	p.keys("End Home")
+	expect(t, "Home", p.moment(), "0 of 100, paused")
+	p.keys("? Space ?")
+	expect(t, "the run plays when the legend is closed", p.Player.Playing, true)
+	for _, k := range page.Keys() {
+		expect(t, "a row of the table of keys is empty", k.Keys == "" || k.Text == "", false)
+	}
+}
+
+// On the diagram, each object is under the pointer together with a time.
+func TestAClickOnAnObjectOfTheDiagramKeepsTheMoment(t *testing.T) {
+	p := comparedAt(t, ledByN4, ledByN1, 100*ms)
+	for _, pick := range []view.Pick{{Node: 1}, {Message: 1}, {Node: 2, Entry: 1}, {Link: view.Link{1, 2}}, {Node: consensus.Client(1)}} {
+		pick.T = 40 * ms
+		p.ChooseOn(0, pick, 1, 1)
+		p.HoverOn(1, pick)
+		expect(t, "the moment", p.Player.T(), 100*ms)
+		expect(t, "the selection", p.Side().Selected, pick)
+		expect(t, "the node of the other side", p.Player.Sides[1].Selected.Node == 1, pick.Node == 1)
+		expect(t, "what is under the pointer", [2]view.Pick{p.Side().Hover, p.Player.Sides[1].Hover}, [2]view.Pick{player.Nothing, pick})
+	}
+	expect(t, "a client is selected on the other side", p.Player.Sides[1].Selected, player.Nothing)
+	p.ChooseNode(3)
+	expect(t, "the other side after a key", p.Player.Sides[1].Selected.Node, 3)
+	for _, other := range []consensus.NodeID{3, consensus.Client(1)} { // neither is the other end of a link
+		p.Deselect()
+		p.AskLinkTo(3)
+		p.Choose(view.Pick{Node: other, T: -1}, 1, 1)
+		expect(t, "the selection", p.Side().Selected, view.Pick{Node: other, T: -1})
+	}
+}
+
+func TestOneDialogIsOpenAtATime(t *testing.T) {
+	p, _ := pausedAt(t, ledByN4, 100*ms).connect()
+	toggles := []func(){p.ToggleShare, p.ToggleRooms, p.ToggleOwn}
+	for _, i := range []int{0, 1, 2, 0, 2, 1, 0} {
+		p.OpenPopover(page.PopoverHelp)
+		p.acted(toggles[i])
+		open := [4]bool{p.Share.Open, p.Rooms.Open, p.Own.Open, p.Popover.Kind != page.PopoverNone}
+		expect(t, "what is open", open, [4]bool{i == 0, i == 1, i == 2, false})
+	}
+}
+
+func TestWaitingRequestsLeaveInTheirOrderAndCloseNoMenu(t *testing.T) {
+	p := pausedAt(t, "nodes 3\nclients 1\nat 1ms timeout n1\n", 100*ms)
+	p.ChooseCommand(page.AnyCommand)
+	for _, command := range []string{"set x 1", "set x 2", "get x"} {
+		p.Forms.Typed.Edit(command)
+		p.SendCommand() // the worker has not confirmed the first one yet
+	}
+	p.pump()
+	p.keys("2 c") // an act at the present drops none of them
+	p.OpenPopover(page.PopoverHelp)
+	p.SetSpeed(8)
+	p.Toggle()
+	p.until("all requests", func() bool { return p.RequestsWaiting() == 0 })
+	expect(t, "the actions", p.actionsOf(0), "timeout n1; request c1: set x 1; crash n2; request c1: set x 2; request c1: get x")
+	expect(t, "the menu", p.Popover.Kind, page.PopoverHelp)
+}
+
+func TestADuelNeedsTwoNodesThatAreUp(t *testing.T) {
+	const synod = "engine synod\nnodes 3\nclients 2\nat 0s crash n1\n"
+	for script, want := range map[string]string{synod: "c1 via n2, c2 via n3, ", synod + "at 0s crash n2\n": "", "nodes 3\nclients 2\n": ""} {
+		p, got := pausedAt(t, script, 10*ms), ""
+		p.acted(p.Duel)
+		for _, request := range strings.Split(p.actionsOf(0), "request ")[1:] {
+			got += request[:len("c1 via n1")] + ", "
+		}
+		expect(t, script, got, want)
+	}
+}

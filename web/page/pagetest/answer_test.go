@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"parley/consensus/frame"
+	"parley/web/page"
+	"parley/web/view"
 )
 
 func TestOnlyTheFirstAnswerCountsInALesson(t *testing.T) {
@@ -75,5 +77,46 @@ func TestOnlyOpenQuestionsAreAnsweredInARoom(t *testing.T) {
 	}
 	if want := []frame.Choose{{Question: 2, Choice: 2}}; !slices.Equal(r.chosen, want) {
 		t.Errorf("the relay got %+v, want %+v", r.chosen, want)
+	}
+}
+
+// Even at the highest speed, the quiz stops exactly before the request and at its answer.
+func TestTheQuizStopsAtTheQuestionAndAtTheAnswer(t *testing.T) {
+	p := pausedAt(t, ledByN4, 0)
+	p.SetSpeed(view.SpeedMax)
+	p.OpenPopover(page.PopoverActs)
+	p.ToggleQuiz()
+	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
+	for range 2 {
+		q := p.Quiz()
+		p.until("a pause", func() bool { return !p.Player.Playing })
+		expect(t, "the moment of the question", p.Player.T(), q.Request.Before())
+		expect(t, "the words for a screen reader", p.Player.Spoken, "You are "+q.Request.Node.String()+".")
+		p.Answer("yes")
+		p.until("a pause", func() bool { return !p.Player.Playing })
+		expect(t, "the moment of the answer", p.Player.T(), q.Request.Answered)
+		p.GoOn()
+	}
+	p.until("a question", func() bool { return p.Quiz().Asking })
+	p.Toggle()
+	p.play(second / 30)
+	expect(t, "a question that was played past counts", p.Quiz().All, 2)
+
+	p.dropTrace(twoLeaders)
+	expect(t, "the quiz goes on in a trace", p.Quiz(), nil)
+	p.ToggleQuiz()
+	expect(t, "a quiz begins in a trace", p.Quiz(), nil)
+}
+
+func TestAQuestionOfTheQuizEndsWithItsRequest(t *testing.T) {
+	for name, change := range map[string]func(p *visitor){
+		"a crash before the request": func(p *visitor) { p.JumpTo(0); p.CrashOrRestart(4) },
+		"a smaller cluster":          func(p *visitor) { p.Forms.Nodes.Edit("1"); p.NewRun() },
+	} {
+		p := pausedAt(t, ledByN4, 0)
+		p.ToggleQuiz()
+		p.until("a question", func() bool { return p.Quiz().Asking })
+		p.acted(func() { change(p) })
+		expect(t, "the question after "+name, p.Screen().Card.Question, "")
 	}
 }

@@ -1,6 +1,7 @@
 package pagetest
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -336,4 +337,82 @@ func TestBothRunsAreStoredTogether(t *testing.T) {
 	if first, second := p.store["run.script"], p.store["run.beside"]; first != p.Player.Sides[0].Script || second != p.Player.Sides[1].Script {
 		t.Errorf("the storage has\n%s\nand\n%s", first, second)
 	}
+}
+
+func TestTheTitlesOfTwoRunsSayHowTheyDiffer(t *testing.T) {
+	const preVote, off = "option pre-vote on\n", "off raft.vote-once\n"
+	for _, c := range [][3]string{
+		{preVote, "option heartbeat 20ms\n", "Raft + PreVote | Raft"},
+		{"option heartbeat 20ms\n", preVote, "Raft | Raft + PreVote"},
+		{preVote, preVote + "option check-quorum on\n", "Raft | Raft + CheckQuorum"},
+		{off, "", "Rule off | Rule on"},
+		{"", off, "Rule on | Rule off"},
+		{off + preVote, "engine multipaxos\n", "Raft | Multi-Paxos"},
+	} {
+		p := comparedAt(t, c[0]+"nodes 3\n", c[1]+"nodes 3\n", 0)
+		expect(t, "the titles", p.Player.Sides[0].Title()+" | "+p.Player.Sides[1].Title(), c[2])
+		p.ToggleCompare()
+		expect(t, "the title of the run that stays", p.Side().Title(), "Raft")
+		expect(t, "the second run in the storage", p.store["run.beside"], "")
+	}
+}
+
+func TestThePanelsFollowTheSideThatIsLookedAt(t *testing.T) {
+	p := comparedAt(t, "title First\nnodes 3\noff raft.vote-once\nat 1ms mark One\n", "title Second\nengine synod\nnodes 4\n", 10*ms)
+	expect(t, "the title and the captions are those of the first run", fmt.Sprint(p.Share.Title, len(p.Player.Markers)), "First1")
+	for _, c := range []struct {
+		look   func()
+		side   int
+		closes bool
+	}{
+		{func() {}, 0, false},
+		{func() { p.FocusSide(1) }, 1, true},
+		{func() { p.FocusSide(1) }, 1, false},
+		{func() { p.FocusSide(2) }, 1, false}, // there is none
+		{p.ToggleCompare, 0, true},
+	} {
+		p.Popover.Kind, p.Rules.Open = page.PopoverHelp, 1
+		c.look()
+		s := p.Side()
+		expect(t, "the side", s.Number, c.side)
+		expect(t, "the menu and the rule are closed", p.Popover.Kind == page.PopoverNone && p.Rules.Open == 0, c.closes)
+		expect(t, "the size in the form", p.Forms.Nodes.Text, fmt.Sprint(3+c.side))
+		expect(t, "the fields of options", len(p.Forms.Options), len(s.Run.Protocol.Options))
+		expect(t, "the rules on top", p.Rules.Top, s.State().Off)
+	}
+}
+
+func TestWhatCompareOpens(t *testing.T) {
+	for script, want := range map[string]string{
+		"nodes 4\n":                    "Multi-Paxos 4",
+		"engine synod\nnodes 4\n":      "Raft 4",
+		"machine bank\nnodes 3\n":      "No consensus 3",
+		"engine tendermint\nnodes 4\n": "Raft 3",
+		"engine tendermint\nnodes 4\nat 0s lie n1 two-faced\n": "Raft 3",
+		"nodes 5\nat 0s lie n1 two-faced\n":                    "Tendermint 7",
+		"nodes 2\nat 0s lie n1 two-faced\n":                    "Tendermint 2",
+	} {
+		p := pausedAt(t, script, 10*ms)
+		p.ChooseBeside("synod") // only a comparison has this menu
+		p.acted(p.ToggleCompare)
+		other := p.Player.Sides[1]
+		expect(t, script, fmt.Sprint(other.Title(), " ", other.Run.Setup.Nodes), want)
+		expect(t, "the moment and the panel", p.moment()+" "+string(p.Panel()), "10 of 10, paused compare")
+	}
+	for _, narrow := range []bool{false, true} {
+		p := pausedAt(t, "nodes 3\n", 0)
+		p.Narrow, p.Fold.Panels = narrow, true
+		p.acted(p.ToggleCompare)
+		expect(t, "folded panels open on a narrow screen only", p.Panel() == page.TabCompare, narrow)
+	}
+}
+
+func TestFramesOfARunThatIsNoLongerComparedAreIgnored(t *testing.T) {
+	p := comparedAt(t, ledByN4, ledByN1, 100*ms)
+	p.ToggleCompare()
+	want := p.state()
+	p.Receive(1, frame.Failed{Why: "it was stopped"}, 0)
+	p.OpenTrial(0) // none was tried
+	p.OpenVariant(0)
+	expectState(t, "the first run", p.state(), want)
 }

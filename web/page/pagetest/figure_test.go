@@ -442,3 +442,115 @@ func TestAMissingLessonInAnArticleIsReportedOnce(t *testing.T) {
 	lesson.Report()
 	expect(t, "the messages", errors, 1)
 }
+
+// messages returns the types of the messages since the last call.
+func (f *framed) messages() (types string) {
+	for _, m := range f.told {
+		types += m["type"].(string) + " "
+	}
+	f.told = nil
+	return types
+}
+
+func TestWhatAFigureTellsAfterEachCommand(t *testing.T) {
+	f := frameOf(t, leaderCrash, snippet.Look{T: "m1", Mode: "play"})
+	expect(t, "at first", f.messages(), "ready time marker ")
+	for _, c := range []struct{ name, value, messages, moment string }{
+		{"play", "", "", "250 of 1700, playing"},
+		{"pause", "", "time ", "250 of 1700, paused"},
+		{"seek", "260ms", "time ", "260 of 1700, paused"},
+		{"seek", "m1", "time marker ", "250 of 1700, paused"},
+		{"act", "crash n2", "action time ", "250 of 250, paused"},
+	} {
+		f.do(c.name, c.value)
+		expect(t, c.name+" "+c.value, f.messages()+f.moment(), c.messages+c.moment)
+	}
+	f.do("act", "crash n4")
+	f.acted(f.Undo)
+	expect(t, "the reader's run after Undo", f.moment(), "250 of 250, paused")
+	f.acted(f.figure.BackToAuthor)
+	f.told = nil
+	f.figure.Report()
+	expect(t, "the author's run", f.messages()+f.moment(), "time marker 250 of 1700, playing")
+}
+
+func TestAFigureFollowsItsLook(t *testing.T) {
+	for _, c := range []struct{ link, view, want string }{
+		{"", "", "drawer panels logs diagram, code false"},
+		{"", "pseudocode", "drawer logs diagram, code true"},
+		{"", "inspector,logs", "drawer diagram, inspect false"},
+		{"&view=logs", "diagram", "drawer panels logs, code false"},
+	} {
+		f := frameOf(t, leaderCrash+c.link, snippet.Look{View: c.view, Theme: "dark"})
+		expect(t, "the parts", fmt.Sprint(f.Fold, ", ", f.Panel(), " ", f.ShowsCode()), c.want)
+		expect(t, "it is dark, and has no hints", f.Dark && f.HasActed, true)
+	}
+	for speed, want := range map[string]string{"0": "1×", "-2": "1×", "fast": "1×", "1001": "1×", "10": "10×"} {
+		expect(t, "the speed "+speed, frameOf(t, leaderCrash, snippet.Look{Speed: speed}).figure.Pace(), want)
+	}
+}
+
+// A figure to watch ends with the author's run. One to play with goes on.
+func TestWhereAFigureEnds(t *testing.T) {
+	r := recorded(t)
+	r.Script.Title = ""
+	code, _ := r.Link()
+	for mode, ends := range map[string]bool{"watch": true, "play": false} {
+		f := frameOf(t, code, snippet.Look{T: "990ms", Mode: mode, Speed: "10"})
+		expect(t, "the title of a run without one", f.figure.Title(), f.Screen().Top.Headline)
+		f.play(second)
+		expect(t, mode+": it has stopped at the end", f.moment() == "1000 of 1000, paused", ends)
+		expect(t, mode+": it is beyond the end", f.Player.T() > second, !ends)
+	}
+	f := frameOf(t, code, snippet.Look{T: "990ms", Mode: "play", Loop: "1", Speed: "10"})
+	f.until("the end", func() bool { return f.Player.T() == second })
+	f.play(19 * second / 10)
+	expect(t, "a loop rests at its end", f.moment(), "1000 of 1000, playing")
+	f.until("the beginning", func() bool { return f.Player.T() != second })
+	expect(t, "a loop begins again", f.Player.T(), 990*ms)
+}
+
+func TestAFigurePlaysOnFromWhereItWasMoved(t *testing.T) {
+	f := frameOf(t, leaderCrash, snippet.Look{T: "m1", Speed: "5"})
+	f.play(second / 10)
+	f.JumpTo(610 * ms)
+	f.play(second / 60)
+	expect(t, "the caption between two markers", f.figure.CaptionMarker(), -1)
+	f.playTo()
+	expect(t, "the next stop", f.Player.T(), 640*ms)
+}
+
+func TestACaptionStaysAsLongAsItIsRead(t *testing.T) {
+	f := frameOf(t, leaderCrash, snippet.Look{T: "m1", Speed: "0.1"})
+	reading := consensus.Duration(len(f.Player.Markers[0].Caption)) * 50 * ms
+	f.play(reading - second/10)
+	expect(t, "the caption before it is read", f.figure.CaptionMarker(), 0)
+	f.play(second / 5)
+	expect(t, "the caption after it is read", f.figure.CaptionMarker(), -1)
+}
+
+func TestAFigureWithReducedMotionShowsFewPictures(t *testing.T) {
+	f := frameOf(t, leaderCrash, snippet.Look{T: "m1"})
+	f.Player.ReducedMotion = true
+	moments := map[consensus.Time]bool{}
+	f.until("the next marker", func() bool { moments[f.Player.T()] = true; return !f.Player.Playing })
+	if len(moments) < 3 || len(moments) > 9 || f.Player.T() != 500*ms {
+		t.Errorf("%d pictures lead to %v", len(moments), f.Player.T())
+	}
+}
+
+func TestAnArticlePlaysAndPausesTheTaskOfALesson(t *testing.T) {
+	f := &framed{visitor: newVisitor(t, storage{})}
+	f.connect()
+	lesson := f.EnterFramedLesson("leader-crash/8", func(m page.Message) { f.told = append(f.told, m) })
+	lesson.Report()
+	expect(t, "the messages while it loads", f.messages(), "")
+	f.load()
+	for _, c := range [][3]string{
+		{"pause", "", "ready time marker false"}, {"play", "", "time true"}, {"step", "1", "time false"}, {"play", "", "false"}, {"step", "1", "error false"},
+	} {
+		f.acted(func() { lesson.Command(c[0], c[1]) })
+		lesson.Report()
+		expect(t, c[0]+" "+c[1], fmt.Sprint(f.messages(), f.Player.Playing), c[2])
+	}
+}

@@ -1,6 +1,7 @@
 package pagetest
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -200,6 +201,39 @@ func pausedAt(t *testing.T, script string, at consensus.Time) *visitor {
 	t.Helper()
 	moment := strconv.FormatInt(int64(at), 10)
 	return load(t, storage{"run.script": script, "run.cursor": moment, "run.frontier": moment, "run.playing": "no"})
+}
+
+// comparedAt is pausedAt for a comparison of two scripts.
+func comparedAt(t *testing.T, first, beside string, at consensus.Time) *visitor {
+	t.Helper()
+	kept := pausedAt(t, first, at).store
+	kept["run.beside"] = beside
+	return load(t, kept)
+}
+
+// connect gives the page a browser.
+func (p *visitor) connect() (*visitor, *outside) {
+	out := &outside{}
+	p.SetOutside(out)
+	return p, out
+}
+
+// pressNotice presses the button of a notice.
+func (p *visitor) pressNotice(label string) {
+	p.t.Helper()
+	for _, n := range p.Screen().Notices {
+		if n.Label == label {
+			p.acted(n.Do)
+			return
+		}
+	}
+	p.t.Fatalf("no notice has the button %q: %s", label, p.notices())
+}
+
+// moment says where the run stands, in whole milliseconds: "100 of 300, paused".
+func (p *visitor) moment() string {
+	state := map[bool]string{true: "playing", false: "paused"}[p.Player.Playing]
+	return fmt.Sprintf("%d of %d, %s", p.Player.T()/ms, p.Player.Frontier/ms, state)
 }
 
 // actionsOf returns the actions in the recording of a side without their moments: "crash n1; heal".

@@ -106,8 +106,7 @@ func TestTheDiagramFollowsOnlyACursorInItsWindow(t *testing.T) {
 }
 
 func TestTheAlarmFadesUnlessItIsHeld(t *testing.T) {
-	const twoLeaders = "nodes 3\noff raft.majority-wins\nat 50ms timeout n1\nat 50ms timeout n2\n"
-	p := pausedAt(t, twoLeaders, 100*ms)
+	p := pausedAt(t, withoutMajority+twoCandidates, 100*ms)
 	for _, c := range []struct {
 		after string
 		do    func()
@@ -133,4 +132,18 @@ func TestALongFrameDoesNotMakeTheRunJump(t *testing.T) {
 	p.Toggle()
 	p.Tick(60 * second)
 	expect(t, "the moment", p.Player.T(), p.Player.Speed.Virtual(second/10))
+}
+
+func TestTheDiagramKeepsItsZoomAndFollowsTheRun(t *testing.T) {
+	p := pausedAt(t, ledByN4, 500*ms)
+	shows := func() string { w := p.Window(); return fmt.Sprint(w.Left/ms*ms, " to ", (w.Left+w.Span)/ms*ms) }
+	expect(t, "the window at first", shows(), "460ms to 620ms")
+	p.ZoomDiagram(2)
+	expect(t, "the window after a zoom around the cursor", shows(), "480ms to 560ms")
+	p.ShowWindow(0, 80*ms)
+	expect(t, "the window after it was moved away", shows(), "0s to 80ms")
+	p.JumpTo(300 * ms)
+	if w := p.Window(); w.Left > 300*ms || w.Left+w.Span < 300*ms || w.Span != 80*ms {
+		t.Errorf("after a jump to 300ms the window is %s", shows())
+	}
 }

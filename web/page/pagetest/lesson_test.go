@@ -1,7 +1,7 @@
 package pagetest
 
 import (
-	"os"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -333,7 +333,7 @@ func TestASolutionOpensWithItsVerdict(t *testing.T) {
 // TestSolutionsArePlayed plays the solution of each task as the page does. A reader waits no longer than between two
 // steps.
 func TestSolutionsArePlayed(t *testing.T) {
-	all, err := lessons.Read(os.DirFS("../../../lessons"), "")
+	all, err := allLessons()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -489,4 +489,179 @@ func TestOpeningAnotherRunEndsALesson(t *testing.T) {
 		p.acted(p.BackToLesson)
 		p.says("N3 is the leader")
 	}
+}
+
+// A reader who walks through a lesson sees each step as one who opens its address does.
+func TestAStepLooksTheSameHoweverItIsReached(t *testing.T) {
+	look := func(p *visitor, out *outside) string {
+		l, c := p.Lesson(), p.Screen().Card
+		return fmt.Sprint(out.address, " at ", p.Side().Cursor, p.Player.Playing, p.Fold, l.HasTask(), l.IsPlain(), c.Title, c.Paragraphs, c.Question, p.Side().Script)
+	}
+	for _, name := range []string{"two-copies", "three-of-five"} { // both have several runs
+		walker, walkerOut := learn(t, "learn/"+name+"/1", storage{})
+		jumper, jumperOut := learn(t, "learn/"+name+"/1", storage{})
+		l := walker.Lesson()
+		for step := range l.Plan.Steps {
+			address := fmt.Sprint("learn/", name, "/", step+1)
+			want := look(learn(t, address, storage{}))
+			expect(t, "after Continue", look(walker, walkerOut), want)
+			jumper.acted(func() { jumper.Lesson().GoTo(len(l.Plan.Steps) - 1 - step) })
+			jumper.acted(func() { jumper.EnterLesson(address) })
+			expect(t, "after a jump", look(jumper, jumperOut), want)
+			for presses := 0; l.Current == step; presses++ {
+				if walker.acted(l.Advance); presses > 4 {
+					t.Fatalf("%s has no way on", address)
+				}
+			}
+		}
+		expect(t, "the task at the end", l.HasTask() || l.Playing || l.Revealed, false)
+	}
+}
+
+func TestWhatAScreenReaderHearsOfALesson(t *testing.T) {
+	p, _ := learn(t, "learn/leader-crash/2", storage{})
+	p.Player.ReducedMotion = true // each step comes at once
+	for _, c := range []struct {
+		do   func()
+		want string
+	}{
+		{p.GoOn, "N3 has crashed. Nobody tells the others. They only hear no more heartbeats, and their timers run down. Which node will start an election?"},
+		{func() { p.Answer("n1") }, "The answer is: N4. The order of the names has no meaning."},
+		{p.GoOn, "A vote for the new term."},
+		{func() { p.Answer("yes") }, "Right. "},
+		{func() { p.Lesson().GoTo(0) }, "N3 is the leader. The other nodes are its followers."},
+		{func() { p.Lesson().GoTo(6); p.GoOn() }, "The answer is: A follower. A node always starts as a follower. N4 has sent"},
+	} {
+		p.acted(c.do)
+		contains(t, "the words", p.Player.Spoken, c.want)
+		expect(t, "the run moves although motion is reduced", p.Lesson().IsMoving(), false)
+	}
+	p.Lesson().GoTo(0)
+	expect(t, "a step back begins with its title", strings.HasPrefix(p.Player.Spoken, "N3 is the leader."), true)
+	p.GoOn()
+	expect(t, "a step on begins with what has happened", strings.Index(p.Player.Spoken, "A value is safe.") > 0, true)
+}
+
+func TestAnAnsweredQuestionShowsTheMomentOfItsAnswer(t *testing.T) {
+	for _, step := range []int{2, 3} { // a prediction and a decision
+		p, _ := learn(t, fmt.Sprint("learn/leader-crash/", step+1), storage{})
+		l := p.Lesson()
+		place := *l.Place()
+		expect(t, "the moment of the question", p.Player.T(), place.At)
+		expect(t, "it waits for an answer", l.AwaitsAnswer(), true)
+		p.keys("ArrowRight ArrowRight") // show the answer, and skip the way there
+		expect(t, "the moment of the answer", p.Player.T(), place.Until)
+		p.keys("ArrowLeft")
+		expect(t, "the step before is answered too", l.Revealed, false)
+		l.GoTo(step)
+		expect(t, "the moment on the way back", p.Player.T(), place.Until)
+		expect(t, "it waits for an answer again", l.AwaitsAnswer(), false)
+	}
+}
+
+func TestWhichPartsAStepShows(t *testing.T) {
+	for _, c := range []struct{ step, wide, narrow string }{
+		{"leader-crash/1", "drawer panels logs diagram", "drawer panels logs diagram"},
+		{"leader-crash/2", "drawer panels diagram", "drawer panels diagram"},
+		{"leader-crash/3", "drawer panels diagram", "drawer panels logs diagram"},
+		{"lost-write/1", "drawer logs diagram", "drawer logs diagram"},
+		{"lost-write/2", "drawer logs diagram", "drawer panels logs diagram"}, // its end
+	} {
+		p, _ := learn(t, "learn/"+c.step, storage{})
+		expect(t, c.step, p.Fold.String(), c.wide)
+		expect(t, "the rules are shown", p.Tab == page.TabRules, !p.Fold.Panels)
+		p.Narrow = true
+		p.acted(func() { p.Lesson().GoTo(p.Lesson().Current) })
+		expect(t, c.step+" on a phone", p.Fold.String(), c.narrow)
+	}
+}
+
+func TestHowTheSceneOfALessonIsDrawn(t *testing.T) {
+	for step, want := range map[string]string{"two-copies/1": "plain staged still ", "leader-crash/1": "staged still ", "leader-crash/8": ""} {
+		p, _ := learn(t, "learn/"+step, storage{})
+		s, got := p.Scene(p.Side()), ""
+		for i, is := range []bool{s.Plain, s.Staged, s.Still} {
+			if is {
+				got += []string{"plain ", "staged ", "still "}[i]
+			}
+		}
+		expect(t, step, got, want)
+		expect(t, "the diagram has the moment", s.Left <= p.Player.T() && p.Player.T() <= s.Left+s.Span, true)
+	}
+}
+
+func TestALessonThatWaitsBehindThePlayground(t *testing.T) {
+	p, out := learn(t, "learn/leader-crash/3", storage{})
+	l := p.Lesson()
+	p.Answer("n1")
+	p.keys("ArrowRight")
+	p.acted(l.Explore)
+	expect(t, "the playground shows the lesson's future", p.Player.Frontier, p.Player.T())
+	p.keys("1 c + +")
+	p.acted(p.ToggleCompare)
+	p.acted(func() { p.RestoreHistoryEntry("learn/leader-crash/3", "", 0, 0) })
+	p.says("wrong: N1")
+	if p.Player.Comparing() || p.CanUndo() || p.PausedLesson() != nil || p.Player.Speed != view.SpeedDefault {
+		t.Errorf("the lesson has kept something of the playground: %+v", p.state())
+	}
+	p.acted(l.Explore)
+	p.acted(func() { p.EnterLesson("learn/leader-election/1") })
+	expect(t, "the address of another lesson", out.address, "learn/leader-election/1")
+	p.acted(p.BackToLesson)
+	expect(t, "its answers", len(p.Lesson().Chosen), 0)
+}
+
+func TestOnlyTheLessonThatWasOpenedLastIsShown(t *testing.T) {
+	p, out := pausedAt(t, ledByN4, 100*ms).connect()
+	out.slow = true
+	p.EnterLesson("learn/leader-crash/3")
+	p.EnterLesson("learn/leader-election/1")
+	p.keys("ArrowRight ArrowLeft")
+	p.acted(out.fetches[1])
+	p.acted(out.fetches[0])
+	expect(t, "the address", out.address, "learn/leader-election/1")
+	expect(t, "the actions of its run have a crash", strings.Contains(p.actionsOf(0), "crash n3"), false)
+	p.EnterLesson("learn/nothing")
+	p.acted(out.fetches[2])
+	expect(t, "the reason for a missing lesson", p.Lesson().Failure, "there is no such lesson")
+}
+
+func TestKeysOfALessonThatLeaveItsRunAlone(t *testing.T) {
+	p, out := learn(t, "learn/leader-crash/8", storage{}) // a task, in which the keys of the playground work too
+	p.keys("f ?")
+	expect(t, "the full screen and the legend", out.fullScreen && p.Popover.Kind == page.PopoverLegend, true)
+	p.keys("Escape")
+	expect(t, "the legend after Escape", p.Popover.Kind, page.PopoverNone)
+	p.keys("s s")
+	expect(t, "the dialog after two presses", p.Share.Open, false)
+	p.keys("s ArrowLeft")
+	expect(t, "the step before, without the dialog", fmt.Sprint(out.address, " ", p.Share.Open), "learn/leader-crash/7 false")
+	p.LookUp("term")
+	expect(t, "a lesson shows the list of words", p.Tab == page.TabWords, false)
+}
+
+func TestCopyingASolution(t *testing.T) {
+	p, out := learn(t, "learn/leader-crash/8", storage{})
+	l := p.Lesson()
+	expect(t, "the notices at the beginning", p.notices(), "")
+	p.acted(l.Solve)
+	p.keys("ArrowRight") // skips to the end of the solution
+	expect(t, "the task is solved, and the run goes on", l.Revealed && l.Playing, true)
+	contains(t, "the words for a screen reader", p.Player.Spoken, "Two of five nodes are not a majority.")
+	for _, c := range []struct {
+		sites       []string
+		noClipboard bool
+		says        string
+	}{{nil, false, ""}, {[]string{}, false, "Others cannot open"}, {nil, true, "The link is in the address bar."}} {
+		out.sites, out.noClipboard, p.Share.Sites = c.sites, c.noClipboard, nil
+		l.CopySolution()
+		expect(t, "it was copied", l.Copied, !c.noClipboard)
+		expect(t, "there is a notice", len(p.Player.List) > 0, c.says != "")
+		contains(t, "the notice", p.notices(), c.says)
+	}
+
+	p, out = learn(t, out.address, storage{})
+	expect(t, "the link has the three actions of the reader", fmt.Sprint(p.Lesson().Actions, p.Lesson().Revealed, p.notices()), "3 true")
+	p.keys("ArrowLeft")
+	expect(t, "the address of another step", out.address, "learn/leader-crash/7")
 }

@@ -3,9 +3,12 @@ package pagetest
 import (
 	"fmt"
 	"maps"
+	"strings"
 	"testing"
 
 	"parley/consensus"
+	"parley/web/page"
+	"parley/web/player"
 	"parley/web/share"
 )
 
@@ -158,4 +161,117 @@ func TestAnExportEndsWithWhatWasSeen(t *testing.T) {
 	p.Share.Export("mermaid", p.Scene(p.Side()))
 	expect(t, "the order", fmt.Sprint(out.order.File, " ", out.order.From, out.order.Until), fmt.Sprint("parley.mmd ", 0, int64(100*ms)))
 	expect(t, "the status", p.Share.ExportStatus, "")
+}
+
+// The browser can close the page at any moment. A reload then knows what the page knew about the origin of its run.
+func TestAReloadKnowsWhereTheRunComesFrom(t *testing.T) {
+	p, out := loadAt(t, leaderCrash, storage{}).connect()
+	crash := func() { p.CrashOrRestart(1) }
+	for _, c := range []struct {
+		after   string
+		do      func()
+		address string
+		changed bool
+	}{
+		{"a crash", crash, leaderCrash, true},
+		{"Undo", p.Undo, leaderCrash, false},
+		{"Redo", p.Redo, leaderCrash, true},
+		{"New run", p.NewRun, "", false},
+		{"a scenario", func() { p.OpenExample("raft-figure-8") }, figure8, false},
+		{"Back", func() { p.RestoreHistoryEntry(leaderCrash, ledByN4, 0, 0) }, leaderCrash, true},
+		{"the way to the original", p.BackToOrigin, leaderCrash, false},
+	} {
+		p.acted(c.do)
+		p.comesFrom("after "+c.after, c.address, c.changed)
+		p.Player.Show(123 * ms)
+		p.Keep()
+		address := c.address
+		if p.HasNoAddress() {
+			address = ""
+		}
+		again := loadAt(t, address, p.store)
+		again.comesFrom("after "+c.after+" and a reload", c.address, c.changed)
+		expect(t, "the moment after "+c.after+" and a reload", again.moment(), p.moment())
+	}
+	expect(t, "the address of the scenario", out.address, "#"+figure8)
+	p.BackToOrigin()
+	expect(t, "an unchanged run is opened again", p.Player.Phase, player.Running)
+}
+
+func TestTheAddressStaysWhereTheRunIsNotTheVisitors(t *testing.T) {
+	inLesson, _ := learn(t, "learn/leader-crash/3", storage{})
+	member, _ := inRoom(t, newRelay())
+	opening, reading := pausedAt(t, ledByN4, 0), pausedAt(t, ledByN4, 0)
+	opening.OpenAddress(figure8)
+	reading.connect()
+	reading.OpenTrace("abc")
+	for name, p := range map[string]*visitor{
+		"a lesson": inLesson, "a room": member, "a link that is being opened": opening, "a trace that is being read": reading,
+		"a run that waits for its story": loadAt(t, shortStory, storage{}), "a page that loads": newVisitor(t, storage{}),
+	} {
+		expect(t, name+" has no address", p.HasNoAddress(), false)
+	}
+}
+
+func TestOnlyTheOwnRunIsStored(t *testing.T) {
+	for name, leave := range map[string]func(p *visitor){
+		"a trace":  func(p *visitor) { p.dropTrace(twoLeaders) },
+		"a lesson": func(p *visitor) { p.EnterLesson("learn/leader-crash/3") },
+		"a story":  func(p *visitor) { p.OpenAddress(shortStory) },
+	} {
+		p, _ := pausedAt(t, ledByN4, 100*ms).connect()
+		p.acted(func() { leave(p) })
+		p.play(second / 10)
+		again := open(t, p)
+		expect(t, "the run after "+name, again.actionsOf(0)+" at "+again.moment(), "timeout n4 at 100 of 100, paused")
+	}
+}
+
+func TestAPlayingRunIsStoredOnceASecond(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.SetHurry(false)
+	p.Toggle()
+	var storedAt []int
+	for tick := 1; tick <= 25; tick++ {
+		before := p.store["run.cursor"]
+		if p.Tick(second / 10); p.store["run.cursor"] != before {
+			storedAt = append(storedAt, tick)
+		}
+	}
+	expect(t, "the tenths of a second at which it was stored", fmt.Sprint(storedAt), "[10 20]")
+}
+
+func TestPlayAtTheEndOfALink(t *testing.T) {
+	r := recorded(t)
+	code, _ := r.Link()
+	for address, again := range map[string]bool{leaderCrash: true, code: false} { // only a scenario begins again
+		p := loadAt(t, address+"&t=450ms&until=450ms", storage{})
+		p.Toggle()
+		expect(t, "it begins again", p.Player.T() < 450*ms, again)
+		p.JumpTo(450 * ms)
+		p.Toggle()
+		expect(t, "Pause at the end", p.Player.T(), 450*ms)
+	}
+}
+
+func TestALinkShowsItsPartsOnAPhone(t *testing.T) {
+	r := recorded(t)
+	code, _ := r.Link()
+	for address, want := range map[string]page.Tab{leaderCrash: page.TabLogs, code + "&view=logs": page.TabLogs, code: page.TabWhy, code + "&view=pseudocode": page.TabCode} {
+		p := newVisitor(t, storage{})
+		p.Narrow = true
+		p.StartWith(address)
+		expect(t, address, p.load().Panel(), want)
+		expect(t, "a link without parts folds the panels", p.Fold.Panels, strings.HasSuffix(address, "logs"))
+	}
+}
+
+func TestTheRuleOfALinkIsShownUntilTheRunChanges(t *testing.T) {
+	p := loadAt(t, figure8+"&show=raft.vote-once", storage{})
+	p.keys("1 c 2 c z")
+	expect(t, "the rule in a changed run", p.NamedByLink, "")
+	p.keys("z")
+	expect(t, "the rule in the run of the link", p.NamedByLink, "raft.vote-once")
+	p.acted(p.NewRun)
+	expect(t, "the rule in a new run", p.NamedByLink, "")
 }

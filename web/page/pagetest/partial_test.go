@@ -79,3 +79,18 @@ func TestPartialFaultsByClick(t *testing.T) {
 		}
 	}
 }
+
+func TestPartialFaultsNeedALeaderAndThreeVoters(t *testing.T) {
+	for script, want := range map[string]bool{
+		ledByN1: true, "nodes 3\n": false, "nodes 2\nat 1ms timeout n1\n": false, "engine synod\nat 1ms request c1: set x 1\n": false,
+	} {
+		expect(t, script, pausedAt(t, script, 100*ms).CanCutPartly(), want)
+	}
+}
+
+func TestEachRunGetsTheCutsThatFitItsLeader(t *testing.T) {
+	p := comparedAt(t, "nodes 5\nat 1ms timeout n4\nat 90ms cut n4 > n1\n", "nodes 5\nat 1ms timeout n1\n", 100*ms)
+	p.acted(func() { p.CutPartly(scenario.Chained) })
+	expect(t, "the first run", p.actionsOf(0), "timeout n4; cut n4 > n1; cut n1 > n4")
+	expect(t, "the second run", p.actionsOf(1), "timeout n1; cut n1 > n3; cut n3 > n1")
+}

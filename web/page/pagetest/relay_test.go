@@ -24,6 +24,8 @@ type relay struct {
 	chosen []frame.Choose
 	lesson string // of the last Load
 	left   int
+	// earlier has the links of the room's earlier runs, by number.
+	earlier map[uint32]frame.Link
 	// refuses is the code with which the next connection is closed; 0: it may join.
 	refuses uint32
 	now     consensus.Time
@@ -134,6 +136,8 @@ func (r *relay) take(b []byte) bool {
 	case frame.Load:
 		r.loads, r.lesson = append(r.loads, f.Script), f.Lesson
 		r.tell()
+	case frame.GetRun:
+		say(number, r.earlier[f.Number])
 	case frame.ActLine:
 		f.At = r.now
 		say(0, frame.Did{Member: r.me, Line: "at " + scenario.FormatSpan(f.At) + " " + f.Text})

@@ -1,6 +1,7 @@
 package pagetest
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	"parley/web/components"
 	"parley/web/page"
 	"parley/web/player"
+	"parley/web/texts"
 	"parley/web/view"
 )
 
@@ -519,4 +521,223 @@ func TestBackLeavesARoom(t *testing.T) {
 	if p.Room() != nil || r.left != 1 || out.awake || p.Side().Run.Setup.Nodes != 5 || p.CanUndo() {
 		t.Errorf("after Back the room was left %d times, and the page shows\n%s", r.left, p.Side().Script)
 	}
+}
+
+func TestWhatAVisitorKeepsOfARoom(t *testing.T) {
+	r := newRelay()
+	r.now = 300 * ms
+	p, _ := inRoom(t, r)
+	p.JumpTo(200 * ms)
+	p.ToggleRooms()
+	p.Player.Fail("That was in the room.")
+	p.LeaveRoom()
+	p.acted(p.LeaveRoom) // a double click
+	expect(t, "the run", fmt.Sprint(p.moment(), ", ", p.Side().Run.Setup.Nodes, " nodes"), "200 of 300, paused, 3 nodes")
+	if r.left != 1 || p.CanUndo() || p.Rooms.Open || p.notices() != "" {
+		t.Errorf("the room was left %d times, and the page is %+v", r.left, p.state())
+	}
+
+	for name, leave := range map[string]func(*page.Page){"Leave": (*page.Page).LeaveRoom, "closing the dialog": (*page.Page).ToggleRooms} {
+		p, out := visit(t, newRelay(), pausedAt(t, ledByN4, 100*ms).store)
+		p.relay, out.address = nil, "r/abc"
+		p.acted(func() { leave(p.Page) })
+		expect(t, name+" before joining", out.address+p.actionsOf(0)+" at "+p.moment(), "timeout n4 at 100 of 100, paused")
+	}
+}
+
+func TestTheDialogOfARoomOpensAndClosesByItself(t *testing.T) {
+	for _, c := range []struct {
+		state       frame.RoomState
+		owner, open bool
+	}{{frame.Lobby, true, true}, {frame.Lobby, false, false}, {frame.Playing, true, false}} {
+		r := newRelay()
+		r.room.State, r.room.Members[2].Owner, r.room.Members[2].Name = c.state, c.owner, "Cleo"
+		p, out := visit(t, r, storage{"run.room.abc": "secret", "name": "Dora"})
+		expect(t, fmt.Sprintf("%+v: the dialog", c), p.Rooms.Open, c.open)
+		expect(t, "the name in the dialog", p.Rooms.Name.Text, "Cleo")
+		p.Rooms.Open = false
+		p.ToggleRooms()
+		r.change(func(room *frame.Room) { room.Members[0].Here = false })
+		expect(t, "the dialog after somebody has left", fmt.Sprint(p.Rooms.Name.Text, p.Rooms.Open), "Cleotrue")
+
+		r.say(frame.Line{State: frame.Lost})
+		expect(t, "the screen stays on without a connection", out.awake, false)
+		r.say(frame.Line{State: frame.Closed})
+		p.ToggleRooms()
+		r.run(0)
+		expect(t, "the dialog of a closed room comes back", p.Rooms.Open, false)
+	}
+}
+
+func TestADoubleClickJoinsOnce(t *testing.T) {
+	r := newRelay()
+	p, _ := visit(t, r, storage{"keys": "abc key"}) // an owner without a name
+	p.RenameMember("Cleo")
+	expect(t, "the requests before the button", fmt.Sprint(len(r.joined), len(p.engines[0].to), p.notices()), "0 0")
+	p.JoinRoom(false)
+	p.acted(func() { p.JoinRoom(true) })
+	expect(t, "the requests", fmt.Sprint(len(r.joined), r.asked), "1 []")
+}
+
+func TestAWallKeepsAPlaceOfItsOwn(t *testing.T) {
+	store := storage{"run.room.abc": "teacher", "places": "abc teacher", "name": "Anna"}
+	for _, token := range []string{"", "secret"} { // the second time is a reload
+		r, p := newRelay(), newVisitor(t, store)
+		r.room.Members[2].Owner, r.p, p.relay = true, p, r
+		p.connect()
+		p.TakeOwnerKey("r/abc#wall")
+		p.StartWith("r/abc")
+		p.load()
+		expect(t, "its name and its token", r.joined[0].Name+" "+r.joined[0].Token, "Projector view "+token)
+		r.say(frame.Questions{List: []frame.Question{{Kind: frame.WhoLeads, Term: 1, Given: []frame.Given{{Member: 2, Choice: 1}}}}})
+		expect(t, "it shows the dialog, or collects results", p.Rooms.Open || len(p.Room().Results) > 0, false)
+		for _, sees := range []bool{false, true, false} { // the first press leaves the wall
+			p.GoBack()
+			expect(t, "it shows the whole cluster", p.SeesCluster, sees)
+		}
+	}
+}
+
+func TestTheOwnNodeIsSelectedWhenTheRunStarts(t *testing.T) {
+	for _, c := range []struct {
+		game        frame.Game
+		chosen, own consensus.NodeID
+	}{{frame.NoGame, 0, 3}, {frame.NoGame, 1, 1}, {frame.GameDealt, 0, 0}} {
+		r := newRelay()
+		r.room.Game, r.room.Seats[2] = c.game, frame.Seat{Member: r.me, State: frame.SeatHere}
+		p, _ := visit(t, r, storage{"run.room.abc": "secret"})
+		expect(t, "the selection in the lobby", p.Side().Selected.Node, consensus.None)
+		p.ChooseNode(c.chosen)
+		r.change(func(room *frame.Room) { room.State = frame.Playing })
+		expect(t, "the selection after the start", p.Side().Selected.Node, c.own)
+		p.OpenPopover(page.PopoverHelp)
+		p.InspectOwnNode()
+		expect(t, "the selection on request", fmt.Sprint(p.Side().Selected.Node, " ", p.Panel(), " ", p.Popover.Kind), "N3 inspect 0")
+	}
+
+	r := newRelay()
+	p, _ := inRoom(t, r)
+	r.change(func(room *frame.Room) { room.Seats[0].Member = r.me })
+	expect(t, "the selection of a member who gets a node late", p.Side().Selected.Node, 1)
+	p.engines[0].runner.Receive(frame.Append(nil, 0, frame.Open{Script: r.script}))
+	r.run(ms)
+	expect(t, "the selection in the next run", p.Side().Selected.Node, 1)
+}
+
+func TestHowAMemberIsolatesANode(t *testing.T) {
+	for owner, want := range map[bool]string{true: "[N1]; N2; nobody; N1", false: "[]; N2, N3; N1; N1"} {
+		r := newRelay()
+		r.script, r.now = roomScript+"at 0s cut n1 > n2\nat 0s cut n3 > n1\n", ms
+		r.room.Rights, r.room.Seats[0].Member, r.room.Members[2].Owner = frame.MayNode, r.me, owner
+		p, _ := inRoom(t, r)
+		p.acted(func() { p.Isolate(1) })
+		st := p.Side().State()
+		expect(t, "the first group, and the cuts of each node", fmt.Sprintf("%v; %v; %v; %v%s", st.Groups[:min(1, len(st.Groups))], st.Cuts[1], st.Cuts[2], st.Cuts[3], p.notices()), want)
+	}
+}
+
+func TestWhatAnActInThePastOfARoomOffers(t *testing.T) {
+	for ownEngines, want := range map[bool]string{false: "opens a run of your own", true: "It cannot be changed"} {
+		r := newRelay()
+		r.now = 100 * ms
+		p, _ := inRoom(t, r) // as a member who may only watch
+		r.change(func(room *frame.Room) { room.OwnEngines = ownEngines })
+		p.JumpTo(50 * ms)
+		p.OpenPopover(page.PopoverActs)
+		p.acted(func() { p.CrashOrRestart(1) })
+		contains(t, "the notice", p.notices(), want)
+		expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
+		if !ownEngines {
+			p.pressNotice("Open my own run")
+			expect(t, "the notices after the tab has opened", p.notices(), "")
+		}
+	}
+}
+
+func TestDialogsOfAMemberDoNotPauseTheRoom(t *testing.T) {
+	r := newRelay()
+	p, out := inRoom(t, r)
+	r.owns()
+	p.ToggleLegend()
+	p.acted(p.ToggleShare)
+	expect(t, "the room plays", p.Player.Playing && len(r.asked) == 0, true)
+	for _, refused := range []bool{false, true} {
+		out.noClipboard = refused
+		p.CopyRoom(p.RoomAddress())
+		expect(t, "the address was copied", p.Rooms.Copied, !refused)
+		expect(t, "the dialog says why not", p.Rooms.Problem != "", refused)
+	}
+}
+
+func TestAnOwnerOpensEarlierRunsAndChoosesTheNext(t *testing.T) {
+	r := newRelay()
+	r.earlier = map[uint32]frame.Link{1: {Code: "1abc"}, 2: {Text: "too long for a link"}}
+	p, out := inRoom(t, r)
+	r.owns()
+	p.acted(func() { p.OpenEarlier(1) })
+	p.acted(func() { p.OpenEarlier(2) })
+	expect(t, "the tab and the file", fmt.Sprint(out.opened, out.saved), "[#1abc]too long for a link")
+	p.OpenPopover(page.PopoverNew)
+	p.acted(func() { p.LoadNext(page.NextAlgorithm + "synod") })
+	contains(t, "the next run", strings.Join(r.loads, ""), "engine synod")
+	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
+	p.acted(func() { p.LoadNext(page.NextGame) })
+	expect(t, "the request for a game", fmt.Sprint(r.verbs()), fmt.Sprint([]frame.Verb{frame.NewGame}))
+
+	r.run(100 * ms)
+	p.GoLive()
+	r.change(func(room *frame.Room) { room.Game = frame.GameOver })
+	p.GoBack()
+	expect(t, "the game is played back", p.moment(), "0 of 100, playing")
+}
+
+func TestAMemberSeesOnlyTheirOwnWrites(t *testing.T) {
+	r := newRelay()
+	r.script, r.now = ledByN1+"at 100ms request c2: set cleo2 1\nat 200ms request c1: set ben 1\nat 300ms request c1: set cleo2 2\n", 400*ms
+	p, _ := inRoom(t, r)
+	r.change(func(room *frame.Room) { room.Members[2].Name = "Cleo 2" })
+	done, next := p.OwnWrites()
+	expect(t, "the writes so far, and the next one", fmt.Sprint(len(done), " ", next), "2 set cleo2 3")
+}
+
+func TestAFailureOfAnEngineIsReportedOnce(t *testing.T) {
+	r := newRelay()
+	r.room.OwnEngines, r.room.Seats[2] = true, frame.Seat{Member: r.me, File: frame.File{Digest: 1}}
+	p, _ := inRoom(t, r)
+	expect(t, "a member who has brought a file is asked for one", p.Own.Open, false)
+	for _, c := range []struct {
+		failure  string
+		reported bool
+	}{{"a trap", true}, {"a trap", false}, {"", false}, {"a trap", true}} {
+		r.change(func(room *frame.Room) { room.Seats[2].Failure = c.failure })
+		if expect(t, "there is a notice", p.notices() != "", c.reported); c.reported {
+			p.Tab = page.TabRules
+			p.pressNotice(texts.Get("room.engine-why"))
+			expect(t, "the panel", p.Tab, page.TabEngine)
+		}
+	}
+}
+
+// The dialog that asks for a file must not cover an owner's invitation.
+func TestWhoIsAskedForAnEngineInTheLobby(t *testing.T) {
+	for _, owner := range []bool{false, true} {
+		r := newRelay()
+		r.room.OwnEngines, r.room.Members[2].Owner = true, owner
+		p, _ := visit(t, r, storage{"run.room.abc": "secret"})
+		p.Rooms.Open = true
+		r.change(func(room *frame.Room) { room.Seats[2].Member = r.me })
+		expect(t, "the dialogs of the room and of the file", [2]bool{p.Rooms.Open, p.Own.Open}, [2]bool{owner, !owner})
+	}
+}
+
+func TestARoomAndALessonExcludeEachOther(t *testing.T) {
+	p, _ := learn(t, "learn/leader-crash/3", storage{"run.room.abc": "secret"})
+	p.acted(p.Lesson().Explore)
+	r := newRelay()
+	r.p, p.relay = p, r
+	p.acted(func() { p.EnterRoom("abc") })
+	expect(t, "the button that leads from the room to the lesson", p.Screen().Top.Explore, "")
+	p.acted(func() { p.RestoreHistoryEntry("learn/leader-crash/3", "", 0, 0) })
+	expect(t, "how often Back has left the room", r.left, 1)
+	p.says("N3 has crashed")
 }

@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/scenario"
 	"parley/web/components"
+	"parley/web/page"
 	"parley/web/view"
 )
 
@@ -43,4 +45,36 @@ func TestSettingsOfNodesAndLinks(t *testing.T) {
 	set(0, "5 ms")
 	set(5, "20 %")
 	shows("Latency N2 → N3 5 ms, Latency N3 → N2 200 ms, Jitter N2 → N3 10 ms, Jitter N3 → N2 10 ms, Loss N2 → N3 0 %, Loss N3 → N2 20 %")
+}
+
+func TestATypedOptionIsCheckedAndThenSet(t *testing.T) {
+	p := pausedAt(t, "nodes 3\n", 10*ms)
+	heartbeat := p.Side().Run.OptionNamed("heartbeat")
+	for _, c := range []struct {
+		typed, actions string
+		refused        bool
+	}{{"soon", "", true}, {"50", "", false}, {"20", "option heartbeat 20ms", false}, {"later", "option heartbeat 20ms", true}} {
+		p.acted(func() { p.SetOption(heartbeat, c.typed) })
+		expect(t, "the actions after "+c.typed, p.actionsOf(0), c.actions)
+		expect(t, c.typed+" is refused", p.Forms.Options[heartbeat].Problem != "", c.refused)
+	}
+	p.acted(func() { p.SetOptions(p.Side().Run.OptionsWith(p.Side().State(), heartbeat, int64(30*ms))) })
+	expect(t, "the field after a preset", p.Forms.Options[heartbeat], view.Field{})
+
+	p, _ = inRoom(t, newRelay())
+	p.acted(func() { p.TurnDial(scenario.Latency, "25") })
+	contains(t, "the field of a guest", p.Forms.Dials[scenario.Latency].Problem, "Only Anna")
+}
+
+func TestTheLongestCommandThatCanBeTyped(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.ChooseCommand(page.AnyCommand)
+	for _, length := range []int{consensus.CommandMax, consensus.CommandMax + 1} {
+		sent := p.engines[0].last
+		p.Forms.Typed.Edit(strings.Repeat("x", length))
+		p.SendCommand()
+		expect(t, "the form refuses it", p.Forms.Problem != "", length > consensus.CommandMax)
+		expect(t, "the engine gets it", p.engines[0].last > sent, length == consensus.CommandMax)
+		p.pump()
+	}
 }

@@ -1,8 +1,10 @@
 package pagetest
 
 import (
+	"maps"
 	"os"
 	"strings"
+	"sync"
 	"testing"
 
 	"parley/consensus"
@@ -97,6 +99,8 @@ type outside struct {
 	made           func(id, token, why string)
 	opened         []string // in other tabs
 	blocked        bool     // the browser opens none
+	noClipboard    bool     // the browser copies nothing
+	fullScreen     bool
 	reloads        int
 	order          share.Order // of the file that was made last
 	awake          bool
@@ -108,6 +112,8 @@ type outside struct {
 	trace   string
 	from    consensus.Time
 	sites   []string // at which other devices reach the server; nil: that of the page
+	slow    bool     // a lesson arrives only when the test calls its entry in fetches
+	fetches []func()
 }
 
 func (o *outside) ChooseFile() {}
@@ -133,16 +139,30 @@ func (o *outside) Sites(done func(sites []string)) {
 }
 
 func (o *outside) Lesson(name string, done func(files, why string)) {
-	all, err := lessons.Read(os.DirFS("../../../lessons"), "")
+	if o.slow {
+		o.fetches = append(o.fetches, func() { new(outside).Lesson(name, done) })
+		return
+	}
+	if name == "list" {
+		done("leader-crash raft The leader crashes\n\nstop challenges Stop it\n", "")
+		return
+	}
+	all, err := allLessons()
 	if err != nil || all[name] == nil {
 		done("", "there is no such lesson")
 		return
 	}
-	delete(all[name], "zh.txt")
-	all[name][lesson.NextFile] = "paxos-duel\nThe duel"
-	all[name][lesson.MomentsFile] = "run 600ms\nrun 1.3s\n"
-	done(lesson.Bundle(all[name]), "")
+	files := maps.Clone(all[name])
+	delete(files, "zh.txt")
+	files[lesson.NextFile] = "paxos-duel\nThe duel"
+	files[lesson.MomentsFile] = "run 600ms\nrun 1.3s\n"
+	done(lesson.Bundle(files), "")
 }
+
+// allLessons returns the files of the lessons, by name.
+var allLessons = sync.OnceValues(func() (map[string]lesson.Files, error) {
+	return lessons.Read(os.DirFS("../../../lessons"), "")
+})
 
 func (o *outside) Open(address string) bool {
 	if !o.blocked {
@@ -151,7 +171,7 @@ func (o *outside) Open(address string) bool {
 	return !o.blocked
 }
 func (o *outside) Reload()  { o.reloads++ }
-func (o *outside) Enlarge() {}
+func (o *outside) Enlarge() { o.fullScreen = !o.fullScreen }
 
 func (o *outside) Awake(on bool) { o.awake = on }
 
@@ -161,7 +181,7 @@ func (o *outside) Save(_, _, text string)                   { o.saved = text }
 func (o *outside) Shorten(_ string, done func(_, _ string)) { o.short = done }
 func (o *outside) Copy(text string, done func(ok bool)) {
 	o.copied = append(o.copied, text)
-	done(true)
+	done(!o.noClipboard)
 }
 func (o *outside) CopyCode(text string, done func(ok bool)) { o.Copy("code of "+text, done) }
 func (o *outside) Make(_ [][]byte, order share.Order, done func(why string)) {

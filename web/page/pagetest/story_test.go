@@ -1,6 +1,7 @@
 package pagetest
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -224,4 +225,55 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 			t.Errorf("%s: the way back does not lead to the visitor's own run", rule)
 		}
 	}
+}
+
+// shortStory is the address of a run in which two nodes win the same term.
+const shortStory = "s=raft-without-vote-once"
+
+// inStory opens the story of an address from a run of the visitor's own.
+func inStory(t *testing.T, address string) (*visitor, *outside) {
+	t.Helper()
+	p, out := pausedAt(t, ledByN4, 100*ms).connect()
+	p.keys("1 c")
+	p.ToggleFold("logs")
+	p.acted(func() { p.OpenExample(strings.TrimPrefix(address, "s=")) })
+	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
+	return p, out
+}
+
+func TestEachWayOutOfAStoryLeadsBackToTheOwnRun(t *testing.T) {
+	for name, leave := range map[string]func(p *visitor){
+		"Leave":   func(p *visitor) { p.acted(p.Lesson().Leave); expect(t, "Redo leads to the story", p.CanRedo(), false) },
+		"Explore": func(p *visitor) { p.acted(p.Lesson().Explore); p.pressNotice("Back to the previous run") },
+		"Compare": func(p *visitor) { p.acted(p.Lesson().Compare); p.pressNotice("Back to the previous run") },
+	} {
+		p, out := inStory(t, shortStory)
+		expect(t, "a story has an address and a progress of its own", out.address+p.store["lesson."], "#"+shortStory)
+		p.GoOn() // it is left on the way to the next step
+		leave(p)
+		p.play(second / 10)
+		expect(t, name+": the run", p.actionsOf(0)+" at "+p.moment(), "timeout n4; crash n1 at 100 of 100, paused")
+		expect(t, name+": the folds and the address", p.Fold.String()+out.address, "drawer logs")
+		expect(t, name+": a lesson waits", p.Lesson() != nil || p.PausedLesson() != nil, false)
+		p.keys("z")
+		expect(t, name+": the run after one more Undo", p.actionsOf(0), "timeout n4")
+	}
+}
+
+func TestWhatAStoryIsComparedWith(t *testing.T) {
+	for address, want := range map[string]string{shortStory: "Rule off | Rule on, 3 nodes", "s=raft-lie-two-faced": "Raft | Tendermint, 4 nodes"} {
+		p, _ := inStory(t, address)
+		p.Lesson().GoTo(len(p.Lesson().Plan.Steps) - 1)
+		p.acted(p.Lesson().Compare)
+		sides := p.Player.Sides
+		expect(t, address, fmt.Sprintf("%s | %s, %d nodes", sides[0].Title(), sides[1].Title(), sides[1].Run.Setup.Nodes), want)
+		expect(t, "it plays", p.Player.Playing, true)
+		p.until("the verdict", func() bool { p.Screen(); return sides[1].Run.AllJudged() })
+		p.Tick(0)
+		expect(t, "the page talks about a rule", strings.Contains(p.notices(), "With this rule"), address == shortStory)
+	}
+	p, _ := learn(t, "learn/three-of-five/8", storage{}) // a rule is off in its run
+	l := p.Lesson()
+	p.acted(l.Compare)
+	expect(t, "a lesson is compared", l.RulesOff() > 0 || l.Tolerant() != "" || p.Lesson() != l, false)
 }

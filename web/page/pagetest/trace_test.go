@@ -15,6 +15,7 @@ import (
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/scene"
+	"parley/web/texts"
 	"parley/web/view"
 )
 
@@ -234,4 +235,64 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 			t.Errorf("seed %d: %s", seed, p.notices())
 		}
 	}
+}
+
+func TestATraceOfTheServerHasAnAddress(t *testing.T) {
+	p, out := pausedAt(t, ledByN4, 100*ms).connect()
+	p.Toggle()
+	p.OpenTrace("abc")
+	p.ReceiveTrace(frame.Source{Percent: 40})
+	expect(t, "while it is read", fmt.Sprint(out.address, " ", out.trace, " ", p.Reading.Percent, " ", p.moment()), "#trace=abc abc 40 100 of 100, paused")
+	p.readTrace(twoLeaders, 0)
+	_, script, _, _ := p.HistoryEntry()
+	expect(t, "the panel, and the script for Back", string(p.Panel())+script, "trace")
+	expect(t, "the tabs", fmt.Sprint(p.Tabs()), "[trace inspect words]")
+
+	p.SetSpeed(view.SpeedMax)
+	p.acted(func() { p.RestoreHistoryEntry("", "", 0, 0) })
+	expect(t, "the run after Back", p.actionsOf(0)+" at "+p.moment(), "timeout n4 at 100 of 100, paused")
+	expect(t, "its speed", p.Player.Speed, view.SpeedDefault)
+	p.RestoreHistoryEntry("trace=xyz", "", 0, 0)
+	expect(t, "the trace that Forward reads", out.trace, "xyz")
+	p.acted(func() { p.OpenAddress(figure8) })
+	expect(t, "it is read although a link was opened", out.reading || p.Reading.Waiting, false)
+}
+
+func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
+	p, out := open(t, nil).connect()
+	p.dropTrace(twoLeaders)
+	const late = 2*3600*second + 100*ms
+	for _, c := range []struct {
+		at    consensus.Time
+		reads bool
+		now   string
+	}{{10 * ms, false, "12:03:07.110"}, {0, false, "12:03:07.100"}, {late, true, "14:03:07.200"}, {late + 18*ms, false, "14:03:07.218"}, {10 * ms, true, "12:03:07.110"}} {
+		p.ShowTraceAt(c.at)
+		if expect(t, "another part is read for "+c.now, p.Reading.Waiting, c.reads); p.Reading.Waiting {
+			p.readTrace(twoLeaders, out.from)
+		}
+		expect(t, "the moment", fmt.Sprint(p.Screen().Time.Now, " ", p.Player.Playing), c.now+" false")
+	}
+}
+
+func TestWhatGoingOnFromATraceSays(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.dropTrace(string(export.Journal(&p.Side().Run, p.Side().Script, second)))
+	p.JumpTo(70 * ms)
+	p.acted(p.ContinueTrace)
+	expect(t, "a journal goes on with its script", fmt.Sprint(p.actionsOf(0), " ", p.Player.T(), " ", p.Side().Traced), "timeout n4 70ms false")
+
+	p.dropTrace(`{"node":"n1","term":1,"role":"leader"}` + "\n" + `{"node":"zoe","term":1}` + "\n")
+	p.SetSpeed(view.SpeedMax)
+	p.acted(p.ContinueTrace)
+	expect(t, "the notice", p.notices(), texts.Get("trace.gone-on")+" zoe is now N2.")
+	expect(t, "the run", fmt.Sprint(p.moment(), p.Player.Speed), fmt.Sprint("0 of 0, playing", view.SpeedDefault))
+
+	p, _ = p.connect()
+	p.dropTrace(`{"node":"a","note":"no roles"}` + "\n")
+	p.acted(p.ContinueTrace)
+	expect(t, "the notice without roles", p.notices(), texts.Get("trace.go-on.cannot"))
+	p.Rooms.Name.Edit("Anna")
+	p.CreateRoom()
+	expect(t, "a room of a trace", p.Rooms.Problem, texts.Get("room.no-trace"))
 }

@@ -7,6 +7,7 @@ import (
 
 	"parley/web/components"
 	"parley/web/page"
+	"parley/web/player"
 )
 
 // rule returns the row of a rule.
@@ -197,4 +198,74 @@ func TestTheListOfRulesStandsStill(t *testing.T) {
 	if top := p.Screen().Rules[:2]; top[0].ID != other.ID && top[1].ID != other.ID {
 		t.Errorf("on top of a phone stand %q and %q", top[0].Name, top[1].Name)
 	}
+}
+
+func TestAReplayAnnouncesItsOutcomeOnce(t *testing.T) {
+	const breaks = "“Election Safety” after"
+	for _, c := range []struct {
+		script, rule string
+		off          bool
+		want         string
+	}{
+		{"", "raft.majority-wins", true, "Without this rule, the same faults break " + breaks},
+		{"", "raft.backtrack-fast", true, "Without this rule, the same faults break no promise in this run."},
+		{withoutMajority, "raft.majority-wins", false, "With this rule, the same faults break no promise."},
+		{withoutMajority + "off raft.vote-once\n", "raft.vote-once", false, "With this rule, the same faults still break " + breaks},
+	} {
+		for side := range 2 {
+			p := pausedAt(t, c.script+twoCandidates, 10*ms)
+			p.switchRule(c.rule, c.off, side == 1)
+			p.Tick(0)
+			contains(t, "the notice", p.notices(), c.want)
+			expect(t, "the side that is shown", p.Player.Focused, side)
+			expect(t, "the moment", p.moment(), "0 of 0, playing")
+			p.Player.Dismiss(0)
+			p.Tick(0)
+			expect(t, "the notices after it was closed", p.notices(), "")
+		}
+	}
+}
+
+func TestTheAnnouncementOfAReplayLeadsToTheViolation(t *testing.T) {
+	replay := func() *visitor {
+		p := pausedAt(t, twoCandidates, 10*ms)
+		p.switchRule("raft.majority-wins", true, false)
+		p.play(second / 30)
+		return p
+	}
+	p := replay()
+	p.pressNotice("Show this moment")
+	p.Tick(0)
+	expect(t, "the moment", p.moment(), "50 of 50, paused")
+	expect(t, "the notices beside the alarm", len(p.Player.List), 0)
+	p.Player.Notify(player.Notice{Text: "Something else."})
+	p.Tick(0)
+	contains(t, "a later notice", p.notices(), "Something else.")
+
+	p = replay()
+	p.acted(p.Heal)
+	p.Tick(0)
+	expect(t, "the stop of a replay that was changed", p.Player.Stops.Violation, 0)
+}
+
+func TestWhenAReplayIsOffered(t *testing.T) {
+	p := pausedAt(t, "nodes 3\nat 50ms crash n1\n", 10*ms)
+	once, _ := p.rule("raft.vote-once")
+	other, _ := p.rule("raft.majority-wins")
+	for _, c := range []struct {
+		after   string
+		do      func()
+		offered bool
+	}{
+		{"nothing", func() { p.Replay.Start(once.ID, false) }, false},
+		{"a switch before the crash", func() { p.SwitchRule(once.ID, true) }, true},
+		{"the switch of another rule", func() { p.SwitchRule(other.ID, true) }, true},
+		{"Undo", p.Undo, true},
+		{"the switch back", func() { p.SwitchRule(once.ID, false) }, false},
+		{"a switch in a run without faults", func() { p.acted(p.SameSeed); p.SwitchRule(once.ID, true) }, false},
+	} {
+		p.acted(c.do)
+		expect(t, "a replay after "+c.after, p.Replay.CanStart(once.ID), c.offered)
+	}
+	expect(t, "the rule that is explained", p.Rules.Open, once.ID)
 }

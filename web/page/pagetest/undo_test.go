@@ -1,0 +1,90 @@
+package pagetest
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+)
+
+// Each row has the nodes that have crashed, the moment, the buttons that can be pressed, and the branches. A branch is
+// the node that crashed last in it, and how far it was seen. A star marks the one that is shown.
+func TestUndoRedoAndBranchesStepByStep(t *testing.T) {
+	p := pausedAt(t, "nodes 5\n", 100*ms)
+	crash := func(id consensus.NodeID, at consensus.Time) func() {
+		return func() { p.Player.Show(at * ms); p.CrashOrRestart(id) }
+	}
+	for i, c := range []struct {
+		do   func()
+		want string
+	}{
+		{crash(1, 100), "n1 | 100 of 100 | undo |"},
+		{crash(2, 200), "n1 n2 | 200 of 200 | undo |"},
+		{func() { p.Player.Show(300 * ms); p.Undo() }, "n1 | 200 of 200 | undo redo |"},
+		{p.Undo, " | 100 of 100 | redo |"},
+		{p.Undo, " | 100 of 100 | redo |"},
+		{p.Redo, "n1 | 200 of 200 | undo redo |"},
+		{p.Redo, "n1 n2 | 300 of 300 | undo |"},
+		{p.Redo, "n1 n2 | 300 of 300 | undo |"},
+		{crash(3, 150), "n1 n3 | 150 of 150 | undo | N2:300 *N3:150"}, // in the past
+		{crash(4, 160), "n1 n3 n4 | 160 of 160 | undo | N2:300 *N4:160"},
+		{p.Undo, "n1 n3 | 160 of 160 | undo redo | N2:300 *N4:160"},
+		{crash(5, 170), "n1 n3 n5 | 170 of 170 | undo | N2:300 N4:160 *N5:170"}, // after Undo
+		{func() { p.OpenBranch(0) }, "n1 n2 | 300 of 300 | undo | *N2:300 N4:160 N5:170"},
+		{p.Undo, "n1 n3 n5 | 170 of 170 | undo redo | N2:300 N4:160 *N5:170"},
+		{func() { p.Player.Show(180 * ms) }, "n1 n3 n5 | 180 of 180 | undo redo | N2:300 N4:160 *N5:180"},
+		{crash(2, 190), "n1 n3 n5 n2 | 190 of 190 | undo | N2:300 N4:160 *N2:190"}, // at the end of its branch
+		{p.Undo, "n1 n3 n5 | 190 of 190 | undo redo | N2:300 N4:160 *N2:190"},
+		{crash(4, 110), "n1 n4 | 110 of 110 | undo | N2:300 N4:160 N2:190 *N4:110"}, // after Undo, and in the past
+		{p.Undo, "n1 n3 n5 | 110 of 190 | undo redo | N2:300 N4:160 *N2:190 N4:110"},
+	} {
+		p.acted(c.do)
+		got := strings.NewReplacer("crash ", "", ";", "").Replace(p.actionsOf(0)) + " | " + strings.TrimSuffix(p.moment(), ", paused") + " |"
+		got += map[bool]string{true: " undo"}[p.CanUndo()] + map[bool]string{true: " redo"}[p.CanRedo()] + " |"
+		for _, b := range p.Branches() {
+			got += fmt.Sprintf(" %s%s:%d", map[bool]string{true: "*"}[b.Shown], regexp.MustCompile(`N\d`).FindString(b.LastAct), b.Until/ms)
+		}
+		expect(t, fmt.Sprint("step ", i+1), got, c.want)
+	}
+}
+
+func TestUndoEndsAndRestoresAComparison(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.keys("1 c")
+	p.acted(p.ToggleCompare)
+	p.keys("2 c z")
+	expect(t, "the runs after one Undo", p.actionsOf(0)+" | "+p.actionsOf(1), "timeout n4; crash n1 | timeout n4; crash n1")
+	p.keys("z")
+	expect(t, "the comparison after two", p.Player.Comparing(), false)
+	expect(t, "a room can be made again", p.Traits().Room, true)
+	p.keys("y y")
+	expect(t, "the second run after two Redos", p.actionsOf(1), "timeout n4; crash n1; crash n2")
+	expect(t, "a room can be made of two runs", p.Traits().Room, false)
+}
+
+func TestATraceHasNoBranchesAndNoRedo(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.keys("1 c z 2 c")
+	p.dropTrace(twoLeaders)
+	expect(t, "the branches of the trace", p.HasBranches(), false)
+	p.acted(p.CloseTrace)
+	expect(t, "Redo leads to the trace", p.CanRedo(), false)
+	expect(t, "the branches after the trace", len(p.Branches()), 2)
+}
+
+// The storage has the last run with another setup, at the moment at which it was left.
+func TestAReloadOffersThePreviousRun(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.keys("1 c")
+	expect(t, "a reload offers the same run without the crash", open(t, p).CanUndo(), false)
+	p.JumpTo(70 * ms)
+	p.acted(p.NewRun)
+	p.keys("2 c 3 c")
+	p = open(t, p)
+	expect(t, "the notice", p.notices(), "The run that you had open before this one is kept too.")
+	p.pressNotice("Back to the previous run")
+	expect(t, "the run", p.actionsOf(0)+" at "+p.moment(), "timeout n4; crash n1 at 70 of 70, paused")
+	expect(t, "the notices of the run that was left", p.notices(), "")
+}
