@@ -249,7 +249,7 @@ func TestWhatPagesMaySayAboutRuns(t *testing.T) {
 		{figure(`id="a"`), `1: src="" is neither`},
 		{figure(`src="https://blog.example/figure.html"`), `1: src="https://blog.example/figure.html" is neither`},
 		{`<iframe src="missing.html"></iframe>`, "1: read the figure"},
-		{`<iframe src="https://video.example/a.html"></iframe><img src="missing.html"><meta name="author" content="s=telepathy">`, ""},
+		{`<iframe src="https://video.example/a.html"></iframe><iframe src="/learn/start"></iframe><img src="missing.html"><meta name="author" content="s=telepathy">`, ""},
 		{strings.Repeat(figure(`src="/learn/stop"`), mentionsMax), ""},
 	} {
 		got := ""

@@ -107,7 +107,7 @@ func TestReattachRefuses(t *testing.T) {
 		{"one who said nothing", silent.kept, true}, {"nobody", c.Out, false}, {"nothing", nil, false}, {"half", tabs[0].kept[:3], false},
 	} {
 		l.peers++
-		if got := r.Reattach(l.now, l.peers, x.kept); got != x.ok {
+		if got := r.Reattach(l.now, l.peers, x.kept); got != x.ok || got != (r.peers[l.peers] != nil) {
 			t.Errorf("%s: %t", x.what, got)
 		}
 	}

@@ -304,3 +304,36 @@ func TestReloadsCrashANodeOnlyAFewTimes(t *testing.T) {
 		}
 	}
 }
+
+// A slow tab answers, or asks for its disk, when the relay no longer has what it has missed. Its node starts again: in the
+// tab after an answer, and at the relay if the tab lacks the disk.
+func TestASlowTabThatHasMissedTooMuch(t *testing.T) {
+	for _, where := range []string{"Eve", "-"} {
+		l, tabs := heldClass(t)
+		eve := tabs[4]
+		l.until(20 * Second)
+		s := l.room.seat(5)
+		if s.inputs = s.inputs[2:]; where == "-" {
+			eve.missed = nil
+			eve.say(hosting.WantDisk{Place: s.overdue.Place})
+		}
+		eve.mute = false
+		if l.until(Second); l.didSince(0) != "crash n5, restart n5" || l.whereNodesRun() != "Ada Ben Cleo Dan "+where {
+			t.Errorf("after %q the nodes run at %q", l.didSince(0), l.whereNodesRun())
+		}
+	}
+}
+
+func TestANodeOnItsWayIsNotFree(t *testing.T) {
+	l, tabs := heldClass(t)
+	for _, node := range []consensus.NodeID{2, 3} {
+		l.room.setHolder(l.room.seat(node), nil)
+	}
+	for _, x := range []*tab{tabs[3], tabs[0]} {
+		x.conduct(frame.Claim, 0, 0)
+		l.pump()
+	}
+	if l.until(Second); l.seatHolders() != "Ada Dan Ada Dan Eve" {
+		t.Errorf("the seats are held by %s", l.seatHolders())
+	}
+}

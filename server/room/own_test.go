@@ -448,3 +448,41 @@ func TestTheShareOfAnOwnEngine(t *testing.T) {
 		}
 	}
 }
+
+// A node that has crashed for silence starts again when its own tab answers, and only that one time.
+func TestOnlyItsOwnTabRevivesASilentNode(t *testing.T) {
+	l, tabs := ownClass(t)
+	ada, ben := tabs[0], tabs[1]
+	ada.conduct(frame.SetPace, 0, uint64(consensus.Second/10))
+	ben.mute = true
+	l.until(l.c.Limits.OwnPatience + Second)
+	ada.say(hosting.Here{})
+	l.until(Second)
+	if l.wantDown(2); ada.room.Seats[1].Failure != errSilent.Error() {
+		t.Errorf("the others read %q", ada.room.Seats[1].Failure)
+	}
+	ben.mute = false
+	l.until(Second)
+	if l.wantDown(); ada.room.Seats[1].Failure != "" {
+		t.Errorf("the others still read %q", ada.room.Seats[1].Failure)
+	}
+}
+
+// A disk may be filled exactly, and a step that replaces it counts only its own bytes.
+func TestTheLargestDiskOfAnOwnEngine(t *testing.T) {
+	l, tabs := ownClass(t)
+	const size = ownDiskMax / 8
+	var steps []bool // for each step, whether it replaces the disk
+	tabs[1].lie = func(fx *consensus.Effects) {
+		if fx.Write, fx.Replace = nil, false; len(steps) > 0 {
+			fx.Write, fx.Replace, steps = make([]byte, size), steps[0], steps[1:]
+		}
+	}
+	tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second/4))
+	for i, next := range [][]bool{{true, false, false, false, false, false, false, false}, {true, false, false, false, false, false, false, false}, {false}} {
+		steps = next
+		if l.until(3 * Second); len(steps) > 0 || l.room.world.Up(2) != (i < 2) {
+			t.Fatalf("in round %d, %d steps are left, and the failure is %q", i+1, len(steps), l.room.seat(2).own.Failure)
+		}
+	}
+}

@@ -447,3 +447,34 @@ func TestAStepStopsAtAQuestion(t *testing.T) {
 		t.Errorf("the next step ends at %v, with the questions %+v", ada.head.Time, ada.asked)
 	}
 }
+
+// A write has survived only if the new leader has the same request of the same client at its index.
+func TestWhenAWriteHasSurvived(t *testing.T) {
+	l, ada := quiet(t, "nodes 1\nclients 1\nat 1ms timeout n1\nat 100ms request c1: set x 1\n")
+	ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
+	ada.conduct(frame.Play, 0, 0)
+	l.until(Second)
+	const c1 = consensus.ClientFirst
+	for _, c := range []struct {
+		index  consensus.Index
+		client consensus.NodeID
+		seq    uint32
+		want   frame.Choice
+	}{{2, c1, 1, frame.Yes}, {2, c1 + 1, 1, frame.No}, {2, c1, 2, frame.No}, {1, c1, 1, frame.No}, {3, c1, 1, frame.No}, {0, c1, 1, frame.No}} {
+		l.room.questions.list = []question{{Question: frame.Question{Kind: frame.WillSurvive, Index: c.index}, Client: c.client, Seq: c.seq}}
+		if l.room.onElected(1); l.room.questions.list[0].Right != c.want {
+			t.Errorf("%+v: the answer is %d", c, l.room.questions.list[0].Right)
+		}
+	}
+}
+
+// The question about an election stops the World before the first request arrives, whichever was sent first.
+func TestAnElectionIsPredictedBeforeAnyVote(t *testing.T) {
+	l, ada := quiet(t, "nodes 3\nlatency 10ms jitter 0s disk 0s\nat 0s latency n1 > n2 20ms\nat 1ms timeout n1\n")
+	fay := l.guest("Fay")
+	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	ada.conduct(frame.Play, 0, 0)
+	if l.waits(fay); l.room.world.Now() != 11*consensus.Millisecond-1 {
+		t.Errorf("the World waits at %v", l.room.world.Now())
+	}
+}
