@@ -64,6 +64,13 @@ func (w *World) Schedule(actions []scenario.Action) error {
 	return nil
 }
 
+// dropFutureActions drops the actions that have not happened yet.
+func (w *World) dropFutureActions() {
+	if w.done < len(w.plan) {
+		w.plan = slices.Clip(w.plan[:w.done]) // Clones share the plan, so the next action must copy it.
+	}
+}
+
 // doAction does the recorded action with that number, from 1. If it is impossible, the trace says why.
 func (w *World) doAction(number uint32) {
 	a := &w.plan[number-1]

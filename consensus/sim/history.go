@@ -2,7 +2,6 @@ package sim
 
 import (
 	"math/bits"
-	"slices"
 	"sort"
 
 	"parley/consensus"
@@ -186,15 +185,14 @@ func (h *History) Act(a scenario.Action) (kept int, forked bool, err error) {
 	kept = head.Events()
 	forked = kept < h.head.Events() || head.done < len(h.head.plan)
 	trial := head.Clone() // an impossible action must not change the run
+	trial.dropFutureActions()
 	if err := trial.Act(a); err != nil {
 		return 0, false, err
 	}
 	if head != h.head {
 		h.adopt(head)
 	}
-	if head.done < len(head.plan) {
-		head.plan = slices.Clip(head.plan[:head.done])
-	}
+	head.dropFutureActions()
 	if err := head.Act(a); err != nil {
 		panic("sim: the same actions gave another run: " + err.Error())
 	}

@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"slices"
 	"testing"
 
 	"parley/consensus"
@@ -272,5 +273,52 @@ func TestDrainingAcrossAFork(t *testing.T) {
 	first, events := h.Head().Drain()
 	if first != n || first+len(events) != h.Head().Events() || kept != h.Head().Events()-1 {
 		t.Errorf("%d events were drained; after the fork come %d from %d, kept %d of now %d", n, len(events), first, kept, h.Head().Events())
+	}
+}
+
+// A run with the largest number of actions takes no more, but a fork drops the later ones and makes space.
+func TestAForkOfARunWithAllItsActions(t *testing.T) {
+	actions := make([]scenario.Action, scenario.ActionsMax)
+	for i := range actions {
+		actions[i] = scenario.Action{At: consensus.Time(i+1) * consensus.Microsecond, Kind: scenario.SetClock, Node: 1}
+	}
+	last := actions[len(actions)-1].At
+	for _, head := range []consensus.Time{0, last} {
+		h, err := sim.NewHistory(sim.Config{Setup: quietSetup(1, 0), Algorithm: echoes}, actions)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.RunUntil(head, 0)
+		if _, _, err := h.Act(scenario.Action{At: last - 1, Kind: scenario.Restart, Node: 1}); err == nil || h.Actions()[len(actions)-1].Kind != scenario.SetClock {
+			t.Fatalf("an impossible action has replaced the last one: %v", err)
+		}
+		if _, forked, err := h.Act(scenario.Action{At: last - 1, Kind: scenario.Crash, Node: 1}); err != nil || !forked || len(h.Actions()) != len(actions) {
+			t.Fatalf("with the head at %d: forked %v, %d actions, %v", head, forked, len(h.Actions()), err)
+		}
+		if _, _, err := h.Act(scenario.Action{At: last, Kind: scenario.Restart, Node: 1}); err == nil || err.Error() != "a run has at most 10000 actions" {
+			t.Errorf("one more action: %v", err)
+		}
+	}
+}
+
+// Insert runs on to its action and keeps the later ones. It never changes the past.
+func TestInsertKeepsLaterActions(t *testing.T) {
+	config := sim.Config{Setup: quietSetup(3, 0), Algorithm: echoes}
+	h, err := sim.NewHistory(config, []scenario.Action{{At: 90 * ms, Kind: scenario.Crash, Node: 3}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, node := range []consensus.NodeID{1, 2} {
+		if err := h.Insert(scenario.Action{At: 50 * ms, Kind: scenario.Crash, Node: node}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := h.Insert(scenario.Action{At: 49 * ms, Kind: scenario.Restart, Node: 1}); err == nil || err.Error() != "the run is already at 0.050 s, after 0.049 s" {
+		t.Errorf("in the past: %v", err)
+	}
+	h.RunUntil(100*ms, 0)
+	want(t, only(drained(h.Head()), trace.Crash), "crash N1 50ms", "crash N2 50ms", "crash N3 90ms")
+	if checks := slowChecks(t, config, h.Actions(), 100*ms); !slices.Equal(h.Checks(), checks) {
+		t.Errorf("the checks are %v, want %v", h.Checks(), checks)
 	}
 }

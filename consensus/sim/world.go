@@ -160,8 +160,8 @@ func (w *World) Clone() *World {
 
 // Reseed gives the World other random numbers from now on, and drops its future actions.
 func (w *World) Reseed(seed uint64) {
-	w.seeds = seedsOf(seed)
-	w.plan, w.waiting = w.plan[:w.done:w.done], nil
+	w.seeds, w.waiting = seedsOf(seed), nil
+	w.dropFutureActions()
 }
 
 // Now returns the virtual time: that of the last step, or the time until which RunUntil ran.
