@@ -115,6 +115,9 @@ func TestCutsAndHeals(t *testing.T) {
 			t.Errorf("told as %+v", e)
 		}
 	}
+	if healed[1].Peer != c1 {
+		t.Errorf("the link to the client is healed as %+v", healed[1])
+	}
 	h.refuse(scenario.Action{Kind: scenario.Heal}, "nothing is cut")
 }
 
@@ -317,15 +320,7 @@ func pings(t *testing.T, actions ...string) *hand {
 			ping(k.Input.Message.From, "y")(out)
 		}
 	}
-	for _, line := range actions {
-		a, err := scenario.ParseAction(line, h.w.Setup())
-		if err == nil {
-			err = h.w.Schedule([]scenario.Action{a})
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	h.schedule(actions...)
 	h.until(1000 * ms)
 	return h
 }
@@ -339,6 +334,12 @@ func TestActionsOnTheNextMessage(t *testing.T) {
 	want(t, arrivals("at 1ms hold next ping n2 > n3 5ms"), "deliver N2 10ms", "deliver N2 10ms", "deliver N1 20ms", "deliver N3 25ms")
 	want(t, arrivals("at 1ms copy next ping n1 > n2", "at 1ms drop next ping n2 > n1"),
 		"deliver N2 10ms", "loss N1 10ms", "deliver N2 10ms", "deliver N2 11ms", "deliver N3 20ms", "deliver N1 21ms")
+	// Of two messages in flight, the next one is the one that is due first.
+	want(t, arrivals("at 1ms copy 1", "at 1ms hold 1 5ms", "at 2ms drop next ping n1 > n2")[:3], "loss N2 2ms", "deliver N2 10ms", "deliver N2 15ms")
+	// A message that waits in an inbox has arrived, so the action waits for a later one.
+	want(t, arrivals("at 1ms pause n2 20ms", "at 15ms drop next ping n1 > n2")[:2], "deliver N2 21ms", "deliver N2 21ms")
+	// Each action waits for its own link.
+	want(t, arrivals("at 1ms hold next ping n2 > n3 5ms", "at 1ms hold next ping n2 > n1 1ms")[2:], "deliver N1 21ms", "deliver N3 25ms")
 	h := pings(t, "at 1ms drop next ping n2 > n1", "at 2ms drop next ping n2 > n1")
 	if waiting := h.w.Clone().Waiting(); len(waiting) != 1 || waiting[0].At != 2*ms {
 		t.Errorf("one message was sent, and these actions still wait: %v", waiting)
@@ -351,10 +352,41 @@ func TestDialsOfOneNode(t *testing.T) {
 	want(t, arrivals("at 1ms latency n3 50ms"), "deliver N1 20ms", "deliver N3 60ms")
 	want(t, arrivals("at 1ms latency n2 50ms", "at 1ms latency n2 > n1 1ms"), "deliver N1 11ms", "deliver N3 60ms")
 	want(t, arrivals("at 1ms latency n3 50ms", "at 2ms latency 5ms"), "deliver N1 15ms", "deliver N3 15ms")
+	want(t, arrivals("at 1ms latency n1 50ms", "at 1ms latency n3 30ms"), "deliver N3 40ms", "deliver N1 60ms")
 }
 
 // Only so many actions wait for messages at once.
 func TestWaitingActionsAreBounded(t *testing.T) {
 	h := pings(t, slices.Repeat([]string{"at 500ms drop next ping n1 > n3"}, 65)...)
 	want(t, only(h.events, trace.Refused), "refused N1 500ms")
+}
+
+// A World is idle only if no input, no event of its queue and no action is left.
+func TestWhenAWorldIsIdle(t *testing.T) {
+	h := handPlayed(t, quietSetup(1, 0))
+	is := func(idle bool, next consensus.Time, when string) {
+		t.Helper()
+		if at, more := h.w.Upcoming(); h.w.Idle() != idle || more == idle || more && at != next {
+			t.Errorf("%s: idle %v, next step %v at %d", when, h.w.Idle(), more, at)
+		}
+	}
+	is(false, 0, "before the start")
+	k, _ := h.w.Next(0)
+	is(false, 0, "while the engine works")
+	var out consensus.Effects
+	out.Set(0, 20*ms)
+	if err := h.w.Complete(k, &out); err != nil {
+		t.Fatal(err)
+	}
+	h.schedule("at 10ms loss 1%", "at 30ms loss 2%")
+	is(false, 10*ms, "an action comes before the timer")
+	h.until(10 * ms)
+	is(false, 20*ms, "the timer comes before an action")
+	h.until(20 * ms)
+	is(false, 30*ms, "only an action is left")
+	h.until(30 * ms)
+	is(true, 0, "nothing is left")
+	if h.w.Step() || h.w.Now() != 30*ms || h.w.Full() {
+		t.Errorf("a step of an idle World leads to %d", h.w.Now())
+	}
 }

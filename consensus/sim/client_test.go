@@ -290,3 +290,64 @@ func described(m consensus.Message) string {
 	}
 	return strings.Join(out, " ")
 }
+
+// What a client does after a refusal depends on the refusal, and on nothing that happened to earlier attempts.
+func TestWhereAClientAsksNext(t *testing.T) {
+	type refusal struct {
+		status consensus.Status
+		leader consensus.NodeID
+	}
+	notLeader := func(leader consensus.NodeID) refusal { return refusal{consensus.StatusNotLeader, leader} }
+	for name, c := range map[string]struct {
+		refusals map[consensus.NodeID]refusal // other nodes are silent
+		script   []string
+		retries  []string // the first ones
+	}{
+		"a node names itself":            {map[consensus.NodeID]refusal{1: notLeader(1)}, nil, []string{"120ms retry 1 N2 after 1"}},
+		"a node names no known machine":  {map[consensus.NodeID]refusal{1: notLeader(4)}, nil, []string{"120ms retry 1 N2 after 1"}},
+		"a busy node names a leader":     {map[consensus.NodeID]refusal{1: {consensus.StatusBusy, 3}}, nil, []string{"120ms retry 1 N1 after 1"}},
+		"a refusal comes twice":          {map[consensus.NodeID]refusal{1: notLeader(0)}, []string{"at 15ms copy 2"}, []string{"120ms retry 1 N2 after 1"}},
+		"a refusal of an earlier node":   {map[consensus.NodeID]refusal{1: notLeader(3)}, []string{"at 15ms copy 2"}, []string{"20ms retry 1 N3 after 1", "520ms retry 1 N2 after 2"}},
+		"the next machine is gone":       {nil, []string{"at 1ms remove n2"}, []string{"500ms retry 1 N3 after 1", "1s retry 1 N1 after 2"}},
+		"the named leader stays silent":  {map[consensus.NodeID]refusal{1: notLeader(3), 2: notLeader(3)}, nil, []string{"20ms retry 1 N3 after 1", "520ms retry 1 N2 after 2", "540ms retry 1 N3 after 3"}},
+		"a leader is named after a wait": {map[consensus.NodeID]refusal{1: notLeader(0), 2: notLeader(3)}, nil, []string{"120ms retry 1 N2 after 1", "140ms retry 1 N3 after 2"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := handPlayed(t, quietSetup(3, 1))
+			h.play = func(k *sim.Work, out *consensus.Effects) {
+				if r, ok := c.refusals[k.Node]; ok && k.Input.Kind == consensus.InputRequest {
+					answer(out, k.Input.Request, r.status, r.leader, "")
+				}
+			}
+			h.act(request("x", 1))
+			h.schedule(c.script...)
+			wantStory(t, story(h.w, only(h.until(2*consensus.Second), trace.Retry))[:len(c.retries)], c.retries...)
+		})
+	}
+}
+
+// A paused client gets nothing of the load, and keeps its own commands until it wakes up.
+func TestAPausedClientSendsNothing(t *testing.T) {
+	s := quietSetup(1, 2)
+	s.Dials[scenario.Pace] = 25_000 // one each 40 ms
+	h := handPlayed(t, s)
+	h.play = func(k *sim.Work, out *consensus.Effects) {
+		if k.Input.Kind == consensus.InputRequest {
+			answer(out, k.Input.Request, consensus.StatusDone, 0, "ok")
+		}
+	}
+	h.schedule("at 0s pause c1 90ms", "at 1ms request c1: x")
+	want(t, only(h.until(160*ms), trace.Invoke), "invoke C2 40ms", "invoke C2 80ms", "invoke C1 90ms", "invoke C1 120ms", "invoke C2 160ms")
+}
+
+// A disk of the setup can name a client or a machine that the run does not have. Nothing is sent to them.
+func TestNothingIsSentToUnknownReceivers(t *testing.T) {
+	h := handPlayed(t, quietSetup(1, 1))
+	h.atStart(1, func(out *consensus.Effects) {
+		ping(2, "x")(out)
+		for _, client := range []consensus.NodeID{consensus.None, consensus.Clock, consensus.Client(2)} {
+			out.Answer(consensus.Reply{Client: client}, nil)
+		}
+	})
+	want(t, h.until(20*ms), "boot N1 0s")
+}

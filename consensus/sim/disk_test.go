@@ -242,3 +242,29 @@ func TestATimerThatExpiresWhileTheNodeWaits(t *testing.T) {
 		want(t, only(h.until(consensus.Second), trace.TimerSet, trace.TimerCancel, trace.TimerFire), c.then...)
 	}
 }
+
+// A write that replaces the disk by nothing is a write too.
+func TestAnEmptyReplacementClearsTheDisk(t *testing.T) {
+	s := quietSetup(1, 0)
+	s.Disks = map[consensus.NodeID][]byte{1: []byte("old")}
+	h := handPlayed(t, s)
+	h.atStart(1, func(out *consensus.Effects) { out.Replace = true })
+	want(t, h.until(ms), "boot N1 0s", "write N1 0s", "sync N1 1ms")
+	if disk := h.w.Disk(1); len(disk) > 0 || h.w.Held() != h.w.Recount() {
+		t.Errorf("the disk holds %q, and the World %d bytes instead of %d", disk, h.w.Held(), h.w.Recount())
+	}
+}
+
+// A write after a restart has nothing to do with the write that the crash has interrupted.
+func TestAWriteAfterACrashTakesItsOwnTime(t *testing.T) {
+	s := quietSetup(2, 0)
+	s.Dials[scenario.DiskTime] = int64(10 * ms)
+	h := handPlayed(t, s)
+	h.atStart(1, func(out *consensus.Effects) {
+		out.Write = append(out.Write, 1)
+		ping(2, "x")(out)
+	})
+	h.schedule("at 2ms crash n1", "at 4ms restart n1")
+	h.w.RunUntil(50*ms, 0)
+	want(t, only(drained(h.w), trace.Sync, trace.Send), "sync N1 14ms", "send N1 14ms")
+}

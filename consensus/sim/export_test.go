@@ -10,3 +10,21 @@ func (h *History) Marks() (at []int) {
 
 // Kept returns the number of events for which a World has memory, for tests.
 func (w *World) Kept() int { return cap(w.events.kept) }
+
+// Recount returns what Held should return, counted anew from everything that the World holds.
+func (w *World) Recount() int {
+	held := nodeSize*len(w.nodes) + linkSize*len(w.links) + textSize*(w.texts.len()-1) + len(w.texts.bytes)
+	for i := range w.nodes {
+		n := &w.nodes[i]
+		held += diskFactor*n.disk.size + len(n.unsynced)
+		if n.writing {
+			held += sizeOf(&n.effects)
+		}
+	}
+	for i := range w.flights {
+		if f := &w.flights[i]; f.id != 0 {
+			held += flightSize + len(f.data)
+		}
+	}
+	return held
+}

@@ -19,8 +19,13 @@ type hand struct {
 }
 
 func handPlayed(t *testing.T, s scenario.Setup) *hand {
+	return handPlayedWith(t, sim.Config{Setup: s, Algorithm: echoes, Machine: asked})
+}
+
+func handPlayedWith(t *testing.T, c sim.Config) *hand {
 	h := &hand{t: t}
-	w, err := sim.New(sim.Config{Setup: s, Algorithm: echoes, Machine: asked, Host: h})
+	c.Host = h
+	w, err := sim.New(c)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,6 +77,26 @@ func (h *hand) act(a scenario.Action) []trace.Event {
 	events = append([]trace.Event(nil), events...)
 	h.events = append(h.events, events...)
 	return events
+}
+
+// schedule records the lines of a script for the future.
+func (h *hand) schedule(lines ...string) {
+	h.t.Helper()
+	for _, line := range lines {
+		if err := h.w.Schedule([]scenario.Action{h.parse(line)}); err != nil {
+			h.t.Fatal(err)
+		}
+	}
+}
+
+// parse returns the action of a line of a script.
+func (h *hand) parse(line string) scenario.Action {
+	h.t.Helper()
+	a, err := scenario.ParseAction(line, h.w.PresentSetup())
+	if err != nil {
+		h.t.Fatalf("%s: %v", line, err)
+	}
+	return a
 }
 
 // refuse does an action that must be impossible, for the reason given.

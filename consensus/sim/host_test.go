@@ -176,3 +176,60 @@ func TestTheWatcher(t *testing.T) {
 		t.Errorf("%d events were watched", seen)
 	}
 }
+
+// Effects of exactly the largest size are taken.
+func TestTheLargestEffects(t *testing.T) {
+	h := handPlayed(t, quietSetup(2, 1))
+	h.atStart(1, func(out *consensus.Effects) {
+		ping(2, strings.Repeat("x", consensus.MessageMax))(out)
+		out.Answer(consensus.Reply{Client: c1}, make([]byte, consensus.MessageMax))
+	})
+	want(t, only(h.until(10*ms), trace.Deliver), "deliver N2 10ms", "deliver C1 10ms")
+}
+
+// A step in which an own engine fails has no other effects, not even later.
+func TestFailuresOfOwnEngines(t *testing.T) {
+	failing := func(f consensus.Failure) *hand {
+		h := handPlayed(t, quietSetup(2, 0))
+		h.atStart(1, func(out *consensus.Effects) {
+			if h.w.Now() == 0 {
+				ping(2, "x")(out)
+				out.Failure = f
+			}
+		})
+		h.schedule("at 5ms restart n1")
+		return h
+	}
+	for kind, text := range map[consensus.FailureKind]string{consensus.Trapped: "why", consensus.Absent: ""} {
+		own, other := failing(consensus.Failure{Kind: kind, Text: "why"}), failing(consensus.Failure{Kind: kind, Text: "a longer text"})
+		own.w.RunUntil(50*ms, 0)
+		events := drained(own.w)
+		want(t, events, "boot N1 0s", "crash N1 0s", "boot N2 0s", "boot N1 5ms")
+		if e := events[1]; own.w.Text(e.D) != text || (e.Sub == trace.CrashTrapped) != (kind == consensus.Trapped) {
+			t.Errorf("the crash is %+v", e)
+		}
+		if other.until(50 * ms); other.w.Digest() != own.w.Digest() || other.w.Held() != own.w.Held() {
+			t.Error("the run depends on the text of the failure, or on where the engine runs")
+		}
+	}
+	for text, why := range map[string]string{"too slow": "too slow", "": "an engine has stopped the run"} {
+		w := failing(consensus.Failure{Kind: consensus.Halted, Text: text}).w
+		if w.RunUntil(50*ms, 0) || !w.Full() || w.Halted() != why || w.Events() != 0 || len(w.Lookahead(nil, ms)) > 0 {
+			t.Errorf("halted with %q after %d events, full: %v", w.Halted(), w.Events(), w.Full())
+		}
+	}
+}
+
+// The commands that a node proposes itself are shown when its write is durable, also in a clone.
+func TestOwnCommandsWaitForTheDisk(t *testing.T) {
+	h := handPlayed(t, quietSetup(1, 0))
+	h.atStart(1, func(out *consensus.Effects) {
+		out.Write = append(out.Write, 1)
+		out.Own = append(out.Own, consensus.Request{Client: consensus.Clock, Seq: 7, Command: []byte("expire")})
+	})
+	wantStory(t, story(h.w, h.until(0)))
+	for _, w := range []*sim.World{h.w.Clone(), h.w} {
+		w.RunUntil(ms, 0)
+		wantStory(t, story(w, drained(w)), "1ms invoke 7 expire")
+	}
+}

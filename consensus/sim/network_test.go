@@ -100,6 +100,9 @@ func TestClientsLinksAreTheirOwn(t *testing.T) {
 	ask := scenario.Action{Kind: scenario.Request, Node: consensus.Client(1), Peer: 1, Text: "x"}
 	h.act(ask)
 	want(t, only(h.until(10*ms), trace.Send, trace.Duplicate, trace.Deliver, trace.Loss), "deliver N1 10ms")
+	answering := handPlayed(t, s)
+	answering.atStart(1, func(out *consensus.Effects) { out.Answer(consensus.Reply{Client: c1}, nil) })
+	want(t, only(answering.until(10*ms), trace.Duplicate, trace.Deliver, trace.Loss), "deliver C1 10ms")
 	h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.LossRate, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
 	h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.Copies, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
 	// Its patience ends at 500 ms; the next it asks is N2, and that message and its copy are lost.
@@ -461,5 +464,23 @@ func TestLinksKeepOrder(t *testing.T) {
 	a.must(t, w)
 	if a.counts[trace.Deliver] < 10_000 {
 		t.Errorf("only %d deliveries", a.counts[trace.Deliver])
+	}
+}
+
+// A message that is the beginning of the one before it has its own length and hash.
+func TestSendTellsSizeAndHash(t *testing.T) {
+	h := handPlayed(t, quietSetup(2, 0))
+	data := []byte("abc")
+	sent := [][]byte{data, data, data[:2], nil, data}
+	h.atStart(1, func(out *consensus.Effects) {
+		for _, part := range sent {
+			out.Messages = append(out.Messages, consensus.Message{To: 2, Kind: echoPing, Data: part})
+		}
+	})
+	h.w.RunUntil(0, 0)
+	for i, e := range only(drained(h.w), trace.Send) {
+		if m, _ := h.w.Message(e.ID); string(m.Data) != string(sent[i]) || int(e.C) != len(sent[i]) || e.D != uint32(consensus.Hash(sent[i])) {
+			t.Errorf("%q is sent as %q: %+v", sent[i], m.Data, e)
+		}
 	}
 }

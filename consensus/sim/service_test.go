@@ -1,9 +1,11 @@
 package sim_test
 
 import (
+	"strings"
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/machine/lock"
 	"parley/consensus/scenario"
 	"parley/consensus/sim"
 	"parley/consensus/trace"
@@ -53,5 +55,63 @@ func TestAPausedClientLosesItsPatience(t *testing.T) {
 	wantStory(t, story(h.w, h.events), "0s invoke 1 x", "150ms retry 1 N2 after 1")
 	if n := len(only(h.events, trace.Wake)); n != 1 {
 		t.Errorf("it woke up %d times", n)
+	}
+}
+
+// Clients write to the service while they believe to hold a lock: when they get it, and when they wake up.
+func TestWritesToTheService(t *testing.T) {
+	answers := map[string]string{
+		"lock printer a": "token 1", "lock printer b": "token 2", "lock disk a": "token 1", "lock printer ab": "token 1",
+		"lock printer c": "refused", "unlock printer a": "ok", "get printer": "token 9",
+	}
+	const first, second = "at 0s request c1: lock printer a", "at 100ms request c2: lock printer b"
+	const nap, secondNap = "at 200ms pause c1 1ms", "at 300ms pause c1 1ms"
+	for name, c := range map[string]struct {
+		service int64
+		script  []string
+		writes  []string
+	}{
+		"no service": {scenario.ServiceNone, []string{first, nap}, nil},
+		"no lock":    {scenario.ServiceOpen, []string{"at 0s request c1: lock printer c", "at 0s request c1: get printer", nap}, nil},
+		"the holder writes again": {scenario.ServiceFenced, []string{first, "at 100ms request c1: get printer", nap},
+			[]string{"printer a token 1: accepted", "printer a token 1: accepted"}},
+		"an open service takes old tokens": {scenario.ServiceOpen, []string{first, second, nap, secondNap},
+			[]string{"printer a token 1: accepted", "printer b token 2: accepted", "printer a token 1: lost", "printer a token 1: lost"}},
+		"a refusal ends the right": {scenario.ServiceFenced, []string{first, second, nap, secondNap},
+			[]string{"printer a token 1: accepted", "printer b token 2: accepted", "printer a token 1: refused"}},
+		"a fence knows only the tokens that have reached it": {scenario.ServiceFenced, []string{first, second, "at 115ms latency 200ms", "at 121ms latency 10ms", nap},
+			[]string{"printer a token 1: accepted", "printer a token 1: lost", "printer b token 2: accepted"}},
+		"two holders of one token": {scenario.ServiceFenced, []string{first, "at 100ms request c2: lock printer ab", nap},
+			[]string{"printer a token 1: accepted", "printer ab token 1: lost", "printer a token 1: accepted"}},
+		"each lock has its own tokens": {scenario.ServiceFenced, []string{second, "at 150ms request c1: lock disk a"},
+			[]string{"printer b token 2: accepted", "disk a token 1: accepted"}},
+		"unlock ends one right": {scenario.ServiceOpen, []string{first, "at 0s request c1: lock disk a", "at 0s request c1: unlock printer a", nap},
+			[]string{"printer a token 1: accepted", "disk a token 1: accepted", "disk a token 1: accepted"}},
+		"unlock keeps the right of a longer name": {scenario.ServiceOpen, []string{"at 0s request c1: lock printer ab", "at 0s request c1: unlock printer a", nap},
+			[]string{"printer ab token 1: accepted", "printer ab token 1: accepted"}},
+		"the service was switched off":       {scenario.ServiceOpen, []string{first, "at 100ms service none", nap}, []string{"printer a token 1: accepted"}},
+		"a write is repeated at the service": {scenario.ServiceOpen, []string{first, "at 21ms drop 3"}, []string{"printer a token 1: accepted"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := quietSetup(2, 2)
+			s.Dials[scenario.Service] = c.service
+			h := handPlayedWith(t, sim.Config{Setup: s, Algorithm: echoes, Machine: lock.Type()})
+			h.play = func(k *sim.Work, out *consensus.Effects) {
+				if k.Input.Kind == consensus.InputRequest {
+					answer(out, k.Input.Request, consensus.StatusDone, 0, answers[string(k.Input.Request.Command)])
+				}
+			}
+			h.schedule(c.script...)
+			var writes []string
+			for _, e := range only(h.until(consensus.Second), trace.Served) {
+				how := [...]string{trace.ServedWell: "accepted", trace.ServedLost: "lost", trace.ServedRefused: "refused"}[e.Sub]
+				writes = append(writes, strings.TrimPrefix(h.w.Text(e.D), "write ")+": "+how)
+			}
+			wantStory(t, writes, c.writes...)
+			want(t, only(h.events, trace.Refused))
+			if n := h.w.InFlight(); n > 0 {
+				t.Errorf("%d messages are still in flight", n)
+			}
+		})
 	}
 }

@@ -1,0 +1,152 @@
+package sim_test
+
+import (
+	"fmt"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/scenario"
+	"parley/consensus/sim"
+	"parley/consensus/trace"
+)
+
+// lyingEchoes are echoes with lies, each of which changes one field of a message.
+func lyingEchoes(s scenario.Setup) sim.Config {
+	p := echoProtocol
+	for _, lie := range []consensus.Lie{
+		consensus.TwoFaced, consensus.VoteTwice, consensus.VoteAll, consensus.Silent, consensus.ClaimTerm, consensus.Forget, consensus.Invent,
+	} {
+		p.Lies = append(p.Lies, consensus.LieInfo{Lie: lie})
+	}
+	a := consensus.Algorithm{Protocol: &p}
+	a.Lie = func(lie consensus.Lie, m consensus.Message) []consensus.Message {
+		truth := m
+		switch lie {
+		case consensus.Forget:
+			return nil
+		case consensus.VoteTwice:
+			m.Kind = echoPong
+			return []consensus.Message{truth, m}
+		case consensus.VoteAll:
+			m.Flags = consensus.FlagYes
+		case consensus.ClaimTerm:
+			m.Term++
+		default:
+			m.Data = []byte(m.From.String())
+		}
+		return []consensus.Message{m}
+	}
+	a.Contrary = func(m consensus.Message) (consensus.Message, bool) {
+		return consensus.Message{Kind: echoPong, Flags: consensus.FlagNo, Term: 7, Data: []byte("no")}, len(m.Data) > 0
+	}
+	return sim.Config{Setup: s, Algorithm: a}
+}
+
+// N1 sends x to N2, to N3 and to a machine that does not exist, and answers a client with ok.
+func TestWhatALiarSends(t *testing.T) {
+	for name, c := range map[string]struct{ script, sent []string }{
+		"two-faced":        {[]string{"lie n1 two-faced"}, []string{"N2 x honest", "N3 N1 two-faced", "C1 ok honest"}},
+		"beside a liar":    {[]string{"lie n3 forget", "lie n1 two-faced"}, []string{"N2 N1 two-faced", "N3 x honest", "C1 ok honest"}},
+		"to an audience":   {[]string{"lie n1 claim-term to n2"}, []string{"N2 x claim-term", "N3 x honest", "C1 ok honest"}},
+		"to everybody":     {[]string{"lie n1 vote-all"}, []string{"N2 x vote-all", "N3 x vote-all", "C1 ok honest"}},
+		"a second message": {[]string{"lie n1 vote-twice to n3"}, []string{"N2 x honest", "N3 x honest", "N3 x vote-twice", "C1 ok honest"}},
+		"no change":        {[]string{"lie n1 forget"}, []string{"N2 x honest", "N3 x honest", "C1 ok honest"}},
+		"to clients":       {[]string{"lie n1 invent"}, []string{"N2 x honest", "N3 x honest", "C1 red invent"}},
+		"silent":           {[]string{"lie n1 silent"}, []string{"N2 x honest", "N3 x honest", "C1 ok honest", "N2 lost", "N3 lost", "C1 lost"}},
+		"honest again":     {[]string{"lie n1 silent", "lie n1 honest"}, []string{"N2 x honest", "N3 x honest", "C1 ok honest"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := handPlayedWith(t, lyingEchoes(quietSetup(3, 1)))
+			h.play = func(k *sim.Work, out *consensus.Effects) {
+				if k.Input.Kind == consensus.InputStart && k.Node == 1 {
+					out.Set(0, ms)
+				} else if k.Input.Kind == consensus.InputTimer {
+					for _, to := range []consensus.NodeID{2, 3, 4} {
+						ping(to, "x")(out)
+					}
+					answer(out, consensus.Request{Client: c1}, consensus.StatusDone, 0, "ok")
+				}
+			}
+			for _, line := range c.script {
+				h.act(h.parse("at 0s " + line))
+			}
+			var sent []string
+			for _, e := range only(h.until(ms), trace.Send) {
+				m, _ := h.w.Message(e.ID)
+				text := string(m.Data)
+				if m.To == c1 {
+					text = sim.DescribeClient(m)[3].Value
+				}
+				sent = append(sent, fmt.Sprint(e.Peer, " ", text, " ", consensus.Lie(e.Rule)))
+			}
+			for _, e := range only(h.until(20*ms), trace.Loss) {
+				sent = append(sent, e.Node.String()+" lost")
+			}
+			wantStory(t, sent, c.sent...)
+		})
+	}
+}
+
+// The trace tells who hears a lie, also if the World has chosen the audience.
+func TestTheAudienceOfALie(t *testing.T) {
+	h := handPlayedWith(t, lyingEchoes(quietSetup(6, 0)))
+	h.until(0)
+	if e := h.act(h.parse("at 0s lie n5 two-faced"))[0]; e.NodeSet() != consensus.SetOf(4, 6) || consensus.Lie(e.Sub) != consensus.TwoFaced {
+		t.Errorf("told as %+v", e)
+	}
+	h.refuse(h.parse("at 0s lie n1 bluff"), "the lie bluff has no meaning in Echo")
+}
+
+// An action turns an answer between two nodes into its opposite. The receiver gets what the trace tells.
+func TestAnAnswerIsTurnedOnItsWay(t *testing.T) {
+	h := handPlayedWith(t, lyingEchoes(quietSetup(2, 1)))
+	var got consensus.Message
+	h.play = func(k *sim.Work, out *consensus.Effects) {
+		if k.Input.Kind == consensus.InputStart && k.Node == 1 {
+			ping(2, "")(out)
+			ping(2, "yes")(out)
+			out.Answer(consensus.Reply{Client: c1}, nil)
+		} else if k.Input.Kind == consensus.InputMessage {
+			got = input(&k.Input).Message
+		}
+	}
+	h.act(request("x", 1))
+	for _, id := range []uint32{1, 3, 4} { // an empty message, an answer to a client, and a request
+		h.refuse(scenario.Action{Kind: scenario.Lie, Message: id}, fmt.Sprintf("message %d does not say yes or no", id))
+	}
+	told := trace.Event{Kind: trace.Lie, ID: 2, Node: 1, Peer: 2, Sub: uint8(echoPong), Flags: consensus.FlagNo, Term: 7, D: uint32(consensus.Hash([]byte("no")))}
+	if e := h.act(scenario.Action{Kind: scenario.Lie, Message: 2})[0]; e != told || h.w.Held() != h.w.Recount() {
+		t.Errorf("told as %+v; the World holds %d bytes and counts %d", e, h.w.Recount(), h.w.Held())
+	}
+	if h.until(10 * ms); got.Kind != echoPong || got.Flags != consensus.FlagNo || got.Term != 7 || string(got.Data) != "no" {
+		t.Errorf("N2 got %+v", got)
+	}
+}
+
+// Among four nodes one can lie. So a client needs the same answer to the same command from two nodes.
+func TestAClientCountsEqualAnswers(t *testing.T) {
+	c := lyingEchoes(quietSetup(4, 1))
+	c.Algorithm.Protocol.Byzantine.Holds = "echo.fixed"
+	h := handPlayedWith(t, c)
+	type reply struct {
+		seq    uint32
+		result string
+	}
+	replies := map[consensus.NodeID][]reply{
+		1: {{1, "a"}, {1, "a"}},           // at 10 ms: one node twice
+		2: {{1, "b"}},                     // at 20 ms: another answer
+		3: {{1, "a"}, {1, "b"}, {2, "b"}}, // at 30 ms: the second a; the b of N2 was for the first command
+		4: {{2, "b"}},                     // at 40 ms
+	}
+	h.play = func(k *sim.Work, out *consensus.Effects) {
+		if k.Input.Kind == consensus.InputStart {
+			out.Set(0, consensus.Duration(k.Node)*10*ms)
+		} else if k.Input.Kind == consensus.InputTimer {
+			for _, r := range replies[k.Node] {
+				answer(out, consensus.Request{Client: c1, Seq: r.seq}, consensus.StatusDone, 0, r.result)
+			}
+		}
+	}
+	h.schedule("at 0s request c1: x", "at 0s request c1: y")
+	wantStory(t, story(h.w, h.until(100*ms)), "0s invoke 1 x", "40ms answer 1 N3 a", "40ms invoke 2 y", "50ms answer 2 N4 b")
+}
