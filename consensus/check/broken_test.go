@@ -57,14 +57,11 @@ func story(parts ...any) []trace.Event {
 	return s
 }
 
-// watch runs a story past a new Checker and returns what it reported.
-func watch(s []trace.Event) []trace.Event {
-	c := check.New(&protocol, nodes)
-	var found []trace.Event
-	for i := range s {
-		c.Observe(&s[i], func(v trace.Event) { found = append(found, v) })
-	}
-	return found
+// withSet is a note with a set of nodes.
+func withSet(kind trace.Kind, id consensus.NodeID, sub uint8, set ...consensus.NodeID) trace.Event {
+	e := trace.Event{Kind: kind, Node: id, Sub: sub}
+	e.SetNodeSet(consensus.SetOf(set...))
+	return e
 }
 
 // Each invariant is reported when it breaks, with the nodes, the term and the index.
@@ -133,6 +130,9 @@ func TestEachInvariantBreaks(t *testing.T) {
 		for i := range c.want {
 			c.want[i].T = consensus.Time(len(c.story) - 1)
 		}
+		watch := func(events []trace.Event) []trace.Event {
+			return reports(t, c.name, func() trace.Watcher { return check.New(&protocol, nodes) }, events)
+		}
 		if got := watch(c.story); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
 		}
@@ -141,6 +141,61 @@ func TestEachInvariantBreaks(t *testing.T) {
 			t.Errorf("%s: reported before the last event: %v", c.name, got)
 		}
 	}
+}
+
+// A node that has noted a configuration needs a quorum of it to be elected and to commit.
+func TestQuorumsOfAConfiguration(t *testing.T) {
+	p := promising(check.QuorumInForce)
+	voters, joint := withSet(trace.Members, 1, 0, 1, 2, 3), withSet(trace.Members, 1, 1, 4)
+	votes := func(set ...consensus.NodeID) trace.Event { return withSet(trace.Tally, 1, 0, set...) }
+	leads, commits := story(voters, votes(1, 2), elected(1, 2), entry(1, 1, 2, 7)), note(trace.Commit, 1, 1)
+	const broken = "quorum-in-force N1 term=2"
+	playCourses(t, p, func() trace.Watcher { return check.New(p, nodes) }, map[string]course{
+		"elected by a learner":         {story(voters, votes(1, 4), elected(1, 2)), broken},
+		"elected by the new half only": {story(voters, joint, votes(1, 2), elected(1, 2)), broken},
+		"elected by both halves":       {story(voters, joint, votes(1, 2, 4), elected(1, 2)), ""},
+		"votes from before a restart":  {story(voters, votes(1, 2), note(trace.Boot, 1, 0), voters, elected(1, 2)), broken},
+		"no configuration since then":  {story(voters, note(trace.Boot, 1, 0), elected(1, 2), entry(1, 1, 2, 7), commits), ""},
+		"committed with a voter":       {story(leads, entry(2, 1, 2, 7), commits), ""},
+		"committed with a learner":     {story(leads, entry(4, 1, 2, 7), commits, commits), broken},
+		"the voter has another entry":  {story(leads, entry(2, 1, 1, 7), commits), broken},
+		"the voter has dropped it":     {story(leads, entry(2, 1, 2, 7), note(trace.Truncate, 2, 1), commits), broken},
+		"the voter has a snapshot":     {story(leads, note(trace.Compact, 2, 1), commits), ""},
+		"the voter is starting":        {story(leads, note(trace.Boot, 2, 0), commits), ""},
+		"it has started without it":    {story(leads, note(trace.Boot, 2, 0), role(2, follower), commits), broken},
+		"a follower commits":           {story(leads, role(1, follower), commits), ""},
+		"the index is not in its log":  {story(leads, note(trace.Commit, 1, 0), note(trace.Commit, 1, 2), note(trace.Compact, 1, 3), note(trace.Commit, 1, 3)), ""},
+	})
+}
+
+// The checks also cover new machines and own engines. Equal faults of different nodes, terms or indexes are each told.
+func TestWhoIsReported(t *testing.T) {
+	p := promising(check.NoTrap, check.ElectionSafety, check.StateMachineSafety, check.LeaderCompleteness)
+	trap := func(id consensus.NodeID) trace.Event {
+		return trace.Event{Kind: trace.Crash, Node: id, Sub: trace.CrashTrapped}
+	}
+	playCourses(t, p, func() trace.Watcher { return check.New(p, nodes) }, map[string]course{
+		"traps":                {story(note(trace.Crash, 3, 0), trap(1), trap(2), trap(1)), "no-panic N1; no-panic N2"},
+		"a new machine":        {story(note(trace.Added, 5, 0), elected(1, 2), elected(5, 2)), "election-safety N5 N1 term=2"},
+		"not the next machine": {story(note(trace.Added, 6, 0), elected(1, 2), elected(5, 2), elected(6, 2)), ""},
+		"three leaders":        {story(elected(1, 2), elected(2, 2), elected(3, 2)), "election-safety N2 N1 term=2; election-safety N3 N1 term=2"},
+		"two leaders, twice":   {story(elected(1, 2), elected(2, 2), elected(1, 3), elected(2, 3)), "election-safety N2 N1 term=2; election-safety N2 N1 term=3"},
+		"a term is told later": {story(applied(1, 1, 0, 7), applied(2, 1, 2, 7), applied(3, 1, 0, 7), applied(4, 1, 3, 7)), "state-machine-safety N4 N2 term=3 A=1 B=2"},
+		"another client or number": {
+			story(executed(1, 1, 2, 1), trace.Event{Kind: trace.Apply, Node: 2, A: 1, Peer: c1 + 1, B: 1, C: 101},
+				executed(1, 2, 2, 1), trace.Event{Kind: trace.Apply, Node: 2, A: 2, Peer: c1, B: 2, C: 101}, applied(1, 3, 0, 7), applied(2, 3, 0, 8)),
+			"state-machine-safety N2 N1 A=1 B=2; state-machine-safety N2 N1 A=2 B=2; state-machine-safety N2 N1 A=3",
+		},
+		"the node that committed": {
+			story(term(1, 1), entry(1, 1, 1, 7), note(trace.Commit, 1, 1), term(2, 2), entry(2, 1, 1, 7), entry(2, 2, 2, 7), note(trace.Commit, 2, 2),
+				entry(3, 1, 1, 7), elected(3, 3), elected(4, 4)),
+			"leader-completeness N3 N2 term=3 A=2 B=2; leader-completeness N4 N1 term=4 A=1 B=1",
+		},
+		"a leader drops what is committed": {
+			story(term(1, 1), entry(1, 1, 1, 7), note(trace.Commit, 1, 1), elected(1, 2), note(trace.Truncate, 1, 1)),
+			"leader-completeness N1 N1 term=2 A=1 B=1",
+		},
+	})
 }
 
 // A violation is reported once, also by a copy.

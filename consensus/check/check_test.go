@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -172,6 +173,36 @@ func TestCheckerAgreesWithTheOracle(t *testing.T) {
 		t.Error("every story broke something: the comparison proves nothing for sound ones")
 	}
 	t.Logf("broken: %v, sound: %d", found, none)
+}
+
+// Short stories of two or three nodes with few indexes and terms reach the corners: gaps, snapshots, restarts with
+// another log. The Checker breaks each invariant at the same event as the oracle.
+func TestCheckerAgreesWithTheOracleInCorners(t *testing.T) {
+	kinds := []trace.Kind{trace.Entry, trace.Entry, trace.Entry, trace.Entry, trace.Truncate, trace.Compact, trace.Boot, trace.Crash, trace.Commit, trace.Role, trace.Term}
+	for seed := range 6000 {
+		r := consensus.Rand(seed)
+		size, someKinds := 2+seed%2, kinds[:5+seed/2%7]
+		c, o, broken := check.New(&protocol, size), newOracle(size), map[string]int{}
+		var told []trace.Event
+		for id := consensus.NodeID(1); len(told) < 30 && len(broken) == 0; {
+			if r.Below(2) == 0 {
+				id = consensus.NodeID(1 + r.Below(int64(size)))
+			}
+			e := trace.Event{
+				Kind: someKinds[r.Below(int64(len(someKinds)))], Node: id, A: uint32(1 + r.Below(3)), Term: consensus.Term(1 + r.Below(3)),
+				Sub: leader * uint8(r.Below(2)), C: uint32(r.Below(8) / 7),
+			}
+			told = append(told, e)
+			o.observe(&e)
+			c.Observe(&e, func(v trace.Event) { broken[invariantOf(&v)] = len(told) })
+			if !maps.Equal(broken, o.broken) {
+				for _, e := range told {
+					t.Log(trace.Print(&e, &protocol, nil))
+				}
+				t.Fatalf("seed %d: the checker says %v, the oracle %v", seed, broken, o.broken)
+			}
+		}
+	}
 }
 
 // FuzzChecker: a trace made elsewhere may hold anything; the Checker takes it without a

@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"slices"
 	"testing"
 
 	"parley/consensus"
@@ -73,6 +74,23 @@ func TestALyingNodeCostsNoMoreThanItsNotes(t *testing.T) {
 			if reports > check.ReportsMax {
 				t.Errorf("%s: %s: %d reports", alg.Protocol.Name, name, reports)
 			}
+		}
+	}
+}
+
+// A log is checked at any length, but an index far beyond all entries so far is ignored.
+func TestHowFarTheChecksReach(t *testing.T) {
+	p := promising(check.StateMachineSafety, check.Agreement)
+	for _, w := range []trace.Watcher{check.New(p, 2), check.NewSlots(p, 2)} {
+		var found []uint32
+		disagree := func(i uint32) []trace.Event { return story(applied(1, i, 1, 7), applied(2, i, 1, 8)) }
+		events := story(disagree(check.AheadMax), disagree(check.AheadMax+1), entry(1, 1, 1, 7), entry(1, 2, 1, 7), disagree(check.AheadMax+2),
+			applied(0, 1, 1, 7), applied(3, 1, 1, 8), applied(1, 1, 1, 9))
+		for i := range events {
+			w.Observe(&events[i], func(v trace.Event) { found = append(found, v.A) })
+		}
+		if !slices.Equal(found, []uint32{check.AheadMax, check.AheadMax + 2}) {
+			t.Errorf("%T reports the indexes %v", w, found)
 		}
 	}
 }

@@ -59,27 +59,17 @@ func executed(node consensus.NodeID, slot uint32, b consensus.Term, seq uint32) 
 }
 
 // observed returns the sentences of what a Slots finds in a trace.
-func observed(events ...trace.Event) (found []string) {
+func observed(t *testing.T, name string, events []trace.Event) (found []string) {
 	p := paxos.MultiPaxos().Protocol
-	s := check.NewSlots(p, 3)
-	for _, id := range []consensus.NodeID{1, 2, 3} {
-		events = append(boot(id), events...)
-	}
-	for i := range events {
-		s.Observe(&events[i], func(v trace.Event) {
-			if v.Kind != trace.Violation {
-				panic("what is reported is no violation")
-			}
-			found = append(found, consensus.FillSentence(p.Invariants[v.Sub].Broken, consensus.SentenceValues{
-				Node: v.Node, Peer: v.Peer, Term: v.Term, A: v.A, B: v.B, C: v.C, D: v.D, TermNodes: p.TermNodes,
-			}))
-		})
+	for _, v := range reports(t, name, func() trace.Watcher { return check.NewSlots(p, 3) }, story(boot(1), boot(2), boot(3), events)) {
+		found = append(found, v.Sentence(p))
 	}
 	return found
 }
 
 func TestSlotsFindsWhatIsBroken(t *testing.T) {
 	one, two := ballot(1, 1), ballot(2, 2)
+	invented := []string{"N1 has learned a value for slot 1 that no client has sent."}
 	for name, c := range map[string]struct {
 		events []trace.Event
 		want   []string
@@ -132,6 +122,15 @@ func TestSlotsFindsWhatIsBroken(t *testing.T) {
 		"executed before a gap": {[]trace.Event{
 			invoke(3), executed(1, 1, one, 1), executed(1, 3, one, 3), executed(1, 2, one, 2), executed(1, 4, one, 0),
 		}, []string{"N1 executed slot 3 before slot 2."}},
+		"accepted below the promise of its slot, after a restart": {story(promised(1, two, 3), boot(1), accepted(1, 2, one, 0), accepted(1, 3, one, 0)),
+			[]string{"N1 used ballot 1.N1 after it had promised the higher ballot 2.N2 (slot 3; 0 means all slots)."}},
+		"the same promise again":        {story(promised(1, two, 0), promised(1, two, 0)), nil},
+		"the number of another client":  {story(trace.Event{Kind: trace.Invoke, Node: c1 + 1, B: 1}, accepted(1, 1, one, 1), is(trace.Chosen, 1, 1)), invented},
+		"a no-op with a command":        {story(trace.Event{Kind: trace.Entry, Node: 1, A: 1, Term: one, C: 7}, is(trace.Chosen, 1, 1)), invented},
+		"a request without a number":    {story(invoke(1), trace.Event{Kind: trace.Entry, Node: 1, A: 1, Term: one, Peer: c1}, is(trace.Chosen, 1, 1)), invented},
+		"invented during a later start": {story(boot(1)[0], learned(1, 1, one, 1), is(trace.Chosen, 1, 1)), invented},
+		"a disagreement is told once": {story(invoke(2), executed(1, 1, one, 1), executed(2, 1, one, 2), accepted(2, 1, two, 2), is(trace.Chosen, 2, 1)),
+			[]string{"N2 and N1 have learned different values for slot 1."}},
 		"executed again after a restart": {append(append([]trace.Event{
 			invoke(1), executed(1, 1, one, 1), is(trace.Crash, 1, 0)}, boot(1)...), executed(1, 1, one, 1),
 		), nil},
@@ -139,7 +138,7 @@ func TestSlotsFindsWhatIsBroken(t *testing.T) {
 			invoke(2), accepted(1, 1, one, 1), accepted(1, 2, one, 2)}, boot(1)...), learned(1, 1, one, 1), is(trace.Commit, 1, 2),
 		), []string{"N1 has learned a value for slot 2 that no client has sent."}},
 	} {
-		if got := observed(c.events...); !slices.Equal(got, c.want) {
+		if got := observed(t, name, c.events); !slices.Equal(got, c.want) {
 			t.Errorf("%s: found %q, want %q", name, got, c.want)
 		}
 	}

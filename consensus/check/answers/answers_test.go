@@ -1,6 +1,7 @@
 package answers_test
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,141 +11,137 @@ import (
 	"parley/consensus/check/answers"
 	"parley/consensus/check/linear"
 	"parley/consensus/machine/kv"
-
-	"pgregory.net/rapid"
 )
 
-// refused stands for the result of a command that was refused. A right history is the same without it.
-const refused = "refused"
-
-// judge judges a history in the order of its moments, so many at a time.
-func judge(ops []linear.Op, m consensus.MachineType, piece int) *answers.Judge {
-	type moment struct{ at, op int }
-	var all []moment
-	for i := range ops {
-		all = append(all, moment{ops[i].From, i})
-		if ops[i].Done {
-			all = append(all, moment{ops[i].To, i})
-		} else if piece%2 == 0 { // the verdict does not depend on whether a client gives up or waits for ever
-			all = append(all, moment{ops[i].From + 1, i})
-		}
-	}
-	slices.SortStableFunc(all, func(a, b moment) int { return a.at - b.at })
-	j := answers.New(m)
-	for i, at := range all {
-		if i%piece == 0 {
-			j.Run()
-		}
-		if o := &ops[at.op]; at.at == o.From {
-			j.Ask(o.Client, o.Seq, o.Command)
-			if (i+piece)%3 == 0 { // the verdict does not depend on this order
-				j.Apply(o.Client, o.Seq)
-			}
-		} else if o.Result == refused {
-			j.Refuse(o.Client, o.Seq, uint32(at.op))
-		} else if !o.Done {
-			j.Leave(o.Client, o.Seq)
-			j.Answer(o.Client, o.Seq, "too late", uint32(at.op))
-		} else {
-			j.Answer(o.Client, o.Seq-1, "for an earlier request", uint32(at.op))
-			j.Answer(o.Client, o.Seq, o.Result, uint32(at.op))
-		}
-	}
-	j.Run()
-	return j
+// server plays a random history for a Judge. Each command takes effect at some moment after its request, or never.
+// The server sometimes gives a wrong answer, and the order of Apply may be wrong too.
+type server struct {
+	rand    consensus.Rand
+	judge   *answers.Judge
+	machine kv.KV
+	ops     []linear.Op // what clients have seen
+	open    []*command  // commands that have no answer, or may still take effect
 }
 
-// random draws a history of some clients. Answers are mostly right, so that long histories can
-// be explained.
-func random(t *rapid.T) []linear.Op {
-	var ops []linear.Op
-	clients := rapid.IntRange(1, 4).Draw(t, "clients")
-	var m [2]consensus.Machine
-	for i := range m {
-		m[i] = new(kv.KV)
-	}
-	free := make([]int, clients) // from when on a client can ask again
-	now := 0
-	for n := range rapid.IntRange(1, 14).Draw(t, "operations") {
-		c := rapid.IntRange(0, clients-1).Draw(t, "client")
-		now = max(now, free[c]) + 2
-		o := linear.Op{Client: consensus.Client(c + 1), Seq: uint32(n + 1), From: now, Done: true}
-		o.To = o.From + 1 + 2*rapid.IntRange(0, 4).Draw(t, "takes")
-		free[c] = o.To + 1
-		o.Command = rapid.SampledFrom([]string{"set x 1", "set x 2", "set y 1", "get x", "get x", "get y", "cas x 1 2", "delete x"}).Draw(t, "command")
-		o.Result = string(m[0].Apply([]byte(o.Command)))
-		if rapid.IntRange(0, 15).Draw(t, "wrong") == 0 {
-			o.Result = rapid.SampledFrom([]string{"1", "2", "ok", "no such key"}).Draw(t, "answer")
-		}
-		if rapid.IntRange(0, 7).Draw(t, "refused") == 7 {
-			o.Result = refused
-		}
-		if rapid.IntRange(0, 7).Draw(t, "unanswered") == 0 {
-			o.Done, o.Result, o.To = false, "", 0
-			free[c] = 1 << 30
-			if !slices.ContainsFunc(free, func(at int) bool { return at < 1<<30 }) {
-				return append(ops, o)
-			}
-		}
-		ops = append(ops, o)
-		if now > 1<<29 {
-			return ops[:len(ops)-1]
-		}
-	}
-	return ops
+type command struct {
+	op         int // its index in server.ops
+	done, left bool
+	result     string
 }
 
-// Porcupine and the Judge agree about every history.
+var commands = []string{"set x 1", "set x 2", "set y 1", "get x", "get x", "get y", "cas x 1 2", "delete x"}
+
+// step lets a client ask, or does the next thing with an open command.
+func (s *server) step(now int) {
+	client := []consensus.NodeID{consensus.Client(1), consensus.Client(2), consensus.Client(3), consensus.Clock}[s.rand.Below(4)]
+	waits := func(c *command) bool { return s.ops[c.op].Client == client && !c.left }
+	if s.rand.Below(3) == 0 && !slices.ContainsFunc(s.open, waits) || len(s.open) == 0 {
+		o := linear.Op{Client: client, Seq: uint32(now), Command: commands[s.rand.Below(int64(len(commands)))], From: now, Own: client == consensus.Clock}
+		s.judge.Ask(o.Client, o.Seq, o.Command)
+		s.ops, s.open = append(s.ops, o), append(s.open, &command{op: len(s.ops)})
+		return
+	}
+	i := int(s.rand.Below(int64(len(s.open))))
+	if s.advance(s.open[i], now) {
+		s.open = slices.Delete(s.open, i, i+1)
+	}
+}
+
+// advance does the next thing with a command, and reports whether that was the last.
+func (s *server) advance(c *command, now int) bool {
+	o := &s.ops[c.op]
+	switch draw := s.rand.Below(12); {
+	case draw == 0 && !o.Own:
+		c.left = true
+		s.judge.Leave(o.Client, o.Seq)
+		s.judge.Answer(o.Client, o.Seq, "too late", 0)
+	case draw == 1 && !o.Own && !c.left:
+		s.judge.Refuse(o.Client, o.Seq, 0)
+		o.Command = "get x" // A read without an answer changes nothing, like a refused command.
+		return true
+	case draw < 4 && !o.Own:
+		s.judge.Apply(o.Client, o.Seq)
+	case !c.done:
+		c.done, c.result = true, string(s.machine.Apply([]byte(o.Command)))
+	case o.Own:
+		o.To = now
+		s.judge.Apply(o.Client, o.Seq)
+		return true
+	case c.left:
+		return true
+	default:
+		if o.Done, o.Result, o.To = true, c.result, now; draw == 4 {
+			o.Result = []string{"1", "2", "ok", "no such key"}[s.rand.Below(4)]
+		}
+		s.judge.Answer(o.Client, o.Seq-1, "for an earlier request", 0)
+		s.judge.Answer(o.Client, o.Seq, o.Result, 0)
+		return true
+	}
+	return false
+}
+
+// Porcupine and the Judge agree about every history, however often the Judge runs, and with or without parts.
 func TestJudgeAgreesWithPorcupine(t *testing.T) {
-	broken, fine := 0, 0
 	whole := kv.Type()
 	info := *whole.Info
 	info.Commands = slices.Clone(info.Commands)
 	info.Commands[0].Part = ""
 	whole.Info = &info
-	for range 200 {
-		if broken >= 400 && fine >= 400 {
-			return
+	const histories = 3000
+	broken := 0
+	for seed := range histories {
+		m := []consensus.MachineType{kv.Type(), whole}[seed%2]
+		s := server{rand: consensus.Rand(seed), judge: answers.New(m)}
+		for now := 1; now <= 50; now++ {
+			if s.step(now); now%[]int{1, 7, 50}[seed%3] == 0 {
+				s.judge.Run()
+			}
 		}
-		rapid.Check(t, func(t *rapid.T) {
-			ops := random(t)
-			accepted := slices.DeleteFunc(slices.Clone(ops), func(o linear.Op) bool { return o.Result == refused })
-			want := linear.Check(accepted, linear.Of(kv.Type())).Outcome == linear.Broken
-			for piece, m := range []consensus.MachineType{kv.Type(), whole, whole, kv.Type()} {
-				if j := judge(ops, m, 1+3*piece); len(j.Anomalies) > 0 != want || j.GaveUp {
-					t.Fatalf("the judge finds %+v, porcupine says %t: %+v", j.Anomalies, want, ops)
-				}
-			}
-			if want {
-				broken++
-			} else {
-				fine++
-			}
-		})
+		s.judge.Run()
+		want := linear.Check(s.ops, linear.Of(m)).Outcome == linear.Broken
+		if len(s.judge.Anomalies) > 0 != want || s.judge.GaveUp {
+			t.Fatalf("seed %d: the judge finds %+v, porcupine says %t: %+v", seed, s.judge.Anomalies, want, s.ops)
+		}
+		if want {
+			broken++
+		}
 	}
-	t.Errorf("%d histories are broken, %d are not: they prove little", broken, fine)
+	if broken < histories/5 || broken > histories*4/5 {
+		t.Errorf("%d of %d histories are broken: they prove little", broken, histories)
+	}
 }
 
-// describe writes what a Judge says about a history, with the commands of the events.
-func describe(j *answers.Judge, ops []linear.Op) string {
-	s := ""
-	for _, o := range j.Anomalies {
-		s += ops[o.Answer].Command + " > " + ops[o.Answer].Result
-		switch {
-		case o.Lost:
-			s += " lost"
-		case len(o.Others) > 0:
-			s += " older than"
+// explained returns what a Judge says about a history that has one command after the other: "client command > answer".
+func explained(history string) string {
+	lines := strings.Split(history, ", ")
+	j := answers.New(kv.Type())
+	for i, line := range lines {
+		client, seq := consensus.Client(int(line[0]-'0')), uint32(i+1)
+		command, result, answered := strings.Cut(line[2:], " > ")
+		j.Ask(client, seq, command)
+		if answered {
+			j.Answer(client, seq, result, uint32(i))
 		}
-		for _, w := range o.Others {
-			s += " [" + ops[w].Command + "]"
-		}
-		s += "; "
+		j.Leave(client, seq)
+		j.Run()
 	}
-	return strings.TrimSuffix(s, "; ")
+	var all []string
+	for _, a := range j.Anomalies {
+		text := lines[a.Answer][2:]
+		if a.Lost {
+			text += " lost"
+		} else if len(a.Others) > 0 {
+			text += " older than"
+		}
+		for _, other := range a.Others {
+			command, _, _ := strings.Cut(lines[other][2:], " > ")
+			text += " [" + command + "]"
+		}
+		all = append(all, text)
+	}
+	return strings.Join(all, "; ")
 }
 
-// Each history has one command after the other: "client command > answer".
 func TestExplanations(t *testing.T) {
 	for _, c := range []struct{ name, history, want string }{
 		{"a lost write", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1", "get x > 1 lost [set x 2]"},
@@ -156,21 +153,116 @@ func TestExplanations(t *testing.T) {
 		{"thirteen are too many", strings.Repeat("1 set x 1 > ok, ", 13) + "2 get x > no such key", "get x > no such key"},
 		{"after a long history", strings.Repeat("1 set x 1 > ok, 1 get x > 1, ", 600) + "1 set x 2 > ok, 2 get x > 1", "get x > 1 lost [set x 2]"},
 		{"each key has its own last anomaly", "1 set x 1 > ok, 1 set y 1 > ok, 2 get x > no such key, 2 get y > no such key, 2 get x > 1", "get x > no such key older than [set x 1]; get y > no such key lost [set y 1]"},
+		{"reads are not lost", "1 set x 1 > ok, 1 set x 2 > ok, " + strings.Repeat("1 get x > 2, ", 12) + "1 set x 3 > ok, 1 get x > 3, 2 get x > 1", "get x > 1"},
+		{"reads do not count among the twelve", "1 set x 1 > ok, 1 set x 2 > ok, " + strings.Repeat("1 get x, 1 cas x 8 9, ", 12) + "2 get x > 1", "get x > 1 lost [set x 2]"},
+		{"a second loss", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 1 set x 3 > ok, 2 get x > 1", "get x > 1 lost [set x 2]; get x > 1 lost [set x 3]"},
+		{"a loss stays after a wrong answer", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 7, 1 set x 3 > ok, 2 get x > 1", "get x > 1 lost [set x 2]; get x > 7; get x > 1 lost [set x 3]"},
+		{"a loss after a stale read", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 2, 1 set x 3 > ok, 2 get x > 2", "get x > 1 older than [set x 2]; get x > 2 lost [set x 3]"},
 		{"nothing explains it", "1 set x 1 > ok, 2 get x > 7, 2 get x > 1", "get x > 7"},
 		{"two at different times", "1 set x 1 > ok, 2 get x > no such key, 1 set y 1 > ok, 2 get y > no such key", "get x > no such key lost [set x 1]; get y > no such key lost [set y 1]"},
 	} {
-		var ops []linear.Op
-		for i, line := range strings.Split(c.history, ", ") {
-			command, result, _ := strings.Cut(line[2:], " > ")
-			ops = append(ops, linear.Op{Client: consensus.Client(int(line[0] - '0')), Seq: uint32(i + 1), Command: command, Result: result, Done: true, From: 2 * i, To: 2*i + 1})
-		}
-		if got := describe(judge(ops, kv.Type(), 1), ops); got != c.want {
+		if got := explained(c.history); got != c.want {
 			t.Errorf("%s: %s\nwant %s", c.name, got, c.want)
 		}
 	}
 }
 
-// BenchmarkJudge judges 200 operations of four clients that always wait for something.
+// transcript gives a Judge steps such as "1 ask set x 1", "1 apply", "1 answer ok", "1 refuse" and "1 leave". The first
+// word is a client or "clock", and the number of an event is that of its step, from 0.
+func transcript(steps string, runOften bool) *answers.Judge {
+	j, seq := answers.New(kv.Type()), map[consensus.NodeID]uint32{}
+	for i, line := range strings.Split(steps, ", ") {
+		who, rest, _ := strings.Cut(line, " ")
+		client := consensus.Clock
+		if n, err := strconv.Atoi(who); err == nil {
+			client = consensus.Client(n)
+		}
+		switch verb, text, _ := strings.Cut(rest, " "); verb {
+		case "ask":
+			seq[client]++
+			j.Ask(client, seq[client], text)
+		case "repeat":
+			j.Ask(client, seq[client], text)
+		case "apply":
+			j.Apply(client, seq[client])
+		case "answer":
+			j.Answer(client, seq[client], text, uint32(i))
+		case "refuse":
+			j.Refuse(client, seq[client], uint32(i))
+		case "leave":
+			j.Leave(client, seq[client])
+		}
+		if runOften {
+			j.Run()
+		}
+	}
+	j.Run()
+	return j
+}
+
+// Commands without an answer: those of the clock, refused ones, and those that a client has given up.
+func TestCommandsWithoutAnAnswer(t *testing.T) {
+	const set, one, none = "1 ask set x 1, 1 answer ok, ", "2 ask get x, 2 answer 1", "2 ask get x, 2 answer no such key"
+	for name, c := range map[string]struct {
+		steps string
+		wrong []uint32
+	}{
+		"the clock has not deleted it yet": {set + "clock ask delete x, " + one, nil},
+		"the clock may have deleted it":    {set + "clock ask delete x, " + none + ", clock apply, " + none, nil},
+		"the clock has deleted it":         {set + "clock ask delete x, clock apply, " + one, []uint32{5}},
+		"it deletes only once":             {set + "clock ask delete x, clock apply, clock repeat delete x, " + set + "clock apply, " + none, []uint32{9}},
+		"a refused write is seen later":    {"1 ask set x 1, 1 refuse, " + one, []uint32{3}},
+		"a refused write was applied":      {"1 ask set x 1, 1 apply, 1 refuse, " + none + ", " + one, []uint32{6}},
+		"a write happens long after":       {"1 ask set x 1, 1 leave, " + strings.Repeat(none+", ", 600) + one, nil},
+		"it happens only once":             {"1 ask set x 1, 1 leave, " + one + ", 2 ask delete x, 2 answer ok, " + one, []uint32{7}},
+		"a second answer is ignored":       {set + "1 answer no, 1 refuse, " + one, nil},
+	} {
+		for _, runOften := range []bool{false, true} {
+			var wrong []uint32
+			for _, a := range transcript(c.steps, runOften).Anomalies {
+				wrong = append(wrong, a.Answer)
+			}
+			if !slices.Equal(wrong, c.wrong) {
+				t.Errorf("%s: the wrong answers are %v, want %v", name, wrong, c.wrong)
+			}
+		}
+	}
+}
+
+// Twelve writes at once have too many orders to keep. A right answer is still never called wrong.
+func TestManyWritesAtOnce(t *testing.T) {
+	var asks, answers string
+	for i := 1; i <= 12; i++ {
+		asks += fmt.Sprintf("%d ask set x %d, ", i, i)
+		answers += fmt.Sprintf("%d answer ok, ", i)
+	}
+	for _, last := range []string{"1", "6", "12"} {
+		j := transcript(asks+answers+"1 ask get x, 1 answer "+last, false)
+		if len(j.Anomalies) > 0 || last == "12" && j.GaveUp {
+			t.Errorf("the last write is %s: %+v, gave up: %v", last, j.Anomalies, j.GaveUp)
+		}
+	}
+}
+
+// A Judge says when it has stopped judging: after 256 anomalies, or with more than 64 writes that may still happen.
+func TestAJudgeSaysThatItGaveUp(t *testing.T) {
+	const wrong, open = "2 ask get x, 2 answer 7", "1 ask set x 1, 1 leave, "
+	for _, c := range []struct {
+		steps     string
+		anomalies int
+		gaveUp    bool
+	}{
+		{strings.Repeat(wrong+", ", 255) + wrong, 256, false},
+		{strings.Repeat(wrong+", ", 256) + wrong + ", 1 ask get y, 1 answer no such key", 256, true},
+		{strings.Repeat(open, 64) + wrong, 0, true},
+		{strings.Repeat("1 ask get x, 1 leave, ", 70) + wrong, 1, false},
+	} {
+		if j := transcript(c.steps, false); len(j.Anomalies) != c.anomalies || j.GaveUp != c.gaveUp {
+			t.Errorf("%.30s: %d anomalies, gave up: %v", c.steps, len(j.Anomalies), j.GaveUp)
+		}
+	}
+}
+
 // A stranger's engine answers correctly for long, and then gives wrong answers that nothing explains. Allocations stand for
 // the time.
 func TestWrongAnswersCostLittle(t *testing.T) {
@@ -195,19 +287,21 @@ func TestWrongAnswersCostLittle(t *testing.T) {
 	}
 }
 
+// BenchmarkJudge judges 200 operations of four clients that always wait for something.
 func BenchmarkJudge(b *testing.B) {
-	var ops []linear.Op
-	m := new(kv.KV)
-	for i := range 200 {
-		o := linear.Op{Client: consensus.Client(i%4 + 1), Seq: uint32(i + 1), From: 2 * i, To: 2*i + 7, Done: true, Command: "set x " + string(rune('0'+i%10))}
-		if i%3 == 0 {
-			o.Command = "get x"
-		}
-		o.Result = string(m.Apply([]byte(o.Command)))
-		ops = append(ops, o)
-	}
 	for b.Loop() {
-		if j := judge(ops, kv.Type(), 200); len(j.Anomalies) > 0 || j.GaveUp {
+		j, m := answers.New(kv.Type()), new(kv.KV)
+		var results [4]string
+		for i := range uint32(200) {
+			client, command := consensus.Client(int(i%4+1)), "set x "+string(rune('0'+i%10))
+			if i%3 == 0 {
+				command = "get x"
+			}
+			j.Answer(client, i-3, results[i%4], i)
+			j.Ask(client, i+1, command)
+			results[i%4] = string(m.Apply([]byte(command)))
+		}
+		if j.Run(); len(j.Anomalies) > 0 || j.GaveUp {
 			b.Fatalf("%+v", j.Anomalies)
 		}
 	}

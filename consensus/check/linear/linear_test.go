@@ -239,6 +239,33 @@ func TestCollector(t *testing.T) {
 	}
 }
 
+// A command of the clock begins with its first proposal and has happened when the first node applies it. Writes to the
+// service are no operations of the cluster.
+func TestCollectorOfOwnCommands(t *testing.T) {
+	proposed := trace.Event{Kind: trace.Invoke, Node: consensus.Clock, B: 1}
+	applied := trace.Event{Kind: trace.Apply, Node: 1, Peer: consensus.Clock, B: 1}
+	var c linear.Collector
+	for _, e := range []trace.Event{
+		{Kind: trace.Invoke, Node: consensus.Client(1), Peer: consensus.Service, B: 1}, {Kind: trace.Answer, Node: consensus.Client(1), B: 1},
+		proposed, proposed, {Kind: trace.Apply, Peer: consensus.Client(1), B: 1}, {Kind: trace.Apply, Peer: consensus.Clock, B: 2},
+		applied, applied, {Kind: trace.Invoke, Node: consensus.Clock, B: 2},
+	} {
+		c.Add(&e, func(uint32) string { return "delete x" })
+	}
+	want := []linear.Op{
+		{Client: consensus.Clock, Seq: 1, Command: "delete x", Own: true, From: 3, To: 7},
+		{Client: consensus.Clock, Seq: 2, Command: "delete x", Own: true, From: 9},
+	}
+	if got := c.Ops(); !slices.Equal(got, want) {
+		t.Fatalf("got %+v\nwant %+v", got, want)
+	}
+	// The first command has happened by moment 7, so a later read cannot see what it has deleted.
+	ops := append(want[:1], linear.Op{Command: "set x 1", Result: "ok", Done: true, From: 1, To: 2}, linear.Op{Command: "get x", Result: "1", Done: true, From: 8, To: 9})
+	if verdict := linear.Check(ops, linear.Of(kv.Type())); verdict.Outcome != linear.Broken || verdict.Key != "x" {
+		t.Errorf("the verdict is %+v", verdict)
+	}
+}
+
 // run plays a stormy Raft cluster and returns what its clients saw.
 func run(t *testing.T, seed uint64, off ...string) []linear.Op {
 	t.Helper()

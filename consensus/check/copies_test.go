@@ -1,0 +1,60 @@
+package check_test
+
+import (
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/check"
+	"parley/consensus/trace"
+)
+
+// Three nodes copy the writes of C1, whose number as a node is 128. Request i is at index i.
+func TestCopiesFindsWhatIsBroken(t *testing.T) {
+	p := promising(check.AtMostOnce, check.NewestWins, check.OnePrimary, check.Durability)
+	has := func(i uint32, nodes ...consensus.NodeID) (events []trace.Event) {
+		for _, id := range nodes {
+			events = append(events, accepted(id, i, 1, i))
+		}
+		return events
+	}
+	done := func(seq uint32) trace.Event { return trace.Event{Kind: trace.Answer, Node: c1, B: seq} }
+	follows := func(id, primary consensus.NodeID) trace.Event {
+		return trace.Event{Kind: trace.Leader, Node: id, Peer: primary}
+	}
+	crash, start := note(trace.Crash, 1, 0), note(trace.Boot, 1, 0)
+	written, applies := story(role(1, leader), has(1, 1), done(1)), executed(1, 1, 1, 1)
+	repeated, ofC2 := applies, applies
+	repeated.Sub, ofC2.Peer = 1, c1+1
+	const lost, two = "durability N2 A=1 B=128 C=1", "one-primary N2 N1"
+	playCourses(t, p, func() trace.Watcher { return check.NewCopies(p, 3) }, map[string]course{
+		"nobody takes over":            {story(written, crash), ""},
+		"the new primary has it":       {story(written, has(1, 2), crash, role(2, leader)), ""},
+		"only a backup has it":         {story(written, has(1, 3), crash, role(2, leader)), lost},
+		"a loss is told once":          {story(written, crash, role(2, leader), done(1), note(trace.Truncate, 1, 1), role(2, follower), role(3, leader)), lost},
+		"two writes at once":           {story(written, has(2, 1), done(2), crash, role(2, leader)), "durability N2 A=2 B=128 C=2"},
+		"no answer, and a read":        {story(role(1, leader), has(1, 1), done(2), crash, role(2, leader)), ""},
+		"answered after the change":    {story(has(1, 1), role(2, leader), done(1)), lost},
+		"the old primary still has it": {story(written, role(2, leader)), two},
+		"until it steps down":          {story(written, role(2, leader), role(1, follower)), two + "; " + lost},
+		"or until it crashes":          {story(written, role(2, leader), crash), two + "; " + lost},
+		"all had it, one dropped it":   {story(role(1, leader), has(1, 1, 2, 3), done(1), note(trace.Truncate, 2, 1), crash, role(2, leader)), lost},
+		"a later entry was dropped":    {story(written, has(1, 2), has(2, 2), note(trace.Truncate, 2, 2), crash, role(2, leader)), ""},
+
+		"one primary after the other": {story(role(1, leader), role(1, leader), role(1, follower), role(2, leader)), ""},
+		"a primary has restarted":     {story(role(1, leader), start, role(2, leader)), ""},
+
+		"it yields to the one it replaced": {story(role(1, leader), follows(2, 1), role(2, leader), follows(2, 2), follows(2, consensus.None), follows(2, 1)), two + "; newest-wins N2 N1"},
+		"that one has taken over again":    {story(role(1, leader), follows(2, 1), role(1, follower), role(2, leader), role(1, leader), follows(2, 1)), "one-primary N1 N2"},
+		"it yields to another one":         {story(follows(2, 1), role(2, leader), follows(2, 3)), ""},
+		"a backup follows again":           {story(role(1, leader), follows(2, 1), follows(2, 1)), ""},
+
+		"carried out twice":          {story(applies, executed(1, 2, 1, 1)), "at-most-once N1 C1 A=2 B=1"},
+		"by each node":               {story(applies, executed(2, 1, 1, 1)), ""},
+		"for each client":            {story(applies, ofC2), ""},
+		"recognized as repeated":     {story(applies, repeated), ""},
+		"again after a restart":      {story(has(1, 1), applies, crash, start, applies), ""},
+		"again after it was dropped": {story(has(1, 1), applies, note(trace.Truncate, 1, 1), has(1, 1), applies), ""},
+
+		"events that make no sense": {story(role(0, leader), role(4, leader), follows(1, 4), has(0, 1), note(trace.Truncate, 1, 0), executed(1, 1, 1, 0), executed(1, 1, 1, 0)), ""},
+	})
+}
