@@ -129,6 +129,12 @@ func TestEventsReadBack(t *testing.T) {
 				t.Fatalf("%d bytes were taken", n)
 			}
 		}
+		for _, damage := range [][2]int{{32, int(trace.None)}, {32, trace.Kinds}, {7, 0x80}, {39, 1}} { // kind, time and the spare byte
+			bad := slices.Clone(b)
+			if bad[damage[0]] = byte(damage[1]); got.Decode(bad) == nil {
+				t.Fatalf("%x was taken", bad)
+			}
+		}
 	})
 }
 

@@ -76,6 +76,7 @@ func visible(s *State) State {
 	v.Lost = append([]LostFlight{}, s.Lost...)
 	v.Groups = append([]consensus.NodeSet{}, s.Groups...)
 	v.Dials = append([]Turn{}, s.Dials...)
+	v.Served = append([]ServedWrite{}, s.Served...)
 	v.Options = append([]Turn{}, s.Options...)
 	return v
 }
@@ -273,7 +274,8 @@ func TestClonesAreIndependent(t *testing.T) {
 			events []Event
 		}
 		all := []branch{{s: NewState(testNodes, testClients)}}
-		spare := NewState(1, 0) // Restore must cope with a state of another size
+		spare := fold(anyEvents(t, 40)) // Restore must cope with a used state of another size
+		spare.addNode()
 		for step := range rapid.IntRange(1, 60).Draw(t, "steps") {
 			i := rapid.IntRange(0, len(all)-1).Draw(t, "which")
 			b := &all[i]
@@ -382,6 +384,153 @@ func TestCrashKeepsTheDisk(t *testing.T) {
 	want := Node{ID: 1, Term: 3, Vote: 2, Log: []Cell{{Term: 3, Set: true}}, Peers: []Peer{}, Since: 9, Starts: 1, Members: consensus.Membership{Voters: consensus.SetOf(1, 2)}}
 	if !reflect.DeepEqual(n, want) {
 		t.Errorf("after the crash\n%+v, want\n%+v", n, want)
+	}
+}
+
+// Each case has some events, and all that they change in the state of two nodes and two clients.
+func TestWhatEventsChange(t *testing.T) {
+	c1, c2, set := consensus.Client(1), consensus.Client(2), consensus.SetOf
+	type events = []Event
+	asks := Event{T: 3, Kind: Invoke, Node: c2, B: 4, D: 5}
+	asking := ClientState{Busy: true, Seq: 4, Command: 5, Since: 3}
+	timer, write := Event{Kind: TimerSet, Node: 2, Sub: 1, A: 50, C: 40}, Event{Kind: Write, Node: 2, A: 9, B: 7}
+	progress, tally := Event{Kind: Progress, Node: 2, Peer: 2, A: 4, B: 3}, Event{Kind: Tally, Node: 2, A: uint32(set(1, 2)[0])}
+	members := Event{Kind: Members, Node: 2, Term: 6, Sub: 2, A: uint32(set(1)[0])}
+	snapshot, silent := Event{Kind: Compact, Node: 2, A: 2}, Event{Kind: Liar, Node: 2, Sub: uint8(consensus.Silent)}
+	used, changes := NewState(3, 1), events{
+		{Kind: Progress, Node: 2, Peer: 2, A: 9}, {Kind: Entry, Node: 2, A: 2, Term: 9}, {Kind: Served, ID: 1, D: 9}, {Kind: Invoke, Node: c2},
+		{Kind: Option, Sub: 2}, {Kind: Dial}, {Kind: Partition, A: 2}, {Kind: Send, ID: 8}, {Kind: Send, ID: 9}, {Kind: Loss, ID: 9},
+	}
+	for name, c := range map[string]struct {
+		events events
+		change func(s *State, n2 *Node)
+	}{
+		"a client asks": {events{asks, {Kind: Send, Node: c2, Peer: 1}, {Kind: Deliver}},
+			func(s *State, _ *Node) { s.Clients[1] = asking; s.Clients[1].Asked = 1 }},
+		"it asks again": {events{asks, {Kind: Retry, Node: c2, Peer: 2, A: 1}},
+			func(s *State, _ *Node) { s.Clients[1] = asking; s.Clients[1].Asked, s.Clients[1].Attempts = 2, 1 }},
+		"its next command": {events{{Kind: Retry, Node: c2, Peer: 2, A: 1}, asks, {Kind: Refuse, Node: c2}, {Kind: Answer, Node: c1}},
+			func(s *State, _ *Node) { s.Clients[1] = asking }},
+		"it gives up": {events{asks, {Kind: Retry, Node: c2, Peer: 2}, {Kind: GiveUp, Node: c2}},
+			func(s *State, _ *Node) { s.Clients[1] = asking; s.Clients[1].Busy = false }},
+		"pauses": {events{{T: 2, Kind: Pause, Node: c2, A: 9}, {T: 3, Kind: Pause, Node: 2, A: 8}},
+			func(s *State, n *Node) { s.Clients[1].Pause, n.Pause = Timer{9, 7}, Timer{8, 5} }},
+		"pauses end": {events{{Kind: Pause, Node: c2, A: 9}, {Kind: Pause, Node: 1, A: 9}, {Kind: Pause, Node: 2, A: 9}, {Kind: Wake, Node: c2, A: 1}, {Kind: Wake, Node: 1}, {Kind: Crash, Node: 2}}, nil},
+
+		"a timer":         {events{timer, {Kind: TimerFire, Node: 2}, {Kind: TimerCancel, Node: 1, Sub: 1}}, func(_ *State, n *Node) { n.Timers[1] = Timer{50, 40} }},
+		"it fires":        {events{timer, {Kind: TimerFire, Node: 2, Sub: 1}}, nil},
+		"it is cancelled": {events{timer, {Kind: TimerCancel, Node: 2, Sub: 1}}, nil},
+		"a later write":   {events{write, {T: 6, Kind: Sync, Node: 2}}, func(_ *State, n *Node) { n.Writing, n.Size, n.Durable = true, 9, 7 }},
+		"the last write":  {events{write, {T: 7, Kind: Sync, Node: 2}}, func(_ *State, n *Node) { n.Size, n.Durable = 9, 7 }},
+		"a lost write":    {events{write, {Kind: WriteLost, Node: 2}}, func(_ *State, n *Node) { n.Size, n.Durable = 9, 7 }},
+		"a clock":         {events{{Kind: Clock, Node: 2, A: 5, C: 1<<32 - 3}}, func(_ *State, n *Node) { n.Offset, n.Drift = 5, -3 }},
+
+		"a leader": {events{tally, progress, {Kind: Role, Node: 2, Sub: 2}},
+			func(_ *State, n *Node) { n.Role, n.Tally, n.Peers = 2, set(1, 2), []Peer{{}, {4, 3}} }},
+		"it steps down":   {events{tally, progress, {Kind: Role, Node: 2}}, nil},
+		"a configuration": {events{members}, func(_ *State, n *Node) { n.Members.Learners, n.MembersIndex = set(1), 6 }},
+		"chosen slots": {events{{Kind: Chosen, Node: 2, A: 2}, {Kind: Chosen, Node: 2, A: 1}},
+			func(_ *State, n *Node) { n.Chosen, n.Log = 2, []Cell{{Chosen: true}, {Chosen: true}} }},
+		"a snapshot": {events{snapshot}, func(_ *State, n *Node) { n.Base, n.Applied, n.Log = 2, 2, make([]Cell, 2) }},
+		"a start": {events{snapshot, members, timer, {T: 4, Kind: Boot, Node: 2}},
+			func(_ *State, n *Node) { n.Up, n.Since, n.Starts, n.Log = true, 4, 1, make([]Cell, 2) }},
+		"a wipe": {events{snapshot, members, {Kind: Term, Node: 2, Term: 3, A: 1}, {Kind: Chosen, Node: 2, A: 1}, {Kind: Vote, Node: 2, Peer: 1}, {Kind: Crash, Node: 2}, {Kind: Wipe, Node: 2}},
+			func(s *State, _ *Node) { s.Wiped = set(2) }},
+		"a machine goes": {events{{Kind: Removed, Node: 2}}, func(s *State, _ *Node) { s.Removed = set(2) }},
+		"a machine comes": {events{{Kind: Added, Node: 3}, {Kind: Added, Node: 3}},
+			func(s *State, _ *Node) {
+				s.Nodes = append(s.Nodes, Node{ID: 3, Members: consensus.Membership{Voters: set(1, 2)}})
+			}},
+		"a liar":        {events{silent}, func(_ *State, n *Node) { n.Lies, n.Lied = n.Lies.With(consensus.Silent, set()), true }},
+		"a former liar": {events{silent, {Kind: Liar, Node: 2}, {Kind: Liar, Node: 1}}, func(_ *State, n *Node) { n.Lied = true }},
+
+		"cuts": {events{{Kind: Cut, Node: 1, Peer: 2}, {Kind: Cut, Node: 2, Peer: 1}, {Kind: Heal, Node: 1, Peer: 2}},
+			func(s *State, _ *Node) { s.Cuts[2] = set(1) }},
+		"rules": {events{{Kind: Switch, Rule: 64, Sub: 1}, {Kind: Switch, Rule: 1, Sub: 1}, {Kind: Switch, Rule: 1}},
+			func(s *State, _ *Node) { s.Off = s.Off.With(64) }},
+		"options": {events{{Kind: Option, Sub: 1, A: 5}, {Kind: Option, Sub: 2, A: 6}, {Kind: Option, Sub: 1, A: 7}},
+			func(s *State, _ *Node) { s.Options = []Turn{{Which: 2, Value: 6}, {Which: 1, Value: 7}} }},
+		"the service": {events{
+			{Kind: Served, ID: 1, Peer: c1, D: 3}, {Kind: Served, ID: 2, Peer: c1, D: 4},
+			{Kind: Served, ID: 1, Peer: c2, D: 5, Sub: ServedLost}, {Kind: Served, ID: 2, Peer: c2, D: 6, Sub: ServedRefused},
+		}, func(s *State, _ *Node) { s.Served = []ServedWrite{{c2, 5, true}, {c1, 4, false}} }},
+
+		"events that make no sense": {events{
+			{Kind: Added, Node: 4}, {Kind: Served}, {Kind: Served, ID: 2}, {Kind: Switch, Sub: 1}, {Kind: Switch, Rule: 65, Sub: 1},
+			{Kind: Cut, Node: 3, Peer: 1}, {Kind: Cut, Node: c1, Peer: 1}, {Kind: Heal, Node: c1, Peer: 1}, {Kind: Invoke, Node: consensus.Client(3)},
+			{Kind: TimerSet, Node: 2, Sub: consensus.TimersMax}, {Kind: TimerFire, Node: 2, Sub: consensus.TimersMax}, {Kind: Members, Node: 2, Sub: 4},
+			{Kind: Progress, Node: 2}, {Kind: Progress, Node: 2, Peer: 3}, {Kind: Commit, Node: 2, A: uint32(LogMax) + 1},
+			{Kind: Compact, Node: 2, A: uint32(GapMax) + 1}, {Kind: Entry, Node: 2, A: uint32(GapMax) + 1}, {Kind: Chosen, Node: 2, A: uint32(GapMax) + 1},
+			{Kind: Term, Node: 1, A: uint32(GapMax) + 1}, {Kind: Term, Node: 1},
+		}, nil},
+	} {
+		got, want := NewState(2, 2), NewState(2, 2)
+		for i := range c.events {
+			got.Apply(&c.events[i])
+		}
+		if want.T = got.T; c.change != nil {
+			c.change(want, want.Node(2))
+		}
+		clone := got.Clone()
+		used.Restore(got)
+		for _, s := range []*State{got, clone, used} {
+			if !reflect.DeepEqual(visible(s), visible(want)) {
+				t.Errorf("%s:\n%+v, want\n%+v", name, visible(s), visible(want))
+			}
+			for _, e := range changes { // No other state may notice these.
+				s.Apply(&e)
+			}
+		}
+	}
+}
+
+// A trace from elsewhere cannot make a state grow beyond its bounds.
+func TestAStateIsBounded(t *testing.T) {
+	s := NewState(1, 0)
+	for i := range uint32(1000) {
+		s.Apply(&Event{Kind: Served, ID: i + 1})
+		s.Apply(&Event{Kind: Partition, Sub: 1, A: 2})
+		s.Apply(&Event{Kind: Dial, Node: consensus.NodeID(1 + i/100), Peer: consensus.NodeID(1 + i%100)})
+		s.Apply(&Event{Kind: Added, Node: consensus.NodeID(2 + i)})
+	}
+	if len(s.Served) != ServedMax || len(s.Groups) != consensus.NodesMax || len(s.Dials) != TurnsMax || len(s.Nodes) != consensus.NodesMax {
+		t.Errorf("%d resources, %d groups, %d dials, %d nodes", len(s.Served), len(s.Groups), len(s.Dials), len(s.Nodes))
+	}
+	s.Apply(&Event{Kind: Entry, Node: 1, A: uint32(GapMax)})
+	s.Apply(&Event{Kind: Compact, Node: 2, A: 2 * uint32(GapMax)})
+	if s.Node(1).Last() != GapMax || s.Node(2).Base != 2*GapMax {
+		t.Errorf("after the largest gaps, a log ends at %d and a snapshot at %d", s.Node(1).Last(), s.Node(2).Base)
+	}
+}
+
+// The change of a dial is for everything, for a node and its links to other nodes, or for one direction of a link.
+func TestWhatATurnCovers(t *testing.T) {
+	c1 := consensus.Client(1)
+	places := [][2]consensus.NodeID{{0, 0}, {1, 0}, {2, 0}, {1, 2}, {2, 1}, {1, 3}, {2, 3}, {1, c1}, {c1, 1}}
+	for turn, want := range map[Turn]string{{}: "xxxxxxxxx", {From: 1}: ".x.xxx...", {From: 1, To: 2}: "...x.....", {From: c1, To: 1}: "........x"} {
+		for i, p := range places {
+			if got := turn.Covers(p[0], p[1]); got != (want[i] == 'x') {
+				t.Errorf("%+v covers %v: %v", turn, p, got)
+			}
+		}
+	}
+}
+
+// A state takes little memory beside an earlier clone, until it changes an entry that they share.
+func TestClonesShareTheirLogs(t *testing.T) {
+	s := NewState(1, 0)
+	noteLog := func(term consensus.Term) {
+		for i := range uint32(100) {
+			s.Apply(&Event{Kind: Entry, Node: 1, A: i + 1, Term: term})
+		}
+	}
+	noteLog(1)
+	earlier, whole := s.Clone(), s.SizeBeside(NewState(0, 0))
+	if noteLog(1); whole < 2000 || s.SizeBeside(earlier) != 0 {
+		t.Errorf("the same log again takes %d of %d bytes", s.SizeBeside(earlier), whole)
+	}
+	if noteLog(2); s.SizeBeside(earlier) != whole {
+		t.Errorf("another log takes %d of %d bytes", s.SizeBeside(earlier), whole)
 	}
 }
 
