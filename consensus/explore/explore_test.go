@@ -1,12 +1,14 @@
 package explore_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"parley/consensus/explore"
 	"parley/consensus/registry"
 	"parley/consensus/scenario"
+	"parley/consensus/scenario/library"
 	"parley/consensus/trace"
 )
 
@@ -89,6 +91,11 @@ func TestTheShortestWayIsARun(t *testing.T) {
 func TestTheBoundOfStates(t *testing.T) {
 	b := explore.Bounds{Requests: 1, States: 100_000}
 	all := explored(t, setup("synod"), b).States
+	if x, err := explore.New(setup("synod"), b); err != nil {
+		t.Fatal(err)
+	} else if x.Run(2); x.Done || x.All() || x.States >= all {
+		t.Errorf("after two states of %d, it has seen %d, and is done: %v", all, x.States, x.Done)
+	}
 	for bound, want := range map[int]bool{all - 1: false, all + 1: true} {
 		b.States = bound
 		if x := explored(t, setup("synod"), b); x.All() != want || x.States != min(bound, all) {
@@ -97,27 +104,98 @@ func TestTheBoundOfStates(t *testing.T) {
 	}
 }
 
-// A random path is shortened to a short run.
-func TestAWayBecomesShort(t *testing.T) {
-	w := explore.NewWalker(1)
-	for range 100 {
-		way, err := w.Next(setup("raft", "raft.commit-majority"))
+// A random way becomes short and still breaks the same promise, also as a run in a World.
+func TestWaysAreRunsAndBecomeShort(t *testing.T) {
+	for _, rule := range []string{
+		"raft.commit-majority", "raft.vote-once", "raft.persist-before-reply", "raft.leave-joint-after-commit",
+		"synod.adopt", "multipaxos.phase-1-quorum",
+	} {
+		engine, _, _ := strings.Cut(rule, ".")
+		w := explore.NewWalker(1)
+		var way *explore.Way
+		for err := error(nil); way == nil; {
+			if way, err = w.Next(setup(engine, rule)); err != nil || w.Walks > 100 {
+				t.Fatalf("%s: after %d walks: %v", rule, w.Walks, err)
+			}
+		}
+		promise, long := way.Broke(), way.Len()
+		for more := true; ; more = way.Shorten() {
+			if way.Len() > long || way.Broke() != promise {
+				t.Fatalf("%s: %d moves broke %s, and %d break %s", rule, long, promise, way.Len(), way.Broke())
+			}
+			if long = way.Len(); !more {
+				break
+			}
+		}
+		script, err := way.Script()
+		if err != nil || way.Len() > 25 || script.Validate() != nil || broken(t, script) != promise {
+			t.Errorf("%s: %d moves, %v:\n%s", rule, way.Len(), err, script)
+		}
+	}
+}
+
+// Each of these runs can be followed without time. The way then breaks the same promise, and so does its own run.
+func TestFollowingRunsOfTheLibrary(t *testing.T) {
+	for _, name := range []string{
+		"raft-without-keep-vote", "raft-without-commit-only-current-term", "raft-without-change-after-commit", "raft-without-term-stale-reject",
+		"raft-without-truncate-conflict", "multipaxos-without-keep-promise", "synod-without-adopt-highest",
+	} {
+		x, _ := library.Script(name, registry.Known())
+		way, err := explore.Follow(x)
+		if err != nil || way == nil || way.Broke() != broken(t, x) {
+			t.Errorf("%s: %v, %v", name, way != nil, err)
+			continue
+		}
+		if script, err := way.Script(); err != nil || broken(t, script) != way.Broke() {
+			t.Errorf("%s: %v:\n%s", name, err, script)
+		}
+		for _, kind := range []scenario.ActionKind{scenario.Wipe, scenario.Add} {
+			other := x
+			other.Actions = append(slices.Clone(x.Actions), scenario.Action{At: x.For, Kind: kind, Node: 1})
+			if way, err := explore.Follow(other); way != nil || err != nil {
+				t.Errorf("%s: a way is said to express an action of kind %v: %v", name, kind, err)
+			}
+		}
+	}
+}
+
+// The script of a way does not depend on the dials and times of its setup.
+func TestTheRunOfAWayIgnoresTimes(t *testing.T) {
+	scripts := map[string]bool{}
+	for _, times := range []string{"", "loss 50% jitter 1s pace 100/s patience 1ms\noption heartbeat 1ms\nclients 9\n"} {
+		x, err := scenario.ParseFor("nodes 3\noff raft.vote-once\n"+times, registry.Known())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if way == nil {
-			continue
+		found, err := explored(t, x.Setup, explore.Bounds{Timeouts: 2, States: 60_000}).Counterexample()
+		if err != nil || found == nil {
+			t.Fatalf("%+v, %v", found, err)
 		}
-		long := way.Len()
-		for way.Shorten() {
-		}
-		script, err := way.Script()
-		if err != nil || way.Len() > long || way.Len() > 20 || broken(t, script) != way.Broke() {
-			t.Errorf("%d moves became %d, %v:\n%s", long, way.Len(), err, script)
-		}
-		return
+		scripts[found.Script.String()] = true
 	}
-	t.Error("no promise broke")
+	if len(scripts) != 1 {
+		t.Errorf("the scripts are %v", scripts)
+	}
+}
+
+// A rule that is off gets the option without which it would never fire, and only the operations that it is about.
+func TestWhatARuleNeeds(t *testing.T) {
+	a, err := registry.Algorithm("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	type options = []scenario.Option
+	s := setup("raft", "raft.snapshot-configuration")
+	for given, needed := range map[int64]int64{0: 1, 7: 7} {
+		s.Options = options{{Name: "pre-vote", Value: 1}, {Name: "snapshot-every", Value: given}}
+		got := explore.WithNeededOptions(s, a.Protocol).Options
+		if !slices.Equal(got, options{s.Options[0], {Name: "snapshot-every", Value: needed}}) || s.Options[1].Value != given {
+			t.Errorf("%v became %v", s.Options, got)
+		}
+	}
+	if kinds := explore.OperationKinds(&s, a.Protocol); len(kinds) != 1 || a.Protocol.Operations[kinds[0]].Name != "remove" {
+		t.Errorf("the operations are %v", kinds)
+	}
 }
 
 // The run of a World can be followed in a cluster without time.
@@ -155,6 +233,13 @@ func TestNoEndOfStates(t *testing.T) {
 	}
 	if _, err := explore.New(setup("copying"), explore.Bounds{}); err == nil || !strings.Contains(err.Error(), "compare clocks") {
 		t.Error(err)
+	}
+	if _, err := explore.New(setup("tendermint"), explore.Bounds{}); err == nil || !strings.Contains(err.Error(), "tell each other everything") {
+		t.Error(err)
+	}
+	s.Nodes = explore.NodesMax
+	if x := explored(t, s, explore.Bounds{States: 10}); !x.All() || x.States != 1 {
+		t.Errorf("without timeouts, the largest cluster has %d states", x.States)
 	}
 }
 

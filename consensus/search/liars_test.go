@@ -53,3 +53,23 @@ func TestEachRunHasTheLiarsThatWereAskedFor(t *testing.T) {
 		}
 	}
 }
+
+func TestImpossibleLiars(t *testing.T) {
+	for _, c := range []struct {
+		liars Liars
+		why   string
+	}{
+		{Liars{Count: 4}, ""},
+		{Liars{Count: 5}, "among 5 nodes, 1 to 4 can lie"},
+		{Liars{Count: -1}, "among 5 nodes, 1 to 4 can lie"},
+		{Liars{1, []consensus.Lie{consensus.Silent, consensus.Honest}}, "the lie honest has no meaning in Raft"},
+	} {
+		s, err := New(scenario.Defaults(), 1)
+		if err == nil {
+			err = s.SetLiars(c.liars)
+		}
+		if (err == nil) != (c.why == "") || err != nil && err.Error() != c.why {
+			t.Errorf("%+v: %v", c.liars, err)
+		}
+	}
+}

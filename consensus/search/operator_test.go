@@ -195,3 +195,21 @@ func searchAllOfRaft(t *testing.T, n int) *Search {
 	}
 	return &h.Search
 }
+
+// Without a node, a run loses the actions and groups that name only it. Later nodes move down, and clients stay.
+func TestDroppingANode(t *testing.T) {
+	x := parse(t, `nodes 3
+for 1s
+at 1ms cut n1 > n2
+at 2ms cut n3 > c1
+at 3ms partition n2 | n1 n3
+at 4ms operator: remove n2
+at 5ms crash n2
+at 6ms request c1 via n3: get x
+`)
+	a, _ := registry.Algorithm(x.Setup.Engine)
+	dropNode(&x, a.Protocol, 2)
+	if want := parse(t, "nodes 2\nfor 1s\nat 2ms cut n2 > c1\nat 3ms partition n1 n2\nat 6ms request c1 via n2: get x\n"); x.String() != want.String() {
+		t.Errorf("without n2:\n%s", x.String())
+	}
+}

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"math"
 	"os"
 	"testing"
 
@@ -80,5 +81,53 @@ func TestRulesSuffice(t *testing.T) {
 			}
 			t.Logf("%d runs with %d events, %d pairs of rules", h.Runs, h.Events, h.Covered())
 		})
+	}
+}
+
+// A search that cannot find anything says so at once.
+func TestHopelessSearches(t *testing.T) {
+	for script, why := range map[string]string{
+		"nodes 1":                "one node alone cannot disagree with anybody: use at least two",
+		"nodes 2":                "",
+		"off raft.noop-at-start": "no promise needs what is switched off: the cluster becomes slower without it, not wrong",
+		"off raft.randomized-timeout\noff raft.noop-at-start": "no promise needs what is switched off, but progress does: look for runs that get stuck instead",
+		"off raft.vote-once\noff raft.randomized-timeout":     "",
+		"off raft.noop-at-start\noff raft.vote-once":          "",
+	} {
+		if _, err := NewHunt(parse(t, script+"\n").Setup, 1); (err == nil) != (why == "") || err != nil && err.Error() != why {
+			t.Errorf("%q: %v", script, err)
+		}
+	}
+}
+
+// A hunt ends with a run that shows what it tells. Its best run never grows, and the same seed gives the same run.
+func TestAHuntEndsWithItsShortestRun(t *testing.T) {
+	hunt := func(rule string) *Hunt {
+		h, err := NewHunt(parse(t, "nodes 3\noff "+rule+"\n").Setup, 1)
+		for size := math.MaxInt; err == nil && !h.Done && h.Runs < 1000; {
+			runs, tries, events, shortening := h.Runs, h.Tries, h.Events, h.Shortening()
+			err = h.Next()
+			if h.Runs+h.Tries != runs+tries+1 || (h.Tries > tries) != shortening || h.Events < events || h.Best != nil && h.Best.Size() > size {
+				t.Fatalf("after %d runs, %d tries and %d events: %d, %d and %d; the best is %+v", runs, tries, events, h.Runs, h.Tries, h.Events, h.Best)
+			}
+			if h.Best != nil {
+				size = h.Best.Size()
+			}
+		}
+		if err != nil || !h.Done || h.Shortening() {
+			t.Fatalf("%s: the hunt has not ended: %v", rule, err)
+		}
+		return h
+	}
+	for _, rule := range []string{"raft.majority-wins", "raft.vote-once"} {
+		h := hunt(rule)
+		wantFoundAt(t, h.Best)
+		if h.Best.Broke != "raft.election-safety" || len(h.Best.Script.Actions) > 3 || h.finds != 1 {
+			t.Errorf("%s: after %d finds, %s breaks in\n%s", rule, h.finds, h.Best.Broke, h.Best.Script.String())
+		}
+		again := hunt(rule)
+		if err := again.Next(); err != nil || again.Best.Script.String() != h.Best.Script.String() || again.Events != h.Events {
+			t.Errorf("%s: the same seed gives another hunt, or it goes on after its end: %v", rule, err)
+		}
 	}
 }

@@ -2,10 +2,13 @@ package search
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/registry"
 	"parley/consensus/scenario"
+	"parley/consensus/scenario/library"
 )
 
 // Without these rules several promises break, and some sooner than others. A shorter run must still
@@ -36,6 +39,58 @@ func TestShorteningKeepsTheBrokenPromise(t *testing.T) {
 	}
 }
 
+// The fault of these runs is made up: N2 crashes at 100 ms or later, with an option and some losses. The shrinker
+// removes everything else.
+func TestAShrinkerKeepsOnlyWhatTheFaultNeeds(t *testing.T) {
+	try := func(x scenario.Script) (*Found, int, error) {
+		i := slices.IndexFunc(x.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Crash && a.Node == 2 && a.At >= 100*ms })
+		switch {
+		case x.Validate() != nil:
+			return nil, 0, x.Validate()
+		case i < 0:
+			return &Found{Script: x, Broke: "another promise"}, 1, nil
+		case !hasOption(&x.Setup, "pre-vote") || x.Setup.Dials[scenario.LossRate] == 0:
+			return nil, 1, nil
+		}
+		return &Found{Script: x, Broke: "made up", At: x.Actions[i].At, Events: 1}, 1, nil
+	}
+	const long = `nodes 5
+clients 3
+latency 17ms jitter 3ms loss 12.34% patience 77ms pace 16/s
+option check-quorum on
+option pre-vote on
+option max-entries 2
+for 3s
+at 10ms crash n1
+at 20ms partition n1 n5
+at 456.7ms crash n2
+at 500ms restart n2
+at 2s crash n4
+`
+	const short = `nodes 2
+clients 1
+loss 10% patience 70ms pace 2/s
+option pre-vote on
+for 100.000001ms
+at 100ms crash n2
+`
+	x := parse(t, long)
+	found, _, _ := try(x)
+	s := NewShrinkerWith(*found, try)
+	for tries := 0; s.Next(); tries++ {
+		if tries > 10_000 {
+			t.Fatal("it does not end")
+		}
+	}
+	want, original := parse(t, short), parse(t, long)
+	if want.Setup.Seed = s.Best.Script.Setup.Seed; s.Best.Script.String() != want.String() {
+		t.Errorf("the shortest run is\n%s", s.Best.Script.String())
+	}
+	if x.String() != original.String() {
+		t.Errorf("the run that was found has changed:\n%s", x.String())
+	}
+}
+
 func TestRounding(t *testing.T) {
 	var steps []int64
 	for n := int64(10305); roundDown(&n); {
@@ -56,6 +111,16 @@ func TestFutures(t *testing.T) {
 	}{{"", 50 * ms, 0}, {"off raft.majority-wins\n", 50 * ms, 4}, {"off raft.majority-wins\n", 0, 4}} {
 		if broken, err := Futures(parse(t, c.off+run), c.at, 4); err != nil || broken != c.broken {
 			t.Errorf("%+v: %d futures break a promise, %v", c, broken, err)
+		}
+	}
+	// A lie that comes after the moment is in none of its futures.
+	liar, _ := library.Script("raft-liar", registry.Known())
+	for i := range liar.Actions {
+		liar.Actions[i].At += ms
+	}
+	for at, want := range map[consensus.Time]int{0: 0, liar.For + ms: 4} {
+		if broken, err := Futures(liar, at, 4); err != nil || broken != want {
+			t.Errorf("at %d, %d futures of a run with a liar break a promise, %v", at, broken, err)
 		}
 	}
 }

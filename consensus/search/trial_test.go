@@ -1,0 +1,64 @@
+package search
+
+import (
+	"testing"
+
+	"parley/consensus/registry"
+	"parley/consensus/scenario"
+	"parley/consensus/scenario/library"
+	"parley/consensus/trace"
+)
+
+// A trial tells which promise broke first and when. With a rule off, it ignores what the algorithm never promised.
+func TestWhatATrialFinds(t *testing.T) {
+	const twoLeaders = "nodes 3\njitter 0s\ndisk 0s\nfor 100ms\nat 1ms timeout n1\nat 2ms timeout n2\n"
+	known := func(name string, off ...string) scenario.Script {
+		x, _ := library.Script(name, registry.Known())
+		x.Setup.Off = append(x.Setup.Off, off...)
+		return x
+	}
+	for name, c := range map[string]struct {
+		script scenario.Script
+		broke  string
+		other  bool
+	}{
+		"all rules":                {parse(t, twoLeaders), "", false},
+		"the promise of the rule":  {parse(t, "off raft.majority-wins\n"+twoLeaders), "raft.election-safety", false},
+		"a wrong answer":           {known("raft-without-apply-once-kv"), "raft.linearizability", false},
+		"no rule is off":           {known("raft-liar"), "raft.log-matching", false},
+		"another promise":          {known("raft-liar", "raft.vote-once"), "raft.log-matching", true},
+		"what people expect":       {known("copying-two-primaries"), "copying.one-primary", false},
+		"it is not about the rule": {known("copying-two-primaries", "copying.once"), "", false},
+	} {
+		run, err := runTrial(c.script, false)
+		f := run.found
+		if err != nil || (f == nil) != (c.broke == "") || f != nil && (f.Broke != c.broke || f.Other != c.other) {
+			t.Errorf("%s: %+v, %v", name, f, err)
+		} else if f != nil {
+			wantFoundAt(t, f)
+		}
+	}
+}
+
+// wantFoundAt plays a run that was found, and checks that its promise breaks at the event and the time that it tells.
+func wantFoundAt(t *testing.T, f *Found) {
+	t.Helper()
+	w, err := registry.Start(f.Script)
+	if err != nil {
+		t.Fatal(err)
+	}
+	j := NewJudge(w)
+	w.RunUntil(f.Script.For, 0)
+	_, events := w.Drain()
+	for i := range events {
+		j.Observe(&events[i], uint32(i))
+	}
+	e := events[f.Events]
+	shown := e.Kind == trace.Violation && e.Sub == f.Number-1
+	if promise, event, at := j.Broken(); isAboutAnswers(f.Broke) {
+		shown = promise != nil && promise.ID == f.Broke && int(event) == f.Events && at == f.At
+	}
+	if !shown || e.T != f.At || w.Protocol().Invariants[f.Number-1].ID != f.Broke {
+		t.Errorf("%s, number %d, is said to break at %d, but event %d is %+v", f.Broke, f.Number, f.At, f.Events, e)
+	}
+}
