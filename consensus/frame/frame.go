@@ -73,7 +73,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 26
+const Version = 27
 
 // Bounds of a frame.
 const (

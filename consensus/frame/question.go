@@ -32,6 +32,8 @@ type (
 		Message uint32           // ToNode: the send number of the request
 		Term    consensus.Term   // WhoLeads: the term that the election is about
 		Index   consensus.Index  // WillSurvive: the index of the write; OfLesson: the step
+		Client  consensus.NodeID // WillSurvive: the client of the write
+		Seq     uint32           // WillSurvive: the number of the client's request
 		Open    bool             // the room still accepts answers
 		Right   Choice           // the right answer, as the run has shown it; 0: not known yet
 		Given   []Given

@@ -35,8 +35,6 @@ type question struct {
 	frame.Question
 	Before consensus.Time   // the World does not pass this moment while the question is open
 	Peer   consensus.NodeID // ToNode: the node that asks
-	Client consensus.NodeID // WillSurvive: the client of the write
-	Seq    uint32           // WillSurvive: the number of the client's request
 }
 
 func (q *question) answeredBy(m *member) bool {
@@ -200,8 +198,8 @@ func (r *Room) survivalQuestion(a *scenario.Action) *question {
 	st, _ := r.world.Inspect(a.Node)
 	for i := len(st.Entries) - 1; i >= 0 && st.First+consensus.Index(i) > st.Commit; i-- {
 		if e := &st.Entries[i]; e.Client.IsClient() {
-			q := frame.Question{Kind: frame.WillSurvive, Node: a.Node, Index: st.First + consensus.Index(i)}
-			return &question{Question: q, Client: e.Client, Seq: e.Seq}
+			q := frame.Question{Kind: frame.WillSurvive, Node: a.Node, Index: st.First + consensus.Index(i), Client: e.Client, Seq: e.Seq}
+			return &question{Question: q}
 		}
 	}
 	return nil

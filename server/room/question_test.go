@@ -201,7 +201,7 @@ func TestWillTheWriteSurvive(t *testing.T) {
 		if i := slices.IndexFunc(l.room.questions.list, func(q question) bool { return q.Kind == frame.WillSurvive }); i >= 0 {
 			got = ada.asked.List[i]
 		}
-		if got.Right != c.want || (got.Node == 1 && got.Index == 2) != (c.want != 0) {
+		if got.Right != c.want || (got.Node == 1 && got.Index == 2 && got.Client == consensus.Client(1) && got.Seq == 1) != (c.want != 0) {
 			t.Errorf("%s: the question is %+v, want the right answer %d", name, got, c.want)
 		}
 		l.rest(ada)

@@ -30,12 +30,11 @@ func (p *Page) RoomQuestion(asked *frame.Question) lesson.Question {
 		request, answered := lesson.RequestOf(run, asked.Message)
 		q = request.Question(run, who, answered)
 	case frame.WillSurvive:
-		n := p.Side().Node(asked.Node)
-		if n == nil { // the viewer looks at a moment before the machine was added
+		command := run.Command(asked.Client, asked.Seq)
+		if command == "" { // the run has not arrived yet
 			return q
 		}
-		e := n.At(asked.Index)
-		q.Text = texts.Get("play.will-survive", "node", asked.Node.String(), "command", run.Machine.Short(run.Command(e.Client, e.Seq)))
+		q.Text = texts.Get("play.will-survive", "node", asked.Node.String(), "command", run.Machine.Short(command))
 		q.Options = []lesson.Option{{Key: "yes", Text: texts.Get("play.survives")}, {Key: "no", Text: texts.Get("play.vanishes")}}
 	case frame.WhoLeads:
 		q = mode.whoLeads(asked.Term)
