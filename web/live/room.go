@@ -11,6 +11,9 @@ import (
 	"parley/web/texts"
 )
 
+// WallName is the name under which a wall joins, in every language. Each tab shows it in its own language.
+const WallName = "Projector view"
+
 // Room is a live room that the page is in, or is about to enter.
 type Room struct {
 	*player.Player // plays the room's run, which has one side
@@ -194,7 +197,9 @@ func (r *Room) handleRoom(f frame.Room) {
 	}
 	for i := range r.Now.Members {
 		member := &r.Now.Members[i]
-		member.Name = cleanName(member.Name)
+		if member.Name = cleanName(member.Name); member.Name == WallName {
+			member.Name = texts.Get("room.wall")
+		}
 	}
 	for i := range r.Now.Seats {
 		if file := &r.Now.Seats[i].File; file.Digest != 0 {

@@ -69,7 +69,7 @@ type Page struct {
 	WordFilter    string      // what was typed to find a word
 	Library       []frame.LibraryEntry
 
-	// Lessons lists the lessons that a room can run. It is nil until the list is requested.
+	// Lessons lists the lessons that a room can run. It is nil until the list is requested, and after a failed request.
 	Lessons []LessonTitle
 
 	LossReason  string // why a worker was lost, as the suffix of a text's key

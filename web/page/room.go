@@ -205,7 +205,7 @@ func (p *Page) enterRoom(r *live.Room) {
 	p.openRooms()
 	r.Name, r.Nodes = p.Rooms.Name.Text, p.roomSizes[r.ID]
 	if r.Wall {
-		r.Name = texts.Get("room.wall")
+		r.Name = live.WallName
 	}
 	if r.Token != "" || r.Key != "" && r.Name != "" || r.Wall {
 		r.Join(p.Site())

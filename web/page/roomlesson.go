@@ -222,13 +222,14 @@ func (p *Page) LessonStatus() string {
 	return ""
 }
 
-// listLessons fetches the titles of the lessons, once.
+// listLessons fetches the titles of the lessons, unless the page has them already.
 func (p *Page) listLessons() {
 	if p.outside == nil || p.Lessons != nil {
 		return
 	}
 	p.Lessons = []LessonTitle{}
 	p.outside.Lesson("list", func(text, _ string) {
+		p.Lessons = nil // after a failure it stays nil, so the next call tries again
 		for line := range strings.Lines(text) {
 			if words := strings.SplitN(strings.TrimSpace(line), " ", 3); len(words) == 3 {
 				p.Lessons = append(p.Lessons, LessonTitle{words[0], words[1], words[2]})

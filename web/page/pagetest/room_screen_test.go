@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/web/page"
 	"parley/web/texts"
@@ -118,9 +119,43 @@ func TestAMemberLooksBackBeforeTheirMachineWasAdded(t *testing.T) {
 	r.script, r.now = roomScript+"at 50ms add n4\n", 100*ms
 	r.room.Seats = append(r.room.Seats, frame.Seat{Member: r.me, State: frame.SeatHere})
 	p, _ := inRoom(t, r)
-	survives := frame.Question{Number: 1, Kind: frame.WillSurvive, Node: 4, Index: 1}
 	r.say(frame.Questions{Asking: frame.AsksOn})
 	p.JumpTo(10 * ms)
 	expect(t, "the node", p.Screen().Mine.Name+" "+p.Screen().Mine.State, "N4 down")
-	expect(t, "the question about the node", p.RoomQuestion(&survives).Text, "")
+}
+
+// N1 crashes with x=1 in its log. The entry is overwritten after N1 has restarted.
+func TestAQuestionNamesItsWriteAtEveryMoment(t *testing.T) {
+	r := newRelay()
+	r.script, r.now = "nodes 3\nclients 2\nlatency 10ms jitter 0s\nat 1ms timeout n1\nat 100ms request c1 via n1: set x 1\n"+
+		"at 105ms partition n1 | n2 n3\nat 115ms crash n1\nat 120ms timeout n2\nat 200ms heal all\nat 200ms restart n1\n", 400*ms
+	p, _ := inRoom(t, r)
+	survives := frame.Question{Number: 1, Kind: frame.WillSurvive, Node: 1, Index: 2, Client: consensus.Client(1), Seq: 1}
+	for _, at := range []consensus.Time{400 * ms, 115 * ms, 0} {
+		p.JumpTo(at)
+		expect(t, "the question", p.RoomQuestion(&survives).Text, "The leader N1 has crashed. It had not committed x=1. Will the next leader have it?")
+	}
+}
+
+// lessonServer answers each request for the list of lessons with the next of its lists. "" is a failure.
+type lessonServer struct {
+	outside
+	lists []string
+}
+
+func (s *lessonServer) Lesson(_ string, done func(files, why string)) {
+	list := s.lists[0]
+	s.lists = s.lists[1:]
+	done(list, "")
+}
+
+func TestTheListOfLessonsIsFetchedUntilItArrives(t *testing.T) {
+	p, _ := inRoom(t, newRelay())
+	p.Lessons, p.Rooms.Open = nil, false
+	p.SetOutside(&lessonServer{lists: []string{"", "stop raft Stop\n", ""}})
+	for _, want := range []int{0, 1, 1} {
+		p.ToggleRooms()
+		expect(t, "the number of lessons", len(p.Lessons), want)
+		p.ToggleRooms()
+	}
 }
