@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check/jury"
+	"parley/consensus/registry"
 	"parley/consensus/scenario"
 	"parley/web/view"
 )
@@ -147,19 +148,23 @@ func TestCases(t *testing.T) {
 	}
 }
 
-// playCase plays a script of testdata/cases to its end, and judges the answers of its clients. The lines of setup
-// come before the script.
+// playCase plays a script of testdata/cases. The lines of setup come before the script.
 func playCase(t *testing.T, name string, setup ...string) *view.Run {
 	text, err := os.ReadFile(filepath.Join("testdata", "cases", name+".txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	text = append([]byte(strings.Join(setup, "\n")+"\n"), text...)
-	script, err := scenario.Parse(string(text))
+	s, _ := play(t, strings.Join(setup, "\n")+"\n"+string(text))
+	return s
+}
+
+// play plays a script to its end, and judges the answers of its clients.
+func play(t *testing.T, text string) (s *view.Run, end consensus.Time) {
+	script, err := scenario.ParseFor(text, registry.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := newRun(t, string(text)).until(script.End())
+	r := newRun(t, text).until(script.End())
 	var judges jury.Jury
 	for question, told, more := r.run.Unjudged(); more; question, told, more = r.run.Unjudged() {
 		verdict, err := judges.Hear(question)
@@ -168,7 +173,7 @@ func playCase(t *testing.T, name string, setup ...string) *view.Run {
 		}
 		r.run.Judged(verdict, told)
 	}
-	return &r.run
+	return &r.run, script.End()
 }
 
 // The headline names the node that deposed a leader, but only if its own timeout did that to a leader that was up.

@@ -1,0 +1,100 @@
+package lesson
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"parley/consensus/check/jury"
+	"parley/consensus/registry"
+	"parley/consensus/scenario"
+	"parley/consensus/scenario/library"
+	"parley/consensus/sim"
+	"parley/web/view"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// play plays a script to its end, and judges the answers of its clients.
+func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
+	t.Helper()
+	script, err := scenario.ParseFor(text, registry.Known())
+	must(t, err)
+	config, err := registry.Config(script.Setup)
+	must(t, err)
+	w, err := sim.New(config)
+	must(t, err)
+	must(t, w.Schedule(script.Actions))
+	w.RunUntil(script.End(), 0)
+	_, events := w.Drain()
+	texts := make([]string, w.Texts())
+	for i := range texts {
+		texts[i] = w.Text(uint32(i))
+	}
+	run = new(view.Run)
+	run.Open(w.Protocol(), w.Machine(), script.Setup)
+	must(t, run.Add(0, events, 0, texts))
+	var judges jury.Jury
+	for question, progress, more := run.Unjudged(); more; question, progress, more = run.Unjudged() {
+		verdict, err := judges.Hear(question)
+		must(t, err)
+		run.Judged(verdict, progress)
+	}
+	return run, run.Moment(script.End())
+}
+
+// outline returns the title of the story of a script, and the time and the title of each step. A dot stands for each
+// sentence of a step. If no promise breaks, the story is about a stall.
+func outline(t *testing.T, script string) string {
+	run, end := play(t, script)
+	outcome := Outcome{Script: script, End: end, Stall: "no-leader"}
+	if broken, ok := run.Broken(); ok {
+		outcome = Outcome{Script: script, End: run.At(broken.Event + 1), Broken: broken}
+	}
+	files, cursors := Story(run, outcome)
+	l, _ := Parse("", files, "en")
+	places, unreached := Locate(l.Steps, run, end.T)
+	if unreached != "" || cursors[len(cursors)-1] != outcome.End {
+		t.Fatalf("the story does not reach its end: %s", files[stepsFile])
+	}
+	text := l.Text.Title
+	for i, step := range l.Steps {
+		if places[i].At != cursors[i].T || i < len(l.Steps)-1 && len(run.Violations(cursors[i], 1)) > 0 {
+			t.Errorf("step %d begins at %v, and shows %+v", i, places[i].At, cursors[i])
+		}
+		text += "\n" + scenario.FormatSpan(places[i].At) + " " + step.Text.Title + " " + strings.Repeat(".", len(step.Text.Paragraphs))
+	}
+	return text
+}
+
+// Each paragraph of testdata/stories.txt names a scenario of the library, and has the outline of its story.
+func TestOutlinesOfStories(t *testing.T) {
+	text, err := os.ReadFile("testdata/stories.txt")
+	must(t, err)
+	for paragraph := range strings.SplitSeq(strings.TrimSpace(string(text)), "\n\n") {
+		name, want, _ := strings.Cut(paragraph, "\n")
+		_, script, _ := library.Find(name)
+		if got := outline(t, script); got != want {
+			t.Errorf("%s\n%s\nwant\n%s", name, got, want)
+		}
+	}
+}
+
+func TestTheStoryOfAStallBeginsAfterTheLastAnswer(t *testing.T) {
+	got := outline(t, "nodes 3\nlatency 10ms jitter 0s disk 0s\nfor 3s\nat 1ms timeout n1\nat 50ms request c1 via n1: set x 1\n"+
+		"at 100ms crash n1\nat 120ms partition n2 | n3\n")
+	const want = `
+100ms N1 crashes .
+120ms Links are cut .
+231.694698ms N2 wants to lead .
+334.186631ms N3 wants to lead .
+3s Nobody makes progress ..`
+	if !strings.HasSuffix(got, "start ."+want) {
+		t.Errorf("the story is\n%s\nwant\n%s", got, want)
+	}
+}
