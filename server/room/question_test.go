@@ -461,7 +461,7 @@ func TestWhenAWriteHasSurvived(t *testing.T) {
 		seq    uint32
 		want   frame.Choice
 	}{{2, c1, 1, frame.Yes}, {2, c1 + 1, 1, frame.No}, {2, c1, 2, frame.No}, {1, c1, 1, frame.No}, {3, c1, 1, frame.No}, {0, c1, 1, frame.No}} {
-		l.room.questions.list = []question{{Question: frame.Question{Kind: frame.WillSurvive, Index: c.index}, Client: c.client, Seq: c.seq}}
+		l.room.questions.list = []question{{Question: frame.Question{Kind: frame.WillSurvive, Index: c.index, Client: c.client, Seq: c.seq}}}
 		if l.room.onElected(1); l.room.questions.list[0].Right != c.want {
 			t.Errorf("%+v: the answer is %d", c, l.room.questions.list[0].Right)
 		}
