@@ -280,3 +280,122 @@ func TestVariantsAreSummedUpForTheirOwnFault(t *testing.T) {
 	first := frame.VariantRun{Outage: 9 * ms, Serves: true}
 	expect(t, "results", v.Results(), []VariantResult{{First: first, At: 2, Serves: 3, All: 10, Outage: 5 * ms, Leaders: 10}})
 }
+
+// control starts a search, and says whether it runs.
+type control struct {
+	start func()
+	runs  func() bool
+}
+
+// searches returns the controls of all searches, by name.
+func (f *fixture) searches() map[string]control {
+	judge := NewJudge(f.workers, func() bool { return f.own })
+	return map[string]control{
+		"hunt":    {func() { f.hunter.Start(false) }, func() bool { return f.hunter.hunt.Running }},
+		"explore": {f.explorer.Start, func() bool { return f.explorer.exploration.Running }},
+		"judge":   {judge.Start, func() bool { return judge.Running }},
+	}
+}
+
+func TestASearchThatFailsSaysSoAndBeginsAgain(t *testing.T) {
+	for _, name := range []string{"hunt", "explore", "judge"} {
+		for _, failure := range []frame.Frame{frame.Refused{Why: "no"}, frame.Failed{}} {
+			f := newFixture(t, 3)
+			search := f.searches()[name]
+			f.Phase = player.Opening
+			search.start()
+			expect(t, name+" starts before the run is open", search.runs(), false)
+			f.Phase = player.Running
+			search.start()
+			first := f.last(2)
+			f.answer(2, failure)
+			if _, lost := failure.(frame.Failed); lost && name == "hunt" {
+				expect(t, "a hunt goes on with its other worker", search.runs(), true)
+				f.answer(3, failure)
+			}
+			f.workers.Lose(2, "stopped") // the task has ended already
+			expect(t, name+" after its failure", []any{search.runs(), len(f.List)}, []any{false, 1})
+			search.start()
+			expect(t, name+" again", []any{search.runs(), len(f.links[2].sent), f.last(2)}, []any{true, 2, first})
+		}
+	}
+}
+
+func TestAReportBelongsToItsRules(t *testing.T) {
+	f := newFixture(t, 3)
+	judge := NewJudge(f.workers, func() bool { return f.own })
+	judge.Start()
+	f.open(t, 0, 4)
+	f.answer(2, frame.Examined{})
+	r, ok := judge.Report()
+	expect(t, "with other rules", []bool{r != nil, ok, judge.Running}, []bool{false, true, false})
+	f.own = false
+	_, ok = judge.Report()
+	expect(t, "the run of somebody else can be judged", ok, false)
+}
+
+func TestAnExplorationHasThreeNodesAndStopsWithOtherRules(t *testing.T) {
+	f := newFixture(t, 3)
+	f.explorer.Start()
+	expect(t, "three nodes", strings.Contains(f.last(2).(frame.Explore).Script, "nodes 3"), true)
+	f.open(t, 0, 4)
+	f.answer(2, frame.Explored{})
+	f.open(t, 0, 3)
+	expect(t, "running", f.explorer.Exploration().Running, false)
+	f.explorer.Start()
+	f.answer(2, frame.Explored{Done: true})
+	expect(t, "after the end", []bool{f.explorer.Exploration().Running, f.links[2].running}, []bool{false, false})
+}
+
+func TestAHuntWipesDisksOnlyIfNothingElseIsWrong(t *testing.T) {
+	wipe, lie := trace.Event{Kind: trace.Wipe, Node: 1}, trace.Event{Kind: trace.Liar, Node: 1, Sub: uint8(consensus.Invent)}
+	for i, c := range []struct {
+		events       []trace.Event
+		hunts, wipes bool
+	}{
+		{nil, false, false}, {[]trace.Event{wipe}, true, true}, {[]trace.Event{wipe, lie}, true, false},
+		{[]trace.Event{wipe, {Kind: trace.Switch, Rule: 3, Sub: 1}}, true, false},
+	} {
+		f := newFixture(t)
+		_ = f.Side().Run.Add(0, c.events, 0, nil)
+		f.Show(0)
+		if hunts, wipes := f.hunter.Hunt() != nil, f.hunter.WipesDisks(); hunts != c.hunts || wipes != c.wipes {
+			t.Errorf("case %d: it hunts: %t, and wipes: %t", i, hunts, wipes)
+		}
+	}
+}
+
+func TestFuturesOfAnEarlierRunAreIgnored(t *testing.T) {
+	f := newFixture(t)
+	futures := NewFutures(f.Player)
+	futures.Start("first", []view.RiskPoint{{T: ms}})
+	futures.Tick()
+	futures.Start("second", []view.RiskPoint{{T: ms}})
+	futures.Tick() // the second run is not open yet
+	f.Sides[0].Script = "second"
+	f.answer(0, frame.Foreseen{Tried: 100})
+	expect(t, "results", len(futures.RiskPoints()), 0)
+	futures.Tick()
+	f.answer(0, frame.Foreseen{Tried: 100})
+	futures.Tick()
+	expect(t, "results and requests", []int{len(futures.RiskPoints()), len(f.links[0].sent)}, []int{1, 2})
+}
+
+func TestTrialsEndWithTheLastSeedOrARefusal(t *testing.T) {
+	f := newFixture(t)
+	f.open(t, 1, 1)
+	trials := NewTrials(f.Player)
+	trials.Start()
+	expect(t, "clients have work", strings.Contains(f.last(0).(frame.Try).Script, "pace 50/s"), true)
+	f.answer(0, frame.Refused{Why: "no"})
+	expect(t, "after a refusal", []any{trials.Results().Running, len(f.List)}, []any{false, 1})
+	earlier := uint32(len(f.links[1].sent))
+	trials.Start()
+	for range SeedsMax {
+		f.answer(0, frame.Tried{})
+		f.answer(1, frame.Tried{})
+	}
+	late, _ := f.Sides[1].MatchRequest(frame.Tried{}, earlier)
+	late.Take(frame.Tried{})
+	expect(t, "in the end", []any{trials.Results().Running, len(trials.Results().Runs[0]), len(trials.Results().Runs[1])}, []any{false, SeedsMax, SeedsMax})
+}

@@ -1,0 +1,155 @@
+package live
+
+import (
+	"fmt"
+	"reflect"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/frame"
+	"parley/consensus/scenario"
+	"parley/consensus/trace"
+	"parley/web/player"
+	"parley/web/texts"
+)
+
+func expect[T any](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("%s: got %+v, want %+v", what, got, want)
+	}
+}
+
+// open gives the room a run in which N1 crashes at 10 ns, and C1 of two clients is busy from 20 ns on. The relay is at 30 ns.
+func open(t *testing.T, r *Room) {
+	s := r.Sides[0]
+	r.Phase = player.Opening
+	s.HandleOpened(frame.Opened{Script: "script", Setup: scenario.Setup{Nodes: 3, Clients: 2}})
+	if err := s.Run.Add(0, []trace.Event{{T: 10, Kind: trace.Crash, Node: 1}, {T: 20, Kind: trace.Invoke, Node: consensus.Client(1), B: 1}}, 0, nil); err != nil {
+		t.Fatal(err)
+	}
+	r.Receive(frame.Head{Time: 30, Events: 2})
+}
+
+func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
+	r, link := joined(anna, storage{})
+	paused := class()
+	paused.State = frame.Paused
+	for _, c := range []struct {
+		name string
+		do   func()
+		want string
+	}{
+		{"the run opens", func() { open(t, r) }, "at 30 of 30, live, playing"},
+		{"the relay goes on", func() { r.Receive(frame.Head{Time: 40, Events: 2}) }, "at 30 of 30, live, playing, moving"},
+		{"time passes", func() { r.Tick(consensus.Second) }, "at 40 of 40, live, playing"},
+		{"a jump back", func() { r.JumpTo(5) }, "at 5 of 40"},
+		{"the room plays on", func() { r.Receive(class()); r.Receive(frame.Head{Time: 50, Events: 2}) }, "at 5 of 50"},
+		{"a step", func() { r.Step(1) }, "at 10 of 50"},
+		{"play", r.Toggle, "at 10 of 50, playing, moving"},
+		{"a jump while it plays", func() { r.JumpTo(15) }, "at 15 of 50, playing, moving"},
+		{"the replay catches up", func() { r.Tick(consensus.Second) }, "at 50 of 50, live, playing"},
+		{"the room pauses", func() { r.Receive(paused) }, "at 50 of 50, live"},
+		{"a step back", func() { r.Step(-1) }, "at 20 of 50"},
+		{"back to the room", r.GoLive, "at 50 of 50, live"},
+		{"playback", r.PlayBack, "at 0 of 50, playing, moving"},
+		{"another run opens", func() { r.Frontier = 0; open(t, r) }, "at 30 of 30, live"},
+	} {
+		c.do()
+		got := fmt.Sprintf("at %d of %d", r.T(), r.Frontier)
+		for i, is := range []bool{r.Live(), r.Playing, r.Moves()} {
+			if is {
+				got += []string{", live", ", playing", ", moving"}[i]
+			}
+		}
+		expect(t, c.name, got, c.want)
+	}
+	expect(t, "requests to the relay", len(link.sent), 0)
+}
+
+func TestAGameIsPlayedBackOnce(t *testing.T) {
+	r, link := joined(anna, storage{})
+	over := class()
+	r.Now.Game, over.Game = frame.GameVote, frame.GameOver
+	r.Receive(over)
+	for _, playsBack := range []bool{true, false} {
+		open(t, r)
+		expect(t, "it is played back", r.T() == 0 && r.Playing, playsBack)
+	}
+	r.Restart()
+	r.AdvanceGame()
+	expect(t, "the requests", link.sent, []frame.Frame{frame.Conduct{Verb: frame.NewGame}, frame.Conduct{Verb: frame.NewGame}})
+}
+
+func TestAnActionInAPausedRoomIsShownAndSpoken(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	open(t, r)
+	r.Spoken = ""
+	r.Receive(frame.Head{Time: 30, Events: 2})
+	expect(t, "spoken without an action", r.Spoken, "")
+	s := r.Sides[0]
+	_ = s.Run.Add(2, []trace.Event{{T: 30, Kind: trace.Crash, Node: 3}}, 0, nil)
+	r.Receive(frame.Head{Time: 30, Events: 3})
+	expect(t, "spoken", r.Spoken, s.Run.Sentence(2))
+}
+
+func TestAMemberWithoutANodeGetsAnIdleClient(t *testing.T) {
+	for me, want := range map[uint32]consensus.NodeID{0: consensus.None, ben: consensus.None, cleo: consensus.Client(2), 4: consensus.Client(2)} {
+		r, _ := joined(me, storage{})
+		open(t, r)
+		expect(t, "the client", r.Client(), want)
+	}
+}
+
+func TestLeavingForgetsThePlaceAndFreesNodesOnlyInTheLobby(t *testing.T) {
+	kept := storage{}
+	r, link := joined(ben, kept)
+	r.Sides[0].Ready = true
+	r.Join("https://parley.example")
+	r.Receive(frame.Joined{Member: ben, Token: "token"})
+	r.Leave()
+	expect(t, "the requests", link.sent, []frame.Frame{frame.Join{Address: "wss://parley.example/rooms/abc/socket", Room: "abc", Token: "token"}, frame.Leave{}})
+	again := New(r.Player, kept, "abc")
+	again.BorrowToken()
+	expect(t, "the token of the next visit", again.Token, "")
+}
+
+func TestATabKeepsItsOwnToken(t *testing.T) {
+	r := New(player.New([]player.Link{new(relay)}), storage{keptRoom + "abc": "own", keptPlaces: "abc other"}, "abc")
+	r.BorrowToken()
+	expect(t, "the token", r.Token, "own")
+}
+
+func TestOnlyTheCreatorSwitchesQuestionsOnAndOnlyOnce(t *testing.T) {
+	for created, want := range map[bool]int{true: 1, false: 0} {
+		r, link := joined(anna, storage{})
+		r.JustCreated = created
+		for range 2 {
+			r.Synced = false // as after a lost connection
+			r.Receive(class())
+		}
+		expect(t, "requests", len(link.sent), want)
+	}
+}
+
+func TestNamesLoseInvisibleCharacters(t *testing.T) {
+	for _, c := range "\x1f\u007f\u009f\u00ad\u200b\u200e\u200f\u2028\u202e\u2060\u206f\ufeff\ufff9\ufffd" {
+		r, _ := joined(anna, storage{})
+		state := class()
+		state.Members[1].Name = "B" + string(c) + "en"
+		r.Receive(state)
+		expect(t, "the name", r.NodeAndWho(2)+", "+r.NodeAndWho(4), "N2 Ben, N4")
+	}
+	expect(t, "visible characters", CheckName("~¡字\u2070😀"), "")
+}
+
+func TestALostConnectionAllowsNothing(t *testing.T) {
+	r, link := joined(cleo, storage{})
+	r.Receive(frame.Questions{Asking: frame.AsksOn, List: []frame.Question{{Number: 1, Kind: frame.WhoLeads, Open: true}}})
+	r.Joining = true
+	r.Receive(frame.Line{State: frame.Lost, Again: 1000})
+	r.Reply(1)
+	r.AskEarlierRun(1, nil)
+	lost := texts.Count("room.lost", 1)
+	expect(t, "the state", []any{len(link.sent), r.Joining, r.Spoken, r.WhyCannotPlay(), r.WhyCannotAct()}, []any{0, true, lost, lost, lost})
+}
