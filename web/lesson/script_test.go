@@ -69,3 +69,33 @@ func TestMinutes(t *testing.T) {
 		}
 	}
 }
+
+func TestMistakesInTheFilesOfALesson(t *testing.T) {
+	for _, c := range []struct{ steps, texts, want string }{
+		{"when n1 is up", "", "the first line is"},
+		{"lesson 0 raft", "", "write a number from 1 to 99"},
+		{"read raft.pdf", "", "write an address"},
+		{"tell", "", "a name of one word"},
+		{"tell two words", "", "a name of one word"},
+		{"tell a\nuntil n1 is up", "", `has no line "until"`},
+		{"tell a\nright b", "", `has no line "right"`},
+		{"tell a\ngoal n1 is up", "", `has no line "goal"`},
+		{"tell a\nbuttons heal", "", `has no line "buttons"`},
+		{"tell a\nsolution at +1ms heal all", "", `has no line "solution"`},
+		{"do a\nbuttons heal none fly", "", "or none, not fly"},
+		{"do a", "", `add a line "goal"`},
+		{"predict a\nright b: n1 is up", "", "two to four answers"},
+		{"tell a", "", "the file is missing"},
+		{"tell a", "author: Ada", "only the lines title:"},
+		{"tell a", "== a\nText.", "the title is missing"},
+		{"tell a", "== a\n> Because.", "explains the answer before it"},
+		{"decide a", "== a\n> Because.\n> And so.", "before it, once"},
+		{"do a", "== a\n= Done.", "a task needs a hint"},
+		{"predict a\nwrong b", "== a\n- b: B", "the answer b needs its text"},
+		{"predict a\nwrong b", "== a\n- b:\n> No.", "the answer b needs its text"},
+	} {
+		if _, mistakes := Parse("a", Files{stepsFile: c.steps, "en.txt": c.texts}, "en"); !strings.Contains(fmt.Sprint(mistakes), c.want) {
+			t.Errorf("%q with %q: %v, want %s", c.steps, c.texts, mistakes, c.want)
+		}
+	}
+}

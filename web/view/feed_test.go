@@ -341,3 +341,58 @@ at 4s crash n3
 		t.Errorf("the story begins with\n%s\nrepeats\n%s\nand says after the crash\n%s", told(first), told(repeated), told(afterCrash))
 	}
 }
+
+func TestTheFeedShowsExactlyWhatIsAskedFor(t *testing.T) {
+	s := &newRun(t, everyAction).until(200 * ms).run
+	for _, level := range []view.Level{view.Story, view.Everything} {
+		at := s.Moment(49 * ms)
+		few := s.Feed(at, view.FeedQuery{After: 3, Level: level})
+		seen := s.Feed(at, view.FeedQuery{After: 99, Level: level, Until: 50 * ms})
+		if len(few) != 3 || len(seen) == 0 || seen[len(seen)-1].T != 50*ms || len(s.Feed(s.At(s.Len()), view.FeedQuery{After: 3, Level: level})) > 0 {
+			t.Errorf("level %d: %d lines follow the cursor, and up to 50 ms these: %+v", level, len(few), seen)
+		}
+	}
+	for n := 1; n < 80; n++ {
+		first, end := s.Block(n - 1)
+		for _, l := range s.Feed(s.At(n), view.FeedQuery{Before: 9, After: 9, Level: view.Everything}) {
+			if l.Now != (l.Event >= first && l.Event < end) {
+				t.Fatalf("after %d events the line %+v is highlighted wrongly", n, l)
+			}
+		}
+	}
+}
+
+func TestTheCodeShowsTheRulesThatAreInUse(t *testing.T) {
+	for setup, want := range map[string]string{
+		"":                                 "",
+		"option pre-vote on":               "pre-vote",
+		"at 50ms operator: transfer n2":    "transfer",
+		"at 50ms option check-quorum on\n": "check-quorum",
+	} {
+		s := &newRun(t, "nodes 3\n"+strings.Replace(setup, "at 50ms", "at 1ms timeout n1\nat 50ms", 1)+"\n").until(100 * ms).run
+		st, used := s.State(s.Len()), map[string]bool{}
+		for i, r := range s.Protocol.Rules {
+			mechanism, inUse := r.Option+r.Operation, s.InUse(st, consensus.RuleID(i+1))
+			if mechanism == "" && !inUse {
+				t.Errorf("the basic rule %s is not in use", r.ID)
+			}
+			used[mechanism] = used[mechanism] || inUse
+		}
+		for _, mechanism := range []string{"pre-vote", "transfer", "check-quorum"} {
+			if used[mechanism] != (mechanism == want) {
+				t.Errorf("with %q, %s is in use: %t", setup, mechanism, used[mechanism])
+			}
+		}
+	}
+}
+
+func TestAQuietPeriodHasNoEventsAndNoMessages(t *testing.T) {
+	const script = "option election-timeout-max 20s\noption election-timeout-min 10s\nlatency 1s\npatience 60s\nat 301ms request c1: set x 1\n"
+	for start, want := range map[string]bool{"301ms": true, "300ms": false} {
+		s := &newRun(t, strings.Replace(script, "301ms", start, 1)).until(1200 * ms).run
+		scale := view.NewScale(1200*ms, s)
+		if shortened := s.Timeline(100, scale, 1200*ms).Quiet; scale.Quiet(100*ms) != want || scale.Quiet(1000*ms) || (len(shortened) == 1) != want {
+			t.Errorf("with a request at %s the timeline is shortened at %v", start, shortened)
+		}
+	}
+}

@@ -1,0 +1,92 @@
+package draft
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/registry"
+	"parley/consensus/replay/rerun"
+	"parley/consensus/scenario"
+	"parley/consensus/sim"
+	"parley/web/view"
+)
+
+// newDraft returns the figure of a run in which N1 leads from 21 ms on, commits x=1 at 80 ms and crashes at 100 ms.
+func newDraft(t *testing.T) *Draft {
+	must := func(err error) {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	script, err := scenario.Parse("nodes 3\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\nat 50ms request c1 via n1: set x 1\nat 100ms crash n1\n")
+	must(err)
+	config, err := registry.Config(script.Setup)
+	must(err)
+	w, err := sim.New(config)
+	must(err)
+	must(w.Schedule(script.Actions))
+	w.RunUntil(consensus.Second, 0)
+	_, events := w.Drain()
+	run := new(view.Run)
+	run.Open(w.Protocol(), w.Machine(), script.Setup)
+	must(run.Add(0, events, 0, nil))
+	recording, err := rerun.Record(script, config, 100*consensus.Millisecond, 10_000)
+	must(err)
+	code, _ := recording.Link()
+	d, err := New("https://parley.example", code, "", run)
+	must(err)
+	return d
+}
+
+func TestCaptionsStayInTheOrderOfTimeAndWithinTheRun(t *testing.T) {
+	d := newDraft(t)
+	for _, c := range []struct{ what, value, want string }{
+		{"t", "50ms", ""},
+		{"suggest", "", "80ms 100ms"},
+		{"t", "0s", "80ms 100ms"},
+		{"suggest", "", "21ms 80ms 100ms"}, // the commit of the no-op gets none
+		{"later 2", "", "21ms 80ms 100ms"},
+		{"earlier 0", "", "11ms 80ms 100ms"},
+		{"delete 1", "", "11ms 100ms"},
+		{"delete 2", "", "11ms 100ms"},
+		{"later 2", "", "11ms 100ms"},
+		{"caption 2", "text", "11ms 100ms"},
+		{"show 2", "", "11ms 100ms"},
+		{"add", "999000000", "11ms 100ms 100ms"},
+	} {
+		d.Do(c.what, c.value)
+		var moments []string
+		for _, caption := range d.captions {
+			moments = append(moments, scenario.FormatSpan(caption.At))
+		}
+		if got := strings.Join(moments, " "); got != c.want {
+			t.Fatalf("after %s the captions are at %q, want %q", c.what, got, c.want)
+		}
+	}
+	if text := d.captions[2].Caption; d.Focus() != captionID(2) || !strings.HasPrefix(text, "N1 crashes") {
+		t.Errorf("the new caption says %q, and %s has the focus", text, d.Focus())
+	}
+	if d.Do("show 0", ""); d.PreviewMoment() != "11ms" {
+		t.Errorf("the preview shows %s", d.PreviewMoment())
+	}
+}
+
+func TestEachEditAddsItsSignToTheForm(t *testing.T) {
+	d := newDraft(t)
+	for _, c := range []struct{ what, value, sign string }{
+		{"phone", "yes", "width:320px"},
+		{"suggest", "", `data-do="undo">`},
+		{"t", "50ms", "<li data-off"},
+		{"part logs", "yes", `data-do="part logs" checked`},
+		{"theme", "dark", `value="dark" selected`},
+		{"title", "Raft 09: a|z", "#raft-09-a-z"},
+		{"uncopied", "", `role="alert"`},
+		{"short", "abc", "/s/abc.svg"},
+	} {
+		before := strings.Contains(d.Form(), c.sign)
+		if d.Do(c.what, c.value); before || !strings.Contains(d.Form(), c.sign) {
+			t.Errorf("%s: %q was there before (%t), or is missing", c.what, c.sign, before)
+		}
+	}
+}
