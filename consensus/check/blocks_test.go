@@ -37,13 +37,17 @@ func TestBlocksFindsWhatIsBrokenAndWhoIsGuilty(t *testing.T) {
 	const unlocked = disagree + "; lock-respected N4 term=5 A=2"
 	playCourses(t, p, func() trace.Watcher { return check.NewBlocks(p, 4) }, map[string]course{
 		"one block in two rounds": {story(decides(2, 1, red), decides(3, 2, red)), ""},
-		"two heights":             {story(decides(2, 1, red), decides(3, nextHeight, blue)), ""},
-		"two blocks, told once":   {story(split, decides(4, 9, blue)), disagree},
-		"at a later height":       {story(decides(2, nextHeight, red), decides(3, nextHeight, blue)), "agreement N3 N2 term=4096 A=5 B=1"},
-		"a former liar decides":   {story(lies(2, consensus.Bluff), lies(2, consensus.Honest), split), ""},
-		"a wiped node decides":    {story(note(trace.Wipe, 3, 0), split), ""},
-		"an answer was turned":    {story(note(trace.Lie, 3, 0), split), ""},
-		"it has never lied":       {story(lies(3, consensus.Honest), split), disagree},
+		"other events with these numbers": {story(
+			prevote(0, red, 4), trace.Event{Kind: trace.Loss, Rule: 1, Node: 1, Sub: consensus.Prevote, A: 4}, trace.Event{Kind: trace.Send, Rule: 2, Node: 1},
+			trace.Event{Kind: trace.Rule, Rule: 3, Node: 1}, trace.Event{Kind: trace.Invoke, Node: 1}, trace.Event{Kind: trace.Retry, Node: c1, B: 1},
+			accepted(2, 1, 1, 1), executes(1, c1, 1), split), "validity N1 A=3; " + disagree},
+		"two heights":           {story(decides(2, 1, red), decides(3, nextHeight, blue)), ""},
+		"two blocks, told once": {story(split, decides(4, 9, blue)), disagree},
+		"at a later height":     {story(decides(2, nextHeight, red), decides(3, nextHeight, blue)), "agreement N3 N2 term=4096 A=5 B=1"},
+		"a former liar decides": {story(lies(2, consensus.Bluff), lies(2, consensus.Honest), split), ""},
+		"a wiped node decides":  {story(note(trace.Wipe, 3, 0), split), ""},
+		"an answer was turned":  {story(note(trace.Lie, 3, 0), split), ""},
+		"it has never lied":     {story(lies(3, consensus.Honest), split), disagree},
 
 		"a request and a no-op":   {story(invoke(2), invoke(1), executes(1, c1, 2), executes(1, consensus.None, 0)), ""},
 		"a command of the clock":  {story(trace.Event{Kind: trace.Invoke, Node: consensus.Clock, B: 1}, executes(1, consensus.Clock, 1)), ""},

@@ -191,6 +191,10 @@ func TestWhoIsReported(t *testing.T) {
 				entry(3, 1, 1, 7), elected(3, 3), elected(4, 4)),
 			"leader-completeness N3 N2 term=3 A=2 B=2; leader-completeness N4 N1 term=4 A=1 B=1",
 		},
+		"committed in its own term": {story(elected(3, 2), term(1, 2), entry(1, 1, 2, 7), note(trace.Commit, 1, 1)), ""},
+		"its snapshot covers it": {
+			story(term(1, 1), entry(1, 1, 1, 7), note(trace.Commit, 1, 1), entry(2, 1, 2, 8), note(trace.Compact, 2, 2), note(trace.Truncate, 2, 2), elected(2, 3)), "",
+		},
 		"a leader drops what is committed": {
 			story(term(1, 1), entry(1, 1, 1, 7), note(trace.Commit, 1, 1), elected(1, 2), note(trace.Truncate, 1, 1)),
 			"leader-completeness N1 N1 term=2 A=1 B=1",

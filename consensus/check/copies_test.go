@@ -31,6 +31,8 @@ func TestCopiesFindsWhatIsBroken(t *testing.T) {
 		"the new primary has it":       {story(written, has(1, 2), crash, role(2, leader)), ""},
 		"only a backup has it":         {story(written, has(1, 3), crash, role(2, leader)), lost},
 		"a loss is told once":          {story(written, crash, role(2, leader), done(1), note(trace.Truncate, 1, 1), role(2, follower), role(3, leader)), lost},
+		"a retry is no answer":         {story(role(1, leader), has(1, 1), trace.Event{Kind: trace.Retry, Node: c1, B: 1}, crash, role(2, leader)), ""},
+		"the last node takes over":     {story(written, crash, role(3, leader), has(2, 3), done(2), note(trace.Crash, 3, 0), role(2, leader)), "durability N3 A=1 B=128 C=1; durability N2 A=1 B=128 C=2"},
 		"two writes at once":           {story(written, has(2, 1), done(2), crash, role(2, leader)), "durability N2 A=2 B=128 C=2"},
 		"no answer, and a read":        {story(role(1, leader), has(1, 1), done(2), crash, role(2, leader)), ""},
 		"answered after the change":    {story(has(1, 1), role(2, leader), done(1)), lost},
@@ -45,6 +47,7 @@ func TestCopiesFindsWhatIsBroken(t *testing.T) {
 
 		"it yields to the one it replaced": {story(role(1, leader), follows(2, 1), role(2, leader), follows(2, 2), follows(2, consensus.None), follows(2, 1)), two + "; newest-wins N2 N1"},
 		"that one has taken over again":    {story(role(1, leader), follows(2, 1), role(1, follower), role(2, leader), role(1, leader), follows(2, 1)), "one-primary N1 N2"},
+		"it yields to the last node":       {story(follows(2, 3), role(2, leader), follows(2, 3)), "newest-wins N2 N3"},
 		"it yields to another one":         {story(follows(2, 1), role(2, leader), follows(2, 3)), ""},
 		"a backup follows again":           {story(role(1, leader), follows(2, 1), follows(2, 1)), ""},
 

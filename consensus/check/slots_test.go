@@ -127,6 +127,7 @@ func TestSlotsFindsWhatIsBroken(t *testing.T) {
 		"the same promise again":        {story(promised(1, two, 0), promised(1, two, 0)), nil},
 		"the number of another client":  {story(trace.Event{Kind: trace.Invoke, Node: c1 + 1, B: 1}, accepted(1, 1, one, 1), is(trace.Chosen, 1, 1)), invented},
 		"a no-op with a command":        {story(trace.Event{Kind: trace.Entry, Node: 1, A: 1, Term: one, C: 7}, is(trace.Chosen, 1, 1)), invented},
+		"a request of a node":           {story(trace.Event{Kind: trace.Entry, Node: 1, A: 1, Term: one, Peer: 2, B: 1}, is(trace.Chosen, 1, 1)), invented},
 		"a request without a number":    {story(invoke(1), trace.Event{Kind: trace.Entry, Node: 1, A: 1, Term: one, Peer: c1}, is(trace.Chosen, 1, 1)), invented},
 		"invented during a later start": {story(boot(1)[0], learned(1, 1, one, 1), is(trace.Chosen, 1, 1)), invented},
 		"a disagreement is told once": {story(invoke(2), executed(1, 1, one, 1), executed(2, 1, one, 2), accepted(2, 1, two, 2), is(trace.Chosen, 2, 1)),

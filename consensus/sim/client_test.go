@@ -340,6 +340,16 @@ func TestAPausedClientSendsNothing(t *testing.T) {
 	want(t, only(h.until(160*ms), trace.Invoke), "invoke C2 40ms", "invoke C2 80ms", "invoke C1 90ms", "invoke C1 120ms", "invoke C2 160ms")
 }
 
+// Without clients there is no load.
+func TestNoLoadWithoutClients(t *testing.T) {
+	s := quietSetup(1, 0)
+	s.Dials[scenario.Pace] = 25_000
+	h := handPlayed(t, s)
+	if h.until(0); !h.w.Idle() {
+		t.Error("the World waits for a load that nobody can send")
+	}
+}
+
 // A disk of the setup can name a client or a machine that the run does not have. Nothing is sent to them.
 func TestNothingIsSentToUnknownReceivers(t *testing.T) {
 	h := handPlayed(t, quietSetup(1, 1))

@@ -48,6 +48,24 @@ func TestAPausedNodeCatchesUpInOrder(t *testing.T) {
 	h.refuse(h.parse("at 0s pause n2 1ms"), "N2 is down")
 }
 
+// A timer that has expired during a pause does not fire if an earlier input cancels it. The inputs behind it still come.
+func TestACancelledTimerDoesNotBlockTheInbox(t *testing.T) {
+	h := handPlayed(t, quietSetup(2, 0))
+	h.play = func(k *sim.Work, out *consensus.Effects) {
+		switch {
+		case k.Node == 2 && k.At == 0:
+			ping(1, "x")(out)
+		case k.At == 0:
+			out.Set(0, 12*ms)
+		default:
+			out.Cancel(0)
+		}
+	}
+	h.schedule("at 0s pause n1 50ms", "at 5ms copy 1")
+	h.until(20 * ms)
+	want(t, h.until(100*ms), "wake N1 50ms", "deliver N1 50ms", "timer-cancel N1 50ms", "deliver N1 50ms")
+}
+
 // What a step sends leaves the node when its write is durable and its pause is over, whichever comes later.
 func TestAPauseDuringAWrite(t *testing.T) {
 	after := func(pause string) []trace.Event {
