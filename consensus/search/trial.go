@@ -58,7 +58,8 @@ type trial struct {
 	lastRule [consensus.NodesMax + 1]consensus.RuleID // by node
 }
 
-// observeRule records the rule of an event in pairs and missed.
+// observeRule records the rule of an event in pairs and missed. The cause of a Loss and the lie of a Send are in the
+// same field, and count like rules. That only steers which runs are tried next.
 func (t *trial) observeRule(e *trace.Event) {
 	pair := rulePair{t.lastRule[e.Node], e.Rule}
 	if _, ok := t.pairs[pair]; !ok {

@@ -1,5 +1,7 @@
 package sim
 
+import "parley/consensus"
+
 // Marks returns the numbers of events at the checkpoints of a History, for tests.
 func (h *History) Marks() (at []int) {
 	for _, m := range h.checkpoints {
@@ -17,6 +19,9 @@ func (w *World) Recount() int {
 	for i := range w.nodes {
 		n := &w.nodes[i]
 		held += diskFactor*n.disk.size + len(n.unsynced)
+		if e, ok := w.host.Engine(n.id).(consensus.Caching); ok {
+			held += e.CachedBytes()
+		}
 		if n.writing {
 			held += sizeOf(&n.effects)
 		}
