@@ -154,6 +154,7 @@ func TestKeysForTimeAndSpeed(t *testing.T) {
 	p, other := pausedAt(t, ledByN4, 0), pausedAt(t, ledByN4, 0)
 	p.Press(page.Key{Name: "ArrowRight", Shift: true})
 	other.keys(strings.Repeat("ArrowRight ", 11) + "ArrowLeft")
+	expect(t, "the keys have moved the run", p.Player.T() > 0, true)
 	expect(t, "a long step", p.Side().Cursor, other.Side().Cursor)
 	p.keys("+ = + -")
 	expect(t, "the speed", p.Player.Speed, view.SpeedDefault+2)
@@ -379,5 +380,29 @@ func TestADuelNeedsTwoNodesThatAreUp(t *testing.T) {
 			got += request[:len("c1 via n1")] + ", "
 		}
 		expect(t, script, got, want)
+	}
+}
+
+func TestClicksOnASideThatIsGoneAreIgnored(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	want := p.state()
+	p.HoverOn(1, view.Pick{Node: 1, T: -1})
+	p.ChooseOn(1, view.Pick{Node: 1, T: -1}, 1, 1)
+	expectState(t, "the page", p.state(), want)
+}
+
+func TestOnAPhoneEscapeLeavesTheDrawerAlone(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.Narrow, p.Fold.Drawer = true, false
+	p.keys("1 Escape")
+	expect(t, "the selection", p.Side().Selected, player.Nothing)
+}
+
+func TestAPartitionNeedsTwoGroups(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	for _, group := range []consensus.NodeSet{{}, consensus.FirstNodes(5)} {
+		p.Popover.Group = group
+		p.acted(p.PartitionGroups)
+		expect(t, "the actions and the notices", p.actionsOf(0)+p.notices(), "timeout n4")
 	}
 }

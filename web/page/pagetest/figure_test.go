@@ -554,3 +554,29 @@ func TestAnArticlePlaysAndPausesTheTaskOfALesson(t *testing.T) {
 		expect(t, c[0]+" "+c[1], fmt.Sprint(f.messages(), f.Player.Playing), c[2])
 	}
 }
+
+func TestAChangedFigurePlaysLikeThePlayground(t *testing.T) {
+	f := frameOf(t, leaderCrash, snippet.Look{T: "m1", Until: "260ms", Mode: "play", Loop: "1"})
+	f.do("act", "crash n2")
+	f.do("play", "")
+	f.playTo() // it does not loop
+	expect(t, "the end", f.Player.T(), 260*ms)
+	f.acted(f.figure.BackToAuthor)
+	f.until("the end", func() bool { return f.Player.T() == 260*ms })
+	f.until("the beginning of the author's loop", func() bool { return f.Player.T() == 250*ms })
+}
+
+func TestAFigureStopsBeyondItsAuthorsRun(t *testing.T) {
+	f := frameOf(t, "nodes 3\nfor 100ms\n", snippet.Look{Until: "3s", Speed: "100"})
+	f.playTo()
+	expect(t, "the end", f.Player.T(), 3*second)
+}
+
+func TestAFigureIsSentBeyondTheEndOfItsRun(t *testing.T) {
+	f := frameOf(t, "nodes 1\nclients 0\nat 1ms crash n1\n", snippet.Look{})
+	last := f.Side().Run.Len() - 1
+	f.do("seek", fmt.Sprint("e", last))
+	expect(t, "the error at the last event", f.last("error", "text"), nil)
+	f.do("seek", fmt.Sprint("e", last+1))
+	contains(t, "the error after it", fmt.Sprint(f.last("error", "text")), fmt.Sprint("This run has no event e", last+1))
+}

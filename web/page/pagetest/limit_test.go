@@ -47,16 +47,18 @@ func TestNinetyNineRequestsCanWait(t *testing.T) {
 	}
 }
 
-func TestANewRunHasOneToNineNodes(t *testing.T) {
+func TestANewRunHasOneToTenNodes(t *testing.T) {
 	p := open(t, nil)
 	for _, c := range []struct {
 		typed string
 		nodes int
 	}{{"0", 5}, {"11", 5}, {"10", 10}, {"1", 1}} {
+		p.Player.List = nil
 		p.Forms.Nodes.Edit(c.typed)
 		if p.acted(p.NewRun); p.Side().Run.Setup.Nodes != c.nodes {
 			t.Errorf("after asking for %s nodes the run has %d, want %d", c.typed, p.Side().Run.Setup.Nodes, c.nodes)
 		}
+		expect(t, "the form itself refuses "+c.typed, p.Forms.Nodes.Problem != "" && p.notices() == "", c.nodes == 5)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/frame"
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/texts"
@@ -114,5 +115,21 @@ func TestWhatAScreenReaderHearsOfASelection(t *testing.T) {
 		p.OpenPopover(page.PopoverHelp)
 		p.keys(c[0])
 		expect(t, "the words and the panel after "+c[0], fmt.Sprint(p.Player.Spoken, p.Popover.Kind), fmt.Sprint(c[1], page.PopoverNone))
+	}
+}
+
+// A lesson and a question report a broken promise themselves, and often ask the class to predict it.
+func TestWhereARoomShowsTheAlarm(t *testing.T) {
+	for _, c := range []struct {
+		lesson string
+		asking frame.Asking
+		shown  bool
+	}{{"", frame.AsksNever, true}, {"leader-crash", frame.AsksNever, false}, {"", frame.AsksOn, false}} {
+		r := newRelay()
+		r.script, r.now, r.room.Lesson = withoutMajority+twoCandidates, 100*ms, c.lesson
+		p, _ := inRoom(t, r)
+		r.say(frame.Questions{Asking: c.asking})
+		_, shown := p.Alarm(p.Side())
+		expect(t, fmt.Sprintf("%+v", c), shown, c.shown)
 	}
 }

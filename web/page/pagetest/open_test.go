@@ -13,6 +13,7 @@ import (
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/share"
+	"parley/web/snippet"
 	"parley/web/texts"
 	"parley/web/view"
 )
@@ -210,8 +211,51 @@ func TestALargeClusterWithALiarKeepsItsSize(t *testing.T) {
 	p.acted(func() { p.ChooseAlgorithm("nothing") })
 	expect(t, "an unknown algorithm begins a run", p.CanUndo(), false)
 	p.acted(func() { p.ChooseAlgorithm("tendermint") })
-	expect(t, "the run", fmt.Sprint(p.Side().Run.Setup.Nodes, " ", p.actionsOf(0)), "7 lie n7 two-faced to n1")
+	expect(t, "the run", fmt.Sprint(p.Side().Title(), " ", p.Side().Run.Setup.Nodes, " ", p.actionsOf(0)), "Tendermint 7 lie n7 two-faced to n1")
 	p.Forms.Seed.Edit("7")
 	p.acted(p.NewRun)
 	expect(t, "the notice of a run without liars", p.notices(), "This is a new run with the seed 7.")
+}
+
+func TestANewRunEndsWhatWasGoingOn(t *testing.T) {
+	p := comparedAt(t, ledByN4, "engine synod\n", 100*ms)
+	p.ToggleOwn()
+	p.Trials.Start()
+	p.Player.Fail("That went wrong.")
+	p.Forms.Seed.Edit("1")
+	p.acted(p.NewRun)
+	expect(t, "the dialog or the trials go on", p.Own.Open || p.Trials.Results().Running, false)
+	expect(t, "the notices", p.notices(), "This is a new run with the seed 1.")
+
+	p = loadAt(t, shortStory, storage{})
+	p.acted(p.SameSeed)
+	p.play(second / 10)
+	expect(t, "the story of the run before begins, or is given up aloud", p.Lesson() != nil || len(p.Player.List) != 1, false)
+}
+
+func TestARefusedLinkLeadsBackToTheLatestRun(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.dropTrace(twoLeaders)
+	for _, traced := range []bool{true, false} {
+		p.acted(func() { p.OpenAddress("s=nothing") })
+		expect(t, "the trace is shown", p.Side().Traced, traced)
+		p.acted(p.CloseTrace)
+	}
+}
+
+func TestEachModeComesBackAfterItsEngineWasLost(t *testing.T) {
+	inLesson, _ := learn(t, "learn/leader-crash/3", storage{})
+	compared := comparedAt(t, ledByN4, ledByN1, 100*ms)
+	compared.keys("2 c")
+	figure := frameOf(t, leaderCrash, snippet.Look{T: "m1", Mode: "play"})
+	figure.do("act", "crash n2")
+	figure.do("seek", "300ms")
+	for name, p := range map[string]*visitor{"a lesson": inLesson, "a comparison": compared, "a figure that was changed": figure.visitor} {
+		p.Player.List = nil
+		want := p.version()
+		p.LoseWorker(0, "stopped")
+		p.acted(p.StartAgain)
+		expect(t, name, p.version(), want)
+		expect(t, name+": the phase", p.Player.Phase, player.Running)
+	}
 }

@@ -332,3 +332,16 @@ func TestInspectorShowsTheProgressOfFollowers(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichMachineBecomesTheNewMember(t *testing.T) {
+	for actions, want := range map[string]consensus.NodeID{
+		"at 100ms add n4\n":                                              4,
+		"at 100ms add n4\nat 110ms crash n4\n":                           5,
+		"at 100ms operator: remove n3\n":                                 4, // N3 still has its log
+		"at 100ms wipe n3\nat 100ms partition n3\nat 110ms restart n3\n": 4, // N3 is still a member
+	} {
+		p := pausedAt(t, ledByN1+actions, 200*ms)
+		expect(t, actions+"the notices", len(p.Player.List), 0)
+		expect(t, actions+"the machine", p.SpareMachine(), want)
+	}
+}

@@ -279,3 +279,23 @@ func TestJournalOfAnOwnEngine(t *testing.T) {
 `)
 	expect(t, "the trace is shown", p.Side().Traced && !p.Own.Open, true)
 }
+
+func TestAFileOfAnEngineAtAnAwkwardMoment(t *testing.T) {
+	p, _ := firstVisit(t)
+	p.OpenEngine("closed.wasm", build('a'))
+	p.acted(p.ToggleOwn)
+	expect(t, "the algorithm after the dialog was closed", p.chosenAlgorithm(), "Raft")
+
+	p.SameSeed()
+	p.drop("early.wasm", build('a'))
+	expect(t, "the algorithm after a run was being opened", p.chosenAlgorithm(), "early.wasm")
+	for _, p.Tab = range []page.Tab{page.TabRules, page.TabCode, page.TabEngine} {
+		expect(t, "the panel for "+string(p.Tab), p.Panel(), page.TabEngine)
+	}
+
+	p.acted(func() { p.EnterLesson("learn/leader-crash/3") })
+	expect(t, "the panel of the engine in a lesson", p.Panel(), page.TabCode)
+	p.drop("in-lesson.wasm", build('a'))
+	expect(t, "the algorithm after a lesson", p.chosenAlgorithm(), "in-lesson.wasm")
+	expect(t, "the lesson goes on", p.Lesson(), nil)
+}

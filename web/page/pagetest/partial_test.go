@@ -53,6 +53,7 @@ func TestVariantsUnderPartialConnectivity(t *testing.T) {
 		p.ShowVariants(0)
 		p.click(c.fault)
 		p.acted(func() { p.OpenVariant(c.row) })
+		expect(t, "it plays from just before the fault", p.Player.Playing && p.Player.T() == p.Variants.Results()[0].At-20*ms, true)
 		p.pass(2 * consensus.Second)
 		one, other := p.Player.Sides[0], p.Player.Sides[1]
 		expect(t, "the titles", one.Title()+" | "+other.Title(), "Raft | "+c.title)
@@ -93,4 +94,5 @@ func TestEachRunGetsTheCutsThatFitItsLeader(t *testing.T) {
 	p.acted(func() { p.CutPartly(scenario.Chained) })
 	expect(t, "the first run", p.actionsOf(0), "timeout n4; cut n4 > n1; cut n1 > n4")
 	expect(t, "the second run", p.actionsOf(1), "timeout n1; cut n1 > n3; cut n3 > n1")
+	expect(t, "the notices", p.notices(), "")
 }

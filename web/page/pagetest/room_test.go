@@ -741,3 +741,27 @@ func TestARoomAndALessonExcludeEachOther(t *testing.T) {
 	expect(t, "how often Back has left the room", r.left, 1)
 	p.says("N3 has crashed")
 }
+
+func TestAFrameOfTheOwnRunDoesNotReachTheRoom(t *testing.T) {
+	p, _ := pausedAt(t, ledByN4, 100*ms).connect()
+	p.store["run.room.abc"] = "secret"
+	p.CrashLeader()
+	p.engines[0].turn() // the answer is on its way
+	r := newRelay()
+	r.p, p.relay = p, r
+	p.EnterRoom("abc")
+	p.engines[0].turn()
+	expect(t, "the page shows a run before the relay has sent one", p.Player.Phase == player.Running, false)
+	p.pump()
+	p.OpenTrace("xyz")
+	contains(t, "the notice about a trace", p.notices(), "Leave the room first")
+	expect(t, "the trace is read", p.Reading.Waiting, false)
+}
+
+func TestWhetherTheOwnerRunsANodeIsRemembered(t *testing.T) {
+	p := newVisitor(t, storage{})
+	for _, on := range []bool{true, false} {
+		p.SetRunsNode(on)
+		expect(t, "after a reload", newVisitor(t, p.store).RunsNode(), on)
+	}
+}

@@ -273,6 +273,9 @@ func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
 		}
 		expect(t, "the moment", fmt.Sprint(p.Screen().Time.Now, " ", p.Player.Playing), c.now+" false")
 	}
+	p.JumpTo(0)
+	p.ReceiveTrace(p.Side().Head)
+	expect(t, "the moment after more of the trace has come", p.Player.T(), 0)
 }
 
 func TestWhatGoingOnFromATraceSays(t *testing.T) {

@@ -269,3 +269,13 @@ func TestWhenAReplayIsOffered(t *testing.T) {
 	}
 	expect(t, "the rule that is explained", p.Rules.Open, once.ID)
 }
+
+func TestOpeningTheListOfRulesSortsIt(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	row, place := p.rule("raft.vote-once")
+	for _, want := range []int{0, place} {
+		p.acted(func() { p.SwitchRule(row.ID, want == 0) })
+		_, now := p.rule("raft.vote-once")
+		expect(t, "the place of the rule", now, want)
+	}
+}
