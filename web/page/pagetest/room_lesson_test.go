@@ -166,7 +166,7 @@ func TestTheWordsOfTheQuestionsOfARoom(t *testing.T) {
 		{frame.Question{Kind: frame.OfLesson, Index: 9}, ""},
 		{frame.Question{Kind: frame.WhoLeads, Term: 2, Right: 4, Open: true}, "Who wins the election of term 2? | N1 | N2 Ben | N3 | N4 | N5 | Nobody"},
 		{frame.Question{Kind: frame.WhoLies, Right: 2}, "Who is the traitor? | N1 | *N2 Ben | N3 | N4 | N5"},
-		{frame.Question{Kind: frame.WillSurvive, Node: 3, Index: 2, Right: frame.Yes}, "The leader N3 has crashed. It had not committed x=1. Will the next leader have it? | *Yes | No"},
+		{frame.Question{Kind: frame.WillSurvive, Node: 3, Index: 2, Client: consensus.Client(1), Seq: 1, Right: frame.Yes}, "The leader N3 has crashed. It had not committed x=1. Will the next leader have it? | *Yes | No"},
 	} {
 		expect(t, fmt.Sprintf("%+v", c.asked), words(p.RoomQuestion(&c.asked)), c.want)
 	}
