@@ -2,6 +2,7 @@ package foreign
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -124,5 +125,52 @@ func BenchmarkFormats(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func TestCCFMessagesKeepTheirContents(t *testing.T) {
+	var got []string
+	for _, r := range recordsOf(t, "CCF", ccfSample) {
+		if m := r.Sent; m != nil {
+			got = append(got, fmt.Sprintf("%s to %s, %d entries, ok %t, leader %q, %v", m.Kind, m.To, m.Entries, valueOf(m.OK), valueOf(r.Leader), m.Fields))
+		} else if m := r.Received; m != nil && m.Kind == RequestVoteReply {
+			got = append(got, fmt.Sprintf("granted by %s: %t", m.From, valueOf(m.OK)))
+		} else if r.Voters != nil {
+			got = append(got, fmt.Sprint("voters ", r.Voters))
+		} else if r.Commit != nil && len(got) == 3 && *r.Commit > 0 {
+			got = append(got, fmt.Sprintf("commit %d of %d", *r.Commit, r.Last.Index))
+		}
+	}
+	const want = `voters [0 1]
+AppendEntries to 1, 2 entries, ok false, leader "", map[idx:2 leader_commit_idx:0 prev_idx:0 prev_term:0 term_of_idx:2]
+AppendEntries reply to 0, 0 entries, ok true, leader "0", map[last_log_idx:2]
+commit 2 of 2
+voters [0 1]
+RequestVote to 0, 0 entries, ok false, leader "", map[last_committable_idx:3 term_of_last_committable_idx:2]
+granted by 0: true
+AppendEntries to 0, 1 entries, ok false, leader "", map[idx:3 leader_commit_idx:2 prev_idx:2 prev_term:2 term_of_idx:3]`
+	if strings.Join(got, "\n") != want {
+		t.Errorf("got\n%s", strings.Join(got, "\n"))
+	}
+}
+
+func TestATermLogIsLikeAListOfTerms(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	var l termLog
+	var terms [12]uint64 // by index; 0 after the end
+	for step := range 2000 {
+		index, term := 1+random.Uint64N(10), random.Uint64N(4)
+		if term == 0 {
+			l.resize(index)
+			clear(terms[index+1:])
+		} else if l.put(Entry{Index: index, Term: term}); terms[index] != term {
+			clear(terms[index:])
+			terms[index] = term
+		}
+		for i, want := range terms {
+			if got := l.term(uint64(i)); got != want {
+				t.Fatalf("step %d: index %d has term %d, want %v", step, i, got, terms)
+			}
+		}
 	}
 }

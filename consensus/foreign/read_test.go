@@ -340,3 +340,77 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestWhatIsMissingIsSaidOnlyWhileItIsMissing(t *testing.T) {
+	topics := []string{"no times", "no records of", "no roles", "no logs", "only the lengths", "no commands", "no messages", "when messages arrive", "not in the trace: 1", "guessed"}
+	missing := func(s *shown) string {
+		var said []string
+		for _, sentence := range s.source.Missing {
+			i := slices.IndexFunc(topics, func(topic string) bool { return strings.Contains(phrase.English(sentence), topic) })
+			if i < 0 {
+				return sentence
+			}
+			said = append(said, topics[i])
+		}
+		return strings.Join(said, ", ")
+	}
+	follow(t, "", `
+"time":1,"node":"a"                                   → no roles, no logs, no messages
+"time":2,"node":"a","role":"leader","sent":{"to":"b"} → no records of, no logs, when messages arrive
+"time":3,"node":"b","received":{"from":"a"}           → no logs
+"time":4,"node":"a","last":{"index":1}                → only the lengths
+"time":5,"node":"a","last":{"index":1,"term":1}       → no commands
+"time":6,"node":"a","last":{"index":1,"data":"x"}     →
+"time":7,"node":"a","last":{"index":2}                →
+`, missing)
+	follow(t, `{"about":{"guessed":true}}`+"\n", `
+"node":"a","received":{"from":"b"} → no times, no records of, no roles, no logs, not in the trace: 1
+"node":"b","role":"leader"         → no times, guessed, no logs, not in the trace: 1
+`, missing)
+}
+
+func TestNodesAreInTheStatedOrderOrElseSorted(t *testing.T) {
+	const records = `{"node":"1000"}
+{"node":"100","sent":{"to":"7"}}
+{"node":"20","note":"a\nnote"}
+{"node":"7","request":{"command":"x"}}
+`
+	for about, want := range map[string]string{"": "[N20 N100 1000] [C7]", `{"about":{"nodes":["1000","20"],"clients":["ann"]}}` + "\n": "[1000 N20 N100] [ann C7]"} {
+		s := read(t, Options{}, about+records)
+		if got := fmt.Sprint(s.source.Nodes, s.source.Clients); got != want {
+			t.Errorf("%s: the names are %s, want %s", about, got, want)
+		}
+		if s.count(trace.Remark) != 1 || !slices.Contains(s.texts, "a note") {
+			t.Errorf("%d notes, and the texts %q", s.count(trace.Remark), s.texts)
+		}
+	}
+}
+
+func TestTheLimitsOfARecord(t *testing.T) {
+	for record, limit := range map[string]uint64{
+		`"term":%d`: termMax, `"sent":{"term":%d}`: termMax, `"last":{"index":1,"term":%d}`: termMax,
+		`"commit":%d`: indexMax, `"snapshot":%d`: indexMax, `"entries":[{"index":%d}]`: indexMax,
+	} {
+		for _, n := range []uint64{limit, limit + 1} {
+			source, err := Read(strings.NewReader(fmt.Sprintf(`{"node":"a"}`+"\n"+`{"node":"a",`+record+"}\n", n)), Options{}, nil)
+			if isRefused := n > limit; (err != nil) != isRefused || strings.Contains(source.Note, "could not be read") != isRefused {
+				t.Errorf("%s with %d: %v, and the note %q", record, n, err, source.Note)
+			}
+		}
+	}
+	for _, length := range []int{nameMax, nameMax + 1} {
+		if _, err := Read(strings.NewReader(lines(Record{Node: strings.Repeat("a", length)})), Options{}, nil); (err != nil) != (length > nameMax) {
+			t.Errorf("a name of %d bytes: %v", length, err)
+		}
+	}
+	var records []Record
+	for i := range nodesMax + 1 {
+		records = append(records, Record{Node: fmt.Sprint(i)})
+	}
+	for _, count := range []int{nodesMax, nodesMax + 1} {
+		s := read(t, Options{}, lines(records[:count]...))
+		if isSaid := strings.Contains(fmt.Sprint(s.source.Missing), "neither shown nor checked"); s.nodes != nodesMax || isSaid != (count > nodesMax) {
+			t.Errorf("%d of %d nodes are shown: %q", s.nodes, count, s.source.Missing)
+		}
+	}
+}
