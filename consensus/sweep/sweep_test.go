@@ -95,25 +95,32 @@ func TestMeasures(t *testing.T) {
 		at 1.9s request c1 via n1: set x 4
 		measure `
 	for measure, want := range map[string]sweep.Point{
-		"leaderless":                  {Value: 340 * sweep.One, At: 1000 * ms},
-		"leaderless from 1.2s":        {Value: 120 * sweep.One, At: 1200 * ms},
-		"leaderless to 1.2s":          {Value: sweep.Never, At: 1000 * ms},
-		"elections":                   {Value: 2 * sweep.One, At: 20 * ms},
-		"elections\nuntil elected":    {Value: sweep.One, At: 20 * ms},
-		"split-votes":                 {Value: 0, At: 0},
-		"split-votes from 1s":         {Value: 100 * sweep.One, At: 1100 * ms},
-		"commit":                      {Value: 30 * sweep.One, At: 500 * ms},
-		"latency":                     {Value: 40 * sweep.One, At: 500 * ms},
-		"tail":                        {Value: 60 * sweep.One, At: 300 * ms},
-		"latency from 1s":             {Value: sweep.Never, At: 1000 * ms},
-		"outage to 600ms":             {Value: 220 * sweep.One, At: 140 * ms},
-		"outage":                      {Value: sweep.Never, At: 540 * ms},
-		"progress to 600ms":           {Value: 100 * sweep.One, At: 140 * ms},
-		"progress":                    {Value: 0, At: 540 * ms},
-		"answered":                    {Value: 75 * sweep.One, At: 540 * ms},
-		"throughput":                  {Value: 1.5 * sweep.One, At: 140 * ms},
-		"messages from 90ms to 600ms": {Value: 4 * sweep.One, At: 140 * ms},
-		"election-bytes to 1s":        {Value: int64(sweep.One * voteBytes(t, parse(t, cluster+"elections")))},
+		"leaderless":                          {Value: 340 * sweep.One, At: 1000 * ms},
+		"leaderless from 1.2s":                {Value: 120 * sweep.One, At: 1200 * ms},
+		"leaderless to 1.2s":                  {Value: sweep.Never, At: 1000 * ms},
+		"elections":                           {Value: 2 * sweep.One, At: 20 * ms},
+		"elections\nuntil elected":            {Value: sweep.One, At: 20 * ms},
+		"split-votes":                         {Value: 0, At: 0},
+		"split-votes from 1s":                 {Value: 100 * sweep.One, At: 1100 * ms},
+		"commit":                              {Value: 30 * sweep.One, At: 500 * ms},
+		"latency":                             {Value: 40 * sweep.One, At: 500 * ms},
+		"tail":                                {Value: 60 * sweep.One, At: 300 * ms},
+		"latency from 1s":                     {Value: sweep.Never, At: 1000 * ms},
+		"outage to 600ms":                     {Value: 220 * sweep.One, At: 140 * ms},
+		"outage":                              {Value: sweep.Never, At: 540 * ms},
+		"progress to 600ms":                   {Value: 100 * sweep.One, At: 140 * ms},
+		"progress":                            {Value: 0, At: 540 * ms},
+		"answered":                            {Value: 75 * sweep.One, At: 540 * ms},
+		"throughput":                          {Value: 1.5 * sweep.One, At: 140 * ms},
+		"messages from 90ms to 600ms":         {Value: 4 * sweep.One, At: 140 * ms},
+		"messages from 1s":                    {Value: sweep.Never, At: 1000 * ms},
+		"leaderless from 1.32s":               {Value: 0, At: 1320 * ms},
+		"commit to 100ms":                     {Value: 30 * sweep.One, At: 100 * ms},
+		"latency to 100ms":                    {Value: 40 * sweep.One, At: 100 * ms},
+		"outage from 130ms to 150ms":          {Value: 10 * sweep.One, At: 130 * ms},
+		"outage from 350ms to 730ms":          {Value: 190 * sweep.One, At: 540 * ms},
+		"throughput from 20ms\nuntil elected": {Value: 2.307 * sweep.One, At: 140 * ms}, // 3 answers in 1.3 s
+		"election-bytes to 1s":                {Value: int64(sweep.One * voteBytes(t, parse(t, cluster+"elections")))},
 	} {
 		points, err := parse(t, cluster+measure).Run(0)
 		if err != nil || points[0] != want {
@@ -264,5 +271,73 @@ func TestALinkOpensAtTheMomentOfItsMeasure(t *testing.T) {
 		if _, err := s.Link(c[0], c[1]); err == nil {
 			t.Errorf("run %d has a link for measure %d", c[0], c[1])
 		}
+	}
+}
+
+func TestAMalformedLineIsExplained(t *testing.T) {
+	for want, lines := range map[string][]string{
+		"name a setting that varies": {"when b is 1: loss 1%", "when a is 1", "when a is 1: seeds 3"},
+		"write a measure as":         {"measure commit from", "measure commit to", "measure commit until 1s"},
+		"then median, mean or max":   {"paper commit mean", "paper commit mean 1ms 2ms", "paper commit mode 1ms"},
+		"write a partial fault":      {"at 1s partial unheard-of", "at noon partial chained"},
+		"write an input as":          {"input b: 1 from 1 to", "input b: 1 since 1 to 2", "input b: 1 from 1 until 2"},
+		"a name in small letters":    {"vary B: 1", "vary : 1", "let b 1"},
+		"the plots are":              {"plot pie", "plot bars linear"},
+		"a closing bracket":          {"latency {1ms"},
+		"say how many seeds":         {"seeds 2000001"},
+		"begins when the run":        {"for 1s\nmeasure commit from 1s"},
+	} {
+		for _, line := range lines {
+			s, err := sweep.Parse("measure commit\nvary a: 1\n" + line)
+			if err == nil {
+				_, err = s.Run(0)
+			}
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("%q: %v, want %q", line, err, want)
+			}
+		}
+	}
+}
+
+func TestRolesAndRegionsStandForNodesOnlyInActions(t *testing.T) {
+	s := parse(t, `# a comment with an open {
+		measure elections
+		nodes 3
+		clients 5
+		regions 2 latency 9ms
+		for 200ms
+		at 0s timeout n2
+		at 100ms mark the leader of region3
+		at 110ms partial chained
+		at 150ms crash region1`)
+	script := scriptOf(t, s, 0)
+	var faults []string
+	for _, a := range script.Actions {
+		if a.At >= 110*ms {
+			faults = append(faults, a.Node.String()+" "+a.Peer.String())
+		}
+	}
+	if len(faults) != 4 || !strings.Contains(faults[0], "N2") || !slices.Equal(faults[2:], []string{"N1 nobody", "N3 nobody"}) {
+		t.Errorf("the faults hit %q, want one link of the leader in both directions, then N1 and N3", faults)
+	}
+	if len(script.Markers) != 1 || script.Markers[0].Caption != "the leader of region3" {
+		t.Errorf("the captions are %v", script.Markers)
+	}
+}
+
+func TestTheResultsOfAnotherSweepAreRefused(t *testing.T) {
+	s := parse(t, "seeds 2\nmeasure commit")
+	for _, text := range []string{"1\n", "1\n2\n3\n"} {
+		if _, err := sweep.ReadResults(s, text); err == nil {
+			t.Errorf("%q is read as the results of two runs", text)
+		}
+	}
+}
+
+func TestACandidateThatHasCrashedCostsNoBytes(t *testing.T) {
+	const text = "measure election-bytes to 90ms\nmeasure election-bytes\nnodes 3\nlatency 10ms jitter 0s disk 0s\noption election-timeout-min 5s\n" +
+		"for 1s\nat 0s timeout n2\nat 30ms cut n1 > n2\nat 30ms cut n1 > n3\nat 50ms timeout n1\nat 51ms crash n1\n"
+	if points, err := parse(t, text).Run(0); err != nil || points[0].Value == 0 || points[0] != points[1] {
+		t.Errorf("the leader's heartbeats to the crashed node count: %v, %v", points, err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/journal"
 	"parley/consensus/registry"
 	"parley/consensus/scenario"
+	"parley/consensus/scenario/library"
 	"parley/consensus/sim"
 	"parley/consensus/trace"
 	"parley/web/export"
@@ -406,5 +407,79 @@ func TestAddedMachinesAreExported(t *testing.T) {
 	parseShiViz(t, string(export.ShiViz(run, all)))
 	if !strings.Contains(string(export.ShiViz(run, all)), "\nN4 {") || !strings.Contains(string(export.Mermaid(run, all, export.Story{})), "participant N4") {
 		t.Error("an export lacks N4")
+	}
+}
+
+// calm has N1 as its leader from 20 ms on.
+const calm = "nodes 3\nclients 4\nlatency 10ms jitter 0s disk 0s\nat 0s timeout n1\n"
+
+func TestASentenceNamesTheLastThreeCommandsInTheirOrder(t *testing.T) {
+	const three = calm + "at 50ms crash n3\nat 60ms request c1 via n1: get a\nat 70ms request c2 via n1: get b\nat 80ms request c3 via n1: get c\n"
+	for more, want := range map[string]string{"": "(get a, get b, get c)\n", "at 90ms request c4 via n1: get d\n": "(…, get b, get c, get d)\n"} {
+		run, _, _, _ := run(t, three+more+"at 200ms restart n3\n", 400*ms)
+		if log := string(export.ShiViz(run, export.Range{From: 200 * ms, Until: 400 * ms})); !strings.Contains(log, want) {
+			t.Errorf("there is no %q in\n%s", want, log)
+		}
+	}
+}
+
+func TestMermaidNotesEachChangeOnce(t *testing.T) {
+	run, _, _, _ := run(t, calm+"at 100ms cut n2 > n3\nat 110ms heal n2 > n3\nat 120ms request c1 via n1: get a\n", 300*ms)
+	note := regexp.MustCompile(`Note over (\S+): (\d+)`)
+	for from, want := range map[consensus.Time]string{
+		0:        "N1 0, N1 20, N1 40, N2,N3 100, N2,N3 110, C1 120, N1 150, C1 160", // candidate, leader, commit, cut, heal, request, commit, answer
+		151 * ms: "C1 160",                                                           // the followers learn of a commit before the range
+	} {
+		var notes []string
+		text := string(export.Mermaid(run, export.Range{From: from, Until: 300 * ms}, export.Story{Markers: []scenario.Marker{{At: 200 * ms}}}))
+		for _, m := range note.FindAllStringSubmatch(text, -1) {
+			notes = append(notes, m[1]+" "+m[2])
+		}
+		if got := strings.Join(notes, ", "); got != want || strings.Count(text, "Note over") != len(notes) {
+			t.Errorf("from %v the notes are %s, want %s, in\n%s", from, got, want, text)
+		}
+	}
+}
+
+func TestALongMermaidDiagramSaysWhatItLeavesOut(t *testing.T) {
+	run, _, _, _ := run(t, calm+"at 0s pace 200/s\n", 2*consensus.Second)
+	_, body, _ := strings.Cut(string(export.Mermaid(run, export.Range{Until: 2 * consensus.Second}, export.Story{})), "actor C4\n")
+	lines := slices.Collect(strings.Lines(body))
+	if last := lines[len(lines)-1]; len(lines) != export.MermaidMax+1 || !strings.HasPrefix(last, "    Note over N1,N3: … ") {
+		t.Errorf("%d lines end with %q", len(lines), last)
+	}
+}
+
+func TestMermaidCrossesOnlyWhatIsLostWithinItsRange(t *testing.T) {
+	run, _, _, _ := run(t, calm+"at 5ms crash n3\n", 20*ms)
+	for until, want := range map[consensus.Time]string{10*ms - 1: "N1-)N3", 10 * ms: "N1-xN3"} {
+		if text := string(export.Mermaid(run, export.Range{Until: until}, export.Story{})); !strings.Contains(text, want) {
+			t.Errorf("until %v there is no %s in\n%s", until, want, text)
+		}
+	}
+}
+
+func TestTheServiceOutsideTheClusterIsExported(t *testing.T) {
+	s, _ := library.Script("raft-lock-fenced", registry.Known())
+	run, log, _, _ := run(t, s.String(), s.For)
+	i := slices.IndexFunc(log.Events(0, log.Len()), func(e trace.Event) bool { return e.Kind == trace.Served })
+	r := export.Range{From: log.At(i).T - 50*ms, Until: log.At(i).T}
+	if text := string(export.Mermaid(run, r, export.Story{})); !strings.Contains(text, "participant Service as ") || !strings.Contains(text, ")Service: ") {
+		t.Errorf("the service takes no part in\n%s", text)
+	}
+	hosts := map[string]bool{}
+	for _, e := range parseShiViz(t, string(export.ShiViz(run, r))) {
+		hosts[regexp.MustCompile(`^[NC]\d+$`).ReplaceAllString(e.host, "")] = true
+	}
+	if len(hosts) != 2 {
+		t.Errorf("besides nodes and clients, ShiViz has the hosts %v", hosts)
+	}
+}
+
+func TestControlCharactersOfATitleBecomeSpaces(t *testing.T) {
+	run, _, _, _ := run(t, "nodes 1\n", ms)
+	story := export.Story{Title: "a\nb\x1fc\x7fd", Markers: []scenario.Marker{{Caption: "alone"}}}
+	if text := string(export.Mermaid(run, export.Range{Until: ms}, story)); !strings.Contains(text, "title a b c d\n") || !strings.Contains(text, "over N1: alone\n") {
+		t.Errorf("the diagram is\n%s", text)
 	}
 }

@@ -252,3 +252,86 @@ func TestTheFormOfAnInput(t *testing.T) {
 		t.Errorf("the form is %s", form)
 	}
 }
+
+func TestAPlotNamesItsAxesAndColours(t *testing.T) {
+	const head = "title Title\nvary a (First): p, q\nseeds 2\nmeasure commit\n"
+	for lines, parts := range map[string][]string{
+		"plot distribution":                        {"Title First p q Share of runs 0%", "ms Time to commit"},
+		"plot distribution\nvary b (Second): u, v": {"Title First p q Second: u 0%", "Time to commit Second: v 0%"},
+		"plot bars":                             {"Title Time to commit 0", "p q First"},
+		"plot quantiles\nvary b (Second): u, v": {"Title Second u v Time to commit 0", "p q First"},
+		"plot table\nwhen a is q: skip":         {"Title Time to commit First p 100 ms q not run"},
+		"plot table\npaper commit mean 100ms":   {"p 100 ms paper: 100 ms q"},
+		"plot table\npaper commit mean 0ms":     {"p 100 ms paper: 0"},
+	} {
+		r := resultsOf(t, head+lines, func(cell, _, _ int) int64 {
+			if cell == 1 {
+				return sweep.Missing
+			}
+			return 100
+		})
+		all := textsOf(t, r)
+		for _, want := range parts {
+			if !strings.Contains(all, want) || strings.Contains(all, "not run") != r.Cells[1].Skipped {
+				t.Errorf("%q: want %q in %q", lines, want, all)
+			}
+		}
+	}
+}
+
+// The texts of panels, legends and rows would cover each other if one of them did not make room for the next.
+func TestNoTextCoversAnother(t *testing.T) {
+	long := strings.Repeat(", a long name of a value", 7)
+	for _, kind := range sweep.Plots {
+		r := resultsOf(t, "title Title\nvary a: p, q\nvary b: u, v\nseeds 2\nmeasure commit\nmeasure tail\nmeasure latency\nplot "+kind, func(int, int, int) int64 { return 90 })
+		if kind == "distribution" {
+			r = resultsOf(t, "title Title\nvary a: p"+long+"\nseeds 2\nmeasure commit\nmeasure tail", func(int, int, int) int64 { return 90 })
+		}
+		texts := slices.DeleteFunc(shapesOf(t, r), func(s shape) bool { return s.Text == "" })
+		span := func(s shape) (left, right float64) {
+			width := 0.85 * textWidth(s.Text) // small letters are narrower
+			left = s.X - width*map[string]float64{"middle": 0.5, "end": 1}[s.Anchor]
+			return left, left + width
+		}
+		for i, a := range texts {
+			left, right := span(a)
+			if left < 0 || right > 900 {
+				t.Errorf("%s: %q is outside the picture", kind, a.Text)
+			}
+			for _, b := range texts[:i] {
+				if otherLeft, otherRight := span(b); left < otherRight && otherLeft < right && math.Abs(a.Y-b.Y) < 10 {
+					t.Errorf("%s: %q covers %q", kind, a.Text, b.Text)
+				}
+			}
+		}
+	}
+}
+
+func TestTheLineOfMediansBreaksWhereRunsHaveNoEnd(t *testing.T) {
+	r := resultsOf(t, "vary a: 1, 2, 3, 4, 5, 6\nseeds 1\nmeasure commit\nplot quantiles", func(cell, _, _ int) int64 {
+		return []int64{10, 20, sweep.Never, 30, 40, 50}[cell]
+	})
+	var corners []int
+	crosses := 0
+	for _, s := range shapesOf(t, r) {
+		if s.Points != "" && s.Colour == hues[0].light {
+			corners = append(corners, len(strings.Fields(s.Points))/2)
+		} else if s.Text == "×" && s.Run == "2.0" {
+			crosses++
+		}
+	}
+	if want := []int{4, 2, 6, 3}; !slices.Equal(corners, want) || crosses != 1 {
+		t.Errorf("%d crosses; the bands and lines have %v corners, want %v", crosses, corners, want)
+	}
+}
+
+func TestAdviceNeedsItsMeasuresAndInputs(t *testing.T) {
+	for _, text := range []string{
+		"advice unknown\nmeasure outage", "advice mechanisms\nmeasure commit", "advice regions\nmeasure commit",
+		"advice timeout\nmeasure leaderless\nmeasure elections",
+	} {
+		if advice := Advice(resultsOf(t, text, func(int, int, int) int64 { return 1 })); advice != nil {
+			t.Errorf("%q gets the advice %q", text, advice)
+		}
+	}
+}

@@ -434,6 +434,35 @@ func TestGestures(t *testing.T) {
 			g.End(2, Point{110, 10}, true, true)
 			g.End(1, Point{10, 10}, true, true)
 		}, nil},
+		{"a third finger does nothing", func() {
+			g.Begin(1, Point{10, 10})
+			g.Begin(2, Point{110, 10})
+			g.Begin(3, Point{50, 50})
+			g.Move(3, Point{90, 90}, true)
+			g.End(3, Point{90, 90}, true, true)
+			g.Move(1, Point{0, 10}, true)
+			g.End(1, Point{0, 10}, true, true)
+			g.End(2, Point{110, 10}, true, true)
+		}, []string{"pinch", "drag"}},
+		{"fingers that touch each other do not zoom", func() {
+			g.Begin(1, Point{10, 10})
+			g.Begin(2, Point{12, 10})
+			g.Move(2, Point{60, 10}, true)
+			g.Move(2, Point{12, 10}, true)
+			g.End(1, Point{10, 10}, true, true)
+			g.End(2, Point{12, 10}, true, true)
+		}, []string{"drag", "drag"}},
+		{"a finger that has moved or left is not held", func() {
+			g.Begin(1, Point{10, 10})
+			g.Move(1, Point{30, 10}, true)
+			_, afterMoving := g.Held()
+			g.End(1, Point{30, 10}, true, true)
+			g.Begin(1, Point{10, 10})
+			g.End(1, Point{10, 10}, true, true)
+			if _, afterLeaving := g.Held(); afterMoving || afterLeaving {
+				t.Errorf("held after moving: %t, and after leaving: %t", afterMoving, afterLeaving)
+			}
+		}, []string{"drag", "tap"}},
 		{"what the browser takes away is no tap", func() {
 			g.Begin(1, Point{10, 10})
 			g.End(1, Point{10, 10}, true, false)
@@ -456,5 +485,17 @@ func TestGestures(t *testing.T) {
 		if g.count != 0 {
 			t.Fatalf("%s: %d fingers are still down", c.name, g.count)
 		}
+	}
+}
+
+func TestAFingerReachesFurtherThanAMouse(t *testing.T) {
+	var reaches []float64
+	g := Gestures{Tap: func(_ Point, reach float64) { reaches = append(reaches, reach) }}
+	for _, touch := range []bool{true, false} {
+		g.Begin(1, Point{})
+		g.End(1, Point{}, touch, true)
+	}
+	if len(reaches) != 2 || reaches[0] <= reaches[1] {
+		t.Errorf("a finger and a mouse reach %v", reaches)
 	}
 }

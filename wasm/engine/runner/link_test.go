@@ -310,3 +310,21 @@ func setupOf(t *testing.T, script string) string {
 	}
 	return s.Setup.Text()
 }
+
+func TestALinkCanNameEachCaption(t *testing.T) {
+	s, _ := library.Script("raft-lock-fenced", registry.Known())
+	for marker := 1; marker <= len(s.Markers)+1; marker++ {
+		_, linked, err := ReadLink(replay.Address{Scenario: "raft-lock-fenced", Marker: marker}.String())
+		if exists := marker <= len(s.Markers); err != nil || linked.Timed != exists || exists && linked.At != s.Markers[marker-1].At {
+			t.Errorf("caption %d of %d opens %+v, %v", marker, len(s.Markers), linked, err)
+		}
+	}
+}
+
+func TestAScriptDoesNotEndBeforeItsLastLine(t *testing.T) {
+	for length, want := range map[string]consensus.Time{"": 0, "for 1s\n": 2 * consensus.Second, "for 3s\n": 3 * consensus.Second} {
+		if _, linked, err := ReadLink("nodes 3\n" + length + "at 2s crash n1\n"); err != nil || linked.End != want {
+			t.Errorf("%q: the end is %v, want %v; %v", length, linked.End, want, err)
+		}
+	}
+}
