@@ -44,6 +44,9 @@ func (c *cluster) step(id consensus.NodeID, in consensus.Input) {
 	var out consensus.Effects
 	in.Now = c.now
 	c.nodes[id].Step(&in, &out)
+	if out.Replace {
+		c.disks[id] = nil
+	}
 	c.disks[id] = append(c.disks[id], out.Write...)
 	c.inFlight = append(c.inFlight, out.Messages...)
 	for _, r := range out.Replies {

@@ -39,8 +39,12 @@ func TestAnyInputIsHandled(t *testing.T) {
 				in.Kind, in.Message = consensus.InputMessage, m
 			}
 			twin := e.Clone()
+			before := twin.Inspect()
 			var out, same consensus.Effects
 			e.Step(&in, &out)
+			if !reflect.DeepEqual(twin.Inspect(), before) {
+				t.Fatalf("seed %d: a step changes a clone at %v", seed, now)
+			}
 			twin.Step(&in, &same)
 			if !reflect.DeepEqual(out.Notes, same.Notes) || string(out.Write) != string(same.Write) || !reflect.DeepEqual(e.Inspect(), twin.Inspect()) {
 				t.Fatalf("seed %d: a clone does something else at %v", seed, now)

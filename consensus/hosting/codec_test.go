@@ -222,3 +222,33 @@ func TestNonsenseIsRefused(t *testing.T) {
 		_, _ = hosting.Decode(append([]byte{hosting.Version, kind}, body...))
 	})
 }
+
+func TestEachPartOfAFrameMayHaveItsLargestSizeButNoMore(t *testing.T) {
+	type bounded interface{ InBounds() bool }
+	text := func(n int) string { return string(bytes.Repeat([]byte("x"), n)) }
+	work := func(in consensus.Input) bounded {
+		in.Kind = consensus.InputStart
+		return &hosting.Work{Input: in}
+	}
+	for name, c := range map[string]struct {
+		most int
+		with func(n int) bounded
+	}{
+		"room":    {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Room: text(n)} }},
+		"token":   {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Token: text(n)} }},
+		"name":    {frame.NameMax, func(n int) bounded { return &hosting.Hello{Name: text(n)} }},
+		"file":    {frame.NameMax, func(n int) bounded { return &hosting.Hello{File: frame.File{Name: text(n)}} }},
+		"engine":  {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Engines: []hosting.Engine{{Name: text(n)}}} }},
+		"engines": {hosting.EnginesMax, func(n int) bounded { return &hosting.Hello{Engines: make([]hosting.Engine, n)} }},
+		"nodes":   {consensus.NodesMax, func(n int) bounded { return &hosting.Hello{Nodes: make([]hosting.Place, n)} }},
+		"disk":    {hosting.DiskMax, func(n int) bounded { return work(consensus.Input{Disk: make([]byte, n)}) }},
+		"message": {consensus.MessageMax, func(n int) bounded { return work(consensus.Input{Message: consensus.Message{Data: make([]byte, n)}}) }},
+		"command": {consensus.CommandMax, func(n int) bounded {
+			return work(consensus.Input{Request: consensus.Request{Command: make([]byte, n)}})
+		}},
+	} {
+		if !c.with(c.most).InBounds() || c.with(c.most+1).InBounds() {
+			t.Errorf("the limit of the %s is not %d", name, c.most)
+		}
+	}
+}

@@ -318,3 +318,27 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestAnEventMayNameOnlyWhatTheRunHasByThen(t *testing.T) {
+	for name, c := range map[string]struct {
+		events []trace.Event
+		valid  bool
+	}{
+		"a fourth node":             {[]trace.Event{{Kind: trace.Role, Node: 4}}, false},
+		"a machine that was added":  {[]trace.Event{{Kind: trace.Added, Node: 4}, {Kind: trace.Role, Node: 4}}, true},
+		"the machine after that":    {[]trace.Event{{Kind: trace.Added, Node: 4}, {Kind: trace.Role, Node: 5}}, false},
+		"the clock":                 {[]trace.Event{{Kind: trace.Send, Node: 1, Peer: consensus.Clock}}, true},
+		"the last moment of a run":  {[]trace.Event{{Kind: trace.Role, Node: 1, T: scenario.RunMax}}, true},
+		"a moment after the latest": {[]trace.Event{{Kind: trace.Role, Node: 1, T: scenario.RunMax + 1}}, false},
+	} {
+		w := journal.NewWriter(known("raft"), func(uint32) string { return "" })
+		b := w.Begin(nil, "engine raft\nnodes 3\n")
+		for i := range c.events {
+			b = w.Event(b, &c.events[i])
+		}
+		b = append(b, "\n \n"...) // Empty lines are allowed.
+		if _, err := journal.Read(b, known); (err == nil) != c.valid {
+			t.Errorf("%s: the error is %v", name, err)
+		}
+	}
+}

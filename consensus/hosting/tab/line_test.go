@@ -567,3 +567,45 @@ func FuzzReceived(f *testing.F) {
 		}
 	})
 }
+
+func TestAnOldSocketIsIgnored(t *testing.T) {
+	b := running(t)
+	old := b.socket
+	b.cut()
+	b.tab.Wake()
+	b.connect()
+	b.tab.Received(old, hosting.Append(nil, hosting.Ask{}))
+	b.tab.Said(old, "nonsense")
+	b.tab.Closed(old, hosting.CloseEnded, "")
+	if !b.tab.Joined() || len(b.sent) > 0 || len(b.reports) > 0 {
+		t.Errorf("joined: %v; %d answers; reports: %q", b.tab.Joined(), len(b.sent), b.reports)
+	}
+}
+
+func TestHelloNamesTheRunThatTheTabKnows(t *testing.T) {
+	b := newBench(t)
+	b.enter()
+	b.say(frame.Room{Run: 4})
+	b.say(opened())
+	b.cut()
+	b.tab.Wake()
+	if h := b.connect(); h.Run != 4 {
+		t.Errorf("Hello names run %d, reports: %q", h.Run, b.reports)
+	}
+}
+
+func TestAnOwnEngineBelongsToTheRoomThatItWasBroughtTo(t *testing.T) {
+	b := running(t)
+	b.tab.Ask(1, frame.Conduct{Verb: frame.Bring, Text: "mine.wasm", Value: 9})
+	b.tab.Ask(2, frame.Conduct{})
+	for _, c := range []struct {
+		room string
+		want frame.File
+	}{{"r", frame.File{Name: "mine.wasm", Digest: 9}}, {"other", frame.File{}}} {
+		b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket", Room: c.room})
+		b.sent = nil
+		if h := b.connect(); h.File != c.want {
+			t.Errorf("in room %s, Hello names %+v", c.room, h.File)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package tab_test
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,9 +55,7 @@ func (b *bench) done() *done {
 }
 
 func TestWorkIsDone(t *testing.T) {
-	b := newBench(t)
-	b.enter()
-	b.say(opened())
+	b := running(t)
 	b.tell(start(1, 1, nil))
 	first := b.done()
 	if first.Place != (hosting.Place{Node: 1, Boot: 1, Seq: 1}) || len(first.Effects.Timers) == 0 {
@@ -93,9 +92,7 @@ func TestAStartFromTheOwnDisk(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			disk := written(t)
-			b := newBench(t)
-			b.enter()
-			b.say(opened())
+			b := running(t)
 			b.slow, b.broken = c.slow, c.breaks
 			b.disks.Store(b.disk(1), 0, c.kept(disk))
 			w := start(1, 2, disk)
@@ -138,9 +135,7 @@ func TestAStartFromTheOwnDisk(t *testing.T) {
 
 // written returns the disk of a node that has written something.
 func written(t *testing.T) []byte {
-	b := newBench(t)
-	b.enter()
-	b.say(opened())
+	b := running(t)
 	b.tell(start(1, 1, nil))
 	b.tell(timeout(1, 1, 2))
 	disk := b.disks.Load(b.disk(1))
@@ -169,9 +164,7 @@ func (b *bench) drain() {
 
 // The tab sends a Done when its write is durable, and keeps the order.
 func TestDoneWaitsForTheStorage(t *testing.T) {
-	b := newBench(t)
-	b.enter()
-	b.say(opened())
+	b := running(t)
 	b.tell(start(1, 1, nil))
 	b.done()
 	b.slow = true
@@ -196,9 +189,7 @@ func TestDoneWaitsForTheStorage(t *testing.T) {
 // If the storage fails, the tab only loses its copy of the disk. At the next start it gets the disk
 // from the relay and stores it again.
 func TestAStorageThatFails(t *testing.T) {
-	b := newBench(t)
-	b.enter()
-	b.say(opened())
+	b := running(t)
 	b.tell(start(1, 1, nil))
 	disk := b.done().Effects.Write
 	b.broken = true
@@ -236,9 +227,7 @@ func TestAStorageThatFails(t *testing.T) {
 
 // A write with Replace replaces the stored disk.
 func TestReplace(t *testing.T) {
-	b := newBench(t)
-	b.enter()
-	b.say(opened())
+	b := running(t)
 	// A disk from before a crash whose end is torn makes Raft write the rest again.
 	disk := written(t)
 	disk = disk[:len(disk)-1]
@@ -259,9 +248,7 @@ func TestReplace(t *testing.T) {
 
 // Work that comes again gets the same answer, and the engine does not take the step twice.
 func TestWorkThatComesAgain(t *testing.T) {
-	b := newBench(t)
-	b.enter()
-	b.say(opened())
+	b := running(t)
 	b.tell(start(1, 1, nil))
 	b.bytes()
 	w := timeout(1, 1, 2)
@@ -294,9 +281,7 @@ func TestWorkThatComesAgain(t *testing.T) {
 
 // The tab does not answer work with NoReply, also if the node still waits for its disk.
 func TestWorkWithoutReply(t *testing.T) {
-	b := newBench(t)
-	b.enter()
-	b.say(opened())
+	b := running(t)
 	b.slow = true
 	disk := written(t)
 	quiet := func(w *hosting.Work) *hosting.Work { w.NoReply = true; return w }
@@ -330,9 +315,7 @@ func TestWorkWithoutReply(t *testing.T) {
 
 // After a crash, a node starts with any boot number.
 func TestForget(t *testing.T) {
-	b := newBench(t)
-	b.enter()
-	b.say(opened())
+	b := running(t)
 	b.tell(start(1, 3, nil))
 	b.tell(start(2, 1, nil))
 	b.tell(timeout(1, 3, 2))
@@ -378,9 +361,7 @@ func TestWorkThatDoesNotFollow(t *testing.T) {
 		}(),
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := newBench(t)
-			b.enter()
-			b.say(opened())
+			b := running(t)
 			b.tell(start(1, 1, nil))
 			b.tell(timeout(1, 1, 2))
 			b.sent = nil
@@ -413,5 +394,108 @@ func TestEarlyWork(t *testing.T) {
 	}
 	if d := b.done(); d.Node != 2 {
 		t.Errorf("then answered was %+v", d.Place)
+	}
+}
+
+// running returns a bench whose tab knows the run.
+func running(t *testing.T) *bench {
+	b := newBench(t)
+	b.enter()
+	b.say(opened())
+	return b
+}
+
+func TestEachNodeGetsItsOwnDiskInWhateverOrderTheyAreRead(t *testing.T) {
+	b, disk := running(t), written(t)
+	b.disks.Store(b.disk(2), 0, disk)
+	b.slow = true
+	b.tell(start(1, 2, disk))
+	b.tell(start(2, 2, disk))
+	slices.Reverse(b.waiting)
+	b.release()
+	if d := b.done(); d.Node != 2 {
+		t.Errorf("%v has started", d.Node)
+	}
+	b.release()
+	if want, ok := b.took().(hosting.WantDisk); !ok || want.Node != 1 {
+		t.Error("the tab did not ask for the disk of N1")
+	}
+}
+
+func TestAWriteOfOneNodeDoesNotCountForAnother(t *testing.T) {
+	b := running(t)
+	b.tell(start(1, 1, nil))
+	b.tell(start(2, 1, nil))
+	b.sent, b.slow = nil, true
+	b.tell(timeout(1, 1, 2))
+	b.tell(timeout(2, 1, 2))
+	slices.Reverse(b.waiting)
+	b.release()
+	if d := b.done(); d.Node != 2 || len(b.sent) > 0 {
+		t.Errorf("%v has answered, and %d more", d.Node, len(b.sent))
+	}
+}
+
+func TestANewStartDropsTheWorkThatWaitedForTheLastOne(t *testing.T) {
+	b, disk := running(t), written(t)
+	b.disks.Store(b.disk(1), 0, disk)
+	b.slow = true
+	b.tell(start(1, 2, disk))
+	b.tell(timeout(1, 2, 2))
+	b.tell(start(1, 3, disk))
+	b.drain()
+	if d := b.done(); d.Boot != 3 || d.Seq != 1 || len(b.sent) > 0 || len(b.reports) > 0 {
+		t.Errorf("%+v was answered, and %d more; reports: %q", d.Place, len(b.sent), b.reports)
+	}
+}
+
+func TestAGapIsNoticedWhileANodeWaitsForItsDisk(t *testing.T) {
+	b := running(t)
+	b.slow = true
+	b.tell(start(1, 2, written(t)))
+	b.tell(timeout(1, 2, 3))
+	if b.open || len(b.reports) != 1 {
+		t.Errorf("the socket is open: %v; reports: %q", b.open, b.reports)
+	}
+}
+
+func TestANodeStartsWithWhatTheStorageHolds(t *testing.T) {
+	b, disk := running(t), written(t)
+	b.disks.Store(b.disk(1), 0, disk)
+	b.tell(start(1, 2, disk))
+	b.done()
+	b.tell(timeout(1, 2, 2))
+	if term := b.done().Effects.Messages[0].Term; term != 2 {
+		t.Errorf("a node that has voted in term 1 asks for votes in term %d", term)
+	}
+}
+
+func TestEarlyWorkIsDoneOnlyOnce(t *testing.T) {
+	b := newBench(t)
+	b.enter()
+	b.tell(start(1, 1, nil))
+	b.say(opened())
+	b.done()
+	b.tell(hosting.Forget{Node: 1})
+	b.say(opened())
+	if len(b.sent) > 0 || len(b.tab.Nodes()) > 0 {
+		t.Error("the next run has started the node again")
+	}
+}
+
+func TestNodesAndCommandsEndWhenTheTabIsOut(t *testing.T) {
+	for name, end := range map[string]func(*bench){
+		"it leaves":       func(b *bench) { b.tab.Leave() },
+		"its page closes": func(b *bench) { b.tab.Bye() },
+		"it is removed":   func(b *bench) { b.shut(hosting.CloseRemoved, "") },
+	} {
+		b := running(t)
+		b.tell(start(1, 1, nil))
+		b.tab.Ask(7, frame.Conduct{})
+		end(b)
+		refused := slices.ContainsFunc(b.said, func(f frame.Frame) bool { _, ok := f.(frame.Refused); return ok })
+		if !refused || len(b.tab.Nodes()) > 0 {
+			t.Errorf("%s: the command is refused: %v; the nodes %v still run", name, refused, b.tab.Nodes())
+		}
 	}
 }

@@ -124,3 +124,12 @@ func TestLoadRefusesAnEmptyPath(t *testing.T) {
 		t.Error("the state was loaded")
 	}
 }
+
+func TestRenameRefusesANameThatIsTakenOrHasNoFolder(t *testing.T) {
+	machinetest.Expect(t, new(Files), `
+		create /a = ok
+		create /b = ok
+		rename /a /b = /b exists already
+		rename /a /logs/a = there is no folder /logs
+		list / = a b`)
+}

@@ -2,6 +2,7 @@
 package machinetest
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,14 +16,20 @@ type T interface {
 }
 
 // Expect applies the commands of a transcript. Each line has the form "command = answer". A second machine,
-// which is replaced by its clone before each command, must give the same answers.
+// which is replaced by its clone before each command, must give the same answers. No command may change
+// an earlier clone.
 func Expect(t T, m consensus.Machine, transcript string) {
 	t.Helper()
 	clone := m.Clone()
 	for line := range strings.Lines(strings.TrimSpace(transcript)) {
 		command, want, _ := strings.Cut(strings.TrimSpace(line), " = ")
+		earlier := m.Clone()
+		shown := earlier.Inspect()
 		if got := string(m.Apply([]byte(command))); got != want {
 			t.Errorf("%q is answered %q, want %q", command, got, want)
+		}
+		if !slices.Equal(earlier.Inspect(), shown) {
+			t.Errorf("%q changes an earlier clone", command)
 		}
 		clone = clone.Clone()
 		if got := string(clone.Apply([]byte(command))); got != want {

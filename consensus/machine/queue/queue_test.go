@@ -119,3 +119,13 @@ topics: t 3 = c
 groups: t/g = next 4, works on 2 (again), works on 3
 expiry: t/g@3 = 2000 ms`)
 }
+
+func TestAQueueAndItsCloneKeepTheirOwnMessages(t *testing.T) {
+	q := new(Queue)
+	machinetest.Repeat(q, 3, "produce orders old")
+	clone := q.Clone()
+	machinetest.Repeat(q, 1, "produce orders book")
+	machinetest.Repeat(clone, 1, "produce orders pen")
+	machinetest.Repeat(q, 3, "fetch orders billing")
+	machinetest.Expect(t, q, "fetch orders billing = 4 book")
+}
