@@ -174,3 +174,73 @@ func TestATermLogIsLikeAListOfTerms(t *testing.T) {
 		}
 	}
 }
+
+// An event is "name node role term vote commit last". A message may follow: "type from to term index logTerm entries reject".
+func TestTheLogOfAnEtcdNodeFollowsFromItsMessages(t *testing.T) {
+	file := "a line that is no JSON\n"
+	for _, step := range [][2]string{
+		{"InitState 1 Follower 0 0 0 0"},
+		{"BecomeFollower 1 Follower 1 0 0 0"},
+		{"ApplyConfChange 1 Follower 1 0 0 2", "follower 1, vote nobody, leader nobody, commit 0: 1 1"},
+		{"BecomeLeader 2 Leader 2 2 0 2"},
+		{"Replicate 2 Leader 2 2 0 4"},
+		{"Receive 1 Follower 2 2 0 2 MsgVote 2 1 2 2 1 0 false"},
+		{"Send 1 Follower 2 2 0 2 MsgVoteResp 1 2 2 0 0 0 false", "follower 2, vote N2, leader nobody, commit 0: 1 1"},
+		{"Receive 1 Follower 2 2 0 2 MsgApp 2 1 2 2 1 2 false"},
+		{"Send 1 Follower 2 2 3 4 MsgAppResp 1 2 2 4 0 0 false", "follower 2, vote N2, leader N2, commit 3: 1 1 2 2"},
+		// The trace lacks the next leader, so the entry that it sends is unknown.
+		{"Receive 1 Follower 2 2 3 4 MsgApp 3 1 3 3 2 1 false"},
+		{"Send 1 Follower 3 0 3 4 MsgAppResp 1 3 3 4 0 0 false", "follower 3, vote nobody, leader N3, commit 3: 1 1 2 0"},
+		{"Receive 1 Follower 3 0 3 4 MsgApp 3 1 3 4 3 1 false"},
+		{"Send 1 Follower 3 0 3 5 MsgAppResp 1 3 3 5 0 0 false", "follower 3, vote nobody, leader N3, commit 3: 1 1 2 0 3"},
+		{"Receive 1 Follower 3 0 3 5 MsgApp 3 1 3 3 2 0 false"},
+		{"Send 1 Follower 3 0 3 5 MsgAppResp 1 3 3 3 0 0 false", "follower 3, vote nobody, leader N3, commit 3: 1 1 2 0 3"},
+		{"Receive 1 Follower 3 0 3 5 MsgSnap 3 1 3 0 0 6 false"},
+		{"ApplyConfChange 1 Follower 3 0 6 6", "follower 3, vote nobody, leader N3, commit 6: s s s s s s"},
+		{"BecomeCandidate 1 Candidate 4 1 6 6"},
+		{"BecomeLeader 1 Leader 4 1 6 6", "leader 4, vote N1, leader N1, commit 6: s s s s s s"},
+		{"Replicate 1 Leader 4 1 6 8", "leader 4, vote N1, leader N1, commit 6: s s s s s s 4 4"},
+		// A node that starts loses what it had not saved. It reads its term only after its configuration.
+		{"InitState 1 Follower 0 0 6 7"},
+		{"ApplyConfChange 1 Follower 0 0 6 7", "follower 4, vote N1, leader nobody, commit 0: s s s s s s 4"},
+		{"BecomeFollower 1 Follower 4 1 7 7", "follower 4, vote N1, leader nobody, commit 7: s s s s s s 4"},
+	} {
+		f, message := strings.Fields(step[0]), "null"
+		if m := f[7:]; len(m) > 0 {
+			message = fmt.Sprintf(`{"type":%q,"from":%q,"to":%q,"term":%s,"index":%s,"logTerm":%s,"entries":%s,"reject":%s}`,
+				m[0], m[1], m[2], m[3], m[4], m[5], m[6], m[7])
+		}
+		file += fmt.Sprintf(`{"event":{"name":%q,"nid":%q,"role":"State%s","state":{"term":%s,"vote":%q,"commit":%s},"log":%s,"msg":%s}}`+"\n",
+			f[0], f[1], f[2], f[3], f[4], f[5], f[6], message)
+		if step[1] == "" {
+			continue
+		}
+		s := read(t, Options{}, file)
+		n := s.firstNode()
+		got := fmt.Sprintf("%s %d, vote %v, leader %v, commit %d: %s", roles[n.Role], n.Term, n.Vote, n.Leader, n.Commit, s.firstLog())
+		if got != step[1] || s.broken() != nil {
+			t.Errorf("after %q: %q, want %q; violations: %v", step[0], got, step[1], s.broken())
+		}
+	}
+}
+
+func TestEtcdMessagesKeepTheirContents(t *testing.T) {
+	const line = `{"event":{"nid":"1","conf":[["1","2"],[]],"msg":{"from":"1","to":%q,"index":1,"logTerm":2,"commit":3,"entries":4,"rejectHint":5,%s}}}` + "\n"
+	for message, want := range map[string]string{
+		`"type":"MsgVote"`:                   "RequestVote false 0 map[index:1 logTerm:2]",
+		`"type":"MsgVoteResp"`:               "RequestVote reply true 0 map[]",
+		`"type":"MsgVoteResp","reject":true`: "RequestVote reply false 0 map[]",
+		`"type":"MsgApp"`:                    "AppendEntries false 4 map[commit:3 index:1 logTerm:2]",
+		`"type":"MsgAppResp"`:                "AppendEntries reply true 0 map[index:1]",
+		`"type":"MsgAppResp","reject":true`:  "AppendEntries reply false 0 map[index:1 logTerm:2 rejectHint:5]",
+		`"type":"MsgHeartbeat"`:              "AppendEntries false 0 map[commit:3]",
+		`"type":"MsgSnap"`:                   "InstallSnapshot false 0 map[index:4]",
+	} {
+		records := recordsOf(t, "etcd", fmt.Sprintf(line, "2", message)+fmt.Sprintf(line, "1", message)) // The second is to itself.
+		m := records[0].Sent
+		delete(m.Fields, "type")
+		if got := fmt.Sprintf("%s %t %d %v", m.Kind, valueOf(m.OK), m.Entries, m.Fields); got != want || len(records) != 1 || len(records[0].Voters) != 2 {
+			t.Errorf("%s is %q, want %q, in %+v", message, got, want, records)
+		}
+	}
+}

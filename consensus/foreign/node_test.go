@@ -103,7 +103,16 @@ func TestARecordThatRepeatsWhatIsKnownMakesNoEvents(t *testing.T) {
 	}
 }
 
-// An entry is written as its term and its data. Term 0 is unknown, and s is an entry in the snapshot.
+// firstLog describes the log of N1. An entry is its term and its data. Term 0 is unknown, and s is in the snapshot.
+func (s *shown) firstLog() string {
+	n := s.firstNode()
+	entries := slices.Repeat([]string{"s"}, int(n.Base))
+	for _, c := range n.Log[min(int(n.Base), len(n.Log)):] {
+		entries = append(entries, fmt.Sprintf("%d%s", c.Term, s.texts[c.Hash]))
+	}
+	return strings.Join(entries, " ")
+}
+
 func TestALogHasOnlyWhatIsCertain(t *testing.T) {
 	const twoEntries = `"node":"N1","term":3,"entries":[{"index":1,"term":1},{"index":2,"term":1}],"commit":1` + "\n"
 	for name, transcript := range map[string]string{
@@ -139,14 +148,7 @@ func TestALogHasOnlyWhatIsCertain(t *testing.T) {
 "node":"N1","snapshot":2,"entries":[{"index":5,"term":3}] → s s s s 3`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			follow(t, threeNodes, strings.ReplaceAll(transcript, "\n\n", "\n"), func(s *shown) string {
-				n := s.firstNode()
-				entries := slices.Repeat([]string{"s"}, int(n.Base))
-				for _, c := range n.Log[min(int(n.Base), len(n.Log)):] {
-					entries = append(entries, fmt.Sprintf("%d%s", c.Term, s.texts[c.Hash]))
-				}
-				return strings.Join(entries, " ")
-			})
+			follow(t, threeNodes, strings.ReplaceAll(transcript, "\n\n", "\n"), (*shown).firstLog)
 		})
 	}
 }

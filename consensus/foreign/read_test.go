@@ -414,3 +414,53 @@ func TestTheLimitsOfARecord(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterPartBeginsWithTheStateSoFar(t *testing.T) {
+	const file = `{"about":{"machine":"kv","nodes":["N1","N2","N3"]}}
+{"time":1,"node":"N1","term":2,"vote":"N1","role":"leader","entries":[{"index":1,"term":2,"data":"x"}],"commit":1}
+{"time":2,"node":"N2","term":1,"crash":true}
+{"time":3,"partition":[["N1"],["N2","N3"]]}
+{"time":4,"node":"ann","request":{"to":"N1","command":"get x"}}
+{"time":9,"node":"ann","answer":{"result":"1"}}
+`
+	whole := read(t, Options{}, file)
+	for from, want := range map[consensus.Duration]consensus.Duration{5 * consensus.Second: 5 * consensus.Second, 60 * consensus.Second: 8 * consensus.Second} {
+		s := read(t, Options{From: from}, file)
+		if got := s.nodesAt(0); got != whole.nodesAt(want) || s.source.From != want || s.count(trace.Partition) != 2 || s.count(trace.Answer) != 0 {
+			t.Errorf("the part from %v begins at %v with\n%s%+v", from, s.source.From, got, s.events)
+		}
+	}
+}
+
+func TestLargeIndexesAreShiftedAndAJumpEndsThePart(t *testing.T) {
+	const record = `{"time":%d,"node":"a","term":1,"last":{"index":%d,"term":1}}` + "\n"
+	for _, c := range []struct {
+		first, second int
+		shifted, cut  bool
+	}{
+		{shiftFrom, shiftFrom + 1, false, false},
+		{shiftFrom + 1, shiftFrom + 2, true, false},
+		{1e9, 1e9 + 1, true, false},
+		{1, int(trace.GapMax) + 3, false, true},
+	} {
+		s := read(t, Options{}, fmt.Sprintf(record+record, 1, c.first, 2, c.second))
+		want := c.second
+		if c.cut {
+			want = c.first
+		}
+		last := len(s.firstNode().Log) + int(s.source.IndexShift)
+		if last != want || (s.source.IndexShift > 0) != c.shifted || s.source.Cut != c.cut {
+			t.Errorf("%+v: the log ends at %d, shifted by %d; cut: %t", c, last, s.source.IndexShift, s.source.Cut)
+		}
+	}
+}
+
+func TestOnlyTheBrokenInvariantOfAJournalIsReported(t *testing.T) {
+	s := read(t, Options{}, handWritten)
+	if len(s.broken()) != 1 || s.source.Length != 4*consensus.Millisecond || s.source.Checks[0].At != s.source.Length {
+		t.Errorf("the journal is described as %+v", s.source)
+	}
+	if slices.ContainsFunc(s.source.Checks, func(c frame.Check) bool { return c.Name == linearizability }) {
+		t.Error("the events of a journal are said to show that answers are linearizable")
+	}
+}

@@ -309,3 +309,101 @@ func TestLinesAndMarksOfTheDiagram(t *testing.T) {
 		}
 	}
 }
+
+// pauseOf returns the event that pauses a node or a client for a second.
+func pauseOf(id consensus.NodeID) trace.Event {
+	e := trace.Event{T: 1, Kind: trace.Pause, Node: id}
+	e.A, e.B = trace.Halves(int64(consensus.Second))
+	e.C, e.D = e.A, e.B
+	return e
+}
+
+func TestEachNodeHasOnlyTheSignsOfItsState(t *testing.T) {
+	sample := newSample(5, 0)
+	sample.Role(1, 1, Leader, 1)
+	sample.Role(1, 2, Candidate, 1)
+	sample.Role(1, 3, Leader, 2)
+	sample.Add(trace.Event{T: 1, Kind: trace.Crash, Node: 3})
+	sample.Add(pauseOf(4))
+	var r Ring
+	list, theme := shapes(t, &r, 900, 500, sceneAt(sample.View(), ms)), pageTheme(false)
+	circle := func(s Shape, radius float64) bool { return s.Op == OpCircle && s.N[2] == radius }
+	for _, c := range []struct {
+		sign, want string
+		is         func(Shape) bool
+	}{
+		{"crown", "N1", func(s Shape) bool { return s.Op == OpPoly && s.Closed && s.Style.Stroke == 0 }},
+		{"solid ring", "N1", func(s Shape) bool { return circle(s, r.layout.R+ringGap) && s.Style.DashOn == 0 }},
+		{"dashed ring", "N2", func(s Shape) bool { return circle(s, r.layout.R+ringGap) && s.Style.DashOn > 0 }},
+		{"empty disc", "N3", func(s Shape) bool { return circle(s, r.layout.R) && s.Style.Stroke == theme.Dim }},
+		{"track of the timer", "N1, N2, N4, N5", func(s Shape) bool { return s.Op == OpCircle && s.Style.Stroke == theme.Faint }},
+		{"pause bars", "N4, N4", func(s Shape) bool { return s.Op == OpLine && s.Style.Stroke == theme.Danger }},
+		{"rest of the pause", "N4", func(s Shape) bool { return s.Op == OpArc && s.Style.Stroke == theme.Danger }},
+	} {
+		expect(t, c.sign, describeShapes(list, func(s Shape) string { return when(c.is(s), nodeAt(&r, s)) }), c.want)
+	}
+}
+
+func TestLinesJoinOnlyNodesThatReachEachOther(t *testing.T) {
+	sample := newSample(3, 0)
+	sample.Add(trace.Event{T: 10, Kind: trace.Cut, Node: 2, Peer: 1})
+	sample.Add(trace.Event{T: 20, Kind: trace.Heal, Node: 2, Peer: 1})
+	sample.Groups(20, consensus.SetOf(1, 2), consensus.SetOf(3))
+	run := sample.View()
+	for at, want := range map[consensus.Time]string{5: "N1-N2, N1-N3, N2-N3", 15: "N1-N3, N2-N3", 25: "N1-N2"} {
+		var r Ring
+		expect(t, fmt.Sprint("lines at ", at), describeShapes(shapes(t, &r, 900, 500, sceneAt(run, at)), func(s Shape) string {
+			if s.Op != OpLine || s.Style.Stroke != pageTheme(false).Faint {
+				return ""
+			}
+			return nodeAt(&r, s) + "-" + nodeAt(&r, Shape{N: s.N[2:]})
+		}), want)
+	}
+}
+
+func TestAClientShowsWhatItWaitsFor(t *testing.T) {
+	sample := newSample(3, 1)
+	sample.Invoke(10, 1, "set x 7")
+	sample.Answer(20, 1, 1)
+	run, theme := sample.View(), pageTheme(false)
+	client := view.Pick{Node: consensus.Client(1)}
+	for _, c := range []struct {
+		at              consensus.Time
+		selected, hover view.Pick
+		focus           consensus.NodeID
+		want            string
+	}{
+		{at: 5, want: "hollow, C1"},
+		{at: 15, want: "filled, C1  x=7"},
+		{at: 25, want: "hollow, C1"},
+		{at: 25, selected: client, want: "hollow, framed, C1"},
+		{at: 25, hover: client, want: "hollow, framed, C1"},
+		{at: 25, focus: client.Node, want: "hollow, framed, C1"},
+	} {
+		s := sceneAt(run, c.at)
+		s.Selected, s.Hover = c.selected, c.hover
+		expect(t, fmt.Sprintf("%+v", c), describeShapes(shapes(t, &Ring{Focus: c.focus}, 900, 500, s), func(s Shape) string {
+			if s.Op == OpRect {
+				return map[RGBA]string{theme.Paper: "hollow", theme.Dim: "filled", 0: "framed"}[s.Style.Fill]
+			}
+			return when(strings.HasPrefix(s.Text, "C1"), s.Text)
+		}), c.want)
+	}
+}
+
+func TestALostMessageCanBeSelectedOnlyWhileItIsDrawn(t *testing.T) {
+	sample := newSample(3, 0)
+	lostAt := sample.Send(0, 1, 2, AppendEntries, 0, 1, 10*ms, trace.CauseLoss)
+	run := sample.View()
+	st := run.State(run.Len())
+	var r Ring
+	layout := r.Layout(900, 500, st)
+	lane, _ := layout.Lane(1, 2)
+	place, shown := lane.at(layout.lossPlace(st, &st.Lost[0])), lossDuration(&st.Lost[0])
+	for after, want := range map[consensus.Time]uint32{shown - 1: 1, shown: 0} {
+		s := sceneAt(run, lostAt+after)
+		if got := r.Pick(place, reachMouse, 900, 500, &s); got.Message != want {
+			t.Errorf("%v after the loss, a click selects %+v", after, got)
+		}
+	}
+}
