@@ -102,8 +102,12 @@ func TestWritesToTheService(t *testing.T) {
 				}
 			}
 			h.schedule(c.script...)
+			for at := consensus.Time(0); at <= consensus.Second; at += 25 * ms {
+				h.until(at)
+				h.w.Clone().RunUntil(consensus.Second, 0) // The tokens and rights of a clone's future must not reach this run.
+			}
 			var writes []string
-			for _, e := range only(h.until(consensus.Second), trace.Served) {
+			for _, e := range only(h.events, trace.Served) {
 				how := [...]string{trace.ServedWell: "accepted", trace.ServedLost: "lost", trace.ServedRefused: "refused"}[e.Sub]
 				writes = append(writes, strings.TrimPrefix(h.w.Text(e.D), "write ")+": "+how)
 			}
