@@ -228,6 +228,12 @@ func TestConfigureWhileRunning(t *testing.T) {
 	if got := c.node(2).timers[ElectionTimer]; got != 400*consensus.Millisecond {
 		t.Errorf("the election timer runs %d ns", got)
 	}
+	for _, option := range []int{optElectionMax, optElectionMin} { // each one alone
+		s.Options[option] = int64(900 * consensus.Millisecond)
+		if c.configure(2, s); len(c.node(2).out.Timers) != 1 {
+			t.Errorf("%s does not restart the election timer", optionTable[option].Name)
+		}
+	}
 	s.Off = s.Off.With(ruleVoteOnce)
 	c.configure(2, s)
 	if len(c.node(2).out.Timers) != 0 {

@@ -102,6 +102,20 @@ func TestAFollowerThatRestartsGetsTheNewestSnapshotFromItsBeginning(t *testing.T
 	c.wantSameMachine(3)
 }
 
+func TestAHeartbeatRepeatsThePieceForAFollowerThatLacksOnlyTheLastEntry(t *testing.T) {
+	c := led(t, 3, nil)
+	c.crash(3)
+	c.write(1)
+	c.operate(1, opSnapshot, 1)
+	c.start(3)
+	c.heartbeat(1)
+	c.exchange(1, 3)
+	c.wantSaid(1, "N1 no longer has entry 2")
+	c.drop(nil)
+	c.settle(1)
+	c.wantSameMachine(3)
+}
+
 func TestRepliesThatDoNotFitLeaveASnapshotOnItsWay(t *testing.T) {
 	c := installing(t)
 	size := uint32(len(c.raft(1).snapshot.data))

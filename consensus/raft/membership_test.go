@@ -65,6 +65,10 @@ func TestEachOperationOnEachKindOfMember(t *testing.T) {
 	c.operate(voter, opRemove, learner)
 	c.wantSaid(voter, "N2 drops the request of the operator")
 	c.wantMembers(voter, unchanged)
+	c.message(consensus.Message{From: 1, To: voter, Kind: KindTimeoutNow, Term: TermMax})
+	if got := outcomeOf(c.raft(voter), opForce, voter); got != "N2 cannot do this" {
+		t.Errorf("in the last term: %q", got)
+	}
 }
 
 func TestALearnerIsPromotedWithNineTenthsOfTheCommittedEntries(t *testing.T) {

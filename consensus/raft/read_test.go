@@ -165,6 +165,8 @@ func TestALeaderIgnoresAReadIndexOfAnotherServer(t *testing.T) {
 	c.message(consensus.Message{From: 2, To: 1, Kind: KindReadIndexReply, Term: 1, Data: readMessage{consensus.Client(1), 1, 1}.append(nil)})
 	c.wantSaid(1, "N1 ignores a late message of N2 about a read.")
 	c.wantReplies()
+	c.message(consensus.Message{From: 2, To: 1, Kind: KindReadIndex, Term: 2, Data: readMessage{client: consensus.Client(2), seq: 1}.append(nil)})
+	c.wantReplies("C1 #1 not leader") // but it does not ignore a newer term
 }
 
 func TestWhichServersAnswerAReadWithoutTheLog(t *testing.T) {

@@ -136,7 +136,7 @@ func TestALeaderYieldsToTheBestServerThatCanTakeOver(t *testing.T) {
 func TestALeaderYieldsOnlyAfterACommitOfItsTerm(t *testing.T) {
 	c := led(t, 3, values{optPreferred: 3}, "raft.noop-at-start")
 	c.heartbeat(1)
-	c.wantSaid(1, "not yields")
+	c.wantSaid(1, "N1 sends heartbeats", "not yields")
 	c.write(1)
 	c.wantRole(3, Leader, 2)
 }
