@@ -104,6 +104,10 @@ func TestFireAndTimers(t *testing.T) {
 	if !slices.Equal(out.Notes, want) {
 		t.Errorf("got %v", out.Notes)
 	}
+	out.Failure.Kind = consensus.Trapped
+	if out.Reset(); out.Failure.Kind != consensus.NoFailure {
+		t.Error("a failure outlasts its step")
+	}
 	out.Set(1, 50)
 	out.Cancel(2)
 	if !slices.Equal(out.Timers, []consensus.TimerChange{{Timer: 1, After: 50}, {Timer: 2, After: -1}}) {

@@ -93,3 +93,13 @@ func TestManyDeadlinesPassInSeveralSteps(t *testing.T) {
 		}
 	}
 }
+
+// Deadlines pass in any order, so their numbers are no numbers of a session.
+func TestSessionsApplyEveryCommandOfTheClock(t *testing.T) {
+	var s consensus.Sessions
+	for _, deadline := range []uint32{2, 1} {
+		if _, repeated := s.Apply(&counter{}, consensus.Request{Client: consensus.Clock, Seq: deadline}); repeated {
+			t.Errorf("the end of deadline %d is skipped", deadline)
+		}
+	}
+}

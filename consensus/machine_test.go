@@ -57,3 +57,23 @@ func TestLoad(t *testing.T) {
 		t.Errorf("a command of the load costs %v allocations", n)
 	}
 }
+
+func TestExampleWriteSkipsTheReadsOfTheLoad(t *testing.T) {
+	m := MachineInfo{Commands: []CommandInfo{{Name: "get", Reads: true}, {Name: "set"}}, Load: []string{"get x", "set x {n}"}}
+	if got := m.ExampleWrite(7, Client(1)); got != "set x 7" {
+		t.Errorf("it is %q", got)
+	}
+}
+
+func TestOnlyAGrantWithItsWordGivesAToken(t *testing.T) {
+	params := []ParamInfo{{Name: "name"}, {Name: "session"}}
+	m := MachineInfo{
+		Commands: []CommandInfo{{Name: "lock", Params: params}, {Name: "unlock", Params: params}},
+		Service:  ServiceInfo{Name: "storage", Grant: "lock", Word: "token", End: "unlock", What: "name", Who: "session"},
+	}
+	for _, c := range [][3]string{{"lock a c1", "token 3", "token 3"}, {"lock a c1", "waiting 3", ""}, {"unlock a c1", "token 3", ""}} {
+		if right, token := m.Right(c[0], c[1]); right != "write a c1" || token != c[2] {
+			t.Errorf("%q with the answer %q gives %q and %q", c[0], c[1], right, token)
+		}
+	}
+}

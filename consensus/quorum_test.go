@@ -66,6 +66,9 @@ func TestQuorumsMeetAndAreNoLargerThanAskedFor(t *testing.T) {
 	if some.Among != consensus.SetOf(2, 3, 5) || some.Lead != 2 || some.Decide != 2 {
 		t.Errorf("N2, N3 and N5 count, and it is %+v", some)
 	}
+	if none := p.Quorums(3, func(i int) int64 { return [...]int64{0, 0, 0b1000}[i] }, 0); none.Among != consensus.FirstNodes(3) {
+		t.Errorf("the option names no node of the cluster, and it is %+v", none)
+	}
 	if raft := new(consensus.Protocol).Quorums(4, nil, 0); raft.Lead != 3 || raft.Among.Len() != 4 {
 		t.Errorf("without options: %+v", raft)
 	}

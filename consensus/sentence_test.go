@@ -7,7 +7,7 @@ import (
 	"parley/consensus"
 )
 
-func TestTellFillsInEveryPlaceholder(t *testing.T) {
+func TestEveryPlaceholderIsFilledIn(t *testing.T) {
 	told := consensus.SentenceValues{Node: 3, Peer: consensus.Client(2), Term: 7, A: 1, B: 20, C: 0, D: 4294967295}
 	for template, want := range map[string]string{
 		"":                              "",
@@ -49,6 +49,17 @@ func TestTermsAreWrittenAsTheProtocolSays(t *testing.T) {
 		told := consensus.SentenceValues{Term: c.term, B: uint32(c.term), TermNodes: c.p.TermNodes}
 		if got, want := consensus.FillSentence("{term}, {b:term}", told), c.text+", "+c.text; got != want {
 			t.Errorf("term %d, %d nodes is told as %q, want %q", c.term, c.p.TermNodes, got, want)
+		}
+	}
+}
+
+func TestSentencesNameEachKindOfEntry(t *testing.T) {
+	for want, entry := range map[string]consensus.SentenceValues{
+		"a no-op": {}, "red": {B: consensus.SeqRed}, "a value of C1": {Peer: consensus.Client(1), B: consensus.SeqRed},
+		"x=1": {Peer: consensus.Client(1), Entry: "x=1"},
+	} {
+		if got := consensus.FillSentence("{entry}", entry); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
