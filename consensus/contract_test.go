@@ -371,3 +371,11 @@ func TestRuleSet(t *testing.T) {
 		t.Errorf("the defaults are %v", p.Defaults())
 	}
 }
+
+func TestARequestMayHaveTheLongestCommandAndNoLongerOne(t *testing.T) {
+	for size, want := range map[int]bool{consensus.CommandMax: true, consensus.CommandMax + 1: false} {
+		if q := (consensus.Request{Client: consensus.Client(1), Seq: 1, Command: make([]byte, size)}); q.Valid() != want {
+			t.Errorf("a command of %d bytes is valid: %t", size, !want)
+		}
+	}
+}

@@ -45,7 +45,7 @@ func TestEachDeadlinePassesAtItsTime(t *testing.T) {
 		if now += consensus.Millisecond; timer != 0 && timer <= now {
 			timer = 0
 			clone := l.Clone()
-			clone.HandleTimer(m, 1, now+consensus.Second, new(consensus.Effects))
+			clone.HandleTimer(m, 1, now, new(consensus.Effects)) // this must not change the original
 			for _, q := range l.HandleTimer(m, 1, now, &out) {
 				if m.Apply(q.Command); due[q.Seq] != now || !slices.ContainsFunc(out.Own, func(own consensus.Request) bool { return own.Seq == q.Seq }) {
 					t.Fatalf("at %v, %q passes; it is due at %v", now, q.Command, due[q.Seq])
