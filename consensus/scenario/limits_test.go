@@ -59,3 +59,35 @@ func TestOnlyWholeMicrosecondsFromAMillisecondOnAreWrittenAsTimes(t *testing.T) 
 		}
 	}
 }
+
+func TestALineWithOneWrongWordIsRefused(t *testing.T) {
+	for _, c := range []struct{ script, right, wrong string }{
+		{"at 1s clock n1 offset 5ms drift 9ppm", "drift", "draft"},
+		{"at 1s clock n1 offset 5ms drift 9ppm", "9ppm", "4294967305ppm"},
+		{"at 1s clock n1 offset 5ms drift 9ppm", "9ppm", "-4294967287ppm"},
+		{"at 1s crash n1", "n1", "n0"},
+		{"at 1s crash n1", "n1", "n257"},
+		{"at 1s crash n1", "n1", "n+1"},
+		{"at 1s cut n1 > n2", "n1 > n2", "all"},
+		{"at 1s cut n1 > n2", "n1 > n2", "n1"},
+		{"at 1s mark " + strings.Repeat("x", CaptionMax), "x", "xx"},
+		{strings.Repeat("at 1s mark x\n", MarkersMax), "\n", "\nat 1s mark x\n"},
+	} {
+		if _, err := Parse(c.script); err != nil {
+			t.Errorf("%.50q: %v", c.script, err)
+		}
+		if _, err := Parse(strings.Replace(c.script, c.right, c.wrong, 1)); err == nil {
+			t.Errorf("%.50q is accepted with %q", c.script, c.wrong)
+		}
+	}
+}
+
+func TestALiarKeepsItsAudience(t *testing.T) {
+	audience := consensus.SetOf(2, 3)
+	if a := NewLiar(1, consensus.TwoFaced, audience); len(a.Groups) != 1 || a.Groups[0] != audience {
+		t.Errorf("the audience is %v", a.Groups)
+	}
+	if a := NewLiar(1, consensus.TwoFaced, consensus.NodeSet{}); a.Groups != nil {
+		t.Errorf("a liar without an audience has %v", a.Groups)
+	}
+}

@@ -71,7 +71,7 @@ func valueOf(name string) value {
 
 // describe writes a statement as "prevote 1.0 blue". A proposal ends with its validRound.
 func describe(s statement) string {
-	name := "nil"
+	name := s.value.String()
 	for block := range blocks {
 		if valueOf(block) == s.value {
 			name = block
