@@ -125,36 +125,46 @@ func (b *Blocks) reportGuilty(height uint32, out func(trace.Event)) {
 		}
 	})
 	votes := slices.SortedFunc(maps.Keys(distinct), func(x, y vote) int { return cmp.Compare(x.term, y.term) })
+	quorums := b.prevoteQuorums(votes)
 	for id := consensus.NodeID(1); int(id) <= b.nodes; id++ {
 		own := slices.DeleteFunc(slices.Clone(votes), func(v vote) bool { return v.signer != id })
 		if term, found := doubleVote(own); found {
 			b.reportViolation(OneVote, trace.Event{Node: id, Term: term}, out)
-		} else if lock, term, found := b.brokenLock(own, votes); found && b.off == 0 { // If a rule is off, honest nodes can break a lock too.
+		} else if lock, term, found := brokenLock(own, quorums); found && b.off == 0 { // If a rule is off, honest nodes can break a lock too.
 			b.reportViolation(LockRespected, trace.Event{Node: id, Term: term, A: uint32(lock)}, out)
 		}
 	}
 }
 
-// doubleVote returns the first round in which two of a node's votes contradict each other.
+// doubleVote returns the first round in which two of a node's votes contradict each other. The votes are distinct, and
+// sorted by round.
 func doubleVote(own []vote) (consensus.Term, bool) {
+	seen := map[vote]bool{}
 	for _, v := range own {
-		if slices.ContainsFunc(own, func(o vote) bool { return o.term == v.term && o.precommit == v.precommit && o.value != v.value }) {
+		if v.value = 0; seen[v] {
 			return v.term, true
 		}
+		seen[v] = true
 	}
 	return 0, false
 }
 
 // brokenLock looks for a precommit of a node that is followed by its prevote for another block, without a quorum of
 // prevotes for that block in between. It returns the rounds of the two votes.
-func (b *Blocks) brokenLock(own, all []vote) (lock, term consensus.Term, found bool) {
+func brokenLock(own []vote, quorums map[uint32][]consensus.Term) (lock, term consensus.Term, found bool) {
+	overridden := make([]consensus.Term, len(own)) // for each vote: a quorum has overridden the locks before this round
+	for i, v := range own {
+		if earlier, _ := slices.BinarySearch(quorums[v.value], v.term); earlier > 0 {
+			overridden[i] = quorums[v.value][earlier-1] + 1
+		}
+	}
 	for _, locked := range own {
 		if !locked.precommit || locked.value == 0 {
 			continue
 		}
-		for _, v := range own {
+		for i, v := range own {
 			prevotesOther := !v.precommit && v.value != 0 && v.value != locked.value
-			if prevotesOther && v.term > locked.term && !b.hasQuorum(all, v.value, locked.term, v.term) {
+			if prevotesOther && v.term > locked.term && locked.term >= overridden[i] {
 				return locked.term, v.term, true
 			}
 		}
@@ -162,17 +172,16 @@ func (b *Blocks) brokenLock(own, all []vote) (lock, term consensus.Term, found b
 	return 0, 0, false
 }
 
-// hasQuorum reports whether a quorum has prevoted for a value in a single round r with from <= r < before.
-func (b *Blocks) hasQuorum(all []vote, value uint32, from, before consensus.Term) bool {
-	prevotes := map[consensus.Term]int{}
-	for _, v := range all {
-		if !v.precommit && v.value == value && v.term >= from && v.term < before {
-			if prevotes[v.term]++; prevotes[v.term] >= consensus.TwoThirds(b.nodes) {
-				return true
-			}
+// prevoteQuorums returns for each value the rounds in which a quorum has prevoted for it, in the order of the votes.
+func (b *Blocks) prevoteQuorums(votes []vote) map[uint32][]consensus.Term {
+	quorums, counts := map[uint32][]consensus.Term{}, map[vote]int{}
+	for _, v := range votes {
+		v.signer = consensus.None
+		if counts[v]++; !v.precommit && counts[v] == consensus.TwoThirds(b.nodes) {
+			quorums[v.value] = append(quorums[v.value], v.term)
 		}
 	}
-	return false
+	return quorums
 }
 
 // reportViolation reports a violation if the protocol has that invariant.

@@ -41,8 +41,10 @@ type Copies struct {
 	nodes          []copyNode
 	held           [consensus.ClientsMax]vector[holders] // by client and number
 	atRisk         []request                             // acknowledged, not lost, and perhaps not in all logs
+	checked        int                                   // so many of atRisk were found with a primary, and nothing has changed for them
 	shared         bool                                  // a clone also uses atRisk
 	entryNotes     uint32                                // Entry notes so far
+	writesVisited  int                                   // writes that reportLost has looked at so far; tests bound it
 	owner          *owner
 }
 
@@ -103,9 +105,12 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 		*n.log.at(c.owner, e.A) = r
 		n.last = max(n.last, e.A)
 		if h := c.holders(r); h != nil {
-			h.nodes.Add(e.Node)
+			if h.nodes.Add(e.Node); h.listed && h.nodes.Len() == len(c.nodes) {
+				c.checked = 0
+			}
 		}
 	case trace.Truncate:
+		c.checked = 0
 		for ; e.A > 0 && n.last >= e.A; n.last-- {
 			r := n.log.get(n.last)
 			if h := c.holders(r); h != nil {
@@ -132,7 +137,7 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	case trace.Role:
 		c.setRole(n, e, out)
 	case trace.Crash, trace.Boot:
-		n.leads = false
+		n.leads, c.checked = false, 0
 		for i := uint32(1); i <= n.last && e.Kind == trace.Boot; i++ { // After a start, the node carries out its log again.
 			if h := c.holders(n.log.get(i)); h != nil {
 				h.applied.Remove(e.Node)
@@ -154,7 +159,7 @@ func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
 			c.reportViolation(onePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
 		}
 	}
-	n.leads = leads
+	n.leads, c.checked = leads, 0
 	c.reportLost(e, out)
 }
 
@@ -188,8 +193,9 @@ func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
 		return
 	}
 	c.unshare()
-	count, last, kept := uint32(0), request{}, c.atRisk[:0]
-	for _, r := range c.atRisk {
+	count, last, kept := uint32(0), request{}, c.atRisk[:c.checked]
+	for _, r := range c.atRisk[c.checked:] {
+		c.writesVisited++
 		h := c.holders(r)
 		switch {
 		case h.nodes.Len() == len(c.nodes):
@@ -200,7 +206,7 @@ func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
 			count, last = count+1, r
 		}
 	}
-	c.atRisk = kept
+	c.atRisk, c.checked = kept, len(kept)
 	if count > 0 {
 		node := leaders.Members()[0]
 		if leaders.Has(e.Node) {

@@ -1,0 +1,47 @@
+package check
+
+import (
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/trace"
+)
+
+// Four nodes lock one block in 2000 rounds, and then rightly prevote for another one in 2000 more. To search all votes
+// for each pair of these rounds would take minutes.
+func TestManyRoundsAreJudged(t *testing.T) {
+	const rounds, height = 2000, consensus.TermRounds
+	b := &Blocks{protocol: &consensus.Protocol{Invariants: []consensus.Invariant{{ID: LockRespected}}}, nodes: 4, owner: new(owner)}
+	cast := func(signer, round uint32, kind consensus.Statement, value uint32) {
+		b.recordVote(&trace.Event{A: signer, Term: height + consensus.Term(round), Sub: kind, C: value})
+	}
+	for round := range uint32(rounds) {
+		for signer := uint32(1); signer <= 4; signer++ {
+			cast(signer, round, consensus.Precommit, 1)
+			cast(signer, rounds+round, consensus.Prevote, 2)
+		}
+	}
+	for signer := uint32(5); signer <= 7; signer++ { // These votes override the locks, and are not judged themselves.
+		cast(signer, rounds-1, consensus.Prevote, 2)
+	}
+	cast(4, 2*rounds, consensus.Prevote, 3)
+	var guilty []trace.Event
+	b.reportGuilty(1, func(e trace.Event) { guilty = append(guilty, e) })
+	if len(guilty) != 1 || guilty[0].Node != 4 || guilty[0].A != height || guilty[0].Term != height+2*rounds {
+		t.Errorf("the guilty are %v", guilty)
+	}
+}
+
+// While a backup is down, all writes are at risk. An answer does not look at the earlier ones again.
+func TestWritesAtRiskAreCheckedOnce(t *testing.T) {
+	const writes = 1000
+	c := NewCopies(&consensus.Protocol{Roles: []consensus.RoleInfo{{Leads: true}}}, 2)
+	c.Observe(&trace.Event{Kind: trace.Role, Node: 1}, nil)
+	for i := uint32(1); i <= writes; i++ {
+		c.Observe(&trace.Event{Kind: trace.Entry, Node: 1, Peer: consensus.ClientFirst, A: i, B: i}, nil)
+		c.Observe(&trace.Event{Kind: trace.Answer, Node: consensus.ClientFirst, B: i}, nil)
+	}
+	if c.writesVisited != writes {
+		t.Errorf("%d writes were looked at %d times", writes, c.writesVisited)
+	}
+}
