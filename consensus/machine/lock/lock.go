@@ -143,16 +143,15 @@ func (l *Lock) Apply(command []byte) []byte {
 	case c.Name == "unlock" && (n.Token == 0 || n.Session != string(c.Words[1])):
 		return l.Say(string(c.Words[1]), " does not hold ", string(c.Words[0]))
 	}
-	l.removeNode(i)
+	l.Nodes.Delete(i)
+	l.freeWatches()
 	return l.Say(machine.OK)
 }
 
-// removeNode removes a node or lock, and marks its watches as freed.
-func (l *Lock) removeNode(i int) {
-	name := " " + l.Nodes.Rows[i].Key
-	l.Nodes.Delete(i)
+// freeWatches marks the watches of the nodes and locks that were removed.
+func (l *Lock) freeWatches() {
 	for _, row := range l.Watches.Rows {
-		if strings.HasSuffix(row.Key, name) {
+		if _, name, _ := strings.Cut(row.Key, " "); *row.Value != freed && l.Nodes.Get([]byte(name)) == nil {
 			*machine.Edit(&l.Watches, []byte(row.Key)) = freed
 		}
 	}
@@ -172,15 +171,22 @@ func (l *Lock) watch(name, session []byte) []byte {
 
 // unwatch removes the watches of a session, or only those whose nodes were removed. It returns a text with their names:
 // ", printer was freed".
-func (l *Lock) unwatch(session string, all bool) (notice string) {
-	for i := len(l.Watches.Rows) - 1; i >= 0; i-- {
-		row := l.Watches.Rows[i]
-		if name, ofSession := strings.CutPrefix(row.Key, session+" "); ofSession && (all || *row.Value == freed) {
-			notice = ", " + name + " was freed" + notice
-			l.Watches.Delete(i)
+func (l *Lock) unwatch(session string, all bool) string {
+	var notice []byte
+	var kept []machine.Row[*uint32]
+	first, _ := l.Watches.Find([]byte(session + " "))
+	end, _ := l.Watches.Find([]byte(session + "!")) // the character after the space
+	for _, row := range l.Watches.Rows[first:end] {
+		if all || *row.Value == freed {
+			notice = append(notice, ", "+row.Key[len(session)+1:]+" was freed"...)
+		} else {
+			kept = append(kept, row)
 		}
 	}
-	return notice
+	if notice != nil {
+		l.Watches.Move(first, end, kept)
+	}
+	return string(notice)
 }
 
 // renewSession starts a session, or gives it a new deadline. The answer names the watched nodes that were freed.
@@ -251,9 +257,10 @@ func (l *Lock) endSession(session string) {
 	}
 	for i := len(l.Nodes.Rows) - 1; i >= 0; i-- {
 		if l.Nodes.Rows[i].Value.Session == session {
-			l.removeNode(i)
+			l.Nodes.Delete(i)
 		}
 	}
+	l.freeWatches()
 	l.unwatch(session, true)
 }
 
