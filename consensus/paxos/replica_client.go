@@ -66,6 +66,9 @@ func (r *replica) answer(client consensus.NodeID, seq uint32, slot consensus.Ind
 	}
 }
 
+// WaitingRequests returns how many requests the node keeps until it can answer them.
+func (r *replica) WaitingRequests() int { return len(r.waiting) }
+
 func (r *replica) dropWaiting(i int) { r.waiting = slices.Delete(r.waiting, i, i+1) }
 
 func (r *replica) reply(client consensus.NodeID, seq uint32, status consensus.Status, leader consensus.NodeID, result []byte, out *consensus.Effects) {

@@ -12,6 +12,11 @@ const (
 	sentBytesPerEffort = 2048
 	// scriptBytesPerEffort is how many bytes of a loaded script count as one event.
 	scriptBytesPerEffort = 8
+	// stateBytesPerEffort is how many bytes of the recording make each applied command count as one more event. A command
+	// may look at the whole state of its machine, and only a long recording can make that state large.
+	stateBytesPerEffort = 512
+	// commandEffortMax is the most that a command counts for, because the state of a machine is bounded.
+	commandEffortMax = 256
 	// tapeBytesPerEffort is how many bytes count as one event if they are compressed for the tape.
 	tapeBytesPerEffort = 32
 	// backlogPerEffort is how much of the World's backlog counts as one event. A room that plays looks at all of it in
@@ -28,7 +33,7 @@ func (r *Room) Effort() int { return r.pastEffort + r.run.effort() + r.sentBytes
 
 // effort returns the part of Room.Effort that this run has caused.
 func (n *run) effort() int {
-	effort := n.world.Events() + actionEffort*n.world.Done() + n.host.bytes/BytesPerEffort
+	effort := n.world.Events() + actionEffort*n.world.Done() + n.host.bytes/BytesPerEffort + n.host.commandEffort
 	if n.hasOwnEngines() {
 		effort += n.tape.compressed / tapeBytesPerEffort
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus/frame"
+	"parley/consensus/trace"
 )
 
 // heapInUse returns the bytes of all objects that are alive.
@@ -81,5 +82,50 @@ func TestEffortCountsBytes(t *testing.T) {
 	l.until(Second / 2)
 	if written := 5 * long.Len(); l.room.host.bytes < written || l.room.sentBytes < written {
 		t.Errorf("the engines count %d bytes, and the tabs %d", l.room.host.bytes, l.room.sentBytes)
+	}
+}
+
+// playing returns a room that plays a script as fast as it can.
+func playing(t *testing.T, script string) *Room {
+	r, err := New(Config{Limits: DefaultLimits()}, roomID, script, "key", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.unattended, r.pace, r.state = false, PaceMax, frame.Playing
+	return r
+}
+
+// A slice has few commands if each of them may look at a large state.
+func TestCommandsCountAsEffort(t *testing.T) {
+	script := "nodes 1\nmachine files\nclients 32\nlatency 1ms jitter 0ms\n"
+	for i := range 1500 {
+		script += fmt.Sprintf("at %dms request c%d: mkdir /%d\n", 1000+i, 1+i%32, i)
+	}
+	r, most := playing(t, script+"at 3s pace 10000/s\n"), 0
+	for now := Second; r.log.Len() < 50_000 && !r.runIsOver(); now += Second {
+		first, applied := r.log.Len(), 0
+		r.Tick(now)
+		for _, e := range r.log.Events(first, r.log.Len()) {
+			if e.Kind == trace.Apply {
+				applied++
+			}
+		}
+		most = max(most, applied)
+	}
+	if most == 0 || most > 64 {
+		t.Errorf("a slice applies up to %d commands", most)
+	}
+}
+
+// The requests that wait at a node of Paxos count as memory of the room.
+func TestWaitingRequestsCount(t *testing.T) {
+	r := playing(t, "engine synod\nnodes 3\nclients 32\npace 1000/s\nat 0s crash n2\nat 0s crash n3\n")
+	uncounted := func() int { return r.memory() - r.world.Held() - r.log.Len()*trace.EventSize }
+	before := uncounted()
+	for now := Second; r.log.Len() < 5000; now += Second {
+		r.Tick(now)
+	}
+	if more := uncounted() - before; more < 16<<10 {
+		t.Errorf("the requests of 32 clients count %d bytes", more)
 	}
 }

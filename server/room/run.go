@@ -54,6 +54,9 @@ type host struct {
 	onStep  func(*sim.Work) // may be nil
 	onCrash func(consensus.NodeID)
 	bytes   int // how many bytes the engines have read and written
+
+	scriptSize    *int // that of the run
+	commandEffort int  // the effort for the commands that state machines have applied
 }
 
 func (h *host) Step(w *sim.Work, out *consensus.Effects) {
@@ -62,6 +65,11 @@ func (h *host) Step(w *sim.Work, out *consensus.Effects) {
 	}
 	h.Host.Step(w, out)
 	h.bytes += sim.BytesOfStep(&w.Input, out)
+	for i := range out.Notes {
+		if out.Notes[i].Kind == consensus.NoteApply {
+			h.commandEffort += min(*h.scriptSize/stateBytesPerEffort, commandEffortMax)
+		}
+	}
 }
 
 func (h *host) Crash(id consensus.NodeID) {
@@ -95,7 +103,7 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 	if s.Setup.File == scenario.FilesInTabs {
 		n.tape = new(tape)
 	}
-	config.Host = n.host
+	config.Host, n.host.scriptSize = n.host, &n.scriptSize
 	n.world, err = sim.New(config)
 	return n, err
 }
