@@ -3,6 +3,7 @@ package scene_test
 import (
 	"cmp"
 	"encoding/xml"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/trace"
 	"parley/web/scene"
 	"parley/web/view"
 )
@@ -273,5 +275,124 @@ func TestStandalonePictures(t *testing.T) {
 				t.Errorf("%s: %d grounds, want %d", name, grounds, want)
 			}
 		}
+	}
+}
+
+// movingParts returns the root of a light moving picture, and its group of moving parts.
+func movingParts(t *testing.T, s view.Scene, m scene.Moving) (root element, live *element) {
+	t.Helper()
+	m.Scheme = scene.Light
+	b, err := scene.RingMoving(s, 640, 480, m)
+	if err == nil {
+		err = xml.Unmarshal(b, &root)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return root, &root.Children[slices.IndexFunc(root.Children, func(e element) bool { return e.get("class") == "live" })]
+}
+
+// resting lists the shapes that are visible at a position and do not move.
+func resting(t *testing.T, live *element, u float64) (all []string) {
+	for i := range live.Children {
+		g := &live.Children[i]
+		moves := slices.ContainsFunc(g.Children, func(e element) bool { return e.XMLName.Local == "animateMotion" })
+		if g.XMLName.Local != "g" || moves || g.get("opacity") != "" || !seen(t, g, u) {
+			continue
+		}
+		for _, e := range g.Children {
+			if e.XMLName.Local != "animate" {
+				all = append(all, fmt.Sprint(e))
+			}
+		}
+	}
+	return all
+}
+
+func TestAMovingPictureShowsWhatOneThatBeginsLaterShows(t *testing.T) {
+	const from, until = 600 * consensus.Millisecond, 1400 * consensus.Millisecond
+	for _, engine := range []string{"raft", "multipaxos"} {
+		s := view.Scene{Run: real(t, strings.Replace(troubled, "engine raft", "engine "+engine, 1), until)}
+		_, whole := movingParts(t, s, scene.Moving{From: from, Until: until, Steered: true})
+		s.Selected.Node, s.Hover.Node = 1, 2 // a picture has no selection
+		for moment := from + 7_000_137; moment < until; moment += 37 * consensus.Millisecond {
+			_, part := movingParts(t, s, scene.Moving{From: moment, Until: moment + 1, Steered: true})
+			got, want := resting(t, whole, float64(moment-from)/float64(until-from)), resting(t, part, 0)
+			if len(want) == 0 || !slices.Equal(got, want) {
+				extra := slices.DeleteFunc(slices.Clone(got), func(s string) bool { return slices.Contains(want, s) })
+				missing := slices.DeleteFunc(want, func(s string) bool { return slices.Contains(got, s) })
+				t.Fatalf("%s at %v shows\n%q in place of\n%q", engine, moment, extra, missing)
+			}
+		}
+	}
+}
+
+func TestTheArcsOfAMovingPictureRunDownWithTheTimers(t *testing.T) {
+	const until = 1400 * consensus.Millisecond
+	run := real(t, troubled, until)
+	_, live := movingParts(t, view.Scene{Run: run}, scene.Moving{From: until / 2, Until: until})
+	for moment := until/2 + 7_500_000; moment < until; moment += 13 * consensus.Millisecond {
+		u := float64(moment-until/2) / float64(until/2)
+		var got, want []float64
+		for i := range live.Children {
+			if e := &live.Children[i]; e.get("pathLength") == "1" && e.get("stroke") != "" && seen(t, e, u) {
+				got = append(got, at(t, &e.Children[len(e.Children)-1], "values", u))
+			}
+		}
+		nodes := run.State(run.Before(moment)).Nodes
+		for i := range nodes {
+			if timer, _ := run.ArcTimer(&nodes[i]); nodes[i].Up && timer.Running() {
+				want = append(want, 1-scene.Remaining(timer, moment))
+			}
+		}
+		if !slices.EqualFunc(got, want, func(a, b float64) bool { return math.Abs(a-b) < .01 }) {
+			t.Fatalf("at %v the timers have run down by %v, want %v", moment, got, want)
+		}
+	}
+}
+
+func TestASteeredPictureTellsItsTimesAndHasNoStillAndNoBar(t *testing.T) {
+	const ms = consensus.Millisecond
+	s := view.Scene{Run: real(t, "nodes 3", 3000*ms)}
+	for _, c := range []struct {
+		moving scene.Moving
+		times  string
+	}{
+		{scene.Moving{From: 100 * ms, Until: 300 * ms}, "  "},
+		{scene.Moving{From: 100 * ms, Until: 300 * ms, Steered: true}, "100 300 5"},
+		{scene.Moving{Until: 10 * ms, Steered: true}, "0 10 4"},
+		{scene.Moving{Until: 2500 * ms, Steered: true}, "0 2500 60"},
+		{scene.Moving{Until: 10 * ms, Lasts: 600_000 * ms, Steered: true}, "0 10 600"},
+	} {
+		root, live := movingParts(t, s, c.moving)
+		times := live.get("data-from") + " " + live.get("data-until") + " " + live.get("data-lasts")
+		still := slices.ContainsFunc(root.Children, func(e element) bool { return e.get("class") == "still" && len(e.Children) > 0 })
+		bar := slices.ContainsFunc(live.Children, func(e element) bool { return e.XMLName.Local == "rect" })
+		if times != c.times || still == c.moving.Steered || bar == c.moving.Steered {
+			t.Errorf("%+v: the times are %q; a still picture: %t; a bar: %t", c.moving, times, still, bar)
+		}
+	}
+}
+
+func TestAMovingPictureHasACrossForEachLostMessage(t *testing.T) {
+	const until = 600 * consensus.Millisecond
+	run := real(t, "nodes 3\nloss 30%", until)
+	_, live := movingParts(t, view.Scene{Run: run}, scene.Moving{Until: until})
+	losses, crosses := 0, 0
+	for i := range run.Before(until) {
+		if run.Event(i).Kind == trace.Loss {
+			losses++
+		}
+	}
+	for _, g := range live.Children {
+		if g.get("opacity") == "0" && len(g.Children) > 1 {
+			crosses++
+		}
+		if n := len(g.Children); n > 0 && g.Children[n-1].XMLName.Local == "animateMotion" {
+			t.Error("a message has a path but no shape")
+		}
+	}
+	if crosses != losses || losses == 0 {
+		t.Errorf("%d crosses for %d lost messages", crosses, losses)
 	}
 }

@@ -1,11 +1,12 @@
 package scene
 
-// LaneAt, Place and Progress are for the tests in package scene_test, since tests in this package
+// These functions are for the tests in package scene_test, since tests in this package
 // may not import real nodes.
 var (
-	LaneAt   = Lane.at
-	Place    = (*Layout).place
-	Progress = progress
+	LaneAt    = Lane.at
+	Place     = (*Layout).place
+	Progress  = progress
+	Remaining = remaining
 )
 
 // listSVG prints a list as a picture.
