@@ -152,3 +152,45 @@ func TestTheMirrorKnowsAddedMachines(t *testing.T) {
 		t.Error(answer.Why)
 	}
 }
+
+// An action that is still to come must not be done early, and one at the last head must not be left out.
+func TestTheLinkOfAMirrorHasTheActionsUpToItsLastHead(t *testing.T) {
+	r := newRoom(t)
+	r.w.RunUntil(consensus.Second, 0)
+	r.head()
+	r.act(scenario.Action{Kind: scenario.Crash, Node: 2})
+	r.w.RunUntil(1200*consensus.Millisecond, 0)
+	r.act(scenario.Action{Kind: scenario.Crash, Node: 3})
+	for _, hasLatest := range []bool{false, true} {
+		link, _ := r.m.Answer(frame.GetLink{Until: r.w.Now()}).(frame.Link)
+		if !strings.Contains(link.Text, "crash n2") || strings.Contains(link.Text, "crash n3") != hasLatest {
+			t.Errorf("the link has the text\n%s", link.Text)
+		}
+		r.head()
+	}
+}
+
+func TestAMirrorKeepsFewHeadsAndRunsOnlyAsFarAsItIsAsked(t *testing.T) {
+	r := newRoom(t)
+	for r.w.Events() < 4*headSpacing && r.w.StepUntil(60*consensus.Second) {
+		r.head()
+		r.head()
+	}
+	if n := len(r.m.heads); n < 4 || n > 10 {
+		t.Errorf("%d heads are kept for %d events", n, r.w.Events())
+	}
+	if got, refused := r.m.Answer(frame.Inspect{After: 100, Node: 1}).(frame.Refused); refused {
+		t.Fatal(got.Why)
+	}
+	if n := r.m.compared; n < 100 || n > 100+headSpacing {
+		t.Errorf("%d events were compared for a question about event 100", n)
+	}
+}
+
+func TestAMirrorWithoutARunIgnoresActions(t *testing.T) {
+	m := NewMirror("engine loom\n")
+	m.AddAction("at 1s crash n1")
+	if got, _ := m.Answer(frame.GetLink{}).(frame.Refused); !strings.Contains(phrase.English(got.Why), "loom") {
+		t.Errorf("the answer is %+v", got)
+	}
+}

@@ -319,3 +319,24 @@ func (v *viewer) script() string {
 	}
 	return r.Script.String()
 }
+
+func TestManyTextsArriveInSeveralFramesBeforeTheirEvents(t *testing.T) {
+	v := newViewer(t)
+	v.open("nodes 1\nclients 4\npace 1000/s\nlatency 100us\n")
+	history := v.r.run.history
+	for at := consensus.Second; history.Head().Texts() <= 2*frame.EventsMax; at += consensus.Second {
+		if history.RunUntil(at, 0); at > 100*consensus.Second {
+			t.Fatalf("the run has only %d texts", history.Head().Texts())
+		}
+	}
+	w, before := history.Head(), v.log.Len()
+	v.r.post = func(b []byte) {
+		if v.take(b); v.log.Len() > before && len(v.log.Texts()) < w.Texts() {
+			t.Fatalf("events have arrived after only %d of %d texts", len(v.log.Texts()), w.Texts())
+		}
+	}
+	v.r.sendEvents(v.n)
+	if last := w.Texts() - 1; v.digest() != w.Digest() || v.log.Texts()[last] != w.Text(uint32(last)) {
+		t.Error("the page has other events or texts than the worker")
+	}
+}
