@@ -1,0 +1,66 @@
+package share
+
+import (
+	"slices"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/frame"
+	"parley/consensus/scenario"
+	"parley/web/texts"
+	"parley/web/view"
+)
+
+// downloads is a browser that notes the files and drafts that it is asked for.
+type downloads struct {
+	*browser
+	given []string
+	order Order
+	done  func(why string)
+}
+
+func (d *downloads) Save(_, _, text string) { d.given = append(d.given, text) }
+
+func (d *downloads) Draft(_ [][]byte, _, code, _ string, _ bool) { d.given = append(d.given, code) }
+
+func (d *downloads) Make(_ [][]byte, order Order, done func(why string)) {
+	d.order, d.done = order, done
+}
+
+func newDownloads() (*Share, *downloads) {
+	s, b := newShare()
+	d := &downloads{browser: b}
+	s.Outside = d
+	s.player.Sides[0].Run.Open(&consensus.Protocol{}, &consensus.MachineInfo{}, scenario.Defaults())
+	return s, d
+}
+
+func TestAnExportCoversWhatWasSeenAndSaysHowItWent(t *testing.T) {
+	s, d := newDownloads()
+	for _, c := range []struct {
+		left        consensus.Time
+		from, until int64
+		why, status string
+	}{{-10, 0, 90, "too long", texts.Get("export.wrong", "why", "too long")}, {50, 50, 120, "", ""}} {
+		s.Export("moving", view.Scene{Run: &s.player.Sides[0].Run, Left: c.left, Span: 100, Frontier: 120})
+		if o := d.order; o.File != "parley-moving.svg" || o.From != c.from || o.Until != c.until || s.ExportStatus != texts.Get("export.making") {
+			t.Errorf("%s from %d until %d is ordered, and the dialog says %q", o.File, o.From, o.Until, s.ExportStatus)
+		}
+		if d.done(c.why); s.ExportStatus != c.status {
+			t.Errorf("the dialog says %q, want %q", s.ExportStatus, c.status)
+		}
+	}
+}
+
+func TestARecordingAndADraftWaitForTheLink(t *testing.T) {
+	s, d := newDownloads()
+	s.Offer(0, true)
+	for range 2 {
+		s.SaveRecording()
+		s.Draft(true)
+		answer(s, 1, frame.Link{Code: "code", Text: "text"})
+	}
+	if !slices.Equal(d.given, []string{"text", "code"}) || s.Open {
+		t.Errorf("the browser got %q; the dialog is open: %t", d.given, s.Open)
+	}
+}
