@@ -32,6 +32,14 @@ func TestRaftGuess(t *testing.T) {
 			`> {"type": "appendEntriesReply", "in_reply_to": 8, "term": 3, "success": true}`,
 			`{"term":3,"entries":[{"index":2,"term":3}],"role":"follower","leader":"n2","commit":2}`,
 		},
+		{`< {"type": "appendEntries", "msg_id": 9, "term": 3, "prevLogIndex": 2, "prevLogTerm": 3, "entries": [{"term": 3}], "leaderCommit": 2}`},
+		{`< {"type": "appendEntries", "msg_id": 10, "term": 3, "prevLogIndex": 2, "prevLogTerm": 3, "leaderCommit": 1}`},
+		{`> {"type": "appendEntriesReply", "in_reply_to": 10, "term": 3, "success": true}`, `{"term":3,"role":"follower","leader":"n2"}`},
+		{
+			`> {"type": "appendEntriesReply", "in_reply_to": 9, "term": 3, "success": true}`,
+			`{"term":3,"entries":[{"index":3,"term":3}],"role":"follower","leader":"n2"}`,
+		},
+		{`> {"type": "appendEntriesReply", "in_reply_to": 9, "term": 3, "success": true}`, `{"term":3,"role":"follower","leader":"n2"}`},
 	} {
 		direction, body, _ := strings.Cut(c[0], " ")
 		if direction == "<" {

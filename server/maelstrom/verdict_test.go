@@ -113,3 +113,13 @@ func TestServices(t *testing.T) {
 		}
 	}
 }
+
+func TestOverwritingAKeyFreesItsRoom(t *testing.T) {
+	var s services
+	half := strings.Repeat("x", storeMax/2-1)
+	for i, c := range [][3]string{{"a", half, "ok"}, {"a", half, "ok"}, {"b", half, "ok"}, {"c", "", "error"}, {"a", "", "ok"}, {"c", "", "ok"}} {
+		if got := s.put(c[0], c[1], "ok")["type"]; got != c[2] {
+			t.Errorf("write %d: %s, want %s", i, got, c[2])
+		}
+	}
+}

@@ -1,0 +1,100 @@
+package maelstrom
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"parley/consensus/foreign"
+)
+
+func TestClientsChangeTheKeyAtItsBounds(t *testing.T) {
+	for name, c := range map[string]struct {
+		answer foreign.Answer
+		counts func(*operation) bool
+		want   int // how many requests that count go to the first key; 0: it stays
+	}{
+		"answered": {foreign.Answer{}, func(*operation) bool { return true }, keyRequestsMax},
+		"unknown":  {foreign.Answer{Unknown: true}, func(o *operation) bool { return o.kind != "read" }, keyOpenMax},
+		"refused":  {foreign.Answer{Refused: true}, func(*operation) bool { return false }, 0},
+	} {
+		r, counted := idleRun(t, 1), 0
+		for range 2 * keyRequestsMax {
+			if r.sendRequest(); r.workload.key.number > 1 {
+				break
+			}
+			if c.counts(r.workload.clients[0].waiting) {
+				counted++
+			}
+			r.endRequest(r.workload.clients[0], c.answer)
+		}
+		if stays := r.workload.key.number == 1; counted != c.want || stays != (c.want == 0) {
+			t.Errorf("%s: %d requests, want %d; the key stays: %t", name, counted, c.want, stays)
+		}
+	}
+}
+
+func TestACasExpectsTheLastConfirmedValue(t *testing.T) {
+	r := idleRun(t, 1)
+	c, confirmed, swaps, lateReads := r.workload.clients[0], map[*key]int{}, 0, 0
+	for i := range 300 {
+		r.sendRequest()
+		o := c.waiting
+		if o.kind == "cas" {
+			if swaps++; o.from == 0 || o.from != confirmed[o.key] {
+				t.Fatalf("%s, but the value is %d", o.command(), confirmed[o.key])
+			}
+		}
+		if o.key != r.workload.key {
+			if lateReads++; o.kind != "read" || o.key.number != r.workload.key.number-1 {
+				t.Fatalf("%s, but the key is %d", o.command(), r.workload.key.number)
+			}
+		}
+		fields := `"type": "error", "code": 11`
+		if i%3 != 0 {
+			if fields = `"type": "` + o.kind + `_ok"`; o.kind != "read" {
+				confirmed[o.key] = o.number
+			}
+		}
+		r.handleAnswer(c, "n1", parse(t, "n1", "c1", fmt.Sprintf(`{%s, "in_reply_to": %d}`, fields, o.number)))
+	}
+	if swaps == 0 || lateReads == 0 {
+		t.Errorf("%d cas, and %d reads of the key before", swaps, lateReads)
+	}
+}
+
+func TestATimeoutEndsOnlyItsOwnRequest(t *testing.T) {
+	r := idleRun(t, 1)
+	c := r.workload.clients[0]
+	r.sendRequest()
+	r.endRequest(c, foreign.Answer{})
+	firstTasks := r.agenda
+	r.agenda = nil
+	r.sendRequest()
+	secondTasks := r.agenda
+	r.agenda, r.workload.ending = firstTasks, true
+	if r.doTasks(); c.waiting == nil {
+		t.Fatal("the timeout of the first request has ended the second")
+	}
+	r.agenda = secondTasks
+	if r.doTasks(); c.waiting != nil || !r.workload.operations[1].answer.Unknown {
+		t.Errorf("after its timeout, the second request has the answer %+v", r.workload.operations[1].answer)
+	}
+}
+
+func TestARunEndsWithTheAnswerToItsLastClient(t *testing.T) {
+	r := idleRun(t, 2)
+	for range 3 {
+		r.sendRequest()
+	}
+	if n := len(r.workload.operations); n != 2 || r.nodes[0].takeInbox() == "" || r.nodes[1].takeInbox() == "" {
+		t.Fatalf("two clients have sent %d requests, or not each to its own node", n)
+	}
+	r.workload.ending = true
+	for i, want := range []error{nil, errOver} {
+		r.endRequest(r.workload.clients[i], foreign.Answer{})
+		if r.sendRequest(); context.Cause(r.ctx) != want {
+			t.Errorf("after answer %d: %v", i+1, context.Cause(r.ctx))
+		}
+	}
+}
