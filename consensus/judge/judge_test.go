@@ -15,6 +15,7 @@ import (
 	"parley/consensus/phrase"
 	"parley/consensus/registry"
 	"parley/consensus/scenario"
+	"parley/consensus/trace"
 )
 
 var update = flag.Bool("update", false, "write testdata again")
@@ -251,5 +252,50 @@ func TestWaitsFollowTheEngine(t *testing.T) {
 		if j := must(New(studentWith(t, traits+" skeleton"))); j.timeout < least || j.timeout > 2*least || j.countsTicks != (traits == "ticks") {
 			t.Errorf("%q: the timeout is %s, ticks: %t", traits, j.timeout, j.countsTicks)
 		}
+	}
+}
+
+func TestEffortMultipliesTheRuns(t *testing.T) {
+	j := must(New(studentWith(t, "")))
+	once, thrice := must(j.Do(frame.Examine{})).Trials, must(j.Do(frame.Examine{Effort: 3})).Trials
+	for i, trial := range once {
+		if thrice[i].Runs != 3*trial.Runs || (trial.Runs == 0) != (trial.Skipped != "") {
+			t.Errorf("%s has %d runs, and %d with three times the effort", trial.ID, trial.Runs, thrice[i].Runs)
+		}
+	}
+	if _, err := j.Do(frame.Examine{Task: frame.TryRun, Trial: uint32(len(once))}); err == nil {
+		t.Error("there is a trial after the last")
+	}
+}
+
+func TestEachRoundPlaysEachVariantWithANewSeed(t *testing.T) {
+	j, seeds, played := must(New(ours(""))), map[uint64]bool{}, ""
+	named := func(name string) func(*driver) {
+		return func(d *driver) {
+			played += name + string(rune('0'+d.variant))
+			if d.setup.Dials[scenario.Jitter] > 0 {
+				played += "~"
+			}
+			seeds[d.setup.Seed] = true
+			d.start(3)
+		}
+	}
+	for number := range 6 {
+		j.play(&trial{plays: []play{{named(" a"), 2}, {named(" b"), 1}}}, number)
+	}
+	if played != " a0 a1 b0 a0~ a1~ b0~" || len(seeds) != 6 {
+		t.Errorf("played%s, with %d seeds; ~ is jitter", played, len(seeds))
+	}
+}
+
+func TestOnlyTheTimerOfAnIdleLeaderSendsHeartbeats(t *testing.T) {
+	j := Judge{answersRequests: true}
+	expiries := j.learnFrom([]trace.Event{
+		{Kind: trace.TimerFire, Node: 1}, {Kind: trace.Send, Node: 1, Sub: 16},
+		{Kind: trace.TimerFire, Node: 1, Sub: 1}, {Kind: trace.Send, Node: 1, Sub: 18}, {Kind: trace.Send, Node: 2, Sub: 20},
+		{Kind: trace.Deliver, Node: 1, Peer: 2}, {Kind: trace.Send, Node: 1, Sub: 21},
+	})
+	if expiries != 1 || j.heartbeatKind != 18 || j.usesFlags || j.notesLog || j.notesRole {
+		t.Errorf("%d expiries, %+v", expiries, j)
 	}
 }
