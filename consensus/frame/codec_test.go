@@ -111,6 +111,8 @@ func TestBounds(t *testing.T) {
 			Conduct{Verb: Rename, Text: text(NameMax)}, Conduct{Verb: verbs - 1 + Verb(beyond)}, Conduct{Verb: Play - Verb(beyond)},
 			Head{State: Heavy + HeadState(beyond)}, Joined{Ping: PingMax + uint32(beyond)}, Questions{Left: AnswerTime + uint32(beyond)},
 			Room{Rights: MayAct + Rights(beyond)}, Room{Seats: []Seat{{}, {State: SeatGone + SeatState(beyond)}}},
+			Room{State: Over + RoomState(beyond)}, Room{Game: GameOver + Game(beyond)}, Room{Seats: make([]Seat, consensus.NodesMax+int(beyond))},
+			Joined{Token: text(TokenMax)}, Questions{Asking: AsksObeys + Asking(beyond)}, Questions{List: []Question{{Kind: WhoLies + QuestionKind(beyond)}}},
 		} {
 			if _, _, err := Decode(Append(nil, 0, f)); (err != nil) != (beyond == 1) {
 				t.Errorf("%T %.60v: %v", f, f, err)
