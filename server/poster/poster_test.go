@@ -250,3 +250,34 @@ func TestEachLimitOfABudgetCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestACardKeepsItsLanguageWhileOthersAreDrawn(t *testing.T) {
+	card := func(lang string) *Moment {
+		m, err := Find(t.Context(), parse(t, "nodes 3"), Options{T: "1s", Lang: lang}, Stranger)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return m
+	}
+	chinese, english := card("zh"), card("")
+	for word, m := range map[string]*Moment{"领导者": chinese, "leader": english} {
+		if !strings.Contains(fmt.Sprintf("%+v", m.Draw(Width, Height)), word) {
+			t.Errorf("the card does not say %s", word)
+		}
+	}
+	if chinese.Description == english.Description {
+		t.Errorf("both cards are described as %q", english.Description)
+	}
+}
+
+func TestARunGoesOnBeyondItsPicture(t *testing.T) {
+	for _, c := range [][2]string{{"nodes 16", "3s"}, {"at 4s mark Late", "m1"}} {
+		r, at, err := runToMoment(t.Context(), parse(t, c[0]), Options{T: c[1]}, Stranger)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.World.Now() < at.T+Ahead || at.T < 3*Ahead || int(r.View.Len()) != r.World.Events() {
+			t.Errorf("%q: the picture is at %s, and the run at %s, with %d of %d events", c, at.T, r.World.Now(), r.View.Len(), r.World.Events())
+		}
+	}
+}
