@@ -8,22 +8,27 @@ import (
 	"parley/consensus"
 	"parley/consensus/copying"
 	"parley/consensus/machine/bank"
+	"parley/consensus/phrase"
+	"parley/consensus/trace"
 )
 
 // cluster is three nodes with a bank. The test decides which timers expire and which messages arrive.
 type cluster struct {
-	t        *testing.T
-	now      consensus.Time
-	settings consensus.Settings
-	nodes    [4]consensus.Engine
-	disks    [4][]byte
-	inFlight []consensus.Message
-	answers  []string // since the last call of expect
+	t         *testing.T
+	now       consensus.Time
+	settings  consensus.Settings
+	machine   consensus.MachineType
+	observers [4]observer
+	nodes     [4]consensus.Engine
+	disks     [4][]byte
+	inFlight  []consensus.Message
+	answers   []string // since the last call of expect
+	told      []string // the sentences of the rules that fired since the last call of tells
 }
 
 func newCluster(t *testing.T, options map[string]int64) *cluster {
 	p := copying.Algorithm().Protocol
-	c := &cluster{t: t, settings: consensus.Settings{Options: p.Defaults()}}
+	c := &cluster{t: t, machine: bank.Type(), settings: consensus.Settings{Options: p.Defaults()}}
 	for i, o := range p.Options {
 		if value, ok := options[o.Name]; ok {
 			c.settings.Options[i] = value
@@ -35,7 +40,8 @@ func newCluster(t *testing.T, options map[string]int64) *cluster {
 
 func (c *cluster) restart(ids ...consensus.NodeID) {
 	for _, id := range ids {
-		c.nodes[id] = copying.New(consensus.Config{ID: id, Nodes: consensus.SetOf(1, 2, 3), Machine: bank.New(), Info: bank.Type().Info, Settings: c.settings})
+		c.nodes[id] = copying.New(consensus.Config{ID: id, Nodes: consensus.SetOf(1, 2, 3), Machine: c.machine.New(), Info: c.machine.Info, Settings: c.settings})
+		c.observers[id] = observer{}
 		c.step(id, consensus.Input{Kind: consensus.InputStart, Disk: c.disks[id]})
 	}
 }
@@ -44,6 +50,13 @@ func (c *cluster) step(id consensus.NodeID, in consensus.Input) {
 	var out consensus.Effects
 	in.Now = c.now
 	c.nodes[id].Step(&in, &out)
+	c.observers[id].follow(c.t, &out, c.nodes[id].Inspect())
+	for _, n := range out.Notes {
+		if n.Kind == consensus.NoteRule {
+			e := trace.Event{Kind: trace.Rule, Node: id, Rule: n.Rule, Sub: n.Sub, Peer: n.Peer, Term: n.Term, A: n.A, B: n.B, C: n.C}
+			c.told = append(c.told, phrase.English(e.Sentence(copying.Algorithm().Protocol)))
+		}
+	}
 	if out.Replace {
 		c.disks[id] = nil
 	}

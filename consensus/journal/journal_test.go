@@ -3,6 +3,7 @@ package journal_test
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -207,6 +208,8 @@ func TestBadJournalsAreRefusedWithAReason(t *testing.T) {
 		{begin + strings.Replace(boot, `"time":5`, `"time":-5`, 1), "line 2: it is earlier than the event before it"},
 		{begin + strings.Replace(boot, `"time":5`, `"time":9000000000000000000`, 1), "line 2: it is later than any run can last"},
 		{begin + strings.Replace(boot, `"bytes":0`, `"bytes":4294967296`, 1), `line 2: its field "bytes" has a wrong value`},
+		{begin + strings.Replace(boot, `"new"`, `""`, 1), `line 2: its field "disk" has a wrong value`},
+		{begin + strings.Replace(boot, `"N1"`, `"257"`, 1), `line 2: its field "node" has a wrong value`},
 		{begin + boot[:len(boot)-2] + ",}\n", "line 2: it is not a JSON object"},
 		{begin + boot[:len(boot)-1] + " x\n", "line 2: it is not a JSON object"},
 		{begin + `{"kind":"invoke","event":0,"time":0,"node":"C1","command":"x"}` + "\n", "line 2: it has a text without a number"},
@@ -324,12 +327,18 @@ func TestAnEventMayNameOnlyWhatTheRunHasByThen(t *testing.T) {
 		events []trace.Event
 		valid  bool
 	}{
-		"a fourth node":             {[]trace.Event{{Kind: trace.Role, Node: 4}}, false},
-		"a machine that was added":  {[]trace.Event{{Kind: trace.Added, Node: 4}, {Kind: trace.Role, Node: 4}}, true},
-		"the machine after that":    {[]trace.Event{{Kind: trace.Added, Node: 4}, {Kind: trace.Role, Node: 5}}, false},
-		"the clock":                 {[]trace.Event{{Kind: trace.Send, Node: 1, Peer: consensus.Clock}}, true},
-		"the last moment of a run":  {[]trace.Event{{Kind: trace.Role, Node: 1, T: scenario.RunMax}}, true},
-		"a moment after the latest": {[]trace.Event{{Kind: trace.Role, Node: 1, T: scenario.RunMax + 1}}, false},
+		"a fourth node":                {[]trace.Event{{Kind: trace.Role, Node: 4}}, false},
+		"a machine that was added":     {[]trace.Event{{Kind: trace.Added, Node: 4}, {Kind: trace.Role, Node: 4}}, true},
+		"the machine after that":       {[]trace.Event{{Kind: trace.Added, Node: 4}, {Kind: trace.Role, Node: 5}}, false},
+		"a peer that does not exist":   {[]trace.Event{{Kind: trace.Send, Node: 1, Peer: 4}}, false},
+		"any peer of a rule":           {[]trace.Event{{Kind: trace.Rule, Node: 1, Rule: 1, Peer: consensus.Client(9)}}, true},
+		"a machine too many":           {append(slices.Repeat([]trace.Event{{Kind: trace.Added}}, 20), trace.Event{Kind: trace.Role, Node: scenario.MachinesMax + 1}), false},
+		"a text twice":                 {[]trace.Event{{Kind: trace.Invoke, D: 3}, {Kind: trace.Invoke, D: 3}}, true},
+		"the highest number of a text": {[]trace.Event{{Kind: trace.Invoke, D: 1 << 16}}, true},
+		"a higher number of a text":    {[]trace.Event{{Kind: trace.Invoke, D: 1<<16 + 1}}, false},
+		"the clock":                    {[]trace.Event{{Kind: trace.Send, Node: 1, Peer: consensus.Clock}}, true},
+		"the last moment of a run":     {[]trace.Event{{Kind: trace.Role, Node: 1, T: scenario.RunMax}}, true},
+		"a moment after the latest":    {[]trace.Event{{Kind: trace.Role, Node: 1, T: scenario.RunMax + 1}}, false},
 	} {
 		w := journal.NewWriter(known("raft"), func(uint32) string { return "" })
 		b := w.Begin(nil, "engine raft\nnodes 3\n")
@@ -339,6 +348,39 @@ func TestAnEventMayNameOnlyWhatTheRunHasByThen(t *testing.T) {
 		b = append(b, "\n \n"...) // Empty lines are allowed.
 		if _, err := journal.Read(b, known); (err == nil) != c.valid {
 			t.Errorf("%s: the error is %v", name, err)
+		}
+	}
+}
+
+func TestOnlyTheFirstLineMayBeLongerThanTheLimit(t *testing.T) {
+	padded := func(line string, size int) string { return strings.Repeat(" ", size+len("\n")-len(line)) + line }
+	const firstMax = journal.LineMax + 6*scenario.TextMax
+	for i, c := range []struct {
+		text  string
+		valid bool
+	}{
+		{padded(begin, firstMax) + padded(boot, journal.LineMax), true},
+		{padded(begin, firstMax+1), false},
+		{begin + padded(boot, journal.LineMax+1), false},
+	} {
+		if _, err := journal.Read([]byte(c.text), known); (err == nil) != c.valid {
+			t.Errorf("journal %d: the error is %v", i, err)
+		}
+	}
+}
+
+func TestOtherProgramsReadNamesInsteadOfNumbers(t *testing.T) {
+	p := known("raft")
+	w := journal.NewWriter(p, nil)
+	for want, e := range map[string]trace.Event{
+		`"type":"request"`:                    {Kind: trace.Send, Sub: uint8(consensus.KindRequest)},
+		`"type":"reply"`:                      {Kind: trace.Send, Sub: uint8(consensus.KindReply)},
+		`"type":"` + p.Messages[0].Name + `"`: {Kind: trace.Send, Sub: uint8(p.Messages[0].Kind)},
+		`"rule":"` + p.Rules[0].ID + `"`:      {Kind: trace.Rule, Rule: 1},
+		`"role":"` + p.Roles[1].Name + `"`:    {Kind: trace.Role, Sub: 1},
+	} {
+		if line := string(w.Event(nil, &e)); !strings.Contains(line, want) {
+			t.Errorf("%s lacks %s", line, want)
 		}
 	}
 }

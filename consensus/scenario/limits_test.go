@@ -1,6 +1,8 @@
 package scenario
 
 import (
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -66,6 +68,23 @@ func TestALineWithOneWrongWordIsRefused(t *testing.T) {
 		{"at 1s clock n1 offset 5ms drift 9ppm", "9ppm", "4294967305ppm"},
 		{"at 1s clock n1 offset 5ms drift 9ppm", "9ppm", "-4294967287ppm"},
 		{"at 1s crash n1", "n1", "n0"},
+		{"at 1s crash n1", "n1", "n0001"},
+		{"clients 32\nat 1s request c32: get x", "c32", "c33"},
+		{"clients 32\nat 1s request c1: get x", "c1", "c257"},
+		{"at 1s lie n1 silent to n2 n3", "silent", "quiet"},
+		{"at 1s lie n1 silent to n2 n3", "to", "at"},
+		{"at 1s lie n1 silent to n2 n3", "n2", "n1"},
+		{"at 1s lie n1 silent to n2 n3", "n2", "n2 |"},
+		{"engine own 0123456789abcdef", "0123", "123"},
+		{"engine own 0123456789abcdef", "0123456789abcdef", "0000000000000000"},
+		{"engine raft epoch 1 world 1", "world", "word"},
+		{"engine raft epoch 1 world 1", "world 1", "world 0"},
+		{"title a~b", "~", "\x7f"},
+		{"title a\u00a0b", "\u00a0", "\u009f"},
+		{"title a\ufffdb", "\ufffd", "\xff"},
+		{"nodes 3\nstored n3 00", "n3", "n4"},
+		{"stored n1 " + strings.Repeat("00", DiskMax), "00", "0000"},
+		{strings.Repeat("#", TextMax), "#", "##"},
 		{"at 1s crash n1", "n1", "n257"},
 		{"at 1s crash n1", "n1", "n+1"},
 		{"at 1s cut n1 > n2", "n1 > n2", "all"},
@@ -89,5 +108,62 @@ func TestALiarKeepsItsAudience(t *testing.T) {
 	}
 	if a := NewLiar(1, consensus.TwoFaced, consensus.NodeSet{}); a.Groups != nil {
 		t.Errorf("a liar without an audience has %v", a.Groups)
+	}
+}
+
+func TestEachListOfAScriptMayHaveItsLargestLengthButNoMore(t *testing.T) {
+	for name, c := range map[string]struct {
+		most int
+		add  func(s *Script, name string)
+	}{
+		"options": {OptionsMax, func(s *Script, name string) { s.Setup.Options = append(s.Setup.Options, Option{Name: name}) }},
+		"rules":   {RulesMax, func(s *Script, name string) { s.Setup.Off = append(s.Setup.Off, name) }},
+		"markers": {MarkersMax, func(s *Script, _ string) { s.Markers = append(s.Markers, Marker{}) }},
+		"actions": {ActionsMax, func(s *Script, _ string) { s.Actions = append(s.Actions, Action{Kind: Crash, Node: 1}) }},
+	} {
+		s := Script{Setup: Defaults()}
+		for i := range c.most {
+			c.add(&s, "name"+strconv.Itoa(i))
+		}
+		if err := s.Validate(); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		if c.add(&s, "more"); s.Validate() == nil {
+			t.Errorf("%d %s are accepted", c.most+1, name)
+		}
+	}
+}
+
+func TestWhatAnOperatorCanAskFor(t *testing.T) {
+	operable := &consensus.Protocol{Title: "Loom", Operations: []consensus.OperationInfo{{Name: "rest"}, {Name: "weave"}}}
+	most := slices.Repeat([]consensus.Operation{{Kind: 1}}, operationsMax)
+	a := NewOperate(operable, most...)
+	if got, err := a.Operations(operable); err != nil || !slices.Equal(got, most) {
+		t.Errorf("%s is read as %v: %v", a.Text, got, err)
+	}
+	for text, want := range map[string]string{
+		a.Text + ", rest": "at most 16 operations",
+		"rest, spin":      `Loom has no operation "spin"; it has rest, weave`,
+		"rest n1":         `the line should end before "n1"`,
+	} {
+		if err := (&Action{Kind: Operate, Text: text}).Fits(operable); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %s", text, err, want)
+		}
+	}
+	if (&Action{Kind: Add, Node: 6}).Fits(&consensus.Protocol{}) == nil {
+		t.Error("a machine is added to an algorithm whose members never change")
+	}
+}
+
+func TestAnOptionHasItsDefaultUnlessTheSetupNamesIt(t *testing.T) {
+	p := &consensus.Protocol{Options: []consensus.OptionInfo{{Name: "a", Default: 1}, {Name: "b", Default: 2}}}
+	s := Setup{Options: []Option{{"a", 7}}}
+	for name, want := range map[string]int64{"a": 7, "b": 2, "c": 0} {
+		if got := s.Option(p, name); got != want {
+			t.Errorf("%s is %d, want %d", name, got, want)
+		}
+	}
+	if got := FormatOption(&p.Options[0], 0) + " " + FormatOption(&p.Options[0], 1); got != "0 1" {
+		t.Errorf("plain numbers are written as %s", got)
 	}
 }

@@ -138,3 +138,24 @@ func TestLogLinesAreRefused(t *testing.T) {
 		t.Errorf("without the engine: %v", err)
 	}
 }
+
+// A later ballot may propose a value again, and may fill an earlier slot.
+func TestInALogOfSlotsARequestIsKnownByItsSlotAndCommand(t *testing.T) {
+	s, err := scenario.ParseFor("engine multipaxos\nnodes 3\nlog n1: 2.n1 get x | 1.n1 get x\nlog n2: 3.n2 get x\nlog n3: 3.n2 get y", registry.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var seqs []uint32
+	s.Setup.Commands(func(_ consensus.NodeID, seq uint32, _ string) { seqs = append(seqs, seq) })
+	if len(seqs) != 4 || seqs[0] == seqs[1] || seqs[0] != seqs[2] || seqs[0] == seqs[3] {
+		t.Errorf("the requests have the numbers %v", seqs)
+	}
+}
+
+func TestTheLongestLogLineIsWrittenBackBesideTheMostClients(t *testing.T) {
+	line := "log n1 term 1: " + strings.Repeat("1 a | ", 98) + "1 a\n"
+	s, err := scenario.ParseFor("clients 31\n"+line, registry.Known())
+	if err != nil || !strings.HasSuffix(s.StringFor(registry.Known()), line) {
+		t.Errorf("%v\n%s", err, s.StringFor(registry.Known()))
+	}
+}

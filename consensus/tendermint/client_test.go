@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/machine/lock"
+	"parley/consensus/phrase"
 )
 
 func (n *node) request(client int, seq uint32) {
@@ -23,7 +25,7 @@ func (n *node) shows(want ...string) {
 	n.t.Helper()
 	var got []string
 	for _, f := range n.Inspect().Fields {
-		got = append(got, f.Name+" = "+f.Value)
+		got = append(got, phrase.English(f.Name)+" = "+f.Value)
 	}
 	for _, line := range want {
 		if !slices.Contains(got, line) {
@@ -97,7 +99,7 @@ func TestACloneIsNotChangedByItsOriginal(t *testing.T) {
 		each.command("green")
 		each.proposal(0, "blue", never)
 	}
-	clone := &node{Tendermint: n.Clone().(*Tendermint), t: t, timers: map[consensus.TimerID]consensus.Duration{}}
+	clone := &node{Tendermint: n.Clone().(*Tendermint), t: t, seen: same.seen, timers: map[consensus.TimerID]consensus.Duration{}}
 	n.decideOn("blue")
 	n.check(reflect.DeepEqual(clone.Inspect(), same.Inspect()), "the clone has the earlier state")
 	clone.decideOn("blue")
@@ -131,4 +133,25 @@ func TestVotesFromOutsideTheClusterDoNotCount(t *testing.T) {
 	passedOn := messageBody{statements: []statement{{kind: KindPrecommit, signer: 6, term: n.term(), value: valueOf("blue")}}}
 	n.take(consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 1, Kind: KindGossip, Term: n.term(), Data: passedOn.encode()}})
 	n.shows("height = 1")
+}
+
+func TestEachNodeWaitsItsTurnToEndASession(t *testing.T) {
+	n := newNode(t, 3)
+	n.machine = lock.Type().New()
+	n.learns([]consensus.Entry{
+		{Client: consensus.Client(1), Seq: 1, Command: []byte("session a for 100")},
+		{Client: consensus.Client(2), Seq: 1, Command: []byte("session b for 100")},
+	})
+	n.check(n.timers[DeadlineTimer] == 400*milli, "it leaves 150 ms each to N1 and N2")
+	n.take(consensus.Input{Kind: consensus.InputTimer, Timer: DeadlineTimer, Now: 400 * milli})
+	n.shows("requests waiting = 2")
+	n.learns(slices.Clone(n.pool))
+	n.check(len(n.pool) == 0 && len(n.last.Replies) == 0, "the commands of the clock are decided, and nobody is answered")
+}
+
+func TestAnOlderRequestGetsNoAnswer(t *testing.T) {
+	n := newNode(t, 4)
+	n.learns([]consensus.Entry{{Client: consensus.Client(1), Seq: 2, Command: []byte("set x 1")}})
+	n.request(1, 1)
+	n.check(len(n.last.Replies) == 0 && len(n.pool) == 0, "it is neither answered nor kept")
 }

@@ -19,6 +19,7 @@ type node struct {
 	sent   []string // its own statements since the last call of says
 	timers map[consensus.TimerID]consensus.Duration
 	last   consensus.Effects
+	seen   observer
 }
 
 func newNode(t *testing.T, id consensus.NodeID) *node {
@@ -31,12 +32,14 @@ func newNode(t *testing.T, id consensus.NodeID) *node {
 func (n *node) restart() {
 	config := consensus.Config{ID: n.id, Nodes: consensus.SetOf(1, 2, 3, 4), Machine: kv.Type().New(), Settings: consensus.Settings{Off: n.off}}
 	n.Tendermint, n.timers = New(config).(*Tendermint), map[consensus.TimerID]consensus.Duration{}
+	n.seen = observer{}
 	n.take(consensus.Input{Kind: consensus.InputStart, Disk: n.disk})
 }
 
 func (n *node) take(in consensus.Input) {
 	n.last = consensus.Effects{}
 	n.Step(&in, &n.last)
+	n.seen.follow(n.t, n.last.Notes, n.Inspect())
 	if n.last.Replace {
 		n.disk = nil
 	}

@@ -609,3 +609,70 @@ func TestAnOwnEngineBelongsToTheRoomThatItWasBroughtTo(t *testing.T) {
 		}
 	}
 }
+
+func TestEachAttemptHasTwentySecondsAndEndsOnce(t *testing.T) {
+	b := running(t)
+	b.tab.Opened(b.socket)
+	b.lines()
+	b.cut()
+	b.cut()
+	if l := b.lines(); len(l) != 1 || len(b.sent) > 0 {
+		t.Errorf("the page is told %+v, and %d frames were sent", l, len(b.sent))
+	}
+	if b.tab.Wake(); b.alarm != 20_000 {
+		t.Errorf("the alarm is set for %d ms", b.alarm)
+	}
+	b.tab.Leave()
+	b.cut()
+	b.tab.Bye()
+	b.tab.Back()
+	if b.tab.In() {
+		t.Error("a tab that has left connects again")
+	}
+}
+
+func TestAMinuteOfSilenceEndsTheConnection(t *testing.T) {
+	b := running(t)
+	b.say(frame.Joined{Ping: 25_000})
+	for _, want := range []int{10_000, 25_000, 25_000} {
+		if !b.open || b.alarm != want {
+			t.Fatalf("the socket is open: %v; the alarm is set for %d ms, want %d", b.open, b.alarm, want)
+		}
+		b.tab.Wake()
+	}
+	if b.open {
+		t.Error("the socket is still open")
+	}
+}
+
+func TestOnlyNumberedCommandsWaitForAnAnswer(t *testing.T) {
+	b := running(t)
+	b.tab.Ask(0, frame.Conduct{})
+	b.tab.Ask(5, frame.Conduct{})
+	b.tab.Received(b.socket, frame.Append(nil, 6, frame.Acted{}))
+	b.said = nil
+	if b.cut(); len(b.said) != 2 {
+		t.Errorf("the page is told %+v, want one refusal and the loss", b.said)
+	}
+}
+
+func TestNewTextsAndNewEventsArriveWithoutEachOther(t *testing.T) {
+	b := running(t)
+	b.say(events(0, 2, 0, "a"))
+	b.say(events(0, 2, 0, "a", "b")) // only a text is new
+	b.say(events(2, 1, 1, "b"))      // only an event is new
+	b.say(events(1, 3, 9))           // without texts, their position means nothing
+	b.cut()
+	b.tab.Wake()
+	if h := b.connect(); h.Events != 4 || h.Texts != 2 || b.log.Len() != 4 || !slices.Equal(b.log.Texts(), []string{"a", "b"}) {
+		t.Errorf("Hello is %+v; the page has %d events and the texts %q", h, b.log.Len(), b.log.Texts())
+	}
+}
+
+func TestTheEndOfARoomKeepsTheDisksOfOtherRooms(t *testing.T) {
+	b, other := running(t), tab.Disk{Room: "q", Node: 1}
+	b.disks.Store(other, 0, []byte("disk"))
+	if b.shut(hosting.CloseEnded, ""); string(b.disks.Load(other)) != "disk" {
+		t.Error("the disk is gone")
+	}
+}

@@ -349,6 +349,8 @@ func TestWorkThatDoesNotFollow(t *testing.T) {
 	for name, wrong := range map[string]*hosting.Work{ // any order: each is a test of its own
 		"a gap":                      timeout(1, 1, 4),
 		"a boot without a start":     timeout(1, 2, 2),
+		"the next of another boot":   timeout(1, 2, 3),
+		"a disk that is missing":     given(start(2, 2, []byte("disk")), nil),
 		"a node that was not begun":  timeout(3, 1, 2),
 		"a start in the middle":      {Place: hosting.Place{Node: 1, Boot: 1, Seq: 3}, Input: consensus.Input{Kind: consensus.InputStart}},
 		"a boot that is no start":    {Place: hosting.Place{Node: 1, Boot: 2, Seq: 1}, Input: consensus.Input{Kind: consensus.InputTimer}},
@@ -497,5 +499,80 @@ func TestNodesAndCommandsEndWhenTheTabIsOut(t *testing.T) {
 		if !refused || len(b.tab.Nodes()) > 0 {
 			t.Errorf("%s: the command is refused: %v; the nodes %v still run", name, refused, b.tab.Nodes())
 		}
+	}
+}
+
+func TestWorkIsAnsweredBeforeTheRelayAnswersHello(t *testing.T) {
+	b := running(t)
+	b.cut()
+	b.tab.Wake()
+	b.open = true
+	b.tab.Opened(b.socket)
+	b.took()
+	b.tell(start(1, 1, nil))
+	b.done()
+	if b.tell(timeout(1, 1, 3)); b.open {
+		t.Error("the tab goes on after a gap")
+	}
+}
+
+func TestEarlyWorkEndsAtTheFirstThatCannotBeDone(t *testing.T) {
+	b := newBench(t)
+	b.enter()
+	b.tell(start(1, 1, nil))
+	b.tell(start(2, 1, nil))
+	run := opened()
+	run.Protocol.Name = "loom"
+	b.say(run)
+	if b.open || len(b.reports) != 1 || !strings.Contains(b.reports[0], "work for N1, but this tab has no engine") {
+		t.Errorf("the socket is open: %v; reports: %q", b.open, b.reports)
+	}
+}
+
+func TestNodesEndWhenTheRoomWantsAnotherEngine(t *testing.T) {
+	b := running(t)
+	b.tell(start(1, 1, nil))
+	if b.say(frame.Wanted{Engine: "synod", Epoch: 1, World: 1}); len(b.tab.Nodes()) > 0 {
+		t.Errorf("the nodes %v still run", b.tab.Nodes())
+	}
+}
+
+func TestTheStorageIsReadOnceAndNotWrittenWithoutNeed(t *testing.T) {
+	b, disk := running(t), written(t)
+	b.disks.Store(b.disk(1), 0, disk)
+	b.slow = true
+	b.tell(start(1, 2, disk))
+	b.tell(start(1, 2, disk))
+	if b.release(); len(b.waiting) > 0 {
+		t.Fatalf("%d more requests wait for the storage", len(b.waiting))
+	}
+	b.done()
+}
+
+func TestADiskFromTheRelayOvertakesTheStorage(t *testing.T) {
+	b, disk := running(t), written(t)
+	b.slow = true
+	b.tell(start(1, 2, disk))
+	b.tell(given(start(1, 2, disk), disk))
+	b.drain()
+	if b.done(); len(b.sent) > 0 {
+		t.Errorf("%d more frames were sent", len(b.sent))
+	}
+}
+
+func TestThePageHearsOfABrokenStorageOnceInEachRoom(t *testing.T) {
+	b, disk := newBench(t), written(t)
+	b.broken = true
+	for range 2 {
+		b.enter()
+		b.say(opened())
+		b.lines()
+		b.tell(start(1, 2, disk))
+		b.tell(start(2, 2, disk))
+		if l := b.lines(); len(l) != 1 || l[0].Why == "" {
+			t.Errorf("the page is told %+v", l)
+		}
+		b.tab.Leave()
+		b.sent = nil
 	}
 }
