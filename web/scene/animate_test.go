@@ -396,3 +396,21 @@ func TestAMovingPictureHasACrossForEachLostMessage(t *testing.T) {
 		t.Errorf("%d crosses for %d lost messages", crosses, losses)
 	}
 }
+
+func TestAMovingPictureEndsAsItsStillPicture(t *testing.T) {
+	const until = 50 * consensus.Millisecond // no timer has expired yet, so there are no messages
+	run := real(t, "nodes 4\nat 10ms partition n1 | n2 n3 n4\nat 20ms crash n2\nat 30ms cut n3 > n4\nat 40ms add n5", until)
+	root, live := movingParts(t, view.Scene{Run: run}, scene.Moving{Until: until})
+	got := resting(t, live, .999)
+	var onlyStill []string
+	for _, e := range root.Children[len(root.Children)-1].Children {
+		if i := slices.Index(got, fmt.Sprint(e)); i >= 0 {
+			got = slices.Delete(got, i, i+1)
+		} else {
+			onlyStill = append(onlyStill, fmt.Sprint(e))
+		}
+	}
+	if arcs := 3; len(got) > 0 || len(onlyStill) != arcs {
+		t.Errorf("only the moving picture has\n%q\nand only the still one\n%q", got, onlyStill)
+	}
+}

@@ -29,7 +29,7 @@ func drawDiagram(t *testing.T, run *view.Run, seen consensus.Time, adjust func(*
 	return d
 }
 
-// place names the moment and the nearest lane of a point: "N2@40".
+// place names the nearest lane and the millisecond of a point: "N2@40". The time axis counts as one more lane.
 func (d *drawnDiagram) place(x, y float64) string {
 	a := &d.axes
 	lane := int((y - a.top()) / a.gap)
@@ -255,6 +255,8 @@ func TestAPauseEndsWhenItsOwnerWakesOrCrashes(t *testing.T) {
 	r.Add(trace.Event{T: 50 * ms, Kind: trace.Crash, Node: 1})
 	d := drawDiagram(t, r.View(), 80*ms, nil)
 	expect(t, "pauses", d.where(OpLine, func(s Style) bool { return s.DashOff == 5 }), "N1@0-N1@20, N2@0-N2@30, N3@0-N3@80")
+	d = drawDiagram(t, d.scene.Run, 80*ms, windowFrom(25*ms))
+	expect(t, "pauses in a later window", d.where(OpLine, func(s Style) bool { return s.DashOff == 5 }), "N2@25-N2@30, N3@25-N3@80")
 }
 
 func TestADiagramOfAnotherRunKeepsNothingOfTheFirst(t *testing.T) {
@@ -266,6 +268,35 @@ func TestADiagramOfAnotherRunKeepsNothingOfTheFirst(t *testing.T) {
 		slices.Sort(want)
 		if !slices.Equal(got, want) {
 			t.Errorf("after the run %q, the diagram differs from a new one", first)
+		}
+	}
+}
+
+func TestTheCopyOfAMessageHasALineOfItsOwn(t *testing.T) {
+	r := newSample(3, 0)
+	r.Send(10*ms, 1, 2, AppendEntries, 0, 1, 10*ms, 0)
+	copied := trace.Event{T: 15 * ms, Kind: trace.Duplicate, Node: 1, Peer: 2, ID: 2, A: 1, Sub: uint8(AppendEntries)}
+	copied.B, copied.C = trace.Halves(int64(95 * ms))
+	r.Add(copied)
+	d := drawDiagram(t, r.View(), 75*ms, nil)
+	expect(t, "in flight", d.where(OpLine, func(s Style) bool { return s.DashOn == 2 }), "N1@15-N2@75")
+}
+
+func TestAViolationIsMarkedEvenAmongTooManyMessages(t *testing.T) {
+	r := newSample(3, 0)
+	for i := range consensus.Time(5000) {
+		r.Send(i*ms/100, 1, 2, AppendEntries, 0, 1, ms, 0)
+	}
+	r.Add(trace.Event{T: 30 * ms, Kind: trace.Violation, Node: 1})
+	d := drawDiagram(t, r.View(), 80*ms, nil)
+	expect(t, "violation", d.where(OpLine, func(s Style) bool { return s.Stroke == panelTheme(false).Danger }), "N1@30-C1@30")
+}
+
+func TestEachNameOfTheDiagramPicksItsNode(t *testing.T) {
+	d := drawDiagram(t, eventful(), 80*ms, nil)
+	for id, want := range map[consensus.NodeID]consensus.NodeID{1: 1, 2: 2, 3: 3, consensus.Client(1): consensus.None} {
+		if got := d.Pick(Point{10, d.point(id, 0).Y}, reachTouch, &d.scene); got != (view.Pick{T: -1, Node: want}) {
+			t.Errorf("the name of %v picks %+v", id, got)
 		}
 	}
 }

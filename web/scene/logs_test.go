@@ -2,16 +2,19 @@ package scene
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
 
 	"parley/consensus"
 	"parley/consensus/trace"
+	"parley/web/texts"
 	"parley/web/view"
 )
 
-// twoEntries returns a run in which N1 leads, both of its entries are on N2, and N2 is down. One entry is committed.
+// twoEntries returns a run in which N1 leads, both of its entries are on N2, and N2 is down. N1 knows
+// that the first entry is committed.
 func twoEntries() view.Scene {
 	r := newSample(3, 1)
 	r.Role(1, 1, Leader, 3)
@@ -131,4 +134,63 @@ func TestTheScrollbarShowsWhereTheLogsAre(t *testing.T) {
 		t.Error("from the right end the logs must move to the left, and only there")
 	}
 	expect(t, "after two steps between drawings", bar(long), "25%")
+}
+
+// inCells lists the described shapes with their cells. The header is row 0, and the names are column 0.
+func inCells(l *Logs, list []Shape, describe func(Shape) string) string {
+	return describeShapes(list, func(s Shape) string {
+		if describe(s) == "" {
+			return ""
+		}
+		g := &l.grid
+		row, index := math.Floor((s.N[1]-g.head)/g.row)+1, math.Floor((s.N[0]-g.gutter+g.left)/g.cell)+1
+		return fmt.Sprintf("N%d:%d %s", max(0, int(row)), max(0, int(index)), describe(s))
+	})
+}
+
+// symbolsOf lists the symbols that the logs explain, with their cells.
+func symbolsOf(l *Logs, w, h float64, s view.Scene) string {
+	var list []Shape
+	for _, symbol := range l.prepare(new(List), w, h, &s).symbols() {
+		list = append(list, Shape{N: []float64{symbol.centre.X, symbol.centre.Y}, Text: symbol.name})
+	}
+	return inCells(l, list, func(s Shape) string { return s.Text })
+}
+
+func TestTheLogsExplainTheSymbolsThatTheyDraw(t *testing.T) {
+	var l Logs
+	s := twoEntries()
+	expect(t, "symbols", symbolsOf(&l, 800, 160, s), "N1:1 bar, N1:1 applied, N1:1 committed, N1:2 open, "+
+		"N2:3 next, N2:2 match, N2:1 open, N2:2 open")
+	s.Plain = true
+	expect(t, "symbols of small plain logs", symbolsOf(&l, 800, 80, s), "N1:1 bar, N1:1 committed, N1:2 open, N2:1 open, N2:2 open")
+}
+
+func TestSlotsShowWhatEachNodeHasPromisedAcceptedAndLearned(t *testing.T) {
+	s := slotsScene(t,
+		accepts(1, 2, ballot(1, 1), 1), trace.Event{Kind: trace.Chosen, Node: 1, A: 2},
+		promises(1, 2, ballot(6, 1)), // a promise does not matter after learning
+		accepts(2, 2, ballot(1, 1), 1), promises(2, 2, ballot(3, 1)),
+		promises(3, 0, ballot(4, 1)), promises(4, 1, ballot(5, 1)),
+	)
+	var l Logs
+	list := shapes(t, &l, 800, 260, s)
+	expect(t, "promises", inCells(&l, list, func(s Shape) string { return when(strings.HasPrefix(s.Text, "≥"), s.Text) }),
+		"N3:0 ≥4.N1, N2:2 ≥3.N1, N4:1 ≥5.N1")
+	expect(t, "solid cells", inCells(&l, list, func(s Shape) string { return when(s.Op == OpRect && s.Style.Stroke == 0, "solid") }),
+		"N1:2 solid")
+	expect(t, "symbols", symbolsOf(&l, 800, 260, s),
+		"N0:2 tally, N1:2 committed, N2:2 promise, N2:2 open, N3:0 promise, N4:1 promise")
+}
+
+func TestASnapshotStandsInPlaceOfItsEntries(t *testing.T) {
+	r := newSample(1, 1)
+	for i := 1; i <= 3; i++ {
+		r.Entry(1, 1, i, 1, consensus.Client(1), uint32(i))
+	}
+	r.Commit(2, 1, 2)
+	r.Add(trace.Event{T: 3, Kind: trace.Compact, Node: 1, A: 2, Term: 1})
+	var l Logs
+	expect(t, "texts", inCells(&l, shapes(t, &l, 800, 80, sceneAt(r.View(), 5)), func(s Shape) string { return s.Text }),
+		"N0:1 1, N0:2 2, N0:3 3, N0:4 4, N1:0 N1, N1:2 "+texts.Get("scene.snapshot", "index", "2")+", N1:3 1, N1:3 C1.3")
 }
