@@ -6,9 +6,12 @@ import "parley/consensus"
 // nothing. It leaves out which node was the first to commit or apply an entry.
 func (c *Checker) Sum() uint64 {
 	h := uint64(c.restoring)
+	if c.restoring != consensus.None {
+		h = mix(h, uint64(c.nodes[c.restoring-1].restoredUpTo))
+	}
 	for i := range c.nodes {
 		n := &c.nodes[i]
-		h = mix(h, uint64(n.base)<<32|uint64(n.last), uint64(n.term)<<1|bit(n.leads))
+		h = mix(h, uint64(n.base)<<32|uint64(n.last), uint64(n.term)<<2|bit(n.starting)<<1|bit(n.leads))
 		for _, set := range n.members.Sets() {
 			h = mix(h, set[0], set[1])
 		}

@@ -40,7 +40,10 @@ func TestTheSumOfAChecker(t *testing.T) {
 	both, gone := story(entry(1, 1, 1, 7), entry(2, 1, 1, 7)), story(note(trace.Truncate, 1, 1))
 	commits := func(id consensus.NodeID) trace.Event { return note(trace.Commit, id, 1) }
 	wantSums(t, func() summer { return check.New(&protocol, nodes) }, map[string][][]trace.Event{
-		"nothing":               {nil, story(entry(1, 1, 1, 7), gone)},
+		"nothing":               {nil, story(entry(1, 1, 1, 7), gone), story(note(trace.Boot, 1, 0), role(1, follower), term(2, 0))},
+		"a node starts":         {story(note(trace.Boot, 1, 0), term(2, 0))},
+		"before its entry":      {story(entry(1, 1, 1, 7), note(trace.Boot, 1, 0))},
+		"after its entry":       {story(entry(1, 1, 1, 7), note(trace.Boot, 1, 0), entry(1, 1, 1, 7))},
 		"a node restores":       {story(note(trace.Boot, 1, 0))},
 		"a term":                {story(term(1, 2))},
 		"a leader":              {elected(1, 2)},
