@@ -298,3 +298,49 @@ func TestLookaheadWithATie(t *testing.T) {
 		t.Errorf("%+v came, foreseen was %+v", k, want)
 	}
 }
+
+// disturbed returns the actions of a World with pauses, lies, new machines and a service, and when they are over.
+func disturbed(t *testing.T, seed uint64) ([]scenario.Action, consensus.Time) {
+	r := consensus.Rand(seed)
+	w := newWorld(t, lockService(seed), nil)
+	for range 20 {
+		disturb(t, w, &r)
+	}
+	return w.Actions(), w.Now()
+}
+
+// Pauses, lies, held messages and new machines do not make Lookahead foresee work that does not come.
+func TestLookaheadWithAllKindsOfActions(t *testing.T) {
+	for seed := uint64(1); seed <= 6; seed++ {
+		actions, end := disturbed(t, seed)
+		c := lockService(seed)
+		c.Host = sim.NewHost(&c)
+		w, f := newWorld(t, c, actions), newSeer()
+		f.carry(t, w, c, func() bool { return true }, end, 0)
+		if len(f.known) > 0 || f.all < 100 {
+			t.Errorf("seed %d: of %d inputs that were foreseen, these did not come: %+v", seed, f.all, f.known)
+		}
+	}
+}
+
+// A page sleeps until the time of Upcoming, and stops if the World is idle. So nothing may happen before that time.
+func TestNothingHappensBeforeTheUpcomingStep(t *testing.T) {
+	for seed := uint64(1); seed <= 6; seed++ {
+		actions, end := disturbed(t, seed)
+		w := newWorld(t, lockService(seed), actions)
+		for w.Now() < end {
+			at, more := w.Upcoming()
+			if !more || w.Idle() || at < w.Now() {
+				t.Fatalf("seed %d: at %d a busy World has its next step at %d (%v)", seed, w.Now(), at, more)
+			}
+			if events := w.Events(); at > w.Now() {
+				if w.RunUntil(at-1, 0); w.Events() != events {
+					t.Fatalf("seed %d: something happens before %d", seed, at)
+				}
+			}
+			if !w.Step() || w.Now() != at {
+				t.Fatalf("seed %d: the step of %d comes at %d", seed, at, w.Now())
+			}
+		}
+	}
+}

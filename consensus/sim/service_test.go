@@ -119,3 +119,33 @@ func TestWritesToTheService(t *testing.T) {
 		})
 	}
 }
+
+// The answers that wait for a paused client are its own, whatever arrives for the same client in a clone.
+func TestAPausedClientGetsNoAnswerOfAClone(t *testing.T) {
+	h := handPlayed(t, quietSetup(2, 1))
+	inClone := false
+	h.play = func(k *sim.Work, out *consensus.Effects) {
+		switch k.Input.Kind {
+		case consensus.InputRequest:
+			answer(out, consensus.Request{Client: c1, Seq: 7}, consensus.StatusDone, 0, "for another request")
+			out.Set(0, 50*ms)
+		case consensus.InputTimer:
+			result := "original"
+			if inClone {
+				result = "clone"
+				ping(2, "so that the answer has another place in memory")(out)
+			}
+			answer(out, consensus.Request{Client: c1, Seq: 1}, consensus.StatusDone, 0, result)
+		}
+	}
+	h.act(request("x", 1))
+	h.act(scenario.Action{Kind: scenario.Pause, Node: c1, Value: int64(200 * ms)})
+	h.until(30 * ms) // The first answer waits.
+	clone := h.w.Clone()
+	h.until(100 * ms)
+	inClone = true
+	clone.RunUntil(300*ms, 0)
+	h.until(300 * ms)
+	wantStory(t, story(h.w, h.events), "0s invoke 1 x", "200ms answer 1 N1 original")
+	wantStory(t, story(clone, drained(clone)), "200ms answer 1 N1 clone")
+}
