@@ -40,10 +40,12 @@ describes how to write a lesson, and docs/why.md how to write a page for /why.
 exit status: 0 no mistakes, 4 a run is not the recorded one, 2 other mistakes, 1 a page cannot be read
 `
 
-// checkOptions are the flags of parley check.
+// checkOptions are the flags of parley check, and what it remembers from one page to the next.
 type checkOptions struct {
 	verbose       bool
 	site, posters string
+
+	posterNames map[string]bool // the names that pictures have got so far, in lower case
 }
 
 func newCheckFlags(o *checkOptions) *flag.FlagSet {
@@ -59,6 +61,7 @@ func (o *checkOptions) run(ctx context.Context, c *call) error {
 		return wrongUsage(errors.New("takes pages, or the folder of pages or lessons"))
 	}
 	worst := statusOK
+	o.posterNames = map[string]bool{}
 	for _, arg := range c.flags.Args() {
 		worst = max(worst, reportError(c.stderr, "check", o.check(ctx, arg, terminal{c.stdout})))
 	}
@@ -213,6 +216,17 @@ func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *a
 	}
 	id = strings.NewReplacer("/", "-", `\`, "-").Replace(id) // a page must not choose the folder
 	name := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page)) + "-" + cmp.Or(id, fileName(run.Title))
-	file := filepath.Join(o.posters, name)
+	file := filepath.Join(o.posters, o.claimPosterName(name))
 	return errors.Join(os.MkdirAll(o.posters, 0o755), os.WriteFile(file+".svg", svg, 0o644), os.WriteFile(file+".png", png, 0o644))
+}
+
+// claimPosterName returns a name that no other picture has: the given one, or that with a number from 2 on. It ignores
+// case, as some file systems do.
+func (o *checkOptions) claimPosterName(name string) string {
+	free := name
+	for n := 2; o.posterNames[strings.ToLower(free)]; n++ {
+		free = fmt.Sprint(name, "-", n)
+	}
+	o.posterNames[strings.ToLower(free)] = true
+	return free
 }

@@ -127,3 +127,21 @@ func TestTheNamesOfPosters(t *testing.T) {
 		}
 	}
 }
+
+// Figures that would have the same name get a number, also if they are in different pages.
+func TestNoPosterReplacesAnother(t *testing.T) {
+	dir, posters := t.TempDir(), t.TempDir()
+	figure := func(moment string) string {
+		return `<parley-play src="/s/raft-leader-crash" t="` + moment + `"></parley-play>`
+	}
+	if err := os.CopyFS(dir, fstest.MapFS{"a/index.html": {Data: []byte(figure("m1") + figure("m2"))}, "b/index.html": {Data: []byte(figure("m3"))}}); err != nil {
+		t.Fatal(err)
+	}
+	r := parley("", "check", "-posters", posters, filepath.Join(dir, "a"), filepath.Join(dir, "b"))
+	for number, moment := range map[string]string{"": "m1", "-2": "m2", "-3": "m3"} {
+		name := "index-the-leader-crashes" + number + ".svg"
+		if svg, err := os.ReadFile(filepath.Join(posters, name)); string(svg) != parley("", "export", "/s/raft-leader-crash?t="+moment).stdout {
+			t.Errorf("%s is not the picture of %s: %v, %+v", name, moment, err, r)
+		}
+	}
+}
