@@ -2,6 +2,7 @@ package room
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -204,6 +205,41 @@ func TestARunThatEndsRefusesTheActionsThatWait(t *testing.T) {
 	ada.answeredOnce()
 }
 
+// Only so many actions wait for a slow tab. They are all done, in the order in which they came.
+func TestActionsThatWaitAreBounded(t *testing.T) {
+	l, tabs := heldClass(t)
+	ada := tabs[0]
+	owner := l.room.peers[ada.peer]
+	var want []string
+	for i := range pendingMax + 1 {
+		line := fmt.Sprintf("latency %dms", i+1)
+		owner.member.requests = 0 // as if the requests came from many members
+		if err := l.room.requestAction(owner, 0, frame.ActLine{Text: line}); (err == nil) != (i < pendingMax) {
+			t.Fatalf("action %d is answered with %v", i+1, err)
+		}
+		want = append(want, line)
+	}
+	if l.until(Second); l.didSince(0) != strings.Join(want[:pendingMax], ", ") {
+		t.Errorf("the actions are %s", l.didSince(0))
+	}
+}
+
+// A run that ends does not undo a change of a seat that waits. Above all, a member who was removed keeps no seat.
+func TestSeatsMoveThoughTheRunEnds(t *testing.T) {
+	l, tabs := heldClass(t)
+	ada := tabs[0]
+	ada.ask(give(2, ada))
+	ada.ask(frame.Conduct{Verb: frame.Remove, Member: tabs[2].joined.Member})
+	tabs[3].conduct(frame.Release, 4, 0)
+	l.pump()
+	l.room.EndRun(l.now)
+	if l.until(Second); l.seatHolders() != "Ada Ada - - Eve" {
+		t.Errorf("the seats are held by %s", l.seatHolders())
+	}
+	l.checkTabs()
+	l.kill()
+}
+
 // A tab that comes back continues only if it has the engine of before, and the relay still has all that it has missed.
 func TestWhichTabsCatchUp(t *testing.T) {
 	const restart = "crash n2, restart n2"
@@ -271,6 +307,35 @@ func TestUnansweredWorkIsSentAgain(t *testing.T) {
 	if l.until(Second); l.whereNodesRun() != "Ada Ben Cleo Dan Eve" || l.didSince(0) != "" || len(l.room.conns) != 5 {
 		t.Errorf("after %q the nodes run at %q, with %d connections", l.didSince(0), l.whereNodesRun(), len(l.room.conns))
 	}
+}
+
+// loseAnswer breaks the connection of a tab after its engine has taken an input, and before the answer has arrived.
+func (x *tab) loseAnswer() {
+	x.lag = Minute
+	for works := x.works; x.works == works; {
+		x.l.until(Millisecond)
+	}
+	x.lag = 0
+	x.lose()
+}
+
+// The World still waits for an answer that was lost with its connection. The tab sends it again, and its node continues.
+func TestALostAnswerIsSentAgain(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 86)
+	ada, ben := tabs[0], tabs[1]
+	ada.conduct(frame.SetPace, 0, uint64(consensus.Second/2))
+	ada.conduct(frame.Play, 0, 0)
+	l.until(Second)
+	for range 5 {
+		ben.loseAnswer()
+		ben.connect()
+		l.until(Second / 2)
+	}
+	if l.didSince(0) != "" || l.whereNodesRun() != "Ada Ben Cleo Dan Eve" || ben.quiet > 0 {
+		t.Errorf("after %q the nodes run at %q, and Ben had to catch up with %d inputs", l.didSince(0), l.whereNodesRun(), ben.quiet)
+	}
+	l.rest(ada)
+	l.same()
 }
 
 // A disk can be large, so a tab gets it only for the start that it has to answer, and only once.

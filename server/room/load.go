@@ -106,15 +106,7 @@ func (r *Room) resendRun() {
 // finishMoment does all steps of the present moment, so that the recording ends after them. It returns false if there is
 // nothing to record: the run has not begun, or cannot be repeated, or the moment takes too much effort.
 func (r *Room) finishMoment() bool {
-	for _, op := range r.pending {
-		switch op.kind {
-		case opRequest:
-			r.refuse(op.asker, op.request, errors.New("the room has gone on to another run"))
-		case opMove:
-			r.setHolder(r.seat(op.node), op.to)
-		}
-	}
-	r.pending = nil
+	r.settlePending(errors.New("the room has gone on to another run"))
 	if !r.begun() || r.hasOwnEngines() {
 		return false
 	}

@@ -139,6 +139,20 @@ func TestAMemberGetsTheEarlierRunThatTheyAskFor(t *testing.T) {
 	}
 }
 
+// A recording can be large, so it costs a member more than other requests.
+func TestEarlierRunsAreNotSentWithoutLimit(t *testing.T) {
+	l, ada := quiet(t, "title One\n")
+	ada.conduct(frame.Play, 0, 0)
+	ada.ask(frame.Load{Script: "title Two\n"})
+	fay := l.room.peers[l.guest("Fay").peer]
+	allowed := guestRequests.Burst / getRunCost
+	for i := range allowed + 1 {
+		if err := l.room.sendEarlierRun(fay, 1, 1); (err == nil) != (i < allowed) {
+			t.Errorf("request %d is answered with %v", i+1, err)
+		}
+	}
+}
+
 // lessonRoom returns a room that plays a lesson and waits for answers, with its owner and two guests.
 func lessonRoom(t *testing.T) (l *lab, ada, fay, gil *tab) {
 	t.Helper()
@@ -173,6 +187,15 @@ func TestOnlyTheLastAnswerOfAMemberCounts(t *testing.T) {
 	}
 	if l.pose(ada, 1) != 0 || l.pose(ada, 100) != 0 || l.pose(ada, 99) == 0 {
 		t.Errorf("after steps 1, 100 and 99 the room asks %+v", ada.asked.List)
+	}
+}
+
+func TestAMemberWhoOnlyWatchesCannotAnswer(t *testing.T) {
+	l, ada, fay, _ := lessonRoom(t)
+	l.room.member(fay.joined.Member).watchOnly, l.room.dirty = true, true
+	l.refuses(fay, frame.Choose{Question: l.pose(ada, 1), Choice: 1}, errOnlyWatches.Error())
+	if given := ada.asked.List[0].Given; len(given) > 0 {
+		t.Errorf("the answers are %v", given)
 	}
 }
 

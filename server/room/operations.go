@@ -140,6 +140,20 @@ func (r *Room) perform(op operation) {
 	}
 }
 
+// settlePending ends the operations that wait when a run ends. Requests are refused. Seats still get their new holders,
+// because they outlast the run.
+func (r *Room) settlePending(refusal error) {
+	for _, op := range r.pending {
+		switch op.kind {
+		case opRequest:
+			r.refuse(op.asker, op.request, refusal)
+		case opMove:
+			r.setHolder(r.seat(op.node), op.to)
+		}
+	}
+	r.pending = nil
+}
+
 // crashWithoutEngine crashes a node whose engine was lost with its tab, unless the node is down already.
 func (r *Room) crashWithoutEngine(s *seat, why frame.Reason) {
 	if !s.engineLost {

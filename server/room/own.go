@@ -139,7 +139,7 @@ func (r *Room) resumeOwnSeat(now Moment, s *seat, c *conn, at hosting.Place) {
 	starts := t != nil && t.isStart && !t.done
 	// The tab is one step ahead if its answer was lost, or if the relay was killed before it had stored that.
 	inStep := at.Boot == s.boot && (at.Seq == done || at.Seq == done+1)
-	if !inStep {
+	if !inStep || s.tab() != c {
 		r.sendFrame(c, forgetFrame(s.node))
 	}
 	switch {

@@ -236,6 +236,19 @@ func TestOwnEnginesAreBounded(t *testing.T) {
 	}
 }
 
+// Bytes that are no effects cost the node, and its tab stays in the room.
+func TestAnAnswerThatCannotBeReadCrashesItsNode(t *testing.T) {
+	l, tabs := ownClass(t)
+	ben := tabs[1]
+	ben.mute = true
+	l.until(Second / 2)
+	ben.say(&hosting.Done{Place: l.room.seat(2).sent.Place, Size: 3, Effects: []byte{0xff, 0xff, 0xff}})
+	l.until(Second / 2)
+	if l.wantDown(2); !ben.open || tabs[0].room.Seats[1].Failure != phrase.Of(guest.ErrImpossible) {
+		t.Errorf("the tab is closed with %d, and the others read %q", ben.code, tabs[0].room.Seats[1].Failure)
+	}
+}
+
 // Messages on a slow link stay in the room's memory, though their sender keeps within its rate.
 func TestOwnMessagesDoNotFillTheRoom(t *testing.T) {
 	l, tabs := ownClass(t)
@@ -381,6 +394,79 @@ func TestWhatMakesAnOwnEngineRestart(t *testing.T) {
 	if l.until(Second); len(ada.room.Runs) > 0 || ada.room.Seats[0].File != (frame.File{}) {
 		t.Errorf("the next run, with Parley's engines, is %+v", ada.room)
 	}
+}
+
+// An own engine continues after a broken connection only if it is where the World has left it, or one answer further.
+func TestWhichOwnEnginesContinue(t *testing.T) {
+	// whileAway breaks Ben's connection, and changes his tab when the World has come to wait for it.
+	whileAway := func(change func(ben *tab)) func(*lab, *tab, *tab) {
+		return func(l *lab, _, ben *tab) {
+			ben.lose()
+			l.until(Second)
+			change(ben)
+		}
+	}
+	for name, c := range map[string]struct {
+		leave   func(l *lab, ada, ben *tab)
+		crashes int
+		where   string
+	}{
+		"the same engine":    {whileAway(func(*tab) {}), 0, "Ben"},
+		"its answer is lost": {func(_ *lab, _, ben *tab) { ben.loseAnswer() }, 0, "Ben"},
+		"one step behind":    {whileAway(func(ben *tab) { ben.engines[2].seq-- }), 1, "Ben"},
+		"two steps ahead":    {whileAway(func(ben *tab) { ben.engines[2].seq += 2 }), 1, "Ben"},
+		"another boot":       {whileAway(func(ben *tab) { ben.engines[2].boot++ }), 1, "Ben"},
+		"another file":       {whileAway(func(ben *tab) { ben.file.Digest = guesttest.OtherRaft }), 1, "Ben"},
+		"no file":            {whileAway(func(ben *tab) { ben.file = frame.File{} }), 1, "down"},
+		"it was away too long": {func(l *lab, _, ben *tab) {
+			ben.lose()
+			l.until(l.c.Limits.OwnPatience + Second)
+		}, 1, "Ben"},
+		"the owner has crashed it": {func(l *lab, ada, ben *tab) {
+			l.rest(ada)
+			ada.act("latency 11ms") // An action comes after all work that was sent ahead.
+			l.pump()
+			ben.lose()
+			ada.act("crash n2")
+			l.pump()
+		}, 1, "down"},
+		"a new worker gets the start that it has missed": {func(l *lab, ada, ben *tab) {
+			ada.act("crash n2")
+			l.pump()
+			ben.lose()
+			ben.instance++
+			ada.act("restart n2")
+			l.pump()
+		}, 1, "Ben"},
+	} {
+		l, tabs := ownClass(t)
+		ada, ben := tabs[0], tabs[1]
+		ada.conduct(frame.SetPace, 0, uint64(consensus.Second/4))
+		c.leave(l, ada, ben)
+		ben.connect()
+		l.until(Second)
+		if got := ada.count(trace.Crash); got != c.crashes || l.whereNodesRun() != "Ada "+c.where+" Cleo Dan Eve" || l.room.work != nil {
+			t.Errorf("%s: after %d crashes the nodes run at %q, and the World waits for %+v", name, got, l.whereNodesRun(), l.room.work)
+		}
+	}
+}
+
+// A guest whose tab loses its engine again and again gets only a few restarts. Then somebody has to start the node.
+func TestAnOwnEngineIsRevivedOnlyAFewTimes(t *testing.T) {
+	l, tabs := ownClass(t)
+	ada, ben := tabs[0], tabs[1]
+	ada.conduct(frame.SetPace, 0, uint64(consensus.Second/10))
+	for range memberCrashes.Burst + 1 {
+		l.wantDown()
+		ben.lose()
+		ben.instance++
+		ben.connect()
+		l.until(Second / 4)
+	}
+	l.wantDown(2)
+	ada.act("restart n2")
+	l.until(Second / 4)
+	l.wantDown()
 }
 
 // Only files that restart a node count against a member's limit.

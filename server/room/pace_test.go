@@ -214,3 +214,35 @@ func TestAStepWithoutAnEvent(t *testing.T) {
 		t.Errorf("the run has gone on from %v to %v", at, ada.head.Time)
 	}
 }
+
+// After the relay was busy for long, the run does not rush to make up for that time.
+func TestARunDoesNotRushAfterADelay(t *testing.T) {
+	l, ada := quiet(t, classScript)
+	ada.conduct(frame.SetHurry, 0, 0)
+	ada.conduct(frame.Play, 0, 0)
+	l.until(Second)
+	before := ada.head.Time
+	l.now += 10 * Second
+	l.room.Tick(l.now)
+	if l.pump(); ada.head.Time-before != l.room.virtualSpan(lagMax) {
+		t.Errorf("the run has jumped from %v to %v", before, ada.head.Time)
+	}
+}
+
+// The latency of a seat is a moving average, in which one answer counts an eighth. It begins anew with another holder.
+func TestTheLatencyOfASeat(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 25)
+	s := l.room.seat(2)
+	answerAfter := func(took Moment, want uint32) {
+		t.Helper()
+		if l.room.recordLatency(l.now, s, &task{sentAt: l.now - took}); s.latency != want {
+			t.Errorf("after an answer in %d ms the latency is %d µs, want %d", took/Millisecond, s.latency, want)
+		}
+	}
+	answerAfter(40*Millisecond, 40_000)
+	answerAfter(120*Millisecond, 50_000)
+	answerAfter(l.now, 50_000) // The work was never sent, so it says nothing about the tab.
+	tabs[0].ask(give(2, tabs[0]))
+	l.pump()
+	answerAfter(8*Millisecond, 8000)
+}

@@ -50,6 +50,47 @@ func TestRecords(t *testing.T) {
 	}
 }
 
+// A record that does not give the stored run is refused. Members never get another run than they have seen.
+func TestDamagedRecords(t *testing.T) {
+	for _, script := range []string{classScript, ownScript} {
+		l, tabs := class(t, script, 33)
+		for _, x := range tabs {
+			x.bring(guesttest.Raft)
+		}
+		l.pump()
+		tabs[0].conduct(frame.Play, 0, 0)
+		l.until(Second)
+		tabs[0].act("crash n2")
+		l.until(Second)
+		stored := l.room.Stop(l.now)
+		for why, damage := range map[string]func(*record){
+			"read the script": func(rec *record) { rec.Script = "engine none\n" },
+			"read an action":  func(rec *record) { rec.Actions[0].Line = "at 1s fly" },
+		} {
+			rec, _ := decodeRecord(stored)
+			damage(rec)
+			if _, err := Restore(l.c, roomID, rec.encode(), l.now); err == nil || !strings.Contains(err.Error(), why) {
+				t.Errorf("got %v, want %q", err, why)
+			}
+		}
+		for name, damage := range map[string]func(*record){
+			"another digest":   func(rec *record) { rec.Digest++ },
+			"more events":      func(rec *record) { rec.Events++ },
+			"a missing action": func(rec *record) { rec.Actions = nil },
+			"an action too many": func(rec *record) {
+				rec.Actions = append(rec.Actions, doneAction{Did: frame.Did{Line: "at 100s heal all"}})
+			},
+			"half of the run": func(rec *record) { rec.Horizon, rec.Tape = rec.Horizon/2, rec.Tape[:len(rec.Tape)/2] },
+		} {
+			rec, _ := decodeRecord(stored)
+			damage(rec)
+			if _, err := Restore(l.c, roomID, rec.encode(), l.now); !errors.Is(err, errDiverged) {
+				t.Errorf("%s: got %v", name, err)
+			}
+		}
+	}
+}
+
 // A lobby is stored too: who sits where, and who is the owner.
 func TestALobbyIsStored(t *testing.T) {
 	l, tabs := class(t, classScript, 31)

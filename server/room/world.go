@@ -360,10 +360,5 @@ func (r *Room) endRun() {
 		r.stateChanged, r.dirty = true, true
 		r.horizon = r.world.Now()
 	}
-	for _, op := range r.pending {
-		if op.kind == opRequest {
-			r.refuse(op.asker, op.request, errRunFull)
-		}
-	}
-	r.pending = nil
+	r.settlePending(errRunFull)
 }
