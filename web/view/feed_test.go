@@ -396,3 +396,27 @@ func TestAQuietPeriodHasNoEventsAndNoMessages(t *testing.T) {
 		}
 	}
 }
+
+// A paused room gets no further events, and neither does the end of a trace.
+func TestTheLastStepOfATraceIsToldAtOnce(t *testing.T) {
+	for _, script := range []string{lesson, "nodes 4\noption pre-vote on\nat 10ms timeout n1\nat 100ms operator: remove n4\n"} {
+		whole, growing := &newRun(t, script).until(1500*ms).run, newRun(t, script)
+		var single view.Run // gets one event at a time, also within a step
+		single.Open(whole.Protocol, whole.Machine, whole.Setup)
+		for i := range whole.Len() {
+			if err := single.Add(uint32(i), []trace.Event{*whole.Event(i)}, 0, whole.Trace().Texts()); err != nil {
+				t.Fatal(err)
+			}
+			at, last := whole.At(i+1), view.FeedQuery{Before: 3}
+			if at != whole.Moment(at.T) {
+				continue
+			}
+			want := whole.Feed(at, last)
+			for _, s := range []*view.Run{&single, &growing.until(at.T).run} {
+				if got := s.Feed(at, last); !slices.Equal(got, want) {
+					t.Fatalf("at %v the feed ends with\n%swant\n%s", at.T, told(got), told(want))
+				}
+			}
+		}
+	}
+}

@@ -37,8 +37,9 @@ type attempt struct {
 	term, peerTerm consensus.Term
 }
 
-// repeatsAttempt reports whether the block only repeats attempts that are in the story already. It notes new attempts.
-func (x *index) repeatsAttempt(s *Run) bool {
+// repeatsAttempt reports whether the block only repeats attempts that are in the story already. If remember is set,
+// it notes new attempts.
+func (x *index) repeatsAttempt(s *Run, remember bool) bool {
 	b := &x.block
 	repeats := len(b.pending) > 0 && b.class <= ClassElection
 	for _, i := range b.pending {
@@ -55,7 +56,9 @@ func (x *index) repeatsAttempt(s *Run) bool {
 			a.peerTerm = peer.Term
 		}
 		repeats = repeats && x.attempts[a]
-		x.attempts[a] = true
+		if remember {
+			x.attempts[a] = true
+		}
 	}
 	return repeats
 }

@@ -106,6 +106,9 @@ func (s *Run) Add(first uint32, events []trace.Event, firstText uint32, texts []
 	for i := range events {
 		s.push(&events[i])
 	}
+	if len(events) > 0 {
+		s.index.previewBlock(s)
+	}
 	return nil
 }
 

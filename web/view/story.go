@@ -49,6 +49,8 @@ type block struct {
 	pending  []uint32 // the events that get a line if something changed: Rule events, and Send events of lies
 	fallback uint32   // the event+1 that gets a line if no rule fired; 0: none
 	sends    []uint32 // send numbers
+
+	previewed int // how many lines at the end of the story come from previewBlock
 }
 
 // inBlock reports whether events of that kind are part of a block.
@@ -68,6 +70,7 @@ func (s *Run) continuesBlock(i int) bool {
 // classify decides whether event i belongs to the story.
 func (x *index) classify(s *Run, i int, e *trace.Event) {
 	b := &x.block
+	x.story, b.previewed = x.story[:len(x.story)-b.previewed], 0
 	if !inBlock(e.Kind) {
 		x.closeBlock(s)
 		if c := x.classOutsideBlock(s, i, e); c != ClassDetail {
@@ -142,13 +145,27 @@ func (b *block) recordChange(c Class) {
 // closeBlock ends the block. Only now is it known whether its rules belong to the story.
 func (x *index) closeBlock(s *Run) {
 	b := &x.block
-	b.changed = b.changed && !x.repeatsAttempt(s)
+	x.tellBlock(s, b.changed && !x.repeatsAttempt(s, true))
+	*b = block{pending: b.pending[:0], sends: b.sends[:0]}
+}
+
+// previewBlock adds the lines of the block with which the trace ends, because no further event may come to close it. The
+// block may also go on, so the next event removes these lines again.
+func (x *index) previewBlock(s *Run) {
+	before := len(x.story)
+	x.tellBlock(s, x.block.changed && !x.repeatsAttempt(s, false))
+	x.block.previewed = len(x.story) - before
+}
+
+// tellBlock adds the lines of the block to the story if it is news. Otherwise it marks its messages as routine.
+func (x *index) tellBlock(s *Run, isNews bool) {
+	b := &x.block
 	for _, id := range b.sends {
 		if id > 0 && int64(id) <= int64(len(x.routine)) {
-			x.routine[id-1] = !b.changed
+			x.routine[id-1] = !isNews
 		}
 	}
-	if b.changed {
+	if isNews {
 		class := max(b.class, ClassRule)
 		for _, i := range b.pending {
 			// At time 0, one line says that all nodes start, so the restart rule gets none. Other rules that fire
@@ -163,7 +180,6 @@ func (x *index) closeBlock(s *Run) {
 			x.addLine(s, int(b.fallback)-1, class)
 		}
 	}
-	*b = block{pending: b.pending[:0], sends: b.sends[:0]}
 }
 
 // isRoutineRule reports whether the outcome of a rule is routine.
