@@ -34,3 +34,26 @@ func TestMistakesInFacts(t *testing.T) {
 		}
 	}
 }
+
+func TestAFactMayNameOnlyWhatItsRunHas(t *testing.T) {
+	run, _ := play(t, "nodes 3\nclients 2\nfor 10ms\nat 1ms add n4\n")
+	for text, want := range map[string]string{
+		"n4 is up and c2 waits":        "",
+		`n1 has "anything"`:            "",
+		"n1 sent and n5 is up":         "the run has no N5",
+		"n100 is up":                   "the run has no N100",
+		"C32 waits":                    "the run has no C32",
+		"n1 voted for n5":              "the run has no N5",
+		"n1 is king":                   `"is" must be followed by one of up, down, follower,`,
+		"n1 sent Gossip":               `"sent" must be followed by one of`,
+		"n1 received Gossip":           `"received" must be followed by one of`,
+		"n1 used raft.election-safety": `"used" must be followed by one of raft.`,
+		"raft.vote-once broke":         `"broke" must be followed by one of raft.`,
+	} {
+		fact, err := ParseFact(text)
+		must(t, err)
+		if err := fact.Fits(run); (err == nil) != (want == "") || err != nil && !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%s: %v, want %s", text, err, want)
+		}
+	}
+}

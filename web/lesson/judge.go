@@ -154,7 +154,7 @@ func (j *Judge) matchesEvent(c *clause, e *trace.Event) bool {
 	case "restarted":
 		return e.Kind == trace.Boot && e.T > 0
 	case "voted":
-		return e.Kind == trace.Vote && e.Peer != consensus.None
+		return e.Kind == trace.Vote && e.Peer != consensus.None && !j.followsBoot()
 	case "accepted":
 		return e.Kind == trace.Send && e.Flags&consensus.FlagYes != 0
 	case "refused":
@@ -185,6 +185,12 @@ func (j *Judge) matchesEvent(c *clause, e *trace.Event) bool {
 		return e.Kind == trace.Violation && (c.object == "" || j.run.Protocol.Invariants[e.Sub].ID == c.object)
 	}
 	return false
+}
+
+// followsBoot reports whether the next event belongs to the start of a node, which only repeats what is on its disk.
+func (j *Judge) followsBoot() bool {
+	first, _ := j.run.Block(j.next)
+	return first > 0 && j.run.Event(first-1).Kind == trace.Boot
 }
 
 // isMessage reports whether an event is about a message of that name. "" matches any message between nodes.
