@@ -11,6 +11,7 @@ import (
 	"parley/consensus/trace"
 	"parley/web/player"
 	"parley/web/texts"
+	"parley/web/view"
 )
 
 func expect[T any](t *testing.T, what string, got, want T) {
@@ -152,4 +153,80 @@ func TestALostConnectionAllowsNothing(t *testing.T) {
 	r.AskEarlierRun(1, nil)
 	lost := texts.Count("room.lost", 1)
 	expect(t, "the state", []any{len(link.sent), r.Joining, r.Spoken, r.WhyCannotPlay(), r.WhyCannotAct()}, []any{0, true, lost, lost, lost})
+}
+
+func TestTheCursorSettlesALittleBehindTheRelay(t *testing.T) {
+	const report = 50 * consensus.Millisecond
+	for _, pace := range []consensus.Duration{consensus.Second / 100, consensus.Second, 100 * consensus.Second} {
+		r, _ := joined(cleo, storage{})
+		open(t, r)
+		r.Now.Pace = uint64(pace)
+		perReport := pace / (consensus.Second / report)
+		for range 100 {
+			r.Receive(frame.Head{Time: r.End() + perReport, Events: 2})
+			r.Tick(report)
+		}
+		if lag := r.End() - r.T(); lag < perReport || lag > 3*perReport {
+			t.Errorf("at the pace %v the cursor is %v behind", pace, lag)
+		}
+		for range 100 {
+			r.Tick(report)
+		}
+		expect(t, "without reports it arrives and rests", []any{r.T(), r.Moves()}, []any{r.End(), false})
+	}
+}
+
+func TestAGuestPausesOnlyForThemselves(t *testing.T) {
+	r, link := joined(cleo, storage{})
+	open(t, r)
+	r.Toggle()
+	r.SetSpeed(view.SpeedMax)
+	r.Receive(frame.Head{Time: 40, Events: 2})
+	r.Tick(consensus.Second)
+	expect(t, "the state", []any{r.T(), r.Live(), r.Playing, r.Speed, r.Spoken, len(link.sent)},
+		[]any{consensus.Time(30), false, false, view.Speed(view.SpeedMax), texts.Get("room.looks-back"), 0})
+	r.Now.Rights = frame.MayWatch
+	expect(t, "why they cannot try something in a copy", r.WhyCannotAct(), "")
+	r.Now.Game = frame.GameVote
+	expect(t, "why not during a game", r.WhyCannotAct(), texts.Get("game.no-acts"))
+}
+
+func TestAnEarlierEventOfTheLatestMomentIsThePast(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	open(t, r)
+	_ = r.Sides[0].Run.Add(2, []trace.Event{{T: 30, Kind: trace.Crash, Node: 2}, {T: 30, Kind: trace.Crash, Node: 3}}, 0, nil)
+	r.Receive(frame.Head{Time: 30, Events: 4})
+	for event, live := range []bool{false, false, false, true} {
+		r.JumpToEvent(0, event)
+		expect(t, fmt.Sprint("live at event ", event), r.Live(), live)
+	}
+}
+
+func TestOnlyARunThatHasArrivedIsShown(t *testing.T) {
+	r, link := joined(anna, storage{})
+	r.Phase = player.Opening
+	r.Receive(frame.Head{Time: 30})
+	r.Tick(consensus.Second)
+	r.Toggle()
+	expect(t, "before the run", []any{r.Phase, r.T(), r.Moves(), len(link.sent)}, []any{player.Opening, consensus.Time(0), false, 0})
+	r.News, r.LooksBack, r.Follow = "about the run before", true, false
+	open(t, r)
+	expect(t, "with the run", []any{r.Phase, r.News, r.Live(), r.Follow}, []any{player.Running, "", true, true})
+	r.Phase = player.Lost
+	r.Receive(frame.Head{Time: 40, Events: 2})
+	expect(t, "without the worker", r.Phase, player.Lost)
+}
+
+func TestTheCountdownIsDrawnOnceASecond(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	open(t, r)
+	r.Receive(frame.Questions{Left: 2500})
+	for _, want := range []string{"3 false true", "2 true true", "2 false true", "2 false true", "1 true true", "1 false true", "1 false false"} {
+		r.Urgent = false
+		r.Tick(360 * consensus.Millisecond)
+		expect(t, "seconds, drawn, moving", fmt.Sprint(r.SecondsLeft(), r.Urgent, r.Moves()), want)
+	}
+	r.Receive(frame.Questions{})
+	r.Tick(consensus.Second)
+	expect(t, "seconds without a question", r.SecondsLeft(), 0)
 }

@@ -93,20 +93,26 @@ func TestWhatTheRelayIsAskedFor(t *testing.T) {
 		do   func(*Room)
 		want frame.Frame // nil: a notice says why nothing is sent
 	}{
-		"give":            {anna, func(r *Room) { r.Give(1, "3") }, frame.Conduct{Verb: frame.Give, Node: 1, Member: cleo}},
-		"give to nobody":  {anna, func(r *Room) { r.Give(2, "0") }, frame.Conduct{Verb: frame.Release, Node: 2}},
-		"hurry":           {anna, func(r *Room) { r.SetHurry(true) }, frame.Conduct{Verb: frame.SetHurry, Value: 1}},
-		"no hurry":        {anna, func(r *Room) { r.SetHurry(false) }, frame.Conduct{Verb: frame.SetHurry}},
-		"speed":           {anna, func(r *Room) { r.SetSpeed(99) }, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Second)}},
-		"pause":           {anna, (*Room).Toggle, frame.Conduct{Verb: frame.Pause}},
-		"play":            {anna, func(r *Room) { r.Now.State = frame.Paused; r.Toggle() }, frame.Conduct{Verb: frame.Play}},
-		"a guest plays":   {ben, func(r *Room) { r.Now.State = frame.Paused; r.Toggle() }, nil},
-		"a guest's speed": {ben, func(r *Room) { r.SetSpeed(1) }, nil},
-		"a guest's quiz":  {ben, func(r *Room) { r.SetAsking(frame.AsksOn) }, nil},
-		"load offline":    {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Load("nodes 3") }, nil},
-		"give offline":    {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Give(1, "3") }, nil},
-		"an earlier run":  {ben, func(r *Room) { r.AskEarlierRun(7, nil) }, frame.GetRun{Number: 7}},
-		"leave the lobby": {ben, func(r *Room) { r.Now.State = frame.Lobby; r.Leave() }, frame.Conduct{Verb: frame.Release, Node: 2}},
+		"give":             {anna, func(r *Room) { r.Give(1, "3") }, frame.Conduct{Verb: frame.Give, Node: 1, Member: cleo}},
+		"give to nobody":   {anna, func(r *Room) { r.Give(2, "0") }, frame.Conduct{Verb: frame.Release, Node: 2}},
+		"hurry":            {anna, func(r *Room) { r.SetHurry(true) }, frame.Conduct{Verb: frame.SetHurry, Value: 1}},
+		"no hurry":         {anna, func(r *Room) { r.SetHurry(false) }, frame.Conduct{Verb: frame.SetHurry}},
+		"speed":            {anna, func(r *Room) { r.SetSpeed(99) }, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Second)}},
+		"pause":            {anna, (*Room).Toggle, frame.Conduct{Verb: frame.Pause}},
+		"play":             {anna, func(r *Room) { r.Now.State = frame.Paused; r.Toggle() }, frame.Conduct{Verb: frame.Play}},
+		"a guest plays":    {ben, func(r *Room) { r.Now.State = frame.Paused; r.Toggle() }, nil},
+		"a guest's speed":  {ben, func(r *Room) { r.SetSpeed(1) }, nil},
+		"a guest's quiz":   {ben, func(r *Room) { r.SetAsking(frame.AsksOn) }, nil},
+		"load offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Load("nodes 3") }, nil},
+		"give offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Give(1, "3") }, nil},
+		"a step":           {anna, func(r *Room) { r.Step(1) }, frame.Conduct{Verb: frame.Step}},
+		"a guest's step":   {ben, func(r *Room) { r.Step(1) }, nil},
+		"a guest's game":   {ben, (*Room).NewGame, nil},
+		"the game goes on": {anna, func(r *Room) { r.Now.Game = frame.GameDealt; r.AdvanceGame() }, frame.Conduct{Verb: frame.GameOn}},
+		"a lie":            {ben, func(r *Room) { r.Betray(consensus.Invent, 3) }, frame.NewActLine(scenario.NewLiar(2, consensus.Invent, consensus.SetOf(3)))},
+		"a lesson again":   {anna, func(r *Room) { r.Now.Lesson, r.Sides[0].Script = "stop", "nodes 3"; r.Restart() }, frame.Load{Script: "nodes 3", Lesson: "stop"}},
+		"an earlier run":   {ben, func(r *Room) { r.AskEarlierRun(7, nil) }, frame.GetRun{Number: 7}},
+		"leave the lobby":  {ben, func(r *Room) { r.Now.State = frame.Lobby; r.Leave() }, frame.Conduct{Verb: frame.Release, Node: 2}},
 	} {
 		r, link := joined(c.me, storage{})
 		c.do(r)
@@ -135,6 +141,9 @@ func TestWhichQuestionATabShows(t *testing.T) {
 		{anna, []frame.Question{forBen}, 3},
 		{anna, []frame.Question{forBen, forClass, closed}, 2},
 		{anna, []frame.Question{answered, forClass}, 4},
+		{anna, []frame.Question{forClass, answered}, 4},
+		{anna, []frame.Question{closed, forClass}, 2},
+		{cleo, []frame.Question{closed, forClass}, 2},
 	} {
 		r, _ := joined(c.me, storage{})
 		r.Receive(frame.Questions{Asking: frame.AsksWaits, List: c.asked})
@@ -251,12 +260,20 @@ func TestFramesOfAnEarlierRunAreNotAccepted(t *testing.T) {
 
 func TestWhatTheRoomSaysAboutItself(t *testing.T) {
 	for want, change := range map[string]func(r *Room){
-		"Too busy.":                  func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: closeTryLater, Why: "Too busy."} },
-		texts.Count("room.lost", 1):  func(r *Room) { r.Connection = frame.Line{State: frame.Lost, Again: 1000} },
-		texts.Count("room.lost", 2):  func(r *Room) { r.Connection = frame.Line{State: frame.Lost, Again: 1001} },
-		texts.Get("room.over"):       func(r *Room) { r.Now.State = frame.Over },
-		texts.Get("room.waits"):      func(r *Room) { r.Questions.Left = 1 },
-		texts.Get("room.looks-back"): func(r *Room) { r.Now.State, r.LooksBack = frame.Paused, true },
+		"Too busy.":                            func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: closeTryLater, Why: "Too busy."} },
+		texts.Count("room.lost", 1):            func(r *Room) { r.Connection = frame.Line{State: frame.Lost, Again: 1000} },
+		texts.Count("room.lost", 2):            func(r *Room) { r.Connection = frame.Line{State: frame.Lost, Again: 1001} },
+		texts.Get("room.closed.1006"):          func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: 1006, Why: "EOF"} },
+		texts.Get("room.closed.1013"):          func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: closeTryLater} },
+		texts.Get("room.closed.4002"):          func(r *Room) { r.Receive(frame.Wanted{}) },
+		texts.Get("room.closed"):               func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: 77} },
+		texts.Get("room.connecting"):           func(r *Room) { r.Synced = false },
+		texts.Get("room.lobby", "who", "Anna"): func(r *Room) { r.Now.State = frame.Lobby },
+		texts.Get("room.lobby-owner"):          func(r *Room) { r.Me, r.Now.State = anna, frame.Lobby },
+		texts.Get("room.paused"):               func(r *Room) { r.Me, r.Now.State = anna, frame.Paused },
+		texts.Get("room.over"):                 func(r *Room) { r.Now.State = frame.Over },
+		texts.Get("room.waits"):                func(r *Room) { r.Questions.Left = 1 },
+		texts.Get("room.looks-back"):           func(r *Room) { r.Now.State, r.LooksBack = frame.Paused, true },
 	} {
 		r, _ := joined(cleo, storage{})
 		if change(r); r.StatusText() != want {
@@ -310,6 +327,8 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 		"any node":                 {0, func(*frame.Room) {}, nil, texts.Get("room.late")},
 		"any node in a lesson":     {0, func(f *frame.Room) { f.Lesson = "stop" }, anyNode, ""},
 		"a node that is gone":      {4, func(f *frame.Room) { f.State = frame.Lobby }, anyNode, ""},
+		"own engines":              {0, func(f *frame.Room) { f.OwnEngines = true }, anyNode, ""},
+		"any node before a game":   {0, func(f *frame.Room) { f.Game = frame.GameLobby }, anyNode, ""},
 		"a full room":              {0, func(f *frame.Room) { f.Seats = full }, nil, texts.Get("room.all-taken")},
 		"a full lesson":            {0, func(f *frame.Room) { f.Seats, f.Lesson = full, "stop" }, nil, ""},
 		"before a game":            {1, func(f *frame.Room) { f.Game = frame.GameLobby }, first, ""},
@@ -391,4 +410,139 @@ func TestAWallIsNotCountedInAnyLanguage(t *testing.T) {
 			t.Errorf("%s: %d people are there, and the wall is called %q", language, r.PresentCount(), r.NameOf(4))
 		}
 	}
+}
+
+func TestTheStagesOfJoining(t *testing.T) {
+	link, lobby := new(relay), class()
+	lobby.State = frame.Lobby
+	r := New(player.New([]player.Link{link}), storage{keptKeys: "abc key"}, "abc")
+	r.Name = "Anna"
+	const site = "http://parley.example"
+	for _, c := range []struct {
+		name string
+		do   func()
+		want string
+	}{
+		{"the page opens", func() {}, "join"},
+		{"the worker is not ready", func() { r.Join(site) }, "wait"},
+		{"the site is not known", func() { r.Sides[0].Ready = true; r.Join("") }, "wait"},
+		{"it asks", func() { r.Join(site) }, "wait"},
+		{"it is a member", func() { r.Receive(frame.Joined{Member: anna, Token: "token"}) }, "join"},
+		{"the lobby", func() { r.Receive(lobby) }, "lobby, connected, owner"},
+		{"the run", func() { r.Receive(class()); open(t, r) }, "room, connected, owner"},
+		{"the end", func() { r.Receive(frame.Line{State: frame.Closed, Code: 1006}) }, "closed, owner"},
+		{"it asks again", func() { r.Rejoin(site) }, "wait"},
+		{"it is back", func() { r.Receive(frame.Joined{Member: anna, Token: "token"}); r.Receive(class()) }, "room, connected, owner"},
+	} {
+		c.do()
+		got := r.Stage()
+		if r.IsConnected() {
+			got += ", connected"
+		}
+		if r.IsOwner() {
+			got += ", owner"
+		}
+		expect(t, c.name, got, c.want)
+	}
+	join := func(token string) frame.Frame {
+		return frame.Join{Address: "ws://parley.example/rooms/abc/socket", Room: "abc", Token: token, Name: "Anna"}
+	}
+	expect(t, "the requests", link.sent, []frame.Frame{join("key"), join("token")})
+	expect(t, "what is left of the run before", []any{r.Phase, r.End()}, []any{player.Opening, consensus.Time(0)})
+}
+
+func TestOnlyANodeOfTheRoomCanBeChosen(t *testing.T) {
+	r := &Room{Nodes: 3}
+	for name, want := range map[string]consensus.NodeID{"N1": 1, "N3": 3, "N4": consensus.None, "": consensus.None} {
+		r.ChooseSeat("N2")
+		r.ChooseSeat(name)
+		expect(t, "the node for "+name, r.WantedSeat, want)
+	}
+}
+
+func TestOnlyAChangeOfTheRoomsStateIsSpokenAndDrawnAtOnce(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	paused := class()
+	paused.State = frame.Paused
+	for _, want := range []string{texts.Get("room.paused"), ""} {
+		r.Spoken, r.Urgent = "", false
+		r.Receive(paused)
+		expect(t, "spoken and drawn", []any{r.Spoken, r.Urgent}, []any{want, want != ""})
+	}
+}
+
+func TestAWallExcusesItselfFromAnswering(t *testing.T) {
+	for _, c := range []struct {
+		me            uint32
+		wall, excused bool
+		want          []frame.Frame
+	}{{cleo, true, false, []frame.Frame{frame.Choose{}}}, {cleo, true, true, nil}, {anna, true, false, nil}, {cleo, false, false, nil}} {
+		r, link := joined(c.me, storage{})
+		state := class()
+		r.Wall, state.Members[c.me-1].Excused = c.wall, c.excused
+		r.Receive(state)
+		expect(t, fmt.Sprintf("%+v", c), link.sent, c.want)
+	}
+}
+
+func TestAnOwnerWithANodeAnswersOnlyOpenQuestionsAndTheirOwnFirst(t *testing.T) {
+	r, link := joined(ben, storage{})
+	r.Now.Members[ben-1].Owner = true
+	forClass, forBen := frame.Question{Number: 5, Kind: frame.WhoLeads, Open: true}, frame.Question{Number: 3, Kind: frame.ToNode, Node: 2, Open: true}
+	r.Receive(frame.Questions{Asking: frame.AsksOn, List: []frame.Question{forClass, forBen}})
+	r.Reply(2)
+	r.Questions.List[1].Open = false
+	expect(t, "the question after their own", r.Question().Number, 5)
+	r.Questions.List[0].Open = false
+	r.Reply(1)
+	expect(t, "the answers", link.sent, []frame.Frame{frame.Choose{Question: 3, Choice: 2}})
+}
+
+func TestPartsInGamesAndWithOwnEngines(t *testing.T) {
+	for _, c := range []struct {
+		me     uint32
+		change func(*Room)
+		want   Part
+	}{
+		{ben, func(r *Room) { r.Wall = true }, IsWall},
+		{ben, func(r *Room) { r.Now.OwnEngines = true }, NoPart},
+		{ben, func(r *Room) { r.Synced = false }, NoPart},
+		{ben, func(r *Room) { r.Now.Game, r.Questions.Asking = frame.GameDealt, frame.AsksNever }, IsNode},
+		{anna, func(r *Room) { r.Now.Game, r.Now.Seats[0].Member = frame.GameDealt, anna }, Leads},
+		{anna, func(r *Room) { r.Now.Seats[0].Member = anna }, IsNode},
+	} {
+		r, _ := joined(c.me, storage{})
+		r.Questions.Asking = frame.AsksOn
+		c.change(r)
+		expect(t, fmt.Sprint("the part of member ", c.me), r.Part(), c.want)
+	}
+}
+
+func TestAKeyThatIsRefusedIsNotTriedAgain(t *testing.T) {
+	for code, want := range map[frame.Line]string{{State: frame.Closed, Code: hosting.CloseToken}: "", {State: frame.Closed, Code: 1006}: "key"} {
+		kept := storage{keptKeys: "abc key"}
+		r := New(player.New([]player.Link{new(relay)}), kept, "abc")
+		r.Receive(code)
+		expect(t, "the key of the tab and of the browser", []string{r.Key, listedToken(kept, keptKeys, "abc")}, []string{want, want})
+	}
+}
+
+func TestAnAcceptedActionEndsTheNoticeAboutARefusedOne(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	r.Fail("No.")
+	r.Receive(frame.Acted{})
+	expect(t, "notices", len(r.List), 0)
+	r.Receive(frame.Line{State: frame.Connected, Why: "no storage"})
+	if len(r.List) != 1 || r.List[0].Text != texts.Get("room.no-disk") || !r.IsConnected() {
+		t.Errorf("without a disk the notices are %v", r.List)
+	}
+}
+
+func TestAQuestionWithoutAnswersIsKept(t *testing.T) {
+	kept := storage{}
+	r, _ := joined(anna, kept)
+	r.Record(Result{Run: 1, Number: 2, Question: "Who?", Right: "N1"})
+	r.Record(Result{Run: 1, Number: 3, Question: "Why?", Answers: []Answer{{ben, "Ben", "yes"}}})
+	expect(t, "the results of the next visit", New(r.Player, kept, "abc").Results, r.Results)
+	expect(t, "their number", len(r.Results), 2)
 }

@@ -153,3 +153,60 @@ func TestTheScriptThatContinuesATrace(t *testing.T) {
 		}
 	}
 }
+
+func TestTheShownNodeIsTheSelectedOneOrTheLeaderOrTheFirstThatIsUp(t *testing.T) {
+	p, _ := playerOf(t, nil)
+	s := p.Side()
+	s.Run.Protocol.Roles = []consensus.RoleInfo{{}, {Leads: true}}
+	s.Selected.Node = 4
+	for i, c := range []struct {
+		event trace.Event
+		want  consensus.NodeID
+	}{
+		{trace.Event{Kind: trace.Boot, Node: 3}, 3},
+		{trace.Event{Kind: trace.Boot, Node: 2}, 2},
+		{trace.Event{Kind: trace.Role, Node: 3, Sub: 1}, 3},
+		{trace.Event{Kind: trace.Boot, Node: 4}, 4},
+		{trace.Event{Kind: trace.Crash, Node: 4}, 3},
+		{trace.Event{Kind: trace.Crash, Node: 3}, 2},
+		{trace.Event{Kind: trace.Crash, Node: 2}, consensus.None},
+	} {
+		expect(t, "the error", s.Run.Add(uint32(i), []trace.Event{c.event}, 0, nil), nil)
+		p.Show(0)
+		expect(t, fmt.Sprint("the node after event ", i), s.ShownNode(), c.want)
+	}
+}
+
+func TestABusyOrPausedClientIsNotIdle(t *testing.T) {
+	p, _ := playerOf(t, []trace.Event{
+		{T: 10, Kind: trace.Invoke, Node: consensus.Client(1), B: 1},
+		{T: 20, Kind: trace.Pause, Node: consensus.Client(2), A: 1, B: 1},
+	})
+	for at, want := range map[consensus.Time]string{0: "true true false 0", 10: "false true false 1", 20: "false false false 1"} {
+		p.Show(at)
+		s := p.Side()
+		expect(t, "idle clients and requests", fmt.Sprint(s.IsIdle(0), s.IsIdle(1), s.IsIdle(2), s.RequestCount()), want)
+	}
+}
+
+func TestTheTimerWithAnArcIsPreferred(t *testing.T) {
+	p, _ := playerOf(t, nil)
+	p.Side().Run.Protocol.Timers = []consensus.TimerInfo{{}, {Arc: true}}
+	for want, running := range map[string][]int{"0 false": nil, "1 true": {0, 1, 2}, "0 true": {0, 2}, "2 true": {2}} {
+		var n trace.Node
+		for _, i := range running {
+			n.Timers[i].Due = 5
+		}
+		expect(t, fmt.Sprint("of the timers ", running), fmt.Sprint(p.Side().RunningTimer(&n)), want)
+	}
+}
+
+func TestOnlyComparedRunsHaveTitles(t *testing.T) {
+	p, _ := playerOf(t, nil, nil)
+	first, second := p.Sides[0], p.Sides[1]
+	first.Variant, second.FileName, p.Focused = []string{"Quick"}, "mine.wasm", 1
+	expect(t, "the titles", []string{p.SideTitle(first), p.SideTitle(second)}, []string{"toy + Quick", "mine.wasm"})
+	expect(t, "a sentence", p.WithSideTitle(second, "Done."), texts.Get("compare.headline", "side", "mine.wasm", "headline", "Done."))
+	p.DropSecond()
+	expect(t, "a sentence about the only run", p.WithSideTitle(p.Side(), "Done."), "Done.")
+}
