@@ -49,6 +49,9 @@ func (c *cluster) restart(ids ...consensus.NodeID) {
 func (c *cluster) step(id consensus.NodeID, in consensus.Input) {
 	var out consensus.Effects
 	in.Now = c.now
+	if in.Kind == consensus.InputTimer && (in.Timer != copying.TakeoverTimer) == (c.observers[id].role == copying.Primary) {
+		c.observers[id].timers[in.Timer] = 0 // The timer of the node's role has expired.
+	}
 	c.nodes[id].Step(&in, &out)
 	c.observers[id].follow(c.t, &out, c.nodes[id].Inspect())
 	for _, n := range out.Notes {
@@ -64,8 +67,11 @@ func (c *cluster) step(id consensus.NodeID, in consensus.Input) {
 	c.inFlight = append(c.inFlight, out.Messages...)
 	for _, r := range out.Replies {
 		answer := string(r.Result)
-		if r.Status != consensus.StatusDone {
+		switch r.Status {
+		case consensus.StatusNotLeader:
 			answer = "ask " + r.Leader.String()
+		case consensus.StatusBusy:
+			answer = "busy"
 		}
 		c.answers = append(c.answers, r.Client.String()+" #"+strconv.Itoa(int(r.Seq))+": "+answer)
 	}

@@ -2,7 +2,6 @@ package copying_test
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -70,6 +69,7 @@ func TestARestartKeepsTheLogUpToTheHighWatermark(t *testing.T) {
 		c.shows(1, "entries = 2", "high watermark = 2", "applied = 2")
 		c.shows(2, "entries = 1", "high watermark = 1", "applied = 1")
 	}
+	c.tells("N2 truncates its log to its high watermark, index 1. Before the crash, it had the log up to index 2")
 }
 
 func TestWritesAfterATornRecordSurviveARestart(t *testing.T) {
@@ -97,9 +97,8 @@ func TestAtMost256RequestsWait(t *testing.T) {
 		c.write(1, 1, seq)
 	}
 	c.shows(1, "entries = 256", "requests waiting = 256")
-	if len(c.answers) != 1 || !strings.Contains(c.answers[0], "#257") {
-		t.Errorf("the answers are %q, want a refusal of the last request", c.answers)
-	}
+	c.expect("C1 #257: busy")
+	c.tells("N1 is busy and refuses request 257 of C1")
 }
 
 func TestATakeoverNeedsAllItsVotes(t *testing.T) {

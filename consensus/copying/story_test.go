@@ -66,7 +66,7 @@ func (o *observer) follow(t *testing.T, out *consensus.Effects, s consensus.Stat
 	}
 	switch {
 	case s.Role == copying.Candidate:
-		expectFields(t, s.Fields, "agree = "+o.votes.String())
+		expectFields(t, s.Fields, "agree = "+o.votes.String(), "primary = "+consensus.None.String())
 	case s.Role == copying.Backup && o.votes.Len() > 0:
 		t.Fatalf("a backup still has the votes %v", o.votes)
 	}
@@ -173,6 +173,43 @@ func TestTheStoryOfAPrimaryThatLosesItsFollowers(t *testing.T) {
 	c.expire(2, copying.TakeoverTimer)
 	c.deliver(1, 2, 3)
 	c.tells("N1 does not agree that N2 takes over", "N3 has heard no primary either", "N2 takes over")
+}
+
+func TestANewPrimaryAnswersReadsAtOnceAndWritesInTheirTurn(t *testing.T) {
+	c := ledByN1(t, map[string]int64{"copies": 2})
+	c.write(1, 1, 1)
+	c.write(1, 1, 2)
+	c.deliver()
+	c.heartbeat(1)
+	c.deliver(1, 2)
+	c.expect("C1 #1: ok", "C1 #2: ok")
+	c.timeOut(2)
+	c.write(2, 1, 3)
+	c.request(2, 2, 1, "balance alice")
+	c.expect("C2 #1: 98")
+	c.shows(2, "primary = N2", "entries = 3")
+	c.deliver(2, 3)
+	c.expect("C1 #3: ok")
+	c.tells("N1 sends heartbeats", "N2 copies the entries 1 to 2 from N1", "N2 answers read 1 of C2")
+}
+
+func TestACandidateThatAgreesToALaterTakeoverGivesUpItsOwn(t *testing.T) {
+	c := newCluster(t, map[string]int64{"votes": 2})
+	c.timeOut(2)
+	c.deliver()
+	c.timeOut(1)
+	c.deliverFirst()
+	c.shows(2, "role = backup", "takeover = 20.N1")
+}
+
+func TestEachMessageOfThePrimaryRestartsTheTakeoverTimer(t *testing.T) {
+	c := ledByN1(t, nil)
+	c.observers[2].timers[copying.TakeoverTimer] = 1
+	c.heartbeat(1)
+	c.deliver(1, 2)
+	if wait := c.observers[2].timers[copying.TakeoverTimer]; wait < 200*consensus.Millisecond || wait > 300*consensus.Millisecond {
+		t.Errorf("the backup waits %v", wait)
+	}
 }
 
 func TestAnAnsweredCopyKeepsThePrimaryInOffice(t *testing.T) {

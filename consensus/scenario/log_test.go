@@ -126,6 +126,8 @@ func TestLogLinesAreRefused(t *testing.T) {
 		"log n1 vote n2":                                `a vote belongs to a term; write for example: log n1 term 3 vote n2`,
 		"clients 32\nlog n1: 1 set x 1":                 `line 2: "log n1: 1 set x 1": with a log line, a run has at most 31 clients`,
 		"engine synod\nlog n1: 1 set x 1":               `"1" is not a ballot; write for example 3.n1`,
+		"engine synod\nlog n1: 1.c1 set x 1":            `"1.c1" is not a ballot`,
+		"engine copying\nlog n1 takeover 1.n1 vote n2":  `this design stores no votes`,
 		"engine synod\nlog n1 ballot 1.n1 vote n2":      `a node of Paxos stores promises, not votes`,
 		"engine copying\nlog n1: 1.n1":                  `this design has no entries without a command`,
 		"log n1: " + strings.Repeat("1 a|", 99) + "1 a": `a log line has at most 99 entries`,

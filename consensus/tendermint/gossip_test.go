@@ -104,7 +104,7 @@ func TestStatementsAreKeptOnlyForNearbyHeights(t *testing.T) {
 
 func TestADecisionThatCameEarlyFollowsAtOnce(t *testing.T) {
 	n := newNode(t, 4)
-	p := statement{kind: KindProposal, signer: 2, term: termOf(2, 0), validRound: never}
+	p := statement{kind: KindProposal, signer: 3, term: termOf(2, 1), validRound: never}
 	p.setBlock(blocks["green"])
 	n.gets(p)
 	for _, id := range n.others() {

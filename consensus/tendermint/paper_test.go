@@ -243,6 +243,12 @@ var algorithm1 = []struct {
 		n.proposal(2, "green", 1)
 		n.says("prevote 1.2 green")
 	}},
+	{29, 30, "so do prevotes of the round of the lock", 0, func(n *node) {
+		n.lockOn("blue")
+		n.votes(KindPrevote, 0, "green", 1, 2, 3)
+		n.proposal(1, "green", 0)
+		n.says("prevote 1.1 green")
+	}},
 	{31, 33, "prevotes from before the lock do not", 0, func(n *node) {
 		n.votes(KindPrevote, 0, "green", 1, 2, 3)
 		n.endRound()
@@ -318,6 +324,12 @@ var algorithm1 = []struct {
 		n.check(n.round == 0, "one node is not enough")
 		n.votes(KindPrecommit, 2, "nil", 2)
 		n.check(n.round == 2, "it is in round 2")
+	}},
+	{55, 56, "the timeouts of the round that it leaves end", 0, func(n *node) {
+		n.proposal(0, "blue", never)
+		n.votes(KindPrevote, 0, "nil", 1, 2)
+		n.votes(KindPrevote, 2, "nil", 1, 2)
+		n.check(n.round == 2 && !n.runs(PrevoteTimer), "it waits for no prevotes of round 0")
 	}},
 	{57, 60, "without a proposal, a node prevotes nil", 0, func(n *node) {
 		n.command("blue")

@@ -660,7 +660,7 @@ func TestNewTextsAndNewEventsArriveWithoutEachOther(t *testing.T) {
 	b := running(t)
 	b.say(events(0, 2, 0, "a"))
 	b.say(events(0, 2, 0, "a", "b")) // only a text is new
-	b.say(events(2, 1, 1, "b"))      // only an event is new
+	b.say(events(2, 1, 0, "a"))      // only an event is new
 	b.say(events(1, 3, 9))           // without texts, their position means nothing
 	b.cut()
 	b.tab.Wake()
