@@ -430,14 +430,6 @@ func TestWhichOwnEnginesContinue(t *testing.T) {
 			ada.act("crash n2")
 			l.pump()
 		}, 1, "down"},
-		"a new worker gets the start that it has missed": {func(l *lab, ada, ben *tab) {
-			ada.act("crash n2")
-			l.pump()
-			ben.lose()
-			ben.instance++
-			ada.act("restart n2")
-			l.pump()
-		}, 1, "Ben"},
 	} {
 		l, tabs := ownClass(t)
 		ada, ben := tabs[0], tabs[1]
@@ -448,6 +440,24 @@ func TestWhichOwnEnginesContinue(t *testing.T) {
 		if got := ada.count(trace.Crash); got != c.crashes || l.whereNodesRun() != "Ada "+c.where+" Cleo Dan Eve" || l.room.work != nil {
 			t.Errorf("%s: after %d crashes the nodes run at %q, and the World waits for %+v", name, got, l.whereNodesRun(), l.room.work)
 		}
+	}
+}
+
+// A start does not depend on earlier inputs. So a new worker gets the start that its tab has missed, without another restart.
+func TestAMissedStartOfAnOwnEngineIsSentAgain(t *testing.T) {
+	l, tabs := ownClass(t)
+	ada, ben := tabs[0], tabs[1]
+	ada.act("crash n2")
+	l.until(Second / 10)
+	ben.lose()
+	ben.instance++
+	ada.act("restart n2")
+	if l.until(Second / 10); l.room.work == nil || l.room.work.Input.Kind != consensus.InputStart {
+		t.Fatalf("the World waits for %+v", l.room.work)
+	}
+	ben.connect()
+	if l.until(Second / 10); l.didSince(0) != "crash n2, restart n2" || l.whereNodesRun() != "Ada Ben Cleo Dan Eve" {
+		t.Errorf("after %q the nodes run at %q", l.didSince(0), l.whereNodesRun())
 	}
 }
 

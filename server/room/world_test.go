@@ -117,6 +117,21 @@ func TestNothingIsSentAheadInARunThatStands(t *testing.T) {
 	}
 }
 
+// The relay ends a run while the World waits for a tab. Another tab, which is idle, gets no work that would never be used.
+func TestNothingIsSentAheadInARunThatIsAboutToEnd(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 92)
+	ada, ben := tabs[0], tabs[1]
+	ada.mute = true
+	ben.lose()
+	ada.conduct(frame.Play, 0, 0)
+	l.pump()
+	l.room.EndRun(l.now)
+	ben.connect()
+	if l.pump(); l.room.work == nil || ben.works > 0 {
+		t.Errorf("the World waits for %+v, and Ben has done %d steps", l.room.work, ben.works)
+	}
+}
+
 // While an action waits for the work that was sent ahead, no more is sent. So busy tabs do not put it off.
 func TestAnActionIsNotPutOffByWorkThatIsSentAhead(t *testing.T) {
 	l, tabs := class(t, "nodes 5\nclients 4\npace 200/s\n", 91)
