@@ -2,8 +2,8 @@
 // them.
 //
 // An algorithm is an [Engine]: a state machine that takes one [Input] at a time and returns
-// [Effects]. It has no clock, no socket and no goroutine. Its only randomness is a stream
-// with a seed, so the same inputs give the same effects on every platform.
+// [Effects]. It has no clock, no socket and no goroutine. Its only randomness is a seeded
+// generator, so the same inputs give the same effects on every platform.
 //
 // A host runs engines: the simulated World of package sim, a tab in a live room, or a test.
 // Every host keeps three promises:

@@ -1,5 +1,7 @@
 package consensus
 
+import "strconv"
+
 // Engine is one node of a consensus algorithm. Only Step changes its state. The same inputs
 // give the same effects on every platform.
 type Engine interface {
@@ -196,6 +198,20 @@ type Entry struct {
 	Client  NodeID // None for a no-op or a configuration entry
 	Seq     uint32 // the number of the request; without a client: SeqNoOp, SeqMembership or SeqJoint
 	Command []byte
+}
+
+// String describes the entry: a command with its client, a configuration, "no-op", or "red" if a liar invented it.
+func (e Entry) String() string {
+	if e.Client == None && e.Seq == SeqRed {
+		return Red
+	}
+	if e.Client == None {
+		if m, ok := DecodeMembership(e.Command); ok {
+			return m.String()
+		}
+		return "no-op"
+	}
+	return string(e.Command) + " (" + e.Client.String() + ", request " + strconv.FormatUint(uint64(e.Seq), 10) + ")"
 }
 
 // Note returns a NoteEntry or a NoteApply about the entry at an index.

@@ -168,10 +168,10 @@ type Protocol struct {
 
 	TermWord  string // "term" or "ballot"
 	IndexWord string // "index" or "slot"
-	// TermNodes is 0 if terms are plain numbers. Otherwise a term is a ballot,
-	// round*TermNodes + the NodeID of its proposer, and is written as "2.N3"; see
-	// AppendTerm. With TermRounds, a term is a height and a round.
-	TermNodes uint32
+	// TermBase is 0 if terms are plain numbers. Otherwise a term is a ballot,
+	// round*TermBase + the NodeID of its proposer, and is written as "2.N3"; see
+	// AppendTerm. With RoundsPerHeight, a term is a height and a round.
+	TermBase uint32
 	// Leaderless says that a node leads for one decision only. The role that Leads is then
 	// that of a node that is proposing.
 	Leaderless bool

@@ -11,7 +11,7 @@ type SentenceValues struct {
 	Node, Peer NodeID
 	Term       Term
 	A, B, C, D uint32
-	TermNodes  uint32 // Protocol.TermNodes: how a term is written
+	TermBase   uint32 // Protocol.TermBase: how a term is written
 	Entry      string // describes request B of client Peer; empty if its command is not known
 }
 
@@ -71,7 +71,7 @@ func (t SentenceValues) fill(b []byte, word string) ([]byte, bool) {
 		}
 		return append(b, cmp.Or(t.Entry, "a value of "+t.Peer.String())...), true
 	case "term":
-		return AppendTerm(b, t.Term, t.TermNodes), true
+		return AppendTerm(b, t.Term, t.TermBase), true
 	}
 	if word == "" || word[0] < 'a' || word[0] > 'd' {
 		return b, false
@@ -86,7 +86,7 @@ func (t SentenceValues) fill(b []byte, word string) ([]byte, bool) {
 		}
 		return append(b, NodeID(v).String()...), true
 	case ":term":
-		return AppendTerm(b, Term(v), t.TermNodes), true
+		return AppendTerm(b, Term(v), t.TermBase), true
 	}
 	return b, false
 }

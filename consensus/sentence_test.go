@@ -30,7 +30,7 @@ func TestEveryPlaceholderIsFilledIn(t *testing.T) {
 
 // Where terms are ballots, every term of a sentence is written as one.
 func TestTermsAreWrittenAsTheProtocolSays(t *testing.T) {
-	plain, ballots := &consensus.Protocol{}, &consensus.Protocol{TermNodes: 128}
+	plain, ballots := &consensus.Protocol{}, &consensus.Protocol{TermBase: 128}
 	for _, c := range []struct {
 		p           *consensus.Protocol
 		term        consensus.Term
@@ -40,15 +40,15 @@ func TestTermsAreWrittenAsTheProtocolSays(t *testing.T) {
 		{ballots, 0, "0", "0"}, {ballots, 2*128 + 3, "2.N3", "2.3"}, {ballots, 128 + 100, "1.N100", "1.100"},
 		{ballots, 5 * 128, "5", "5"}, {ballots, 7, "0.N7", "0.7"},
 	} {
-		if text, short := c.p.TermText(c.term), c.p.TermShort(c.term); text != c.text || short != c.short {
-			t.Errorf("term %d, %d nodes: %q and %q, want %q and %q", c.term, c.p.TermNodes, text, short, c.text, c.short)
+		if text, short := c.p.TermText(c.term), c.p.ShortTermText(c.term); text != c.text || short != c.short {
+			t.Errorf("term %d, %d nodes: %q and %q, want %q and %q", c.term, c.p.TermBase, text, short, c.text, c.short)
 		}
 		if _, owner, ballot := strings.Cut(c.text, "."); ballot != (c.p.Proposer(c.term) != consensus.None) || ballot && c.p.Proposer(c.term).String() != owner {
 			t.Errorf("%s is the ballot of %v", c.text, c.p.Proposer(c.term))
 		}
-		told := consensus.SentenceValues{Term: c.term, B: uint32(c.term), TermNodes: c.p.TermNodes}
+		told := consensus.SentenceValues{Term: c.term, B: uint32(c.term), TermBase: c.p.TermBase}
 		if got, want := consensus.FillSentence("{term}, {b:term}", told), c.text+", "+c.text; got != want {
-			t.Errorf("term %d, %d nodes is told as %q, want %q", c.term, c.p.TermNodes, got, want)
+			t.Errorf("term %d, %d nodes is told as %q, want %q", c.term, c.p.TermBase, got, want)
 		}
 	}
 }

@@ -2,50 +2,51 @@ package consensus
 
 import "strconv"
 
-// TermRounds is the Protocol.TermNodes of an algorithm whose terms are height*TermRounds + round. They are written
-// "3.1".
-const TermRounds = 1 << 12
+// RoundsPerHeight is the Protocol.TermBase of algorithms that encode a term as height*RoundsPerHeight + round.
+// Such a term is written "3.1".
+const RoundsPerHeight = 1 << 12
 
-// AppendTerm appends a term to b, as people read it. The parameter nodes is Protocol.TermNodes. If it is 0, a term is a
-// plain number: "7". If it is TermRounds, a term is a height and a round: "3.1". Otherwise a term is a ballot: "2.N3"
+// AppendTerm appends a term to b, as people read it. The parameter base is Protocol.TermBase. If it is 0, a term is a
+// plain number: "7". If it is RoundsPerHeight, a term is a height and a round: "3.1". Otherwise a term is a ballot: "2.N3"
 // is N3's ballot of round 2, and "2" is a ballot of round 2 without a proposer. Term 0 is always "0".
-func AppendTerm(b []byte, t Term, nodes uint32) []byte {
-	round, owner := splitTerm(t, nodes)
-	b = strconv.AppendUint(b, uint64(round), 10)
-	if nodes == TermRounds && t != 0 {
-		return strconv.AppendUint(append(b, '.'), uint64(t%TermRounds), 10)
+func AppendTerm(b []byte, t Term, base uint32) []byte {
+	major, proposer := splitTerm(t, base)
+	b = strconv.AppendUint(b, uint64(major), 10)
+	if base == RoundsPerHeight && t != 0 {
+		return strconv.AppendUint(append(b, '.'), uint64(t%RoundsPerHeight), 10)
 	}
-	if owner != None {
-		b = append(append(b, '.'), owner.String()...)
+	if proposer != None {
+		b = append(append(b, '.'), proposer.String()...)
 	}
 	return b
 }
 
-// splitTerm returns the number with which a term is written first, and the proposer of a ballot or None.
-func splitTerm(t Term, nodes uint32) (round uint32, owner NodeID) {
-	switch nodes {
+// splitTerm returns the number before the dot: a plain term, a height, or the round of a ballot. It also returns the
+// proposer of a ballot, or None.
+func splitTerm(t Term, base uint32) (major uint32, proposer NodeID) {
+	switch base {
 	case 0:
 		return uint32(t), None
-	case TermRounds:
-		return uint32(t) / nodes, None
+	case RoundsPerHeight:
+		return uint32(t) / base, None
 	}
-	return uint32(t) / nodes, NodeID(uint32(t) % nodes)
+	return uint32(t) / base, NodeID(uint32(t) % base)
 }
 
 // Proposer returns the node that owns a ballot. It returns None if the algorithm's terms have no owner.
 func (p *Protocol) Proposer(t Term) NodeID {
-	_, owner := splitTerm(t, p.TermNodes)
-	return owner
+	_, proposer := splitTerm(t, p.TermBase)
+	return proposer
 }
 
 // TermText returns a term as people read it: "7" or "2.N3"; see AppendTerm.
-func (p *Protocol) TermText(t Term) string { return string(AppendTerm(nil, t, p.TermNodes)) }
+func (p *Protocol) TermText(t Term) string { return string(AppendTerm(nil, t, p.TermBase)) }
 
-// TermShort is a shorter TermText for small labels: "7" or "2.3".
-func (p *Protocol) TermShort(t Term) string {
-	round, owner := splitTerm(t, p.TermNodes)
-	if owner == None {
+// ShortTermText is a shorter TermText for small labels: "7" or "2.3".
+func (p *Protocol) ShortTermText(t Term) string {
+	major, proposer := splitTerm(t, p.TermBase)
+	if proposer == None {
 		return p.TermText(t)
 	}
-	return strconv.Itoa(int(round)) + "." + strconv.Itoa(int(owner))
+	return strconv.Itoa(int(major)) + "." + strconv.Itoa(int(proposer))
 }

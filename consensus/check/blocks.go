@@ -105,7 +105,7 @@ func (b *Blocks) recordVote(e *trace.Event) {
 
 // checkAgreement checks Agreement.
 func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
-	height := uint32(e.Term / consensus.TermRounds)
+	height := uint32(e.Term / consensus.RoundsPerHeight)
 	switch first := b.decided.get(height); {
 	case first.node == consensus.None:
 		*b.decided.at(b.owner, height) = decided{e.C, e.Node}
@@ -120,7 +120,7 @@ func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
 func (b *Blocks) reportGuilty(height uint32, out func(trace.Event)) {
 	distinct := map[vote]bool{}
 	b.votes.each(func(_ uint32, v vote) {
-		if uint32(v.term/consensus.TermRounds) == height {
+		if uint32(v.term/consensus.RoundsPerHeight) == height {
 			distinct[v] = true
 		}
 	})

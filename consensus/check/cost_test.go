@@ -10,7 +10,7 @@ import (
 // Four nodes lock one block in 2000 rounds, and then rightly prevote for another one in 2000 more. To search all votes
 // for each pair of these rounds would take minutes.
 func TestManyRoundsAreJudged(t *testing.T) {
-	const rounds, height = 2000, consensus.TermRounds
+	const rounds, height = 2000, consensus.RoundsPerHeight
 	b := &Blocks{protocol: &consensus.Protocol{Invariants: []consensus.Invariant{{ID: LockRespected}}}, nodes: 4, owner: new(owner)}
 	cast := func(signer, round uint32, kind consensus.Statement, value uint32) {
 		b.recordVote(&trace.Event{A: signer, Term: height + consensus.Term(round), Sub: kind, C: value})

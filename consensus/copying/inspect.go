@@ -15,26 +15,26 @@ const entriesShown = 64
 func Describe(m consensus.Message) []consensus.Field {
 	f := consensus.FieldList{}
 	body, ok := decode(m.Data)
-	f.Text("takeover", protocol.TermText(m.Term))
+	f.AddText("takeover", protocol.TermText(m.Term))
 	switch {
 	case !ok || m.Kind < KindCopy || m.Kind > KindAskReply:
-		f.Text("data", phrase.Format("{1} bytes, not a valid message", len(m.Data)))
+		f.AddText("data", phrase.Format("{1} bytes, not a valid message", len(m.Data)))
 	case m.Kind == KindCopy:
-		f.Number("first index", uint32(body.index))
-		f.Number("last index of the primary", uint32(body.last))
+		f.AddNumber("first index", uint32(body.index))
+		f.AddNumber("last index of the primary", uint32(body.last))
 		if body.watermark > 0 {
-			f.Number("high watermark", uint32(body.watermark))
+			f.AddNumber("high watermark", uint32(body.watermark))
 		}
-		f.Number("entries", uint32(len(body.entries)))
+		f.AddNumber("entries", uint32(len(body.entries)))
 		for i := range min(len(body.entries), entriesShown) {
-			f.Text(phrase.Format("index {1}", int(body.index)+i), body.entries[i].String())
+			f.AddText(phrase.Format("index {1}", int(body.index)+i), body.entries[i].String())
 		}
 	case m.Kind == KindCopyReply:
-		f.Number("has the primary's log up to", uint32(body.index))
+		f.AddNumber("has the primary's log up to", uint32(body.index))
 	case m.Kind == KindAskReply:
-		f.Text("agrees", strconv.FormatBool(m.Flags&consensus.FlagYes != 0))
+		f.AddText("agrees", strconv.FormatBool(m.Flags&consensus.FlagYes != 0))
 	}
-	return f.All
+	return f.Fields
 }
 
 // Inspect returns the state that the page and the tests see.
@@ -44,28 +44,28 @@ func (n *Node) Inspect() consensus.State {
 		First: 1, Entries: slices.Clip(n.log), Machine: n.machine.Inspect(),
 	}
 	f := consensus.FieldList{Group: "On disk"}
-	f.Text("takeover", protocol.TermText(n.takeover))
-	f.Number("entries", uint32(n.lastIndex()))
+	f.AddText("takeover", protocol.TermText(n.takeover))
+	f.AddNumber("entries", uint32(n.lastIndex()))
 	if n.opt.watermark {
-		f.Number("high watermark", uint32(n.watermark))
+		f.AddNumber("high watermark", uint32(n.watermark))
 	}
 	f.Group = "In memory"
-	f.Text("role", roleTable[n.role].Name)
-	f.Text("primary", n.leader.String())
-	f.Number("applied", uint32(n.applied))
+	f.AddText("role", roleTable[n.role].Name)
+	f.AddText("primary", n.leader.String())
+	f.AddNumber("applied", uint32(n.applied))
 	switch n.role {
 	case Backup:
-		f.Number("same as the primary up to", uint32(n.matched))
+		f.AddNumber("same as the primary up to", uint32(n.matched))
 	case Candidate:
-		f.Text("agree", n.votes.String())
+		f.AddText("agree", n.votes.String())
 	case Primary:
-		f.Number("requests waiting", uint32(len(n.pending)))
+		f.AddNumber("requests waiting", uint32(len(n.pending)))
 		for _, peer := range n.peers {
 			p := &n.progress[peer]
 			s.Progress = append(s.Progress, consensus.Progress{Peer: peer, Next: p.next, Match: p.match})
-			f.Number(phrase.Format("{1} has", peer.String()), uint32(p.match))
+			f.AddNumber(phrase.Format("{1} has", peer.String()), uint32(p.match))
 		}
 	}
-	s.Fields = f.All
+	s.Fields = f.Fields
 	return s
 }

@@ -2,8 +2,8 @@ package copying
 
 import "parley/consensus"
 
-// contrary returns the opposite of a reply; see consensus.Algorithm.
-func contrary(m consensus.Message) (consensus.Message, bool) {
+// invertReply returns the opposite of a reply; see consensus.Algorithm.
+func invertReply(m consensus.Message) (consensus.Message, bool) {
 	if m.Kind != KindCopyReply && m.Kind != KindAskReply {
 		return m, false
 	}
@@ -19,8 +19,8 @@ var lieTable = []consensus.LieInfo{
 	consensus.InventInfo,
 }
 
-// takeoversClaimed is what the lie ClaimTerm adds to the number of a takeover.
-const takeoversClaimed = 1000
+// claimedTakeoverOffset is what the lie ClaimTerm adds to the number of a takeover.
+const claimedTakeoverOffset = 1000
 
 // lie returns what a liar sends instead of a message; see consensus.Algorithm.
 func lie(how consensus.Lie, m consensus.Message) []consensus.Message {
@@ -36,9 +36,9 @@ func lie(how consensus.Lie, m consensus.Message) []consensus.Message {
 		}
 		m.Data = body.append(nil)
 	case how == consensus.VoteAll && m.Kind == KindAskReply && m.Flags&consensus.FlagNo != 0:
-		m, _ = contrary(m)
+		m, _ = invertReply(m)
 	case how == consensus.ClaimTerm && m.Kind == KindCopy:
-		m.Term = max(m.Term, m.Term+takeoversClaimed*termNodes) // max keeps the term if the sum overflows
+		m.Term = max(m.Term, m.Term+claimedTakeoverOffset*termNodes) // max keeps the term if the sum overflows
 	default:
 		return nil
 	}

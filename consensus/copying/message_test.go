@@ -134,7 +134,7 @@ func TestACloneAndItsOriginalAppendToLogsOfTheirOwn(t *testing.T) {
 
 func TestALiarTurnsOnlyItsRefusalsIntoVotes(t *testing.T) {
 	no := consensus.Message{Kind: KindAskReply, Flags: consensus.FlagReply | consensus.FlagNo, Data: new(messageBody).append(nil)}
-	yes, ok := contrary(no)
+	yes, ok := invertReply(no)
 	if !ok || yes.Flags != consensus.FlagReply|consensus.FlagYes || !reflect.DeepEqual(lie(consensus.VoteAll, no), []consensus.Message{yes}) {
 		t.Errorf("the opposite is %+v, and the lie is %+v", yes, lie(consensus.VoteAll, no))
 	}

@@ -4,12 +4,12 @@ import "parley/consensus"
 
 // Algorithm returns the algorithm of this package, for the registry.
 func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, Contrary: contrary, Lie: lie, Disk: encodeDisk}
+	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, Contrary: invertReply, Lie: lie, Disk: encodeDisk}
 }
 
 var protocol = consensus.Protocol{
 	Name: "copying", Title: "No consensus", Epoch: 1,
-	TermWord: "takeover", IndexWord: "index", TermNodes: termNodes, Clocks: true,
+	TermWord: "takeover", IndexWord: "index", TermBase: termNodes, Clocks: true,
 	Quorum:     consensus.QuorumInfo{Lead: "votes", Decide: "copies"},
 	Rules:      ruleTable[:],
 	Invariants: invariantTable,

@@ -5,7 +5,7 @@ import "parley/consensus"
 // A Term is the name of a takeover: its number or time, and the node.
 
 const (
-	termNodes = 128       // Protocol.TermNodes
+	termNodes = 128       // Protocol.TermBase
 	roundMax  = 1<<25 - 1 // the highest round that fits into a Term
 	// tick is the unit of the wall clock in the name of a takeover.
 	tick = 100 * consensus.Millisecond

@@ -34,7 +34,7 @@ func readLines(r io.Reader, add func(Record) error) error {
 	})
 }
 
-// decodeLine decodes a line of JSON. Its errors are sentences for people.
+// decodeLine decodes a line of JSON. Its errors are shown to the user.
 func decodeLine(line []byte, into any) error {
 	err := json.Unmarshal(line, into)
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {

@@ -30,19 +30,19 @@ func (e *engine) Inspect() consensus.State {
 	}
 	fields := consensus.FieldList{Group: "What the engine has noted"}
 	if s.hasState {
-		fields.Number("currentTerm", uint32(s.now.term))
-		fields.Text("votedFor", s.now.vote.String())
-		fields.Number("commitIndex", s.now.commit)
+		fields.AddNumber("currentTerm", uint32(s.now.term))
+		fields.AddText("votedFor", s.now.vote.String())
+		fields.AddNumber("commitIndex", s.now.commit)
 	}
-	fields.Number("lastApplied", s.lastApplied)
+	fields.AddNumber("lastApplied", s.lastApplied)
 	fields.Group = "What the engine has printed"
 	if printed := strings.TrimSpace(readable(n.printed)); printed != "" {
 		lines := strings.Split(printed, "\n")
 		for i, line := range lines[max(0, len(lines)-printedLines):] {
-			fields.Text(strconv.Itoa(i+1), phrase.Clip(line, valueMax))
+			fields.AddText(strconv.Itoa(i+1), phrase.Clip(line, valueMax))
 		}
 	}
-	if state.Fields = fields.All; n.usesMachine {
+	if state.Fields = fields.Fields; n.usesMachine {
 		state.Machine = n.machine.Inspect()
 	}
 	return state
@@ -52,23 +52,23 @@ func (e *engine) Inspect() consensus.State {
 // object has one field for each of its members. Other data is one field, as text or in hexadecimal.
 func Describe(m consensus.Message) []consensus.Field {
 	var fields consensus.FieldList
-	fields.Number("term", uint32(m.Term))
+	fields.AddNumber("term", uint32(m.Term))
 	text := string(m.Data)
 	switch members := splitObject(text); {
 	case text == "":
 	case readable(text) != text:
-		fields.Text("data", phrase.Clip(hex.EncodeToString(m.Data[:min(len(m.Data), valueMax)]), valueMax))
+		fields.AddText("data", phrase.Clip(hex.EncodeToString(m.Data[:min(len(m.Data), valueMax)]), valueMax))
 	case members == nil:
-		fields.Text("data", phrase.Clip(text, valueMax))
+		fields.AddText("data", phrase.Clip(text, valueMax))
 	default:
 		for _, member := range members[:min(len(members), membersMax)] {
 			name, value, _ := strings.Cut(member, ":")
 			if name = strings.Trim(name, "\" \n\t"); name != "" && !strings.EqualFold(name, "term") {
-				fields.Text(phrase.Clip(name, nameMax), phrase.Clip(strings.TrimSpace(value), valueMax))
+				fields.AddText(phrase.Clip(name, nameMax), phrase.Clip(strings.TrimSpace(value), valueMax))
 			}
 		}
 	}
-	return fields.All
+	return fields.Fields
 }
 
 // splitObject returns the members of a JSON object as they are written, or nil if the text is no object.

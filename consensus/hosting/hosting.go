@@ -3,7 +3,7 @@
 // input for one node (Work). The engine in the tab takes a step, and the tab answers with the
 // effects: messages, timers, answers to clients (Done). The World takes them:
 //
-//	World.Next -> Work -> tab: Engine.Step, disk -> Done -> World.Complete -> events to everybody
+//	World.NextWork -> Work -> tab: Engine.Step, disk -> Done -> World.Complete -> events to everybody
 //
 // The relay takes the same step with an engine of its own, and compares the effects. If they differ, it uses its own
 // and takes the node from the tab. So a wrong answer of a tab cannot change the run. The exception is a run of own

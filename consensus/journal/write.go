@@ -24,7 +24,7 @@ func NewWriter(p *consensus.Protocol, texts func(n uint32) string) *Writer {
 // Begin adds the first line to b, with the script of the run.
 func (w *Writer) Begin(b []byte, script string) []byte {
 	p := w.protocol
-	return append(appendJSON(b, Begin{"begin", Version, p.Name, p.Epoch, p.TermNodes, script}), '\n')
+	return append(appendJSON(b, Begin{"begin", Version, p.Name, p.Epoch, p.TermBase, script}), '\n')
 }
 
 // Event adds the line of the next event to b.

@@ -12,7 +12,7 @@ import "parley/consensus"
 // proposal with a ballot; the safety of Paxos depends on that (Paxos Made Simple, sections
 // 2.2 and 2.5).
 
-// ballotNodes is the number of ballots in a round, Protocol.TermNodes.
+// ballotNodes is the number of ballots in a round, Protocol.TermBase.
 const ballotNodes = 128
 
 // RoundMax is the last round. After it a proposer starts no new ballot.

@@ -40,36 +40,36 @@ type Slot struct {
 	Chosen bool
 }
 
-// mark is on each record of a disk; see package record. The payloads (numbers of 4 bytes
-// where it does not say otherwise):
+// diskMark identifies the records of a Paxos disk; see package record. The table shows their payloads. Sizes are in
+// bytes, and the default is 4.
 //
-//	recordPromise  slot (0: all slots), ballot
-//	recordTried    slot, ballot
-//	recordAccept   slot, ballot, client (1), number, command: accepted
-//	recordLearn    the same: chosen
-//	recordChosen   slot, ballot: the value in the slot, with this ballot, is chosen
-//	recordQuorums  acceptors (16), sizes of the quorums (1 each)
+//	recordPromise       slot (0: all slots), ballot
+//	recordTried         slot, ballot
+//	recordAccept        slot, ballot, client (1), seq, command: an accepted proposal
+//	recordChosenValue   like recordAccept, but the value is chosen
+//	recordChosenBallot  slot, ballot: the value that the slot holds with this ballot is chosen
+//	recordQuorums       acceptors (16), sizes of the quorums (1 each)
 const (
-	mark record.Mark = 0x5a
+	diskMark record.Mark = 0x5a
 
-	recordPromise = 1
-	recordTried   = 2
-	recordAccept  = 3
-	recordLearn   = 4
-	recordChosen  = 5
-	recordQuorums = 6
+	recordPromise      = 1
+	recordTried        = 2
+	recordAccept       = 3
+	recordChosenValue  = 4
+	recordChosenBallot = 5
+	recordQuorums      = 6
 
-	quorumSize = 18 // bytes of the payload of recordQuorums
+	quorumsPayloadBytes = 18 // bytes of the payload of recordQuorums
 )
 
 // appendPair adds a record of a slot and a ballot.
 func appendPair(b []byte, kind byte, slot consensus.Index, ballot consensus.Term) []byte {
-	return mark.AppendPair(b, kind, uint32(slot), uint32(ballot))
+	return diskMark.AppendPair(b, kind, uint32(slot), uint32(ballot))
 }
 
 func appendQuorums(b []byte, q quorums) []byte {
 	start := len(b)
-	b = mark.Open(b, recordQuorums, quorumSize)
+	b = diskMark.Open(b, recordQuorums, quorumsPayloadBytes)
 	b = binary.LittleEndian.AppendUint64(b, q.acceptors[0])
 	b = binary.LittleEndian.AppendUint64(b, q.acceptors[1])
 	b = append(b, byte(q.phase1), byte(q.phase2))
@@ -95,27 +95,27 @@ func (d Disk) Encode() []byte {
 		}
 		switch {
 		case s.Chosen:
-			b = mark.AppendEntry(b, recordLearn, slot, &s.Accepted)
+			b = diskMark.AppendEntry(b, recordChosenValue, slot, &s.Accepted)
 		case s.Accepted.Term > 0:
-			b = mark.AppendEntry(b, recordAccept, slot, &s.Accepted)
+			b = diskMark.AppendEntry(b, recordAccept, slot, &s.Accepted)
 		}
 	}
 	return b
 }
 
-// encodeDisk is Algorithm.Disk. The acceptor has accepted the entries of the log, and has promised the ballot Term.
-// With eachSlot it has a promise for each of these slots (Synod). Otherwise it has one promise for all slots.
-func encodeDisk(from consensus.Disk, eachSlot bool) ([]byte, error) {
+// encodeDisk implements Algorithm.Disk. The acceptor has accepted the entries of the log, and has promised the ballot Term.
+// With promisePerSlot it has a promise for each of these slots (Synod). Otherwise it has one promise for all slots.
+func encodeDisk(from consensus.Disk, promisePerSlot bool) ([]byte, error) {
 	if from.Vote != consensus.None {
 		return nil, errors.New("a node of Paxos stores promises, not votes: the ballot says who got the promise")
 	}
 	d := Disk{Slots: make([]Slot, len(from.Log))}
-	if !eachSlot {
+	if !promisePerSlot {
 		d.Promised = from.Term
 	}
 	for i, e := range from.Log {
 		d.Slots[i].Accepted = e
-		if eachSlot {
+		if promisePerSlot {
 			d.Slots[i].Promised = from.Term
 		}
 	}
@@ -124,9 +124,9 @@ func encodeDisk(from consensus.Disk, eachSlot bool) ([]byte, error) {
 
 // readDisk returns what a disk holds, and how many of its bytes are valid records. If the disk is damaged, it returns
 // the state before the damage, and an error with the position. More than gapMax empty slots in a row count as damage. A
-// write that a crash interrupted does not; see record.Mark.Read.
+// torn write is no damage; see record.Mark.Read.
 func readDisk(b []byte, gapMax int) (d Disk, validBytes int, err error) {
-	validBytes, err = mark.Read("paxos disk", b, func(kind byte, p []byte) string { return d.replay(kind, p, gapMax) })
+	validBytes, err = diskMark.Read("paxos disk", b, func(kind byte, p []byte) string { return d.applyRecord(kind, p, gapMax) })
 	return d, validBytes, err
 }
 
@@ -134,7 +134,7 @@ func readDisk(b []byte, gapMax int) (d Disk, validBytes int, err error) {
 // memory for each empty slot, so a few bytes of such a disk can cost megabytes. IsSparse itself allocates no slots.
 func IsSparse(disk []byte) bool {
 	var records, highest uint32
-	_, _ = mark.Read("paxos disk", disk, func(kind byte, p []byte) string { // a node also stops at the first damage
+	_, _ = diskMark.Read("paxos disk", disk, func(kind byte, p []byte) string { // a node also stops at the first damage
 		records++
 		if kind != recordQuorums && len(p) >= record.PairSize {
 			highest = max(highest, binary.LittleEndian.Uint32(p))
@@ -144,10 +144,10 @@ func IsSparse(disk []byte) bool {
 	return highest > records+AheadMax
 }
 
-// replay applies one record to d, or says what is wrong with it.
-func (d *Disk) replay(kind byte, payload []byte, gapMax int) (problem string) {
+// applyRecord applies one record to d, or says what is wrong with it.
+func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) (problem string) {
 	le := binary.LittleEndian
-	if kind == recordQuorums && len(payload) == quorumSize {
+	if kind == recordQuorums && len(payload) == quorumsPayloadBytes {
 		q := quorums{consensus.NodeSet{le.Uint64(payload), le.Uint64(payload[8:])}, int(payload[16]), int(payload[17])}
 		if !q.arePossible() {
 			return "has invalid quorums"
@@ -175,17 +175,17 @@ func (d *Disk) replay(kind byte, payload []byte, gapMax int) (problem string) {
 		s.Promised = ballot
 	case kind == recordTried && len(payload) == record.PairSize:
 		s.Tried = ballot
-	case kind == recordChosen && len(payload) == record.PairSize:
+	case kind == recordChosenBallot && len(payload) == record.PairSize:
 		if s.Accepted.Term != ballot {
 			return "chooses a missing proposal"
 		}
 		s.Chosen = true
-	case (kind == recordAccept || kind == recordLearn) && len(payload) >= record.EntrySize:
+	case (kind == recordAccept || kind == recordChosenValue) && len(payload) >= record.EntrySize:
 		_, e := record.Entry(payload)
 		if !wellFormed(e) {
 			return "has an invalid value"
 		}
-		s.Accepted, s.Chosen = e, s.Chosen || kind == recordLearn
+		s.Accepted, s.Chosen = e, s.Chosen || kind == recordChosenValue
 	default:
 		return "has an unknown kind"
 	}

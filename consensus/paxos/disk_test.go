@@ -105,25 +105,25 @@ func TestSenselessRecordsAreReported(t *testing.T) {
 		"a ballot beyond all":     appendPair(nil, recordPromise, 0, BallotMax),
 		"no slot":                 appendPair(nil, recordTried, 0, b(1, 1)),
 		"a slot beyond all":       appendPair(nil, recordPromise, SlotMax+1, b(1, 1)),
-		"a slot too far ahead":    mark.AppendEntry(nil, recordAccept, AheadMax+2, &far),
-		"a stranger's value":      mark.AppendEntry(nil, recordAccept, 1, &stranger),
-		"a numbered no-op":        mark.AppendEntry(nil, recordLearn, 1, &numbered),
-		"a value too long":        mark.AppendEntry(nil, recordAccept, 1, &long),
-		"nothing that was chosen": appendPair(nil, recordChosen, 1, b(1, 1)),
+		"a slot too far ahead":    diskMark.AppendEntry(nil, recordAccept, AheadMax+2, &far),
+		"a stranger's value":      diskMark.AppendEntry(nil, recordAccept, 1, &stranger),
+		"a numbered no-op":        diskMark.AppendEntry(nil, recordChosenValue, 1, &numbered),
+		"a value too long":        diskMark.AppendEntry(nil, recordAccept, 1, &long),
+		"nothing that was chosen": appendPair(nil, recordChosenBallot, 1, b(1, 1)),
 		"impossible quorums":      appendQuorums(nil, quorums{nodes(3), 4, 1}),
 		"quorums of nobody":       appendQuorums(nil, quorums{nodes(0), 0, 0}),
 		"an empty phase 2 quorum": appendQuorums(nil, quorums{nodes(3), 3, 0}),
 		"an empty phase 1 quorum": appendQuorums(nil, quorums{nodes(3), 0, 3}),
-		"a long promise":          mark.AppendEntry(nil, recordPromise, 1, &far),
+		"a long promise":          diskMark.AppendEntry(nil, recordPromise, 1, &far),
 		"a short value":           appendPair(nil, recordAccept, 1, b(1, 1)),
 		"an unknown kind":         appendPair(nil, 9, 1, b(1, 1)),
-		"a short one":             record.Close(append(mark.Open(nil, recordPromise, 3), 1, 2, 3), 0),
+		"a short one":             record.Close(append(diskMark.Open(nil, recordPromise, 3), 1, 2, 3), 0),
 	} {
 		if _, err := decodeDisk(record); err == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
-	if d, err := decodeDisk(mark.AppendEntry(nil, recordAccept, AheadMax+1, &far)); err != nil || len(d.Slots) != AheadMax+1 {
+	if d, err := decodeDisk(diskMark.AppendEntry(nil, recordAccept, AheadMax+1, &far)); err != nil || len(d.Slots) != AheadMax+1 {
 		t.Errorf("the last slot that is not too far ahead: %v", err)
 	}
 }

@@ -29,7 +29,7 @@ func MultiPaxosEpoch1() consensus.Algorithm {
 
 var synodProtocol = consensus.Protocol{
 	Name: "synod", Title: "Synod", Epoch: 1,
-	TermWord: "ballot", IndexWord: "slot", TermNodes: ballotNodes,
+	TermWord: "ballot", IndexWord: "slot", TermBase: ballotNodes,
 	Leaderless: true,
 	Slots:      true,
 	Quorum:     consensus.QuorumInfo{Lead: "phase1-quorum", Decide: "phase2-quorum", Among: "acceptors", Meet: "synod.quorums-meet"},
@@ -47,7 +47,7 @@ var synodProtocol = consensus.Protocol{
 
 var multiProtocol = consensus.Protocol{
 	Name: "multipaxos", Title: "Multi-Paxos", Epoch: 2,
-	TermWord: "ballot", IndexWord: "slot", TermNodes: ballotNodes,
+	TermWord: "ballot", IndexWord: "slot", TermBase: ballotNodes,
 	Slots:      true,
 	Quorum:     consensus.QuorumInfo{Lead: "phase1-quorum", Decide: "phase2-quorum", Meet: "multipaxos.quorums-meet"},
 	Rules:      multiRules,

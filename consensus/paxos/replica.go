@@ -185,7 +185,7 @@ func (r *replica) persistFirst(out *consensus.Effects) {
 // storeAccepted stores an accepted proposal in a slot.
 func (r *replica) storeAccepted(slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
 	r.log.set(slot, e)
-	out.Write = mark.AppendEntry(out.Write, recordAccept, slot, &e)
+	out.Write = diskMark.AppendEntry(out.Write, recordAccept, slot, &e)
 	r.noteEntry(slot, true, out)
 }
 

@@ -19,11 +19,11 @@ func (r *replica) learn(slot consensus.Index, e consensus.Entry, out *consensus.
 		return false
 	}
 	if have := r.log.at(slot); have.Term > 0 && sameValue(have, e) {
-		r.unsaved = appendPair(r.unsaved, recordChosen, slot, have.Term)
+		r.unsaved = appendPair(r.unsaved, recordChosenBallot, slot, have.Term)
 	} else {
 		e = withCopiedCommand(e)
 		r.log.set(slot, e)
-		out.Write = mark.AppendEntry(out.Write, recordLearn, slot, &e)
+		out.Write = diskMark.AppendEntry(out.Write, recordChosenValue, slot, &e)
 		r.noteEntry(slot, false, out)
 	}
 	if slot != r.firstUnchosen() {

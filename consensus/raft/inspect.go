@@ -28,62 +28,62 @@ func (r *Raft) Inspect() consensus.State {
 // fields returns all variables in the paper's terms.
 func (r *Raft) fields() []consensus.Field {
 	f := fieldList{consensus.FieldList{Group: "Persistent state"}}
-	f.Number("currentTerm", uint32(r.term))
-	f.Text("votedFor", r.vote.String())
-	f.Text("log", logSummary(r.log.last(), r.log.lastTerm()))
+	f.AddNumber("currentTerm", uint32(r.term))
+	f.AddText("votedFor", r.vote.String())
+	f.AddText("log", logSummary(r.log.last(), r.log.lastTerm()))
 	if r.snapshot.index > 0 {
-		f.Text("snapshot", logSummary(r.snapshot.index, r.snapshot.term))
+		f.AddText("snapshot", logSummary(r.snapshot.index, r.snapshot.term))
 	}
 	if c := r.config(); c.index > 0 {
 		f.Group = "Configuration"
 		for i, set := range c.Sets() {
 			if set.Len() > 0 {
-				f.Text(consensus.MembershipSets[i], set.String())
+				f.AddText(consensus.MembershipSets[i], set.String())
 			}
 		}
 	}
 
 	f.Group = "Volatile state"
-	f.Text("role", roleTable[r.role].Name)
-	f.Text("leader", r.leader.String())
-	f.Number("commitIndex", uint32(r.commit))
-	f.Number("lastApplied", uint32(r.applied))
+	f.AddText("role", roleTable[r.role].Name)
+	f.AddText("leader", r.leader.String())
+	f.AddNumber("commitIndex", uint32(r.commit))
+	f.AddNumber("lastApplied", uint32(r.applied))
 
 	if roleTable[r.role].Seeks {
 		f.Group = "Volatile state of a candidate"
-		f.Text("votes", r.votes.String())
+		f.AddText("votes", r.votes.String())
 	}
 	if r.role == Leader {
 		f.Group = "Volatile state of a leader"
 		for _, peer := range r.config().peers {
 			p := &r.progress[peer]
-			f.Number("nextIndex["+peer.String()+"]", uint32(p.next))
-			f.Number("matchIndex["+peer.String()+"]", uint32(p.match))
-			f.Text(phrase.Format("progress[{1}]", peer.String()), p.state())
+			f.AddNumber("nextIndex["+peer.String()+"]", uint32(p.next))
+			f.AddNumber("matchIndex["+peer.String()+"]", uint32(p.match))
+			f.AddText(phrase.Format("progress[{1}]", peer.String()), p.state())
 		}
-		f.Number("requests waiting", uint32(len(r.pending)))
+		f.AddNumber("requests waiting", uint32(len(r.pending)))
 		if r.transferee != consensus.None {
-			f.Text("handing over to", r.transferee.String())
+			f.AddText("handing over to", r.transferee.String())
 		}
 	}
 	if len(r.reads) > 0 {
-		f.Number("reads waiting", uint32(len(r.reads)))
+		f.AddNumber("reads waiting", uint32(len(r.reads)))
 	}
-	return f.All
+	return f.Fields
 }
 
 // Describe returns the fields of a message in the paper's terms.
 func Describe(m consensus.Message) []consensus.Field {
 	f := fieldList{}
-	f.Number("term", uint32(m.Term))
+	f.AddNumber("term", uint32(m.Term))
 	valid := false
 	switch m.Kind {
 	case KindRequestVote, KindPreVote:
 		var body voteRequest
 		if body, valid = decodeVoteRequest(m.Data); valid {
-			f.Text("candidateId", m.From.String())
-			f.Number("lastLogIndex", uint32(body.lastIndex))
-			f.Number("lastLogTerm", uint32(body.lastTerm))
+			f.AddText("candidateId", m.From.String())
+			f.AddNumber("lastLogIndex", uint32(body.lastIndex))
+			f.AddNumber("lastLogTerm", uint32(body.lastTerm))
 			if body.transfer {
 				f.boolean("leadershipTransfer", true)
 			}
@@ -96,10 +96,10 @@ func Describe(m consensus.Message) []consensus.Field {
 	case KindAppendEntries:
 		var body appendRequest
 		if body, valid = decodeAppendRequest(m.Data, m.Term); valid {
-			f.Text("leaderId", m.From.String())
-			f.Number("prevLogIndex", uint32(body.prevIndex))
-			f.Number("prevLogTerm", uint32(body.prevTerm))
-			f.Number("leaderCommit", uint32(body.commit))
+			f.AddText("leaderId", m.From.String())
+			f.AddNumber("prevLogIndex", uint32(body.prevIndex))
+			f.AddNumber("prevLogTerm", uint32(body.prevTerm))
+			f.AddNumber("leaderCommit", uint32(body.commit))
 			f.round(body.round)
 			f.entries(&body)
 		}
@@ -107,61 +107,61 @@ func Describe(m consensus.Message) []consensus.Field {
 		var body appendReply
 		if body, valid = decodeAppendReply(m.Data); valid {
 			f.boolean("success", body.success)
-			f.Number("prevLogIndex", uint32(body.prevIndex))
+			f.AddNumber("prevLogIndex", uint32(body.prevIndex))
 			if body.success {
-				f.Number("matchIndex", uint32(body.match))
+				f.AddNumber("matchIndex", uint32(body.match))
 			} else {
-				f.Number("conflictTerm", uint32(body.conflictTerm))
-				f.Number("conflictIndex", uint32(body.conflictIndex))
+				f.AddNumber("conflictTerm", uint32(body.conflictTerm))
+				f.AddNumber("conflictIndex", uint32(body.conflictIndex))
 			}
 			f.round(body.round)
 		}
 	case KindInstallSnapshot:
 		var body installRequest
 		if body, valid = decodeInstallRequest(m.Data, m.Term); valid {
-			f.Text("leaderId", m.From.String())
-			f.Number("lastIncludedIndex", uint32(body.last.index))
-			f.Number("lastIncludedTerm", uint32(body.last.term))
-			f.Number("offset", body.offset)
-			f.Text("data", phrase.Format("{1} of {2} bytes", len(body.data), int(body.size)))
+			f.AddText("leaderId", m.From.String())
+			f.AddNumber("lastIncludedIndex", uint32(body.last.index))
+			f.AddNumber("lastIncludedTerm", uint32(body.last.term))
+			f.AddNumber("offset", body.offset)
+			f.AddText("data", phrase.Format("{1} of {2} bytes", len(body.data), int(body.size)))
 			f.boolean("done", int(body.offset)+len(body.data) == int(body.size))
 		}
 	case KindInstallSnapshotReply:
 		var body installReply
 		if body, valid = decodeInstallReply(m.Data); valid {
-			f.Number("lastIncludedIndex", uint32(body.index))
+			f.AddNumber("lastIncludedIndex", uint32(body.index))
 			f.boolean("done", body.received == receivedAll)
 			if body.received != receivedAll {
-				f.Number("offset", body.received)
+				f.AddNumber("offset", body.received)
 			}
 		}
 	case KindReadIndex, KindReadIndexReply:
 		var body readMessage
 		if body, valid = decodeReadMessage(m.Data); valid {
-			f.Text("client", body.client.String())
-			f.Number("number", body.seq)
+			f.AddText("client", body.client.String())
+			f.AddNumber("number", body.seq)
 			if m.Kind == KindReadIndexReply {
-				f.Number("readIndex", uint32(body.index))
+				f.AddNumber("readIndex", uint32(body.index))
 			}
 		}
 	case KindTimeoutNow:
 		valid = len(m.Data) == 0
 	}
 	if !valid {
-		f.Text("data", phrase.Format("{1} bytes, not a valid Raft message", len(m.Data)))
+		f.AddText("data", phrase.Format("{1} bytes, not a valid Raft message", len(m.Data)))
 	}
-	return f.All
+	return f.Fields
 }
 
 // fieldList gathers fields in the paper's terms.
 type fieldList struct{ consensus.FieldList }
 
-func (f *fieldList) boolean(name string, v bool) { f.Text(name, strconv.FormatBool(v)) }
+func (f *fieldList) boolean(name string, v bool) { f.AddText(name, strconv.FormatBool(v)) }
 
 // round adds the number of a round of heartbeats, if the message has one.
 func (f *fieldList) round(round uint32) {
 	if round != 0 {
-		f.Number("round", round)
+		f.AddNumber("round", round)
 	}
 }
 
@@ -171,10 +171,10 @@ const entriesShown = 64
 // entries adds the entries of an AppendEntries.
 func (f *fieldList) entries(request *appendRequest) {
 	if request.count == 0 {
-		f.Text("entries[]", "none: a heartbeat")
+		f.AddText("entries[]", "none: a heartbeat")
 		return
 	}
-	f.Text("entries[]", strconv.Itoa(request.count))
+	f.AddText("entries[]", strconv.Itoa(request.count))
 	rest := request.entries
 	for i := range min(request.count, entriesShown) {
 		var e consensus.Entry
@@ -183,7 +183,7 @@ func (f *fieldList) entries(request *appendRequest) {
 		if e.Client == consensus.None && e.Seq == seqStub {
 			text = "without its command"
 		}
-		f.Text(phrase.Format("entries[{1}]", i), phrase.Format("index {1}, term {2}: {3}", int(request.prevIndex)+1+i, int(e.Term), text))
+		f.AddText(phrase.Format("entries[{1}]", i), phrase.Format("index {1}, term {2}: {3}", int(request.prevIndex)+1+i, int(e.Term), text))
 	}
 }
 

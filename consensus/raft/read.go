@@ -138,7 +138,8 @@ func (r *Raft) serveAsLeader(read *pendingRead, out *consensus.Effects) bool {
 	return true
 }
 
-// isCommitCurrent: a new leader has all committed entries. But its commit index may be behind until it has committed an
+// isCommitCurrent reports whether the commit index is safe for reads.
+// A new leader has all committed entries. But its commit index may be behind until it has committed an
 // entry of its own term (§8).
 func (r *Raft) isCommitCurrent(read *pendingRead, out *consensus.Effects) bool {
 	if r.hasCommittedInTerm() {

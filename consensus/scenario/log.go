@@ -147,21 +147,21 @@ func (p *parser) parseTerm(word string) (consensus.Term, error) {
 	round, owner, _ := cutAt(word, ".")
 	proposer, named := endpointNamed(owner)
 	valid := round == word
-	if p.protocol.TermNodes > 0 {
+	if p.protocol.TermBase > 0 {
 		valid = named && proposer.IsNode()
 	}
 	if !valid {
 		return 0, phrase.Errorf("{1} is not a {2}; write for example {3}", quote(word), p.protocol.TermWord, p.exampleTerm())
 	}
 	n, err := parseCount(round, "the "+p.protocol.TermWord, 1, roundMax)
-	if p.protocol.TermNodes > 0 {
-		n = n*uint64(p.protocol.TermNodes) + uint64(proposer)
+	if p.protocol.TermBase > 0 {
+		n = n*uint64(p.protocol.TermBase) + uint64(proposer)
 	}
 	return consensus.Term(n), err
 }
 
 func (p *parser) exampleTerm() string {
-	if p.protocol.TermNodes > 0 {
+	if p.protocol.TermBase > 0 {
 		return "3.n1"
 	}
 	return "3"
@@ -211,10 +211,10 @@ func formatLog(protocol *consensus.Protocol, id consensus.NodeID, d *consensus.D
 
 // formatTerm returns a term as parseTerm reads it.
 func formatTerm(protocol *consensus.Protocol, t consensus.Term) string {
-	if protocol.TermNodes == 0 {
+	if protocol.TermBase == 0 {
 		return strconv.Itoa(int(t))
 	}
-	return strconv.Itoa(int(t)/int(protocol.TermNodes)) + "." + endpointName(consensus.NodeID(int(t)%int(protocol.TermNodes)))
+	return strconv.Itoa(int(t)/int(protocol.TermBase)) + "." + endpointName(consensus.NodeID(int(t)%int(protocol.TermBase)))
 }
 
 // formatEntry returns a command as a log line has it, where | separates entries.

@@ -34,12 +34,12 @@ func (w *World) Act(a scenario.Action) error {
 	if err != nil {
 		return err
 	}
-	if w.done < len(w.plan) {
+	if w.actionsDone < len(w.plan) {
 		w.plan = slices.Clip(w.plan) // Clones share the plan, so Insert must copy it.
 	}
-	w.plan = slices.Insert(w.plan, w.done, a)
-	w.done++
-	perform(uint32(w.done))
+	w.plan = slices.Insert(w.plan, w.actionsDone, a)
+	w.actionsDone++
+	perform(uint32(w.actionsDone))
 	return nil
 }
 
@@ -51,7 +51,7 @@ func (w *World) Schedule(actions []scenario.Action) error {
 		return phrase.Errorf("a run has at most {1} actions", scenario.ActionsMax)
 	}
 	last := w.now
-	if len(w.plan) > w.done {
+	if len(w.plan) > w.actionsDone {
 		last = w.plan[len(w.plan)-1].At
 	}
 	for i := range actions {
@@ -66,8 +66,8 @@ func (w *World) Schedule(actions []scenario.Action) error {
 
 // dropFutureActions drops the actions that have not happened yet.
 func (w *World) dropFutureActions() {
-	if w.done < len(w.plan) {
-		w.plan = slices.Clip(w.plan[:w.done]) // Clones share the plan, so the next action must copy it.
+	if w.actionsDone < len(w.plan) {
+		w.plan = slices.Clip(w.plan[:w.actionsDone]) // Clones share the plan, so the next action must copy it.
 	}
 }
 

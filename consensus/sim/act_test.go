@@ -371,7 +371,7 @@ func TestWhenAWorldIsIdle(t *testing.T) {
 		}
 	}
 	is(false, 0, "before the start")
-	k, _ := h.w.Next(0)
+	k, _ := h.w.NextWork(0)
 	is(false, 0, "while the engine works")
 	var out consensus.Effects
 	out.Set(0, 20*ms)

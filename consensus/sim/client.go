@@ -209,7 +209,7 @@ func (w *World) addText(b []byte) uint32 {
 	if len(b) == 0 {
 		return 0
 	}
-	w.held += textSize + len(b)
+	w.heldBytes += textSize + len(b)
 	return w.texts.add(b)
 }
 

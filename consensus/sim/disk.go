@@ -35,9 +35,9 @@ func (w *World) startWrite(n *node, fx *consensus.Effects) bool {
 	n.writing = !fx.Loose || len(n.writes) >= WritesMax
 	if n.writing {
 		n.effectsSize = sizeOf(fx)
-		w.held += n.effectsSize
+		w.heldBytes += n.effectsSize
 	}
-	w.held += len(fx.Write)
+	w.heldBytes += len(fx.Write)
 	n.unsynced = append(n.unsynced, fx.Write...)
 	n.writes = append(n.writes, write{
 		at: at, key: w.queue.push(at, refDisk|uint32(n.id)), bytes: len(fx.Write),
@@ -52,11 +52,11 @@ func (w *World) store(n *node, b []byte, replace, confirm bool) {
 		n.inbox = append(n.inbox, item{ref: itemDurable})
 	}
 	if replace {
-		w.held -= diskFactor * n.disk.size
+		w.heldBytes -= diskFactor * n.disk.size
 		n.disk = storage{} // clones still use the old one
 	}
 	n.disk.append(b)
-	w.held += diskFactor * len(b)
+	w.heldBytes += diskFactor * len(b)
 	e := w.events.add(w.now, trace.Sync)
 	e.Node, e.A = n.id, uint32(len(b))
 	w.observe(e)
@@ -66,7 +66,7 @@ func (w *World) store(n *node, b []byte, replace, confirm bool) {
 func (w *World) finishWrite(n *node) {
 	first := n.writes[0]
 	w.store(n, n.unsynced[:first.bytes], first.replace, first.confirm)
-	w.held -= first.bytes
+	w.heldBytes -= first.bytes
 	n.unsynced = slices.Delete(n.unsynced, 0, first.bytes)
 	n.writes = slices.Delete(n.writes, 0, 1)
 	if len(n.writes) == 0 {
@@ -80,7 +80,7 @@ func (w *World) finishWrite(n *node) {
 func (w *World) release(n *node) {
 	if n.writing && len(n.writes) == 0 && n.wakeKey == 0 {
 		n.writing = false
-		w.held -= n.effectsSize
+		w.heldBytes -= n.effectsSize
 		w.applyEffects(n, &n.effects)
 	}
 	w.makeReady(n)
@@ -90,7 +90,7 @@ func (w *World) release(n *node) {
 // survive. A write that replaces the disk is atomic.
 func (w *World) loseWrites(n *node) {
 	if n.writing {
-		w.held -= n.effectsSize
+		w.heldBytes -= n.effectsSize
 		n.effects.Reset()
 		n.writing = false
 	}
@@ -110,7 +110,7 @@ func (w *World) loseWrites(n *node) {
 		kept = 1 + below(drawFor(draw, drawSize), tail-1)
 	}
 	n.disk.append(n.unsynced[:kept])
-	w.held += diskFactor*int(kept) - len(n.unsynced)
+	w.heldBytes += diskFactor*int(kept) - len(n.unsynced)
 	w.emit(trace.Event{Kind: trace.WriteLost, Node: n.id, A: uint32(len(n.unsynced)), B: uint32(kept)})
 	n.unsynced, n.writes = resetBuffer(n.unsynced), n.writes[:0]
 }

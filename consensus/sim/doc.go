@@ -14,7 +14,7 @@
 // The World does not know where an engine runs. It creates [Work], one input for one node, and
 // takes the effects back. The code in between is the [Host]. By default, the engines are in memory
 // and answer at once. In a live room they run in browser tabs: the relay takes work with
-// [World.Next] and returns the effects with [World.Complete]. Handing out work leaves no trace.
+// [World.NextWork] and returns the effects with [World.Complete]. Handing out work leaves no trace.
 // Everything that follows happens when the effects come back, in the order of the queue.
 //
 // Inputs of different nodes cannot depend on each other if they are closer together than the

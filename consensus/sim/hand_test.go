@@ -48,7 +48,7 @@ func (h *hand) Clone() sim.Host                          { return h }
 func (h *hand) until(at consensus.Time) []trace.Event {
 	h.t.Helper()
 	for {
-		k, more := h.w.Next(at)
+		k, more := h.w.NextWork(at)
 		if !more {
 			break
 		}

@@ -31,10 +31,10 @@ const (
 
 // Held returns the number of bytes that the World holds: messages, disks and their copies in the nodes, what engines
 // cache, effects that wait for a disk, and texts.
-func (w *World) Held() int { return w.held }
+func (w *World) Held() int { return w.heldBytes }
 
 // Heavy reports whether the run is full because the World holds too much.
-func (w *World) Heavy() bool { return w.held > HeldMax }
+func (w *World) Heavy() bool { return w.heldBytes > HeldMax }
 
 // countCache counts what the engine of a node keeps beside its disk, after it has taken a step or has crashed.
 func (w *World) countCache(n *node) {
@@ -42,7 +42,7 @@ func (w *World) countCache(n *node) {
 	if e, ok := w.host.Engine(n.id).(consensus.Caching); ok {
 		size = e.CachedBytes()
 	}
-	w.held += size - n.cacheSize
+	w.heldBytes += size - n.cacheSize
 	n.cacheSize = size
 }
 

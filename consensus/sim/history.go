@@ -80,7 +80,7 @@ func (h *History) RunUntil(until consensus.Time, maxEvents int) bool {
 
 // recordStep records a step of the head. before is the number of events when the step began.
 func (h *History) recordStep(before int) {
-	if h.head.done > len(h.checks) {
+	if h.head.actionsDone > len(h.checks) {
 		h.checks = append(h.checks, h.head.Digest())
 	}
 	if h.head.Events() > before {
@@ -101,7 +101,7 @@ func (h *History) checkpointDue() bool {
 
 // checkpointsFull reports whether another checkpoint would exceed the bounds.
 func (h *History) checkpointsFull() bool {
-	return len(h.checkpoints) > checkpointsMax || len(h.checkpoints) > 1 && h.held+h.head.held > checkpointsHeldMax
+	return len(h.checkpoints) > checkpointsMax || len(h.checkpoints) > 1 && h.held+h.head.heldBytes > checkpointsHeldMax
 }
 
 // thinCheckpoints drops every second checkpoint.
@@ -111,7 +111,7 @@ func (h *History) thinCheckpoints() {
 		if i%2 == 0 {
 			kept = append(kept, checkpoint)
 		} else {
-			h.held -= checkpoint.held
+			h.held -= checkpoint.heldBytes
 		}
 	}
 	clear(h.checkpoints[len(kept):])
@@ -123,7 +123,7 @@ func (h *History) addCheckpoint() {
 	checkpoint := h.head.Clone()
 	checkpoint.Mute(true)
 	h.checkpoints = append(h.checkpoints, checkpoint)
-	h.held += checkpoint.held
+	h.held += checkpoint.heldBytes
 }
 
 // Seek returns the World after the first n events. If event n-1 is in the middle of a step, it
@@ -183,7 +183,7 @@ func (h *History) Act(a scenario.Action) (kept int, forked bool, err error) {
 		head = h.SeekTime(max(a.At, 0)).Clone()
 	}
 	kept = head.Events()
-	forked = kept < h.head.Events() || head.done < len(h.head.plan)
+	forked = kept < h.head.Events() || head.actionsDone < len(h.head.plan)
 	trial := head.Clone() // an impossible action must not change the run
 	trial.dropFutureActions()
 	if err := trial.Act(a); err != nil {
@@ -221,10 +221,10 @@ func (h *History) adopt(past *World) {
 	past.events.clear()
 	past.events.prepend(&h.head.events) // keep the events that were not drained yet
 	h.head, h.cursor = past, nil
-	h.checks = h.checks[:past.done]
+	h.checks = h.checks[:past.actionsDone]
 	h.stepStarts.cut(past.Events())
 	for k := len(h.checkpoints) - 1; h.checkpoints[k].Events() > past.Events(); k-- {
-		h.held -= h.checkpoints[k].held
+		h.held -= h.checkpoints[k].heldBytes
 		h.checkpoints[k] = nil
 		h.checkpoints = h.checkpoints[:k]
 	}

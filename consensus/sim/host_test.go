@@ -20,11 +20,11 @@ type elsewhere struct {
 func (f *elsewhere) carry(t *testing.T, w *sim.World, until consensus.Time) {
 	t.Helper()
 	for {
-		k, more := w.Next(until)
+		k, more := w.NextWork(until)
 		if !more {
 			return
 		}
-		if _, again := w.Next(until); again {
+		if _, again := w.NextWork(until); again {
 			t.Fatal("more work was handed out before the first came back")
 		}
 		if k.Input.Kind == consensus.InputStart {
@@ -93,7 +93,7 @@ func TestBadEffectsAreRefused(t *testing.T) {
 		}, "N1 answers with a result that is too long"},
 	} {
 		w := open(t, quietSetup(2, 1))
-		k, _ := w.Next(0)
+		k, _ := w.NextWork(0)
 		var out consensus.Effects
 		c.bad(&out)
 		if err := w.Complete(k, &out); err == nil || err.Error() != c.why {

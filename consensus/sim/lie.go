@@ -105,7 +105,7 @@ func (w *World) prepareLie(f *flight) (performer, error) {
 	}
 	return func(uint32) {
 		f.kind, f.flags, f.term = m.Kind, m.Flags, m.Term
-		w.held += len(m.Data) - len(f.data)
+		w.heldBytes += len(m.Data) - len(f.data)
 		f.data = slices.Clone(m.Data)
 		e := w.events.add(w.now, trace.Lie)
 		e.Node, e.Peer, e.D = f.from, f.to, uint32(consensus.Hash(f.data))

@@ -29,8 +29,8 @@ func (w *World) Lookahead(list []Work, until consensus.Time) []Work {
 		return list
 	}
 	until = min(until, scenario.RunMax-1)
-	if w.done < len(w.plan) {
-		until = min(until, w.plan[w.done].At)
+	if w.actionsDone < len(w.plan) {
+		until = min(until, w.plan[w.actionsDone].At)
 	}
 	for _, id := range w.ready { // these nodes come first
 		if n := w.node(id); from <= until && w.isIdle(n) && len(n.inbox) > 0 {
@@ -101,8 +101,8 @@ func (w *World) Upcoming() (consensus.Time, bool) {
 		return w.now, true
 	}
 	k, more := w.nextKey()
-	if w.done < len(w.plan) {
-		if at := max(w.plan[w.done].At, w.now); !more || at < k.at {
+	if w.actionsDone < len(w.plan) {
+		if at := max(w.plan[w.actionsDone].At, w.now); !more || at < k.at {
 			return at, true
 		}
 	}

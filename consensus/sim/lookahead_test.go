@@ -89,7 +89,7 @@ func (f *seer) carry(t *testing.T, w *sim.World, c sim.Config, ask func() bool, 
 		if ask() {
 			f.foresee(t, w, consensus.None, until+ahead)
 		}
-		k, more := w.Next(until)
+		k, more := w.NextWork(until)
 		if !more {
 			return
 		}
@@ -278,7 +278,7 @@ func TestLookaheadWithATie(t *testing.T) {
 		}
 	}
 	h.until(12 * ms)
-	k, _ := h.w.Next(13 * ms)
+	k, _ := h.w.NextWork(13 * ms)
 	if k == nil || k.Node != 2 || k.At != 13*ms {
 		t.Fatalf("out is %+v", k)
 	}
@@ -294,7 +294,7 @@ func TestLookaheadWithATie(t *testing.T) {
 		t.Fatalf("foreseen is %+v", list)
 	}
 	want := copied(&list[0])
-	if k, _ := h.w.Next(20 * ms); !reflect.DeepEqual(copied(k), want) {
+	if k, _ := h.w.NextWork(20 * ms); !reflect.DeepEqual(copied(k), want) {
 		t.Errorf("%+v came, foreseen was %+v", k, want)
 	}
 }

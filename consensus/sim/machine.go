@@ -49,7 +49,7 @@ func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 			w.emit(trace.Event{Kind: trace.Removed, Node: n.id, ID: cause})
 			return
 		}
-		w.held -= diskFactor * n.disk.size
+		w.heldBytes -= diskFactor * n.disk.size
 		n.disk, n.wiped = storage{}, true
 		w.emit(trace.Event{Kind: trace.Wipe, Node: n.id, ID: cause})
 		if wasUp {
@@ -79,7 +79,7 @@ func (w *World) addMachine(cause uint32) {
 	for i, l := range old {
 		w.links[moved(i/oldEndpoints)*w.endpoints+moved(i%oldEndpoints)] = l
 	}
-	w.held += nodeSize + linkSize*(len(w.links)-len(old))
+	w.heldBytes += nodeSize + linkSize*(len(w.links)-len(old))
 	w.emit(trace.Event{Kind: trace.Added, Node: id, ID: cause})
 	w.start(w.node(id), cause)
 }

@@ -177,7 +177,7 @@ func (w *World) newFlight(from, to consensus.NodeID, kind consensus.MessageKind,
 // numbers follow from the link and the number of messages sent on it before.
 func (w *World) sendFlight(slot, hash uint32) {
 	f := &w.flights[slot]
-	w.held += flightSize + len(f.data)
+	w.heldBytes += flightSize + len(f.data)
 	l := w.link(f.from, f.to)
 	dials := &w.dialSets[l.dialSet].dials
 	base := consensus.Mix(w.seeds.network ^ uint64(f.from)<<40 ^ uint64(f.to)<<32 ^ uint64(l.count))
@@ -231,7 +231,7 @@ func (w *World) duplicate(slot uint32, base uint64) {
 	copySlot := w.newFlight(m.From, m.To, m.Kind, m.Flags, m.Term)
 	c := &w.flights[copySlot]
 	c.fill(m.Data)
-	w.held += flightSize + len(c.data)
+	w.heldBytes += flightSize + len(c.data)
 	c.due = w.now + duration
 	c.cause = w.lossCause(l, c, drawFor(base, drawCopyLoss))
 	e := w.events.add(w.now, trace.Duplicate)
@@ -379,7 +379,7 @@ func (w *World) observeMessage(f *flight, e *trace.Event) {
 // freeFlight frees the slot of a message.
 func (w *World) freeFlight(slot uint32) {
 	f := &w.flights[slot]
-	w.held -= flightSize + len(f.data)
+	w.heldBytes -= flightSize + len(f.data)
 	f.id, f.key = 0, 0
 	if len(f.data) > copiedDataMax || slot >= keptSlots {
 		f.data = nil

@@ -11,8 +11,7 @@ import (
 // never is the time of something that will not happen.
 const never consensus.Time = -1
 
-// Step does the next step, whenever that is, with the World's Host. It returns false if there is
-// none: the run is idle or full.
+// Step runs the next step, and lets the Host run the engine. It returns false if the run is idle or full.
 func (w *World) Step() bool {
 	if w.StepUntil(scenario.RunMax) {
 		return true
@@ -25,7 +24,7 @@ func (w *World) Step() bool {
 
 // StepUntil is like Step, but does nothing that happens after time until.
 func (w *World) StepUntil(until consensus.Time) bool {
-	if !w.advance(until) {
+	if !w.beginStep(until) {
 		return false
 	}
 	if w.busy {
@@ -49,7 +48,8 @@ func (w *World) RunUntil(until consensus.Time, maxEvents int) bool {
 	return false
 }
 
-// advanceTime sets the time to until, after everything before that time has happened.
+// advanceTime sets the time to until, after everything before that time has happened. It reports whether the time
+// has reached until.
 func (w *World) advanceTime(until consensus.Time) bool {
 	if w.Full() || w.busy {
 		return false
@@ -58,21 +58,21 @@ func (w *World) advanceTime(until consensus.Time) bool {
 	return w.now >= until
 }
 
-// Next runs on, at most to time until, up to the first input for an engine, and returns that
-// input. It returns false if there is none, or if Complete was not called for the last one. The
-// Work belongs to the World and is valid until Complete.
-func (w *World) Next(until consensus.Time) (work *Work, more bool) {
+// NextWork runs steps until an engine needs an input, and returns that input. It does not run past
+// time until. It returns false if there is no input, or if Complete was not called for the last one.
+// The Work belongs to the World and is valid until Complete.
+func (w *World) NextWork(until consensus.Time) (work *Work, more bool) {
 	for more = true; more && work == nil; {
-		work, more = w.NextStep(until)
+		work, more = w.StepOnce(until)
 	}
 	return work, more
 }
 
-// NextStep is like Next, but does one step only. The Work is nil if that step needs no engine. Millions of such steps
+// StepOnce is like NextWork, but does one step only. The Work is nil if that step needs no engine. Millions of such steps
 // can follow one another, for example while all nodes are down.
-func (w *World) NextStep(until consensus.Time) (work *Work, more bool) {
+func (w *World) StepOnce(until consensus.Time) (work *Work, more bool) {
 	switch {
-	case !w.advance(until):
+	case !w.beginStep(until):
 		w.advanceTime(until)
 		return nil, false
 	case w.busy:
@@ -81,17 +81,17 @@ func (w *World) NextStep(until consensus.Time) (work *Work, more bool) {
 	return nil, true
 }
 
-// Complete takes the effects of the work that Next returned. It returns an error, a sentence, for
-// effects that no engine may have, such as a message to a node that does not exist, an unknown timer or too many
+// Complete takes the effects of the work that NextWork returned. It returns an error if the
+// effects are invalid, such as a message to a node that does not exist, an unknown timer or too many
 // bytes. Then nothing has changed, and Complete must be called again.
-func (w *World) Complete(k *Work, fx *consensus.Effects) error {
-	if !w.busy || k != &w.work {
-		panic("sim: Complete without the work of Next")
+func (w *World) Complete(work *Work, fx *consensus.Effects) error {
+	if !w.busy || work != &w.work {
+		panic("sim: Complete without the work of NextWork")
 	}
-	if err := w.checkEffects(k.Node, fx); err != nil {
+	if err := w.checkEffects(work.Node, fx); err != nil {
 		return err
 	}
-	own := &w.node(k.Node).effects
+	own := &w.node(work.Node).effects
 	if fx != own {
 		copyEffects(own, fx)
 	}
@@ -99,9 +99,9 @@ func (w *World) Complete(k *Work, fx *consensus.Effects) error {
 	return nil
 }
 
-// advance does the next step up to time until, except for the part of the engine: if the step
+// beginStep does the next step up to time until, except for the part of the engine: if the step
 // needs one, it sets work and busy. It returns false if there is no step.
-func (w *World) advance(until consensus.Time) bool {
+func (w *World) beginStep(until consensus.Time) bool {
 	if w.busy || w.Full() {
 		return false
 	}
@@ -111,14 +111,14 @@ func (w *World) advance(until consensus.Time) bool {
 		return true
 	}
 	k, more := w.nextKey()
-	if w.done < len(w.plan) {
-		if a := &w.plan[w.done]; !more || a.At < k.at {
+	if w.actionsDone < len(w.plan) {
+		if a := &w.plan[w.actionsDone]; !more || a.At < k.at {
 			if a.At > until {
 				return false
 			}
 			w.now = max(w.now, a.At)
-			w.done++
-			w.doAction(uint32(w.done))
+			w.actionsDone++
+			w.doAction(uint32(w.actionsDone))
 			return true
 		}
 	}
@@ -127,12 +127,12 @@ func (w *World) advance(until consensus.Time) bool {
 	}
 	w.queue.pop()
 	w.now = k.at
-	w.handleKey(k)
+	w.dispatch(k)
 	return true
 }
 
-// handleKey does what a key of the queue stands for.
-func (w *World) handleKey(k key) {
+// dispatch handles a key of the queue that is due.
+func (w *World) dispatch(k key) {
 	switch k.kind() {
 	case refMessage:
 		w.handleFlightKey(k.index())
@@ -154,7 +154,7 @@ func (w *World) handleKey(k key) {
 	}
 }
 
-// nextKey returns the first valid key of the queue, and removes the void keys before it. If a timer or the wait of a
+// nextKey returns the first valid key of the queue, and removes the stale keys before it. If a timer or the wait of a
 // client was extended, its key is too early, and nextKey pushes it again with the new time.
 func (w *World) nextKey() (key, bool) {
 	for len(w.queue.keys) > 0 {
@@ -168,7 +168,7 @@ func (w *World) nextKey() (key, bool) {
 			id, timerID := k.timer()
 			t := &w.node(id).timers[timerID]
 			switch {
-			case t.key != k.seq():
+			case t.key != k.seq(): // stale: a newer key has replaced it
 			case t.at == never || t.pending:
 				t.queued = never
 			case t.at == k.at:
@@ -185,7 +185,7 @@ func (w *World) nextKey() (key, bool) {
 		case refClient:
 			c := &w.clients[k.index()]
 			switch {
-			case c.key != k.seq():
+			case c.key != k.seq(): // stale, as above
 			case c.wake == never:
 				c.queued = never
 			case c.wake == k.at:
@@ -216,39 +216,39 @@ func (w *World) nextKey() (key, bool) {
 // beginWork prepares work for a node. The caller fills in the fields of the input that belong to its
 // kind. Nothing else happens before that work is done.
 func (w *World) beginWork(n *node, kind consensus.InputKind, slot, cause uint32) *consensus.Input {
-	k := &w.work
-	k.Node, k.At, k.slot, k.cause = n.id, w.now, slot, cause
-	k.Input.Kind, k.Input.Now = kind, n.clock.read(w.now)
+	work := &w.work
+	work.Node, work.At, work.slot, work.cause = n.id, w.now, slot, cause
+	work.Input.Kind, work.Input.Now = kind, n.clock.read(w.now)
 	w.busy = true
-	return &k.Input
+	return &work.Input
 }
 
-// finishWork takes the effects of the current work. fx must be the field effects of its node.
+// finishWork takes the effects of the current work. fx must point to node.effects.
 func (w *World) finishWork(fx *consensus.Effects) {
 	w.busy = false
-	k := &w.work
-	n := w.node(k.Node)
+	work := &w.work
+	n := w.node(work.Node)
 	w.countCache(n)
 	if fx.Failure.Kind == consensus.Halted {
 		w.halted = cmp.Or(fx.Failure.Text, "an engine has stopped the run")
 		fx.Reset()
 		return
 	}
-	switch k.Input.Kind {
+	switch work.Input.Kind {
 	case consensus.InputStart:
-		used := uint8(0)
+		diskHasData := uint8(0)
 		if n.disk.size > 0 {
-			used = 1
+			diskHasData = 1
 		}
-		w.emit(trace.Event{Kind: trace.Boot, Node: n.id, ID: k.cause, Sub: used, A: uint32(n.disk.size)})
+		w.emit(trace.Event{Kind: trace.Boot, Node: n.id, ID: work.cause, Sub: diskHasData, A: uint32(n.disk.size)})
 	case consensus.InputTimer:
-		w.emit(trace.Event{Kind: trace.TimerFire, Node: n.id, ID: k.cause, Sub: uint8(k.Input.Timer)})
+		w.emit(trace.Event{Kind: trace.TimerFire, Node: n.id, ID: work.cause, Sub: uint8(work.Input.Timer)})
 	case consensus.InputMessage, consensus.InputRequest:
-		w.addDeliverEvent(k.slot)
-		w.freeFlight(k.slot)
+		w.addDeliverEvent(work.slot)
+		w.freeFlight(work.slot)
 	}
 	if fx.Failure.Kind == consensus.Trapped {
-		w.held += consensus.FailureTextMax // The real length of the text differs between programs.
+		w.heldBytes += consensus.FailureTextMax // The real length of the text differs between programs.
 		w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, Sub: trace.CrashTrapped, D: w.texts.add([]byte(fx.Failure.Text))})
 		fx.Reset()
 		return

@@ -64,13 +64,13 @@ type World struct {
 	group       []uint8  // by NodeID-1: the group in the partition
 	partitioned bool
 
-	plan    []scenario.Action // all actions; plan[:done] have happened
-	done    int
-	waiting []waitingAction // actions of plan[:done] whose message has not been sent yet
-	work    Work            // the input that an engine is working on, if busy is set
-	busy    bool
-	held    int    // see Held
-	halted  string // see Halted
+	plan        []scenario.Action // all actions; plan[:done] have happened
+	actionsDone int
+	waiting     []waitingAction // actions of plan[:done] whose message has not been sent yet
+	work        Work            // the input that an engine is working on, if busy is set
+	busy        bool
+	heldBytes   int    // see Held
+	halted      string // see Halted
 
 	seeds  seeds
 	events eventBuffer
@@ -97,14 +97,14 @@ func New(c Config) (*World, error) {
 	if w.host == nil {
 		w.host = NewHost(&c)
 	}
-	w.held = nodeSize*s.Nodes + linkSize*w.endpoints*w.endpoints
+	w.heldBytes = nodeSize*s.Nodes + linkSize*w.endpoints*w.endpoints
 	w.report = w.addReport
 	w.texts.add(nil) // text 0 is the empty one
 	w.initNetwork(s.Dials)
 	for i := range w.nodes {
 		id := consensus.NodeID(i + 1)
 		w.nodes[i] = newNode(id, s.Disks[id])
-		w.held += diskFactor * len(s.Disks[id])
+		w.heldBytes += diskFactor * len(s.Disks[id])
 		w.start(&w.nodes[i], 0)
 	}
 	for i := range w.clients {
@@ -217,7 +217,7 @@ func (w *World) MachineType() consensus.MachineType { return w.config.Machine }
 func (w *World) Actions() []scenario.Action { return w.plan }
 
 // Done returns how many of the actions have happened.
-func (w *World) Done() int { return w.done }
+func (w *World) Done() int { return w.actionsDone }
 
 // Up reports whether the node runs.
 func (w *World) Up(id consensus.NodeID) bool { return w.isNode(id) && w.node(id).up }
@@ -260,7 +260,7 @@ func (w *World) Halted() string { return w.halted }
 
 // Idle reports whether nothing will happen without another action.
 func (w *World) Idle() bool {
-	if w.busy || len(w.ready) > 0 || w.done < len(w.plan) {
+	if w.busy || len(w.ready) > 0 || w.actionsDone < len(w.plan) {
 		return false
 	}
 	_, more := w.nextKey()

@@ -231,7 +231,7 @@ func (t *Tendermint) onTimeoutPrevote(out *consensus.Effects) {
 
 // onTimeoutPrecommit: the round has decided nothing, so the next one begins (lines 65 to 67).
 func (t *Tendermint) onTimeoutPrecommit(out *consensus.Effects) {
-	if t.round+1 < consensus.TermRounds {
+	if t.round+1 < consensus.RoundsPerHeight {
 		t.fire(out, ruleTimeoutPrecommit, 0, nilValue, t.termAt(t.round+1))
 		t.startRound(t.round+1, out)
 	}

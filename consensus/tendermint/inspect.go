@@ -118,18 +118,18 @@ func (t *Tendermint) Inspect() consensus.State {
 // fields returns all variables in the paper's terms.
 func (t *Tendermint) fields() []consensus.Field {
 	f := consensus.FieldList{Group: "Algorithm 1"}
-	f.Number("height", uint32(t.height))
-	f.Number("round", uint32(t.round))
-	f.Text("step", [...]string{"propose", "prevote", "precommit"}[t.step])
-	f.Text("lockedValue", t.lockedValue.String())
-	f.Text("lockedRound", strconv.Itoa(t.lockedRound))
+	f.AddNumber("height", uint32(t.height))
+	f.AddNumber("round", uint32(t.round))
+	f.AddText("step", [...]string{"propose", "prevote", "precommit"}[t.step])
+	f.AddText("lockedValue", t.lockedValue.String())
+	f.AddText("lockedRound", strconv.Itoa(t.lockedRound))
 	var v statement
 	if t.validRound != never {
 		v.setBlock(t.validValue)
 	}
-	f.Text("validValue", v.value.String())
-	f.Text("validRound", strconv.Itoa(t.validRound))
-	f.Number("requests waiting", uint32(len(t.pool)))
+	f.AddText("validValue", v.value.String())
+	f.AddText("validRound", strconv.Itoa(t.validRound))
+	f.AddNumber("requests waiting", uint32(len(t.pool)))
 
 	f.Group = "Evidence"
 	for _, pair := range t.evidence {
@@ -137,7 +137,7 @@ func (t *Tendermint) fields() []consensus.Field {
 	}
 	f.Group = "Statements of this round"
 	addStatements(&f, t.currentRound().statements)
-	return f.All
+	return f.Fields
 }
 
 // String returns a value as people read it: "nil", "red", or the beginning of its hash.
@@ -163,7 +163,7 @@ func addStatements(f *consensus.FieldList, statements []statement) {
 			phrase.Format("prevote of {1} in {2}", signer, term),
 			phrase.Format("precommit of {1} in {2}", signer, term),
 		}[stepAfter(s.kind)]
-		f.Text(name, s.value.String())
+		f.AddText(name, s.value.String())
 	}
 }
 
@@ -172,21 +172,21 @@ func Describe(m consensus.Message) []consensus.Field {
 	var f consensus.FieldList
 	body, ok := decode(&m)
 	if !ok {
-		f.Text("data", phrase.Format("{1} bytes, not a valid message", len(m.Data)))
-		return f.All
+		f.AddText("data", phrase.Format("{1} bytes, not a valid message", len(m.Data)))
+		return f.Fields
 	}
-	f.Number("height", uint32(heightOf(m.Term)))
-	f.Number("round", uint32(roundOf(m.Term)))
+	f.AddNumber("height", uint32(heightOf(m.Term)))
+	f.AddNumber("round", uint32(roundOf(m.Term)))
 	addStatements(&f, body.statements)
 	if m.Kind == KindProposal {
-		f.Text("validRound", strconv.Itoa(body.statements[0].validRound))
+		f.AddText("validRound", strconv.Itoa(body.statements[0].validRound))
 		body.commands = body.statements[0].block
 	}
 	for i, e := range body.commands[:min(len(body.commands), BlockMax)] {
-		f.Text(phrase.Format("command {1}", i+1), e.String())
+		f.AddText(phrase.Format("command {1}", i+1), e.String())
 	}
 	for _, r := range body.summaries[:min(len(body.summaries), statementsShown)] {
-		f.Number(phrase.Format("statements of round {1}", protocol.TermText(r.term)), r.count)
+		f.AddNumber(phrase.Format("statements of round {1}", protocol.TermText(r.term)), r.count)
 	}
-	return f.All
+	return f.Fields
 }

@@ -57,7 +57,7 @@ func falsify(how consensus.Lie, s statement) []statement {
 			all = append(all, s, s.withKind(KindPrecommit))
 		}
 		return all
-	case how == consensus.ClaimTerm && isVote && roundOf(s.term)+roundsClaimed < consensus.TermRounds:
+	case how == consensus.ClaimTerm && isVote && roundOf(s.term)+roundsClaimed < consensus.RoundsPerHeight:
 		s.term += roundsClaimed
 		return []statement{s}
 	case how == consensus.Bluff && !isVote:

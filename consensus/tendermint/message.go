@@ -20,7 +20,7 @@ const (
 	// BlockMax is the largest number of commands of a valid block.
 	BlockMax = 32
 	// heightMax is the last height. It leaves room for the heights ahead, so that no term overflows.
-	heightMax = 1<<32/consensus.TermRounds - 2*heightsAhead
+	heightMax = 1<<32/consensus.RoundsPerHeight - 2*heightsAhead
 	// listMax bounds each list of a message.
 	listMax = 1 << 15
 )
@@ -59,7 +59,7 @@ func codeStatement(c *wire.Coder, s *statement) {
 	validRound := int64(s.validRound)
 	c.Signed(&validRound)
 	wire.List(c, &s.block, listMax, codeEntry)
-	if len(s.block) == 0 || validRound < never || validRound >= consensus.TermRounds {
+	if len(s.block) == 0 || validRound < never || validRound >= consensus.RoundsPerHeight {
 		c.Fail("it holds an invalid proposal")
 	} else if c.Reading {
 		s.validRound = int(validRound)

@@ -34,7 +34,7 @@ func TestWhatEachLiarSaysInstead(t *testing.T) {
 		{consensus.VoteAll, signed(KindPrevote, 0, "nil"), "prevote 1.0 red, precommit 1.0 red"},
 		{consensus.VoteAll, signed(KindPrecommit, 0, "blue"), ""},
 		{consensus.ClaimTerm, signed(KindPrevote, 1, "blue"), "prevote 1.4 blue"},
-		{consensus.ClaimTerm, signed(KindPrevote, consensus.TermRounds-roundsClaimed, "blue"), ""},
+		{consensus.ClaimTerm, signed(KindPrevote, consensus.RoundsPerHeight-roundsClaimed, "blue"), ""},
 		{consensus.ClaimTerm, signed(KindProposal, 0, "blue"), ""},
 		{consensus.Bluff, signed(KindProposal, 4, "blue"), "proposal 1.4 red 3"},
 		{consensus.Bluff, signed(KindPrevote, 4, "blue"), ""},
@@ -75,7 +75,7 @@ func TestAMessageMustFitItsContent(t *testing.T) {
 		"a height too large":     gossip(statement{kind: KindPrevote, term: termOf(heightMax+1, 0)}),
 		"an empty block":         gossip(proposal(never, "nil")),
 		"a validRound too small": gossip(proposal(never-1, "blue")),
-		"a validRound too large": gossip(proposal(consensus.TermRounds, "blue")),
+		"a validRound too large": gossip(proposal(consensus.RoundsPerHeight, "blue")),
 	} {
 		m := vote.message()
 		spoil(&m)

@@ -9,7 +9,7 @@ func Algorithm() consensus.Algorithm {
 
 var protocol = consensus.Protocol{
 	Name: "tendermint", Title: "Tendermint", Epoch: 1,
-	TermWord: "round", IndexWord: "index", TermNodes: consensus.TermRounds,
+	TermWord: "round", IndexWord: "index", TermBase: consensus.RoundsPerHeight,
 	Byzantine: consensus.ByzantineInfo{
 		Quorum: ruleTable[ruleTwoThirds-1].ID, Holds: ruleTable[ruleHold-1].ID,
 		Evidence: ruleTable[ruleEvidence-1].ID, Decides: ruleTable[ruleDecide-1].ID,

@@ -173,12 +173,12 @@ func (t *Tendermint) Clone() consensus.Engine {
 
 // termOf returns a height and a round as one number. heightOf and roundOf take it apart.
 func termOf(height, round int) consensus.Term {
-	return consensus.Term(height*consensus.TermRounds + round)
+	return consensus.Term(height*consensus.RoundsPerHeight + round)
 }
 
-func heightOf(t consensus.Term) int { return int(t / consensus.TermRounds) }
+func heightOf(t consensus.Term) int { return int(t / consensus.RoundsPerHeight) }
 
-func roundOf(t consensus.Term) int { return int(t % consensus.TermRounds) }
+func roundOf(t consensus.Term) int { return int(t % consensus.RoundsPerHeight) }
 
 // term returns the present height and round.
 func (t *Tendermint) term() consensus.Term { return termOf(t.height, t.round) }

@@ -193,7 +193,7 @@ func (e *Event) SetNodeSet(s consensus.NodeSet) {
 func (e *Event) SentenceValues(p *consensus.Protocol) consensus.SentenceValues {
 	t := consensus.SentenceValues{Node: e.Node, Peer: e.Peer, Term: e.Term, A: e.A, B: e.B, C: e.C, D: e.D}
 	if p != nil {
-		t.TermNodes = p.TermNodes
+		t.TermBase = p.TermBase
 	}
 	return t
 }

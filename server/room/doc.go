@@ -11,7 +11,7 @@
 //  1. It stores what Unsaved returns, unless that is nil.
 //  2. It carries out what Outs returns. It keeps the order of the frames of each peer, and does not
 //     change them, since peers share them.
-//  3. It sets its clock for what Next returns.
+//  3. It sets a timer for the time that Next returns.
 //
 // So a relay can be killed at any moment: whatever a visitor has seen is in the store, or follows from
 // it. When Over reports true, the relay closes the connections that are left with CloseNoRoom, and

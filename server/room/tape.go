@@ -62,7 +62,7 @@ func (r *Room) replayTape(rec *record, beforeStep func()) func() bool {
 	r.tape.stored.Write(rec.Tape)
 	steps := bufio.NewReader(flate.NewReader(bytes.NewReader(rec.Tape)))
 	return func() bool {
-		w, more := r.world.NextStep(rec.Horizon)
+		w, more := r.world.StepOnce(rec.Horizon)
 		if w == nil {
 			return more
 		}

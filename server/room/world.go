@@ -93,7 +93,7 @@ func (r *Room) advanceToOperation(now Moment) {
 // takeWork lets the World take its next step up to a time, and gets the work of that step if it has any. It reports whether
 // there was a step.
 func (r *Room) takeWork(now Moment, until consensus.Time) bool {
-	w, more := r.world.NextStep(until)
+	w, more := r.world.StepOnce(until)
 	if w != nil {
 		r.dispatchWork(now, w)
 	}

@@ -120,7 +120,7 @@ func (b *browser) showDialog() {
 	case screen.Rooms.Open:
 		dialog, surface, text = "rooming", "room-qr", screen.Room.QR
 	case screen.Card.Open:
-		surface, text = "card-qr", screen.Card.QR
+		surface, text = "card-qr", screen.Card.RoomURL
 	}
 	focus := dialog
 	if dialog == "rooming" && screen.Room.AsksName && screen.Room.Link == "" {

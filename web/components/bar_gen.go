@@ -132,7 +132,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "seat"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("data-own", s.Own)
+					vgn.AddAttrInterface("data-own", s.IsMine)
 					vgn.AddAttrInterface("data-seat", s.Name)
 					vgn.AddAttrInterface("data-state", s.State)
 					vgn.AddAttrInterface("title", s.Summary)

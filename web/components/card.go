@@ -20,51 +20,51 @@ type Card struct {
 	ContentKey string // identifies the content, so that a change of it can be detected
 
 	// The header.
-	Number   string   // names the lesson and its part
-	Leave    string   // the label of the button that leaves a story; "" in other lessons
-	Progress string   // the current step and the number of steps, as a sentence
-	Steps    []string // for each step: "done", "now" or ""
+	Heading    string   // names the lesson and its part
+	LeaveLabel string   // the label of the button that leaves a story; "" in other lessons
+	Progress   string   // the current step and the number of steps, as a sentence
+	StepStates []string // for each step: "done", "now" or ""
 
 	// The text and the question.
-	Title      string
-	Paragraphs [][]Word
-	QR         string // on the wall, before the run: the address of the room
-	Question   string
-	Table      [][3]string // the facts for a question, or the answers of a class
-	Settings   []Setting   // the lie that the traitor of a game tells each node
-	Answers    []Answer
-	Asks       bool // a question waits for its answer
+	Title        string
+	Paragraphs   [][]Span
+	RoomURL      string // on the wall, before the run: the address of the room
+	Question     string
+	Table        [][3]string // the facts for a question, or the answers of a class
+	Settings     []Setting   // the lie that the traitor of a game tells each node
+	Answers      []Answer
+	AwaitsAnswer bool // a question waits for its answer
 
 	// The task.
-	Task, MoreHints      bool
-	CanRestart, CanSolve bool
-	Hints                []string
-	Done                 []Word // the text after the task is solved, or the number of answers
-	Verdict              string // compares the solution of a challenge with the shortest known one
-	Copy                 string // the label of the button that copies a link to the solution
+	HasTask, HasMoreHints bool
+	CanRestart, CanSolve  bool
+	Hints                 []string
+	ResultText            []Span // the text after the task is solved, or the number of answers
+	Verdict               string // compares the solution of a challenge with the shortest known one
+	CopyLabel             string // the label of the button that copies a link to the solution
 
 	// The end of a lesson or a story.
-	ReadMore, Link string // a suggestion for further reading, and its address if it has one
-	Decided        string // describes the moment that decided the run of a story; "" if that is not known
-	DecidedAt      consensus.Time
-	Compare        string // the label of the button that compares with all rules on; "" hides it
+	ReadMore, Link     string // a suggestion for further reading, and its address if it has one
+	DecisiveMomentText string // describes the moment that decided the run of a story; "" if that is not known
+	DecidedAt          consensus.Time
+	CompareLabel       string // the label of the button that compares with all rules on; "" hides it
 
 	// The buttons at the bottom.
 	BackLabel, NextLabel string
-	CanReturn, CanGoOn   bool
+	CanGoBack, CanGoNext bool
 	HidesNext            bool
 }
 
-// Word is a part of a paragraph.
-type Word struct{ Text, Class string }
+// Span is a part of a paragraph that has one style.
+type Span struct{ Text, Class string }
 
 // Answer is an answer that can be chosen.
 type Answer struct {
 	Key, Text        string
-	Why              []Word
+	Why              []Span
 	State            string // "right" or "wrong" once the run has shown it, otherwise ""
 	Chosen, Disabled bool
-	Count, Of        int // the members who gave this answer, and all who answered; Of is 0 while that is hidden
+	Count, Total     int // the members who gave this answer, and all who answered; Total is 0 while that is hidden
 }
 
 // adaptToLesson adapts the screen to a lesson.
@@ -73,7 +73,7 @@ func (c *Screen) adaptToLesson(p *page.Page, l *page.Lesson) {
 	if l.HasTask() {
 		c.Mode = "task"
 	}
-	c.Card = Card{Page: p, Open: true, Title: l.Failure, Number: texts.Get("learn.title"), BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on")}
+	c.Card = Card{Page: p, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"), BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on")}
 	card := &c.Card
 	if l.Plan == nil {
 		return
@@ -93,11 +93,11 @@ func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 	if plan.Challenge {
 		key = "learn.challenge"
 	}
-	c.Number = texts.Get(key, "n", strconv.Itoa(plan.Number), "part", texts.Get("learn.part."+plan.Part))
+	c.Heading = texts.Get(key, "n", strconv.Itoa(plan.Number), "part", texts.Get("learn.part."+plan.Part))
 	if l.Name == "" {
-		c.Leave = texts.Get("story.back")
+		c.LeaveLabel = texts.Get("story.back")
 	}
-	c.ContentKey = strconv.Itoa(l.Current) + " " + ariaBool(l.Revealed)
+	c.ContentKey = strconv.Itoa(l.Current) + " " + strconv.FormatBool(l.Revealed)
 	c.Progress = texts.Get("learn.progress", "n", strconv.Itoa(min(l.Current+1, n)), "all", strconv.Itoa(n))
 	for i := range n {
 		state := ""
@@ -107,23 +107,23 @@ func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 		case i == l.Current:
 			state = "now"
 		}
-		c.Steps = append(c.Steps, state)
+		c.StepStates = append(c.StepStates, state)
 	}
-	c.CanGoOn = l.Phase == player.Running
-	c.CanReturn = c.CanGoOn && l.Current > 0
-	c.Moving, c.Asks = l.IsMoving(), l.AwaitsAnswer()
+	c.CanGoNext = l.Phase == player.Running
+	c.CanGoBack = c.CanGoNext && l.Current > 0
+	c.Moving, c.AwaitsAnswer = l.IsMoving(), l.AwaitsAnswer()
 	if c.Moving {
 		c.NextLabel = texts.Get("learn.skip")
-	} else if c.Asks {
+	} else if c.AwaitsAnswer {
 		c.NextLabel = texts.Get("learn.show")
 	}
-	if tolerant := l.Tolerant(); tolerant != "" && l.Current >= n-1 && !c.Moving {
-		c.Compare = texts.Get("story.compare.liar", "algorithm", player.AlgorithmTitle(tolerant))
+	if tolerant := l.TolerantAlgorithm(); tolerant != "" && l.Current >= n-1 && !c.Moving {
+		c.CompareLabel = texts.Get("story.compare.liar", "algorithm", player.AlgorithmTitle(tolerant))
 	}
 	if off := l.RulesOff(); off > 0 && l.Current >= n-1 && !c.Moving {
-		c.Compare = texts.Get("story.compare")
+		c.CompareLabel = texts.Get("story.compare")
 		if off > 1 {
-			c.Compare = texts.Get("story.compare.all")
+			c.CompareLabel = texts.Get("story.compare.all")
 		}
 	}
 	if l.Current == n {
@@ -134,17 +134,17 @@ func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 // fillSummary fills in the card after the last step.
 func (c *Card) fillSummary(p *page.Page, l *page.Lesson) {
 	plan := l.Plan
-	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Word{boldParts(plan.Text.Learned)}
-	if c.Decided, c.DecidedAt = p.Futures.DecisiveMoment(); c.Decided != "" {
-		c.addParagraph(c.Decided)
+	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Span{parseSpans(plan.Text.Learned)}
+	if c.DecisiveMomentText, c.DecidedAt = p.Futures.DecisiveMoment(); c.DecisiveMomentText != "" {
+		c.addParagraph(c.DecisiveMomentText)
 	}
 	if plan.Text.Read != "" {
 		c.ReadMore, c.Link = texts.Get("learn.read", "section", plan.Text.Read), plan.Read
 	}
 	_, next := l.NextLesson()
 	c.NextLabel, c.HidesNext = texts.Get("learn.next", "title", next), next == "" && l.Name != ""
-	if c.Leave != "" {
-		c.NextLabel = c.Leave
+	if c.LeaveLabel != "" {
+		c.NextLabel = c.LeaveLabel
 	}
 }
 
@@ -160,7 +160,7 @@ func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
 	}
 	switch s.Kind {
 	case lesson.Predict, lesson.Decide:
-		c.showQuestion(l.Question(), l.Chosen[l.Current], !l.Revealed && !c.Moving)
+		c.fillQuestion(l.Question(), l.Chosen[l.Current], !l.Revealed && !c.Moving)
 	case lesson.Do:
 		c.fillTask(l, s)
 	}
@@ -169,54 +169,54 @@ func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
 // fillTask fills in the hints and the buttons of a task, and the verdict once it is solved.
 func (c *Card) fillTask(l *page.Lesson, s *lesson.Step) {
 	text := &s.Text
-	c.Task, c.MoreHints = true, l.Hints < len(text.Hints) && !l.Revealed
+	c.HasTask, c.HasMoreHints = true, l.Hints < len(text.Hints) && !l.Revealed
 	for _, h := range text.Hints[:l.Hints] {
 		c.Hints = append(c.Hints, l.Fill(h))
 	}
 	if !l.Revealed && !c.Moving {
-		c.NextLabel, c.Asks = texts.Get("learn.skip-task"), true
+		c.NextLabel, c.AwaitsAnswer = texts.Get("learn.skip-task"), true
 	}
 	c.CanRestart = l.Revealed || l.Actions > 0
-	c.CanSolve = !c.MoreHints && !l.Revealed || l.Solution != ""
+	c.CanSolve = !c.HasMoreHints && !l.Revealed || l.Solution != ""
 	if l.Revealed {
-		c.Done = boldParts(l.Explain(text.Done))
+		c.ResultText = parseSpans(l.Explain(text.Done))
 	}
 	if l.Revealed && l.Plan.Challenge {
-		c.compareSolution(l.Actions, len(s.Solution))
-		c.Copy = texts.Get("learn.copy")
+		c.fillVerdict(l.Actions, len(s.Solution))
+		c.CopyLabel = texts.Get("learn.copy")
 		if l.Copied {
-			c.Copy = texts.Get("share.copied")
+			c.CopyLabel = texts.Get("share.copied")
 		}
 	}
 }
 
-// compareSolution compares the number of actions of a solution with that of the shortest one that is known.
-func (c *Card) compareSolution(actions, best int) {
+// fillVerdict compares the number of actions of a solution with that of the shortest one that is known.
+func (c *Card) fillVerdict(actions, best int) {
 	key := "learn.best.same"
 	switch {
 	case actions > best:
-		key = "learn.best.fewer"
+		key = "learn.best.longer"
 	case actions < best:
-		key = "learn.best.more"
+		key = "learn.best.shorter"
 	}
 	c.Verdict = texts.Join(texts.Count("learn.actions", actions), texts.Get(key, "n", strconv.Itoa(best)))
 }
 
-// showQuestion shows a question. chosen is the key of the visitor's answer, and open is true while they can still answer. Once
+// fillQuestion shows a question. chosen is the key of the visitor's answer, and open is true while they can still answer. Once
 // the right answer is known, the card explains the chosen answer, or the right one if none was chosen.
-func (c *Card) showQuestion(q lesson.Question, chosen string, open bool) {
+func (c *Card) fillQuestion(q lesson.Question, chosen string, open bool) {
 	c.Question, c.Table = q.Text, q.Facts
 	explained := cmp.Or(q.Option(chosen).Key, q.Right)
 	for _, o := range q.Options {
 		a := Answer{Key: o.Key, Text: o.Text, Chosen: o.Key == chosen, Disabled: !open}
 		if q.Right != "" && o.Key == explained {
-			a.State, a.Why = "wrong", boldParts(o.Why)
+			a.State, a.Why = "wrong", parseSpans(o.Why)
 		}
 		if o.Key == q.Right {
 			a.State = "right"
 		}
 		if o.Key == q.Right && a.Chosen && o.Why != "" {
-			a.Why = boldParts(texts.Join("**"+texts.Get("learn.right")+"**", o.Why))
+			a.Why = parseSpans(texts.Join("**"+texts.Get("learn.right")+"**", o.Why))
 		}
 		c.Answers = append(c.Answers, a)
 	}
@@ -226,33 +226,36 @@ func (c *Card) showQuestion(q lesson.Question, chosen string, open bool) {
 func (c *Screen) adaptToQuiz(p *page.Page, q *page.Quiz) {
 	c.Quiz = true
 	c.Card = Card{
-		Page: p, Open: true, CanReturn: true, CanGoOn: q.Revealed, BackLabel: texts.Get("quiz.end"), NextLabel: texts.Get("quiz.next"), Number: texts.Get("learn.title"),
-		Title: texts.Get("quiz.title"), ContentKey: strconv.Itoa(q.All) + " " + ariaBool(q.Asking) + ariaBool(q.Revealed),
+		Page: p, Open: true,
+		Heading: texts.Get("learn.title"), Title: texts.Get("quiz.title"),
+		CanGoBack: true, BackLabel: texts.Get("quiz.end"),
+		CanGoNext: q.Revealed, NextLabel: texts.Get("quiz.next"),
+		ContentKey: strconv.Itoa(q.All) + " " + strconv.FormatBool(q.Asking) + strconv.FormatBool(q.Revealed),
 	}
 	card := &c.Card
 	if q.All > 0 {
 		card.Title = texts.Get("quiz.score", "n", strconv.Itoa(q.Right), "all", strconv.Itoa(q.All))
 	}
 	if !q.Asking {
-		card.Paragraphs = [][]Word{boldParts(texts.Get("quiz.wait"))}
+		card.Paragraphs = [][]Span{parseSpans(texts.Get("quiz.wait"))}
 		return
 	}
 	card.Moving = q.Chosen != "" && !q.Revealed
-	card.showQuestion(q.Request.Question(&p.Side().Run, "", q.Revealed), q.Chosen, q.Chosen == "")
+	card.fillQuestion(q.Request.Question(&p.Side().Run, "", q.Revealed), q.Chosen, q.Chosen == "")
 }
 
 // addParagraph adds a paragraph. Its parts between ** are bold.
-func (c *Card) addParagraph(text string) { c.Paragraphs = append(c.Paragraphs, boldParts(text)) }
+func (c *Card) addParagraph(text string) { c.Paragraphs = append(c.Paragraphs, parseSpans(text)) }
 
-// boldParts returns the parts of a paragraph. Those between ** are bold.
-func boldParts(text string) (parts []Word) {
+// parseSpans returns the parts of a paragraph. Those between ** are bold.
+func parseSpans(text string) (parts []Span) {
 	for i, part := range strings.Split(text, "**") {
 		class := ""
 		if i%2 == 1 {
 			class = "bold"
 		}
 		if part != "" {
-			parts = append(parts, Word{part, class})
+			parts = append(parts, Span{part, class})
 		}
 	}
 	return parts

@@ -22,15 +22,15 @@ func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
 	}
 	c.Part = string(part)
 	c.Quiz = part != live.Leads || p.Narrow // the card has the layout of the quiz
-	c.Card = Card{Page: p, Open: true, Number: texts.Get("learn.title"), HidesNext: true}
+	c.Card = Card{Page: p, Open: true, Heading: texts.Get("learn.title"), HidesNext: true}
 	card := &c.Card
 	switch part {
 	case live.IsWall:
 		c.WallLogs = p.ShowsLogs()
 		card.Title = c.Top.Headline
-		card.CanReturn, card.BackLabel = true, texts.Get("play.wall-end")
+		card.CanGoBack, card.BackLabel = true, texts.Get("play.wall-end")
 	case live.IsNode:
-		card.CanReturn, card.BackLabel = true, texts.Get("play.cluster")
+		card.CanGoBack, card.BackLabel = true, texts.Get("play.cluster")
 		if p.SeesCluster {
 			card.BackLabel = texts.Get("play.node")
 		}
@@ -83,7 +83,7 @@ func (c *Card) showRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
 	}
 	chosen := page.ChoiceKey(live.ChoiceOf(q, r.Me))
-	c.showQuestion(p.RoomQuestion(q), chosen, q.Open && r.Part().AnswersQuestions() && r.Concerns(q))
+	c.fillQuestion(p.RoomQuestion(q), chosen, q.Open && r.Part().AnswersQuestions() && r.Concerns(q))
 	if chosen != "" || !q.Open {
 		c.Table = nil // the facts are needed only to answer
 	}
@@ -94,7 +94,7 @@ func (c *Card) showRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
 	switch n := len(q.Given); {
 	case q.Open && !r.Part().AnswersQuestions():
-		c.Done = boldParts(texts.Count("play.answered", n))
+		c.ResultText = parseSpans(texts.Count("play.answered", n))
 		return
 	case q.Open || q.Kind == frame.ToNode:
 		return
@@ -107,7 +107,7 @@ func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
 				a.Count++
 			}
 		}
-		a.Of = len(q.Given)
+		a.Total = len(q.Given)
 		if a.State == "right" {
 			right = a.Count
 		}
@@ -118,7 +118,7 @@ func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
 	// Hide the wrong answers that nobody has chosen.
 	c.Answers = slices.DeleteFunc(c.Answers, func(a Answer) bool { return a.Count == 0 && a.State == "" })
 	if len(q.Given) > 0 {
-		c.Done = boldParts(texts.Get("play.right", "n", strconv.Itoa(right), "all", strconv.Itoa(len(q.Given))))
+		c.ResultText = parseSpans(texts.Get("play.right", "n", strconv.Itoa(right), "all", strconv.Itoa(len(q.Given))))
 	}
 }
 
@@ -140,9 +140,9 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 		return
 	}
 	if n, all := p.NextRun(); n > 0 && r.Part() == live.Leads {
-		c.HidesNext, c.CanGoOn, c.NextLabel = false, true, texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
+		c.HidesNext, c.CanGoNext, c.NextLabel = false, true, texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
 	} else if r.Part() == live.Leads && len(r.Results) > 0 && !p.LessonRuns() {
-		c.HidesNext, c.CanGoOn, c.NextLabel = false, true, texts.Get("room.results")
+		c.HidesNext, c.CanGoNext, c.NextLabel = false, true, texts.Get("room.results")
 	}
 	if seen := run.ClientHistory(p.Side().Cursor, 1); c.Question == "" && !p.LessonRuns() && seen.Answered+seen.Gone+seen.Unanswered > 0 {
 		c.Hints = []string{
@@ -200,7 +200,7 @@ func (c *Card) addAwaited(names []string) {
 		list = texts.Get("list.comma", "before", list, "next", name)
 	}
 	sentence := texts.Get("list.sentences", "before", "", "next", texts.Get("play.missing", "who", list))
-	c.Done = append(c.Done, boldParts(sentence)...)
+	c.ResultText = append(c.ResultText, parseSpans(sentence)...)
 }
 
 // addJoinAddress shows the address of the room before its run begins.
@@ -208,7 +208,7 @@ func (c *Card) addJoinAddress(p *page.Page, r *live.Room) {
 	if r.Now.State == frame.Lobby && p.Share.WhyUnreachable() == "" {
 		address, code := joinAt(p, r)
 		c.addParagraph(texts.Get("play.join", "address", address, "code", code))
-		c.QR = p.RoomAddress()
+		c.RoomURL = p.RoomAddress()
 	}
 }
 
@@ -234,7 +234,7 @@ func (c *Card) addNodeButton(p *page.Page, r *live.Room, id consensus.NodeID) {
 	if n.Up {
 		name = "pop.crash.mine"
 	}
-	c.HidesNext, c.CanGoOn, c.NextLabel = false, true, texts.Get(name, "node", id.String())
+	c.HidesNext, c.CanGoNext, c.NextLabel = false, true, texts.Get(name, "node", id.String())
 }
 
 // writesShown is the number of the member's latest writes that the card lists.
@@ -255,6 +255,6 @@ func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
 		c.Hints = append(c.Hints, texts.Get(key, "command", run.Machine.Short(op.Command)))
 	}
 	why := r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: r.Client()})
-	c.HidesNext, c.CanGoOn = why != "", why == ""
+	c.HidesNext, c.CanGoNext = why != "", why == ""
 	c.NextLabel = texts.Get("play.write", "command", run.Machine.Short(next))
 }

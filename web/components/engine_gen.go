@@ -36,8 +36,8 @@ func (c *Engine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "trapped"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "engine-halted"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", c.Halted == "")
-		vgn.SetInnerHTML(c.Halted)
+		vgn.AddAttrInterface("hidden", c.HaltReason == "")
+		vgn.SetInnerHTML(c.HaltReason)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "section", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "trapped"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "engine-trap"}}}
@@ -76,7 +76,7 @@ func (c *Engine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = n
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "li", Attr: []vugu.VGAttribute(nil)}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("data-own", n.Own)
+					vgn.AddAttrInterface("data-own", n.IsMine)
 					vgn.AddAttrInterface("data-seat", n.Name)
 					vgn.AddAttrInterface("data-state", n.State)
 					{
@@ -137,7 +137,7 @@ func (c *Engine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "section", Attr: []vugu.VGAttribute(nil)}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", c.NewBuild == "")
+		vgn.AddAttrInterface("hidden", c.NewBuildHint == "")
 		{
 			vgparent := vgn
 			_ = vgparent
@@ -155,7 +155,7 @@ func (c *Engine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute(nil)}
 			vgparent.AppendChild(vgn)
-			vgn.SetInnerHTML(c.NewBuild)
+			vgn.SetInnerHTML(c.NewBuildHint)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 			vgparent.AppendChild(vgn)
 		}

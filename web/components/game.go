@@ -39,10 +39,10 @@ func (c *Screen) adaptToGame(p *page.Page, r *live.Room) {
 	}
 	c.Mine.Shown = part == live.IsNode && game.Secret()
 	if !r.Wall {
-		card.CanReturn, card.BackLabel = !game.Secret(), texts.Get("game.play-back")
+		card.CanGoBack, card.BackLabel = !game.Secret(), texts.Get("game.play-back")
 	}
 	if part == live.Leads {
-		card.HidesNext, card.CanGoOn, card.NextLabel = false, true, texts.Get("game."+stage+".on", args...)
+		card.HidesNext, card.CanGoNext, card.NextLabel = false, true, texts.Get("game."+stage+".on", args...)
 		if turn == frame.GameTurns {
 			card.NextLabel = texts.Get("game.last-turn.on")
 		}

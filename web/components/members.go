@@ -16,7 +16,7 @@ type SeatRow struct {
 	Node                      consensus.NodeID
 	Name, Who, State          string // State: "here", "away", "gone" or "relay"
 	StateText, Aside, Summary string // Summary: the whole row as a sentence
-	Own                       bool
+	IsMine                    bool
 	Acts                      []Button
 	Assignees                 []Choice // the members to whom an owner can give the node; empty for others
 }
@@ -31,7 +31,7 @@ type MemberRow struct {
 func seatRow(r *live.Room, i int) SeatRow {
 	s := r.Now.Seats[i]
 	id := consensus.NodeID(i + 1)
-	row := SeatRow{Node: id, Name: id.String(), Own: s.Member == r.Me, Who: texts.Get("room.relay")}
+	row := SeatRow{Node: id, Name: id.String(), IsMine: s.Member == r.Me, Who: texts.Get("room.relay")}
 	row.State = [...]string{"relay", "here", "away", "gone"}[s.State]
 	row.StateText = texts.Get("room.seat." + row.State)
 	if s.Member != 0 {
@@ -80,7 +80,7 @@ func formatLatency(us uint32) string {
 // offer adds the buttons with which this member can take, release or assign the seat.
 func (row *SeatRow) offer(r *live.Room, s frame.Seat) {
 	add := func(name string, verb frame.Verb) {
-		button := roomButton(name, "", func() { r.Conduct(frame.Conduct{Verb: verb, Node: row.Node}) })
+		button := roomButton(name, "", func() { r.SendRequest(frame.Conduct{Verb: verb, Node: row.Node}) })
 		button.Description = ""
 		if r.CrashesWithTab() && !r.Now.OwnEngines {
 			button.Description = texts.Get("room.moves", "node", row.Name)
@@ -125,10 +125,10 @@ func memberRow(p *page.Page, r *live.Room, member *frame.Member) MemberRow {
 	}
 	number := member.Number
 	if member.Here && !member.Owner {
-		row.Acts = append(row.Acts, roomButton("appoint", "plain", func() { r.Conduct(frame.Conduct{Verb: frame.Appoint, Member: number}) }, "who", member.Name))
+		row.Acts = append(row.Acts, roomButton("appoint", "plain", func() { r.SendRequest(frame.Conduct{Verb: frame.Appoint, Member: number}) }, "who", member.Name))
 	}
 	remove := confirmedButton(p, "remove", "remove-"+strconv.Itoa(int(number)), func() {
-		r.Conduct(frame.Conduct{Verb: frame.Remove, Member: number})
+		r.SendRequest(frame.Conduct{Verb: frame.Remove, Member: number})
 	}, "who", member.Name)
 	if remove.Class == "" {
 		remove.Class = "plain"

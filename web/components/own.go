@@ -13,8 +13,8 @@ import (
 type Loader struct {
 	*page.Page
 	Heading, Description string
-	Status               string // says that a file is being compiled, or that it is another one than the run needs
-	Other                string // the label of the button that runs the script with that other file; "" for none
+	Status               string // says that a file is being compiled, or that it is not the file that the run needs
+	RunOtherFileLabel    string // the label of the button that runs the script with that other file; "" for none
 }
 
 func newLoader(p *page.Page) Loader {
@@ -23,7 +23,7 @@ func newLoader(p *page.Page) Loader {
 		c.Heading, c.Description = texts.Get("own.needed"), texts.Get("own.needed.says", "digest", scenario.FormatFile(needed.Digest))
 		if needed.Other != 0 && p.Own.Problem == "" {
 			name := p.Player.FileName(needed.Other)
-			c.Status, c.Other = texts.Get("own.other", "name", name, "digest", scenario.FormatFile(needed.Other)), texts.Get("own.run-other")
+			c.Status, c.RunOtherFileLabel = texts.Get("own.other", "name", name, "digest", scenario.FormatFile(needed.Other)), texts.Get("own.run-other")
 		}
 	}
 	if p.HasRoomEngines() {
@@ -33,7 +33,7 @@ func newLoader(p *page.Page) Loader {
 		}
 	}
 	if p.Own.Loading != "" {
-		c.Status, c.Other = texts.Get("own.loading", "name", p.Own.Loading), ""
+		c.Status, c.RunOtherFileLabel = texts.Get("own.loading", "name", p.Own.Loading), ""
 	}
 	return c
 }
@@ -44,18 +44,18 @@ type Engine struct {
 	Name, Digest string
 	Hunt         Hunt
 	Judging      Judging
-	Halted       string    // why the engine has ended the run; "" if it has not
+	HaltReason   string    // why the engine has ended the run; "" if it has not
 	Trap         view.Trap // the last trap up to the moment that is shown; its Report is "" if there is none
 
-	Nodes    []NodeEngine // in a room whose members bring their own engines
-	NewBuild string       // what happens to a new build; "" if none can be chosen
+	Nodes        []NodeEngine // in a room whose members bring their own engines
+	NewBuildHint string       // what happens to a new build; "" if none can be chosen
 }
 
 // NodeEngine is the file that a node of a room runs.
 type NodeEngine struct {
 	SeatRow
 	Digest  string
-	Failure string // why it has crashed, in lines; "" if it has not
+	Failure string // why the node crashed, in one or more lines; "" if it did not
 }
 
 func newEngine(p *page.Page) Engine {
@@ -66,16 +66,16 @@ func newEngine(p *page.Page) Engine {
 		return c
 	}
 	if p.Traits().Own {
-		c.NewBuild = texts.Get("own.new-build.says")
+		c.NewBuildHint = texts.Get("own.new-build.says")
 	}
 	c.Trap, _ = s.Run.LastTrap(s.Cursor.Events, consensus.None)
 	if s.Cursor.T >= s.Head.Time {
-		c.Halted = s.Halted()
+		c.HaltReason = s.Halted()
 	}
 	return c
 }
 
-// adaptToRoom lists the engines of the nodes as they are now, beginning with the member's own ones.
+// adaptToRoom lists the engines of the nodes as they are now. This member's nodes come first.
 func (c *Engine) adaptToRoom(r *live.Room) {
 	c.Digest = ""
 	var others []NodeEngine
@@ -84,8 +84,8 @@ func (c *Engine) adaptToRoom(r *live.Room) {
 		if s.File.Digest != 0 {
 			n.Digest = scenario.FormatFile(s.File.Digest)[:6] // six digits distinguish builds with the same name
 		}
-		if n.Own {
-			c.Nodes, c.NewBuild = append(c.Nodes, n), texts.Get("room.new-build")
+		if n.IsMine {
+			c.Nodes, c.NewBuildHint = append(c.Nodes, n), texts.Get("room.new-build")
 		} else {
 			others = append(others, n)
 		}

@@ -88,7 +88,7 @@ func newPopover(p *page.Page) Popover {
 	case page.PopoverTraces:
 		c.fillTraces(p)
 	case page.PopoverHelp:
-		c.Kind, c.Title, c.Description, c.Keys = "help", texts.Get("help.title"), texts.Get("help.says"), page.Keys()
+		c.Kind, c.Title, c.Description, c.Keys = "help", texts.Get("help.title"), texts.Get("help.says"), page.KeyHelpRows()
 	case page.PopoverLegend:
 		c.fillLegend(p)
 	default:

@@ -18,20 +18,20 @@ func roomButton(name, class string, do func(), args ...string) Button {
 func playButtons(r *live.Room) []Button {
 	switch r.Now.State {
 	case frame.Lobby:
-		return []Button{{Name: "start", Label: texts.Count("room.start", r.PresentCount()), Description: texts.Get("room.start.says"), Class: "main", Do: func() { r.Play(true) }}}
+		return []Button{{Name: "start", Label: texts.Count("room.start", r.PresentCount()), Description: texts.Get("room.start.says"), Class: "main", Do: func() { r.SetPlaying(true) }}}
 	case frame.Playing:
 		if r.Questions.Left > 0 {
-			return []Button{roomButton("go-on", "main", func() { r.Play(true) }, "n", strconv.Itoa(r.SecondsLeft()))}
+			return []Button{roomButton("go-on", "main", func() { r.SetPlaying(true) }, "n", strconv.Itoa(r.SecondsLeft()))}
 		}
-		return []Button{roomButton("pause", "", func() { r.Play(false) }), roomButton("step", "", func() { stepRoom(r) })}
+		return []Button{roomButton("pause", "", func() { r.SetPlaying(false) }), roomButton("step", "", func() { stepRoom(r) })}
 	case frame.Paused:
-		return []Button{roomButton("play", "main", func() { r.Play(true) }), roomButton("step", "", func() { stepRoom(r) })}
+		return []Button{roomButton("play", "main", func() { r.SetPlaying(true) }), roomButton("step", "", func() { stepRoom(r) })}
 	}
 	return nil
 }
 
 // stepRoom advances the room's run by one step, for everybody.
-func stepRoom(r *live.Room) { r.Conduct(frame.Conduct{Verb: frame.Step}) }
+func stepRoom(r *live.Room) { r.SendRequest(frame.Conduct{Verb: frame.Step}) }
 
 // confirmedButton returns a button that has to be pressed twice. key distinguishes buttons with the same name.
 func confirmedButton(p *page.Page, name, key string, do func(), args ...string) Button {

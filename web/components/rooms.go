@@ -192,7 +192,7 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 		if link := p.OwnersAddress(); link != "" {
 			c.Acts = append(c.Acts, roomButton("owners-link", "", func() { p.CopyRoom(link) }))
 		}
-		c.Acts = append(c.Acts, confirmedButton(p, "end", "end", func() { r.Conduct(frame.Conduct{Verb: frame.End}) }))
+		c.Acts = append(c.Acts, confirmedButton(p, "end", "end", func() { r.SendRequest(frame.Conduct{Verb: frame.End}) }))
 	}
 }
 

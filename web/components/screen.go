@@ -100,7 +100,7 @@ func Loading(p *page.Page) Screen {
 	c := Show(p)
 	c.Top.CanCompare, c.Top.CanRoom, c.Top.CanShare = true, true, true
 	c.Acts.CanRequest, c.Acts.CanCrash, c.Acts.CanSplit, c.Acts.CanQuiz = true, true, true, true
-	c.Acts.Caption, c.Why.Empty = texts.Get("acts.hint"), texts.Get("page.about")
+	c.Acts.Caption, c.Why.Notice = texts.Get("acts.hint"), texts.Get("page.about")
 	// A list is as wide as its longest choice.
 	c.Top.Algorithms = []Choice{{Title: "Raft"}, {Title: "No consensus"}}
 	c.Top.Machines = []Choice{{Title: "Key-value store"}, {Title: "Coordination service"}}

@@ -13,28 +13,28 @@ import (
 
 // The numbers of lines that the feed shows at once.
 const (
-	feedLines = 18 // about events up to the cursor
-	feedAhead = 3  // about later events, when the cursor is in the past
-	feedBoth  = 10 // in place of feedLines when runs are compared: their lines are longer
+	feedLines         = 18 // about events up to the cursor
+	feedAhead         = 3  // about later events, when the cursor is in the past
+	feedLinesCompared = 10 // in place of feedLines when runs are compared: their lines are longer
 )
 
-// Why is the feed: what happened, and by which rule.
+// Why is the panel "Why". It holds the feed, which lists what happened, and by which rule.
 type Why struct {
 	*page.Page
-	Lines    []Line
-	Empty    string // a text that is shown in place of the lines, or above them
-	CanOlder bool
+	Lines    []FeedRow
+	Notice   string // a text that is shown in place of the lines, or above them
+	HasOlder bool
 }
 
-// Line is a line of the feed.
-type Line struct {
-	Side, Event                               int
-	Mark                                      string // names the side when runs are compared
-	Class, Now, Time, Text, Rule, Description string
+// FeedRow is a line of the feed.
+type FeedRow struct {
+	Side, Event                                  int
+	SideTitle                                    string // names the side when runs are compared
+	Class, Timing, Time, Text, Rule, Description string
 }
 
 // ShowLine shows the moment after the event of a line. The lines stay where they are.
-func (c *Why) ShowLine(line Line) {
+func (c *Why) ShowLine(line FeedRow) {
 	c.JumpToEvent(line.Side, line.Event)
 	later := 0
 	for _, l := range c.Lines {
@@ -48,8 +48,9 @@ func (c *Why) ShowLine(line Line) {
 func newWhy(p *page.Page) Why {
 	size := feedLines
 	if p.Player.Comparing() {
-		size = feedBoth
+		size = feedLinesCompared
 	}
+	// One extra line shows whether older lines exist.
 	q := view.FeedQuery{Before: size + 1, After: max(feedAhead, p.PinnedLines()), Level: p.Player.Level, Until: p.Player.Frontier}
 	if p.FeedPagesBack > 0 {
 		q.Before, q.After = size*(p.FeedPagesBack+1)+1, 0
@@ -57,7 +58,7 @@ func newWhy(p *page.Page) Why {
 	lines := mergedFeed(p, q)
 	c := Why{Page: p}
 	if p.Narrow && p.OffersFirstLesson() {
-		c.Empty = texts.Get("page.about") // a phone has no room for it beside the ring
+		c.Notice = texts.Get("page.about") // a phone has no space for this text beside the ring
 	}
 	before := 0
 	for before < len(lines) && !lines[before].After {
@@ -66,42 +67,42 @@ func newWhy(p *page.Page) Why {
 	ahead := min(len(lines)-before, q.After)
 	lines = lines[:before+ahead]
 	if more := before - (q.Before - 1); more > 0 {
-		c.CanOlder = true
+		c.HasOlder = true
 		lines = lines[more:]
 	}
 	if p.FeedPagesBack > 0 {
 		lines = lines[:max(0, len(lines)-size*p.FeedPagesBack)]
 	}
 	if len(lines) == 0 && p.Player.Phase == player.Running {
-		c.Empty = texts.Get(leaderlessKey(p.Side(), "why.empty"))
+		c.Notice = texts.Get(leaderlessKey(p.Side(), "why.empty"))
 		if r := p.Room(); r != nil && r.WhyCannotPlay() != "" {
-			c.Empty = r.StatusText()
+			c.Notice = r.StatusText()
 		}
 	}
 	for i := len(lines) - 1; i >= 0; i-- {
-		c.Lines = append(c.Lines, newLine(p, &lines[i]))
+		c.Lines = append(c.Lines, newFeedRow(p, &lines[i]))
 	}
 	return c
 }
 
-// feedLine is a line of a side's feed.
-type feedLine struct {
+// sideLine is a line of a side's feed.
+type sideLine struct {
 	view.Line
 	side *player.Side
 }
 
 // mergedFeed returns the lines of all sides around the cursor, in the order of time. Lines about events after the cursor come
 // last.
-func mergedFeed(p *page.Page, q view.FeedQuery) []feedLine {
-	var all []feedLine
+func mergedFeed(p *page.Page, q view.FeedQuery) []sideLine {
+	var all []sideLine
 	for _, s := range p.Player.Sides {
 		if s.HasRun() {
 			for _, l := range s.Run.Feed(s.Cursor, q) {
-				all = append(all, feedLine{l, s})
+				all = append(all, sideLine{l, s})
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b feedLine) int {
+	slices.SortStableFunc(all, func(a, b sideLine) int {
 		if a.After != b.After {
 			if b.After {
 				return -1
@@ -113,13 +114,13 @@ func mergedFeed(p *page.Page, q view.FeedQuery) []feedLine {
 	return all
 }
 
-func newLine(p *page.Page, l *feedLine) Line {
-	line := Line{Side: l.side.Number, Event: l.Event, Class: l.Class.String(), Time: l.Time, Text: l.Text, Rule: l.RuleName, Mark: p.Player.SideTitle(l.side)}
+func newFeedRow(p *page.Page, l *sideLine) FeedRow {
+	line := FeedRow{Side: l.side.Number, Event: l.Event, Class: l.Class.String(), Time: l.Time, Text: l.Text, Rule: l.RuleName, SideTitle: p.Player.SideTitle(l.side)}
 	switch {
 	case l.After:
-		line.Now = "later"
+		line.Timing = "later"
 	case l.Now:
-		line.Now = "now"
+		line.Timing = "now"
 	}
 	if l.Count > 1 {
 		line.Text = texts.Join(line.Text, texts.Get("why.times", "n", strconv.Itoa(l.Count)))

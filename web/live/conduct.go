@@ -14,8 +14,8 @@ import (
 // IsConnected reports whether this tab is connected to the relay and has the state of the room.
 func (r *Room) IsConnected() bool { return r.Synced && r.Connection.State == frame.Connected }
 
-// Conduct sends a request to the relay. Without a connection it shows a notice instead.
-func (r *Room) Conduct(f frame.Conduct) {
+// SendRequest sends a request to the relay. Without a connection it shows a notice instead.
+func (r *Room) SendRequest(f frame.Conduct) {
 	if r.IsConnected() {
 		r.Sides[0].Send(f)
 	} else {
@@ -23,8 +23,8 @@ func (r *Room) Conduct(f frame.Conduct) {
 	}
 }
 
-// askAsOwner sends a request that only an owner may make. Other members get a notice instead.
-func (r *Room) askAsOwner(f frame.Frame) {
+// sendAsOwner sends a request that only an owner may make. Other members get a notice instead.
+func (r *Room) sendAsOwner(f frame.Frame) {
 	switch why := r.WhyOwnersOnly(); {
 	case !r.IsConnected():
 		r.Fail(r.StatusText())
@@ -35,47 +35,47 @@ func (r *Room) askAsOwner(f frame.Frame) {
 	}
 }
 
-// Play plays or pauses the room's run for everybody.
-func (r *Room) Play(on bool) {
+// SetPlaying plays or pauses the room's run for everybody.
+func (r *Room) SetPlaying(playing bool) {
 	verb := frame.Pause
-	if on {
+	if playing {
 		verb = frame.Play
 	}
-	r.Conduct(frame.Conduct{Verb: verb})
+	r.SendRequest(frame.Conduct{Verb: verb})
 }
 
 // SetPace sets how fast the room's time runs, for everybody.
 func (r *Room) SetPace(s view.Speed) {
 	s = max(0, min(s, view.SpeedMax))
-	r.askAsOwner(frame.Conduct{Verb: frame.SetPace, Value: uint64(s.Virtual(consensus.Second))})
+	r.sendAsOwner(frame.Conduct{Verb: frame.SetPace, Value: uint64(s.Virtual(consensus.Second))})
 }
 
-// Give assigns a node to the member whose number is to. "0" returns the node to the relay.
-func (r *Room) Give(node consensus.NodeID, to string) {
+// AssignNode gives a node to a member. If no member has that number, the node returns to the relay.
+func (r *Room) AssignNode(node consensus.NodeID, memberNumber string) {
 	for _, member := range r.Now.Members {
-		if strconv.Itoa(int(member.Number)) == to {
-			r.Conduct(frame.Conduct{Verb: frame.Give, Node: node, Member: member.Number})
+		if strconv.Itoa(int(member.Number)) == memberNumber {
+			r.SendRequest(frame.Conduct{Verb: frame.Give, Node: node, Member: member.Number})
 			return
 		}
 	}
-	r.Conduct(frame.Conduct{Verb: frame.Release, Node: node})
+	r.SendRequest(frame.Conduct{Verb: frame.Release, Node: node})
 }
 
-// takeSeat asks for the node that the visitor chose when joining, or else for the first free one. If moving a node to
-// another tab would crash it, takeSeat asks only for a chosen node.
-func (r *Room) takeSeat() {
+// requestSeat asks for the node that the visitor chose when joining, or else for the first free one. If the move
+// would crash a running node, it asks only for a node that the visitor chose.
+func (r *Room) requestSeat() {
 	if r.Now.Game > frame.GameLobby { // the game has assigned all nodes
 		return
 	}
 	if i := int(r.WantedSeat) - 1; i >= 0 && i < len(r.Now.Seats) {
 		holder := r.Now.Seats[i].Member
 		if holder == 0 {
-			r.Conduct(frame.Conduct{Verb: frame.Claim, Node: r.WantedSeat})
+			r.SendRequest(frame.Conduct{Verb: frame.Claim, Node: r.WantedSeat})
 			return
 		}
 		r.showNote(texts.Get("room.seat-taken", "node", r.WantedSeat.String(), "who", r.NameOf(holder)))
 		if r.CrashesWithTab() {
-			return // another note would replace this one
+			return // A second notice would hide this one.
 		}
 	}
 	switch {
@@ -86,7 +86,7 @@ func (r *Room) takeSeat() {
 	case r.CrashesWithTab() && !r.Now.OwnEngines: // with own engines, a free node is down already
 		r.showNote(texts.Get("room.late"))
 	default:
-		r.Conduct(frame.Conduct{Verb: frame.Claim})
+		r.SendRequest(frame.Conduct{Verb: frame.Claim})
 	}
 }
 

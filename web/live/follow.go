@@ -145,7 +145,7 @@ func (r *Room) Step(n int) {
 	} else if why := r.WhyCannotPlay(); why != "" {
 		r.Fail(why)
 	} else {
-		r.Conduct(frame.Conduct{Verb: frame.Step})
+		r.SendRequest(frame.Conduct{Verb: frame.Step})
 	}
 }
 
@@ -157,7 +157,7 @@ func (r *Room) Toggle() {
 	case r.LooksBack:
 		r.Playing = !r.Playing
 	case why == "":
-		r.Play(!playing)
+		r.SetPlaying(!playing)
 	case playing:
 		r.lookBack()
 	default:
@@ -184,5 +184,5 @@ func (r *Room) SetHurry(on bool) {
 	if on {
 		request.Value = 1
 	}
-	r.askAsOwner(request)
+	r.sendAsOwner(request)
 }

@@ -7,14 +7,14 @@ import (
 )
 
 // NewGame begins the game "Who is it?" for everybody, if this member is an owner.
-func (r *Room) NewGame() { r.askAsOwner(frame.Conduct{Verb: frame.NewGame}) }
+func (r *Room) NewGame() { r.sendAsOwner(frame.Conduct{Verb: frame.NewGame}) }
 
 // AdvanceGame takes the game to its next stage. When it is over, it begins another one.
 func (r *Room) AdvanceGame() {
 	if r.Now.Game == frame.GameOver {
 		r.NewGame()
 	} else {
-		r.askAsOwner(frame.Conduct{Verb: frame.GameOn})
+		r.sendAsOwner(frame.Conduct{Verb: frame.GameOn})
 	}
 }
 

@@ -7,11 +7,11 @@ import (
 
 // Load starts another run for everybody, if this member is an owner. script is a script, the address of a scenario or a
 // recording, or the text of a recording.
-func (r *Room) Load(script string) { r.askAsOwner(frame.Load{Script: script}) }
+func (r *Room) Load(script string) { r.sendAsOwner(frame.Load{Script: script}) }
 
 // LoadLesson starts the run of a lesson for everybody. Each member's page shows the texts of the lesson.
 func (r *Room) LoadLesson(name, script string) {
-	r.askAsOwner(frame.Load{Script: script, Lesson: name})
+	r.sendAsOwner(frame.Load{Script: script, Lesson: name})
 }
 
 // Restart starts the current run again from its beginning.

@@ -90,7 +90,7 @@ func (r *Room) Reply(c frame.Choice) {
 
 // SetAsking sets how the room asks questions.
 func (r *Room) SetAsking(a frame.Asking) {
-	r.askAsOwner(frame.Conduct{Verb: frame.SetAsking, Value: uint64(a)})
+	r.sendAsOwner(frame.Conduct{Verb: frame.SetAsking, Value: uint64(a)})
 }
 
 // Part is the role of a tab in a room that asks questions.

@@ -208,7 +208,7 @@ func (r *Room) handleRoom(f frame.Room) {
 	}
 	if first {
 		if r.WantsNode {
-			r.takeSeat()
+			r.requestSeat()
 		}
 		if r.JustCreated {
 			r.SetAsking(frame.AsksWaits)

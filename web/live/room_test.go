@@ -93,8 +93,8 @@ func TestWhatTheRelayIsAskedFor(t *testing.T) {
 		do   func(*Room)
 		want frame.Frame // nil: a notice says why nothing is sent
 	}{
-		"give":             {anna, func(r *Room) { r.Give(1, "3") }, frame.Conduct{Verb: frame.Give, Node: 1, Member: cleo}},
-		"give to nobody":   {anna, func(r *Room) { r.Give(2, "0") }, frame.Conduct{Verb: frame.Release, Node: 2}},
+		"give":             {anna, func(r *Room) { r.AssignNode(1, "3") }, frame.Conduct{Verb: frame.Give, Node: 1, Member: cleo}},
+		"give to nobody":   {anna, func(r *Room) { r.AssignNode(2, "0") }, frame.Conduct{Verb: frame.Release, Node: 2}},
 		"hurry":            {anna, func(r *Room) { r.SetHurry(true) }, frame.Conduct{Verb: frame.SetHurry, Value: 1}},
 		"no hurry":         {anna, func(r *Room) { r.SetHurry(false) }, frame.Conduct{Verb: frame.SetHurry}},
 		"speed":            {anna, func(r *Room) { r.SetSpeed(99) }, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Second)}},
@@ -104,7 +104,7 @@ func TestWhatTheRelayIsAskedFor(t *testing.T) {
 		"a guest's speed":  {ben, func(r *Room) { r.SetSpeed(1) }, nil},
 		"a guest's quiz":   {ben, func(r *Room) { r.SetAsking(frame.AsksOn) }, nil},
 		"load offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Load("nodes 3") }, nil},
-		"give offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Give(1, "3") }, nil},
+		"give offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.AssignNode(1, "3") }, nil},
 		"a step":           {anna, func(r *Room) { r.Step(1) }, frame.Conduct{Verb: frame.Step}},
 		"a guest's step":   {ben, func(r *Room) { r.Step(1) }, nil},
 		"a guest's game":   {ben, (*Room).NewGame, nil},

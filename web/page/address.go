@@ -188,6 +188,6 @@ func (p *Page) SetRunTitle(text string) { p.Share.SetTitle(text, p.End(), p.Trai
 // Pause stops the run where it is, if it is the visitor's own.
 func (p *Page) Pause() {
 	if p.Player.Playing && p.Traits().Own {
-		p.Toggle()
+		p.TogglePlay()
 	}
 }

@@ -30,7 +30,7 @@ func (f *Figure) Command(name, value string) {
 	switch name {
 	case "play":
 		if !f.player.Playing {
-			f.page.Toggle()
+			f.page.TogglePlay()
 		}
 	case "pause":
 		f.player.Playing = false

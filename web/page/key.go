@@ -19,46 +19,58 @@ type Key struct {
 // KeyHelp is a line of the table of keys.
 type KeyHelp struct{ Keys, Text string }
 
-// longStep is how many steps of the story a long step passes.
-const longStep = 10
+// shiftSteps is the number of steps that an arrow key moves with Shift.
+const shiftSteps = 10
 
-// keys is the table of keys. names lists the browser's names of a key, shown is its label in the help, and "keys."+text is
-// the key of its explanation. A row without a text is explained by the row before it. by is 1, or longStep with Shift.
-var keys = []struct {
-	names, shown, text string
-	do                 func(p *Page, by int)
-}{
-	{"Space", "Space", "play", func(p *Page, _ int) { p.Toggle() }},
-	{"ArrowRight", "← →", "step", func(p *Page, by int) { p.Step(by) }},
-	{"ArrowLeft", "⇧← ⇧→", "leap", func(p *Page, by int) { p.Step(-by) }},
-	{"End", "End", "live", func(p *Page, _ int) { p.GoLive() }},
-	{"Home", "", "", func(p *Page, _ int) { p.Player.Playing = false; p.JumpTo(0) }},
-	{"PageDown", "PgUp PgDn", "marker", func(p *Page, _ int) { p.Player.JumpToMarker(1) }},
-	{"PageUp", "", "", func(p *Page, _ int) { p.Player.JumpToMarker(-1) }},
-	{"+ =", "+ −", "speed", func(p *Page, _ int) { p.SetSpeed(p.Player.Speed + 1) }},
-	{"- _", "", "", func(p *Page, _ int) { p.SetSpeed(p.Player.Speed - 1) }},
-	{"", "1 … 9", "node", nil},
-	{"c C", "c", "crash", func(p *Page, _ int) { p.CrashOrRestart(p.chosenNode()) }},
-	{"t T", "t", "timeout", func(p *Page, _ int) { p.TimeOut(p.chosenNode()) }},
-	{"r R", "r", "request", func(p *Page, _ int) { p.Request(p.Side().Selected.Node) }},
-	{"x X", "x", "cut", func(p *Page, _ int) { p.pressCut() }},
-	{"p P", "p", "partition", func(p *Page, _ int) { p.OpenPopover(PopoverPartition) }},
-	{"h H", "h", "heal", func(p *Page, _ int) { p.Heal() }},
-	{"m M", "m", "message", func(p *Page, by int) { p.nextMessage(by == 1) }},
-	{"d D Delete", "d", "drop", func(p *Page, _ int) { p.dropSelected() }},
-	{"z Z Undo", "z", "undo", func(p *Page, _ int) { p.Undo() }},
-	{"y Y Redo", "y", "redo", func(p *Page, _ int) { p.Redo() }},
-	{"n N", "n", "new", func(p *Page, _ int) { p.OpenPopover(PopoverNew) }},
-	{"s S", "s", "share", func(p *Page, _ int) { p.ToggleShare() }},
-	{"Escape", "Esc", "dismiss", func(p *Page, _ int) { p.escape() }},
-	{"?", "?", "help", func(p *Page, _ int) { p.ToggleLegend() }},
+// shortcut is what a key of the keyboard does.
+type shortcut struct {
+	browserNames string // the names of the key in a browser's events, separated by spaces; "" for a row of the help only
+	helpLabel    string // how the help shows the key; "" if another row of the help covers it
+	helpTextID   string // the explanation is the text "keys."+helpTextID
+	do           func(p *Page, shift bool)
 }
 
-// Keys returns the table of keys.
-func Keys() (list []KeyHelp) {
-	for _, k := range keys {
-		if k.text != "" {
-			list = append(list, KeyHelp{k.shown, texts.Get("keys." + k.text)})
+var shortcuts = []shortcut{
+	{"Space", "Space", "play", func(p *Page, _ bool) { p.TogglePlay() }},
+	{"ArrowRight", "← →", "step", func(p *Page, shift bool) { p.Step(arrowSteps(shift)) }},
+	{"ArrowLeft", "", "", func(p *Page, shift bool) { p.Step(-arrowSteps(shift)) }},
+	{"", "⇧← ⇧→", "leap", nil},
+	{"End", "End", "live", func(p *Page, _ bool) { p.GoLive() }},
+	{"Home", "", "", func(p *Page, _ bool) { p.Player.Playing = false; p.JumpTo(0) }},
+	{"PageDown", "PgUp PgDn", "marker", func(p *Page, _ bool) { p.Player.JumpToMarker(1) }},
+	{"PageUp", "", "", func(p *Page, _ bool) { p.Player.JumpToMarker(-1) }},
+	{"+ =", "+ −", "speed", func(p *Page, _ bool) { p.SetSpeed(p.Player.Speed + 1) }},
+	{"- _", "", "", func(p *Page, _ bool) { p.SetSpeed(p.Player.Speed - 1) }},
+	{"", "1 … 9", "node", nil},
+	{"c C", "c", "crash", func(p *Page, _ bool) { p.CrashOrRestart(p.selectedNodeOrLeader()) }},
+	{"t T", "t", "timeout", func(p *Page, _ bool) { p.TimeOut(p.selectedNodeOrLeader()) }},
+	{"r R", "r", "request", func(p *Page, _ bool) { p.Request(p.Side().Selected.Node) }},
+	{"x X", "x", "cut", func(p *Page, _ bool) { p.pressCut() }},
+	{"p P", "p", "partition", func(p *Page, _ bool) { p.OpenPopover(PopoverPartition) }},
+	{"h H", "h", "heal", func(p *Page, _ bool) { p.Heal() }},
+	{"m M", "m", "message", func(p *Page, shift bool) { p.cycleMessage(!shift) }},
+	{"d D Delete", "d", "drop", func(p *Page, _ bool) { p.dropSelected() }},
+	{"z Z Undo", "z", "undo", func(p *Page, _ bool) { p.Undo() }},
+	{"y Y Redo", "y", "redo", func(p *Page, _ bool) { p.Redo() }},
+	{"n N", "n", "new", func(p *Page, _ bool) { p.OpenPopover(PopoverNew) }},
+	{"s S", "s", "share", func(p *Page, _ bool) { p.ToggleShare() }},
+	{"Escape", "Esc", "dismiss", func(p *Page, _ bool) { p.escape() }},
+	{"?", "?", "help", func(p *Page, _ bool) { p.ToggleLegend() }},
+}
+
+// arrowSteps returns the number of steps that an arrow key moves.
+func arrowSteps(shift bool) int {
+	if shift {
+		return shiftSteps
+	}
+	return 1
+}
+
+// KeyHelpRows returns the table of keys that the help shows.
+func KeyHelpRows() (list []KeyHelp) {
+	for _, k := range shortcuts {
+		if k.helpTextID != "" {
+			list = append(list, KeyHelp{k.helpLabel, texts.Get("keys." + k.helpTextID)})
 		}
 	}
 	return list
@@ -69,27 +81,24 @@ func (p *Page) Press(k Key) bool {
 	if l := p.Lesson(); l != nil && (l.press(k.Name) || !l.HasTask()) {
 		return true
 	}
-	name, by := k.Name, 1
+	name := k.Name
 	if name == " " {
 		name = "Space"
-	}
-	if k.Shift {
-		by = longStep
 	}
 	if len(name) == 1 && name[0] >= '1' && name[0] <= '9' {
 		p.pressNode(consensus.NodeID(name[0] - '0'))
 		return true
 	}
-	for _, key := range keys {
-		if slices.Contains(strings.Fields(key.names), name) {
-			key.do(p, by)
+	for _, key := range shortcuts {
+		if slices.Contains(strings.Fields(key.browserNames), name) {
+			key.do(p, k.Shift)
 			return true
 		}
 	}
 	return false
 }
 
-// pressNode handles a digit key. It selects the node, or takes it as the other end of a link if the small panel asks
+// pressNode handles a digit key. It selects the node, or takes it as the other end of a link if the popover asks
 // for one.
 func (p *Page) pressNode(id consensus.NodeID) {
 	if p.Popover.Kind == PopoverLinkTo && p.Side().Node(id) != nil && id != p.Popover.From {
@@ -107,7 +116,7 @@ func (p *Page) escape() {
 	case p.Share.Open:
 		p.ToggleShare()
 	case p.Rooms.Large:
-		p.EnlargeCode()
+		p.ToggleLargeCode()
 	case p.Rooms.Open:
 		p.ToggleRooms()
 	case p.Popover.Kind == PopoverNone && !p.Narrow && !p.Fold.Drawer:
@@ -124,8 +133,8 @@ func (p *Page) dropSelected() {
 	}
 }
 
-// chosenNode returns the node that is selected, or else the leader.
-func (p *Page) chosenNode() consensus.NodeID {
+// selectedNodeOrLeader returns the node that is selected, or else the leader.
+func (p *Page) selectedNodeOrLeader() consensus.NodeID {
 	if id := p.Side().Selected.Node; id.IsNode() {
 		return id
 	}
@@ -136,14 +145,14 @@ func (p *Page) chosenNode() consensus.NodeID {
 func (p *Page) pressCut() {
 	if l := p.Side().Selected.Link; l != [2]consensus.NodeID{} {
 		p.ToggleLink(l[0], l[1])
-	} else if id := p.chosenNode(); id != consensus.None {
+	} else if id := p.selectedNodeOrLeader(); id != consensus.None {
 		p.Popover.X, p.Popover.Y = -1, -1
 		p.AskLinkTo(id)
 	}
 }
 
-// nextMessage selects the next or the previous message in flight.
-func (p *Page) nextMessage(forward bool) {
+// cycleMessage selects the next or the previous message in flight.
+func (p *Page) cycleMessage(forward bool) {
 	s := p.Side()
 	flights := s.State().Messages
 	if len(flights) == 0 {

@@ -131,9 +131,9 @@ func (p *Page) Site() string {
 // tickMax limits the real time of one tick, so that the run does not jump after the browser has suspended the page.
 const tickMax = 100 * consensus.Millisecond
 
-// Toggle plays or pauses. A scenario that has ended plays again from its beginning, because a minute without any event
+// TogglePlay plays or pauses. A scenario that has ended plays again from its beginning, because a minute without any event
 // may follow its end.
-func (p *Page) Toggle() {
+func (p *Page) TogglePlay() {
 	if end := p.Share.End(); p.Share.Example() != "" && end > 0 && !p.Player.Playing && p.Player.T() >= end {
 		p.Player.Show(p.Side().Run.Opening().T)
 	}

@@ -58,7 +58,7 @@ func (p *Page) ToggleRooms() {
 func (p *Page) RenameMember(text string) {
 	p.Rooms.Name.Edit(text)
 	if r := p.Room(); r != nil && r.Synced && p.checkName() && p.Rooms.Name.Text != r.NameOf(r.Me) {
-		r.Conduct(frame.Conduct{Verb: frame.Rename, Text: p.Rooms.Name.Text})
+		r.SendRequest(frame.Conduct{Verb: frame.Rename, Text: p.Rooms.Name.Text})
 	}
 }
 
@@ -111,7 +111,7 @@ func (p *Page) CreateRoom() {
 // SetRights sets what the other members may do. value is a frame.Rights as a decimal number.
 func (p *Page) SetRights(value string) {
 	if n, err := strconv.Atoi(value); err == nil {
-		p.Room().Conduct(frame.Conduct{Verb: frame.SetRights, Value: uint64(n)})
+		p.Room().SendRequest(frame.Conduct{Verb: frame.SetRights, Value: uint64(n)})
 	}
 }
 
@@ -184,8 +184,8 @@ func (p *Page) OwnersAddress() string {
 	return ""
 }
 
-// EnlargeCode switches the short code and the QR code between their normal size and the whole window.
-func (p *Page) EnlargeCode() { p.Rooms.Large = !p.Rooms.Large }
+// ToggleLargeCode switches the short code and the QR code between their normal size and the whole window.
+func (p *Page) ToggleLargeCode() { p.Rooms.Large = !p.Rooms.Large }
 
 // CopyRoom copies an address of the room to the clipboard.
 func (p *Page) CopyRoom(text string) {

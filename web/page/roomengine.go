@@ -35,7 +35,7 @@ func (p *Page) bringEngine(digest uint64) {
 	if r := p.Room(); r != nil {
 		name := p.Player.FileName(digest)
 		p.storage.Keep(keptRoomEngine+r.ID, scenario.OwnAlgorithm(digest))
-		r.Conduct(frame.Conduct{Verb: frame.Bring, Value: digest, Text: strings.ToValidUTF8(name[:min(len(name), frame.NameMax)], "")})
+		r.SendRequest(frame.Conduct{Verb: frame.Bring, Value: digest, Text: strings.ToValidUTF8(name[:min(len(name), frame.NameMax)], "")})
 	}
 }
 

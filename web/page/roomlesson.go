@@ -250,7 +250,7 @@ func (p *Page) loadLesson(name string, plays bool) {
 		default:
 			r.LoadLesson(name, script)
 			if plays {
-				r.Play(true)
+				r.SetPlaying(true)
 			}
 		}
 	})

@@ -90,7 +90,7 @@ func (p *Page) SetAsking(value string) {
 		r := p.Room()
 		r.SetAsking(frame.Asking(n))
 		if r.Now.Rights < frame.MayAsk && n > 0 && r.IsOwner() { // members without a node take part as clients
-			r.Conduct(frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayAsk)})
+			r.SendRequest(frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayAsk)})
 		}
 	}
 }

@@ -149,13 +149,13 @@ func (mode *roomMode) poseQuestions() {
 			break
 		}
 		progress.posed = next
-		mode.live.Conduct(frame.Conduct{Verb: frame.Pose, Value: uint64(next)})
+		mode.live.SendRequest(frame.Conduct{Verb: frame.Pose, Value: uint64(next)})
 	}
 	if now := mode.live.Sides[0].Head.Time; due < now || due == now && mode.live.Questions.Left > 0 { // somebody has changed the run
 		due = 0
 	}
 	if due != progress.questionDue {
 		progress.questionDue = due
-		mode.live.Conduct(frame.Conduct{Verb: frame.Expect, Value: uint64(due)})
+		mode.live.SendRequest(frame.Conduct{Verb: frame.Expect, Value: uint64(due)})
 	}
 }

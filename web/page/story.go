@@ -84,9 +84,9 @@ func (l *Lesson) RulesOff() int {
 	return len(l.Sides[0].Run.Setup.Off)
 }
 
-// Tolerant returns the algorithm that tolerates the liars of a story, if they break a promise with all rules on; "" in
+// TolerantAlgorithm returns the algorithm that tolerates the liars of a story, if they break a promise with all rules on; "" in
 // other lessons.
-func (l *Lesson) Tolerant() string {
+func (l *Lesson) TolerantAlgorithm() string {
 	if !l.showsViolation() || l.RulesOff() > 0 || !hasLiars(l.Sides[0]) || l.Sides[0].Run.Protocol.IsByzantine() {
 		return ""
 	}
@@ -96,7 +96,7 @@ func (l *Lesson) Tolerant() string {
 // Compare ends a story, and compares its run with one that has the same faults. The second run has all rules on,
 // or an algorithm that tolerates the liars.
 func (l *Lesson) Compare() {
-	tolerant := l.Tolerant()
+	tolerant := l.TolerantAlgorithm()
 	if l.RulesOff() == 0 && tolerant == "" {
 		return
 	}

@@ -18,7 +18,7 @@ const (
 // CanContinue reports whether ContinuationScript can describe the state of the side's algorithm.
 func (s *Side) CanContinue() bool {
 	p := s.Run.Protocol
-	return !p.Slots && p.TermNodes == 0 && !p.IsByzantine() && !s.Run.LacksRoles()
+	return !p.Slots && p.TermBase == 0 && !p.IsByzantine() && !s.Run.LacksRoles()
 }
 
 // ContinuationScript returns a script that begins with the terms, votes, logs and faults of the moment that is shown. All nodes

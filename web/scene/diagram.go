@@ -214,7 +214,7 @@ func (d *diagram) drawNodeLane(id consensus.NodeID) {
 		}
 		isNewTerm := i == 0 || changes[i-1].term != c.term
 		if isNewTerm && c.term > 0 && d.gap >= 22 && from > labelEnd {
-			text := d.run.TermShort(c.term)
+			text := d.run.ShortTermText(c.term)
 			d.Label(Style{Fill: fill, Stroke: d.Paper, Width: 3, Size: 10, Mono: true, Bold: true}, from+3, y-5, text)
 			labelEnd = from + 4 + textWidth(text, 10, true)
 		}

@@ -9,11 +9,11 @@ import (
 
 // symbol is something on the scene that has a meaning. The legend lists it, and a tooltip explains it.
 type symbol struct {
-	name   string   // selects its texts; see view.Run.Symbol
-	args   []string // the names and values of their placeholders
-	centre Point
-	half   Point   // half its width and height
-	radius float64 // if it is not 0, the symbol is a ring round centre
+	name     string   // selects its texts; see view.Run.Symbol
+	args     []string // the names and values of their placeholders
+	centre   Point
+	halfSize Point   // half its width and height
+	radius   float64 // if it is not 0, the symbol is a ring round centre
 }
 
 // contains reports whether a point is on the symbol.
@@ -21,7 +21,7 @@ func (s *symbol) contains(p Point) bool {
 	if s.radius > 0 {
 		return math.Abs(p.distanceTo(s.centre)-s.radius) <= 4
 	}
-	return math.Abs(p.X-s.centre.X) <= s.half.X && math.Abs(p.Y-s.centre.Y) <= s.half.Y
+	return math.Abs(p.X-s.centre.X) <= s.halfSize.X && math.Abs(p.Y-s.centre.Y) <= s.halfSize.Y
 }
 
 // explain returns what the first symbol at a point means; "" when there is none.

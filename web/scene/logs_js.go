@@ -47,12 +47,12 @@ func NewLogs(element js.Value, events Events) *LogsPainter {
 			e.Call("preventDefault")
 		}
 	})
-	page := func() float64 { return max(l.grid.cell, l.grid.width()-l.grid.cell) }
+	page := func() float64 { return max(l.grid.cellWidth, l.grid.width()-l.grid.cellWidth) }
 	l.focusable("img", texts.Get("logs.says"), map[string]func(){
-		"ArrowLeft":  func() { l.scroll(-l.grid.cell, 0) },
-		"ArrowRight": func() { l.scroll(l.grid.cell, 0) },
-		"ArrowUp":    func() { l.scroll(0, -l.grid.row) },
-		"ArrowDown":  func() { l.scroll(0, l.grid.row) },
+		"ArrowLeft":  func() { l.scroll(-l.grid.cellWidth, 0) },
+		"ArrowRight": func() { l.scroll(l.grid.cellWidth, 0) },
+		"ArrowUp":    func() { l.scroll(0, -l.grid.rowHeight) },
+		"ArrowDown":  func() { l.scroll(0, l.grid.rowHeight) },
 		"PageUp":     func() { l.scroll(-page(), 0) },
 		"PageDown":   func() { l.scroll(page(), 0) },
 		"Home":       func() { l.scroll(-l.grid.fullWidth(), 0) },

@@ -92,7 +92,7 @@ func TestOnlyEntriesThatExistCanBePicked(t *testing.T) {
 func TestRowsThatDoNotFitCanBeScrolledTo(t *testing.T) {
 	var l Logs
 	s := sceneAt(newSample(9, 0).View(), 1)
-	height := headRow + 3*rowMin
+	height := headerHeight + 3*rowMin
 	for _, c := range []struct {
 		down  float64
 		moves bool
@@ -109,7 +109,7 @@ func TestRowsThatDoNotFitCanBeScrolledTo(t *testing.T) {
 			t.Errorf("%+v: it moved: %t", c, moved)
 		}
 		expect(t, "rows", describeShapes(shapes(t, &l, 800, height, s), func(s Shape) string { return s.Text }), c.names)
-		first, header := l.Pick(Point{5, headRow + 1}, &s), l.Pick(Point{5, headRow - 1}, &s)
+		first, header := l.Pick(Point{5, headerHeight + 1}, &s), l.Pick(Point{5, headerHeight - 1}, &s)
 		if !strings.HasPrefix(c.names, fmt.Sprint("N", int(first.Node))) || header.Node != consensus.None {
 			t.Errorf("%+v: the first row picks %+v, and the header %+v", c, first, header)
 		}
@@ -143,7 +143,7 @@ func inCells(l *Logs, list []Shape, describe func(Shape) string) string {
 			return ""
 		}
 		g := &l.grid
-		row, index := math.Floor((s.N[1]-g.head)/g.row)+1, math.Floor((s.N[0]-g.gutter+g.left)/g.cell)+1
+		row, index := math.Floor((s.N[1]-g.head)/g.rowHeight)+1, math.Floor((s.N[0]-g.gutter+g.left)/g.cellWidth)+1
 		return fmt.Sprintf("N%d:%d %s", max(0, int(row)), max(0, int(index)), describe(s))
 	})
 }

@@ -11,12 +11,14 @@ import (
 )
 
 // hasTicks reports whether cells have room for the tick of an applied entry.
-func (d *logs) hasTicks() bool { return d.row-2*d.margin() >= 20 && d.cell-4 >= roomForCommand }
+func (d *logsLayout) hasTicks() bool {
+	return d.rowHeight-2*d.margin() >= 20 && d.cellWidth-4 >= roomForCommand
+}
 
 // drawEntry draws the cell of index i in the row of node n.
-func (d *logs) drawEntry(n *trace.Node, i consensus.Index, c trace.Cell, top, height float64) {
+func (d *logsLayout) drawEntry(n *trace.Node, i consensus.Index, c trace.Cell, top, height float64) {
 	fill, ink := d.termColours(c.Term)
-	x, w := d.x(i)+1, d.cell-4
+	x, w := d.x(i)+1, d.cellWidth-4
 	committed := i <= n.Commit || c.Chosen
 	if committed {
 		d.Rect(Style{Fill: fill}, x, top, w, height, 3)
@@ -50,7 +52,7 @@ func (d *logs) drawEntry(n *trace.Node, i consensus.Index, c trace.Cell, top, he
 }
 
 // drawEntryText writes the term and the command of an entry, as far as they fit. corner is the cell's upper left corner.
-func (d *logs) drawEntryText(n *trace.Node, c trace.Cell, committed bool, corner Point, w, height float64) {
+func (d *logsLayout) drawEntryText(n *trace.Node, c trace.Cell, committed bool, corner Point, w, height float64) {
 	fill, ink := d.termColours(c.Term)
 	termStyle := Style{Fill: ink.withAlpha(.72), Size: 9, Mono: true}
 	if !committed {
@@ -77,7 +79,7 @@ func (d *logs) drawEntryText(n *trace.Node, c trace.Cell, committed bool, corner
 		if committed {
 			termStyle.Fill = ink
 		}
-		d.Label(termStyle, x+w/2, baseline, d.run.TermShort(c.Term))
+		d.Label(termStyle, x+w/2, baseline, d.run.ShortTermText(c.Term))
 	case height >= 26: // the term above, the command below
 		d.Label(termStyle, x+4, top+9, term)
 		d.Label(commandStyle, x+4, top+height-5, shorten(command, room, 11, true))
@@ -92,7 +94,7 @@ func (d *logs) drawEntryText(n *trace.Node, c trace.Cell, committed bool, corner
 const roomForCommand = 48.
 
 // contradicts reports whether an entry is one of two that show that an invariant is broken.
-func (d *logs) contradicts(id consensus.NodeID, i consensus.Index) bool {
+func (d *logsLayout) contradicts(id consensus.NodeID, i consensus.Index) bool {
 	for k := range d.violations {
 		if b := &d.violations[k]; b.Index == i && (b.Nodes[0] == id || b.Nodes[1] == id) {
 			return true
@@ -102,7 +104,7 @@ func (d *logs) contradicts(id consensus.NodeID, i consensus.Index) bool {
 }
 
 // drawHoveredCommand writes the whole command of the entry that is under the pointer, or else selected.
-func (d *logs) drawHoveredCommand() {
+func (d *logsLayout) drawHoveredCommand() {
 	pick := d.scene.Hover
 	if pick.Entry == 0 {
 		pick = d.scene.Selected
@@ -114,9 +116,9 @@ func (d *logs) drawHoveredCommand() {
 	c := n.At(pick.Entry)
 	text := d.run.TermWord() + " " + d.run.TermText(c.Term) + "  " + entryLabel(d.run, c)
 	text = shorten(text, d.w-d.gutter-16, 11, true)
-	width, y := textWidth(text, 11, true)+12, d.y(int(pick.Node)-1)+d.row
+	width, y := textWidth(text, 11, true)+12, d.y(int(pick.Node)-1)+d.rowHeight
 	if y+18 > d.h {
-		y -= d.row + 18
+		y -= d.rowHeight + 18
 	}
 	x := clamp(d.x(pick.Entry), d.gutter, max(d.gutter, d.w-width-4))
 	d.Rect(Style{Fill: d.Text}, x, y, width, 18, 4)

@@ -10,20 +10,20 @@ import (
 
 // grid holds the positions of rows and columns.
 type grid struct {
-	w, h         float64
-	gutter, head float64 // width left of the cells, height above them
-	cell, row    float64
-	rows         int
-	last         consensus.Index // the highest index of any log
-	left, top    float64         // how far it is scrolled
+	w, h                 float64
+	gutter, head         float64 // width left of the cells, height above them
+	cellWidth, rowHeight float64
+	rows                 int
+	lastIndex            consensus.Index // the highest index of any log
+	left, top            float64         // how far it is scrolled
 }
 
 // Sizes of the logs, in pixels.
 const (
 	rowMin, rowMax   = 10.5, 44. // nine nodes fit below the ring on a small laptop
 	cellMin, cellMax = 25., 72.
-	headRow          = 20.
-	tallyRow         = 18. // the row of quorums, below the head
+	headerHeight     = 20.
+	tallyHeight      = 18. // the row of quorums, below the head
 )
 
 // LogsHeight returns a comfortable height for the logs of a run.
@@ -33,9 +33,9 @@ func LogsHeight(run *view.Run) float64 {
 
 // logsHeight is LogsHeight for a number of nodes.
 func logsHeight(nodes int, slots bool) float64 {
-	h := headRow + 36*float64(nodes) + 4
+	h := headerHeight + 36*float64(nodes) + 4
 	if slots {
-		h += tallyRow
+		h += tallyHeight
 	}
 	return h
 }
@@ -46,40 +46,40 @@ func (g *grid) height() float64 { return g.h - g.head }
 
 // fullWidth and fullHeight return the size of the whole table. It has one column after the last entry, because a
 // leader's next index can point there.
-func (g *grid) fullWidth() float64  { return (float64(g.last)+1)*g.cell + 8 }
-func (g *grid) fullHeight() float64 { return float64(g.rows)*g.row + 2 }
+func (g *grid) fullWidth() float64  { return (float64(g.lastIndex)+1)*g.cellWidth + 8 }
+func (g *grid) fullHeight() float64 { return float64(g.rows)*g.rowHeight + 2 }
 
 // x returns the left edge of the cell of an index, and y the top of a row.
-func (g *grid) x(i consensus.Index) float64 { return g.gutter + (float64(i)-1)*g.cell - g.left }
-func (g *grid) y(row int) float64           { return g.head + float64(row)*g.row - g.top }
+func (g *grid) x(i consensus.Index) float64 { return g.gutter + (float64(i)-1)*g.cellWidth - g.left }
+func (g *grid) y(row int) float64           { return g.head + float64(row)*g.rowHeight - g.top }
 
 // visible returns the first and the last index on the screen.
 func (g *grid) visible() (first, last consensus.Index) {
-	first = consensus.Index(max(0, math.Floor(g.left/g.cell))) + 1
-	last = consensus.Index(max(0, math.Ceil((g.left+g.width())/g.cell)))
+	first = consensus.Index(max(0, math.Floor(g.left/g.cellWidth))) + 1
+	last = consensus.Index(max(0, math.Ceil((g.left+g.width())/g.cellWidth)))
 	return first, last
 }
 
 // arrange computes the grid for a surface of w by h pixels.
 func (l *Logs) arrange(w, h float64, run *view.Run, st *trace.State, slots bool) *grid {
-	g := grid{w: w, h: h, gutter: 48, head: headRow, cell: cellMax, rows: len(st.Nodes)}
+	g := grid{w: w, h: h, gutter: 48, head: headerHeight, cellWidth: cellMax, rows: len(st.Nodes)}
 	if w < narrowWidth {
 		g.gutter = 46
 	}
 	g.gutter += nameRoom(run, w)
 	if slots {
-		g.head += tallyRow
+		g.head += tallyHeight
 		g.gutter += 36 // for promises
 	}
 	for i := range st.Nodes {
-		g.last = max(g.last, st.Nodes[i].Last())
+		g.lastIndex = max(g.lastIndex, st.Nodes[i].Last())
 	}
-	widest := max(cellMax, widestCell(run, st, g.last))
+	widest := max(cellMax, widestCell(run, st, g.lastIndex))
 	if slots {
 		widest += 40 // for promises
 	}
-	g.cell = clamp((g.width()-8)/(float64(g.last)+1), cellMin, widest)
-	g.row = clamp((h-g.head-2)/max(1, float64(g.rows)), rowMin, rowMax)
+	g.cellWidth = clamp((g.width()-8)/(float64(g.lastIndex)+1), cellMin, widest)
+	g.rowHeight = clamp((h-g.head-2)/max(1, float64(g.rows)), rowMin, rowMax)
 	end := max(0, g.fullWidth()-g.width())
 	g.left = end
 	if l.Away {

@@ -9,7 +9,7 @@ import (
 
 // drawPromise writes a ballot below which a node accepts nothing. Its border ends at x, and its middle
 // is at y.
-func (d *logs) drawPromise(x, y float64, ballot consensus.Term, up bool) {
+func (d *logsLayout) drawPromise(x, y float64, ballot consensus.Term, up bool) {
 	fill, _ := d.termColours(ballot)
 	if !up {
 		fill = d.Dim
@@ -21,17 +21,17 @@ func (d *logs) drawPromise(x, y float64, ballot consensus.Term, up bool) {
 }
 
 // ballotText returns a ballot as text, in the short form when cells are narrow.
-func (d *logs) ballotText(b consensus.Term) string {
-	if d.cell < cellMax {
-		return d.run.TermShort(b)
+func (d *logsLayout) ballotText(b consensus.Term) string {
+	if d.cellWidth < cellMax {
+		return d.run.ShortTermText(b)
 	}
 	return d.run.TermText(b)
 }
 
 // drawGap draws a slot in which a node has accepted nothing, although it has accepted something in a
 // later slot or has promised something for this one.
-func (d *logs) drawGap(i consensus.Index, c trace.Cell, top, height float64) {
-	x, w := d.x(i)+1, d.cell-4
+func (d *logsLayout) drawGap(i consensus.Index, c trace.Cell, top, height float64) {
+	x, w := d.x(i)+1, d.cellWidth-4
 	d.Rect(Style{Stroke: d.Faint, Width: 1.25, DashOn: 1, DashOff: 4, Round: true}, x+.5, top+.5, w-1, height-1, 3)
 	if c.Promised > 0 {
 		width := textWidth("\u2265"+d.ballotText(c.Promised), 9, true) + 6
@@ -44,24 +44,24 @@ const pipsMax = 9
 
 // drawQuorums draws the row that shows for each slot how many nodes have accepted a value in one
 // ballot: in a dashed border while they are too few, and solid once the value is chosen.
-func (d *logs) drawQuorums(slots *Slots) {
+func (d *logsLayout) drawQuorums(slots *Slots) {
 	q := d.run.Quorums(d.state)
-	y := headRow + tallyRow/2 - 1
+	y := headerHeight + tallyHeight/2 - 1
 	n := q.Among.Len()
 	need := strconv.Itoa(q.Decide) + "/" + strconv.Itoa(n)
 	d.Label(Style{Fill: d.Dim, Size: 10, Mono: true, Align: End}, d.gutter-6, y+3.5, need)
 	first, last := d.visible()
-	d.Clip(d.gutter-2, headRow, d.w-d.gutter+2, tallyRow)
-	for i := first; i <= min(last, d.last); i++ {
+	d.Clip(d.gutter-2, headerHeight, d.w-d.gutter+2, tallyHeight)
+	for i := first; i <= min(last, d.lastIndex); i++ {
 		if c := slots.Choice(i, d.scene.Cursor.Events, q); c.Ballot > 0 {
-			d.drawPips(d.x(i)+1, y, d.cell-4, c, q.Among)
+			d.drawPips(d.x(i)+1, y, d.cellWidth-4, c, q.Among)
 		}
 	}
 	d.Unclip()
 }
 
 // drawPips draws the progress of one slot: a dot for each acceptor, filled if that acceptor has accepted.
-func (d *logs) drawPips(x, y, w float64, c Choice, among consensus.NodeSet) {
+func (d *logsLayout) drawPips(x, y, w float64, c Choice, among consensus.NodeSet) {
 	const height = 13.
 	fill, ink := d.termColours(c.Ballot)
 	border := Style{Fill: fill.withAlpha(.1), Stroke: fill, Width: 1, DashOn: 3, DashOff: 2.5}

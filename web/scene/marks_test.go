@@ -44,7 +44,7 @@ func expect(t *testing.T, what string, got, want string) {
 // cellAt names the cell of the logs that contains the first point of a shape: "N2:3".
 func cellAt(l *Logs, s Shape) string {
 	g := &l.grid
-	return fmt.Sprintf("N%d:%d", int((s.N[1]-g.head)/g.row)+1, int((s.N[0]-g.gutter+g.left)/g.cell)+1)
+	return fmt.Sprintf("N%d:%d", int((s.N[1]-g.head)/g.rowHeight)+1, int((s.N[0]-g.gutter+g.left)/g.cellWidth)+1)
 }
 
 func TestMarksOfTheLogs(t *testing.T) {

@@ -104,7 +104,7 @@ func TestPlainPicturesHaveNoUnexplainedSigns(t *testing.T) {
 			}
 		}
 		for _, shape := range shapes(t, &Logs{}, 900, 200, s) {
-			if _, err := strconv.Atoi(shape.Text); shape.Op == OpLabel && err == nil && shape.N[1] > headRow {
+			if _, err := strconv.Atoi(shape.Text); shape.Op == OpLabel && err == nil && shape.N[1] > headerHeight {
 				terms++
 			}
 		}

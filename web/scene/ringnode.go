@@ -82,7 +82,7 @@ func (d *ring) discText(n *trace.Node) (text string, size float64) {
 		return "", size
 	}
 	if len(text) > 3 && d.R < 15 {
-		text = d.run.Protocol.TermShort(t)
+		text = d.run.Protocol.ShortTermText(t)
 	}
 	if len(text) > 2 {
 		size = clamp(size*2/float64(len(text))+2, 8, size)

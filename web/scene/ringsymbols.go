@@ -18,7 +18,7 @@ func (r *Ring) Explain(p Point, w, h float64, s *view.Scene) string {
 // symbols returns the symbols of the ring, the small ones first.
 func (d *ring) symbols() (all []symbol) {
 	add := func(name string, centre Point, half float64, args ...string) {
-		all = append(all, symbol{name: name, args: args, centre: centre, half: Point{half, half}})
+		all = append(all, symbol{name: name, args: args, centre: centre, halfSize: Point{half, half}})
 	}
 	size := messageSize(len(d.state.Messages), d.R)
 	for i := range d.state.Messages {
@@ -39,7 +39,7 @@ func (d *ring) symbols() (all []symbol) {
 	}
 	if d.members.Joint() {
 		step, first := d.jointBox()
-		all = append(all, symbol{name: "joint", centre: Point{first.X, first.Y + step/2}, half: Point{d.W - first.X, step + 2}})
+		all = append(all, symbol{name: "joint", centre: Point{first.X, first.Y + step/2}, halfSize: Point{d.W - first.X, step + 2}})
 	}
 	for _, w := range d.Walls(d.state) {
 		for _, p := range slices.Concat(w.Pieces...) {
@@ -103,31 +103,31 @@ func (d *ring) nodeSymbols(n *trace.Node, p Point) (all []symbol) {
 	}
 	if !n.Up {
 		if d.scene.Cursor.Events > 0 {
-			add(symbol{name: d.downWord(n), centre: p, half: Point{d.R, d.R}})
+			add(symbol{name: d.downWord(n), centre: p, halfSize: Point{d.R, d.R}})
 		}
 		return all
 	}
 	if role.Leads && !role.Seeks {
-		add(symbol{name: "leads", centre: Point{p.X, p.Y - d.R - ringGap - 7}, half: Point{10, 10}})
+		add(symbol{name: "leads", centre: Point{p.X, p.Y - d.R - ringGap - 7}, halfSize: Point{10, 10}})
 	}
 	if n.Lies != nil {
-		add(symbol{name: "liar", centre: d.maskPlace(p), half: Point{14, 9}})
+		add(symbol{name: "liar", centre: d.maskPlace(p), halfSize: Point{14, 9}})
 	}
 	if n.Writing {
 		name := "disk"
 		if d.run.WritesInBackground(d.state, n) {
 			name = "disk-background"
 		}
-		add(symbol{name: name, centre: polar(p, d.R+arcGap, math.Pi/4), half: Point{8, 8}})
+		add(symbol{name: name, centre: polar(p, d.R+arcGap, math.Pi/4), halfSize: Point{8, 8}})
 	}
 	if n.Pause.Running() {
-		add(symbol{name: "paused", centre: p, half: Point{d.R + ringGap, d.R + ringGap}})
+		add(symbol{name: "paused", centre: p, halfSize: Point{d.R + ringGap, d.R + ringGap}})
 	}
 	if d.halfWord(n.ID) != "" {
-		add(symbol{name: "half", centre: Point{p.X, p.Y + d.R}, half: Point{16, 9}})
+		add(symbol{name: "half", centre: Point{p.X, p.Y + d.R}, halfSize: Point{16, 9}})
 	}
 	if standing := d.run.Standing(d.state, n); standing != "" {
-		add(symbol{name: standing, centre: p, half: Point{d.R, d.R}})
+		add(symbol{name: standing, centre: p, halfSize: Point{d.R, d.R}})
 	}
 	if text, chosen := d.accepted(n); text != "" && d.R >= chipRadius {
 		name := "chip"
@@ -136,7 +136,7 @@ func (d *ring) nodeSymbols(n *trace.Node, p Point) (all []symbol) {
 		} else if d.isLocked(n) {
 			name = "chip-locked"
 		}
-		add(symbol{name: name, centre: Point{p.X, p.Y + d.R*1.1}, half: Point{d.R, 10}, args: []string{
+		add(symbol{name: name, centre: Point{p.X, p.Y + d.R*1.1}, halfSize: Point{d.R, 10}, args: []string{
 			"command", text, "index", strconv.Itoa(int(d.slot)),
 		}})
 	}
@@ -153,7 +153,7 @@ func (d *ring) nodeSymbols(n *trace.Node, p Point) (all []symbol) {
 		add(symbol{name: "seeks", centre: p, radius: d.R * .76, args: []string{"have", d.tallyText(n, role)}})
 	}
 	if !d.scene.Plain {
-		add(symbol{name: "term", centre: p, half: Point{d.R, d.R}})
+		add(symbol{name: "term", centre: p, halfSize: Point{d.R, d.R}})
 	}
 	return all
 }

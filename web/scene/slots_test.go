@@ -15,7 +15,7 @@ import (
 // slotsProtocol is an invented algorithm whose log consists of slots: a node asks for promises,
 // then proposes, or leads.
 var slotsProtocol = consensus.Protocol{
-	Name: "slots", TermWord: "ballot", IndexWord: "slot", TermNodes: 128, Slots: true,
+	Name: "slots", TermWord: "ballot", IndexWord: "slot", TermBase: 128, Slots: true,
 	Roles: []consensus.RoleInfo{
 		{Name: "acceptor"}, {Name: "preparing", Seeks: true}, {Name: "proposing", Leads: true, Seeks: true}, {Name: "leader", Leads: true},
 	},
@@ -154,9 +154,9 @@ func logsOf(t testing.TB, s view.Scene) (pills, boxes []Shape, texts []string) {
 	l := Logs{}
 	for _, shape := range shapes(t, &l, 900, LogsHeight(s.Run), s) {
 		switch {
-		case shape.Op == OpRect && shape.N[1] < headRow+tallyRow && shape.N[3] == 12:
+		case shape.Op == OpRect && shape.N[1] < headerHeight+tallyHeight && shape.N[3] == 12:
 			pills = append(pills, shape)
-		case shape.Op == OpRect && shape.N[4] == 3 && shape.N[1] > headRow+tallyRow:
+		case shape.Op == OpRect && shape.N[4] == 3 && shape.N[1] > headerHeight+tallyHeight:
 			boxes = append(boxes, shape)
 		case shape.Op == OpLabel:
 			texts = append(texts, shape.Text)

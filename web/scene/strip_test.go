@@ -51,7 +51,7 @@ func TestLogsFollowTheHeadUnlessScrolled(t *testing.T) {
 	l := Logs{}
 	has := func(index string) bool {
 		for _, shape := range shapes(t, &l, 800, 240, s) {
-			if shape.Op == OpLabel && shape.Text == index && shape.N[1] < headRow {
+			if shape.Op == OpLabel && shape.Text == index && shape.N[1] < headerHeight {
 				return true
 			}
 		}
@@ -64,7 +64,7 @@ func TestLogsFollowTheHeadUnlessScrolled(t *testing.T) {
 	if !has("1") || has("200") || !l.Away {
 		t.Error("the beginning is not shown after Home")
 	}
-	l.Scroll(l.grid.cell*50, 0)
+	l.Scroll(l.grid.cellWidth*50, 0)
 	if !has("55") || has("1") {
 		t.Error("50 cells further, entry 55 is not shown")
 	}
@@ -85,7 +85,7 @@ func TestPickOnTheLogs(t *testing.T) {
 	st := s.Run.State(s.Cursor.Events)
 	for row := range st.Nodes {
 		for i := consensus.Index(1); i <= st.Nodes[row].Last(); i++ {
-			p := Point{l.grid.x(i) + l.grid.cell/2, l.grid.y(row) + l.grid.row/2}
+			p := Point{l.grid.x(i) + l.grid.cellWidth/2, l.grid.y(row) + l.grid.rowHeight/2}
 			if got := l.Pick(p, &s); got.Node != st.Nodes[row].ID || got.Entry != i {
 				t.Fatalf("cell %d of row %d picks %+v", i, row, got)
 			}

@@ -295,7 +295,7 @@ func (s *Run) fillHeadline(name, headline string, args []string) string {
 // ballot belongs to one node, so then all of them count. In algorithms without lasting leaders,
 // nodes that propose count too.
 func (s *Run) seekers(st *trace.State) (set consensus.NodeSet, term consensus.Term) {
-	hasBallots := s.Protocol.TermNodes != 0
+	hasBallots := s.Protocol.TermBase != 0
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
 		role := s.Role(n.Role)

@@ -133,7 +133,7 @@ func mergeGroups(fromTrace, fromEngine []RowGroup) []RowGroup {
 func (s *Run) nodeVariables(n *trace.Node) []RowGroup {
 	disk := RowGroup{Title: s.groupTitle("persistent")}
 	disk.add(s.fieldName("term"), s.TermText(n.Term))
-	if s.Protocol.TermNodes == 0 { // otherwise a ballot contains its owner's name, and nobody votes
+	if s.Protocol.TermBase == 0 { // otherwise a ballot contains its owner's name, and nobody votes
 		disk.add(s.fieldName("vote"), s.Name(n.Vote))
 	}
 	disk.add(s.fieldName("log"), s.logSummary(n))

@@ -71,7 +71,7 @@ func (s *Run) whyNobodyWins(st *trace.State, seekers consensus.NodeSet) (why str
 		n := st.Node(id)
 		needed, ok := s.timeToWin(st, n)
 		timer, runs := s.ArcTimer(n)
-		givesUp := runs && s.Protocol.TermNodes == 0 // a proposer keeps its ballot after a timeout
+		givesUp := runs && s.Protocol.TermBase == 0 // a proposer keeps its ballot after a timeout
 		switch {
 		case !ok:
 			why = cmp.Or(why, texts.Count("status.too-few", seekers.Len(), "names", s.Names(seekers)))

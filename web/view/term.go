@@ -8,8 +8,8 @@ import (
 // TermText writes a term for people: "7", or the ballot "2.N3".
 func (s *Run) TermText(term consensus.Term) string { return s.protocol().TermText(term) }
 
-// TermShort is TermText for narrow places: "7" or "2.3".
-func (s *Run) TermShort(term consensus.Term) string { return s.protocol().TermShort(term) }
+// ShortTermText is TermText for narrow places: "7" or "2.3".
+func (s *Run) ShortTermText(term consensus.Term) string { return s.protocol().ShortTermText(term) }
 
 // TermSlot returns the slot of a term in the cycle of hues: 0 for term 0, 1 to Hues for the others.
 //
@@ -17,7 +17,7 @@ func (s *Run) TermShort(term consensus.Term) string { return s.protocol().TermSh
 // get the same hue that way. Therefore ballots take the hues in the order in which they first appear in the run. A
 // ballot keeps its hue until a fork removes its first event.
 func (s *Run) TermSlot(term consensus.Term) int {
-	if s.protocol().TermNodes != 0 && term != 0 {
+	if s.protocol().TermBase != 0 && term != 0 {
 		if rank, ok := s.index.ranks[term]; ok {
 			return int(rank%Hues) + 1
 		}
@@ -27,7 +27,7 @@ func (s *Run) TermSlot(term consensus.Term) int {
 
 // rankBallot gives each new ballot the next rank, from which it gets its hue.
 func (x *index) rankBallot(s *Run, e *trace.Event) {
-	if e.Term == 0 || s.Protocol.TermNodes == 0 || e.Term == x.lastBallot {
+	if e.Term == 0 || s.Protocol.TermBase == 0 || e.Term == x.lastBallot {
 		return
 	}
 	switch e.Kind {

@@ -88,8 +88,8 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 func TestTermsKeepTheHueOfTheirNumber(t *testing.T) {
 	r := newRun(t, "nodes 3\nat 1s timeout n1\nat 1500ms timeout n2\n").until(2 * consensus.Second)
 	for term := consensus.Term(0); term < 30; term++ {
-		if r.run.TermSlot(term) != view.TermSlot(term) || r.run.TermText(term) != r.run.TermShort(term) {
-			t.Errorf("term %d: hue %d, %q, %q", term, r.run.TermSlot(term), r.run.TermText(term), r.run.TermShort(term))
+		if r.run.TermSlot(term) != view.TermSlot(term) || r.run.TermText(term) != r.run.ShortTermText(term) {
+			t.Errorf("term %d: hue %d, %q, %q", term, r.run.TermSlot(term), r.run.TermText(term), r.run.ShortTermText(term))
 		}
 	}
 }

@@ -198,7 +198,7 @@ func (w *waitReasons) addMissingNodes(n *trace.Node, have consensus.NodeSet, nee
 			inFlight.Add(id)
 		case needsVotes && peer.Term > n.Term:
 			inLaterTerm.Add(id)
-		case needsVotes && w.Protocol.TermNodes == 0 && peer.Term == n.Term && peer.Vote != consensus.None:
+		case needsVotes && w.Protocol.TermBase == 0 && peer.Term == n.Term && peer.Vote != consensus.None:
 			votedOtherwise.Add(id)
 		case needsVotes:
 			refused.Add(id)

@@ -115,7 +115,7 @@ func (r *relay) one(in int64) bool { return r.draw.Below(in) == 0 }
 // run runs the World to its end.
 func (r *relay) run() {
 	for {
-		if k, ok := r.w.Next(runFor); ok {
+		if k, ok := r.w.NextWork(runFor); ok {
 			r.work(k)
 		} else {
 			break
@@ -282,7 +282,7 @@ func (r *relay) each(tab int, kind scenario.ActionKind) {
 func (r *relay) act(a scenario.Action) {
 	r.t.Helper()
 	for {
-		k, ok := r.w.Next(r.w.Now())
+		k, ok := r.w.NextWork(r.w.Now())
 		if !ok {
 			break
 		}

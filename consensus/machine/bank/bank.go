@@ -222,9 +222,9 @@ func (b *Bank) Load(data []byte) bool { return machine.Load(data, b) }
 func (b *Bank) Inspect() []consensus.Field {
 	fields := consensus.FieldList{Group: "accounts"}
 	for _, row := range b.Accounts.Rows {
-		fields.Text(row.Key, machine.Number(*row.Value))
+		fields.AddText(row.Key, machine.Number(*row.Value))
 	}
 	fields.Group = "all"
-	fields.Text("total", machine.Number(b.sum()))
-	return fields.All
+	fields.AddText("total", machine.Number(b.sum()))
+	return fields.Fields
 }

@@ -217,7 +217,7 @@ func (c *Cache) Load(data []byte) bool { return machine.Load(data, c) }
 func (c *Cache) Inspect() []consensus.Field {
 	fields := consensus.FieldList{Group: "keys"}
 	for _, entry := range c.Items {
-		fields.Text(entry.Key, entry.Value)
+		fields.AddText(entry.Key, entry.Value)
 	}
-	return c.AppendFields("expiry", fields.All)
+	return c.AppendFields("expiry", fields.Fields)
 }

@@ -323,9 +323,9 @@ func (f *Files) Inspect() []consensus.Field {
 	fields := consensus.FieldList{Group: "files"}
 	for _, row := range f.Entries.Rows {
 		if row.Value.Folder {
-			fields.Text(row.Key+"/", "folder")
+			fields.AddText(row.Key+"/", "folder")
 		} else {
-			fields.Text(row.Key, joinNames(row.Value.Chunks))
+			fields.AddText(row.Key, joinNames(row.Value.Chunks))
 		}
 	}
 	fields.Group = "chunks"
@@ -334,7 +334,7 @@ func (f *Files) Inspect() []consensus.Field {
 		if row.Value.Lease != 0 {
 			text += ", primary " + row.Value.Primary
 		}
-		fields.Text(row.Key, text)
+		fields.AddText(row.Key, text)
 	}
-	return f.AppendFields("expiry", fields.All)
+	return f.AppendFields("expiry", fields.Fields)
 }

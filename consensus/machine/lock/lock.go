@@ -324,16 +324,16 @@ func (l *Lock) Inspect() []consensus.Field {
 		switch n := row.Value; {
 		case n.Token > 0:
 		case n.Session != "":
-			f.Text(row.Key, n.Value+" (with "+n.Session+")")
+			f.AddText(row.Key, n.Value+" (with "+n.Session+")")
 		default:
-			f.Text(row.Key, n.Value)
+			f.AddText(row.Key, n.Value)
 		}
 	}
 	f.Group = "locks"
 	for _, row := range l.Nodes.Rows {
 		if n := row.Value; n.Token > 0 {
-			f.Text(row.Key, describeHolder(n))
+			f.AddText(row.Key, describeHolder(n))
 		}
 	}
-	return l.AppendFields("expiry", f.All)
+	return l.AppendFields("expiry", f.Fields)
 }

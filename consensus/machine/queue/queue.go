@@ -281,7 +281,7 @@ func (q *Queue) Inspect() []consensus.Field {
 	fields := consensus.FieldList{Group: "topics"}
 	for _, row := range q.Topics.Rows {
 		for i, m := range row.Value.Messages {
-			fields.Text(row.Key+" "+machine.Number(int64(row.Value.First)+int64(i)), m)
+			fields.AddText(row.Key+" "+machine.Number(int64(row.Value.First)+int64(i)), m)
 		}
 	}
 	fields.Group = "groups"
@@ -294,8 +294,8 @@ func (q *Queue) Inspect() []consensus.Field {
 					status += " (again)"
 				}
 			}
-			fields.Text(row.Key+"/"+g.Name, status)
+			fields.AddText(row.Key+"/"+g.Name, status)
 		}
 	}
-	return q.AppendFields("expiry", fields.All)
+	return q.AppendFields("expiry", fields.Fields)
 }

@@ -315,7 +315,7 @@ func TestWhatKeysOpen(t *testing.T) {
 	expect(t, "Home", p.moment(), "0 of 100, paused")
 	p.keys("? Space ?")
 	expect(t, "the run plays when the legend is closed", p.Player.Playing, true)
-	for _, k := range page.Keys() {
+	for _, k := range page.KeyHelpRows() {
 		expect(t, "a row of the table of keys is empty", k.Keys == "" || k.Text == "", false)
 	}
 }
@@ -365,7 +365,7 @@ func TestWaitingRequestsLeaveInTheirOrderAndCloseNoMenu(t *testing.T) {
 	p.keys("2 c") // an act at the present drops none of them
 	p.OpenPopover(page.PopoverHelp)
 	p.SetSpeed(8)
-	p.Toggle()
+	p.TogglePlay()
 	p.until("all requests", func() bool { return p.RequestsWaiting() == 0 })
 	expect(t, "the actions", p.actionsOf(0), "timeout n1; request c1: set x 1; crash n2; request c1: set x 2; request c1: get x")
 	expect(t, "the menu", p.Popover.Kind, page.PopoverHelp)

@@ -98,7 +98,7 @@ func TestTheQuizStopsAtTheQuestionAndAtTheAnswer(t *testing.T) {
 		p.GoOn()
 	}
 	p.until("a question", func() bool { return p.Quiz().Asking })
-	p.Toggle()
+	p.TogglePlay()
 	p.play(second / 30)
 	expect(t, "a question that was played past counts", p.Quiz().All, 2)
 

@@ -123,7 +123,7 @@ func TestComparedRunsGetTheSameActions(t *testing.T) {
 		t.Errorf("both sent %s messages", a)
 	}
 	for i, l := range p.Screen().Why.Lines {
-		if l.Mark == "" {
+		if l.SideTitle == "" {
 			t.Errorf("line %d of the feed does not say whose it is: %q", i, l.Text)
 		}
 	}

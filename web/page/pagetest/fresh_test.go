@@ -84,7 +84,7 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 	if says := p.notices(); says != "" || p.Player.Fades() {
 		t.Errorf("there is still %q", says)
 	}
-	if p.Toggle(); !p.CanUndo() {
+	if p.TogglePlay(); !p.CanUndo() {
 		t.Error("there is no other way back")
 	}
 	p.OpenPopover(page.PopoverNew)

@@ -129,7 +129,7 @@ func TestTheAlarmFadesUnlessItIsHeld(t *testing.T) {
 func TestALongFrameDoesNotMakeTheRunJump(t *testing.T) {
 	p := pausedAt(t, ledByN4, 0)
 	p.SetHurry(false)
-	p.Toggle()
+	p.TogglePlay()
 	p.Tick(60 * second)
 	expect(t, "the moment", p.Player.T(), p.Player.Speed.Virtual(second/10))
 }

@@ -47,7 +47,7 @@ func (p *visitor) goOn() {
 func (p *visitor) says(want string) {
 	p.t.Helper()
 	c := p.Screen().Card
-	all := c.Title + " " + c.Question + " " + said(c.Done)
+	all := c.Title + " " + c.Question + " " + said(c.ResultText)
 	for _, paragraph := range c.Paragraphs {
 		for _, w := range paragraph {
 			all += " " + w.Text
@@ -278,7 +278,7 @@ func TestAMessageNamesItsCommand(t *testing.T) {
 		return false
 	})
 	p.acted(func() { p.Drop(p.Side().Selected.Message) })
-	p.until("a wrong balance", func() bool { return len(p.Screen().Card.Done) > 0 })
+	p.until("a wrong balance", func() bool { return len(p.Screen().Card.ResultText) > 0 })
 }
 
 // TestATaskAboutLostWrites is about a goal that depends on the answers of clients.
@@ -287,7 +287,7 @@ func TestATaskAboutLostWrites(t *testing.T) {
 	p.acted(func() { p.Isolate(1) })
 	p.play(20 * second)
 	p.acted(p.Heal)
-	p.until("a lost payment", func() bool { return len(p.Screen().Card.Done) > 0 })
+	p.until("a lost payment", func() bool { return len(p.Screen().Card.ResultText) > 0 })
 }
 
 func TestASolutionOpensWithItsVerdict(t *testing.T) {
@@ -369,7 +369,7 @@ func TestNobodyWaitsLongForAnElection(t *testing.T) {
 }
 
 // said returns a paragraph as text.
-func said(words []components.Word) (text string) {
+func said(words []components.Span) (text string) {
 	for _, w := range words {
 		text += w.Text
 	}

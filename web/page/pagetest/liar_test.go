@@ -32,7 +32,7 @@ func TestTheSameLiarInTendermint(t *testing.T) {
 	p.until("the lie", func() bool { return p.Side().Node(1).Lies.To(4) == consensus.TwoFaced })
 	p.acted(func() { p.Request(consensus.None) })
 	p.until("the lie in the feed", func() bool {
-		return slices.ContainsFunc(p.Screen().Why.Lines, func(l components.Line) bool { return strings.Contains(l.Text, "N1 lies to N4") })
+		return slices.ContainsFunc(p.Screen().Why.Lines, func(l components.FeedRow) bool { return strings.Contains(l.Text, "N1 lies to N4") })
 	})
 	p.headlineHas("N1 is found out")
 }

@@ -120,7 +120,7 @@ func TestALinkWithAMomentOpensPausedThere(t *testing.T) {
 	p := loadAt(t, leaderCrash+"&t=550ms&until=580ms", storage{})
 	expect(t, "the moment", p.Player.T(), 550*ms)
 	expect(t, "playing", p.Player.Playing, false)
-	p.Toggle()
+	p.TogglePlay()
 	p.until("a pause", func() bool { return !p.Player.Playing })
 	expect(t, "the end", p.Player.T(), 580*ms)
 	p.acted(p.ToggleCompare)
@@ -138,7 +138,7 @@ func TestASharedRunHasAnAddressUntilItIsChanged(t *testing.T) {
 	p.SetOutside(out)
 	for range 2 {
 		expect(t, "a changed run has no address", p.HasNoAddress(), true)
-		p.Toggle()
+		p.TogglePlay()
 		p.acted(p.ToggleShare)
 		expect(t, "the run plays behind the dialog", p.Player.Playing, false)
 		expect(t, "a shared run has no address", p.HasNoAddress(), false)
@@ -230,7 +230,7 @@ func TestOnlyTheOwnRunIsStored(t *testing.T) {
 func TestAPlayingRunIsStoredOnceASecond(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.SetHurry(false)
-	p.Toggle()
+	p.TogglePlay()
 	var storedAt []int
 	for tick := 1; tick <= 25; tick++ {
 		before := p.store["run.cursor"]
@@ -246,10 +246,10 @@ func TestPlayAtTheEndOfALink(t *testing.T) {
 	code, _ := r.Link()
 	for address, again := range map[string]bool{leaderCrash: true, code: false} { // only a scenario begins again
 		p := loadAt(t, address+"&t=450ms&until=450ms", storage{})
-		p.Toggle()
+		p.TogglePlay()
 		expect(t, "it begins again", p.Player.T() < 450*ms, again)
 		p.JumpTo(450 * ms)
-		p.Toggle()
+		p.TogglePlay()
 		expect(t, "Pause at the end", p.Player.T(), 450*ms)
 	}
 }

@@ -191,7 +191,7 @@ func TestActingInThePastForksAndCanBeUndone(t *testing.T) {
 		t.Fatal("the crash is not in the recording")
 	}
 
-	p.acted(p.Toggle)
+	p.acted(p.TogglePlay)
 	for p.leader() != leader {
 		at := p.Side().Cursor
 		p.acted(func() { p.Step(-1) })
@@ -234,7 +234,7 @@ func TestAReloadRestoresRunAndMoment(t *testing.T) {
 	p.until("a leader", p.leads)
 	p.acted(p.CrashLeader)
 	p.until("another leader", func() bool { return p.leads() && p.Player.Frontier > 400*consensus.Millisecond })
-	p.acted(p.Toggle)
+	p.acted(p.TogglePlay)
 	for range 5 {
 		p.acted(func() { p.Step(-1) })
 	}
@@ -345,7 +345,7 @@ func TestTheEngineSaysWhichAlgorithmsThereAre(t *testing.T) {
 func TestSteppingSpeaks(t *testing.T) {
 	p := open(t, nil)
 	p.until("a leader", p.leads)
-	p.acted(p.Toggle)
+	p.acted(p.TogglePlay)
 	at := p.Side().Cursor
 	p.acted(func() { p.Step(-1) })
 	back := p.Player.Spoken
@@ -365,7 +365,7 @@ func TestSteppingSpeaks(t *testing.T) {
 	if !p.Live() || !p.Player.Playing {
 		t.Error("End does not go on")
 	}
-	p.acted(p.Toggle)
+	p.acted(p.TogglePlay)
 	for range 40 {
 		before := p.Side().Cursor
 		p.acted(func() { p.Step(1) })
@@ -501,7 +501,7 @@ func TestTheWorldIsNotComputedFarAhead(t *testing.T) {
 	if ahead := p.Side().Head.Time - p.Side().Cursor.T; ahead > 10*second {
 		t.Errorf("the World is %v ahead", ahead)
 	}
-	p.acted(p.Toggle)
+	p.acted(p.TogglePlay)
 	n := p.Side().Run.Len()
 	p.play(second)
 	if p.Side().Run.Len() > n+20000 {

@@ -121,7 +121,7 @@ func TestTheWall(t *testing.T) {
 		return p.Screen().Card
 	}
 	c := card(12_000)
-	if v := p.Screen(); v.Part != "wall" || c.Title != "12 s left" || c.Question != "Who wins the election of term 1?" || len(c.Answers) != 4 || c.Done[0].Text != "1 answer so far." || len(c.Table) > 0 {
+	if v := p.Screen(); v.Part != "wall" || c.Title != "12 s left" || c.Question != "Who wins the election of term 1?" || len(c.Answers) != 4 || c.ResultText[0].Text != "1 answer so far." || len(c.Table) > 0 {
 		t.Errorf("while people answer the wall shows %+v", c)
 	}
 	if len(r.chosen) == 0 || r.chosen[0].Choice != 0 {
@@ -129,11 +129,11 @@ func TestTheWall(t *testing.T) {
 	}
 
 	lead.Open, lead.Right, lead.Given = false, 1, []frame.Given{{Member: 1, Choice: 2}, {Member: 3, Choice: 1}}
-	if c = card(5_000); !strings.Contains(fmt.Sprint(c.Done), "Yet to answer: N2 Ben") || len(c.Answers) != 2 || c.Answers[0].State != "right" || c.Answers[0].Count != 1 {
+	if c = card(5_000); !strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer: N2 Ben") || len(c.Answers) != 2 || c.Answers[0].State != "right" || c.Answers[0].Count != 1 {
 		t.Errorf("while the cluster waits for a node the wall shows %+v", c)
 	}
 	vote.Open, vote.Right, vote.Given = false, frame.Yes, []frame.Given{{Member: 2, Choice: frame.No}}
-	if c = card(0); len(c.Table) != 2 || c.Table[1] != [3]string{"N2 Ben", "No", "Yes"} || c.Done[0].Text != "1 of 2 were right." {
+	if c = card(0); len(c.Table) != 2 || c.Table[1] != [3]string{"N2 Ben", "No", "Yes"} || c.ResultText[0].Text != "1 of 2 were right." {
 		t.Errorf("in the end the wall shows %+v", c)
 	}
 	if p.acted(p.GoBack); p.Screen().Part == "wall" {
@@ -187,7 +187,7 @@ func TestAPhoneThatIsAClient(t *testing.T) {
 	r.run(second)
 	r.say(frame.Questions{Asking: frame.AsksOn})
 	p.play(second)
-	if c := p.Screen().Card; c.NextLabel != "Write cleo=1" || !c.CanGoOn {
+	if c := p.Screen().Card; c.NextLabel != "Write cleo=1" || !c.CanGoNext {
 		t.Fatalf("the phone offers %+v", c)
 	}
 	p.acted(p.GoOn)
@@ -202,8 +202,8 @@ func TestAPhoneThatIsAClient(t *testing.T) {
 			asked.Given = []frame.Given{{Member: r.me, Choice: 1}}
 		}
 		r.say(frame.Questions{Asking: frame.AsksWaits, List: []frame.Question{asked}})
-		if c := p.Screen().Card; c.CanGoOn != answered {
-			t.Errorf("with a question that has an answer (%v), the phone offers to write: %v", answered, c.CanGoOn)
+		if c := p.Screen().Card; c.CanGoNext != answered {
+			t.Errorf("with a question that has an answer (%v), the phone offers to write: %v", answered, c.CanGoNext)
 		}
 	}
 }
@@ -226,8 +226,8 @@ func TestBeforeTheStart(t *testing.T) {
 				says += w.Text
 			}
 		}
-		if v.Card.Title != "Anna will start the room." || !strings.Contains(says, c.says) || v.Card.CanGoOn || strings.Contains(v.Why.Empty, "Press Play") {
-			t.Errorf("before the start the phone says %q, %q and %q", v.Card.Title, says, v.Why.Empty)
+		if v.Card.Title != "Anna will start the room." || !strings.Contains(says, c.says) || v.Card.CanGoNext || strings.Contains(v.Why.Notice, "Press Play") {
+			t.Errorf("before the start the phone says %q, %q and %q", v.Card.Title, says, v.Why.Notice)
 		}
 	}
 }
@@ -242,12 +242,12 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 	asked := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 1, Open: true}
 	r.say(frame.Questions{Asking: frame.AsksWaits, Left: 9_000, List: []frame.Question{asked}})
 	v := p.Screen()
-	if c := v.Card; v.Part != "lead" || c.Question != "Who wins the election of term 1?" || !c.Answers[0].Disabled || c.CanGoOn || !strings.Contains(fmt.Sprint(c.Done), "Yet to answer: Ben") {
+	if c := v.Card; v.Part != "lead" || c.Question != "Who wins the election of term 1?" || !c.Answers[0].Disabled || c.CanGoNext || !strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer: Ben") {
 		t.Fatalf("as %q the owner sees %+v", v.Part, c)
 	}
 	r.change(func(room *frame.Room) { room.Members[1].Excused = true }) // a projector
-	if c := p.Screen().Card; strings.Contains(fmt.Sprint(c.Done), "Yet to answer") {
-		t.Errorf("the class waits for somebody who only watches: %+v", c.Done)
+	if c := p.Screen().Card; strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer") {
+		t.Errorf("the class waits for somebody who only watches: %+v", c.ResultText)
 	}
 	r.change(func(room *frame.Room) { room.Seats[2].Member = r.me }) // runs a node too
 	if c := p.Screen().Card; c.Question != "Who wins the election of term 1?" || !c.Answers[0].Disabled {
@@ -257,7 +257,7 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 	r.say(frame.Questions{Asking: frame.AsksWaits})
 	for _, want := range []string{"three-of-five/broken", "three-of-five/save"} {
 		r.run(10 * second) // longer than any lesson
-		if c := p.Screen().Card; !strings.Contains(c.NextLabel, "of 3") || !c.CanGoOn {
+		if c := p.Screen().Card; !strings.Contains(c.NextLabel, "of 3") || !c.CanGoNext {
 			t.Fatalf("at the end of a run the owner sees %+v", c)
 		}
 		r.asked = nil
@@ -268,7 +268,7 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 		r.change(func(room *frame.Room) { room.Lesson = want })
 	}
 	r.run(10 * second)
-	if c := p.Screen().Card; c.CanGoOn {
+	if c := p.Screen().Card; c.CanGoNext {
 		t.Errorf("after the last run the owner sees %+v", c)
 	}
 }

@@ -12,7 +12,7 @@ func TestSentenceStaysWhenItIsClicked(t *testing.T) {
 	p := open(t, nil)
 	p.until("a leader", p.leads)
 	p.play(2 * consensus.Second)
-	p.Toggle()
+	p.TogglePlay()
 	v := p.Screen()
 	at := 0
 	for at < len(v.Why.Lines) && !strings.Contains(v.Why.Lines[at].Text, "becomes the leader of term") {
@@ -27,10 +27,10 @@ func TestSentenceStaysWhenItIsClicked(t *testing.T) {
 		t.Errorf("nobody leads after %q", line.Text)
 	}
 	now := p.Screen().Why.Lines
-	if got := now[at]; got.Text != line.Text || got.Now != "now" {
-		t.Errorf("line %d is now %q (%s), it was %q", at, got.Text, got.Now, line.Text)
+	if got := now[at]; got.Text != line.Text || got.Timing != "now" {
+		t.Errorf("line %d is now %q (%s), it was %q", at, got.Text, got.Timing, line.Text)
 	}
-	if now[0].Text != v.Why.Lines[0].Text || now[0].Now != "later" {
+	if now[0].Text != v.Why.Lines[0].Text || now[0].Timing != "later" {
 		t.Errorf("the feed now begins with %q", now[0].Text)
 	}
 	p.Step(1)

@@ -34,7 +34,7 @@ func (r *relay) loadOwnEngines(files ...uint64) {
 	must(err)
 	must(w.Schedule(script.Actions))
 	var engines [4]consensus.Engine
-	for work, more := w.Next(2 * second); more && w.Events() < 5000; work, more = w.Next(2 * second) {
+	for work, more := w.NextWork(2 * second); more && w.Events() < 5000; work, more = w.NextWork(2 * second) {
 		if work.Input.Kind == consensus.InputStart {
 			engines[work.Node], _ = guesttest.New(work.Node, hosting.Config{Nodes: work.Config.Nodes, Seed: work.Config.Seed}, files[work.Node-1])
 		}

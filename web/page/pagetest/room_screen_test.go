@@ -108,8 +108,8 @@ func TestTheTeacherReadsSixNamesOfALongList(t *testing.T) {
 		p, _ := inRoom(t, r)
 		r.owns()
 		r.say(frame.Questions{Asking: frame.AsksWaits, Left: 1001, List: []frame.Question{{Kind: frame.WhoLeads, Term: 1, Open: true}}})
-		if c := p.Screen().Card; !strings.Contains(said(c.Done), ends) || c.Title != "2 s left" {
-			t.Errorf("with %d pupils the card says %q and %q", pupils, c.Title, said(c.Done))
+		if c := p.Screen().Card; !strings.Contains(said(c.ResultText), ends) || c.Title != "2 s left" {
+			t.Errorf("with %d pupils the card says %q and %q", pupils, c.Title, said(c.ResultText))
 		}
 	}
 }

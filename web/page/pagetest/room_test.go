@@ -128,7 +128,7 @@ func TestLookingBackIsOnesOwn(t *testing.T) {
 	}
 
 	// Played from there, it meets the room again; or Live leads to it at once.
-	p.acted(p.Toggle)
+	p.acted(p.TogglePlay)
 	if !p.Player.Playing || len(r.asked) != 0 {
 		t.Fatal("it does not play for the viewer alone")
 	}
@@ -184,7 +184,7 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 		t.Error("something was done all the same")
 	}
 	// Pausing is for oneself then.
-	if p.acted(p.Toggle); p.Live() || len(r.asked) != asked {
+	if p.acted(p.TogglePlay); p.Live() || len(r.asked) != asked {
 		t.Error("a viewer's pause is not their own")
 	}
 	p.GoLive()
@@ -192,7 +192,7 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 	if a := p.Screen().Acts; !a.CanRequest || !a.CanSplit || a.CanUndo() {
 		t.Errorf("when everybody may act the buttons are %+v", a)
 	}
-	p.acted(p.Toggle)
+	p.acted(p.TogglePlay)
 	p.acted(func() { p.Step(1) })
 	if got := r.verbs()[asked:]; !slices.Equal(got, []frame.Verb{frame.Pause, frame.Step}) {
 		t.Errorf("it asked for %v", got)

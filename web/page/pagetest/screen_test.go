@@ -122,7 +122,7 @@ func TestThePagesOfTheFeedFollowOneAnother(t *testing.T) {
 			}
 			next--
 		}
-		more = feed.CanOlder
+		more = feed.HasOlder
 	}
 	expect(t, "the event before the last page", next, -1)
 }
@@ -190,7 +190,7 @@ func TestEachDiagramMarksTheMomentsOfBothRuns(t *testing.T) {
 func TestTheCardShowsTheProgressOfALesson(t *testing.T) {
 	p, _ := learn(t, "learn/leader-crash/3", storage{})
 	c := p.Screen().Card
-	expect(t, "the progress", fmt.Sprint(c.Progress, c.Steps[:4]), fmt.Sprint(texts.Get("learn.progress", "n", "3", "all", "8"), []string{"done", "done", "now", ""}))
+	expect(t, "the progress", fmt.Sprint(c.Progress, c.StepStates[:4]), fmt.Sprint(texts.Get("learn.progress", "n", "3", "all", "8"), []string{"done", "done", "now", ""}))
 	p.Answer("n1")
 	answers := p.Screen().Card.Answers
 	if slices.ContainsFunc(answers, func(a components.Answer) bool { return !a.Disabled || a.State != "" || a.Chosen != (a.Key == "n1") }) {
@@ -202,11 +202,11 @@ func TestTheCardShowsTheProgressOfALesson(t *testing.T) {
 		expect(t, "the solution is offered before the last hint", p.Screen().Card.CanSolve, false)
 		p.Lesson().ShowHint()
 	}
-	expect(t, "the solution is offered after it", p.Screen().Card.CanSolve && !p.Screen().Card.MoreHints, true)
+	expect(t, "the solution is offered after it", p.Screen().Card.CanSolve && !p.Screen().Card.HasMoreHints, true)
 	p.keys("5 c c") // two actions that are not needed
 	p.acted(func() { p.Isolate(1) })
 	p.until("a second leader", func() bool { return p.Side().Leader() > 1 })
 	p.acted(p.Heal)
 	p.until("a solution", func() bool { return p.Lesson().Revealed })
-	expect(t, "the verdict", p.Screen().Card.Verdict, "Solved with 4 actions. "+texts.Get("learn.best.fewer", "n", "2"))
+	expect(t, "the verdict", p.Screen().Card.Verdict, "Solved with 4 actions. "+texts.Get("learn.best.longer", "n", "2"))
 }

@@ -85,13 +85,13 @@ func TestARecordingThatDiffers(t *testing.T) {
 		p.JumpTo(0)
 		p.SetSpeed(20)
 		if !p.Player.Playing {
-			p.Toggle()
+			p.TogglePlay()
 		}
 		p.until("the end of what is true", func() bool { return !p.Player.Playing })
 		if p.Side().Cursor.T > c.until || p.Side().Cursor.T == 0 {
 			t.Errorf("%s: playing stopped at %d, want at most %d", c.name, p.Side().Cursor.T, c.until)
 		}
-		p.Toggle()
+		p.TogglePlay()
 		p.play(second)
 		if p.Side().Cursor.T <= c.until {
 			t.Errorf("%s: it cannot be played beyond %d, and is at %d", c.name, c.until, p.Side().Cursor.T)
@@ -215,11 +215,11 @@ func TestAScenarioThatHasEnded(t *testing.T) {
 			t.Fatalf("the scenario stands at %d of %d", p.Player.T(), end)
 		}
 		if !p.Player.Playing {
-			p.Toggle()
+			p.TogglePlay()
 		}
 		p.until("the next marker, or the end", func() bool { return !p.Player.Playing })
 	}
-	p.Toggle()
+	p.TogglePlay()
 	p.play(50 * ms)
 	if at := p.Player.T(); at == 0 || at >= end {
 		t.Errorf("after its end at %d it plays at %d", end, at)

@@ -30,7 +30,7 @@ func handmade(t *testing.T, engine string, seed uint64, acts int) *visitor {
 		}
 		p.play(consensus.Duration(100+draw.Below(1500)) * ms)
 		if !p.Player.Playing {
-			p.Toggle()
+			p.TogglePlay()
 		}
 		before := p.store["run.script"]
 		p.acted(func() {

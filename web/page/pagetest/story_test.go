@@ -158,7 +158,7 @@ func TestTheShortestStory(t *testing.T) {
 	tells(p)
 
 	p.until("what decided the run", func() bool {
-		return strings.Contains(p.Screen().Card.Decided, "N3 heard from no leader during its election timeout: it starts an election in term 5")
+		return strings.Contains(p.Screen().Card.DecisiveMomentText, "N3 heard from no leader during its election timeout: it starts an election in term 5")
 	})
 
 	p = open(t, nil)
@@ -207,11 +207,11 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 		p.ShowTab(page.TabRules)
 		p.acted(func() { p.OpenExample(p.Screen().Hunt.Shortest) })
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
-		if p.Screen().Card.Compare != "" {
+		if p.Screen().Card.CompareLabel != "" {
 			t.Errorf("%s: the story is compared before it is told", rule)
 		}
 		p.story()
-		if p.Screen().Card.Compare == "" {
+		if p.Screen().Card.CompareLabel == "" {
 			t.Fatalf("%s: the end does not offer the run with the rule on", rule)
 		}
 		p.acted(p.Lesson().Compare)
@@ -275,5 +275,5 @@ func TestWhatAStoryIsComparedWith(t *testing.T) {
 	p, _ := learn(t, "learn/three-of-five/8", storage{}) // a rule is off in its run
 	l := p.Lesson()
 	p.acted(l.Compare)
-	expect(t, "a lesson is compared", l.RulesOff() > 0 || l.Tolerant() != "" || p.Lesson() != l, false)
+	expect(t, "a lesson is compared", l.RulesOff() > 0 || l.TolerantAlgorithm() != "" || p.Lesson() != l, false)
 }

@@ -137,7 +137,7 @@ func TestGoingOnFromATrace(t *testing.T) {
 				t.Fatalf("at %s, %+v has become %+v: %s\n%s", at, was, n, p.notices(), p.Side().Script)
 			}
 		}
-		p.Toggle()
+		p.TogglePlay()
 		p.until("a leader", p.leads)
 	}
 }
@@ -239,7 +239,7 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 
 func TestATraceOfTheServerHasAnAddress(t *testing.T) {
 	p, out := pausedAt(t, ledByN4, 100*ms).connect()
-	p.Toggle()
+	p.TogglePlay()
 	p.OpenTrace("abc")
 	p.ReceiveTrace(frame.Source{Percent: 40})
 	expect(t, "while it is read", fmt.Sprint(out.address, " ", out.trace, " ", p.Reading.Percent, " ", p.moment()), "#trace=abc abc 40 100 of 100, paused")

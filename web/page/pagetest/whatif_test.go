@@ -85,7 +85,7 @@ func TestAReplayStopsWhereAPromiseBreaks(t *testing.T) {
 	if p.Player.T() != b.T || !strings.Contains(p.notices(), "“Leader Completeness” no longer holds") {
 		t.Errorf("it stopped at %v and says %q, want %v", p.Player.T(), p.notices(), b.T)
 	}
-	p.acted(p.Toggle)
+	p.acted(p.TogglePlay)
 	p.play(second)
 	if p.Player.T() == b.T {
 		t.Error("it does not play on")
