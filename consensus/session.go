@@ -13,6 +13,7 @@ import (
 type Sessions struct {
 	byClient []session // ascending by client
 	shared   bool      // byClient is shared with a clone
+	bytes    int       // see Bytes
 }
 
 // session has the number and the answer of the last request of a client.
@@ -42,6 +43,7 @@ func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 	}
 	result = m.Apply(r.Command)
 	if string(result) != string(last.result) { // Most answers are "ok" again, and need no new copy.
+		s.bytes += sizeIfLong(result) - sizeIfLong(last.result)
 		last.result = append([]byte(nil), result...)
 	}
 	if s.shared {
@@ -95,7 +97,10 @@ func (s *Sessions) Load(b []byte) (rest []byte, ok bool) {
 			return nil, false
 		}
 	}
-	s.byClient, s.shared = loaded, false
+	*s = Sessions{byClient: loaded}
+	for i := range loaded {
+		s.bytes += sizeIfLong(loaded[i].result)
+	}
 	return rest, true
 }
 
@@ -130,4 +135,15 @@ func (s *Sessions) Last(client NodeID) uint32 {
 func (s *Sessions) Clone() Sessions {
 	s.shared = true
 	return *s
+}
+
+// Bytes returns the size of the stored answers that are longer than a command can be.
+func (s *Sessions) Bytes() int { return s.bytes }
+
+// sizeIfLong returns the size of a long answer. Short ones take little, and counting them would end old recordings earlier.
+func sizeIfLong(answer []byte) int {
+	if len(answer) <= CommandMax {
+		return 0
+	}
+	return len(answer)
 }

@@ -106,3 +106,6 @@ func (n *Node) applyTo(i consensus.Index, out *consensus.Effects) {
 		}
 	}
 }
+
+// CachedBytes implements consensus.Caching.
+func (n *Node) CachedBytes() int { return n.sessions.Bytes() }

@@ -90,3 +90,6 @@ func (r *replica) refuseBusy(request *consensus.Request, pendingMax int, out *co
 func (r *replica) dropOlderRequests(request *consensus.Request) {
 	r.waiting = slices.DeleteFunc(r.waiting, func(w pendingRequest) bool { return w.client == request.Client && w.seq < request.Seq })
 }
+
+// CachedBytes implements consensus.Caching.
+func (r *replica) CachedBytes() int { return r.sessions.Bytes() }

@@ -85,7 +85,7 @@ func (r *Raft) compact(out *consensus.Effects) {
 }
 
 // CachedBytes implements consensus.Caching.
-func (r *Raft) CachedBytes() int { return r.keptBytes }
+func (r *Raft) CachedBytes() int { return r.keptBytes + r.sessions.Bytes() }
 
 // noteCompacted notes up to which index the log is compacted.
 func (r *Raft) noteCompacted(out *consensus.Effects) {

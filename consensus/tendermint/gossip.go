@@ -133,4 +133,4 @@ func (t *Tendermint) addHeld(s statement) bool {
 }
 
 // CachedBytes implements consensus.Caching. A node holds the proposals of all rounds, and stores only its own.
-func (t *Tendermint) CachedBytes() int { return t.heldBytes }
+func (t *Tendermint) CachedBytes() int { return t.heldBytes + t.sessions.Bytes() }

@@ -68,6 +68,14 @@ func (c countingEngine) Step(in *consensus.Input, out *consensus.Effects) {
 	*c.bytes += sim.BytesOfStep(in, out)
 }
 
+// CachedBytes implements consensus.Caching.
+func (c countingEngine) CachedBytes() int {
+	if e, ok := c.Engine.(consensus.Caching); ok {
+		return e.CachedBytes()
+	}
+	return 0
+}
+
 // countingOperable is a countingEngine that takes the requests of operators.
 type countingOperable struct {
 	consensus.Operable
@@ -75,6 +83,9 @@ type countingOperable struct {
 }
 
 func (c countingOperable) Step(in *consensus.Input, out *consensus.Effects) { c.counter.Step(in, out) }
+
+// CachedBytes implements consensus.Caching.
+func (c countingOperable) CachedBytes() int { return c.counter.CachedBytes() }
 
 // counting returns an engine that adds what it reads and writes to bytes. The World can still operate it.
 func counting(engine consensus.Engine, bytes *int) consensus.Engine {
