@@ -110,8 +110,24 @@ func (e *Effects) addMessage(m *Message, data []byte) {
 	added.From, added.To, added.Kind, added.Flags, added.Term, added.Data = m.From, m.To, m.Kind, m.Flags, m.Term, data
 }
 
-// Answer adds a reply to a client. It copies result.
+// answerBytesMax bounds the long answers of one step. A leader may answer thousands of waiting requests at once, and
+// a host can check its limits only after the step.
+const answerBytesMax = 8 << 20
+
+// answerBytes returns the size of all answers so far.
+func (e *Effects) answerBytes() (size int) {
+	for i := range e.Replies {
+		size += len(e.Replies[i].Result)
+	}
+	return size
+}
+
+// Answer adds a reply to a client. It copies result. A long answer is dropped if the step has answered too many bytes
+// already. A client that still waits for it asks again, as after a lost message.
 func (e *Effects) Answer(r Reply, result []byte) {
+	if len(result) > CommandMax && e.answerBytes() > answerBytesMax {
+		return
+	}
 	r.Result = e.keep(append(e.Buffer(), result...))
 	e.Replies = append(e.Replies, r)
 }

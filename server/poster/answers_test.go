@@ -3,6 +3,7 @@ package poster
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -29,5 +30,32 @@ func TestLongAnswersCount(t *testing.T) {
 		if kept := nodes * consensus.ClientsMax * files * name; r.World.Held() < kept {
 			t.Errorf("%s: the nodes keep %d bytes of answers, and the run counts %d bytes", engine, kept, r.World.Held())
 		}
+	}
+}
+
+// A leader that commits many waiting requests answers them all in one step. The budget is checked only after that step,
+// so the answers of one step need a bound of their own.
+func TestOneStepHasFewLongAnswers(t *testing.T) {
+	const files, lists, name = 1400, 480, 126
+	var script strings.Builder
+	script.WriteString("machine files\nnodes 2\nclients 32\nlatency 1ms jitter 0s\noption max-pending 4096\noption max-entries 1024\nat 1ms timeout n1\n")
+	for i := range files {
+		fmt.Fprintf(&script, "at %dms request c%d via n1: create /%0*d\n", 100+i, 1+i%32, name, i)
+	}
+	script.WriteString("at 2s crash n2\nat 2s patience 1ms\n")
+	for i := range lists {
+		fmt.Fprintf(&script, "at %dms request c%d via n1: list /\n", 2001+i, 1+i%32)
+	}
+	script.WriteString("at 3s restart n2\n")
+	r, err := Open(parse(t, script.String()), Stranger)
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = r.Until(context.Background(), func() bool { return r.World.Now() >= 4*consensus.Second })
+	if r.World.Now() < 3*consensus.Second {
+		t.Fatalf("the run ends at %v, before the leader can answer: %v", r.World.Now(), err)
+	}
+	if held := r.World.Held(); held > Stranger.Bytes*3/2 {
+		t.Errorf("the run holds %d MiB after %d events: %v", held>>20, r.World.Events(), err)
 	}
 }
