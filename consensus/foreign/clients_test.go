@@ -76,3 +76,18 @@ func TestAnswersAreJudgedOnlyIfAllRequestsAreKnown(t *testing.T) {
 		}
 	}
 }
+
+// A client that appears when all places have a name takes the place of an idle one, and its answers count.
+func TestTheAnswersOfALateClientAreJudged(t *testing.T) {
+	for result, isWrong := range map[string]bool{"1": false, "2": true} {
+		records := []Record{{About: &About{Nodes: []string{"a"}, Machine: "kv"}}}
+		for i := range consensus.ClientsMax {
+			client := fmt.Sprint(i)
+			records = append(records, Record{Node: client, Request: &Request{Command: "set x 1"}}, Record{Node: client, Answer: &Answer{Result: "ok"}})
+		}
+		records = append(records, Record{Node: "late", Request: &Request{Command: "get x"}}, Record{Node: "late", Answer: &Answer{Result: result}})
+		if broken := read(t, Options{}, lines(records...)).broken()[linearizability]; (broken != nil) != isWrong {
+			t.Errorf("the late client reads %s: %q", result, broken)
+		}
+	}
+}

@@ -267,6 +267,7 @@ func TestRefusals(t *testing.T) {
 		{"at 1s partition", `a group is empty; write partition n1 n2 | n3 n4 n5`},
 		{"at 1s partition n1 |", `a group is empty; write partition n1 n2 | n3 n4 n5`},
 		{"at 1s partition n1 | n1", `a node is in two groups`},
+		{"at 1s partition n1 | n2 | n1", `a node is in two groups`},
 		{"at 1s partition n1 n1", `n1 is twice in the same group`},
 		{"at 1s partition n6", `a group contains a node that does not exist; there are 5 nodes, n1 to n5`},
 		{"at 1s partition c1", `a partition separates nodes only; clients can always reach all nodes`},

@@ -87,6 +87,25 @@ func TestWhatALiarSends(t *testing.T) {
 	}
 }
 
+func TestMessagesAfterALieAreHonest(t *testing.T) {
+	h := handPlayedWith(t, lyingEchoes(quietSetup(3, 1)))
+	h.play = func(k *sim.Work, out *consensus.Effects) {
+		if k.Node == 1 && (k.Input.Kind == consensus.InputStart || k.Input.Kind == consensus.InputTimer) {
+			ping(2, "x")(out)
+			out.Set(0, 100*ms)
+		}
+	}
+	h.act(h.parse("at 0s lie n1 vote-all"))
+	sends := only(h.until(150*ms), trace.Send)
+	h.act(h.parse("at 150ms lie n1 honest"))
+	sends = append(sends, only(h.until(250*ms), trace.Send)...)
+	var lies []string
+	for _, e := range sends[len(sends)-2:] {
+		lies = append(lies, consensus.Lie(e.Rule).String())
+	}
+	wantStory(t, lies, "vote-all", "honest")
+}
+
 // The trace tells who hears a lie, also if the World has chosen the audience.
 func TestTheAudienceOfALie(t *testing.T) {
 	h := handPlayedWith(t, lyingEchoes(quietSetup(6, 0)))

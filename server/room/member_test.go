@@ -100,6 +100,19 @@ func TestTextsAreCutBetweenCharacters(t *testing.T) {
 	}
 }
 
+func TestAWatcherWhoBecomesAnOwnerCanAct(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 2)
+	ada, ben := tabs[0], tabs[1]
+	l.room.member(ben.joined.Member).watchOnly, l.room.dirty = true, true
+	l.refuses(ben, frame.Conduct{Verb: frame.Play}, errOnlyWatches.Error())
+	ada.ask(frame.Conduct{Verb: frame.Appoint, Member: ben.joined.Member})
+	l.pump()
+	ben.ask(frame.Conduct{Verb: frame.Play})
+	if l.until(Second); ada.room.State != frame.Playing {
+		t.Errorf("the room does not play: %s", ben.said())
+	}
+}
+
 func TestRefusalsNameAnOwnerWhoIsHere(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 4)
 	tabs[0].ask(frame.Conduct{Verb: frame.Appoint, Member: tabs[2].joined.Member})

@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -88,5 +89,27 @@ func TestEachEditAddsItsSignToTheForm(t *testing.T) {
 		if d.Do(c.what, c.value); before || !strings.Contains(d.Form(), c.sign) {
 			t.Errorf("%s: %q was there before (%t), or is missing", c.what, c.sign, before)
 		}
+	}
+}
+
+func TestUndoTakesBackEachKindOfEdit(t *testing.T) {
+	for _, edit := range [][2]string{{"title", "Mine"}, {"add", "50000000"}, {"t", "50ms"}, {"until", "90ms"}, {"theme", "dark"}, {"part logs", "on"}} {
+		d := newDraft(t)
+		d.Do("title", "Before")
+		before := d.figure
+		if d.Do(edit[0], edit[1]); reflect.DeepEqual(d.figure, before) {
+			t.Errorf("%q changes nothing", edit)
+		}
+		if d.Do("undo", ""); !reflect.DeepEqual(d.figure, before) {
+			t.Errorf("%q is undone to %+v, want %+v", edit, d.figure, before)
+		}
+	}
+}
+
+func TestARefusedEditChangesNothing(t *testing.T) {
+	d := newDraft(t)
+	d.Do("until", "50ms")
+	if d.Do("t", "60ms"); d.problem == "" || d.look.T != "" {
+		t.Errorf("the figure begins at %q, after its end; the form says %q", d.look.T, d.problem)
 	}
 }
