@@ -59,3 +59,42 @@ func TestOneStepHasFewLongAnswers(t *testing.T) {
 		t.Errorf("the run holds %d MiB after %d events: %v", held>>20, r.World.Events(), err)
 	}
 }
+
+// When the option inflight grows, a leader may send its backlog to all followers in one step. The budget is checked only
+// after that step, so the messages of one step need a bound of their own.
+func TestOneStepSendsFewEntries(t *testing.T) {
+	const nodes, clients, commands = 16, 32, 192
+	var script strings.Builder
+	add := func(format string, values ...any) { fmt.Fprintf(&script, format+"\n", values...) }
+	add("nodes %d\nclients %d\nlatency 1ms jitter 0s\noff raft.apply-once", nodes, clients)
+	add("option max-pending 4096\noption max-entries 1\noption max-bytes 524288\noption inflight 1")
+	add("option election-timeout-min 60s\noption heartbeat 60s\nat 0s disk 0s\nat 0s patience 10ms")
+	for c := 1; c <= clients; c++ {
+		add("at 0s copies c%d > n1 100%%", c)
+	}
+	// Retries and their copies fill the log. A restart makes space for more requests that wait.
+	for _, at := range []int{1000, 9000} {
+		add("at %dms timeout n1", at)
+		for n := 2; n <= nodes; n++ {
+			add("at %dms cut n1 > n%d", at+20, n)
+		}
+		for i := range commands {
+			add("at %dms request c%d via n1: set k %01000d", at+100, 1+i%clients, 0)
+		}
+		if at == 1000 {
+			add("at 8s crash n1\nat 8100ms heal all\nat 8200ms restart n1")
+		}
+	}
+	add("at 20s option max-entries 1024\nat 20s option inflight 16\nat 20010ms request c1 via n1: set k v")
+	r, err := Open(parse(t, script.String()), Stranger)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := r.Until(context.Background(), func() bool { return r.World.Now() >= 19*consensus.Second }); err != nil {
+		t.Fatalf("the run ends at %v, before the leader can send: %v", r.World.Now(), err)
+	}
+	err = r.Until(context.Background(), func() bool { return r.World.Now() >= 21*consensus.Second })
+	if held := r.World.Held(); held > Stranger.Bytes*3/2 {
+		t.Errorf("the run holds %d MiB: %v", held>>20, err)
+	}
+}
