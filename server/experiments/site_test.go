@@ -111,7 +111,7 @@ func TestTranslations(t *testing.T) {
 }
 
 // speaker matches the functions whose first argument is shown to readers.
-var speaker = regexp.MustCompile(`^([sS]ay|Errorf|Format|New|column|statistic|percentile|describe|attributes)$`)
+var speaker = regexp.MustCompile(`^([sS]ay|Errorf|Format|New|addColumn|addStatistic|addPercentile|describe|attributes)$`)
 
 // sentencesIn returns the texts for readers in a package: arguments of speakers, and all whole sentences.
 func sentencesIn(t *testing.T, dir string) (all []string) {

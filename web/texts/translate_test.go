@@ -139,7 +139,7 @@ var speakers = []string{
 
 var (
 	// tellers are the functions whose arguments are sentences or parts of them.
-	tellers = regexp.MustCompile(`^(New|Say|refuse|Refuse|TooOften|Text|Number|Translate|closeConn|ballot|votes|boolean|askCode|Form|read)$`)
+	tellers = regexp.MustCompile(`^(New|Say|refuse|Refuse|TooOften|Text|AddText|AddNumber|Translate|closeConn|ballot|votes|boolean|askCode|Form|read)$`)
 	// writers are functions that write scripts, and not sentences.
 	writers = regexp.MustCompile(`^(String|text|formatField|describeDisk|engineLine|words|Usage|ParsePage)$`)
 )

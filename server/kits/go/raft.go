@@ -1,11 +1,5 @@
 package main
 
-// Times in milliseconds. An election timer runs for electionTimeout up to twice as long.
-const (
-	heartbeatInterval = 50
-	electionTimeout   = 150
-)
-
 // Node is one server of Raft. So far it elects a leader. README.md says what to write next.
 type Node struct {
 	Parley
@@ -95,9 +89,7 @@ func (n *Node) sendHeartbeats() {
 	for _, peer := range n.peers {
 		n.Send(peer, AppendEntries{Term: n.CurrentTerm, LeaderID: n.id})
 	}
-	n.SetTimer(HeartbeatTimer, heartbeatInterval)
+	n.SetTimer(HeartbeatTimer, 50)
 }
 
-func (n *Node) resetElectionTimer() {
-	n.SetTimer(ElectionTimer, electionTimeout+n.Random(electionTimeout))
-}
+func (n *Node) resetElectionTimer() { n.SetTimer(ElectionTimer, 150+n.Random(150)) }

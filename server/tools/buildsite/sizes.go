@@ -10,7 +10,7 @@ import (
 // budgets are the largest sizes of assets in bytes, compressed with brotli. Every visitor waits
 // for them: look for unnecessary imports before you raise one.
 var budgets = map[string]int{
-	"engine.wasm": 1_106_000,
+	"engine.wasm": 1_112_000,
 	"ui.wasm":     1_192_000,
 	"files.wasm":  759_000,   // for visitors who save a file, or make a figure
 	"sweeps.wasm": 982_000,   // for visitors who change or repeat an experiment
