@@ -66,20 +66,11 @@ func cutAt(s, separator string) (before, after string, found bool) {
 	return trim(before), trim(after), found
 }
 
-// clipAt is the length of texts in errors; longer ones are cut.
-const clipAt = 60
+// clipMax is the most bytes of a text in an error. Longer texts are cut after 60 bytes.
+const clipMax = 60 + len("…")
 
 // clip cuts a text for an error.
-func clip(s string) string {
-	if len(s) <= clipAt {
-		return s
-	}
-	n := clipAt
-	for n > 0 && !utf8.RuneStart(s[n]) {
-		n--
-	}
-	return s[:n] + "…"
-}
+func clip(s string) string { return phrase.Clip(s, clipMax) }
 
 // quote returns a text for an error: cut, in quotation marks and on one line.
 func quote(s string) string {
