@@ -1,5 +1,7 @@
 package consensus
 
+import "bytes"
+
 // Effects are the results of one Step. A host passes the same Effects to each Step, after a
 // Reset. So a step allocates nothing once the slices have grown.
 type Effects struct {
@@ -24,7 +26,9 @@ type Effects struct {
 	// effects.
 	Failure Failure
 
-	data []byte // arena of Messages' Data and Replies' Result
+	data      []byte // arena of Messages' Data and Replies' Result
+	lastData  []byte // of the last Send, for Resend
+	sentBytes int    // in Messages and Replies; each message of a broadcast counts
 }
 
 // Failure says why a step was not finished.
@@ -57,8 +61,40 @@ func (e *Effects) Reset() {
 	e.Write, e.Replace, e.Loose, e.Confirm = e.Write[:0], false, false, false
 	e.Messages, e.Timers = e.Messages[:0], e.Timers[:0]
 	e.Replies, e.Own, e.Notes, e.data = e.Replies[:0], e.Own[:0], e.Notes[:0], e.data[:0]
-	e.Failure.Kind = NoFailure
+	e.Failure.Kind, e.lastData, e.sentBytes = NoFailure, nil, 0
 }
+
+// CopyFrom overwrites e with a copy of other that shares no memory with it, except for the commands in Own.
+func (e *Effects) CopyFrom(other *Effects) {
+	e.Reset()
+	e.Write = append(e.Write, other.Write...)
+	e.Replace, e.Loose, e.Confirm = other.Replace, other.Loose, other.Confirm
+	for i := range other.Messages {
+		m := &other.Messages[i]
+		if !bytes.Equal(m.Data, e.lastData) { // the messages of a broadcast share their data
+			e.lastData = e.keep(m.Data)
+		}
+		e.addMessage(m, e.lastData)
+	}
+	e.Timers = append(e.Timers, other.Timers...)
+	for _, r := range other.Replies {
+		e.addReply(r, r.Result)
+	}
+	e.Own = append(e.Own, other.Own...)
+	e.Notes = append(e.Notes, other.Notes...)
+	e.Failure = other.Failure
+}
+
+// SentBytesMax is the budget of one step for messages and answers. A leader may have a long backlog for all its
+// followers and clients, and a host can check its limits only after the step.
+const SentBytesMax = 8 << 20
+
+// OverBudget reports whether the step has sent more than SentBytesMax. From then on, messages and answers that are
+// longer than CommandMax are lost, as in a congested network. An engine that sends in a loop should stop then.
+func (e *Effects) OverBudget() bool { return e.sentBytes > SentBytesMax }
+
+// drops reports whether a message or an answer with this data is lost.
+func (e *Effects) drops(data []byte) bool { return len(data) > CommandMax && e.OverBudget() }
 
 // Bounds of the memory that Reset keeps.
 const (
@@ -88,13 +124,19 @@ func (e *Effects) grow(n int) {
 	e.data = make([]byte, 0, max(2*cap(e.data), 2*n, 16*bufferMin))
 }
 
-// Send adds message m with data that was appended to Buffer.
-func (e *Effects) Send(m Message, data []byte) { e.addMessage(&m, e.keep(data)) }
+// Send adds message m with data that was appended to Buffer. See OverBudget for its limit.
+func (e *Effects) Send(m Message, data []byte) {
+	if e.lastData = data; !e.drops(data) {
+		e.lastData = e.keep(data)
+		e.addMessage(&m, e.lastData)
+	}
+}
 
-// Resend adds message m with the data of the last message, so that a broadcast is encoded
-// once.
+// Resend adds message m with the data of the last Send, so that a broadcast is encoded once.
 func (e *Effects) Resend(m Message) {
-	e.addMessage(&m, e.Messages[len(e.Messages)-1].Data)
+	if !e.drops(e.lastData) {
+		e.addMessage(&m, e.lastData)
+	}
 }
 
 // addMessage adds a message. Here and in Note, the fields are set one by one. Copying a new struct would make a whole
@@ -108,28 +150,20 @@ func (e *Effects) addMessage(m *Message, data []byte) {
 	}
 	added := &e.Messages[n]
 	added.From, added.To, added.Kind, added.Flags, added.Term, added.Data = m.From, m.To, m.Kind, m.Flags, m.Term, data
+	e.sentBytes += len(data)
 }
 
-// answerBytesMax bounds the long answers of one step. A leader may answer thousands of waiting requests at once, and
-// a host can check its limits only after the step.
-const answerBytesMax = 8 << 20
-
-// answerBytes returns the size of all answers so far.
-func (e *Effects) answerBytes() (size int) {
-	for i := range e.Replies {
-		size += len(e.Replies[i].Result)
-	}
-	return size
-}
-
-// Answer adds a reply to a client. It copies result. A long answer is dropped if the step has answered too many bytes
-// already. A client that still waits for it asks again, as after a lost message.
+// Answer adds a reply to a client. It copies result. See OverBudget for its limit.
 func (e *Effects) Answer(r Reply, result []byte) {
-	if len(result) > CommandMax && e.answerBytes() > answerBytesMax {
-		return
+	if !e.drops(result) {
+		e.addReply(r, result)
 	}
+}
+
+func (e *Effects) addReply(r Reply, result []byte) {
 	r.Result = e.keep(append(e.Buffer(), result...))
 	e.Replies = append(e.Replies, r)
+	e.sentBytes += len(result)
 }
 
 // keep makes b a part of the arena. This costs nothing if b was appended to Buffer and

@@ -15,10 +15,10 @@ type Engine interface {
 	Inspect() State
 }
 
-// Caching is an Engine that can keep many commands or answers in memory that are not on its disk. Its host counts
-// them among the bytes of the run.
+// Caching is an Engine that can keep many commands, answers or snapshots in memory that are not on its disk. Its
+// host counts them among the bytes of the run.
 type Caching interface {
-	// CachedBytes returns roughly how many bytes these commands and answers take. That is the same on every platform.
+	// CachedBytes returns roughly how many bytes they take. That is the same on every platform.
 	CachedBytes() int
 }
 

@@ -37,6 +37,15 @@ type multi struct {
 	gapMax int
 }
 
+// CachedBytes implements consensus.Caching. A proposer also holds the commands that only other nodes have stored.
+func (m *multi) CachedBytes() int {
+	size := m.replica.CachedBytes()
+	for i := range m.recovered {
+		size += len(m.recovered[i].entry.Command)
+	}
+	return size
+}
+
 // recoveredVote is the accepted proposal with the highest ballot that phase 1 found in a slot.
 type recoveredVote struct {
 	slot       consensus.Index

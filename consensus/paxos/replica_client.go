@@ -66,9 +66,6 @@ func (r *replica) answer(client consensus.NodeID, seq uint32, slot consensus.Ind
 	}
 }
 
-// WaitingRequests returns how many requests the node keeps until it can answer them.
-func (r *replica) WaitingRequests() int { return len(r.waiting) }
-
 func (r *replica) dropWaiting(i int) { r.waiting = slices.Delete(r.waiting, i, i+1) }
 
 func (r *replica) reply(client consensus.NodeID, seq uint32, status consensus.Status, leader consensus.NodeID, result []byte, out *consensus.Effects) {
@@ -92,4 +89,13 @@ func (r *replica) dropOlderRequests(request *consensus.Request) {
 }
 
 // CachedBytes implements consensus.Caching.
-func (r *replica) CachedBytes() int { return r.sessions.Bytes() }
+func (r *replica) CachedBytes() int {
+	size := r.sessions.Bytes()
+	for i := range r.waiting {
+		size += pendingRequestSize + len(r.waiting[i].command)
+	}
+	return size
+}
+
+// pendingRequestSize is the size of a pendingRequest without its command, in bytes.
+const pendingRequestSize = 40

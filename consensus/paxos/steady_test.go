@@ -1,6 +1,7 @@
 package paxos
 
 import (
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -127,5 +128,35 @@ func TestSteadyState_LeaderChangeTakesOneRoundTrip(t *testing.T) {
 	}
 	if !s.runUntil(s.now+consensus.Second, led) || s.now-at != 2*s.latency {
 		t.Errorf("phase 1 took %v, want %v", s.now-at, 2*s.latency)
+	}
+}
+
+// Requests that wait, and proposals that promises have reported, are on no disk of the node.
+func TestCommandsInMemoryCountAsCached(t *testing.T) {
+	command := strings.Repeat("x", 1000)
+	cachedBytes := func(h *hand) int { return h.engines[1].(consensus.Caching).CachedBytes() }
+	for _, alg := range []consensus.Algorithm{MultiPaxos(), Synod()} {
+		h := newHand(t, alg, 3)
+		if alg.Protocol == MultiPaxos().Protocol {
+			h.lead(1)
+		}
+		before := cachedBytes(h)
+		h.request(1, 1, 1, command)
+		waiting := cachedBytes(h) - before
+		h.run()
+		if answered := cachedBytes(h) - before; waiting < len(command) || answered >= len(command) {
+			t.Errorf("%s caches %d bytes while a request waits, and %d after its answer", alg.Protocol.Name, waiting, answered)
+		}
+	}
+
+	accepted := entry(b(1, 3), 1, 1, command)
+	h := prepareHand(t, MultiPaxos(), 5).wants(accepted)
+	h.disks[2] = Disk{Promised: b(1, 3), Slots: []Slot{{Accepted: accepted}}}.Encode()
+	h.start(1)
+	h.start(2)
+	h.expire(1, ElectionTimer)
+	h.phase1(1, 2)
+	if got := cachedBytes(h); got < len(command) {
+		t.Errorf("a proposer caches %d bytes after a promise with a command of %d", got, len(command))
 	}
 }

@@ -102,6 +102,28 @@ func TestAFollowerThatRestartsGetsTheNewestSnapshotFromItsBeginning(t *testing.T
 	c.wantSameMachine(3)
 }
 
+func TestSnapshotsUnderWayCountAsCached(t *testing.T) {
+	c := installing(t)
+	snapshotBytes := func(id consensus.NodeID) int { return c.raft(id).CachedBytes() - c.raft(id).sessions.Bytes() }
+	c.exchange(1, 3)
+	if leader, follower := snapshotBytes(1), snapshotBytes(3); leader != 0 || follower != 16 {
+		t.Errorf("after one piece, the leader caches %d bytes and the follower %d", leader, follower)
+	}
+	oldSize := len(c.raft(1).snapshot.data)
+	second := c.intercept(1, 3)
+	c.request(1, 1, 1, "set x 1")
+	c.flush()
+	c.operate(1, opSnapshot, 1)
+	if got := snapshotBytes(1); got != oldSize {
+		t.Errorf("the leader caches %d bytes while it sends an old snapshot of %d", got, oldSize)
+	}
+	c.message(second)
+	c.flush()
+	if got := snapshotBytes(1) + snapshotBytes(3); got != 0 {
+		t.Errorf("%d bytes stay cached", got)
+	}
+}
+
 func TestAHeartbeatRepeatsThePieceForAFollowerThatLacksOnlyTheLastEntry(t *testing.T) {
 	c := led(t, 3, nil)
 	c.crash(3)

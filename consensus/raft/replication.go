@@ -35,10 +35,8 @@ func (r *Raft) replicate(peer consensus.NodeID, lastSent *batch, out *consensus.
 		return r.beginSnapshot(peer, lastSent, out)
 	}
 	p.snapshot = nil // a late reply can show that the follower needs none
-	for p.next <= r.log.last() && p.maySend(r.opt.inflight) {
-		if messages > 0 && messageBytes(out) > stepBytesMax {
-			break // the follower's reply brings the next entries
-		}
+	// Entries that exceed the budget of this step follow after the follower's next reply.
+	for p.next <= r.log.last() && p.maySend(r.opt.inflight) && !out.OverBudget() {
 		n := r.batchSize(p.next)
 		r.sendAppend(peer, batch{p.next, n, r.config().Witnesses.Has(peer)}, lastSent, out)
 		before := p.next
@@ -49,18 +47,6 @@ func (r *Raft) replicate(peer consensus.NodeID, lastSent *batch, out *consensus.
 		messages++
 	}
 	return messages
-}
-
-// stepBytesMax bounds the messages of one step. Beyond it, each follower gets only one more. A leader may have a long
-// backlog for all followers, and a host can check its limits only after the step.
-const stepBytesMax = 8 << 20
-
-// messageBytes returns the size of all messages of this step so far.
-func messageBytes(out *consensus.Effects) (size int) {
-	for i := range out.Messages {
-		size += len(out.Messages[i].Data)
-	}
-	return size
 }
 
 // batchSize returns how many entries from index i on fit into one message, but at least

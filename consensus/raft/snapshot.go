@@ -1,6 +1,10 @@
 package raft
 
-import "parley/consensus"
+import (
+	"slices"
+
+	"parley/consensus"
+)
 
 // snapshot is the state of a server after the entries up to an index (§7). The zero value is no snapshot.
 type snapshot struct {
@@ -31,7 +35,7 @@ func (s *snapshot) split() (members, state []byte, ok bool) {
 // withoutState returns the snapshot for a witness, which has no sessions and no state machine.
 func (s snapshot) withoutState() snapshot {
 	_, state, _ := s.split()
-	s.data = s.data[:len(s.data)-len(state)]
+	s.data = slices.Clone(s.data[:len(s.data)-len(state)]) // a copy, so that the state can be freed
 	return s
 }
 
@@ -85,7 +89,31 @@ func (r *Raft) compact(out *consensus.Effects) {
 }
 
 // CachedBytes implements consensus.Caching.
-func (r *Raft) CachedBytes() int { return r.keptBytes + r.sessions.Bytes() }
+func (r *Raft) CachedBytes() int {
+	size := r.keptBytes + r.sessions.Bytes() + len(r.incoming.data) + r.oldSnapshotBytes()
+	for i := range r.reads {
+		size += len(r.reads[i].command)
+	}
+	return size
+}
+
+// oldSnapshotBytes returns the size of the snapshots that a leader still sends, although it has taken a newer one.
+// Followers that get the same snapshot share its memory.
+func (r *Raft) oldSnapshotBytes() (size int) {
+	if r.snapshot.index == 0 {
+		return 0
+	}
+	largest := map[consensus.Index]int{} // the copy for a witness is smaller
+	for i := range r.progress {
+		if s := r.progress[i].snapshot; s != nil && s.index != r.snapshot.index {
+			largest[s.index] = max(largest[s.index], len(s.data))
+		}
+	}
+	for _, bytes := range largest {
+		size += bytes
+	}
+	return size
+}
 
 // noteCompacted notes up to which index the log is compacted.
 func (r *Raft) noteCompacted(out *consensus.Effects) {

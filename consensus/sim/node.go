@@ -86,7 +86,7 @@ func (n *node) detach() {
 	original := n.effects
 	n.effects = consensus.Effects{}
 	if n.writing {
-		copyEffects(&n.effects, &original)
+		n.effects.CopyFrom(&original)
 	}
 }
 
@@ -299,25 +299,4 @@ func (w *World) checkEffects(id consensus.NodeID, fx *consensus.Effects) error {
 		}
 	}
 	return nil
-}
-
-// copyEffects overwrites to with an independent copy of from.
-func copyEffects(to, from *consensus.Effects) {
-	to.Reset()
-	to.Write = append(to.Write, from.Write...)
-	to.Replace, to.Loose, to.Confirm = from.Replace, from.Loose, from.Confirm
-	for i, m := range from.Messages {
-		if i > 0 && sameMemory(m.Data, from.Messages[i-1].Data) {
-			to.Resend(m)
-		} else {
-			to.Send(m, append(to.Buffer(), m.Data...))
-		}
-	}
-	to.Timers = append(to.Timers, from.Timers...)
-	for _, r := range from.Replies {
-		to.Answer(r, r.Result)
-	}
-	to.Own = append(to.Own, from.Own...)
-	to.Notes = append(to.Notes, from.Notes...)
-	to.Failure = from.Failure
 }

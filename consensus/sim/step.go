@@ -93,7 +93,7 @@ func (w *World) Complete(work *Work, fx *consensus.Effects) error {
 	}
 	own := &w.node(work.Node).effects
 	if fx != own {
-		copyEffects(own, fx)
+		own.CopyFrom(fx)
 	}
 	w.finishWork(own)
 	return nil

@@ -116,16 +116,3 @@ func TestCommandsCountAsEffort(t *testing.T) {
 		t.Errorf("a slice applies up to %d commands", most)
 	}
 }
-
-// The requests that wait at a node of Paxos count as memory of the room.
-func TestWaitingRequestsCount(t *testing.T) {
-	r := playing(t, "engine synod\nnodes 3\nclients 32\npace 1000/s\nat 0s crash n2\nat 0s crash n3\n")
-	uncounted := func() int { return r.memory() - r.world.Held() - r.log.Len()*trace.EventSize }
-	before := uncounted()
-	for now := Second; r.log.Len() < 5000; now += Second {
-		r.Tick(now)
-	}
-	if more := uncounted() - before; more < 16<<10 {
-		t.Errorf("the requests of 32 clients count %d bytes", more)
-	}
-}

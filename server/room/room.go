@@ -221,10 +221,6 @@ func (r *Room) memory() int {
 	}
 	for i := range r.seats {
 		size += r.seats[i].inputBytes
-		// The World does not count these requests, because old recordings would end earlier.
-		if e, ok := r.host.Engine(r.seats[i].node).(interface{ WaitingRequests() int }); ok {
-			size += e.WaitingRequests() * consensus.CommandMax
-		}
 	}
 	for i := range r.earlier {
 		size += len(r.earlier[i].Script)
