@@ -39,13 +39,17 @@ type Copies struct {
 	roles          []consensus.RoleInfo
 	invariantIndex [copyInvariants]int
 	nodes          []copyNode
-	held           [consensus.ClientsMax]vector[holders] // by client and number
-	atRisk         []request                             // acknowledged, not lost, and perhaps not in all logs
-	checked        int                                   // so many of atRisk were found with a primary, and nothing has changed for them
-	shared         bool                                  // a clone also uses atRisk
-	entryNotes     uint32                                // Entry notes so far
-	writesVisited  int                                   // writes that reportLost has looked at so far; tests bound it
-	owner          *owner
+	held           vector[holders] // of each request, in the order in which they first appeared
+	heldCount      uint32
+	// heldIndex has the position in held plus 1, by client and request number. A script can choose numbers that are far
+	// apart, and each of them then costs a leaf. These leaves are small.
+	heldIndex     [consensus.ClientsMax]vector[uint32]
+	atRisk        []request // acknowledged, not lost, and perhaps not in all logs
+	checked       int       // so many of atRisk were found with a primary, and nothing has changed for them
+	shared        bool      // a clone also uses atRisk
+	entryNotes    uint32    // Entry notes so far
+	writesVisited int       // writes that reportLost has looked at so far; tests bound it
+	owner         *owner
 }
 
 // copyNode is the state of one node.
@@ -168,7 +172,12 @@ func (c *Copies) holders(r request) *holders {
 	if !r.client.IsClient() || r.seq == 0 || r.seq > IndexMax {
 		return nil
 	}
-	return c.held[r.client-consensus.ClientFirst].at(c.owner, r.seq)
+	index := &c.heldIndex[r.client-consensus.ClientFirst]
+	if index.get(r.seq) == 0 {
+		c.heldCount++
+		*index.at(c.owner, r.seq) = c.heldCount
+	}
+	return c.held.at(c.owner, index.get(r.seq)-1)
 }
 
 // markAtRisk adds a request to atRisk if it is acknowledged and not listed yet.
@@ -236,9 +245,9 @@ func (c *Copies) Clone() trace.Watcher {
 	d := *c
 	d.nodes = slices.Clone(c.nodes)
 	for _, x := range []*Copies{c, &d} {
-		x.owner, x.shared = new(owner), true
-		for i := range x.held {
-			x.held[i].shared = true
+		x.owner, x.shared, x.held.shared = new(owner), true, true
+		for i := range x.heldIndex {
+			x.heldIndex[i].shared = true
 		}
 		for i := range x.nodes {
 			x.nodes[i].log.shared = true

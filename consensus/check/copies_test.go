@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"runtime"
 	"testing"
 
 	"parley/consensus"
@@ -60,4 +61,20 @@ func TestCopiesFindsWhatIsBroken(t *testing.T) {
 
 		"events that make no sense": {story(role(0, leader), role(4, leader), follows(1, 4), has(0, 1), note(trace.Truncate, 1, 0), executed(1, 1, 1, 0), executed(1, 1, 1, 0)), ""},
 	})
+}
+
+// The disk of a script may have request numbers that are far apart.
+func TestSparseRequestNumbersCostLittle(t *testing.T) {
+	const entries = 1300
+	c := check.NewCopies(promising(check.Durability), 1)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for i := range uint32(entries) {
+		e := trace.Event{Kind: trace.Entry, Node: 1, Peer: consensus.Client(1 + int(i%32)), A: i + 1, B: 1 + i/32*64}
+		c.Observe(&e, func(trace.Event) {})
+	}
+	runtime.ReadMemStats(&after)
+	if each := (after.TotalAlloc - before.TotalAlloc) / entries; each > 1000 {
+		t.Errorf("each entry costs %d bytes", each)
+	}
 }

@@ -154,8 +154,10 @@ func TestCommandsInMemoryCountAsCached(t *testing.T) {
 	h.disks[2] = Disk{Promised: b(1, 3), Slots: []Slot{{Accepted: accepted}}}.Encode()
 	h.start(1)
 	h.start(2)
-	h.expire(1, ElectionTimer)
-	h.phase1(1, 2)
+	for range 2 { // the first ballot is too low
+		h.expire(1, ElectionTimer)
+		h.phase1(1, 2)
+	}
 	if got := cachedBytes(h); got < len(command) {
 		t.Errorf("a proposer caches %d bytes after a promise with a command of %d", got, len(command))
 	}

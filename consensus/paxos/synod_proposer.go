@@ -2,6 +2,7 @@ package paxos
 
 import (
 	"slices"
+	"sort"
 
 	"parley/consensus"
 )
@@ -38,12 +39,11 @@ const attemptsMax = 32
 // proposal returns the proposal of a slot, or nil. The pointer is valid until a proposal is
 // added or removed.
 func (s *synod) proposal(slot consensus.Index) *proposal {
-	for i := range s.proposals {
-		if s.proposals[i].slot == slot {
-			return &s.proposals[i]
-		}
+	i := sort.Search(len(s.proposals), func(i int) bool { return s.proposals[i].slot >= slot })
+	if i == len(s.proposals) || s.proposals[i].slot != slot {
+		return nil
 	}
-	return nil
+	return &s.proposals[i]
 }
 
 func (s *synod) dropProposal(slot consensus.Index) {
