@@ -100,9 +100,10 @@ func tuneRuntime(memory int64) (undo func()) {
 
 // openLinks returns the handler of short links. Without a data folder no links are kept.
 func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.Handler, err error) {
+	work := newWorkLimiter(o.clientWork, o.client)
 	c := links.Config{
 		Page: pages.File("index.html"), Embed: pages.File("embed.html"), Site: site.Content, Gzip: site.Gzip,
-		Address: o.address(), Client: o.client, Limit: &o.newLinks, Work: newWorkLimiter(o.clientWork, o.client).do,
+		Address: o.address(), Client: o.client, Limit: &o.newLinks, Work: work.do, OptionalWork: work.doIfAffordable,
 		Failed: func(err error) { log.Error("a request failed", "error", err) },
 	}
 	if o.data != "" {

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"time"
 
+	"parley/server/cputime"
 	"parley/server/limit"
 	"parley/server/visitor"
 )
@@ -34,7 +35,7 @@ const (
 func newWorkLimiter(share time.Duration, client func(*http.Request) string) *workLimiter {
 	return &workLimiter{
 		limit:  visitor.Limit{Burst: int(share / workUnit), Every: time.Minute * workUnit / share},
-		client: client, cpuTime: cpuTime, queue: limit.NewQueue(min(max(runtime.GOMAXPROCS(0)/2, 1), workMax)),
+		client: client, cpuTime: cputime.Measure, queue: limit.NewQueue(min(max(runtime.GOMAXPROCS(0)/2, 1), workMax)),
 	}
 }
 
@@ -55,4 +56,11 @@ func (w *workLimiter) do(r *http.Request, f func()) (wait time.Duration) {
 	}
 	w.limit.Spend(client, int(w.cpuTime(f)/workUnit))
 	return 0
+}
+
+// doIfAffordable calls f for a request without waiting for a turn, unless its visitor has no time left. f must be short.
+func (w *workLimiter) doIfAffordable(r *http.Request, f func()) {
+	if client := w.client(r); w.limit.Take(client) == 0 {
+		w.limit.Spend(client, int(w.cpuTime(f)/workUnit))
+	}
 }

@@ -111,14 +111,16 @@ func TestStrangersDoNotJumpTheQueue(t *testing.T) {
 	}
 }
 
-// TestCPUTime checks that computing takes the processor's time.
-func TestCPUTime(t *testing.T) {
-	n := 0
-	if d := cpuTime(func() {
-		for begun := time.Now(); time.Since(begun) < 50*time.Millisecond; {
-			n++
-		}
-	}); d <= 0 {
-		t.Errorf("counting to %d took %s", n, d)
+// Small answers are compressed at once, but only as long as their visitor has processor time.
+func TestOptionalWorkIsCharged(t *testing.T) {
+	w, now := newWorkLimiter(time.Second, visitor.ByConnection), time.Now()
+	w.limit.Now, w.queue = func() time.Time { return now }, limit.NewQueue(0)
+	w.cpuTime = func(f func()) time.Duration { f(); return 300 * time.Millisecond }
+	calls := 0
+	for range 10 {
+		w.doIfAffordable(requestFrom("192.0.2.1"), func() { calls++ })
+	}
+	if w.doIfAffordable(requestFrom("198.51.100.1"), func() { calls++ }); calls != 4+1 {
+		t.Errorf("%d calls were made, want 4 for the first visitor and 1 for the second", calls)
 	}
 }

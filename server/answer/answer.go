@@ -6,9 +6,9 @@ package answer
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
+	"fmt"
+	"hash/crc32"
 	"net/http"
 	"strconv"
 	"strings"
@@ -40,7 +40,7 @@ const (
 	JSON = "application/json"
 )
 
-// taggedMax is the size of the largest body with an entity tag. A request for one byte costs the hash of all of them.
+// taggedMax is the size of the largest body with an entity tag. A request for one byte costs the checksum of all of them.
 const taggedMax = 128 << 10
 
 // Serve answers with a body and its entity tag, or with 304 if the visitor has that body already. caching is the value
@@ -49,8 +49,8 @@ func Serve(w http.ResponseWriter, r *http.Request, mediaType string, body []byte
 	w.Header().Set("Content-Type", mediaType)
 	w.Header().Set("Cache-Control", caching)
 	if len(body) <= taggedMax {
-		sum := sha256.Sum256(body)
-		w.Header().Set("ETag", `"`+hex.EncodeToString(sum[:12])+`"`)
+		// The tag only tells the versions of one address apart. A checksum does that, and costs far less than a hash.
+		w.Header().Set("ETag", fmt.Sprintf(`"%x-%x"`, len(body), crc32.ChecksumIEEE(body)))
 	}
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }

@@ -45,6 +45,9 @@ type Config struct {
 	// Work calls f, which needs much processor time, or returns how long the visitor
 	// has to wait before the next try. If Work is nil, f is called at once.
 	Work func(r *http.Request, f func()) (wait time.Duration)
+	// OptionalWork calls f at once if the visitor has processor time left, and otherwise not at all. It must be set if
+	// Gzip is.
+	OptionalWork func(r *http.Request, f func())
 	// Failed gets the errors that concern the operator, such as a full disk. If it is nil, they are dropped.
 	Failed func(error)
 	// Client names the visitor who sent a request; nil: by the connection's address.

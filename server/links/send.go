@@ -35,7 +35,7 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request, mediaType string
 			switch {
 			case !answer.Accepts(r, "gzip"):
 			case len(body) <= largeAnswer:
-				compress()
+				h.c.OptionalWork(r, compress) // so a page never waits behind a picture
 			default:
 				if err := h.work(r, compress); err != nil {
 					return err

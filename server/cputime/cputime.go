@@ -1,0 +1,30 @@
+// Package cputime measures the processor time that a goroutine uses. The limits for visitors charge it to them.
+package cputime
+
+import (
+	"runtime"
+	"time"
+)
+
+// Stopwatch is a measurement in progress.
+type Stopwatch struct{ start time.Duration }
+
+// Start begins a measurement. The goroutine keeps its thread until it calls Stop, so it should not wait in between.
+func Start() Stopwatch {
+	runtime.LockOSThread()
+	return Stopwatch{threadTime()}
+}
+
+// Stop returns the processor time since Start. Call it once, in the goroutine that called Start.
+func (s Stopwatch) Stop() time.Duration {
+	defer runtime.UnlockOSThread()
+	return threadTime() - s.start
+}
+
+// Measure calls f, and returns the processor time that it took.
+func Measure(f func()) (used time.Duration) {
+	watch := Start()
+	defer func() { used = watch.Stop() }()
+	f()
+	return
+}
