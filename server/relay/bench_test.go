@@ -24,7 +24,6 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/server/room"
-	"parley/server/visitor"
 )
 
 // BenchmarkFanOut compares the relay with others that have the same fan-out: so many connections in rooms of five, each
@@ -213,7 +212,7 @@ func serveFan() {
 	for n := range 100 {
 		_ = store.Write(fanRoom(n), []byte(`{"Expires":1000000000000}`))
 	}
-	r, err := New(Config{Store: store, Client: visitor.ByConnection, Log: slog.New(slog.DiscardHandler), Limits: limits(func(l *Limits) { l.Client = 1000 })})
+	r, err := New(Config{Store: store, Client: func(r *http.Request) string { return "port " + r.RemoteAddr }, Log: slog.New(slog.DiscardHandler), Limits: limits(func(l *Limits) { l.Client = 1000 })})
 	if err != nil {
 		panic(err)
 	}

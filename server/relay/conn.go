@@ -114,12 +114,15 @@ func (c *conn) addQueued(bytes int) {
 	c.relay.queued.Add(int64(bytes))
 }
 
-// dropQueue empties the queue of a connection that is closing.
+// dropQueue empties the queue of a connection that is closing. A message that is being written counts until the writer
+// is done with it.
 func (c *conn) dropQueue() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	for i := range c.queue {
+		c.addQueued(-c.queue[i].size())
+	}
 	c.queue = nil
-	c.addQueued(-c.queuedBytes)
 }
 
 func (c *conn) waitingBytes() int {
@@ -181,7 +184,7 @@ func (c *conn) write(readerDone <-chan struct{}) {
 			return
 		}
 		slow.Reset(within)
-		if c.ws.Write(context.Background(), o.kind, o.data) != nil {
+		if c.writeMessage(o) != nil {
 			// The write may have failed because the tab was closed. So the reader gets time to find its close frame.
 			if slow.Stop(); !c.isClosing() {
 				_ = c.raw.SetReadDeadline(time.Now().Add(c.relay.config.Limits.CloseWithin))
@@ -189,11 +192,6 @@ func (c *conn) write(readerDone <-chan struct{}) {
 			}
 			return
 		}
-		c.relay.metrics.framesOut.Inc()
-		c.relay.metrics.bytesOut.Add(len(o.data))
-		c.mu.Lock()
-		c.addQueued(-min(o.size(), c.queuedBytes)) // the queue may have been dropped
-		c.mu.Unlock()
 		slow.Stop()
 		c.pace(len(o.data), readerDone)
 		if o.reportWritten {
@@ -202,10 +200,27 @@ func (c *conn) write(readerDone <-chan struct{}) {
 	}
 }
 
-// pace counts bytes that were written. After each whole piece it waits until the visitor may get more, or until cancel is
-// closed.
+// writeMessage writes a message that next has returned, and then stops counting its bytes.
+func (c *conn) writeMessage(o outgoing) error {
+	err := c.ws.Write(context.Background(), o.kind, o.data)
+	if err == nil {
+		c.relay.metrics.framesOut.Inc()
+		c.relay.metrics.bytesOut.Add(len(o.data))
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.addQueued(-o.size())
+	return err
+}
+
+// messageBytesMin is how many bytes a written message counts for at least, because each costs a system call. A class of
+// a hundred still gets 80 messages a second for each tab.
+const messageBytesMin = 2 << 10
+
+// pace counts a message of so many bytes that was written. After each whole piece it waits until the visitor may get more,
+// or until cancel is closed.
 func (c *conn) pace(bytes int, cancel <-chan struct{}) {
-	if c.pieceBytes += bytes; c.pieceBytes < room.PieceSize {
+	if c.pieceBytes += max(bytes, messageBytesMin); c.pieceBytes < room.PieceSize {
 		return
 	}
 	wait := c.relay.delayNextPiece(c.visitor, c.pieceBytes/room.PieceSize)

@@ -68,6 +68,10 @@ func (l *Limits) joinRate() limit.Rate { return limit.PerSecond(5, 2*l.Client) }
 // room.Effort, about one event. Rooms that do more share half of the processors, so the other rooms do not notice them.
 var effortRate = limit.PerSecond(20_000, 100_000)
 
+// timePerEffort is the processor time that counts as one unit of effort at least. An ordinary event takes about a
+// microsecond. So this matters only for work that the rules of a room do not count.
+const timePerEffort = 5 * time.Microsecond
+
 // spendEffort counts the work of a room. It reports whether the maker of the room has used up their share. Work beyond
 // the share is not counted, so the share is back soon after the work ends.
 func (r *Relay) spendEffort(maker limit.Visitor, effort int) (exhausted bool) {

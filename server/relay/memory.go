@@ -13,8 +13,9 @@ func (l *Limits) visitorMemory() int { return l.Memory / 4 }
 
 // roomConfig returns the configuration of a room. Its run ends well before the room is too large for its maker, since that
 // would end the room itself.
-func (l *Limits) roomConfig() room.Config {
-	c := room.Config{Limits: l.Room}
+func (r *Relay) roomConfig() room.Config {
+	l := &r.config.Limits
+	c := room.Config{Limits: l.Room, Clock: r.now}
 	c.Limits.Memory = min(c.Limits.Memory, l.visitorMemory()/4*3)
 	return c
 }
@@ -102,10 +103,12 @@ func (r *Relay) limitQueues() {
 	slices.SortFunc(behind, func(a, b *conn) int {
 		return cmp.Or(shares.Compare(b.visitor, a.visitor), waiting[b]-waiting[a])
 	})
+	remaining := shares.Total() // r.queued falls only when the writers have noticed the cut
 	for _, c := range behind {
-		if r.queued.Load() <= most/4*3 {
+		if int64(remaining) <= most/4*3 {
 			break
 		}
 		c.cut(room.CloseTooSlow)
+		remaining -= waiting[c]
 	}
 }

@@ -139,6 +139,18 @@ func TestQueuesAreShared(t *testing.T) {
 	}
 }
 
+// The writer of an aborted connection holds its message until the client reads it or the time is over.
+func TestAMessageCountsUntilItIsWritten(t *testing.T) {
+	socket, _ := net.Pipe()
+	c := &conn{relay: &Relay{config: Config{Limits: DefaultLimits()}}, raw: &meteredConn{Conn: socket}, wake: make(chan struct{}, 1)}
+	c.send(outgoing{data: make([]byte, 1000)})
+	c.send(outgoing{data: make([]byte, 50)})
+	beingWritten, _ := c.next()
+	if c.abort(&room.Closure{}); c.relay.queued.Load() != int64(beingWritten.size()) {
+		t.Errorf("%d bytes count, and the writer holds %d", c.relay.queued.Load(), beingWritten.size())
+	}
+}
+
 // A room counts for whoever has made it, not for whoever wakes it. Otherwise a stranger could wake the room of a class,
 // and end its run by using up their own memory.
 func TestWakingTakesNoRoomOver(t *testing.T) {

@@ -101,6 +101,24 @@ func TestEffortIsShared(t *testing.T) {
 	pupil.expect("a")
 }
 
+// Work that the rules do not count is charged by the processor time that it takes.
+func TestProcessorTimeCountsAsEffort(t *testing.T) {
+	r := newAwakeRooms(1000)
+	r.started, r.busyRooms = time.Now(), limit.NewQueue(1)
+	awake := r.open("192.0.2.1", 1, 1)
+	stop := awake.measure()
+	if stop(); awake.cpuTime <= 0 {
+		t.Errorf("the runner has measured %v", awake.cpuTime)
+	}
+	if awake.awaitTurn(0); awake.hasTurn {
+		t.Error("a room is busy after a moment of work")
+	}
+	awake.cpuTime = time.Minute
+	if awake.awaitTurn(0); !awake.hasTurn || awake.cpuTime != 0 {
+		t.Error("a room is not busy after a minute of work")
+	}
+}
+
 // A pupil behind the router of a class uses up the share of both. The class still goes before all heavy rooms.
 func TestALightRoomGoesFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -153,6 +171,13 @@ func TestPiecesAreLimited(t *testing.T) {
 		atOnce, further, other := waitFor("192.0.2.1", room.PieceRate.Burst), waitFor("192.0.2.1", 10), waitFor("198.51.100.1", 10)
 		if atOnce != 0 || further != time.Duration(10*room.PieceRate.Every) || other != 0 {
 			t.Errorf("a visitor waits %v for the first pieces and %v for ten more, and another one %v", atOnce, further, other)
+		}
+		c, begun := &conn{relay: r, visitor: limit.VisitorOf("192.0.2.1")}, time.Now()
+		for range room.PieceSize / messageBytesMin {
+			c.pace(1, nil)
+		}
+		if waited := time.Since(begun); waited != time.Duration(room.PieceRate.Every) {
+			t.Errorf("the same visitor waits %v for many tiny messages", waited)
 		}
 	})
 }

@@ -39,7 +39,7 @@ func (r *Relay) Create(_ context.Context, client, script string) (created roomht
 	for created.ID == "" || r.idOfCode(frame.Code(created.ID)) != "" { // two rooms rarely get the same short code
 		created = roomhttp.Created{ID: room.NewID(), Token: room.NewToken()}
 	}
-	rules, err := r.newRoom(r.config.Limits.roomConfig(), created.ID, script, created.Token, r.now())
+	rules, err := r.newRoom(r.roomConfig(), created.ID, script, created.Token, r.now())
 	if err != nil {
 		return created, &roomhttp.ScriptError{Why: err}
 	}

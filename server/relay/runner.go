@@ -13,6 +13,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"parley/server/cputime"
 	"parley/server/limit"
 	"parley/server/room"
 )
@@ -59,11 +60,12 @@ type runner struct {
 	emptySince  time.Time // when the last connection ended
 	entered     bool      // a room that nobody has entered is not stored, so it costs no disk
 	stored      bool
-	storeMemory int          // bytes that the Memory store holds for this room
-	effort      int          // rules.Effort when it was counted last
-	written     int          // bytes stored since the effort was counted
-	ownEffort   limit.Bucket // this room's recent effort; the busy room with the least goes first
-	hasTurn     bool         // it has entered Relay.busyRooms
+	storeMemory int           // bytes that the Memory store holds for this room
+	effort      int           // rules.Effort when it was counted last
+	written     int           // bytes stored since the effort was counted
+	cpuTime     time.Duration // processor time that the rules have used since then
+	ownEffort   limit.Bucket  // this room's recent effort; the busy room with the least goes first
+	hasTurn     bool          // it has entered Relay.busyRooms
 }
 
 // event is something that has happened to a connection.
@@ -150,8 +152,8 @@ func (r *runner) run() {
 // other such rooms are at work. The room that has done least goes first, so a class hardly waits for a heavy room with the
 // same maker.
 func (r *runner) awaitTurn(effort int) {
-	spent := effort - r.effort + r.written/room.BytesPerEffort
-	r.effort, r.written = effort, 0
+	spent := max(effort-r.effort, int(r.cpuTime/timePerEffort)) + r.written/room.BytesPerEffort
+	r.effort, r.written, r.cpuTime = effort, 0, 0
 	r.ownEffort.Spend(int64(r.relay.now()), effortRate, spent)
 	r.hasTurn = r.relay.spendEffort(r.entry.Maker, spent) && r.relay.busyRooms.Enter(func() int64 { return int64(r.ownEffort) }, r.evicted)
 }
@@ -175,11 +177,14 @@ func (r *runner) reportMemory(bytes int) {
 	}
 }
 
-// countAllocations calls the rules, and notes what the program allocates meanwhile.
-func (r *runner) countAllocations(work func()) {
-	before := totalAllocated()
-	work()
-	r.newlyAllocated.Add(int64(totalAllocated() - before))
+// measure begins to measure what the rules really cost: processor time, and the bytes that the program allocates
+// meanwhile. The function that it returns ends the measurement.
+func (r *runner) measure() (stop func()) {
+	allocated, watch := totalAllocated(), cputime.Start()
+	return func() {
+		r.cpuTime += watch.Stop()
+		r.newlyAllocated.Add(int64(totalAllocated() - allocated))
+	}
 }
 
 // restore makes the rules from the stored room. If that fails, it returns how to close the connections.
@@ -187,17 +192,18 @@ func (r *runner) restore() *room.Closure {
 	r.awaitTurn(0)
 	s, record, err := r.relay.readRoom(r.entry.id)
 	if err == nil {
-		c, allocated := r.relay.config.Limits.roomConfig(), totalAllocated()
+		c, stopMeasuring := r.relay.roomConfig(), r.measure()
 		c.Restoring = func(effort, memory int) bool {
-			r.newlyAllocated.Add(int64(totalAllocated() - allocated))
+			stopMeasuring()
 			r.reportMemory(memory)
 			r.endTurn()
 			r.awaitTurn(effort)
-			allocated = totalAllocated()
+			stopMeasuring = r.measure()
 			return !isClosed(r.evicted)
 		}
 		r.written = len(record)
 		r.rules, err = r.relay.restoreRoom(c, r.entry.id, record, r.relay.now())
+		stopMeasuring()
 	}
 	switch {
 	case err != nil && isClosed(r.evicted):
@@ -235,20 +241,7 @@ func (r *runner) untilNextStep() time.Duration {
 // step passes the waiting events to the rules, and carries out what follows. It returns nil if the room stays awake,
 // and otherwise how to close its connections.
 func (r *runner) step(first *event) *room.Closure {
-	r.countAllocations(func() {
-		bound := r.rules.Effort() + room.SliceEffort
-		if first != nil {
-			r.handle(*first)
-		}
-		for range batchMax - 1 {
-			if r.rules.Effort() >= bound || !r.handleWaiting() {
-				break
-			}
-		}
-		if at, ok := r.rules.Next(); ok && at <= r.relay.now() {
-			r.rules.Tick(r.relay.now())
-		}
-	})
+	r.runRules(first)
 	r.reportMemory(r.rules.Stats().Memory)
 	r.relay.mu.Lock()
 	removed, empty, eviction := r.relay.rooms[r.entry.id] != r.entry, r.entry.connections == 0, r.eviction
@@ -277,6 +270,24 @@ func (r *runner) step(first *event) *room.Closure {
 		r.emptySince = time.Now() // it is tried again later
 	}
 	return nil
+}
+
+// runRules lets the rules work for one slice: on the first event, which may be nil, on those that wait, and on what is due.
+func (r *runner) runRules(first *event) {
+	stopMeasuring := r.measure()
+	defer stopMeasuring()
+	effortEnd, deadline := r.rules.Effort()+room.SliceEffort, r.relay.now()+room.SliceTime
+	if first != nil {
+		r.handle(*first)
+	}
+	for range batchMax - 1 {
+		if r.rules.Effort() >= effortEnd || r.relay.now() >= deadline || !r.handleWaiting() {
+			break
+		}
+	}
+	if at, ok := r.rules.Next(); ok && at <= r.relay.now() {
+		r.rules.Tick(r.relay.now())
+	}
 }
 
 // handleWaiting handles the next event, and returns false if none waits.

@@ -28,6 +28,24 @@ const (
 	actionEffort = 64
 )
 
+// SliceTime is the real time after which a room returns to its relay, even if it has counted little effort. So work that
+// the effort misses does not hold up other rooms. It needs Config.Clock.
+const SliceTime = 5 * Millisecond
+
+// workSlice is the work that a room does before it returns to its relay.
+type workSlice struct {
+	effortEnd int
+	deadline  Moment
+}
+
+func (r *Room) beginSlice() workSlice {
+	return workSlice{effortEnd: r.Effort() + SliceEffort, deadline: r.config.readClock() + SliceTime}
+}
+
+func (r *Room) sliceIsOver(s workSlice) bool {
+	return r.Effort() >= s.effortEnd || r.config.readClock() >= s.deadline
+}
+
 // Effort returns how much the room has done since it was made or restored.
 func (r *Room) Effort() int { return r.pastEffort + r.run.effort() + r.sentBytes/sentBytesPerEffort }
 

@@ -95,6 +95,20 @@ func playing(t *testing.T, script string) *Room {
 	return r
 }
 
+// A slice ends on time, however little effort it has counted.
+func TestASliceEndsOnTime(t *testing.T) {
+	r := playing(t, "nodes 5\nclients 8\npace 1000/s\n")
+	var clock Moment
+	r.config.Clock = func() Moment { clock += SliceTime / 4; return clock }
+	for now := Second; now < 10*Second; now += Second {
+		before := r.Effort()
+		r.Tick(now)
+		if next, _ := r.Next(); r.Effort()-before > SliceEffort/4 || now > Second && next > now {
+			t.Fatalf("a slow room has spent %d effort in one call, and wants the next call after %d ns", r.Effort()-before, next-now)
+		}
+	}
+}
+
 // A slice has few commands if each of them may look at a large state.
 func TestCommandsCountAsEffort(t *testing.T) {
 	script := "nodes 1\nmachine files\nclients 32\nlatency 1ms jitter 0ms\n"

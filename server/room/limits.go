@@ -26,8 +26,19 @@ type Config struct {
 	// Restoring is called after each slice of work while a room is restored, with its Effort and its estimated memory so far.
 	// It returns false to give up for lack of memory. It may be nil.
 	Restoring func(effort, memory int) bool
+	// Clock returns the real time while the room works. It decides only where slices of work end, never what happens in
+	// a run. It is nil on Cloudflare, where the clock stands still during a call.
+	Clock func() Moment
 	// Limits bound a room. The zero value means DefaultLimits.
 	Limits Limits
+}
+
+// readClock returns the time of Clock, or 0 if there is none.
+func (c *Config) readClock() Moment {
+	if c.Clock == nil {
+		return 0
+	}
+	return c.Clock()
 }
 
 // Limits bound what members may take of a room.

@@ -140,18 +140,19 @@ func (r *Room) replayRun(rec *record) error {
 		step = r.replayTape(rec, checkDigest)
 	}
 	checkDigest()
-	for bound := SliceEffort; step(); {
+	for slice := r.beginSlice(); step(); {
 		if n := len(r.actions); n < len(places) && r.world.Done() == places[n]+1 {
 			r.recordAction(rec.Actions[n].Did, r.log.Len())
 		}
 		r.drainEvents()
 		checkDigest()
-		if r.Effort() < bound {
+		if !r.sliceIsOver(slice) {
 			continue
 		}
-		if bound = r.Effort() + SliceEffort; r.tooLargeToRestore() {
+		if r.tooLargeToRestore() {
 			return ErrLarge
 		}
+		slice = r.beginSlice()
 	}
 	r.world.RunUntil(rec.Horizon, 0)
 	r.drainEvents()

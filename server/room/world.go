@@ -26,14 +26,14 @@ func (r *Room) runWorld(now Moment) {
 	if !r.begun() {
 		return
 	}
-	for bound := r.Effort() + SliceEffort; ; {
+	for slice := r.beginSlice(); ; {
 		if r.work == nil && !r.advance(now) {
 			break // nothing is due
 		}
 		if r.work != nil && !r.completeWork(now) {
 			break // a tab has to answer first
 		}
-		if r.Effort() >= bound {
+		if r.sliceIsOver(slice) {
 			r.unfinished = true
 			break
 		}
