@@ -109,7 +109,7 @@ func (r *Raft) oldSnapshotBytes() (size int) {
 			largest[s.index] = max(largest[s.index], len(s.data))
 		}
 	}
-	for _, bytes := range largest {
+	for _, bytes := range largest { // any order: it is a sum
 		size += bytes
 	}
 	return size
