@@ -79,8 +79,8 @@ func TestEffectsReuseTheirMemory(t *testing.T) {
 			b := append(out.Buffer(), "a message of some length"...)
 			out.Send(consensus.Message{To: consensus.NodeID(i)}, b)
 			out.Answer(consensus.Reply{}, b[:4])
-			out.Set(0, 1)
-			out.Cancel(1)
+			out.SetTimer(0, 1)
+			out.CancelTimer(1)
 			out.Fire(1, 2, 3, 4, 5, 6, 7, 8)
 		}
 		out.Write = append(out.Write, "written"...)
@@ -146,8 +146,8 @@ func TestFireAndTimers(t *testing.T) {
 	if out.Reset(); out.Failure.Kind != consensus.NoFailure {
 		t.Error("a failure outlasts its step")
 	}
-	out.Set(1, 50)
-	out.Cancel(2)
+	out.SetTimer(1, 50)
+	out.CancelTimer(2)
 	if !slices.Equal(out.Timers, []consensus.TimerChange{{Timer: 1, After: 50}, {Timer: 2, After: -1}}) {
 		t.Errorf("got %v", out.Timers)
 	}
@@ -218,7 +218,7 @@ func TestSessionsApplyOnce(t *testing.T) {
 			}
 			for i, w := range worlds {
 				for c := 1; c <= 5; c++ {
-					if got, want := w.sessions.Last(consensus.Client(c)), w.last[consensus.Client(c)].seq; got != want {
+					if got, want := w.sessions.LastSeq(consensus.Client(c)), w.last[consensus.Client(c)].seq; got != want {
 						t.Fatalf("world %d: last request of C%d is %d, want %d", i, c, got, want)
 					}
 				}
@@ -269,7 +269,7 @@ func TestSessionsAreSavedAndLoaded(t *testing.T) {
 		bad = append(bad, saved[:cut])
 	}
 	for _, b := range bad {
-		if _, ok := other.Load(b); ok || other.Last(consensus.Client(1)) != 9 {
+		if _, ok := other.Load(b); ok || other.LastSeq(consensus.Client(1)) != 9 {
 			t.Errorf("%v was loaded, or changed something", b)
 		}
 	}

@@ -6,12 +6,12 @@
 // generator, so the same inputs give the same effects on every platform.
 //
 // A host runs engines: the simulated World of package sim, a tab in a live room, or a test.
-// Every host keeps three promises:
+// Every host follows three rules:
 //
 //  1. It gives an engine one input at a time, and handles all effects before the next input.
 //  2. It appends Effects.Write to the node's disk and waits until that is durable. Only then
-//     do the other effects leave the node, unless Effects.Loose is set. The node gets no
-//     input while it waits. If Effects.Confirm is set, InputDurable follows the write.
+//     do the other effects leave the node, unless Effects.AsyncWrite is set. The node gets
+//     no input while it waits. If Effects.Confirm is set, InputDurable follows the write.
 //  3. After a crash it creates a new engine and starts it (InputStart) with the durable bytes
 //     of the disk. The last write may be torn.
 //
@@ -25,17 +25,17 @@
 //	effects.go     the results of a step
 //	protocol.go    the description of an algorithm
 //	machine.go     state machines, and their descriptions
-//	service.go     what clients of a machine write to a service outside the cluster
+//	service.go     writes to a service outside the cluster, with fencing tokens
 //	session.go     each request is applied once, even if a client repeats it
 //	lessor.go      deadlines in the state of a machine
 //	quorum.go      the sizes of quorums
 //	membership.go  configurations: voters, learners and witnesses
-//	operation.go   what an operator asks of a cluster
+//	operation.go   an operator's requests, such as adding a member
 //	lie.go         the ways in which a node can lie, and algorithms that tolerate that
 //	ids.go         names of nodes and clients, and sets of nodes
 //	time.go        moments and durations
 //	term.go        terms and ballots as people read them
-//	fields.go      what an engine or a machine shows of its state
+//	fields.go      the state of an engine or a machine, as names and values
 //	sentence.go    sentences with placeholders
 //	words.go       concepts that algorithms have different names for
 //	rand.go        random numbers with a seed

@@ -9,24 +9,24 @@ type Effects struct {
 	Write []byte
 	// Replace says that Write replaces the contents of the disk.
 	Replace bool
-	// Loose lets the other effects leave at once, while the host writes in the background. Loose without Confirm means
+	// AsyncWrite lets the other effects leave at once, while the host writes in the background. Without Confirm, it means
 	// that the engine's rule to write first is off.
-	Loose bool
+	AsyncWrite bool
 	// Confirm asks the host for an InputDurable when the write is durable.
 	Confirm bool
 
 	Messages []Message
 	Timers   []TimerChange
 	Replies  []Reply
-	// Own are commands that the node proposes itself (see Lessor). The host shows them.
-	Own []Request
+	// SelfProposed are commands that the node proposes itself (see Lessor). The host shows them.
+	SelfProposed []Request
 	// Notes record, in order, which variables changed and which rules fired.
 	Notes []Note
 	// Failure says that an own engine (see package guest) could not finish the step. Then the step has no other
 	// effects.
 	Failure Failure
 
-	data      []byte // arena of Messages' Data and Replies' Result
+	arena     []byte // holds the Data of Messages and the Result of Replies
 	lastData  []byte // of the last Send, for Resend
 	sentBytes int    // in Messages and Replies; each message of a broadcast counts
 }
@@ -54,25 +54,25 @@ const (
 // Reset empties the effects and keeps their memory, unless it is large. The next step overwrites
 // slices that were taken from them.
 func (e *Effects) Reset() {
-	if cap(e.Write)+cap(e.data) > keptBytesMax || len(e.Notes) > keptNotesMax {
+	if cap(e.Write)+cap(e.arena) > reusedBytesMax || len(e.Notes) > reusedNotesMax {
 		*e = Effects{}
 		return
 	}
-	e.Write, e.Replace, e.Loose, e.Confirm = e.Write[:0], false, false, false
+	e.Write, e.Replace, e.AsyncWrite, e.Confirm = e.Write[:0], false, false, false
 	e.Messages, e.Timers = e.Messages[:0], e.Timers[:0]
-	e.Replies, e.Own, e.Notes, e.data = e.Replies[:0], e.Own[:0], e.Notes[:0], e.data[:0]
+	e.Replies, e.SelfProposed, e.Notes, e.arena = e.Replies[:0], e.SelfProposed[:0], e.Notes[:0], e.arena[:0]
 	e.Failure.Kind, e.lastData, e.sentBytes = NoFailure, nil, 0
 }
 
-// CopyFrom overwrites e with a copy of other that shares no memory with it, except for the commands in Own.
+// CopyFrom overwrites e with a copy of other that shares no memory with it, except for the commands in SelfProposed.
 func (e *Effects) CopyFrom(other *Effects) {
 	e.Reset()
 	e.Write = append(e.Write, other.Write...)
-	e.Replace, e.Loose, e.Confirm = other.Replace, other.Loose, other.Confirm
+	e.Replace, e.AsyncWrite, e.Confirm = other.Replace, other.AsyncWrite, other.Confirm
 	for i := range other.Messages {
 		m := &other.Messages[i]
 		if !bytes.Equal(m.Data, e.lastData) { // the messages of a broadcast share their data
-			e.lastData = e.keep(m.Data)
+			e.lastData = e.storeInArena(m.Data)
 		}
 		e.addMessage(m, e.lastData)
 	}
@@ -80,7 +80,7 @@ func (e *Effects) CopyFrom(other *Effects) {
 	for _, r := range other.Replies {
 		e.addReply(r, r.Result)
 	}
-	e.Own = append(e.Own, other.Own...)
+	e.SelfProposed = append(e.SelfProposed, other.SelfProposed...)
 	e.Notes = append(e.Notes, other.Notes...)
 	e.Failure = other.Failure
 }
@@ -98,8 +98,8 @@ func (e *Effects) drops(data []byte) bool { return len(data) > CommandMax && e.O
 
 // Bounds of the memory that Reset keeps.
 const (
-	keptBytesMax = 64 << 10
-	keptNotesMax = 2048
+	reusedBytesMax = 64 << 10
+	reusedNotesMax = 2048
 )
 
 // Buffer returns memory for the encoding of a message. Append the encoding and pass the
@@ -109,25 +109,25 @@ const (
 //	b = append(b, …)
 //	out.Send(m, b)
 func (e *Effects) Buffer() []byte {
-	if cap(e.data)-len(e.data) < bufferMin {
-		e.grow(0)
+	if cap(e.arena)-len(e.arena) < bufferMin {
+		e.growArena(0)
 	}
-	return e.data[len(e.data):]
+	return e.arena[len(e.arena):]
 }
 
 // bufferMin is the smallest capacity that Buffer returns, in bytes.
 const bufferMin = 64
 
-// grow allocates a new arena with room for n bytes, at least twice as large as the old one. Soon one arena is
+// growArena allocates a new arena with room for n bytes, at least twice as large as the old one. Soon one arena is
 // large enough for a whole step. Slices of the old arena stay valid.
-func (e *Effects) grow(n int) {
-	e.data = make([]byte, 0, max(2*cap(e.data), 2*n, 16*bufferMin))
+func (e *Effects) growArena(size int) {
+	e.arena = make([]byte, 0, max(2*cap(e.arena), 2*size, 16*bufferMin))
 }
 
 // Send adds message m with data that was appended to Buffer. See OverBudget for its limit.
 func (e *Effects) Send(m Message, data []byte) {
 	if e.lastData = data; !e.drops(data) {
-		e.lastData = e.keep(data)
+		e.lastData = e.storeInArena(data)
 		e.addMessage(&m, e.lastData)
 	}
 }
@@ -161,34 +161,34 @@ func (e *Effects) Answer(r Reply, result []byte) {
 }
 
 func (e *Effects) addReply(r Reply, result []byte) {
-	r.Result = e.keep(append(e.Buffer(), result...))
+	r.Result = e.storeInArena(append(e.Buffer(), result...))
 	e.Replies = append(e.Replies, r)
 	e.sentBytes += len(result)
 }
 
-// keep makes b a part of the arena. This costs nothing if b was appended to Buffer and
+// storeInArena makes b a part of the arena. This costs nothing if b was appended to Buffer and
 // still fits. Otherwise b is copied.
-func (e *Effects) keep(b []byte) []byte {
-	start, end := len(e.data), len(e.data)+len(b)
-	if end > cap(e.data) {
-		e.grow(len(b))
+func (e *Effects) storeInArena(b []byte) []byte {
+	start, end := len(e.arena), len(e.arena)+len(b)
+	if end > cap(e.arena) {
+		e.growArena(len(b))
 		start, end = 0, len(b)
 	}
-	e.data = e.data[:end]
-	kept := e.data[start:end:end]
-	if len(b) > 0 && &kept[0] != &b[0] {
-		copy(kept, b)
+	e.arena = e.arena[:end]
+	stored := e.arena[start:end:end]
+	if len(b) > 0 && &stored[0] != &b[0] {
+		copy(stored, b)
 	}
-	return kept
+	return stored
 }
 
-// Set starts or restarts a timer.
-func (e *Effects) Set(t TimerID, after Duration) {
+// SetTimer starts or restarts a timer.
+func (e *Effects) SetTimer(t TimerID, after Duration) {
 	e.Timers = append(e.Timers, TimerChange{t, after})
 }
 
-// Cancel stops a timer.
-func (e *Effects) Cancel(t TimerID) { e.Timers = append(e.Timers, TimerChange{t, -1}) }
+// CancelTimer stops a timer.
+func (e *Effects) CancelTimer(t TimerID) { e.Timers = append(e.Timers, TimerChange{t, -1}) }
 
 // Note adds a note.
 func (e *Effects) Note(n Note) {
@@ -236,11 +236,11 @@ const (
 	NoteProgress                     // this leader's next index for Peer is A, its match index B
 	NoteCompact                      // the entries up to index A now live in a snapshot
 	NoteMembers                      // A-D: set Sub of the node's Membership (see Membership.Sets); Term: the index of its entry
-	noteKinds
+	noteKindEnd
 )
 
 // Valid reports whether k is one of the kinds above.
-func (k NoteKind) Valid() bool { return k >= NoteRule && k < noteKinds }
+func (k NoteKind) Valid() bool { return k >= NoteRule && k < noteKindEnd }
 
 // Note records that a variable of the node changed, or that a rule fired.
 type Note struct {
@@ -272,11 +272,11 @@ func (e *Effects) Fire(r RuleID, outcome uint8, peer NodeID, term Term, numbers 
 	}
 }
 
-// Tally notes which nodes have granted this node a vote, a promise or an acceptance.
-func (e *Effects) Tally(granted NodeSet) { e.noteSet(Note{Kind: NoteTally}, granted) }
+// NoteTally notes which nodes have granted this node a vote, a promise or an acceptance.
+func (e *Effects) NoteTally(granted NodeSet) { e.noteSet(Note{Kind: NoteTally}, granted) }
 
-// Members notes the configuration that is in force at this node, and the index of the entry that holds it.
-func (e *Effects) Members(m *Membership, i Index) {
+// NoteMembers notes the configuration that is in force at this node, and the index of the entry that holds it.
+func (e *Effects) NoteMembers(m *Membership, i Index) {
 	for sub, set := range m.Sets() {
 		e.noteSet(Note{Kind: NoteMembers, Sub: uint8(sub), Term: Term(i)}, *set)
 	}

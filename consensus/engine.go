@@ -178,18 +178,18 @@ type Field struct {
 
 // State is the visible state of an engine.
 type State struct {
-	Role     uint8 // index into Protocol.Roles
-	Term     Term
-	Vote     NodeID
-	Leader   NodeID // the leader that this node knows, or None
-	Commit   Index
-	Applied  Index
-	First    Index      // index of Entries[0]; 1 unless the beginning was compacted
-	Entries  []Entry    // read-only
-	Chosen   []Index    // slots known to be chosen beyond Commit, ascending (Paxos); read-only
-	Fields   []Field    // every variable, in the paper's terms
-	Progress []Progress // a leader's view of each follower; read-only
-	Machine  []Field
+	Role       uint8 // index into Protocol.Roles
+	Term       Term
+	Vote       NodeID
+	Leader     NodeID // the leader that this node knows, or None
+	Commit     Index
+	Applied    Index
+	FirstIndex Index      // index of Entries[0]; 1 unless the beginning was compacted
+	Entries    []Entry    // read-only
+	Chosen     []Index    // slots known to be chosen beyond Commit, ascending (Paxos); read-only
+	Fields     []Field    // every variable, in the paper's terms
+	Progress   []Progress // a leader's view of each follower; read-only
+	Machine    []Field
 }
 
 // Entry is an entry of a log (Raft) or the value of a slot (Paxos).

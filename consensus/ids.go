@@ -19,8 +19,8 @@ const (
 	ClientFirst NodeID = 128
 	// ClientsMax is the largest number of clients of a run.
 	ClientsMax = 32
-	// Clock is the client of the commands that a leader proposes when a deadline has passed. Request.Seq is then the ID
-	// of the deadline. See Lessor.
+	// Clock takes the place of the client in the commands that a leader proposes when a deadline has passed.
+	// Request.Seq is then the ID of the deadline. See Lessor.
 	Clock = ClientFirst + ClientsMax
 	// Service is a service outside the cluster that clients write to; see ServiceInfo.
 	Service = Clock + 1
@@ -51,7 +51,7 @@ func (id NodeID) String() string {
 	return "N" + strconv.Itoa(int(id))
 }
 
-// NodeSet is a set of nodes 1 to NodesMax; the zero value is empty.
+// NodeSet is a set of nodes 1 to NodesMax; the zero value is empty. Node id is bit id%64 of word id/64.
 type NodeSet [2]uint64
 
 // SetOf returns the set of the given nodes.
@@ -100,11 +100,11 @@ func (s NodeSet) Intersect(t NodeSet) NodeSet { return NodeSet{s[0] & t[0], s[1]
 // Minus returns the nodes that are in s and not in t.
 func (s NodeSet) Minus(t NodeSet) NodeSet { return NodeSet{s[0] &^ t[0], s[1] &^ t[1]} }
 
-// Masked returns the nodes of s whose bit is set in mask: 1 for N1, 2 for N2, 4 for N3 and so on. If the mask names
-// none of them, it returns s.
+// Masked returns the nodes of s whose bit is set in mask: 1 for N1, 2 for N2, 4 for N3 and so on. If the mask
+// selects none of them, it returns s.
 func (s NodeSet) Masked(mask int64) NodeSet {
-	if named := s.Intersect(NodeSet{uint64(mask) << 1}); named.Len() > 0 {
-		return named
+	if selected := s.Intersect(NodeSet{uint64(mask) << 1}); selected.Len() > 0 {
+		return selected
 	}
 	return s
 }

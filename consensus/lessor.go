@@ -3,8 +3,8 @@ package consensus
 import "strconv"
 
 // Timed is a Machine whose state has deadlines, for example of a key, a lease or a session. It never reads a clock,
-// because the clocks of replicas differ. A command in the log ends a deadline. So every replica ends it at the same
-// index.
+// because the clocks of replicas differ. Instead, a command in the log makes a deadline expire, so it expires at the
+// same index on every replica.
 type Timed interface {
 	Machine
 	// Deadlines returns the deadlines whose ID is greater than after, in ascending order. The slice is valid until the
@@ -16,8 +16,8 @@ type Timed interface {
 type Deadline struct {
 	// ID counts the deadlines of a machine from 1. An ID is never used again, so a renewal gets a new one.
 	ID      uint32
-	After   Duration // the time from its start to its end
-	Subject string   // the name of the key, lease or session that ends; one word
+	TTL     Duration // the time to live, counted from the creation of the deadline
+	Subject string   // the name of the key, lease or session that expires; one word
 }
 
 // String returns the word that names the deadline in a command: "x@17".
@@ -32,27 +32,27 @@ type Lessor struct {
 	Timer TimerID // the timer that the engine reserves for the lessor
 	Rule  RuleID  // the engine's TimeRule
 
-	leads     bool
-	lastKnown uint32 // the ID of the newest deadline that was added to waits
-	waits     []wait // ascending by ID
-	timerRuns bool
-	expiry    Time // when the timer expires
+	isLeader     bool
+	newestID     uint32 // the ID of the newest deadline that was added to waits
+	waits        []wait // ascending by ID
+	timerRunning bool
+	timerExpiry  Time // on the node's clock
 }
 
-// wait is a deadline and when it passes, on the node's clock.
+// wait is a deadline that the leader waits for. Its time is on the node's clock.
 type wait struct {
-	id uint32
-	at Time
+	deadlineID uint32
+	dueAt      Time
 }
 
-// passedMax is the largest number of commands that HandleTimer returns. If more deadlines have passed, the timer
-// expires again at once.
-const passedMax = 32
+// expireBatchMax is the largest number of commands that HandleTimer returns. If more deadlines have passed, the
+// timer expires again at once.
+const expireBatchMax = 32
 
 // The outcomes of a TimeRule.
 const (
-	timePassed uint8 = iota
-	timeTaken
+	outcomeExpired uint8 = iota
+	outcomeTakenOver
 )
 
 // TimeRule returns the rule of an engine that has a Lessor.
@@ -61,8 +61,8 @@ func TimeRule(id string) Rule {
 		ID: id, Title: "Time goes through the log", Source: "Gray and Cheriton, Leases, SOSP 1989; the lessor of etcd",
 		Description: "Time enters the state machine only through the log. The node that leads waits for a deadline on its own clock and then proposes a command that ends it. A new leader waits the whole time again.",
 		Sentences: []string{
-			timePassed: "{node} proposes to end deadline {a}: its time is over on the clock of {node}.",
-			timeTaken:  "{node} takes over the deadlines of the state machine, {a} in all, and waits the whole time for each again.",
+			outcomeExpired:   "{node} proposes to end deadline {a}: its time is over on the clock of {node}.",
+			outcomeTakenOver: "{node} takes over the deadlines of the state machine, {a} in all, and waits the whole time for each again.",
 		},
 	}
 }
@@ -70,14 +70,14 @@ func TimeRule(id string) Rule {
 // DeadlineTimer describes the timer of a Lessor.
 var DeadlineTimer = TimerInfo{Name: "deadline", Description: "When it expires, the node proposes to end what the state machine keeps only for a time."}
 
-// Update starts to wait for the new deadlines of the machine, and sets the timer. It waits only if leads is set, and
-// forgets all waits otherwise. It adds delay to each wait.
-func (l *Lessor) Update(m Machine, leads bool, term Term, now Time, delay Duration, out *Effects) {
-	if !leads {
-		if l.timerRuns {
-			out.Cancel(l.Timer)
+// Update starts to wait for the new deadlines of the machine, and sets the timer. It waits only if isLeader is set,
+// and forgets all waits otherwise. It adds delay to each wait.
+func (l *Lessor) Update(m Machine, isLeader bool, term Term, now Time, delay Duration, out *Effects) {
+	if !isLeader {
+		if l.timerRunning {
+			out.CancelTimer(l.Timer)
 		}
-		if l.leads {
+		if l.isLeader {
 			*l = Lessor{Timer: l.Timer, Rule: l.Rule}
 		}
 		return
@@ -86,73 +86,74 @@ func (l *Lessor) Update(m Machine, leads bool, term Term, now Time, delay Durati
 	if !ok {
 		return
 	}
-	added := timed.Deadlines(l.lastKnown)
-	if len(added) > 0 && !l.leads {
-		out.Fire(l.Rule, timeTaken, None, term, uint32(len(added)))
+	added := timed.Deadlines(l.newestID)
+	if len(added) > 0 && !l.isLeader {
+		out.Fire(l.Rule, outcomeTakenOver, None, term, uint32(len(added)))
 	}
-	l.leads = true
+	l.isLeader = true
 	for i := range added {
-		l.waits = append(l.waits, wait{added[i].ID, now + added[i].After + delay})
-		l.lastKnown = added[i].ID
+		l.waits = append(l.waits, wait{added[i].ID, now + added[i].TTL + delay})
+		l.newestID = added[i].ID
 	}
 	l.setTimer(len(added), now, out)
-	if len(l.waits) > 2*passedMax && len(added) > 0 && len(l.waits) > 2*len(timed.Deadlines(0)) {
-		l.removeWaits(timed, 0, 0) // Most waits belong to deadlines that are gone.
+	mostlyObsolete := len(l.waits) > 2*expireBatchMax && len(added) > 0 && len(l.waits) > 2*len(timed.Deadlines(0))
+	if mostlyObsolete {
+		l.removeWaits(timed, 0, 0) // With a limit of 0, it removes only the waits for deadlines that are gone.
 	}
 }
 
 // setTimer sets the timer to the earliest wait. A running timer already covers all but the waits that were just added.
-func (l *Lessor) setTimer(added int, now Time, out *Effects) {
+func (l *Lessor) setTimer(addedCount int, now Time, out *Effects) {
 	unchecked := l.waits
-	if l.timerRuns {
-		unchecked = l.waits[len(l.waits)-added:]
+	if l.timerRunning {
+		unchecked = l.waits[len(l.waits)-addedCount:]
 	}
-	next, found := l.expiry, l.timerRuns
+	next, found := l.timerExpiry, l.timerRunning
 	for _, w := range unchecked {
-		if !found || w.at < next {
-			next, found = w.at, true
+		if !found || w.dueAt < next {
+			next, found = w.dueAt, true
 		}
 	}
-	if found && (!l.timerRuns || next != l.expiry) {
-		l.timerRuns, l.expiry = true, next
-		out.Set(l.Timer, max(next-now, Millisecond))
+	if found && (!l.timerRunning || next != l.timerExpiry) {
+		l.timerRunning, l.timerExpiry = true, next
+		out.SetTimer(l.Timer, max(next-now, Millisecond))
 	}
 }
 
 // HandleTimer returns the commands to propose when the timer expires.
 func (l *Lessor) HandleTimer(m Machine, term Term, now Time, out *Effects) []Request {
 	timed, ok := m.(Timed)
-	if !ok || !l.timerRuns {
+	if !ok || !l.timerRunning {
 		return nil
 	}
-	l.timerRuns = false
-	passed := l.removeWaits(timed, now, passedMax)
-	for _, q := range passed {
-		out.Fire(l.Rule, timePassed, None, term, q.Seq)
+	l.timerRunning = false
+	requests := l.removeWaits(timed, now, expireBatchMax)
+	for _, q := range requests {
+		out.Fire(l.Rule, outcomeExpired, None, term, q.Seq)
 	}
-	out.Own = append(out.Own, passed...)
-	return passed
+	out.SelfProposed = append(out.SelfProposed, requests...)
+	return requests
 }
 
-// removeWaits removes the waits for deadlines that the machine no longer has. It also removes up to limit
-// waits that are over, and returns the commands that end their deadlines.
-func (l *Lessor) removeWaits(m Timed, now Time, limit int) (passed []Request) {
+// removeWaits removes the waits for deadlines that the machine no longer has. It also removes up to requestsMax
+// waits that are over, and returns the commands that make their deadlines expire.
+func (l *Lessor) removeWaits(m Timed, now Time, requestsMax int) (requests []Request) {
 	live := m.Deadlines(0)
-	kept := l.waits[:0]
+	remaining := l.waits[:0]
 	for _, w := range l.waits {
-		for len(live) > 0 && live[0].ID < w.id {
+		for len(live) > 0 && live[0].ID < w.deadlineID {
 			live = live[1:]
 		}
 		switch {
-		case len(live) == 0 || live[0].ID > w.id: // the deadline is gone
-		case w.at <= now && len(passed) < limit:
-			passed = append(passed, Request{Client: Clock, Seq: w.id, Command: []byte("expire " + live[0].String())})
+		case len(live) == 0 || live[0].ID > w.deadlineID: // the deadline is gone
+		case w.dueAt <= now && len(requests) < requestsMax:
+			requests = append(requests, Request{Client: Clock, Seq: w.deadlineID, Command: []byte("expire " + live[0].String())})
 		default:
-			kept = append(kept, w)
+			remaining = append(remaining, w)
 		}
 	}
-	l.waits = kept
-	return passed
+	l.waits = remaining
+	return requests
 }
 
 // Clone returns an independent copy.

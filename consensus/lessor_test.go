@@ -22,9 +22,9 @@ func TestALeaderTakesOverTheDeadlinesEachTime(t *testing.T) {
 	l.Update(m, true, 3, 2*second, 0, &out)
 
 	var want consensus.Effects
-	want.Set(l.Timer, 3*second)
-	want.Cancel(l.Timer)
-	want.Set(l.Timer, 3*second)
+	want.SetTimer(l.Timer, 3*second)
+	want.CancelTimer(l.Timer)
+	want.SetTimer(l.Timer, 3*second)
 	if !slices.Equal(out.Timers, want.Timers) {
 		t.Errorf("the changes of the timer are %v, want %v", out.Timers, want.Timers)
 	}
@@ -47,7 +47,7 @@ func TestEachDeadlinePassesAtItsTime(t *testing.T) {
 			clone := l.Clone()
 			clone.HandleTimer(m, 1, now, new(consensus.Effects)) // this must not change the original
 			for _, q := range l.HandleTimer(m, 1, now, &out) {
-				if m.Apply(q.Command); due[q.Seq] != now || !slices.ContainsFunc(out.Own, func(own consensus.Request) bool { return own.Seq == q.Seq }) {
+				if m.Apply(q.Command); due[q.Seq] != now || !slices.ContainsFunc(out.SelfProposed, func(own consensus.Request) bool { return own.Seq == q.Seq }) {
 					t.Fatalf("at %v, %q passes; it is due at %v", now, q.Command, due[q.Seq])
 				}
 				passed++
@@ -59,7 +59,7 @@ func TestEachDeadlinePassesAtItsTime(t *testing.T) {
 			timer = now + change.After
 		}
 		for _, d := range m.Deadlines(0) {
-			if due[d.ID] = cmp.Or(due[d.ID], now+d.After+late); timer == 0 || due[d.ID] < timer {
+			if due[d.ID] = cmp.Or(due[d.ID], now+d.TTL+late); timer == 0 || due[d.ID] < timer {
 				t.Fatalf("at %v, the timer is set for %v, but %v is due at %v", now, timer, d, due[d.ID])
 			}
 		}
@@ -80,7 +80,7 @@ func (m fixedDeadlines) Deadlines(after uint32) []consensus.Deadline { return m.
 func TestManyDeadlinesPassInSeveralSteps(t *testing.T) {
 	var m fixedDeadlines
 	for i := range uint32(33) {
-		m.all = append(m.all, consensus.Deadline{ID: i + 1, After: consensus.Second})
+		m.all = append(m.all, consensus.Deadline{ID: i + 1, TTL: consensus.Second})
 	}
 	var l consensus.Lessor
 	for i, want := range []int{0, 32, 1, 0} {

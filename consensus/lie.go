@@ -9,11 +9,11 @@ import (
 // All algorithms use the same names, so that one lie can be tried on each of them. Add new ones at the end.
 type Lie uint8
 
-// The lies. Protocol.Lies says which of them an algorithm has, and what they mean there.
+// The lies. Protocol.Lies lists those that an algorithm supports, and describes them for that algorithm.
 const (
 	Honest    Lie = iota // the node tells the truth
 	TwoFaced             // it sends some nodes the value Red, and the others the true one
-	VoteTwice            // it gives a second vote where it has only one
+	VoteTwice            // it votes twice where only one vote is allowed
 	VoteAll              // it grants every request
 	Silent               // it sends nothing
 	ClaimTerm            // it claims a later term than it has
@@ -54,8 +54,8 @@ func (p *Protocol) LieInfo(l Lie) *LieInfo {
 	return nil
 }
 
-// BreaksBy reports whether a single node with this lie breaks promises that the algorithm keeps otherwise.
-func (p *Protocol) BreaksBy(l Lie) bool {
+// IsBrokenBy reports whether a single node with this lie can break invariants that the algorithm otherwise guarantees.
+func (p *Protocol) IsBrokenBy(l Lie) bool {
 	breaksAnyway := slices.ContainsFunc(p.Invariants, func(v Invariant) bool { return v.Unpromised })
 	return l != Silent && p.LieInfo(l) != nil && !p.IsByzantine() && !breaksAnyway
 }
@@ -76,19 +76,19 @@ func (l *Lies) To(id NodeID) Lie {
 }
 
 // With returns a copy in which the node tells a lie to the audience. An empty audience means all nodes and clients.
-// Invent applies only to clients, and of the other lies only Silent applies to them.
+// Invent affects only clients. Honest and Silent affect nodes and clients. All other lies affect only nodes.
 func (l *Lies) With(lie Lie, audience NodeSet) *Lies {
 	var next Lies
 	if l != nil {
 		next = *l
 	}
-	everybody := audience.Len() == 0
+	toEverybody := audience.Len() == 0
 	for id := NodeID(1); id <= NodesMax; id++ {
-		if lie != Invent && (everybody || audience.Has(id)) {
+		if lie != Invent && (toEverybody || audience.Has(id)) {
 			next[id] = lie
 		}
 	}
-	if everybody && (lie == Honest || lie == Silent || lie == Invent) {
+	if toEverybody && (lie == Honest || lie == Silent || lie == Invent) {
 		next[None] = lie
 	}
 	if next == (Lies{}) {
@@ -113,18 +113,19 @@ func Forge(command []byte) []byte {
 }
 
 // ByzantineInfo describes an algorithm that tolerates liars. Its nodes sign their statements. Its clients accept an
-// answer only if more nodes gave it than can lie. The fields are IDs of rules. They are empty for an algorithm that
-// trusts every message.
+// answer only if more than LiarsMax nodes gave it. The fields are IDs of rules. They are empty for an algorithm
+// that trusts every message.
 type ByzantineInfo struct {
-	// Quorum demands more than two thirds of the nodes. Without it, a majority is enough.
-	Quorum string
-	// Holds fires when a node gets or makes a signed statement. Its outcome is a Statement. A is the signer, C
-	// identifies the value, and Peer and B name the first entry of the value.
-	Holds string
-	// Evidence fires when a node can prove that Peer lies.
-	Evidence string
-	// Decides fires when a node decides a value. Its numbers are those of Holds, but A is the index of the first entry.
-	Decides string
+	// QuorumRule demands more than two thirds of the nodes. Without it, a majority is enough.
+	QuorumRule string
+	// StatementRule fires when a node receives or signs a statement. Its outcome is a Statement. In its Note, A is the
+	// signer, C identifies the value, and Peer and B are the client and request number of the value's first entry.
+	StatementRule string
+	// EvidenceRule fires when a node can prove that Note.Peer lies.
+	EvidenceRule string
+	// DecisionRule fires when a node decides a value. Its Note is like that of StatementRule, but A is the index of the
+	// first entry.
+	DecisionRule string
 }
 
 // Statement is a kind of signed statement.
@@ -140,7 +141,7 @@ const (
 )
 
 // IsByzantine reports whether the algorithm tolerates liars.
-func (p *Protocol) IsByzantine() bool { return p.Byzantine.Holds != "" }
+func (p *Protocol) IsByzantine() bool { return p.Byzantine.StatementRule != "" }
 
 // LiarsMax returns how many of n nodes may lie in an algorithm that tolerates liars: fewer than a third. Papers call
 // this number f.

@@ -59,11 +59,11 @@ type MachineInfo struct {
 	// a template that is listed twice is drawn twice as often. {a|b|c} is one of these words, {n} is the number of the
 	// command, and {client} is the client's name.
 	Load []string
-	// Own holds the templates of the commands with which a member of a live room writes data under their own name. They
-	// are used in order, and the last one is repeated. {name} is the member's name as one word, and {n} is the number
-	// of the command.
-	Own     []string
-	Service ServiceInfo
+	// MemberWrites holds the templates of the commands with which a member of a live room writes data under their own
+	// name. The templates are used in order, and the last one is repeated. {name} is the member's name as one word, and
+	// {n} is the number of the command.
+	MemberWrites []string
+	Service      ServiceInfo
 }
 
 // CommandInfo describes a command: its name and then its parameters, separated by spaces.
@@ -71,10 +71,10 @@ type CommandInfo struct {
 	Name        string // "set"
 	Params      []ParamInfo
 	Description string // what it does and answers, in one sentence
-	Refuses     string // what it refuses, as a list: "an unknown account, an overdraft"; empty: nothing
+	Refusals    string // a list such as "an unknown account, an overdraft"; empty if it never refuses
 	Short       string // template of its text in a log cell: "{key}={value}"
-	Reads       bool   // it changes nothing
-	Clock       bool   // the leader proposes it when a deadline has passed (see Lessor); forms leave it out
+	ReadOnly    bool
+	FromClock   bool // the leader proposes it when a deadline has passed (see Lessor); forms leave it out
 	// Part is a template that names the part of the state that the command uses. Commands with different parts are
 	// independent, so a history can be checked part by part. An empty Part means the whole state.
 	Part string
@@ -88,14 +88,14 @@ const (
 	ParamWord   ParamKind = iota // one word
 	ParamNumber                  // a whole number, not negative
 	ParamWords                   // one or more words, up to the end of the command
-	ParamFlag                    // no value: Word is present or absent
+	ParamFlag                    // no value: the Keyword is present or absent
 )
 
-// ParamInfo describes a parameter. Parameters with a Word are optional. They follow all others, in any order.
+// ParamInfo describes a parameter. Parameters with a Keyword are optional. They follow all others, in any order.
 type ParamInfo struct {
 	Name        string // "key"; unique in its command
 	Kind        ParamKind
-	Word        string // the keyword before the value: "PX" in "set x 1 PX 3000"
+	Keyword     string // precedes the value: "PX" in "set x 1 PX 3000"
 	Example     string // a value that works, for forms
 	Max         int64  // the largest value of a number (required), or the most bytes of a word (0: no limit)
 	Description string // what it is, in a few words
@@ -121,7 +121,7 @@ func (m *MachineInfo) Command(text string) *CommandInfo {
 // Short returns the text of a command in a log cell: "x=3" for "set x 3". It returns an unknown command unchanged.
 func (m *MachineInfo) Short(command string) string {
 	if c := m.Command(command); c != nil && c.Short != "" {
-		if s, ok := c.fill(c.Short, command); ok {
+		if s, ok := c.fillTemplate(c.Short, command); ok {
 			return s
 		}
 	}
@@ -131,7 +131,7 @@ func (m *MachineInfo) Short(command string) string {
 // Part returns the part of the state that a command is about; see CommandInfo.Part.
 func (m *MachineInfo) Part(command string) string {
 	if c := m.Command(command); c != nil {
-		if s, ok := c.fill(c.Part, command); ok {
+		if s, ok := c.fillTemplate(c.Part, command); ok {
 			return s
 		}
 	}
@@ -144,9 +144,9 @@ func (c *CommandInfo) Usage() string {
 	for i := range c.Params {
 		switch p := &c.Params[i]; {
 		case p.Kind == ParamFlag:
-			s += " [" + p.Word + "]"
-		case p.Word != "":
-			s += " [" + p.Word + " " + strings.ToUpper(p.Name) + "]"
+			s += " [" + p.Keyword + "]"
+		case p.Keyword != "":
+			s += " [" + p.Keyword + " " + strings.ToUpper(p.Name) + "]"
 		case p.Kind == ParamWords:
 			s += " " + strings.ToUpper(p.Name) + "…"
 		default:
@@ -156,17 +156,17 @@ func (c *CommandInfo) Usage() string {
 	return s
 }
 
-// Line returns the command with these values, one for each parameter. Values that are empty
+// Format returns the command with these values, one for each parameter. Values that are empty
 // are left out; a flag is set by any value.
-func (c *CommandInfo) Line(values []string) string {
+func (c *CommandInfo) Format(values []string) string {
 	s := c.Name
 	for i := range c.Params {
 		p := &c.Params[i]
 		if i >= len(values) || values[i] == "" {
 			continue
 		}
-		if p.Word != "" {
-			s += " " + p.Word
+		if p.Keyword != "" {
+			s += " " + p.Keyword
 		}
 		if p.Kind != ParamFlag {
 			s += " " + values[i]
@@ -181,12 +181,12 @@ func (c *CommandInfo) Example() string {
 	for i := range c.Params {
 		values[i] = c.Params[i].Example
 	}
-	return c.Line(values)
+	return c.Format(values)
 }
 
-// fill replaces each {name} in a template by the command's argument of that name. It reports whether all these
-// arguments are present.
-func (c *CommandInfo) fill(template, command string) (string, bool) {
+// fillTemplate replaces each {name} in a template by the command's argument of that name. It reports whether all
+// these arguments are present.
+func (c *CommandInfo) fillTemplate(template, command string) (string, bool) {
 	filled, complete := "", true
 	for {
 		before, name, after, found := cutPlaceholder(template)
@@ -207,14 +207,14 @@ func (c *CommandInfo) argument(name, command string) string {
 	for i := range c.Params {
 		p := &c.Params[i]
 		word, after := cutWord(rest)
-		if p.Word != "" {
-			for word != "" && word != p.Word {
+		if p.Keyword != "" {
+			for word != "" && word != p.Keyword {
 				word, after = cutWord(after)
 			}
 			if word != "" && p.Kind != ParamFlag {
 				word, _ = cutWord(after)
 			}
-			after = rest
+			after = rest // Optional parameters come in any order, so the next search starts at the same place.
 		} else if p.Kind == ParamWords {
 			word = rest
 		}
@@ -226,15 +226,15 @@ func (c *CommandInfo) argument(name, command string) string {
 	return ""
 }
 
-// AppendLoadCommand appends the n-th command of the built-in load to b. The random number draw selects a template of
+// AppendLoadCommand appends the n-th command of the built-in load to b. The number random selects a template of
 // Load and the choices in it.
-func (m *MachineInfo) AppendLoadCommand(b []byte, n uint32, client NodeID, draw uint64) []byte {
+func (m *MachineInfo) AppendLoadCommand(b []byte, n uint32, client NodeID, random uint64) []byte {
 	if len(m.Load) == 0 {
 		return b
 	}
-	line := m.Load[draw>>2%uint64(len(m.Load))]
+	template := m.Load[random>>2%uint64(len(m.Load))] // Without the shift, the template could determine the first choice.
 	for {
-		before, word, after, found := cutPlaceholder(line)
+		before, word, after, found := cutPlaceholder(template)
 		b = append(b, before...)
 		if !found {
 			return b
@@ -246,40 +246,40 @@ func (m *MachineInfo) AppendLoadCommand(b []byte, n uint32, client NodeID, draw 
 			b = append(b, client.String()...)
 		default:
 			choices := strings.Split(word, "|")
-			b = append(b, choices[draw%uint64(len(choices))]...)
-			draw = Mix(draw)
+			b = append(b, choices[random%uint64(len(choices))]...)
+			random = Mix(random)
 		}
-		line = after
+		template = after
 	}
 }
 
 // ExampleWrite returns a command that changes the state, or "" if Load has none. It fills in the first such template of
 // Load, differently for each n.
 func (m *MachineInfo) ExampleWrite(n uint32, client NodeID) string {
-	for _, line := range m.Load {
-		if c := m.Command(line); c != nil && !c.Reads {
-			one := MachineInfo{Load: []string{line}}
-			return string(one.AppendLoadCommand(nil, n, client, Mix(uint64(n))))
+	for _, template := range m.Load {
+		if c := m.Command(template); c != nil && !c.ReadOnly {
+			writeOnly := MachineInfo{Load: []string{template}}
+			return string(writeOnly.AppendLoadCommand(nil, n, client, Mix(uint64(n))))
 		}
 	}
 	return ""
 }
 
-// OwnWrite returns the n-th command of Own for the member with this name; n counts from 1.
-func (m *MachineInfo) OwnWrite(n int, name string) string {
-	if len(m.Own) == 0 {
+// MemberWrite returns the n-th command of MemberWrites for the member with this name; n counts from 1.
+func (m *MachineInfo) MemberWrite(n int, name string) string {
+	if len(m.MemberWrites) == 0 {
 		return ""
 	}
-	line := m.Own[min(n, len(m.Own))-1]
-	return strings.NewReplacer("{name}", name, "{n}", strconv.Itoa(n)).Replace(line)
+	template := m.MemberWrites[min(n, len(m.MemberWrites))-1]
+	return strings.NewReplacer("{name}", name, "{n}", strconv.Itoa(n)).Replace(template)
 }
 
 // cutWord returns the first word of s, and the rest without its leading spaces.
 func cutWord(s string) (word, rest string) {
-	blank := func(r rune) bool { return r <= ' ' }
-	s = strings.TrimLeftFunc(s, blank)
-	if end := strings.IndexFunc(s, blank); end >= 0 {
-		return s[:end], strings.TrimLeftFunc(s[end:], blank)
+	isBlank := func(r rune) bool { return r <= ' ' }
+	s = strings.TrimLeftFunc(s, isBlank)
+	if end := strings.IndexFunc(s, isBlank); end >= 0 {
+		return s[:end], strings.TrimLeftFunc(s[end:], isBlank)
 	}
 	return s, ""
 }

@@ -4,7 +4,7 @@ import "testing"
 
 var vault = MachineInfo{
 	Commands: []CommandInfo{
-		{Name: "set", Params: []ParamInfo{{Name: "key", Example: "x"}, {Name: "value", Example: "1"}, {Name: "ms", Word: "PX"}, {Name: "once", Kind: ParamFlag, Word: "NX", Example: "yes"}}, Short: "{key}={value}", Part: "{key}"},
+		{Name: "set", Params: []ParamInfo{{Name: "key", Example: "x"}, {Name: "value", Example: "1"}, {Name: "ms", Keyword: "PX"}, {Name: "once", Kind: ParamFlag, Keyword: "NX", Example: "yes"}}, Short: "{key}={value}", Part: "{key}"},
 		{Name: "say", Params: []ParamInfo{{Name: "text", Kind: ParamWords}}, Short: "“{text}”"},
 		{Name: "stop"},
 	},
@@ -36,7 +36,7 @@ func TestTextsOfCommands(t *testing.T) {
 	if s := set.Example(); s != "set x 1 NX" {
 		t.Errorf("example: %s", s)
 	}
-	if s := set.Line([]string{"k", "v", "7", ""}); s != "set k v PX 7" || set.argument("ms", s) != "7" || set.argument("once", s) != "" {
+	if s := set.Format([]string{"k", "v", "7", ""}); s != "set k v PX 7" || set.argument("ms", s) != "7" || set.argument("once", s) != "" {
 		t.Errorf("a line from values: %q", s)
 	}
 	if s := set.argument("once", "set k v PX 7 NX"); s != "NX" {
@@ -59,7 +59,7 @@ func TestLoad(t *testing.T) {
 }
 
 func TestExampleWriteSkipsTheReadsOfTheLoad(t *testing.T) {
-	m := MachineInfo{Commands: []CommandInfo{{Name: "get", Reads: true}, {Name: "set"}}, Load: []string{"get x", "set x {n}"}}
+	m := MachineInfo{Commands: []CommandInfo{{Name: "get", ReadOnly: true}, {Name: "set"}}, Load: []string{"get x", "set x {n}"}}
 	if got := m.ExampleWrite(7, Client(1)); got != "set x 7" {
 		t.Errorf("it is %q", got)
 	}
@@ -69,10 +69,10 @@ func TestOnlyAGrantWithItsWordGivesAToken(t *testing.T) {
 	params := []ParamInfo{{Name: "name"}, {Name: "session"}}
 	m := MachineInfo{
 		Commands: []CommandInfo{{Name: "lock", Params: params}, {Name: "unlock", Params: params}},
-		Service:  ServiceInfo{Name: "storage", Grant: "lock", Word: "token", End: "unlock", What: "name", Who: "session"},
+		Service:  ServiceInfo{Name: "storage", GrantCommand: "lock", TokenWord: "token", ReleaseCommand: "unlock", ResourceParam: "name", HolderParam: "session"},
 	}
 	for _, c := range [][3]string{{"lock a c1", "token 3", "token 3"}, {"lock a c1", "waiting 3", ""}, {"unlock a c1", "token 3", ""}} {
-		if right, token := m.Right(c[0], c[1]); right != "write a c1" || token != c[2] {
+		if right, token := m.ServiceWriteParts(c[0], c[1]); right != "write a c1" || token != c[2] {
 			t.Errorf("%q with the answer %q gives %q and %q", c[0], c[1], right, token)
 		}
 	}

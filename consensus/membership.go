@@ -35,10 +35,10 @@ const (
 
 // Kind returns the role of a node. In a joint configuration, a voter of either half is a voter.
 func (m *Membership) Kind(id NodeID) MemberKind {
-	switch votes := m.Votes(id); {
-	case votes && m.Witnesses.Has(id):
+	switch hasVote := m.HasVote(id); {
+	case hasVote && m.Witnesses.Has(id):
 		return Witness
-	case votes:
+	case hasVote:
 		return Voter
 	case m.Learners.Has(id):
 		return Learner
@@ -46,20 +46,20 @@ func (m *Membership) Kind(id NodeID) MemberKind {
 	return NonMember
 }
 
-// Joint reports whether this is a joint configuration.
-func (m *Membership) Joint() bool { return m.Outgoing != NodeSet{} }
+// IsJoint reports whether this is a joint configuration.
+func (m *Membership) IsJoint() bool { return m.Outgoing != NodeSet{} }
 
-// Votes reports whether a node counts in a quorum.
-func (m *Membership) Votes(id NodeID) bool { return m.Voters.Has(id) || m.Outgoing.Has(id) }
+// HasVote reports whether a node counts in a quorum.
+func (m *Membership) HasVote(id NodeID) bool { return m.Voters.Has(id) || m.Outgoing.Has(id) }
 
 // All returns all members.
 func (m *Membership) All() NodeSet { return m.Voters.Union(m.Outgoing).Union(m.Learners) }
 
-// IsQuorum reports whether the nodes are a majority of the voters, and in a joint configuration also one of the
-// outgoing voters.
+// IsQuorum reports whether the nodes are a majority of the voters, and in a joint configuration also a majority of
+// the outgoing voters.
 func (m *Membership) IsQuorum(nodes NodeSet) bool {
 	return 2*nodes.Intersect(m.Voters).Len() > m.Voters.Len() &&
-		(!m.Joint() || 2*nodes.Intersect(m.Outgoing).Len() > m.Outgoing.Len())
+		(!m.IsJoint() || 2*nodes.Intersect(m.Outgoing).Len() > m.Outgoing.Len())
 }
 
 // Sets returns the four sets, in the order in which a NoteMembers numbers them.
@@ -67,10 +67,10 @@ func (m *Membership) Sets() [4]*NodeSet {
 	return [...]*NodeSet{&m.Voters, &m.Outgoing, &m.Learners, &m.Witnesses}
 }
 
-// MembershipSets has the names of Membership.Sets.
-var MembershipSets = [...]string{"voters", "outgoing", "learners", "witnesses"}
+// MembershipSetNames are in the order of Membership.Sets.
+var MembershipSetNames = [...]string{"voters", "outgoing", "learners", "witnesses"}
 
-// Append adds the encoding to b. Each node has two bytes: its ID, and a bit for each set that has it.
+// Append adds the encoding to b. Each node has two bytes: its ID, and a bit for each set that contains the node.
 func (m *Membership) Append(b []byte) []byte {
 	for _, id := range m.All().Union(m.Witnesses).Members() {
 		bits := byte(0)
@@ -86,9 +86,10 @@ func (m *Membership) Append(b []byte) []byte {
 
 // DecodeMembership reads what Append wrote. It returns false if b is malformed or names no voter.
 func DecodeMembership(b []byte) (m Membership, ok bool) {
-	for last := None; len(b) >= 2; b = b[2:] {
+	for previous := None; len(b) >= 2; b = b[2:] {
 		id, bits := NodeID(b[0]), b[1]
-		if !id.IsNode() || id <= last || bits == 0 || bits >= 1<<len(MembershipSets) {
+		validBits := bits != 0 && bits < 1<<len(MembershipSetNames)
+		if !id.IsNode() || id <= previous || !validBits {
 			return m, false
 		}
 		for i, set := range m.Sets() {
@@ -96,7 +97,7 @@ func DecodeMembership(b []byte) (m Membership, ok bool) {
 				set.Add(id)
 			}
 		}
-		last = id
+		previous = id
 	}
 	return m, len(b) == 0 && m.Voters.Len() > 0
 }
@@ -106,7 +107,7 @@ func (m Membership) String() string {
 	var parts []string
 	for i, set := range m.Sets() {
 		if set.Len() > 0 {
-			parts = append(parts, MembershipSets[i]+": "+set.String())
+			parts = append(parts, MembershipSetNames[i]+": "+set.String())
 		}
 	}
 	return strings.Join(parts, "; ")

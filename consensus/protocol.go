@@ -20,29 +20,31 @@ func (s RuleSet) Without(r RuleID) RuleSet { return s &^ (1 << (r - 1)) }
 // Rule is a rule of a paper. The table of an engine's rules is the source for the feed, the
 // pseudocode, the explanations, the switches and the tests.
 type Rule struct {
-	ID          string // "raft.vote-once": in scripts and traces
-	Title       string // "One vote per term": at most 40 characters
-	Source      string // "Raft (extended version), section 5.2"
-	Description string // what the rule demands
-	Protects    string // ID of the Invariant that needs the rule; empty if none does
-	Progress    bool   // without it, a cluster can get stuck although a majority runs and no message is lost
-	Switchable  bool   // it can be switched off
-	Without     string // what happens when a switchable rule is off
+	ID                string // "raft.vote-once": in scripts and traces
+	Title             string // "One vote per term": at most 40 characters
+	Source            string // "Raft (extended version), section 5.2"
+	Description       string // what the rule demands
+	Protects          string // ID of the Invariant that needs the rule; empty if none does
+	NeededForProgress bool   // without it, a cluster can get stuck although a majority runs and no message is lost
+	Switchable        bool
+	WhenOff           string // what happens when a switchable rule is off
 	// Option names the option that turns the rule on. Operation names an operation or a fault that makes it fire. Both
 	// are empty for the rules of the basic algorithm.
 	Option, Operation string
 	// Sentences are for the feed, one for each outcome (Note.Sub), with the
 	// placeholders of FillSentence.
 	Sentences []string
-	// Quiet is the set of routine outcomes (bit i for Sentences[i]). A short feed omits them.
-	Quiet uint32
-	// Missing is the set of outcomes in which the rule is off and would have made a difference. 0 means all outcomes:
-	// such a rule fires only while it is off.
-	Missing uint32
+	// QuietOutcomes is the set of routine outcomes (bit i for Sentences[i]). A short feed omits them.
+	QuietOutcomes uint32
+	// DecisiveOutcomes is the set of outcomes in which the rule is off and would have made a difference. 0 means all
+	// outcomes: such a rule fires only while it is off.
+	DecisiveOutcomes uint32
 }
 
-// Misses reports whether the rule would have made a difference in an outcome, if it is off.
-func (r *Rule) Misses(outcome uint8) bool { return r.Missing == 0 || r.Missing>>outcome&1 == 1 }
+// IsDecisive reports whether a rule that is off would have made a difference in this outcome.
+func (r *Rule) IsDecisive(outcome uint8) bool {
+	return r.DecisiveOutcomes == 0 || r.DecisiveOutcomes>>outcome&1 == 1
+}
 
 // Invariant is a property that must hold after every event.
 type Invariant struct {
@@ -50,13 +52,13 @@ type Invariant struct {
 	Name        string // "Election Safety"
 	Source      string
 	Description string
-	Broken      string // sentence of a violation; the same placeholders as Rule.Sentences
-	// Unpromised says that users expect the property, but the algorithm does not guarantee it. It can break with all
+	Violation   string // sentence of a violation; the same placeholders as Rule.Sentences
+	// Unpromised is set if users expect the property, but the algorithm does not guarantee it. It can break with all
 	// rules on.
 	Unpromised bool
-	// Blames says that each single node must keep the invariant, so a violation identifies a liar. The checks report it
+	// IdentifiesLiar is set if each single node must keep the invariant. The checks report a violation of it
 	// only after an invariant of the whole cluster has broken.
-	Blames bool
+	IdentifiesLiar bool
 }
 
 // MessageInfo describes a kind of message.
@@ -65,32 +67,32 @@ type MessageInfo struct {
 	Name        string // "AppendEntries"
 	Short       string // at most three letters, drawn beside it
 	Description string // its purpose
-	Reply       MessageKind
-	// Snapshot says that the message carries a piece of a snapshot.
-	Snapshot bool
+	ReplyKind   MessageKind
+	// CarriesSnapshot is set if the data is a piece of a snapshot.
+	CarriesSnapshot bool
 }
 
 // RoleInfo describes a role of a node.
 type RoleInfo struct {
-	Name        string // "leader"
-	Leads       bool   // drawn as the leader
-	Seeks       bool   // it collects votes, promises or acceptances, which the page draws
-	Polls       bool   // it Seeks, but only asks whether it could win (PreVote)
-	Description string
-	// Waits is a sentence about what a node in this role waits for: votes, copies of an entry, or its timer. {node} is
-	// the node and {term} its term. It has {have} of the {need} answers that it needs from {nodes} nodes. {left} is the
-	// remaining time of its timer. {command} is the entry at {index}.
-	Waits string
-	// Holds is the ID of the rule that can hold back an entry of which a leader has enough
-	// copies. The first sentence of the rule says so, with the index as {a} and the entry's
-	// term as {b}. It is empty if there is no such rule.
-	Holds string
+	Name          string // "leader"
+	IsLeader      bool   // the page draws the node as the leader
+	CollectsVotes bool   // it collects votes, promises or acceptances, which the page draws
+	IsPreVote     bool   // with CollectsVotes: it only asks whether it could win
+	Description   string
+	// WaitSentence describes what a node in this role waits for: votes, copies of an entry, or its timer. {node} is the
+	// node and {term} its term. The node has {have} of the {need} answers that it needs from {nodes} nodes. {left} is
+	// the remaining time of its timer. {command} is the entry at {index}.
+	WaitSentence string
+	// CommitDelayRule is the ID of the rule that can keep a leader from committing an entry that has enough copies. It
+	// is empty if there is no such rule. The rule's first sentence explains the delay, with the entry's index as {a}
+	// and its term as {b}.
+	CommitDelayRule string
 }
 
 // TimerInfo describes a timer.
 type TimerInfo struct {
 	Name        string // "election timeout"
-	Arc         bool   // drawn as an arc around the node
+	DrawnAsArc  bool   // the page draws an arc around the node
 	Description string
 }
 
@@ -103,12 +105,12 @@ type OptionInfo struct {
 	Description       string
 	Group             string // heading under which the page shows it; may be empty
 	Source            string // may be empty
-	Tradeoff          string // one line: what it cures, and what it costs; may be empty
-	// Breaks is the ID of an invariant that can break if the option is not 0. With NeedsClocks, the invariant breaks
+	Tradeoff          string // one line: which problem it solves, and what it costs; may be empty
+	// BreaksInvariant is the ID of an invariant that can break if the option is not 0. With NeedsClocks, it breaks
 	// only if a clock or a timer is wrong.
-	Breaks      string
-	NeedsClocks bool
-	Purpose     Purpose
+	BreaksInvariant string
+	NeedsClocks     bool
+	Purpose         Purpose
 }
 
 // Purpose tells the page what an option is for, so that it can offer the option where it is needed.
@@ -117,7 +119,7 @@ type Purpose uint8
 // The purposes. Most options have none.
 const (
 	CuresDisruption  Purpose = iota + 1 // a node that cannot win no longer deposes leaders
-	CuresStuckLeader                    // a leader that hears no quorum steps down
+	CuresStuckLeader                    // a leader without replies from a quorum steps down
 	CuresSlowDisk                       // a leader keeps working while its disk writes
 	ChoosesReads                        // a kind of read; if several are on, the last in the table applies
 	BoundsDrift                         // the drift in % that the options with NeedsClocks tolerate
@@ -172,15 +174,15 @@ type Protocol struct {
 	// round*TermBase + the NodeID of its proposer, and is written as "2.N3"; see
 	// AppendTerm. With RoundsPerHeight, a term is a height and a round.
 	TermBase uint32
-	// Leaderless says that a node leads for one decision only. The role that Leads is then
-	// that of a node that is proposing.
+	// Leaderless is set if a node leads for one decision only. RoleInfo.IsLeader then marks
+	// the role of a proposer.
 	Leaderless bool
-	// Slots says that each slot of the log is decided independently: entries have their own
-	// ballots, and there may be gaps. Without it the log is a copy of the leader's.
-	Slots bool
-	// Clocks says that nodes compare their clocks. Then the order of events alone does not determine a run.
-	Clocks bool
-	Quorum QuorumInfo
+	// HasSlots is set if each slot of the log is decided independently: entries have their own
+	// ballots, and there may be gaps. Otherwise the log is a copy of the leader's.
+	HasSlots bool
+	// ComparesClocks is set if nodes compare their clocks, so that the order of events alone does not determine a run.
+	ComparesClocks bool
+	Quorum         QuorumInfo
 
 	Byzantine ByzantineInfo
 	Lies      []LieInfo
@@ -208,17 +210,17 @@ func (p *Protocol) Rule(id string) (RuleID, bool) {
 	return 0, false
 }
 
-// Explorable reports whether package explore can try every order of events. It cannot if nodes compare clocks. It
+// IsExplorable reports whether package explore can try every order of events. It cannot if nodes compare clocks. It
 // cannot if they tolerate liars either, because such nodes forward every message.
-func (p *Protocol) Explorable() bool { return !p.Clocks && !p.IsByzantine() }
+func (p *Protocol) IsExplorable() bool { return !p.ComparesClocks && !p.IsByzantine() }
 
 // Defaults returns the default value of every option.
 func (p *Protocol) Defaults() []int64 {
-	v := make([]int64, len(p.Options))
+	values := make([]int64, len(p.Options))
 	for i := range p.Options {
-		v[i] = p.Options[i].Default
+		values[i] = p.Options[i].Default
 	}
-	return v
+	return values
 }
 
 // Algorithm is what a host needs to run an engine. Only package registry and tests import
@@ -229,18 +231,18 @@ type Algorithm struct {
 	// Describe returns the fields of a message in the paper's terms. For invalid data it
 	// returns one field that says so.
 	Describe func(Message) []Field
-	// Contrary turns a reply that says yes into one that says no, and the reverse. It returns false if the message has
-	// no such opposite.
-	Contrary func(Message) (Message, bool)
-	// Lie returns the messages that a liar sends instead of m, or nil if the lie does not change m. It does not
+	// InvertReply turns a positive reply into a negative one, and the reverse. It returns false if the message has no
+	// such opposite.
+	InvertReply func(Message) (Message, bool)
+	// ApplyLie returns the messages that a liar sends instead of m, or nil if the lie does not change m. It does not
 	// change the data of m. The World carries out Silent and Invent itself.
-	Lie func(how Lie, m Message) []Message
-	// Disk returns the bytes of a disk that holds d. It returns an error if the algorithm never stores such a state.
-	Disk func(d Disk) ([]byte, error)
+	ApplyLie func(how Lie, m Message) []Message
+	// EncodeDisk returns the bytes of a disk that holds d. It fails if the algorithm never stores such a state.
+	EncodeDisk func(d Disk) ([]byte, error)
 }
 
-// Disk is what a node has stored, in the words that all algorithms share. Scripts describe
-// disks in this form.
+// Disk is what a node has stored, in a form that all algorithms share. Scripts describe
+// disks in this way.
 type Disk struct {
 	Term Term    // the latest term that the node has seen
 	Vote NodeID  // the node that it voted for in that term, or None

@@ -10,14 +10,15 @@ type Rand uint64
 
 // Uint64 returns the next number of the stream.
 func (r *Rand) Uint64() uint64 {
-	*r += 0x9e3779b97f4a7c15
+	const goldenGamma = 0x9e3779b97f4a7c15 // the increment of SplitMix64
+	*r += goldenGamma
 	return Mix(uint64(*r))
 }
 
 // Below returns a number from 0 to n-1; 0 if n is not positive. The bias of the
 // remainder is below n/2^64.
 func (r *Rand) Below(n int64) int64 {
-	u := r.Uint64()
+	u := r.Uint64() // The stream advances even if n is not positive.
 	if n <= 0 {
 		return 0
 	}
@@ -39,7 +40,7 @@ func Hash(b []byte) uint64 {
 	h := uint64(offsetBasis)
 	for len(b) >= 8 {
 		h = (h ^ binary.LittleEndian.Uint64(b)) * prime
-		h ^= h >> 29
+		h ^= h >> 29 // A multiplication moves bits only upwards, so fold the high bits back.
 		b = b[8:]
 	}
 	for _, c := range b {
@@ -48,5 +49,6 @@ func Hash(b []byte) uint64 {
 	return Mix(h)
 }
 
-// FileDigest returns the number by which scripts and links name the file of an own engine. It is never 0.
+// FileDigest returns the number by which scripts and links name the file of an own engine (see package guest).
+// It is never 0.
 func FileDigest(file []byte) uint64 { return max(Hash(file), 1) }

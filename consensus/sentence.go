@@ -15,7 +15,7 @@ type SentenceValues struct {
 	Entry      string // describes request B of client Peer; empty if its command is not known
 }
 
-// FillSentence fills in a sentence of the feed (Rule.Sentences, Invariant.Broken):
+// FillSentence fills in a sentence of the feed (Rule.Sentences, Invariant.Violation):
 //
 //	{node} {peer}   the node's and the peer's name: N1, C1, nobody
 //	{term}          the term or ballot, as AppendTerm writes it: 7, or 2.N3
@@ -25,24 +25,24 @@ type SentenceValues struct {
 //	{a:term} …      the term or ballot with that number
 //
 // Unknown placeholders stay as they are.
-func FillSentence(template string, t SentenceValues) string {
+func FillSentence(template string, values SentenceValues) string {
 	var b []byte
 	for {
-		before, word, after, found := cutPlaceholder(template)
+		before, name, after, found := cutPlaceholder(template)
 		b = append(b, before...)
 		if !found {
 			return string(b)
 		}
 		var ok bool
-		if b, ok = t.fill(b, word); !ok {
-			b = append(b, "{"+word+"}"...)
+		if b, ok = values.appendValue(b, name); !ok {
+			b = append(b, "{"+name+"}"...)
 		}
 		template = after
 	}
 }
 
-// cutPlaceholder cuts s around its first {word}, like strings.Cut.
-func cutPlaceholder(s string) (before, word, after string, found bool) {
+// cutPlaceholder cuts s around its first {name}, like strings.Cut.
+func cutPlaceholder(s string) (before, name, after string, found bool) {
 	open := -1
 	for i := range len(s) {
 		switch {
@@ -55,9 +55,9 @@ func cutPlaceholder(s string) (before, word, after string, found bool) {
 	return s, "", "", false
 }
 
-// fill appends the value of a placeholder. It returns false if the placeholder is unknown.
-func (t SentenceValues) fill(b []byte, word string) ([]byte, bool) {
-	switch word {
+// appendValue appends the value of a placeholder. It returns false if the placeholder is unknown.
+func (t SentenceValues) appendValue(b []byte, name string) ([]byte, bool) {
+	switch name {
 	case "node":
 		return append(b, t.Node.String()...), true
 	case "peer":
@@ -73,20 +73,20 @@ func (t SentenceValues) fill(b []byte, word string) ([]byte, bool) {
 	case "term":
 		return AppendTerm(b, t.Term, t.TermBase), true
 	}
-	if word == "" || word[0] < 'a' || word[0] > 'd' {
+	if name == "" || name[0] < 'a' || name[0] > 'd' {
 		return b, false
 	}
-	v := [...]uint32{t.A, t.B, t.C, t.D}[word[0]-'a']
-	switch word[1:] {
+	number := [...]uint32{t.A, t.B, t.C, t.D}[name[0]-'a']
+	switch name[1:] {
 	case "":
-		return strconv.AppendUint(b, uint64(v), 10), true
+		return strconv.AppendUint(b, uint64(number), 10), true
 	case ":node":
-		if v > math.MaxUint8 { // not a NodeID
-			return strconv.AppendUint(b, uint64(v), 10), true
+		if number > math.MaxUint8 { // not a NodeID
+			return strconv.AppendUint(b, uint64(number), 10), true
 		}
-		return append(b, NodeID(v).String()...), true
+		return append(b, NodeID(number).String()...), true
 	case ":term":
-		return AppendTerm(b, Term(v), t.TermBase), true
+		return AppendTerm(b, Term(number), t.TermBase), true
 	}
 	return b, false
 }

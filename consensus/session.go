@@ -11,9 +11,9 @@ import (
 // request outstanding at a time, so only the number and the answer of its last request are
 // stored. The zero value is empty.
 type Sessions struct {
-	byClient []session // ascending by client
-	shared   bool      // byClient is shared with a clone
-	bytes    int       // see Bytes
+	byClient        []session // ascending by client
+	shared          bool      // byClient is shared with a clone
+	longAnswerBytes int
 }
 
 // session has the number and the answer of the last request of a client.
@@ -28,7 +28,7 @@ type session struct {
 // the answer is nil.
 func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 	if r.Client == Clock {
-		return m.Apply(r.Command), false // the machine knows which deadlines are over
+		return m.Apply(r.Command), false // The machine itself ignores a deadline that has expired already.
 	}
 	i, found := s.find(r.Client)
 	var last session
@@ -43,7 +43,7 @@ func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 	}
 	result = m.Apply(r.Command)
 	if string(result) != string(last.result) { // Most answers are "ok" again, and need no new copy.
-		s.bytes += sizeIfLong(result) - sizeIfLong(last.result)
+		s.longAnswerBytes += sizeIfLong(result) - sizeIfLong(last.result)
 		last.result = append([]byte(nil), result...)
 	}
 	if s.shared {
@@ -67,18 +67,23 @@ func (s *Sessions) find(client NodeID) (i int, found bool) {
 	return i, i < len(s.byClient) && s.byClient[i].client == client
 }
 
-// pieceMax is the largest number of bytes that the length before a piece of a saved answer can express.
-const pieceMax = math.MaxUint16
+// Sizes in the encoding of Save.
+const (
+	sessionHeaderBytes = 5 // the client and the number of its request
+	chunkHeaderBytes   = 2 // the length of the chunk
+	chunkBytesMax      = math.MaxUint16
+)
 
 // Save appends the sessions to b: their number (1 byte), and for each one the client (1), the number of its request
-// (4) and the answer. An answer is saved in pieces, each after its length (2). The last piece is shorter than pieceMax.
+// (4) and the answer. An answer is saved in chunks, each after its length (2). Only the last chunk is shorter than
+// chunkBytesMax.
 func (s *Sessions) Save(b []byte) []byte {
 	b = append(b, byte(len(s.byClient)))
-	for _, v := range s.byClient {
-		b = binary.LittleEndian.AppendUint32(append(b, byte(v.client)), v.seq)
-		for size := pieceMax; size == pieceMax; v.result = v.result[size:] {
-			size = min(len(v.result), pieceMax)
-			b = append(binary.LittleEndian.AppendUint16(b, uint16(size)), v.result[:size]...)
+	for _, saved := range s.byClient {
+		b = binary.LittleEndian.AppendUint32(append(b, byte(saved.client)), saved.seq)
+		for size := chunkBytesMax; size == chunkBytesMax; saved.result = saved.result[size:] {
+			size = min(len(saved.result), chunkBytesMax)
+			b = append(binary.LittleEndian.AppendUint16(b, uint16(size)), saved.result[:size]...)
 		}
 	}
 	return b
@@ -99,22 +104,22 @@ func (s *Sessions) Load(b []byte) (rest []byte, ok bool) {
 	}
 	*s = Sessions{byClient: loaded}
 	for i := range loaded {
-		s.bytes += sizeIfLong(loaded[i].result)
+		s.longAnswerBytes += sizeIfLong(loaded[i].result)
 	}
 	return rest, true
 }
 
 // load reads one session from the front of b, and returns the rest.
 func (v *session) load(b []byte) (rest []byte, ok bool) {
-	if len(b) < 5 {
+	if len(b) < sessionHeaderBytes {
 		return nil, false
 	}
-	v.client, v.seq, b = NodeID(b[0]), binary.LittleEndian.Uint32(b[1:]), b[5:]
-	for size := pieceMax; size == pieceMax; b = b[size:] {
-		if len(b) < 2 {
+	v.client, v.seq, b = NodeID(b[0]), binary.LittleEndian.Uint32(b[1:]), b[sessionHeaderBytes:]
+	for size := chunkBytesMax; size == chunkBytesMax; b = b[size:] {
+		if len(b) < chunkHeaderBytes {
 			return nil, false
 		}
-		size, b = int(binary.LittleEndian.Uint16(b)), b[2:]
+		size, b = int(binary.LittleEndian.Uint16(b)), b[chunkHeaderBytes:]
 		if len(b) < size {
 			return nil, false
 		}
@@ -123,8 +128,8 @@ func (v *session) load(b []byte) (rest []byte, ok bool) {
 	return b, v.client.IsClient()
 }
 
-// Last returns the number of the client's last applied request, or 0.
-func (s *Sessions) Last(client NodeID) uint32 {
+// LastSeq returns the number of the client's last applied request, or 0.
+func (s *Sessions) LastSeq(client NodeID) uint32 {
 	if i, found := s.find(client); found {
 		return s.byClient[i].seq
 	}
@@ -138,9 +143,10 @@ func (s *Sessions) Clone() Sessions {
 }
 
 // Bytes returns the size of the stored answers that are longer than a command can be.
-func (s *Sessions) Bytes() int { return s.bytes }
+func (s *Sessions) Bytes() int { return s.longAnswerBytes }
 
-// sizeIfLong returns the size of a long answer. Short ones take little, and counting them would end old recordings earlier.
+// sizeIfLong returns the size of an answer that is longer than CommandMax, and 0 otherwise. Short answers take little
+// memory. If they counted, existing recordings would reach the memory limit of a run earlier.
 func sizeIfLong(answer []byte) int {
 	if len(answer) <= CommandMax {
 		return 0

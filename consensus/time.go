@@ -19,12 +19,12 @@ const (
 // String returns the exact time in the largest unit that gives at least 1: "1.2034567s",
 // "10ms", "200us", "50ns", "0s".
 func (t Time) String() string {
-	switch size := Magnitude(int64(t)); {
-	case size == 0 || size >= uint64(Second):
+	switch magnitude := Magnitude(int64(t)); {
+	case magnitude == 0 || magnitude >= uint64(Second):
 		return FormatDecimal(int64(t), int64(Second)) + "s"
-	case size >= uint64(Millisecond):
+	case magnitude >= uint64(Millisecond):
 		return FormatDecimal(int64(t), int64(Millisecond)) + "ms"
-	case size >= uint64(Microsecond):
+	case magnitude >= uint64(Microsecond):
 		return FormatDecimal(int64(t), int64(Microsecond)) + "us"
 	}
 	return FormatDecimal(int64(t), 1) + "ns"
@@ -32,18 +32,18 @@ func (t Time) String() string {
 
 // FormatDecimal returns v/scale without rounding; scale is a power of ten.
 func FormatDecimal(v, scale int64) string {
-	size, unit := Magnitude(v), uint64(scale)
-	b := make([]byte, 0, 24)
+	magnitude, unit := Magnitude(v), uint64(scale)
+	b := make([]byte, 0, 24) // enough for a sign, 19 digits and a point
 	if v < 0 {
 		b = append(b, '-')
 	}
-	b = strconv.AppendUint(b, size/unit, 10)
-	if part := size % unit; part != 0 {
+	b = strconv.AppendUint(b, magnitude/unit, 10)
+	if fraction := magnitude % unit; fraction != 0 {
 		b = append(b, '.')
-		for part != 0 {
+		for fraction != 0 {
 			unit /= 10
-			b = append(b, '0'+byte(part/unit))
-			part %= unit
+			b = append(b, '0'+byte(fraction/unit))
+			fraction %= unit
 		}
 	}
 	return string(b)

@@ -53,9 +53,9 @@ const (
 const (
 	ConceptPreVote       = "pre-vote"       // how a node avoids elections that it cannot win
 	ConceptStickiness    = "stickiness"     // how nodes stay with a leader that works
-	ConceptCheckQuorum   = "check-quorum"   // how a leader without a quorum gives up
-	ConceptTransfer      = "transfer"       // how a leader hands over
-	ConceptMembers       = "members"        // who belongs to the cluster
+	ConceptCheckQuorum   = "check-quorum"   // how a leader without a quorum steps down
+	ConceptTransfer      = "transfer"       // how a leader passes leadership to another node
+	ConceptMembers       = "members"        // which nodes belong to the cluster
 	ConceptJoint         = "joint"          // how several members change at once
 	ConceptNonVoter      = "non-voter"      // a member without a vote
 	ConceptWitness       = "witness"        // a voter without data
@@ -64,7 +64,7 @@ const (
 	ConceptReadIndex     = "read-index"     // a read that is not in the log
 	ConceptLease         = "lease"          // a read that relies on clocks
 	ConceptPipeline      = "pipeline"       // how many commands are in flight at once
-	ConceptParallelWrite = "parallel-write" // how a leader hides the time of its disk
+	ConceptParallelWrite = "parallel-write" // how a leader sends while its disk still writes
 	ConceptMissing       = "missing"        // what real systems have, and Parley does not
 )
 
@@ -72,10 +72,10 @@ const (
 // {node} and {names} are the nodes that the sentence is about, {term} is their term, and
 // all indexes up to {decided} are decided.
 type Headlines struct {
-	Beginning string // nothing has happened yet
-	Leads     string // {node} leads
-	SeeksOne  string // {names}, a single node, wants to lead
-	SeeksMany string // {names}, several nodes, want to lead
-	Idle      string // no node leads or wants to lead
-	Decided   string // added to Leads and Idle once a value is decided; may be empty
+	Beginning      string // nothing has happened yet
+	Leader         string // {node} leads
+	OneCandidate   string // {names}, a single node, wants to lead
+	ManyCandidates string // {names}, several nodes, want to lead
+	Idle           string // no node leads or wants to lead
+	DecidedSuffix  string // added to Leader and Idle once a value is decided; may be empty
 }

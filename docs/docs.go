@@ -8,12 +8,12 @@ import _ "embed"
 //go:embed scripts.md
 var Scripts string
 
-// Experiments describes the language of sweeps.
+// Experiments describes the language of sweeps, which run a script with many settings.
 //
 //go:embed experiments.md
 var Experiments string
 
-// Engines describes the interface for own engines.
+// Engines describes the interface for engines that users write themselves.
 //
 //go:embed engines.md
 var Engines string

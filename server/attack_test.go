@@ -256,7 +256,7 @@ const lessonPace = uint64(100 * consensus.Millisecond)
 func (v *victim) honest(t *testing.T) *honest {
 	t.Helper()
 	client := from("198.51.100.1") // a class behind one router
-	made, err := bot.Create(client, v.url, "nodes 5\nclients 2\n")
+	made, err := bot.CreateRoom(client, v.url, "nodes 5\nclients 2\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -272,7 +272,7 @@ func (v *victim) honest(t *testing.T) *honest {
 		h.do(t, i, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
 	}
 	for _, f := range []frame.Frame{
-		frame.Load{Script: "nodes 5\nclients 2\npace 5/s\n", Lesson: "leader-crash"}, frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayNode)},
+		frame.Load{Script: "nodes 5\nclients 2\npace 5/s\n", Lesson: "leader-crash"}, frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayControlNode)},
 		frame.Conduct{Verb: frame.SetPace, Value: lessonPace}, frame.Conduct{Verb: frame.Play},
 	} {
 		h.do(t, 0, f)
@@ -284,8 +284,8 @@ func (v *victim) honest(t *testing.T) *honest {
 func (h *honest) asks(t *testing.T) {
 	t.Helper()
 	h.posed++
-	h.do(t, 0, frame.Conduct{Verb: frame.SetAsking, Value: uint64(frame.AsksWaits)})
-	h.do(t, 0, frame.Conduct{Verb: frame.Pose, Value: h.posed})
+	h.do(t, 0, frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
+	h.do(t, 0, frame.Conduct{Verb: frame.AskQuestion, Value: h.posed})
 	for i := range h.bots {
 		q := h.question(t, i, func(q *frame.Question) bool { return true })
 		h.do(t, i, frame.Choose{Question: q.Number, Choice: 1})
@@ -294,7 +294,7 @@ func (h *honest) asks(t *testing.T) {
 	if len(q.Given) < len(h.bots) {
 		t.Errorf("the question %+v lacks answers", q)
 	}
-	h.do(t, 0, frame.Conduct{Verb: frame.SetAsking})
+	h.do(t, 0, frame.Conduct{Verb: frame.SetQuestionMode})
 }
 
 // question waits until a bot sees the present question of the lesson, and something is true of it.
@@ -302,8 +302,8 @@ func (h *honest) question(t *testing.T, i int, is func(*frame.Question) bool) (f
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	if _, err := h.bots[i].Until(ctx, func(v *bot.View) bool {
-		for _, q := range v.Asked.List {
+	if _, err := h.bots[i].WaitUntil(ctx, func(v *bot.View) bool {
+		for _, q := range v.Questions.List {
 			if q.Kind == frame.OfLesson && uint64(q.Index) == h.posed && is(&q) {
 				found = q
 				return true
@@ -320,7 +320,7 @@ func (h *honest) do(t *testing.T, i int, f frame.Frame) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	if _, err := h.bots[i].Until(ctx, func(v *bot.View) bool { return v.Line.State == frame.Connected }); err != nil {
+	if _, err := h.bots[i].WaitUntil(ctx, func(v *bot.View) bool { return v.Connection.State == frame.Connected }); err != nil {
 		t.Fatal(err)
 	}
 	if why, err := h.bots[i].Do(ctx, f); why != "" || err != nil {
@@ -339,7 +339,7 @@ func (h *honest) answers(t *testing.T, length time.Duration) time.Duration {
 		h.do(t, 0, frame.ActLine{Text: "latency " + strconv.Itoa(10+h.acts%2) + "ms"})
 		for i := range h.bots {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-			_, err := h.bots[i].Until(ctx, func(v *bot.View) bool { return h.acted(v) == h.acts })
+			_, err := h.bots[i].WaitUntil(ctx, func(v *bot.View) bool { return h.acted(v) == h.acts })
 			if cancel(); err != nil {
 				t.Fatal(err)
 			}
@@ -359,15 +359,15 @@ func (h *honest) answers(t *testing.T, length time.Duration) time.Duration {
 // nextClass checks that a teacher at another school gets a room.
 func (h *honest) nextClass(t *testing.T) {
 	t.Helper()
-	if _, err := bot.Create(from(fmt.Sprintf("100.%d.0.1", h.posed)), h.url, "nodes 5\n"); err != nil && h.judged {
+	if _, err := bot.CreateRoom(from(fmt.Sprintf("100.%d.0.1", h.posed)), h.url, "nodes 5\n"); err != nil && h.judged {
 		t.Errorf("another teacher gets no room: %v", err)
 	}
 }
 
 // acted returns how many actions of the teacher a bot knows.
 func (h *honest) acted(v *bot.View) (n int) {
-	for i := range v.Dids {
-		if v.Dids[i].Member == 1 {
+	for i := range v.Actions {
+		if v.Actions[i].Member == 1 {
 			n++
 		}
 	}
@@ -380,17 +380,17 @@ func (h *honest) ends(t *testing.T) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
-	if _, err := h.bots[0].Until(ctx, func(v *bot.View) bool { return v.Head.Time >= h.end }); err != nil {
+	if _, err := h.bots[0].WaitUntil(ctx, func(v *bot.View) bool { return v.Head.Time >= h.end }); err != nil {
 		t.Errorf("the lesson does not reach its end at %v: %v", h.end, err)
 	}
 	h.do(t, 0, frame.Conduct{Verb: frame.Pause})
 	for i, b := range h.bots {
-		v, err := b.Until(ctx, func(v *bot.View) bool { return v.Room.State == frame.Paused && v.Head.Events > 0 })
+		v, err := b.WaitUntil(ctx, func(v *bot.View) bool { return v.Room.State == frame.Paused && v.Head.EventCount > 0 })
 		if err == nil {
-			err = v.Solo()
+			err = v.VerifyReplay()
 		}
-		if err != nil || v.Lost > 0 || slices.ContainsFunc(v.Dids, func(d frame.Did) bool { return d.Why != frame.Wish }) {
-			t.Errorf("bot %d: %v, lost %d times, %+v", i+1, err, v.Lost, v.Dids)
+		if err != nil || v.DisconnectCount > 0 || slices.ContainsFunc(v.Actions, func(d frame.Did) bool { return d.Why != frame.MemberRequest }) {
+			t.Errorf("bot %d: %v, lost %d times, %+v", i+1, err, v.DisconnectCount, v.Actions)
 		}
 	}
 }

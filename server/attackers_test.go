@@ -29,7 +29,7 @@ var attackers = [...]struct {
 	attack func(context.Context, *stranger)
 }{
 	{"makes rooms that nobody enters", 20, func(ctx context.Context, s *stranger) {
-		_, _ = bot.Create(s.client, s.url, "nodes 9\n")
+		_, _ = bot.CreateRoom(s.client, s.url, "nodes 9\n")
 		s.rest(ctx, 200*time.Millisecond)
 	}},
 	{"runs rooms as fast as they go", 8, func(ctx context.Context, s *stranger) {
@@ -92,23 +92,23 @@ var attackers = [...]struct {
 		c.read(ctx, time.Second)
 	}},
 	{"runs wild engines of its own", 4, func(ctx context.Context, s *stranger) {
-		made, err := bot.Create(s.client, s.url, "engine own tabs\nclients 3\npace 100/s\n")
+		made, err := bot.CreateRoom(s.client, s.url, "engine own tabs\nclients 3\npace 100/s\n")
 		if err != nil {
 			s.rest(ctx, time.Second)
 			return
 		}
-		b := bot.Join(bot.Config{URL: s.url, Client: s.client, Room: made.ID, Token: made.Token, Own: guesttest.New})
+		b := bot.Join(bot.Config{URL: s.url, Client: s.client, Room: made.ID, Token: made.Token, NewOwnEngine: guesttest.New})
 		defer b.Die()
 		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 		defer cancel()
-		_, _ = b.Until(ctx, func(v *bot.View) bool { return len(v.Room.Seats) > 0 })
+		_, _ = b.WaitUntil(ctx, func(v *bot.View) bool { return len(v.Room.Seats) > 0 })
 		for range 5 {
 			_, _ = b.Do(ctx, frame.Conduct{Verb: frame.Claim})
 		}
 		_, _ = b.Do(ctx, frame.Conduct{Verb: frame.SetPace, Value: 100_000_000_000})
 		_, _ = b.Do(ctx, frame.Conduct{Verb: frame.Play})
 		for ctx.Err() == nil {
-			_, _ = b.Do(ctx, frame.Conduct{Verb: frame.Bring, Value: guesttest.Wild + s.random.Uint64N(1000)})
+			_, _ = b.Do(ctx, frame.Conduct{Verb: frame.UseOwnEngine, Value: guesttest.Wild + s.random.Uint64N(1000)})
 			s.rest(ctx, 500*time.Millisecond)
 		}
 	}},
@@ -154,7 +154,7 @@ var attackers = [...]struct {
 		}
 	}},
 	{"makes rooms from a network of 48 bits", 10, func(ctx context.Context, s *stranger) {
-		_, _ = bot.Create(from(fmt.Sprintf("2001:db8:7:%x::1", s.random.IntN(65536))), s.url, "nodes 3\n")
+		_, _ = bot.CreateRoom(from(fmt.Sprintf("2001:db8:7:%x::1", s.random.IntN(65536))), s.url, "nodes 3\n")
 	}},
 	{"is refused, and never reads why", 20, func(ctx context.Context, s *stranger) {
 		if ws, _, err := websocket.Dial(ctx, s.url+"/rooms/none/socket", &websocket.DialOptions{HTTPClient: s.client}); err == nil {
@@ -217,7 +217,7 @@ func (s *stranger) rest(ctx context.Context, length time.Duration) {
 func (s *stranger) enter(ctx context.Context, script string) *stranger {
 	s.ws = nil
 	s.rest(ctx, 100*time.Millisecond)
-	made, err := bot.Create(s.client, s.url, script)
+	made, err := bot.CreateRoom(s.client, s.url, script)
 	if err != nil {
 		s.rest(ctx, time.Second)
 		return s

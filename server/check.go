@@ -40,67 +40,68 @@ describes how to write a lesson, and docs/why.md how to write a page for /why.
 exit status: 0 no mistakes, 4 a run is not the recorded one, 2 other mistakes, 1 a page cannot be read
 `
 
-// checkOptions are the flags of parley check, and what it remembers from one page to the next.
+// checkOptions are the flags of parley check, and the state that it keeps from one page to the next.
 type checkOptions struct {
-	verbose       bool
-	site, posters string
+	verbose            bool
+	siteURL, posterDir string
 
-	posterNames map[string]bool // the names that pictures have got so far, in lower case
+	usedPosterNames map[string]bool // in lower case
 }
 
 func newCheckFlags(o *checkOptions) *flag.FlagSet {
 	f := newFlags("check")
 	f.BoolVar(&o.verbose, "v", false, "also print what readers see: the captions at the moments that a page names, and the texts of lessons")
-	f.StringVar(&o.site, "site", "", "`URL` of the site with the short links of pages that name no site")
-	f.StringVar(&o.posters, "posters", "", "`DIR` for a picture of each figure, as SVG and as PNG")
+	f.StringVar(&o.siteURL, "site", "", "`URL` of the site with the short links of pages that name no site")
+	f.StringVar(&o.posterDir, "posters", "", "`DIR` for a picture of each figure, as SVG and as PNG")
 	return f
 }
 
-func (o *checkOptions) run(ctx context.Context, c *call) error {
+func (o *checkOptions) run(ctx context.Context, c *invocation) error {
 	if c.flags.NArg() == 0 {
 		return wrongUsage(errors.New("takes pages, or the folder of pages or lessons"))
 	}
-	worst := statusOK
-	o.posterNames = map[string]bool{}
+	worstStatus := statusOK
+	o.usedPosterNames = map[string]bool{}
 	for _, arg := range c.flags.Args() {
-		worst = max(worst, reportError(c.stderr, "check", o.check(ctx, arg, terminal{c.stdout})))
+		worstStatus = max(worstStatus, reportError(c.stderr, "check", o.checkArgument(ctx, arg, terminalWriter{c.stdout})))
 	}
-	return &exitError{status: worst}
+	return &exitError{status: worstStatus}
 }
 
-// check checks one argument of the command.
-func (o *checkOptions) check(ctx context.Context, arg string, stdout io.Writer) error {
-	var transcript io.Writer // for what readers see
+// checkArgument checks a page, a folder or a site, and prints its mistakes.
+func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.Writer) error {
+	var transcript io.Writer // gets the captions and texts that readers see; nil without -v
 	if o.verbose {
 		transcript = stdout
 	}
 	if folder, err := readLessons(arg); err == nil {
 		return &exitError{status: folder.check(ctx, stdout, transcript)}
 	}
-	pages, err := o.pages(ctx, arg)
+	pages, err := o.readPages(ctx, arg)
 	if err != nil {
 		return err
 	}
 	status, mentions, mistakes := statusOK, 0, 0
-	checker := o.checker(ctx, transcript)
+	checker := o.newChecker(ctx, transcript)
 	for _, p := range pages {
 		mentions += len(p.Mentions)
 		for _, m := range checker.Check(ctx, p) {
 			mistakes++
 			fmt.Fprintln(stdout, m.Error())
-			if status = max(status, statusUsage); errors.Is(m.Why, article.ErrDiffers) {
+			status = max(status, statusUsage)
+			if errors.Is(m.Why, article.ErrDiffers) {
 				status = statusDiffers
 			}
 		}
 	}
-	printSummary(stdout, count(mentions, "figure or link", "figures and links"), mistakes)
+	printSummary(stdout, formatCount(mentions, "figure or link", "figures and links"), mistakes)
 	return &exitError{status: status}
 }
 
-// lessonFolder has the lessons of a folder, and its pages for /why.
+// lessonFolder holds the lessons of a folder, and its pages for /why.
 type lessonFolder struct {
-	lessons   map[string]lesson.Files
-	questions *why.Folder
+	lessons  map[string]lesson.Files
+	whyPages *why.Folder
 }
 
 // readLessons reads a folder. It is an error if the folder has neither lessons nor pages for /why.
@@ -108,25 +109,25 @@ func readLessons(dir string) (f lessonFolder, err error) {
 	if absolute, err := filepath.Abs(dir); err == nil { // so that "." has a name
 		dir = absolute
 	}
-	if f.questions, err = why.Read(os.DirFS(dir)); err != nil {
+	if f.whyPages, err = why.Read(os.DirFS(dir)); err != nil {
 		return f, err
 	}
 	f.lessons, err = lessons.Read(os.DirFS(dir), filepath.Base(dir))
-	if len(f.questions.Pages) > 0 {
+	if len(f.whyPages.Pages) > 0 {
 		return f, nil // such a folder needs no lessons
 	}
 	return f, err
 }
 
-// check prints the mistakes of the folder, and returns the exit status. It writes what readers see to transcript, if that
-// is not nil.
+// check prints the mistakes of the folder, and returns the exit status. If transcript is not nil, it gets the texts
+// that readers see.
 func (f lessonFolder) check(ctx context.Context, stdout, transcript io.Writer) (status int) {
-	mistakes := append(lessons.Check(ctx, f.lessons, transcript), f.questions.Check(ctx, transcript)...)
+	mistakes := append(lessons.Check(ctx, f.lessons, transcript), f.whyPages.Check(ctx, transcript)...)
 	for _, m := range mistakes {
 		fmt.Fprintln(stdout, m)
 		status = statusUsage
 	}
-	printSummary(stdout, count(len(f.lessons)+len(f.questions.Pages), "lesson", "lessons"), len(mistakes))
+	printSummary(stdout, formatCount(len(f.lessons)+len(f.whyPages.Pages), "lesson", "lessons"), len(mistakes))
 	return status
 }
 
@@ -135,21 +136,21 @@ func printSummary(stdout io.Writer, checked string, mistakes int) {
 	if mistakes == 0 {
 		fmt.Fprintf(stdout, "%s, no mistakes\n", checked)
 	} else {
-		fmt.Fprintf(stdout, "%s, %s\n", checked, count(mistakes, "mistake", "mistakes"))
+		fmt.Fprintf(stdout, "%s, %s\n", checked, formatCount(mistakes, "mistake", "mistakes"))
 	}
 }
 
-// count returns a number with the singular or the plural.
-func count(n int, one, many string) string {
+// formatCount returns a number with its noun, such as "1 lesson" or "3 lessons".
+func formatCount(n int, singular, plural string) string {
 	if n == 1 {
-		return "1 " + one
+		return "1 " + singular
 	}
-	return fmt.Sprint(n, " ", many)
+	return fmt.Sprint(n, " ", plural)
 }
 
-// pages reads the pages that an argument names.
-func (o *checkOptions) pages(ctx context.Context, arg string) (all []*article.Page, err error) {
-	if article.IsFolder(arg) {
+// readPages reads the pages that an argument names.
+func (o *checkOptions) readPages(ctx context.Context, arg string) (all []*article.Page, err error) {
+	if article.IsWebFolder(arg) {
 		return article.Crawl(ctx, arg)
 	}
 	names := []string{arg}
@@ -187,46 +188,46 @@ func pagesIn(dir string) (names []string, err error) {
 	return names, err
 }
 
-// checker returns an article.Checker with the options of the command.
-func (o *checkOptions) checker(ctx context.Context, transcript io.Writer) *article.Checker {
-	c := &article.Checker{Site: strings.TrimSuffix(o.site, "/"), Captions: transcript}
-	if o.posters != "" {
-		c.Figure = func(page, id string, run *article.Run) error { return o.writePosters(ctx, page, id, run) }
+// newChecker returns an article.Checker with the options of the command.
+func (o *checkOptions) newChecker(ctx context.Context, transcript io.Writer) *article.Checker {
+	c := &article.Checker{DefaultSite: strings.TrimSuffix(o.siteURL, "/"), Captions: transcript}
+	if o.posterDir != "" {
+		c.OnFigure = func(page, id string, run *article.Run) error { return o.writePosters(ctx, page, id, run) }
 	}
 	if pages, err := site.Embedded(); err == nil {
-		c.Lesson = func(name string) bool { return pages.File("learn/"+name+".html") != nil }
+		c.HasLesson = func(name string) bool { return pages.File("learn/"+name+".html") != nil }
 	}
 	return c
 }
 
 // writePosters writes the pictures of a figure, as SVG and as PNG.
 func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *article.Run) error {
-	look := run.Look.Poster()
-	svg, err := poster.Draw(ctx, &run.Script, look, poster.Owner)
+	look := run.Look.PosterOptions()
+	svg, err := poster.Draw(ctx, &run.Script, look, poster.LocalBudget)
 	if err != nil {
 		return err
 	}
-	m, err := poster.Find(ctx, &run.Script, look, poster.Owner)
+	moment, err := poster.FindMoment(ctx, &run.Script, look, poster.LocalBudget)
 	if err != nil {
 		return err
 	}
-	png, err := raster.Poster(m)
+	png, err := raster.Poster(moment)
 	if err != nil {
 		return err
 	}
 	id = strings.NewReplacer("/", "-", `\`, "-").Replace(id) // a page must not choose the folder
-	name := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page)) + "-" + cmp.Or(id, fileName(run.Title))
-	file := filepath.Join(o.posters, o.claimPosterName(name))
-	return errors.Join(os.MkdirAll(o.posters, 0o755), os.WriteFile(file+".svg", svg, 0o644), os.WriteFile(file+".png", png, 0o644))
+	name := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page)) + "-" + cmp.Or(id, fileNameOf(run.Title))
+	file := filepath.Join(o.posterDir, o.claimPosterName(name))
+	return errors.Join(os.MkdirAll(o.posterDir, 0o755), os.WriteFile(file+".svg", svg, 0o644), os.WriteFile(file+".png", png, 0o644))
 }
 
 // claimPosterName returns a name that no other picture has: the given one, or that with a number from 2 on. It ignores
 // case, as some file systems do.
 func (o *checkOptions) claimPosterName(name string) string {
 	free := name
-	for n := 2; o.posterNames[strings.ToLower(free)]; n++ {
+	for n := 2; o.usedPosterNames[strings.ToLower(free)]; n++ {
 		free = fmt.Sprint(name, "-", n)
 	}
-	o.posterNames[strings.ToLower(free)] = true
+	o.usedPosterNames[strings.ToLower(free)] = true
 	return free
 }

@@ -106,7 +106,7 @@ func TestCheckFindsThePagesOfAFolder(t *testing.T) {
 
 func TestFileNames(t *testing.T) {
 	for title, want := range map[string]string{"Two leaders, ../one term?": "two-leaders-one-term", "a" + strings.Repeat("选", 20): "a" + strings.Repeat("选", 19)} {
-		if got := fileName(title); got != want {
+		if got := fileNameOf(title); got != want {
 			t.Errorf("the file of %q is %q", title, got)
 		}
 	}

@@ -30,7 +30,7 @@ type result struct {
 // parley carries out a command line.
 func parley(stdin string, args ...string) result {
 	var stdout, stderr bytes.Buffer
-	status := command(context.Background(), args, strings.NewReader(stdin), &stdout, &stderr)
+	status := runCommandLine(context.Background(), args, strings.NewReader(stdin), &stdout, &stderr)
 	return result{status, stdout.String(), stderr.String()}
 }
 
@@ -180,7 +180,7 @@ func TestRunJSON(t *testing.T) {
 		switch o["kind"] {
 		case "begin":
 			script, err := scenario.ParseFor(o["script"].(string), registry.Known())
-			if err != nil || i != 0 || script.Setup.Nodes != 4 || script.Setup.Seed != 7 || script.For != 2*consensus.Second {
+			if err != nil || i != 0 || script.Setup.Nodes != 4 || script.Setup.Seed != 7 || script.Duration != 2*consensus.Second {
 				t.Errorf("line %d: the script in it is %+v, %v", i+1, script, err)
 			}
 		case "end":
@@ -325,11 +325,11 @@ func TestRunStops(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	var stdout, stderr bytes.Buffer
-	status := command(ctx, []string{"run", "-for", "3600s"}, nil, &stdout, &stderr)
+	status := runCommandLine(ctx, []string{"run", "-for", "3600s"}, nil, &stdout, &stderr)
 	if status != 1 || !strings.Contains(stderr.String(), "stopped at 0s of 3600s") {
 		t.Errorf("a run that was told to stop: %d, %q", status, stderr.String())
 	}
-	status = command(context.Background(), []string{"run", "-for", "3600s"}, nil, full{}, &stderr)
+	status = runCommandLine(context.Background(), []string{"run", "-for", "3600s"}, nil, full{}, &stderr)
 	if status != 1 || !strings.Contains(stderr.String(), "no space left") {
 		t.Errorf("a run into a full disk: %d, %q", status, stderr.String())
 	}
@@ -342,7 +342,7 @@ func (full) Write([]byte) (int, error) { return 0, errors.New("no space left") }
 // TestSearch looks for what a rule is for, and runs what it finds.
 func TestSearch(t *testing.T) {
 	var stdout, stderr bytes.Buffer
-	if status := command(t.Context(), []string{"search", "-off", "raft.vote-once", "-format", "json"}, nil, &stdout, &stderr); status != statusViolated {
+	if status := runCommandLine(t.Context(), []string{"search", "-off", "raft.vote-once", "-format", "json"}, nil, &stdout, &stderr); status != statusViolated {
 		t.Fatalf("status %d, %s%s", status, &stdout, &stderr)
 	}
 	var s searchResult
@@ -350,19 +350,19 @@ func TestSearch(t *testing.T) {
 		t.Fatalf("%+v, %v", s, err)
 	}
 	stdout.Reset()
-	if status := command(t.Context(), []string{"run", "-script", s.Link}, nil, &stdout, &stderr); status != statusViolated {
+	if status := runCommandLine(t.Context(), []string{"run", "-script", s.Link}, nil, &stdout, &stderr); status != statusViolated {
 		t.Errorf("the run that was found has status %d: %s", status, &stderr)
 	}
-	if status := command(t.Context(), []string{"search", "-for", "100ms"}, nil, &stdout, &stderr); status != statusOK {
+	if status := runCommandLine(t.Context(), []string{"search", "-for", "100ms"}, nil, &stdout, &stderr); status != statusOK {
 		t.Errorf("with all rules on: status %d, %s%s", status, &stdout, &stderr)
 	}
 	stdout.Reset()
-	if status := command(t.Context(), []string{"search", "-stalls", "-off", "synod.back-off"}, nil, &stdout, &stderr); status != statusOK || !strings.Contains(stdout.String(), "interrupt each other") {
+	if status := runCommandLine(t.Context(), []string{"search", "-stalls", "-off", "synod.back-off"}, nil, &stdout, &stderr); status != statusOK || !strings.Contains(stdout.String(), "interrupt each other") {
 		t.Errorf("a duel: status %d, %s%s", status, &stdout, &stderr)
 	}
 	for _, c := range []struct{ off, why string }{{"raft.nonsense", "no rule"}, {"raft.backtrack-fast", "no promise needs"}, {"raft.match-index", "cannot be switched off"}} {
 		stderr.Reset()
-		if status := command(t.Context(), []string{"search", "-off", c.off}, nil, &stdout, &stderr); status != statusUsage || !strings.Contains(stderr.String(), c.why) {
+		if status := runCommandLine(t.Context(), []string{"search", "-off", c.off}, nil, &stdout, &stderr); status != statusUsage || !strings.Contains(stderr.String(), c.why) {
 			t.Errorf("%s: status %d, %s", c.off, status, &stderr)
 		}
 	}
@@ -371,25 +371,25 @@ func TestSearch(t *testing.T) {
 // TestExplore looks at all states of a small cluster, with a rule and without it.
 func TestExplore(t *testing.T) {
 	var stdout, stderr bytes.Buffer
-	if status := command(t.Context(), []string{"explore", "-timeouts", "1", "-requests", "1"}, nil, &stdout, &stderr); status != statusOK || stdout.String() != "All 1573 states are safe.\n" {
+	if status := runCommandLine(t.Context(), []string{"explore", "-timeouts", "1", "-requests", "1"}, nil, &stdout, &stderr); status != statusOK || stdout.String() != "All 1573 states are safe.\n" {
 		t.Errorf("status %d, %s%s", status, &stdout, &stderr)
 	}
 	stdout.Reset()
-	if status := command(t.Context(), []string{"explore", "-states", "1000"}, nil, &stdout, &stderr); status != statusOK || !strings.Contains(stdout.String(), "There are more") {
+	if status := runCommandLine(t.Context(), []string{"explore", "-states", "1000"}, nil, &stdout, &stderr); status != statusOK || !strings.Contains(stdout.String(), "There are more") {
 		t.Errorf("status %d, %s%s", status, &stdout, &stderr)
 	}
 	stdout.Reset()
-	if status := command(t.Context(), []string{"explore", "-off", "raft.vote-once", "-format", "json"}, nil, &stdout, &stderr); status != statusViolated {
+	if status := runCommandLine(t.Context(), []string{"explore", "-off", "raft.vote-once", "-format", "json"}, nil, &stdout, &stderr); status != statusViolated {
 		t.Fatalf("status %d, %s%s", status, &stdout, &stderr)
 	}
 	var e exploreResult
 	if err := json.Unmarshal(stdout.Bytes(), &e); err != nil || e.Broke != "raft.election-safety" || e.Depth != 5 {
 		t.Fatalf("%+v, %v", e, err)
 	}
-	if status := command(t.Context(), []string{"run", "-script", e.Link}, nil, &stdout, &stderr); status != statusViolated {
+	if status := runCommandLine(t.Context(), []string{"run", "-script", e.Link}, nil, &stdout, &stderr); status != statusViolated {
 		t.Errorf("the run that was found has status %d: %s", status, &stderr)
 	}
-	if status := command(t.Context(), []string{"explore", "-nodes", "6"}, nil, &stdout, &stderr); status != statusUsage || !strings.Contains(stderr.String(), "at most 5") {
+	if status := runCommandLine(t.Context(), []string{"explore", "-nodes", "6"}, nil, &stdout, &stderr); status != statusUsage || !strings.Contains(stderr.String(), "at most 5") {
 		t.Errorf("status %d, %s", status, &stderr)
 	}
 }
@@ -432,7 +432,7 @@ func TestNoFlagIsNegative(t *testing.T) {
 			for _, value := range []string{"-1", "-3s"} {
 				tried++
 				var stderr bytes.Buffer
-				if status := command(ctx, []string{name, "-" + f.Name, value}, nil, io.Discard, &stderr); status != 2 || !strings.Contains(stderr.String(), "-"+f.Name) {
+				if status := runCommandLine(ctx, []string{name, "-" + f.Name, value}, nil, io.Discard, &stderr); status != 2 || !strings.Contains(stderr.String(), "-"+f.Name) {
 					t.Errorf("parley %s -%s %s: %d, %q", name, f.Name, value, status, &stderr)
 				}
 			}
@@ -478,13 +478,13 @@ at 210ms request c1: get d
 
 // The engine follows from the rules that are off, unless a flag names one.
 func TestFlagsDescribeTheCluster(t *testing.T) {
-	o := clusterOptions{machine: "bank", nodes: 3, format: "text", off: "synod.back-off"}
-	if s, err := o.setup(); err != nil || s.Engine != "synod" || s.Machine != "bank" || s.Nodes != 3 || !slices.Equal(s.Off, []string{"synod.back-off"}) {
+	o := clusterOptions{machine: "bank", nodes: 3, format: "text", disabledRules: "synod.back-off"}
+	if s, err := o.setup(); err != nil || s.Engine != "synod" || s.Machine != "bank" || s.Nodes != 3 || !slices.Equal(s.RulesOff, []string{"synod.back-off"}) {
 		t.Errorf("the cluster is %+v, %v", s, err)
 	}
-	o.off, o.options = "raft.vote-once,raft.majority-wins", "pre-vote=on,heartbeat=20ms"
+	o.disabledRules, o.engineOptions = "raft.vote-once,raft.majority-wins", "pre-vote=on,heartbeat=20ms"
 	want := []scenario.Option{{Name: "pre-vote", Value: 1}, {Name: "heartbeat", Value: int64(20 * consensus.Millisecond)}}
-	if s, err := o.setup(); err != nil || s.Engine != "raft" || len(s.Off) != 2 || !slices.Equal(s.Options, want) {
+	if s, err := o.setup(); err != nil || s.Engine != "raft" || len(s.RulesOff) != 2 || !slices.Equal(s.Options, want) {
 		t.Errorf("the cluster is %+v, %v", s, err)
 	}
 }

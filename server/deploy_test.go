@@ -22,7 +22,7 @@ import (
 // TestVariables checks that each variable in the files of folder deploy and in the manual stands for a flag.
 func TestVariables(t *testing.T) {
 	known := map[string]bool{}
-	newServeFlags(&serveOptions{}).VisitAll(func(f *flag.Flag) { known[variableName(f.Name)] = true })
+	newServeFlags(&serveOptions{}).VisitAll(func(f *flag.Flag) { known[envName(f.Name)] = true })
 	for _, file := range []string{"deploy/parley.service", "deploy/Dockerfile", "../docs/server.md"} {
 		b, err := os.ReadFile(file)
 		if err != nil {
@@ -132,7 +132,7 @@ func TestCaddyfile(t *testing.T) {
 	if r.StatusCode != http.StatusOK || r.Header.Get("Strict-Transport-Security") == "" {
 		t.Errorf("/healthz: %d, %v: does Parley know that visitors use https?", r.StatusCode, r.Header)
 	}
-	made, err := bot.Create(client, "https://"+address, "nodes 3\n")
+	made, err := bot.CreateRoom(client, "https://"+address, "nodes 3\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,7 +140,7 @@ func TestCaddyfile(t *testing.T) {
 	defer b.Leave()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if _, err := b.Until(ctx, func(v *bot.View) bool { return v.Line.State == frame.Connected }); err != nil {
+	if _, err := b.WaitUntil(ctx, func(v *bot.View) bool { return v.Connection.State == frame.Connected }); err != nil {
 		t.Errorf("a room behind Caddy: %v", err)
 	}
 }

@@ -18,18 +18,18 @@ func isEngineFile(name string) bool {
 	return strings.HasSuffix(name, ".wasm") || strings.ContainsAny(name, `/\`)
 }
 
-// loadEngine compiles the own engine in a file, and adds it to the registry.
+// loadEngine compiles a user's engine from a file of WebAssembly, and adds it to the registry.
 func loadEngine(name string) (*guest.Module, error) {
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read %s: %w", name, withoutPath(err))
 	}
 	defer f.Close()
-	file, err := io.ReadAll(io.LimitReader(f, guest.FileMax+1))
+	content, err := io.ReadAll(io.LimitReader(f, guest.FileMax+1))
 	if err != nil {
 		return nil, fmt.Errorf("cannot read %s: %w", name, withoutPath(err))
 	}
-	m, err := registry.Load(wasmhost.Runtime{}, file)
+	m, err := registry.LoadModule(wasmhost.Runtime{}, content)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
@@ -51,9 +51,9 @@ func chooseEngine(s *scenario.Setup, name string) error {
 	return nil
 }
 
-// withEngineFile adds the flag -engine to a command that runs a link or a script. Links and scripts name an own engine
-// only by its digest, so the user has to give the file.
-func withEngineFile(f *flag.FlagSet) *flag.FlagSet {
+// withEngineFlag adds the flag -engine to a command that runs a link or a script. Links and scripts name a user's engine
+// only by its digest, so the command needs the file.
+func withEngineFlag(f *flag.FlagSet) *flag.FlagSet {
 	f.Func("engine", "`FILE` of WebAssembly, if the run has an own engine", func(name string) error {
 		_, err := loadEngine(name)
 		return err

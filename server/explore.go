@@ -48,7 +48,7 @@ type exploreResult struct {
 	finding
 }
 
-func (o *exploreOptions) run(ctx context.Context, c *call) error {
+func (o *exploreOptions) run(ctx context.Context, c *invocation) error {
 	setup, err := o.setup()
 	if err != nil {
 		return wrongUsage(err)
@@ -58,25 +58,28 @@ func (o *exploreOptions) run(ctx context.Context, c *call) error {
 		return wrongUsage(err)
 	}
 	for ctx.Err() == nil && !explorer.Done {
-		explorer.Run(1)
+		explorer.Run(1) // one state at a time, so that Ctrl-C stops it at once
 	}
-	r := exploreResult{States: explorer.States, Moves: explorer.Moves, Depth: explorer.Depth, All: explorer.All()}
-	text := fmt.Sprintf("No promise broke in %d states, which are those within %d moves. There are more: allow less to happen, or more -states.", r.States, r.Depth)
+	result := exploreResult{States: explorer.StateCount, Moves: explorer.MoveCount, Depth: explorer.Depth, All: explorer.VisitedAll()}
+	text := fmt.Sprintf("No promise broke in %d states, which are those within %d moves. There are more: allow less to happen, or more -states.", result.States, result.Depth)
 	found, err := explorer.Counterexample()
 	if err != nil {
 		return err
 	}
 	if found != nil {
-		r.Broke = found.Invariant
-		text, err = r.describe(found.Script, fmt.Sprintf("%s can break after %d moves. No shorter way breaks a promise.", r.Broke, found.Moves))
+		result.Broke = found.Invariant
+		text, err = result.recordRun(found.Script, fmt.Sprintf("%s can break after %d moves. No shorter way breaks a promise.", result.Broke, found.MoveCount))
 		if err != nil {
 			return err
 		}
-	} else if r.All {
-		text = fmt.Sprintf("All %d states are safe.", r.States)
+	} else if result.All {
+		text = fmt.Sprintf("All %d states are safe.", result.States)
 	}
-	if err := o.print(c.stdout, r, text, r.Broke); err != nil || r.All || ctx.Err() == nil {
+	if err := o.printResult(c.stdout, result, text, result.Broke); err != nil {
 		return err
 	}
-	return errors.New("it was stopped")
+	if !result.All && ctx.Err() != nil {
+		return errors.New("it was stopped")
+	}
+	return nil
 }

@@ -37,7 +37,7 @@ would show what did not happen. Then the exit status is 4.
 // exportOptions are the flags of parley export.
 type exportOptions struct {
 	export.Options
-	dir, site string
+	dir, siteURL string
 }
 
 func newExportFlags(o *exportOptions) *flag.FlagSet {
@@ -48,53 +48,53 @@ func newExportFlags(o *exportOptions) *flag.FlagSet {
 	f.StringVar(&o.View, "view", "", "`VIEW` of a picture: "+strings.Join(export.Views, ", "))
 	f.StringVar(&o.Theme, "theme", "", "`THEME` of a picture: "+strings.Join(export.Themes, ", "))
 	f.StringVar(&o.dir, "dir", "", "`DIR` for the pages (html) of several runs")
-	f.StringVar(&o.site, "site", "", "`URL` of a site with the playground, for the link in a page (html). Without it, the page has no such link")
+	f.StringVar(&o.siteURL, "site", "", "`URL` of a site with the playground, for the link in a page (html). Without it, the page has no such link")
 	f.IntVar(&o.Width, "width", 0, "`PIXELS` that a picture is wide")
 	f.IntVar(&o.Height, "height", 0, "`PIXELS` that a picture is high")
 	return f
 }
 
-func (o *exportOptions) run(ctx context.Context, c *call) error {
+func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	if o.Format == formatPage {
 		return o.exportPages(ctx, c)
 	}
-	if o.dir != "" || o.site != "" {
+	if o.dir != "" || o.siteURL != "" {
 		return wrongUsage(errors.New("-dir and -site are for -format html"))
 	}
 	if err := o.Check(); err != nil {
 		return wrongUsage(err)
 	}
-	s, err := c.onlySource(ctx)
+	src, err := c.readOneSource(ctx)
 	if err != nil {
 		return err
 	}
-	if err := s.checkUnchanged(ctx); err != nil {
+	if err := src.checkReproducible(ctx); err != nil {
 		return err
 	}
-	o.From, o.Until = cmp.Or(o.From, s.look.T), cmp.Or(o.Until, s.look.Until)
-	o.Theme = cmp.Or(o.Theme, s.look.Theme)
-	for v := range strings.SplitSeq(s.look.View, ",") {
+	o.From, o.Until = cmp.Or(o.From, src.look.T), cmp.Or(o.Until, src.look.Until)
+	o.Theme = cmp.Or(o.Theme, src.look.Theme)
+	for v := range strings.SplitSeq(src.look.View, ",") {
 		if o.View == "" && slices.Contains(export.Views, v) {
 			o.View = v
 		}
 	}
-	b, err := export.Make(ctx, &s.rec.Script, s.end(), o.Options)
+	exported, err := export.Make(ctx, &src.recording.Script, src.endTime(), o.Options)
 	switch {
 	case err == nil:
-		_, err = c.stdout.Write(b)
-	case ctx.Err() == nil:
+		_, err = c.stdout.Write(exported)
+	case ctx.Err() == nil: // it was not interrupted, so the input is wrong
 		err = wrongInput(err)
 	}
 	return err
 }
 
-// checkUnchanged returns an error if the source is a recording that gives another run here. That can happen with another
-// epoch, and a picture would not show the difference.
-func (s *source) checkUnchanged(ctx context.Context) error {
-	if !s.recorded {
+// checkReproducible returns an error if the source is a recording that this program replays differently. That can happen
+// if it was recorded with another epoch (version of the behaviour), and a picture would not show the difference.
+func (s *source) checkReproducible(ctx context.Context) error {
+	if !s.isRecorded {
 		return nil
 	}
-	state, text, err := verify(ctx, &s.rec, poster.Owner.Events)
+	state, text, err := verifyRecording(ctx, &s.recording, poster.LocalBudget.Events)
 	if state == rerun.Differs {
 		return &exitError{status: statusDiffers, err: errors.New("nothing was exported: " + text)}
 	}

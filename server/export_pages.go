@@ -24,58 +24,58 @@ import (
 const formatPage = "html"
 
 // exportPages writes runs as pages: one to standard output, or all to a folder.
-func (o *exportOptions) exportPages(ctx context.Context, c *call) error {
+func (o *exportOptions) exportPages(ctx context.Context, c *invocation) error {
 	if o.Width != 0 || o.Height != 0 {
 		return wrongUsage(errors.New("a page is as large as its window: -width and -height are for pictures"))
 	}
-	all, err := c.sources(ctx, o.dir != "")
+	sources, err := c.readSources(ctx, o.dir != "")
 	if err != nil {
 		return err
 	}
-	taken := map[string]bool{}
-	for _, s := range all {
-		if err := s.checkUnchanged(ctx); err != nil {
+	usedNames := map[string]bool{}
+	for _, s := range sources {
+		if err := s.checkReproducible(ctx); err != nil {
 			return err
 		}
-		figure, err := s.page(ctx, *o)
+		figure, err := s.offlineFigure(ctx, *o)
 		if err != nil {
 			return wrongInput(err)
 		}
-		name := cmp.Or(s.address.Scenario, fileName(figure.Title), "figure")
+		name := cmp.Or(s.address.Scenario, fileNameOf(figure.Title), "figure")
 		if o.dir == "" {
-			page, err := figure.Whole(name + ".html")
+			page, err := figure.SingleFile(name + ".html")
 			if err == nil {
 				_, err = c.stdout.Write(page)
 			}
 			return err
 		}
 		unique := name
-		for n := 2; taken[unique]; n++ {
+		for n := 2; usedNames[unique]; n++ {
 			unique = name + "-" + strconv.Itoa(n)
 		}
-		taken[unique] = true
+		usedNames[unique] = true
 		if err := savePage(&figure, o.dir, unique); err != nil {
 			return err
 		}
 		folder := filepath.Base(o.dir)
-		f := snippet.Figure{
+		embedding := snippet.Figure{
 			Site: folder, Title: figure.Title, Address: folder + "/" + unique + ".html", Picture: folder + "/" + unique + ".svg",
 			Attributes: []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
 		}
-		fmt.Fprintln(c.stdout, f.Snippet("html"))
+		fmt.Fprintln(c.stdout, embedding.Snippet("html"))
 	}
 	return nil
 }
 
 // savePage writes a page, the files that it needs, and its picture into a folder.
-func savePage(p *offline.Figure, dir, name string) error {
-	page, script, content, err := p.Folder()
+func savePage(figure *offline.Figure, dir, name string) error {
+	page, scriptName, content, err := figure.WithSharedScript()
 	if err != nil {
 		return err
 	}
-	files := map[string][]byte{script: content, name + ".html": page, name + ".svg": p.Wide.SVG}
+	files := map[string][]byte{scriptName: content, name + ".html": page, name + ".svg": figure.Wide.SVG}
 	for _, name := range []string{"embed.js", "licenses.txt"} {
-		if files[name], err = p.Site(name); err != nil {
+		if files[name], err = figure.ReadSiteFile(name); err != nil {
 			return err
 		}
 	}
@@ -90,8 +90,8 @@ func savePage(p *offline.Figure, dir, name string) error {
 	return nil
 }
 
-// page makes the page of a run. The error is a sentence without a full stop.
-func (s *source) page(ctx context.Context, o exportOptions) (offline.Figure, error) {
+// offlineFigure makes the page of a run. The error is a sentence without a full stop.
+func (s *source) offlineFigure(ctx context.Context, o exportOptions) (offline.Figure, error) {
 	look := s.look
 	look.T, look.Until = cmp.Or(o.From, look.T), cmp.Or(o.Until, look.Until)
 	look.View, look.Theme = cmp.Or(o.View, look.View), cmp.Or(o.Theme, look.Theme)
@@ -99,43 +99,42 @@ func (s *source) page(ctx context.Context, o exportOptions) (offline.Figure, err
 	if err != nil {
 		return offline.Figure{}, err
 	}
-	run, err := s.describe()
+	run, err := s.asRun()
 	if err != nil {
 		return offline.Figure{}, err
 	}
-	return links.Figure(ctx, site.Content, run, look, strings.TrimSuffix(o.site, "/"), poster.Owner)
+	return links.Figure(ctx, site.Content, run, look, strings.TrimSuffix(o.siteURL, "/"), poster.LocalBudget)
 }
 
-// describe returns the source as a links.Run. A script is run first. A recording gets the present epochs, because the
-// page has no other engine. The caller has checked that it still gives the same run (checkUnchanged).
-func (s *source) describe() (links.Run, error) {
+// asRun returns the source as a links.Run. A script is run first. A recording gets the current epochs, because the page
+// contains only the current engine. The caller must have called checkReproducible.
+func (s *source) asRun() (links.Run, error) {
 	if s.address.Scenario != "" {
 		run, _ := links.Named(s.address.Scenario)
 		return run, nil
 	}
-	c, err := registry.Config(s.rec.Script.Setup)
+	config, err := registry.Config(s.recording.Script.Setup)
 	if err != nil {
 		return links.Run{}, err
 	}
-	switch present := c.Epochs(); {
-	case !s.recorded:
-		if s.rec, err = rerun.Record(s.rec.Script, c, s.end(), 0); err != nil {
+	switch current := config.Epochs(); {
+	case !s.isRecorded:
+		if s.recording, err = rerun.Record(s.recording.Script, config, s.endTime(), defaultEventLimit); err != nil {
 			return links.Run{}, err
 		}
-	case s.address.Code != "" && s.rec.Epochs == present:
+	case s.address.Code != "" && s.recording.Epochs == current:
 		return links.Read("#" + s.address.Code) // making a link takes much longer than reading it
 	default:
-		s.rec.Epochs = present
+		s.recording.Epochs = current
 	}
-	return links.Read(s.rec.Text())
+	return links.Read(s.recording.Text())
 }
 
-// fileNameMax is the largest length of a name that is made of a title, in bytes.
-const fileNameMax = 60
+const fileNameBytesMax = 60
 
-// fileName returns a name for the file of a run that has this title.
-func fileName(title string) string {
+// fileNameOf turns the title of a run into the name of a file, without an extension.
+func fileNameOf(title string) string {
 	words := strings.FieldsFunc(strings.ToLower(title), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
 	name := strings.Join(words, "-")
-	return strings.ToValidUTF8(name[:min(len(name), fileNameMax)], "")
+	return strings.ToValidUTF8(name[:min(len(name), fileNameBytesMax)], "")
 }

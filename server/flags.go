@@ -25,25 +25,26 @@ func (f *checkedFlag) Set(text string) error {
 	return f.set(text)
 }
 
-// numberFlag defines a flag for *p, which holds the default. The flag takes a number from 1 to most, and *p gets that
-// number times unit.
-func numberFlag(flags *flag.FlagSet, p *int, name string, unit, most int, usage string) {
+// numberFlag defines a flag for *p, which holds the default. The flag takes a number from 1 to highest, and *p gets
+// that number times unit.
+func numberFlag(flags *flag.FlagSet, p *int, name string, unit, highest int, usage string) {
 	flags.Var(&checkedFlag{strconv.Itoa(*p / unit), func(text string) error {
 		n, err := strconv.Atoi(text)
-		if err != nil || n < 1 || n > most {
-			return fmt.Errorf("it is a number from 1 to %d", most)
+		if err != nil || n < 1 || n > highest {
+			return fmt.Errorf("it is a number from 1 to %d", highest)
 		}
 		*p = n * unit
 		return nil
 	}}, name, usage)
 }
 
-// durationFlag defines a flag for *p, which holds the default in nanoseconds. The flag takes a time from least to most.
-func durationFlag[T ~int64](flags *flag.FlagSet, p *T, name string, least, most time.Duration, usage string) {
+// durationFlag defines a flag for *p, which holds the default in nanoseconds. The flag takes a time from
+// shortest to longest.
+func durationFlag[T ~int64](flags *flag.FlagSet, p *T, name string, shortest, longest time.Duration, usage string) {
 	flags.Var(&checkedFlag{time.Duration(*p).String(), func(text string) error {
 		d, err := time.ParseDuration(text)
-		if err != nil || d < least || d > most {
-			return fmt.Errorf("it is a time from %s to %s", least, most)
+		if err != nil || d < shortest || d > longest {
+			return fmt.Errorf("it is a time from %s to %s", shortest, longest)
 		}
 		*p = T(d)
 		return nil
@@ -81,20 +82,26 @@ func checkAddress(s string) error {
 	return nil
 }
 
-// variableName returns the name of the environment variable that sets a flag: PARLEY_ROOM_IDLE for room-idle.
-func variableName(flag string) string {
+// envName returns the name of the environment variable that sets a flag: PARLEY_ROOM_IDLE for room-idle.
+func envName(flag string) string {
 	return "PARLEY_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
-// addEnvironment sets the flags that the command line did not set from the environment. An empty variable
-// counts as not set.
-func addEnvironment(flags *flag.FlagSet) (err error) {
+// givenFlags returns the names of the flags that are on the command line.
+func givenFlags(flags *flag.FlagSet) map[string]bool {
 	given := map[string]bool{}
 	flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
+	return given
+}
+
+// setFromEnvironment gives each flag that is not on the command line the value of its environment variable. An empty
+// variable counts as not set.
+func setFromEnvironment(flags *flag.FlagSet) (err error) {
+	given := givenFlags(flags)
 	flags.VisitAll(func(f *flag.Flag) {
-		if value := os.Getenv(variableName(f.Name)); value != "" && !given[f.Name] && err == nil {
+		if value := os.Getenv(envName(f.Name)); value != "" && !given[f.Name] && err == nil {
 			if err = f.Value.Set(value); err != nil {
-				err = fmt.Errorf("invalid value %q for %s: %w", value, variableName(f.Name), err)
+				err = fmt.Errorf("invalid value %q for %s: %w", value, envName(f.Name), err)
 			}
 		}
 	})

@@ -28,7 +28,7 @@ func TestWhichArgumentsAreLinks(t *testing.T) {
 		"#s=raft-figure-8": true, "/s/raft-figure-8": true, "1AAAAAAAAAAAAAAA": true,
 		"1AAAAAAAAAAAAAA": false, "2026-lecture-run.txt": false, "2026/lecture-number-1": false, "lecture-number-one": false, "nodes 3 # small": false, "": false,
 	} {
-		if isLink(text) != want {
+		if looksLikeLink(text) != want {
 			t.Errorf("%q is a link: %t", text, !want)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // helpCommand prints the usage, or explains a topic or a command.
-func helpCommand(_ context.Context, c *call) error {
+func helpCommand(_ context.Context, c *invocation) error {
 	switch topic := strings.Join(c.flags.Args(), " "); topic {
 	case "":
 		fmt.Fprint(c.stdout, usage)
@@ -22,21 +22,21 @@ func helpCommand(_ context.Context, c *call) error {
 	case "engines":
 		fmt.Fprint(c.stdout, docs.Engines)
 	case "events":
-		explainEvents(c.stdout)
+		printEventsHelp(c.stdout)
 	case "machines":
-		explainMachines(c.stdout)
+		printMachinesHelp(c.stdout)
 	default:
 		sub, ok := findSubcommand(strings.TrimSuffix(topic, " engine"))
 		if !ok {
 			return wrongUsage(fmt.Errorf("there is no command %q", topic))
 		}
-		sub.explain(c.stdout)
+		sub.printHelp(c.stdout)
 	}
 	return nil
 }
 
-// explain prints what a command is for, and its flags.
-func (s subcommand) explain(w io.Writer) {
+// printHelp prints what a command is for, and its flags.
+func (s subcommand) printHelp(w io.Writer) {
 	fmt.Fprint(w, s.usage)
 	hasFlags := false
 	s.flags.VisitAll(func(*flag.Flag) { hasFlags = true })
@@ -64,8 +64,7 @@ every machine. Lines that begin with # show the script and the number of events.
 events:
 `
 
-// explainEvents prints what `parley help events` says.
-func explainEvents(w io.Writer) {
+func printEventsHelp(w io.Writer) {
 	fmt.Fprint(w, eventsUsage)
 	for _, k := range journal.Kinds() {
 		fmt.Fprintf(w, "  %-13s %s\n", k.Kind, k.Description)
@@ -82,16 +81,15 @@ The line "pace 10/s" makes them send 10 commands a second of the machine's own.
 machines:
 `
 
-// explainMachines prints what `parley help machines` says.
-func explainMachines(w io.Writer) {
+func printMachinesHelp(w io.Writer) {
 	fmt.Fprint(w, machinesUsage)
 	for _, m := range registry.Known().Machines {
 		fmt.Fprintf(w, "\n  %s: %s\n  %s\n", m.Name, m.Title, m.Description)
 		for i := range m.Commands {
 			c := &m.Commands[i]
 			fmt.Fprintf(w, "      %s\n          %s\n", c.Usage(), c.Description)
-			if c.Refuses != "" {
-				fmt.Fprintf(w, "          Refuses %s.\n", c.Refuses)
+			if c.Refusals != "" {
+				fmt.Fprintf(w, "          Refuses %s.\n", c.Refusals)
 			}
 		}
 		if m.Service.Name != "" {

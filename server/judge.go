@@ -38,16 +38,16 @@ file and the flags. The exit status is 3 if there is a fault, and otherwise 0. "
 // judgeOptions are the flags of parley judge.
 type judgeOptions struct {
 	clusterOptions
-	effort int
-	site   string
+	effort  int
+	siteURL string
 }
 
 func newJudgeFlags(o *judgeOptions) *flag.FlagSet {
-	f, d := newFlags("judge"), scenario.Defaults()
-	o.machine, o.nodes, o.effort, o.site = d.Machine, d.Nodes, 1, "http://localhost:8080"
+	f, defaultSetup := newFlags("judge"), scenario.Defaults()
+	o.machine, o.nodes, o.effort, o.siteURL = defaultSetup.Machine, defaultSetup.Nodes, 1, "http://localhost:8080"
 	o.addEngineFlags(f)
 	numberFlag(f, &o.effort, "effort", 1, 1000, "do `N` times as many runs, and shorten them for N times as long")
-	textFlag(f, &o.site, "site", checkOrigin, "`ADDRESS` of the Parley that links open")
+	textFlag(f, &o.siteURL, "site", checkOrigin, "`ADDRESS` of the Parley that links open")
 	return f
 }
 
@@ -61,9 +61,9 @@ type judgement struct {
 type judgedTrial struct {
 	ID, Name, Description string
 	Verdict               report.Verdict
-	Why                   string `json:",omitempty"` // why it was not tried or not reached
-	Runs, Reached         int
-	Fault                 int `json:",omitempty"` // its place in Faults, from 1
+	Why                   string `json:",omitempty"` // why the trial was skipped, or why no run reached its situation
+	Runs, Reached         int    // Reached counts the runs that got into the situation of the trial
+	Fault                 int    `json:",omitempty"` // position in judgement.Faults, from 1; 0: no fault
 }
 
 // judgedFault is a fault of the engine, with a short run that shows it.
@@ -75,17 +75,16 @@ type judgedFault struct {
 	Script, Link string
 }
 
-// storyLine is a sentence about one moment of such a run.
+// storyLine is a sentence about one moment of the run that shows a fault.
 type storyLine struct {
 	At, Text string
 	Matters  bool `json:",omitempty"` // the line is marked as a cause of the fault
 }
 
-func (o *judgeOptions) run(ctx context.Context, c *call) error {
+func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
+	hasEngineFlags := o.engine != "" || o.disabledRules != "" || o.engineOptions != ""
 	switch file := c.flags.Arg(0); {
-	case c.flags.NArg() > 1,
-		file != "" && o.engine != "",
-		file == "" && o.engine == "" && o.off == "" && o.options == "":
+	case c.flags.NArg() > 1, file != "" && o.engine != "", file == "" && !hasEngineFlags:
 		return wrongUsage(errors.New("takes one FILE, behind its flags, or else -engine"))
 	case file != "" && !isEngineFile(file):
 		o.engine = "./" + file // otherwise it would be the name of an algorithm
@@ -108,24 +107,24 @@ func (o *judgeOptions) run(ctx context.Context, c *call) error {
 	if err != nil {
 		return err
 	}
-	broke, out := "", c.stdout
+	brokenInvariant, out := "", c.stdout
 	if len(result.Faults) > 0 {
-		broke = result.Faults[0].Broke
+		brokenInvariant = result.Faults[0].Broke
 	}
 	if o.format == "text" { // The answers and the panics of an engine can have any bytes.
-		out = terminal{out}
+		out = terminalWriter{out}
 	}
-	return o.print(out, result, result.text(), broke)
+	return o.printResult(out, result, result.text(), brokenInvariant)
 }
 
 // completeReport does the tasks of a report on all processors.
-func completeReport(ctx context.Context, r *report.Report, j *judge.Judge, progress func(string)) error {
+func completeReport(ctx context.Context, r *report.Report, j *judge.Judge, showProgress func(string)) error {
 	type outcome struct {
 		task   frame.Examine
 		result frame.Examined
 		err    error
 	}
-	defer progress("")
+	defer showProgress("")
 	outcomes := make(chan outcome, runtime.GOMAXPROCS(0))
 	for running := 0; !r.Done(); running-- {
 		for ; running < cap(outcomes); running++ {
@@ -145,20 +144,21 @@ func completeReport(ctx context.Context, r *report.Report, j *judge.Judge, progr
 			if o.err != nil {
 				return o.err
 			}
-			r.Take(o.task, o.result)
+			r.Record(o.task, o.result)
 		}
-		if done, all := r.Progress(); done < all {
-			progress(fmt.Sprintf("%d of %d runs", done, all))
+		if done, total := r.Progress(); done < total {
+			showProgress(fmt.Sprintf("%d of %d runs", done, total))
 		} else {
-			progress("shortening the runs with faults")
+			showProgress("shortening the runs with faults")
 		}
 	}
 	return nil
 }
 
-// newProgressLine returns a function that replaces the last line of a terminal. Elsewhere it writes nothing.
+// newProgressLine returns a function that replaces the last line of a terminal. If stderr is not a terminal, the
+// function writes nothing.
 func newProgressLine(stderr io.Writer) func(string) {
-	if t, ok := stderr.(terminal); ok {
+	if t, ok := stderr.(terminalWriter); ok {
 		if file, ok := t.Writer.(*os.File); ok {
 			if info, err := file.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
 				return func(line string) { fmt.Fprintf(file, "\r%-40s\r", line) }
@@ -174,10 +174,10 @@ func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
 	for _, t := range r.Trials {
 		verdict, why := t.Verdict()
 		runs, reached, _ := t.Tally()
-		result.Trials = append(result.Trials, judgedTrial{t.ID, t.Name, t.Description, verdict, phrase.English(why), runs, reached, t.Fault})
+		result.Trials = append(result.Trials, judgedTrial{t.ID, t.Name, t.Description, verdict, phrase.English(why), runs, reached, t.FaultNumber})
 	}
 	for _, f := range r.Faults {
-		script, err := f.Marked(phrase.English)
+		script, err := f.MarkedScript(phrase.English)
 		if err != nil {
 			return result, err
 		}
@@ -185,14 +185,15 @@ func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
 		if err != nil {
 			return result, err
 		}
+		// link[1:] drops the "#". The link opens at the first marker, if there is one.
 		address := replay.Address{Code: link[1:], Marker: min(1, len(script.Markers))}
 		fault := judgedFault{
-			Title: script.Title, Broke: f.Broke, Output: phrase.English(f.Output), Advice: phrase.English(f.Advice),
-			Script: script.String(), Link: o.site + "/" + address.String(),
+			Title: script.Title, Broke: f.Kind, Output: phrase.English(f.Output), Advice: phrase.English(f.Advice),
+			Script: script.String(), Link: o.siteURL + "/" + address.String(),
 		}
 		for _, line := range f.Story {
 			at := fmt.Sprintf("%.3f s", float64(line.At)/float64(consensus.Second))
-			fault.Story = append(fault.Story, storyLine{at, line.Sentence(phrase.English), line.Matters})
+			fault.Story = append(fault.Story, storyLine{at, line.Sentence(phrase.English), line.Important})
 		}
 		result.Faults = append(result.Faults, fault)
 	}
@@ -212,11 +213,11 @@ func (j *judgement) text() string {
 		case t.Verdict == report.Holds && t.Reached < t.Runs:
 			remark = fmt.Sprintf("in %d runs, of which %d reached their situation", t.Runs, t.Reached)
 		}
-		word := strings.ReplaceAll(string(t.Verdict), "-", " ")
+		verdict := strings.ReplaceAll(string(t.Verdict), "-", " ")
 		if t.Verdict == report.Fails {
-			word = "FAILS"
+			verdict = "FAILS"
 		}
-		fmt.Fprintf(&b, "%-21s %-12s %s\n", t.Name, word, cmp.Or(remark, fmt.Sprintf("in %d runs", t.Runs)))
+		fmt.Fprintf(&b, "%-21s %-12s %s\n", t.Name, verdict, cmp.Or(remark, fmt.Sprintf("in %d runs", t.Runs)))
 	}
 	for i, f := range j.Faults {
 		fmt.Fprintf(&b, "\nFault %d: %s\n\n", i+1, f.Title)

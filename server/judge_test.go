@@ -14,7 +14,7 @@ import (
 func TestJudgePasses(t *testing.T) {
 	files, effort := []string{"../examples/raft-rust/raft.wasm"}, "1"
 	if !testing.Short() {
-		files, effort = append(files, enginetest.Ours(t, "raft", "option snapshot-every 50"), enginetest.Ours(t, "multipaxos")), "5"
+		files, effort = append(files, enginetest.BuildAlgorithm(t, "raft", "option snapshot-every 50"), enginetest.BuildAlgorithm(t, "multipaxos")), "5"
 	}
 	for i, file := range files {
 		r := parley("", "judge", "-effort", effort, "-format", "json", file)

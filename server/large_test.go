@@ -22,7 +22,7 @@ import (
 // copied returns a link to a run in which a large message is copied 9,400 times.
 func copied(t *testing.T) string {
 	t.Helper()
-	script := scenario.Script{Setup: scenario.Defaults(), For: 10 * consensus.Second}
+	script := scenario.Script{Setup: scenario.Defaults(), Duration: 10 * consensus.Second}
 	script.Setup.Clients, script.Setup.Nodes = consensus.ClientsMax, 2
 	c, err := registry.Config(script.Setup)
 	if err != nil {
@@ -61,7 +61,7 @@ func copied(t *testing.T) string {
 	for range 9400 {
 		script.Actions = append(script.Actions, scenario.Action{At: now, Kind: scenario.Copy, Message: largest.ID})
 	}
-	rec := replay.Recording{Epochs: c.Epochs(), Script: script, End: script.For, Known: 1}
+	rec := replay.Recording{Epochs: c.Epochs(), Script: script, End: script.Duration, KnownDigits: 1}
 	rec.Checks = make([]trace.Digest, len(script.Actions))
 	code, err := rec.Link()
 	if err != nil {
@@ -87,10 +87,10 @@ func TestALargeRunEndsEverywhereAtTheSameEvent(t *testing.T) {
 		}
 	})
 	page.Do(1, frame.OpenLink{Link: link})
-	for head.State == frame.Going {
-		page.Do(1, frame.Advance{Until: scenario.RunMax, Events: frame.EventsMax})
+	for head.State == frame.Running {
+		page.Do(1, frame.Advance{Until: scenario.RunMax, EventLimit: frame.EventsMax})
 	}
-	if head.State != frame.Heavy || head.Events > 20_000 {
+	if head.State != frame.TooLarge || head.EventCount > 20_000 {
 		t.Fatalf("the run ends with %+v", head)
 	}
 
@@ -98,24 +98,24 @@ func TestALargeRunEndsEverywhereAtTheSameEvent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, budget := range []poster.Budget{poster.Owner, poster.Stranger} {
+	for _, budget := range []poster.Budget{poster.LocalBudget, poster.ServerBudget} {
 		picture, err := poster.Open(&run.Script, budget)
 		if err != nil {
 			t.Fatal(err)
 		}
-		err = picture.Until(t.Context(), func() bool { return false })
+		err = picture.AdvanceUntil(t.Context(), func() bool { return false })
 		w := picture.World
-		if budget == poster.Stranger {
-			if !errors.Is(err, poster.ErrBudget) || w.Held() > 2*budget.Bytes {
-				t.Errorf("a picture for a stranger holds %d MB: %v", w.Held()/1e6, err)
+		if budget == poster.ServerBudget {
+			if !errors.Is(err, poster.ErrBudget) || w.HeldBytes() > 2*budget.Bytes {
+				t.Errorf("a picture for a stranger holds %d MB: %v", w.HeldBytes()/1e6, err)
 			}
-		} else if err != nil || uint64(w.Digest()) != head.Digest || w.Events() != int(head.Events) {
-			t.Errorf("for a picture it has %d events, in the page %d: %v", w.Events(), head.Events, err)
+		} else if err != nil || uint64(w.Digest()) != head.Digest || w.EventCount() != int(head.EventCount) {
+			t.Errorf("for a picture it has %d events, in the page %d: %v", w.EventCount(), head.EventCount, err)
 		}
 	}
 
 	r := parley("", "run", "-script", link)
-	if end := fmt.Sprintf("# %d events, 0 violations, until %s\ndigest %016x\n", head.Events, scenario.FormatSpan(head.Time), head.Digest); r.status != statusFailed ||
+	if end := fmt.Sprintf("# %d events, 0 violations, until %s\ndigest %016x\n", head.EventCount, scenario.FormatSpan(head.Time), head.Digest); r.status != statusFailed ||
 		!strings.HasSuffix(r.stdout, end) || !strings.Contains(r.stderr, "its messages and disks take more than 64 MiB") {
 		t.Errorf("on the command line it ends with %s%s, in the page with %s", r.stdout[max(0, len(r.stdout)-100):], r.stderr, end)
 	}

@@ -18,13 +18,13 @@ import (
 // lessonServer serves the site with the lessons of a folder, for their author. It makes their pages again when a file
 // changes.
 type lessonServer struct {
-	dir    string
-	pages  *site.Site // the site as it was built
-	stdout io.Writer  // for the mistakes of the lessons
+	dir      string
+	baseSite *site.Site
+	stdout   io.Writer // for the mistakes of the lessons
 
-	mu      sync.Mutex
-	site    *site.Site // with the lessons
-	version string     // see folderVersion
+	mu              sync.Mutex
+	siteWithLessons *site.Site
+	version         string // see folderVersion
 }
 
 // reloadScript loads the page again when a file has changed. The server answers its request only after a change.
@@ -34,15 +34,15 @@ const reloadScript = `(function wait() {
 })();
 `
 
-// changesPollEvery is how often the files are checked while a page waits for a change.
-const changesPollEvery = 300 * time.Millisecond
+// changePollInterval is how often the files are checked while a page waits for a change.
+const changePollInterval = 300 * time.Millisecond
 
-// withLessons returns the handler of the site's files: with the lessons of -lessons, if that is given.
+// withLessons returns the handler of the site's files. If the flag -lessons is set, it also serves those lessons.
 func (o *serveOptions) withLessons(ctx context.Context, pages *site.Site, stdout io.Writer) (http.Handler, error) {
-	if o.lessons == "" {
+	if o.lessonsDir == "" {
 		return pages, nil
 	}
-	s := &lessonServer{dir: o.lessons, pages: pages, site: pages, stdout: stdout}
+	s := &lessonServer{dir: o.lessonsDir, baseSite: pages, siteWithLessons: pages, stdout: stdout}
 	return s, s.reloadIfChanged(ctx)
 }
 
@@ -60,22 +60,22 @@ func (s *lessonServer) reloadIfChanged(ctx context.Context) error {
 		return err
 	}
 	folder.check(ctx, s.stdout, nil)
-	files, err := folder.questions.Site(ctx)
+	files, err := folder.whyPages.Site(ctx)
 	if err != nil {
 		return err
 	}
-	course, err := lessons.Site(ctx, folder.lessons, string(s.pages.File("index.html")))
+	lessonFiles, err := lessons.Site(ctx, folder.lessons, string(s.baseSite.File("index.html")))
 	if err != nil {
 		return err
 	}
-	maps.Copy(files, course)
+	maps.Copy(files, lessonFiles)
 	for name, content := range files {
 		if filepath.Ext(name) == ".html" {
 			files[name] = append(content, `<script src="/learn/reload.js"></script>`...)
 		}
 	}
 	files["learn/reload.js"] = []byte(reloadScript)
-	s.site = s.pages.With(files)
+	s.siteWithLessons = s.baseSite.WithFiles(files)
 	return nil
 }
 
@@ -97,7 +97,7 @@ func folderVersion(dir string) (version string, err error) {
 // ServeHTTP answers requests for files. It answers /learn/changes as soon as a file of a lesson has changed.
 func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
-	files, version := s.site, s.version
+	files, version := s.siteWithLessons, s.version
 	s.mu.Unlock()
 	if r.URL.Path != "/learn/changes" {
 		files.ServeHTTP(w, r)
@@ -107,7 +107,7 @@ func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		select {
 		case <-r.Context().Done():
 			return
-		case <-time.After(changesPollEvery):
+		case <-time.After(changePollInterval):
 		}
 		if err := s.reloadIfChanged(context.WithoutCancel(r.Context())); err != nil {
 			fmt.Fprintln(s.stdout, err)

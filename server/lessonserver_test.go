@@ -25,7 +25,7 @@ func TestLessonsOfAnAuthor(t *testing.T) {
 		t.Fatal(err)
 	}
 	var told bytes.Buffer
-	files, err := (&serveOptions{lessons: dir}).withLessons(context.Background(), pages, &told)
+	files, err := (&serveOptions{lessonsDir: dir}).withLessons(context.Background(), pages, &told)
 	if err != nil {
 		t.Fatal(err)
 	}

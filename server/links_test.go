@@ -27,7 +27,7 @@ func linkServer(t *testing.T, dir string, o *serveOptions) *httptest.Server {
 	if err != nil {
 		t.Skip(err)
 	}
-	o.data = dir
+	o.dataDir = dir
 	short, err := o.openLinks(pages, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
@@ -128,7 +128,7 @@ func TestShortLinks(t *testing.T) {
 	})
 	t.Run("limited", func(t *testing.T) {
 		o := defaults()
-		o.newLinks.Burst = 1
+		o.newLinkLimit.Burst = 1
 		s := linkServer(t, t.TempDir(), o)
 		for _, want := range []int{201, 429} {
 			if r, body := fetch(t, "POST", s.URL+"/s", code); r.StatusCode != want {

@@ -36,18 +36,19 @@ func localURL(requested string, l net.Listener) string {
 // urlsForOtherDevices returns the URLs at which other devices reach a listener: private addresses first, then public
 // IPv4 and IPv6 ones. It returns nothing for a listener that only this machine reaches.
 func urlsForOtherDevices(l net.Listener) []string {
-	here := l.Addr().(*net.TCPAddr)
+	listenAddr := l.Addr().(*net.TCPAddr)
 	addresses, _ := net.InterfaceAddrs()
 	var private, public4, public6 []string
 	for _, a := range addresses {
-		n, ok := a.(*net.IPNet)
-		if !ok || !n.IP.IsGlobalUnicast() || !here.IP.IsUnspecified() && !here.IP.Equal(n.IP) {
+		ipNet, ok := a.(*net.IPNet)
+		isListenedOn := ok && (listenAddr.IP.IsUnspecified() || listenAddr.IP.Equal(ipNet.IP))
+		if !isListenedOn || !ipNet.IP.IsGlobalUnicast() {
 			continue
 		}
-		switch url := "http://" + net.JoinHostPort(n.IP.String(), strconv.Itoa(here.Port)); {
-		case n.IP.To4() == nil:
+		switch url := "http://" + net.JoinHostPort(ipNet.IP.String(), strconv.Itoa(listenAddr.Port)); {
+		case ipNet.IP.To4() == nil:
 			public6 = append(public6, url)
-		case n.IP.IsPrivate():
+		case ipNet.IP.IsPrivate():
 			private = append(private, url)
 		default:
 			public4 = append(public4, url)
@@ -58,14 +59,14 @@ func urlsForOtherDevices(l net.Listener) []string {
 
 // Bounds of a connection. A visitor has to download the largest file, about 2 MB, within writeTimeout.
 const (
-	headerTimeout = 5 * time.Second
-	readTimeout   = 15 * time.Second
-	writeTimeout  = 2 * time.Minute
-	idleTimeout   = 2 * time.Minute
-	headerMax     = 16 << 10
+	headerTimeout  = 5 * time.Second
+	readTimeout    = 15 * time.Second
+	writeTimeout   = 2 * time.Minute
+	idleTimeout    = 2 * time.Minute
+	headerBytesMax = 16 << 10
 )
 
-// newServer returns an HTTP server with these bounds.
+// newServer returns an HTTP server with the bounds above.
 func newServer(h http.Handler, log *slog.Logger) *http.Server {
 	return &http.Server{
 		Handler:           h,
@@ -73,28 +74,28 @@ func newServer(h http.Handler, log *slog.Logger) *http.Server {
 		ReadTimeout:       readTimeout,
 		WriteTimeout:      writeTimeout,
 		IdleTimeout:       idleTimeout,
-		MaxHeaderBytes:    headerMax,
+		MaxHeaderBytes:    headerBytesMax,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelWarn),
 		// Otherwise net/http answers "OPTIONS *" itself, and no limit counts these requests.
 		DisableGeneralOptionsHandler: true,
 	}
 }
 
-// stopTimeout is how long the server may take to finish its answers after it was told to stop.
+// stopTimeout is how long the server may take to finish its responses when it shuts down.
 const stopTimeout = 10 * time.Second
 
-// serveUntilDone serves connections until ctx ends. Then it stops the rooms and finishes the answers that it has begun.
+// serveUntilDone serves connections until ctx ends. Then it stops the rooms and finishes the responses in progress.
 func serveUntilDone(ctx context.Context, l net.Listener, server *http.Server, log *slog.Logger, stopRooms func(context.Context) error) (err error) {
-	served := make(chan error, 1)
-	go func() { served <- server.Serve(l) }()
+	serveErr := make(chan error, 1)
+	go func() { serveErr <- server.Serve(l) }()
 	log.Info("serving", "address", l.Addr().String())
 	select {
-	case err = <-served:
+	case err = <-serveErr:
 	case <-ctx.Done():
 	}
 	log.Info("stopping")
 	defer log.Info("stopped")
-	deadline, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	stopCtx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
-	return errors.Join(err, stopRooms(deadline), server.Shutdown(deadline))
+	return errors.Join(err, stopRooms(stopCtx), server.Shutdown(stopCtx))
 }

@@ -16,19 +16,19 @@ func newLog(w io.Writer, format string, level slog.Level) *slog.Logger {
 	if format == "json" {
 		h = slog.NewJSONHandler(w, options)
 	}
-	return slog.New(limitedLog{h, &visitor.Limit{Burst: 1000, Every: time.Second}})
+	return slog.New(rateLimitedLog{h, &visitor.Limit{Burst: 1000, Every: time.Second}})
 }
 
-// limitedLog drops lines when there are too many, so that strangers cannot fill the disk with them. Each level has its own
-// rate, so refused connections hide no errors. The level debug has no limit.
-type limitedLog struct {
+// rateLimitedLog drops lines when there are too many, so that attackers cannot fill the disk. Each level has its own
+// rate, so a flood of warnings hides no errors. The level debug has no limit.
+type rateLimitedLog struct {
 	slog.Handler
-	rates *visitor.Limit
+	limitByLevel *visitor.Limit
 }
 
 // Handle writes or drops a line.
-func (l limitedLog) Handle(ctx context.Context, r slog.Record) error {
-	if r.Level > slog.LevelDebug && l.rates.Take(r.Level.String()) > 0 {
+func (l rateLimitedLog) Handle(ctx context.Context, r slog.Record) error {
+	if r.Level > slog.LevelDebug && l.limitByLevel.Take(r.Level.String()) > 0 {
 		return nil
 	}
 	return l.Handler.Handle(ctx, r)

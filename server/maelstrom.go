@@ -40,9 +40,9 @@ Ctrl-C ends the run early, and judges what has happened. In scripts, use -check.
 type maelstromOptions struct {
 	maelstrom.Config
 	viewer
-	check       bool
+	checkOnly   bool
 	concurrency string
-	out         string
+	outDir      string
 }
 
 // maelstromNodesMax keeps the number of processes reasonable.
@@ -55,15 +55,15 @@ func newMaelstromFlags(o *maelstromOptions) *flag.FlagSet {
 	}
 	f := newFlags("maelstrom")
 	o.addFlags(f)
-	f.BoolVar(&o.check, "check", false, "show no page, and end after the verdict")
+	f.BoolVar(&o.checkOnly, "check", false, "show no page, and end after the verdict")
 	numberFlag(f, &o.Nodes, "nodes", 1, maelstromNodesMax, "`NUMBER` of nodes")
 	f.BoolVar(&o.FromZero, "from-zero", false, "name the nodes n0, n1, … as Maelstrom's --node-count does, and not n1, n2, …")
 	f.StringVar(&o.concurrency, "concurrency", "2n", "`NUMBER` of clients; 2n is two for each node")
 	f.Float64Var(&o.Rate, "rate", 10, "`NUMBER` of requests in a second, of all clients together")
-	timeFlag(f, &o.TimeLimit, "time-limit", time.Second, "`SECONDS` in which clients send requests")
-	timeFlag(f, &o.Timeout, "timeout", time.Second, "`SECONDS` that a client waits for an answer")
-	timeFlag(f, &o.InitTimeout, "init-timeout", time.Second, "`SECONDS` that a node may take to start and answer init")
-	timeFlag(f, &o.Latency, "latency", time.Millisecond, "mean delay between nodes in `MILLISECONDS`")
+	unitDurationFlag(f, &o.TimeLimit, "time-limit", time.Second, "`SECONDS` in which clients send requests")
+	unitDurationFlag(f, &o.Timeout, "timeout", time.Second, "`SECONDS` that a client waits for an answer")
+	unitDurationFlag(f, &o.InitTimeout, "init-timeout", time.Second, "`SECONDS` that a node may take to start and answer init")
+	unitDurationFlag(f, &o.Latency, "latency", time.Millisecond, "mean delay between nodes in `MILLISECONDS`")
 	textFlag(f, &o.Distribution, "latency-dist", func(name string) error {
 		if maelstrom.Distributions[name] == nil {
 			return errors.New("it is constant, uniform or exponential")
@@ -71,14 +71,14 @@ func newMaelstromFlags(o *maelstromOptions) *flag.FlagSet {
 		return nil
 	}, "`NAME` of the distribution of delays: constant, or uniform or exponential, which reorder messages")
 	f.Func("nemesis", "`FAULTS` with commas between them: partition, pause, kill (a node needs its own files to survive that)", o.setFaults)
-	timeFlag(f, &o.FaultInterval, "nemesis-interval", time.Second, "`SECONDS` that a fault lasts, and between two faults")
+	unitDurationFlag(f, &o.FaultInterval, "nemesis-interval", time.Second, "`SECONDS` that a fault lasts, and between two faults")
 	f.Uint64Var(&o.Seed, "seed", 0, "`NUMBER` that decides requests, delays and faults (default: a random one)")
-	f.StringVar(&o.out, "out", "parley-maelstrom", "`DIR` for the trace and the standard error of each node; the next run overwrites them")
+	f.StringVar(&o.outDir, "out", "parley-maelstrom", "`DIR` for the trace and the standard error of each node; the next run overwrites them")
 	return f
 }
 
-// timeFlag defines a flag for *p, which holds the default. The flag takes a time such as 500ms, or a number of units.
-func timeFlag(flags *flag.FlagSet, p *time.Duration, name string, unit time.Duration, usage string) {
+// unitDurationFlag defines a flag for *p, which holds the default. It takes a time such as 500ms, or a number of units.
+func unitDurationFlag(flags *flag.FlagSet, p *time.Duration, name string, unit time.Duration, usage string) {
 	flags.Var(&checkedFlag{strconv.Itoa(int(*p / unit)), func(text string) error {
 		d, err := time.ParseDuration(text)
 		if err != nil {
@@ -106,8 +106,8 @@ func (o *maelstromOptions) setFaults(list string) error {
 	return nil
 }
 
-// complete checks the flags that depend on others, and fills in the rest of the configuration.
-func (o *maelstromOptions) complete(command []string) error {
+// completeConfig checks the flags that depend on others, and fills in the rest of the configuration.
+func (o *maelstromOptions) completeConfig(command []string) error {
 	count, perNode := strings.CutSuffix(o.concurrency, "n")
 	clients, err := strconv.Atoi(count)
 	switch {
@@ -125,12 +125,12 @@ func (o *maelstromOptions) complete(command []string) error {
 	if o.Seed == 0 {
 		o.Seed = 1 + rand.Uint64N(1_000_000)
 	}
-	o.Command, o.Clients, o.Logs = command, clients, o.out
+	o.Command, o.Clients, o.LogDir = command, clients, o.outDir
 	return nil
 }
 
-func (o *maelstromOptions) run(ctx context.Context, c *call) error {
-	if err := o.complete(c.flags.Args()); err != nil {
+func (o *maelstromOptions) run(ctx context.Context, c *invocation) error {
+	if err := o.completeConfig(c.flags.Args()); err != nil {
 		return wrongUsage(err)
 	}
 	// A closed terminal or pipe must not end this program before it has ended the nodes.
@@ -140,49 +140,50 @@ func (o *maelstromOptions) run(ctx context.Context, c *call) error {
 	signal.Notify(brokenPipes, syscall.SIGPIPE)
 	defer signal.Stop(brokenPipes)
 
-	if err := os.MkdirAll(o.out, 0o755); err != nil {
+	if err := os.MkdirAll(o.outDir, 0o755); err != nil {
 		return err
 	}
-	file, err := os.Create(filepath.Join(o.out, "trace.ndjson"))
+	file, err := os.Create(filepath.Join(o.outDir, "trace.ndjson"))
 	if err != nil {
 		return err
 	}
 	defer file.Close()
 	trace := newSpool(file)
-	var page sync.WaitGroup
-	shown := false
-	o.Begun = func() {
-		if shown = !o.check; shown {
-			page.Go(func() { // If the page fails, the run continues without it.
-				reportError(c.stderr, "maelstrom", o.show(ctx, c, func(w http.ResponseWriter, r *http.Request) { trace.follow(ctx, w, r) }))
+	var pageServer sync.WaitGroup
+	isPageShown := false
+	o.OnReady = func() {
+		isPageShown = !o.checkOnly
+		if isPageShown {
+			pageServer.Go(func() { // If the page fails, the run continues without it.
+				reportError(c.stderr, "maelstrom", o.show(ctx, c, func(w http.ResponseWriter, r *http.Request) { trace.serveAndFollow(ctx, w, r) }))
 			})
 		}
 	}
 	err = o.runAndJudge(ctx, c, trace)
-	if !shown {
+	if !isPageShown {
 		return err
 	}
 	status := reportError(c.stderr, "maelstrom", err)
 	if ctx.Err() == nil {
 		fmt.Fprintln(c.stdout, "The nodes have ended. The page stays until you press Ctrl-C.")
 	}
-	page.Wait()
+	pageServer.Wait()
 	return &exitError{status: status}
 }
 
 // runAndJudge runs the cluster and prints the verdict.
-func (o *maelstromOptions) runAndJudge(ctx context.Context, c *call, trace *spool) error {
-	out := terminal{c.stdout}
-	o.Trace, o.Tell = trace, func(sentence string) { fmt.Fprintln(out, sentence) }
+func (o *maelstromOptions) runAndJudge(ctx context.Context, c *invocation, trace *spool) error {
+	out := terminalWriter{c.stdout}
+	o.Trace, o.OnProgress = trace, func(sentence string) { fmt.Fprintln(out, sentence) }
 	fmt.Fprintf(out, "Nodes: %d. Clients: %d. Time limit: %s. Seed: %d.\n", o.Nodes, o.Clients, o.TimeLimit, o.Seed)
 	history, err := maelstrom.Run(ctx, o.Config)
-	trace.end()
-	if history.Empty() {
+	trace.markComplete()
+	if history.IsEmpty() {
 		return cmp.Or(err, errors.New("the run was stopped before all nodes had answered init"))
 	}
 	fmt.Fprintln(out)
 	verdict := history.Judge(out)
-	fmt.Fprintf(out, "\nThe logs of the nodes are in %s. The run was real, so it cannot be repeated. To look at it again:\n  parley open %s\n", o.out, trace.file.Name())
+	fmt.Fprintf(out, "\nThe logs of the nodes are in %s. The run was real, so it cannot be repeated. To look at it again:\n  parley open %s\n", o.outDir, trace.file.Name())
 	if errors.Is(verdict, maelstrom.ErrNotLinearizable) {
 		return &exitError{status: statusViolated, err: errors.Join(verdict, err)}
 	}

@@ -79,7 +79,7 @@ func TestMaelstromServesTheRun(t *testing.T) {
 	printed, stdout := io.Pipe()
 	status := make(chan int, 1)
 	go func() {
-		status <- command(ctx, args, nil, stdout, stdout)
+		status <- runCommandLine(ctx, args, nil, stdout, stdout)
 		stdout.Close()
 	}()
 	defer func() {

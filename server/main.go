@@ -32,7 +32,7 @@ const (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // so that a second Ctrl-C ends the program at once
-	os.Exit(command(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+	os.Exit(runCommandLine(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
 // usage is what `parley help` prints.
@@ -69,14 +69,17 @@ exit status:
 
 // subcommand is one of the commands of the program.
 type subcommand struct {
-	usage    string
-	flags    *flag.FlagSet
-	operands bool // arguments may follow the flags
-	run      func(context.Context, *call) error
+	usage     string
+	flags     *flag.FlagSet
+	takesArgs bool
+	run       func(context.Context, *invocation) error
 }
 
-// call is a command line that is being carried out. Its flags have been read.
-type call struct {
+// Values of subcommand.takesArgs.
+const flagsOnly, flagsAndArgs = false, true
+
+// invocation holds the parsed flags and the standard streams of a command that runs.
+type invocation struct {
 	flags          *flag.FlagSet
 	stdin          io.Reader
 	stdout, stderr io.Writer
@@ -87,58 +90,58 @@ func findSubcommand(name string) (subcommand, bool) {
 	switch name {
 	case "serve":
 		o := new(serveOptions)
-		return subcommand{serveUsage, newServeFlags(o), false, o.run}, true
+		return subcommand{serveUsage, newServeFlags(o), flagsOnly, o.run}, true
 	case "run":
 		o := new(runOptions)
-		return subcommand{runUsage, newRunFlags(o), false, o.run}, true
+		return subcommand{runUsage, newRunFlags(o), flagsOnly, o.run}, true
 	case "replay":
-		return subcommand{replayUsage, withEngineFile(newFlags(name)), true, replayCommand}, true
+		return subcommand{replayUsage, withEngineFlag(newFlags(name)), flagsAndArgs, replayCommand}, true
 	case "open":
 		o := new(openOptions)
-		return subcommand{openUsage, newOpenFlags(o), true, o.run}, true
+		return subcommand{openUsage, newOpenFlags(o), flagsAndArgs, o.run}, true
 	case "link":
-		return subcommand{linkUsage, withEngineFile(newFlags(name)), true, linkCommand}, true
+		return subcommand{linkUsage, withEngineFlag(newFlags(name)), flagsAndArgs, linkCommand}, true
 	case "export":
 		o := new(exportOptions)
-		return subcommand{exportUsage, withEngineFile(newExportFlags(o)), true, o.run}, true
+		return subcommand{exportUsage, withEngineFlag(newExportFlags(o)), flagsAndArgs, o.run}, true
 	case "search":
 		o := new(searchOptions)
-		return subcommand{searchUsage, newSearchFlags(o), false, o.run}, true
+		return subcommand{searchUsage, newSearchFlags(o), flagsOnly, o.run}, true
 	case "judge":
 		o := new(judgeOptions)
-		return subcommand{judgeUsage, newJudgeFlags(o), true, o.run}, true
+		return subcommand{judgeUsage, newJudgeFlags(o), flagsAndArgs, o.run}, true
 	case "explore":
 		o := new(exploreOptions)
-		return subcommand{exploreUsage, newExploreFlags(o), false, o.run}, true
+		return subcommand{exploreUsage, newExploreFlags(o), flagsOnly, o.run}, true
 	case "sweep":
 		o := new(sweepOptions)
-		return subcommand{sweepUsage + docs.Experiments, withEngineFile(newSweepFlags(o)), true, o.run}, true
+		return subcommand{sweepUsage + docs.Experiments, withEngineFlag(newSweepFlags(o)), flagsAndArgs, o.run}, true
 	case "maelstrom":
 		o := new(maelstromOptions)
-		return subcommand{maelstromUsage, newMaelstromFlags(o), true, o.run}, true
+		return subcommand{maelstromUsage, newMaelstromFlags(o), flagsAndArgs, o.run}, true
 	case "new":
 		o := new(newOptions)
-		return subcommand{newUsage, newNewFlags(o), true, o.run}, true
+		return subcommand{newUsage, newNewFlags(o), flagsAndArgs, o.run}, true
 	case "scenarios":
-		return subcommand{scenariosUsage, newFlags(name), false, scenariosCommand}, true
+		return subcommand{scenariosUsage, newFlags(name), flagsOnly, scenariosCommand}, true
 	case "check":
 		o := new(checkOptions)
-		return subcommand{checkUsage, newCheckFlags(o), true, o.run}, true
+		return subcommand{checkUsage, newCheckFlags(o), flagsAndArgs, o.run}, true
 	case "licenses":
-		return subcommand{usage, newFlags(name), false, licensesCommand}, true
+		return subcommand{usage, newFlags(name), flagsOnly, licensesCommand}, true
 	case "version":
-		return subcommand{usage, newFlags(name), false, versionCommand}, true
+		return subcommand{usage, newFlags(name), flagsOnly, versionCommand}, true
 	case "help", "-h", "-help", "--help":
-		return subcommand{usage, newFlags("help"), true, helpCommand}, true
+		return subcommand{usage, newFlags("help"), flagsAndArgs, helpCommand}, true
 	}
 	return subcommand{}, false
 }
 
 func newFlags(name string) *flag.FlagSet { return flag.NewFlagSet(name, flag.ContinueOnError) }
 
-// command carries out one command line and returns the exit status.
-func command(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	stderr = terminal{stderr}
+// runCommandLine runs one command line and returns the exit status.
+func runCommandLine(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	stderr = terminalWriter{stderr}
 	name := "serve"
 	if len(args) > 0 {
 		if _, known := findSubcommand(args[0]); known || !strings.HasPrefix(args[0], "-") {
@@ -150,19 +153,19 @@ func command(ctx context.Context, args []string, stdin io.Reader, stdout, stderr
 		fmt.Fprintf(stderr, "parley: there is no command %q (see `parley help`)\n", name)
 		return statusUsage
 	}
-	err := sub.parse(args)
+	err := sub.parseFlags(args)
 	if err == nil {
-		err = sub.run(ctx, &call{sub.flags, stdin, stdout, stderr})
+		err = sub.run(ctx, &invocation{sub.flags, stdin, stdout, stderr})
 	}
 	if errors.Is(err, flag.ErrHelp) {
-		sub.explain(stdout)
+		sub.printHelp(stdout)
 		return statusOK
 	}
 	return reportError(stderr, sub.flags.Name(), err)
 }
 
-// parse reads the flags of a command. No flag takes a negative number.
-func (s subcommand) parse(args []string) error {
+// parseFlags reads the flags of a command. No flag takes a negative number.
+func (s subcommand) parseFlags(args []string) error {
 	s.flags.SetOutput(io.Discard) // reportError prints the errors
 	err := s.flags.Parse(args)
 	s.flags.Visit(func(f *flag.Flag) {
@@ -172,7 +175,7 @@ func (s subcommand) parse(args []string) error {
 			}
 		}
 	})
-	if err == nil && !s.operands && s.flags.NArg() > 0 {
+	if err == nil && !s.takesArgs && s.flags.NArg() > 0 {
 		err = fmt.Errorf("takes flags only, not %q", s.flags.Arg(0))
 	}
 	return wrongUsage(err)
@@ -180,9 +183,9 @@ func (s subcommand) parse(args []string) error {
 
 // exitError is an error with an exit status.
 type exitError struct {
-	status  int
-	err     error // nil: the output has said what is wrong
-	seeHelp bool  // the message names the help of the command
+	status      int
+	err         error // nil if the command has already printed what is wrong
+	suggestHelp bool  // the message ends with "see `parley help COMMAND`"
 }
 
 func (e *exitError) Error() string { return fmt.Sprint(e.err) }
@@ -193,7 +196,7 @@ func wrongUsage(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &exitError{statusUsage, err, true}
+	return &exitError{status: statusUsage, err: err, suggestHelp: true}
 }
 
 // wrongInput marks an error as a mistake in a script or link.
@@ -206,14 +209,14 @@ func reportError(stderr io.Writer, name string, err error) int {
 	}
 	exit := &exitError{status: statusFailed, err: err}
 	errors.As(err, &exit)
-	var inScript *scriptError
+	var scriptErr *scriptError
 	switch {
-	case exit.err == nil:
-	case errors.As(err, &inScript): // editors find the file and line only at the beginning
-		fmt.Fprintln(stderr, inScript)
+	case exit.err == nil: // there is nothing more to print
+	case errors.As(err, &scriptErr): // editors find the file and line only at the beginning of a message
+		fmt.Fprintln(stderr, scriptErr)
 	case errors.As(err, new(*registry.MissingFileError)):
 		fmt.Fprintf(stderr, "parley %s: %v; name it with -engine FILE\n", name, err)
-	case exit.seeHelp:
+	case exit.suggestHelp:
 		fmt.Fprintf(stderr, "parley %s: %v (see `parley help %s`)\n", name, err, name)
 	default:
 		fmt.Fprintf(stderr, "parley %s: %v\n", name, err)
@@ -222,7 +225,7 @@ func reportError(stderr io.Writer, name string, err error) int {
 }
 
 // licensesCommand prints the licences of Parley and of everything that it contains.
-func licensesCommand(_ context.Context, c *call) error {
+func licensesCommand(_ context.Context, c *invocation) error {
 	text, err := site.Content("licenses.txt")
 	if err == nil {
 		_, err = c.stdout.Write(text)
@@ -231,7 +234,7 @@ func licensesCommand(_ context.Context, c *call) error {
 }
 
 // versionCommand prints the commit of the build, if it is known, and the version of Go.
-func versionCommand(_ context.Context, c *call) error {
+func versionCommand(_ context.Context, c *invocation) error {
 	commit := "unknown commit"
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {
@@ -247,11 +250,11 @@ func versionCommand(_ context.Context, c *call) error {
 	return err
 }
 
-// withoutPath removes the path from an error, for sentences that have named it already.
+// withoutPath removes the path from an error, for messages that already contain the path.
 func withoutPath(err error) error {
-	var p *os.PathError
-	if errors.As(err, &p) {
-		return p.Err
+	var pathErr *os.PathError
+	if errors.As(err, &pathErr) {
+		return pathErr.Err
 	}
 	return err
 }

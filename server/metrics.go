@@ -13,31 +13,30 @@ import (
 
 // metricsHandler answers with the metrics of requests, of rooms and of the program, for Prometheus.
 type metricsHandler struct {
-	requests   *metrics.Set
-	writeRooms func(io.Writer)
-	log        *slog.Logger
+	requestMetrics   *metrics.Set
+	writeRoomMetrics func(io.Writer)
+	log              *slog.Logger
 }
 
-func newMetricsHandler(writeRooms func(io.Writer), log *slog.Logger) *metricsHandler {
-	return &metricsHandler{metrics.NewSet(), writeRooms, log}
+func newMetricsHandler(writeRoomMetrics func(io.Writer), log *slog.Logger) *metricsHandler {
+	return &metricsHandler{metrics.NewSet(), writeRoomMetrics, log}
 }
 
 // ServeHTTP writes all metrics.
 func (h *metricsHandler) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
-	h.writeRooms(w)
-	h.requests.WritePrometheus(w)
+	h.writeRoomMetrics(w)
+	h.requestMetrics.WritePrometheus(w)
 	metrics.WriteProcessMetrics(w)
 }
 
-// requestBuckets are the buckets for the time that an answer takes, in seconds.
-var requestBuckets = []float64{0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60}
+// latencyBuckets are the buckets for the time that a response takes, in seconds.
+var latencyBuckets = []float64{0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60}
 
-// observe returns a handler that counts and times the answers of next, and logs them with the level debug. It names the
-// route, such as /s/{name}, and not the address. An address can hold a secret, and strangers can make up any number of
-// addresses.
-func (h *metricsHandler) observe(next http.Handler) http.Handler {
+// instrument returns a handler that counts and times the responses of next, and logs them with the level debug. It
+// records the route, such as /s/{name}, and not the URL: a URL can hold a secret, and attackers can invent any number.
+func (h *metricsHandler) instrument(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		m := httpsnoop.CaptureMetrics(next, w, r)
 		route, seconds := strings.TrimPrefix(r.Pattern, "GET "), m.Duration.Seconds()
@@ -45,7 +44,7 @@ func (h *metricsHandler) observe(next http.Handler) http.Handler {
 			m.Code = http.StatusSwitchingProtocols
 		}
 		h.log.Debug("answered", "route", route, "status", m.Code, "seconds", seconds)
-		h.requests.GetOrCreateCounter(fmt.Sprintf(`parley_http_requests_total{route=%q,code="%d"}`, route, m.Code)).Inc()
-		h.requests.GetOrCreatePrometheusHistogramExt(fmt.Sprintf("parley_http_request_seconds{route=%q}", route), requestBuckets).Update(seconds)
+		h.requestMetrics.GetOrCreateCounter(fmt.Sprintf(`parley_http_requests_total{route=%q,code="%d"}`, route, m.Code)).Inc()
+		h.requestMetrics.GetOrCreatePrometheusHistogramExt(fmt.Sprintf("parley_http_request_seconds{route=%q}", route), latencyBuckets).Update(seconds)
 	})
 }

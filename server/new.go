@@ -28,7 +28,7 @@ func newNewFlags(o *newOptions) *flag.FlagSet {
 	return f
 }
 
-func (o *newOptions) run(_ context.Context, c *call) error {
+func (o *newOptions) run(_ context.Context, c *invocation) error {
 	if c.flags.Arg(0) != "engine" {
 		return wrongUsage(errors.New("say what to make: parley new engine DIR"))
 	}

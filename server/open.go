@@ -30,37 +30,37 @@ the file cannot be read to its end. docs/traces.md describes the formats and the
 // openOptions are the flags of parley open.
 type openOptions struct {
 	viewer
-	check bool
+	checkOnly bool
 }
 
 func newOpenFlags(o *openOptions) *flag.FlagSet {
 	f := newFlags("open")
 	o.addFlags(f)
-	f.BoolVar(&o.check, "check", false, "only print the verdicts")
+	f.BoolVar(&o.checkOnly, "check", false, "only print the verdicts")
 	return f
 }
 
-func (o *openOptions) run(ctx context.Context, c *call) error {
+func (o *openOptions) run(ctx context.Context, c *invocation) error {
 	if c.flags.NArg() != 1 {
 		return wrongUsage(errors.New("takes one FILE, behind its flags"))
 	}
-	name, from := "standard input", c.stdin
+	name, input := "standard input", c.stdin
 	if arg := c.flags.Arg(0); arg != "-" {
 		f, err := os.Open(arg)
 		if err != nil {
 			return fmt.Errorf("cannot read %s: %w", arg, withoutPath(err))
 		}
 		defer f.Close()
-		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && !o.check {
+		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && !o.checkOnly {
 			return o.showFile(ctx, c, arg)
 		}
-		name, from = arg, f
+		name, input = arg, f
 	}
-	if !o.check {
-		return o.showStream(ctx, c, from)
+	if !o.checkOnly {
+		return o.showStream(ctx, c, input)
 	}
-	source, err := foreign.Read(interruptible{ctx, from}, foreign.Options{}, nil)
-	broken := source.Done && printVerdicts(terminal{c.stdout}, &source)
+	source, err := foreign.Read(contextReader{ctx, input}, foreign.Options{}, nil)
+	broken := source.Done && printVerdicts(terminalWriter{c.stdout}, &source)
 	switch {
 	case broken:
 		return &exitError{status: statusViolated}
@@ -70,13 +70,13 @@ func (o *openOptions) run(ctx context.Context, c *call) error {
 	return nil
 }
 
-// interruptible is a reader that fails once its context has ended.
-type interruptible struct {
+// contextReader fails once its context has ended.
+type contextReader struct {
 	ctx context.Context
 	io.Reader
 }
 
-func (r interruptible) Read(p []byte) (int, error) {
+func (r contextReader) Read(p []byte) (int, error) {
 	if err := r.ctx.Err(); err != nil {
 		return 0, err
 	}
@@ -96,11 +96,11 @@ func printVerdicts(w io.Writer, s *frame.Source) (broken bool) {
 	fmt.Fprint(w, "\n\n")
 	for _, c := range s.Checks {
 		switch {
-		case len(c.Broken) > 0:
+		case len(c.Violation) > 0:
 			broken = true
-			fmt.Fprintf(w, "%s broke at %s.\n  %s\n", c.Name, s.TimeOfDay(c.At), phrase.English(strings.Join(c.Broken, "\n  ")))
-		case c.Lacks != "":
-			fmt.Fprintf(w, "%s is not checked: %s.\n", c.Name, c.Lacks)
+			fmt.Fprintf(w, "%s broke at %s.\n  %s\n", c.Name, s.TimeOfDay(c.ViolatedAt), phrase.English(strings.Join(c.Violation, "\n  ")))
+		case c.SkipReason != "":
+			fmt.Fprintf(w, "%s is not checked: %s.\n", c.Name, c.SkipReason)
 		default:
 			fmt.Fprintf(w, "%s holds.\n", c.Name)
 		}

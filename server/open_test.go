@@ -57,7 +57,7 @@ func TestOpenServesATraceWhileItGrows(t *testing.T) {
 	printed, stdout := io.Pipe()
 	status := make(chan int, 1)
 	go func() {
-		status <- command(ctx, []string{"open", "-no-browser", "-addr", "127.0.0.1:0", "-"}, stdin, stdout, stdout)
+		status <- runCommandLine(ctx, []string{"open", "-no-browser", "-addr", "127.0.0.1:0", "-"}, stdin, stdout, stdout)
 		stdout.Close()
 	}()
 	first, _ := bufio.NewReader(printed).ReadString('\n')

@@ -15,24 +15,24 @@ import (
 	"parley/server/visitor"
 )
 
-// httpConnectionSize is roughly how many bytes a connection takes with a request that is not complete.
-const httpConnectionSize = 64 << 10
+// httpConnectionBytes is roughly how much memory a connection takes while its request is incomplete.
+const httpConnectionBytes = 64 << 10
 
 // httpConnectionsMax is how many connections all visitors may have together, if there is enough memory.
 const httpConnectionsMax = 5000
 
-// publicServer returns an HTTP server with the limits for each visitor.
-func (o *serveOptions) publicServer(h http.Handler, log *slog.Logger) *http.Server {
-	affordable := int(min(o.memory/8/httpConnectionSize, httpConnectionsMax)) // within an eighth of the memory
-	connections := &visitor.Connections{Max: o.httpConnections, Total: max(affordable, 2*o.httpConnections)}
-	if o.private {
+// newPublicServer returns an HTTP server with the limits for each visitor.
+func (o *serveOptions) newPublicServer(h http.Handler, log *slog.Logger) *http.Server {
+	affordable := int(min(o.memoryBytes/8/httpConnectionBytes, httpConnectionsMax)) // within an eighth of the memory
+	connections := &visitor.Connections{PerClientMax: o.httpConnections, TotalMax: max(affordable, 2*o.httpConnections)}
+	if o.localOnly {
 		h = o.refuseOtherHosts(h)
 	}
-	s := newServer(o.address().Strict(o.limitRequests(h)), log)
+	s := newServer(o.siteAddress().WithHSTS(o.limitRequests(h)), log)
 	if o.behindProxy {
-		o.countWhileAnswering(s, connections)
+		o.limitProxiedConnections(s, connections)
 	} else {
-		s.ConnState = connections.State
+		s.ConnState = connections.TrackState
 	}
 	return s
 }
@@ -40,10 +40,10 @@ func (o *serveOptions) publicServer(h http.Handler, log *slog.Logger) *http.Serv
 // refuseOtherHosts returns a handler that answers only requests for an IP address, localhost or the host of -addr. Another
 // site can point its own name at this machine, and then the browser lets it use this server (DNS rebinding).
 func (o *serveOptions) refuseOtherHosts(next http.Handler) http.Handler {
-	own, _, _ := net.SplitHostPort(o.addr)
+	ownHost, _, _ := net.SplitHostPort(o.addr)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := (&url.URL{Host: r.Host}).Hostname()
-		if net.ParseIP(host) == nil && host != "localhost" && !strings.EqualFold(host, own) {
+		if net.ParseIP(host) == nil && host != "localhost" && !strings.EqualFold(host, ownHost) {
 			http.Error(w, "Open this page by the address that parley has printed.", http.StatusForbidden)
 			return
 		}
@@ -51,8 +51,9 @@ func (o *serveOptions) refuseOtherHosts(next http.Handler) http.Handler {
 	})
 }
 
-// countWhileAnswering counts each connection of a proxy for the visitor whose request it carries.
-func (o *serveOptions) countWhileAnswering(s *http.Server, connections *visitor.Connections) {
+// limitProxiedConnections counts a connection of the proxy against the limit of a visitor, for as long as the connection
+// carries a request of that visitor.
+func (o *serveOptions) limitProxiedConnections(s *http.Server, connections *visitor.Connections) {
 	type connKey struct{}
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		return context.WithValue(ctx, connKey{}, conn)
@@ -60,9 +61,9 @@ func (o *serveOptions) countWhileAnswering(s *http.Server, connections *visitor.
 	next := s.Handler
 	s.Handler = answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
 		conn := r.Context().Value(connKey{}).(net.Conn)
-		if !connections.Enter(conn, o.client(r)) {
+		if !connections.Enter(conn, o.visitorOf(r)) {
 			w.Header().Set("Connection", "close") // otherwise the server would wait for the body of the request
-			return &answer.Refusal{Status: http.StatusServiceUnavailable, Why: visitor.TooManyConnections, Wait: time.Minute}
+			return &answer.Refusal{Status: http.StatusServiceUnavailable, Reason: visitor.TooManyConnections, RetryAfter: time.Minute}
 		}
 		defer connections.Leave(conn)
 		next.ServeHTTP(w, r)
@@ -73,9 +74,9 @@ func (o *serveOptions) countWhileAnswering(s *http.Server, connections *visitor.
 const (
 	// requestBurstTime is for how long a visitor can save up requests. It lets a lecture hall open the site at once.
 	requestBurstTime = 150 * time.Second
-	// bytesPerRequest is how many bytes of an answer count as another request.
+	// bytesPerRequest is how many bytes of a response count as another request.
 	bytesPerRequest = 128 << 10
-	// refusalDelay is how long a refusal waits. So each connection of a flood gets one answer in that time.
+	// refusalDelay is how long the server waits before it refuses a request. This slows down a flood of requests.
 	refusalDelay = time.Second
 )
 
@@ -83,16 +84,16 @@ const (
 func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 	rate := &visitor.Limit{Burst: o.requestRate * int(requestBurstTime/time.Second), Every: time.Second / time.Duration(o.requestRate)}
 	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
-		client := o.client(r)
+		client := o.visitorOf(r)
 		if wait := rate.Take(client); wait > 0 {
 			time.Sleep(refusalDelay)
-			return answer.TooMuch(wait)
+			return answer.OverGeneralLimit(wait)
 		}
 		if strings.Contains(r.Header.Get("Range"), ",") {
 			r.Header.Del("Range") // thousands of ranges cost as much as hundreds of requests, and no browser asks for two
 		}
-		sent := httpsnoop.CaptureMetrics(next, w, r).Written
-		rate.Spend(client, int(sent/bytesPerRequest))
+		sentBytes := httpsnoop.CaptureMetrics(next, w, r).Written
+		rate.Spend(client, int(sentBytes/bytesPerRequest))
 		return nil
 	})
 }

@@ -15,7 +15,7 @@ import (
 // servePublic serves a handler with the limits for visitors, and returns its URL.
 func servePublic(t *testing.T, o *serveOptions, h http.Handler) string {
 	s := httptest.NewUnstartedServer(nil)
-	s.Config = o.publicServer(h, slog.New(slog.DiscardHandler))
+	s.Config = o.newPublicServer(h, slog.New(slog.DiscardHandler))
 	s.Start()
 	t.Cleanup(s.Close)
 	return s.URL

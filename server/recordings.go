@@ -35,15 +35,15 @@ script, and /#s=NAME opens the scenario on the site.
 `
 
 // replayCommand runs a recording again, and prints whether it gives the recorded run.
-func replayCommand(ctx context.Context, c *call) error {
-	s, err := c.onlySource(ctx)
+func replayCommand(ctx context.Context, c *invocation) error {
+	s, err := c.readOneSource(ctx)
 	if err != nil {
 		return err
 	}
-	if !s.recorded {
-		return errNotRecorded(s)
+	if !s.isRecorded {
+		return notRecordedError(s)
 	}
-	state, text, err := verify(ctx, &s.rec, 0)
+	state, text, err := verifyRecording(ctx, &s.recording, defaultEventLimit)
 	if err != nil {
 		return err
 	}
@@ -54,30 +54,31 @@ func replayCommand(ctx context.Context, c *call) error {
 	case rerun.Stopped:
 		return &exitError{status: statusUsage}
 	}
-	s.rec.Script.For = s.rec.End
-	return play(ctx, s.rec.Script, "text", io.Discard, c.stderr) // verify does not check the promises, so play does
+	s.recording.Script.Duration = s.recording.End
+	// verifyRecording does not check the invariants, so run the script once more.
+	return runAndPrint(ctx, s.recording.Script, "text", io.Discard, c.stderr)
 }
 
-// errNotRecorded refuses a script where a recording is needed.
-func errNotRecorded(s *source) error {
+// notRecordedError refuses a script where a recording is needed.
+func notRecordedError(s *source) error {
 	return wrongInput(fmt.Errorf("%s is a script, which does not say what came of it: parley run -script FILE -format link records it", s.name))
 }
 
-// linkCommand prints the text of a link, or the link of a text.
-func linkCommand(ctx context.Context, c *call) error {
-	s, err := c.onlySource(ctx)
+// linkCommand converts a recording from a link to text, or from text to a link.
+func linkCommand(ctx context.Context, c *invocation) error {
+	s, err := c.readOneSource(ctx)
 	var text string
 	switch {
 	case err != nil:
 		return err
-	case s.linked && s.recorded:
-		text = s.rec.TextFor(registry.Known())
-	case s.linked:
+	case s.isLink && s.isRecorded:
+		text = s.recording.TextFor(registry.Known())
+	case s.isLink:
 		_, text, _ = library.Find(s.address.Scenario)
-	case !s.recorded:
-		return errNotRecorded(s)
+	case !s.isRecorded:
+		return notRecordedError(s)
 	default:
-		code, err := s.rec.Link()
+		code, err := s.recording.Link()
 		if err != nil {
 			return wrongInput(err)
 		}
@@ -88,7 +89,7 @@ func linkCommand(ctx context.Context, c *call) error {
 }
 
 // scenariosCommand lists the scenarios of the library.
-func scenariosCommand(_ context.Context, c *call) error {
+func scenariosCommand(_ context.Context, c *invocation) error {
 	for _, e := range library.All() {
 		fmt.Fprintf(c.stdout, "%-22s %s\n    %s\n", e.Name, e.Title, e.Summary)
 	}

@@ -174,7 +174,7 @@ func TestUnreadable(t *testing.T) {
 		{[]string{"replay", "nonsense"}, "", 1, "cannot read nonsense: no such file"},
 		{[]string{"replay", linkOf(func(r *replay.Recording) { r.Script.Setup.Engine = "zab" })}, "", 2, `there is no engine "zab"`},
 		{[]string{"replay", linkOf(func(r *replay.Recording) { r.Script.Setup.Machine = "abacus" })}, "", 2, `there is no machine "abacus"`},
-		{[]string{"replay", linkOf(func(r *replay.Recording) { r.Script.Setup.Off = []string{"raft.gravity"} })}, "", 2, "has no rule"},
+		{[]string{"replay", linkOf(func(r *replay.Recording) { r.Script.Setup.RulesOff = []string{"raft.gravity"} })}, "", 2, "has no rule"},
 
 		{[]string{"export", "-"}, handWritten, 2, "standard input: the journal is incomplete: it ends after 1 events"},
 		{[]string{"replay", "-"}, "epoch 1 world 1\nfly\n", 2, `standard input:2: "fly": `},
@@ -216,7 +216,7 @@ func TestBillionEvents(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	var stdout, stderr bytes.Buffer
-	if status := command(ctx, []string{"replay", "-"}, strings.NewReader(s), &stdout, &stderr); status != 1 || !strings.Contains(stderr.String(), "stopped at ") {
+	if status := runCommandLine(ctx, []string{"replay", "-"}, strings.NewReader(s), &stdout, &stderr); status != 1 || !strings.Contains(stderr.String(), "stopped at ") {
 		t.Errorf("told to stop: %d, %q", status, stderr.String())
 	}
 	for _, format := range []string{"json", "svg"} {

@@ -33,52 +33,51 @@ of an operator were refused, and which promises the algorithm no longer makes, f
 
 // runOptions are the flags of parley run. Only those that are given override the script.
 type runOptions struct {
-	engine  string
-	machine string
-	nodes   int
-	seed    uint64
-	length  string
-	script  string
-	format  string
+	engine     string
+	machine    string
+	nodes      int
+	seed       uint64
+	duration   string
+	scriptFile string
+	format     string
 }
 
 func newRunFlags(o *runOptions) *flag.FlagSet {
 	f := newFlags("run")
-	d := scenario.Defaults()
-	f.StringVar(&o.engine, "engine", d.Engine, "`NAME` of the algorithm, or the file of an own engine: my.wasm")
-	f.StringVar(&o.machine, "machine", d.Machine, "`NAME` of the state machine, see \"parley help machines\"")
-	f.IntVar(&o.nodes, "nodes", d.Nodes, "number of nodes, 1 to "+strconv.Itoa(consensus.NodesMax))
-	f.Uint64Var(&o.seed, "seed", d.Seed, "seed of all that is random")
-	f.StringVar(&o.length, "for", scenario.ForDefault.String(), "`TIME` to run, in the cluster's own time: 500ms, 10s")
-	f.StringVar(&o.script, "script", "", "`FILE` with what to do, - for standard input")
+	defaultSetup := scenario.Defaults()
+	f.StringVar(&o.engine, "engine", defaultSetup.Engine, "`NAME` of the algorithm, or the file of an own engine: my.wasm")
+	f.StringVar(&o.machine, "machine", defaultSetup.Machine, "`NAME` of the state machine, see \"parley help machines\"")
+	f.IntVar(&o.nodes, "nodes", defaultSetup.Nodes, "number of nodes, 1 to "+strconv.Itoa(consensus.NodesMax))
+	f.Uint64Var(&o.seed, "seed", defaultSetup.Seed, "seed of all that is random")
+	f.StringVar(&o.duration, "for", scenario.DurationDefault.String(), "`TIME` to run, in the cluster's own time: 500ms, 10s")
+	f.StringVar(&o.scriptFile, "script", "", "`FILE` with what to do, - for standard input")
 	f.StringVar(&o.format, "format", "text", "text, json (an object a line), or link: the link of the run")
 	return f
 }
 
-func (o *runOptions) run(ctx context.Context, c *call) error {
+func (o *runOptions) run(ctx context.Context, c *invocation) error {
 	if o.format != "text" && o.format != "json" && o.format != "link" {
 		return wrongUsage(fmt.Errorf("-format is text, json or link, not %q", o.format))
 	}
-	given := map[string]bool{}
-	c.flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
+	given := givenFlags(c.flags)
 	if !given["engine"] {
 		o.engine = ""
 	}
 	s := &source{}
-	s.rec.Script.Setup = scenario.Defaults()
-	if o.script != "" {
+	s.recording.Script.Setup = scenario.Defaults()
+	if o.scriptFile != "" {
 		var err error
-		if s, err = c.readSource(ctx, o.script, o.engine); err != nil {
+		if s, err = c.readSource(ctx, o.scriptFile, o.engine); err != nil {
 			return err
 		}
 	}
-	script := s.rec.Script
-	script.For = cmp.Or(s.end(), script.End())
-	if err := o.override(&script, given); err != nil {
+	script := s.recording.Script
+	script.Duration = cmp.Or(s.endTime(), script.End())
+	if err := o.overrideScript(&script, given); err != nil {
 		return wrongUsage(err)
 	}
 	if o.format != "link" {
-		return play(ctx, script, o.format, c.stdout, c.stderr)
+		return runAndPrint(ctx, script, o.format, c.stdout, c.stderr)
 	}
 	link, err := linkOf(script)
 	if err == nil {
@@ -87,8 +86,8 @@ func (o *runOptions) run(ctx context.Context, c *call) error {
 	return err
 }
 
-// override changes a script as the given flags say, and checks the result.
-func (o *runOptions) override(s *scenario.Script, given map[string]bool) (err error) {
+// overrideScript applies the given flags to a script, and checks the result.
+func (o *runOptions) overrideScript(s *scenario.Script, given map[string]bool) (err error) {
 	if err := chooseEngine(&s.Setup, o.engine); err != nil {
 		return err
 	}
@@ -102,14 +101,14 @@ func (o *runOptions) override(s *scenario.Script, given map[string]bool) (err er
 		s.Setup.Seed = o.seed
 	}
 	if given["for"] {
-		if s.For, err = scenario.ParseSpan(o.length); err != nil {
+		if s.Duration, err = scenario.ParseSpan(o.duration); err != nil {
 			return fmt.Errorf("-for: %w", err)
 		}
-		if s.For <= 0 || s.For > scenario.RunMax {
-			return fmt.Errorf("-for is more than 0 and at most %s, not %s", scenario.RunMax, s.For)
+		if s.Duration <= 0 || s.Duration > scenario.RunMax {
+			return fmt.Errorf("-for is more than 0 and at most %s, not %s", scenario.RunMax, s.Duration)
 		}
-		if n := len(s.Actions); n > 0 && s.Actions[n-1].At > s.For {
-			return fmt.Errorf("-for %s ends the run before its last action, %q", s.For, s.Actions[n-1])
+		if n := len(s.Actions); n > 0 && s.Actions[n-1].At > s.Duration {
+			return fmt.Errorf("-for %s ends the run before its last action, %q", s.Duration, s.Actions[n-1])
 		}
 	}
 	return checkScript(s)
@@ -124,39 +123,39 @@ func checkScript(s *scenario.Script) error {
 	if err := s.Validate(); err != nil {
 		return err
 	}
-	return s.Fits(config.Algorithm.Protocol)
+	return s.ValidateFor(config.Algorithm.Protocol)
 }
 
-// sliceMax is the number of events after which a run prints them, and checks whether it should stop.
-const sliceMax = 4096
+// eventsPerBatch is the number of events after which a run prints them, and checks whether it should stop.
+const eventsPerBatch = 4096
 
-// play runs a script until its time For, and prints the trace as text or json, and then the runNotes. If the run breaks a
-// promise, the error has statusViolated.
-func play(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) error {
-	w, err := registry.Start(s)
+// runAndPrint runs a script until s.For. It prints the trace as text or json, and then the runNotes. If the run breaks an
+// invariant, the error has statusViolated.
+func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) error {
+	world, err := registry.Start(s)
 	if err != nil {
 		return wrongInput(err)
 	}
-	var p printer = newTextPrinter(w)
+	var p printer = newTextPrinter(world)
 	if format == "json" {
-		p = jsonPrinter{journal.NewWriter(w.Protocol(), w.Text), w}
+		p = jsonPrinter{journal.NewWriter(world.Protocol(), world.Text), world}
 	}
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
-	out.Write(p.begin(s))
+	out.Write(p.header(s))
 	var notes runNotes
-	answers, violations := search.NewJudge(w), 0
+	answerJudge, violations := search.NewJudge(world), 0
 	for done := false; !done; {
 		if ctx.Err() != nil {
-			return fmt.Errorf("stopped at %s of %s", w.Now(), s.For)
+			return fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
 		}
-		done = w.RunUntil(s.For, sliceMax) || w.Full()
-		first, events := w.Drain()
+		done = world.RunUntil(s.Duration, eventsPerBatch) || world.Full()
+		firstEvent, events := world.Drain()
 		for i := range events {
 			if events[i].Kind == trace.Violation {
 				violations++
 			}
 			notes.observe(&events[i])
-			answers.Observe(&events[i], uint32(first+i))
+			answerJudge.Observe(&events[i], uint32(firstEvent+i))
 			out.Write(p.Event(out.AvailableBuffer(), &events[i]))
 		}
 		if err := out.Flush(); err != nil {
@@ -164,28 +163,28 @@ func play(ctx context.Context, s scenario.Script, format string, stdout, stderr 
 		}
 	}
 	verdict := fmt.Errorf("invariants broke %d times", violations)
-	if promise, event, at := answers.Broken(); promise != nil {
+	if promise, event, at := answerJudge.BrokenPromise(); promise != nil {
 		violations++
 		verdict = fmt.Errorf("%s is broken: at %s, in event %d, a client got an answer that no single machine gives", promise.ID, at, event)
 	}
-	out.Write(p.end(violations))
-	if err := errors.Join(out.Flush(), notes.print(w, stderr), checkComplete(w, s.For)); err != nil || violations == 0 {
+	out.Write(p.footer(violations))
+	if err := errors.Join(out.Flush(), notes.print(world, stderr), checkComplete(world, s.Duration)); err != nil || violations == 0 {
 		return err
 	}
 	return &exitError{status: statusViolated, err: verdict}
 }
 
-// checkComplete returns an error if a run has halted or was full before its end, or if an action still waits for its
-// message.
+// checkComplete returns an error if a run has halted or reached a size limit before its end, or if an action still waits
+// for the message that triggers it.
 func checkComplete(w *sim.World, end consensus.Time) error {
 	switch waiting := w.Waiting(); {
-	case w.Halted() != "":
-		return fmt.Errorf("the run ends at %s: %s", w.Now(), phrase.English(w.Halted()))
-	case w.Heavy():
+	case w.HaltReason() != "":
+		return fmt.Errorf("the run ends at %s: %s", w.Now(), phrase.English(w.HaltReason()))
+	case w.HoldsTooMuch():
 		return fmt.Errorf("the run is full at %s: its messages and disks take more than %d MiB; a shorter run (-for), or one with fewer and smaller messages, prints all of it",
 			w.Now(), sim.HeldMax>>20)
 	case w.Now() < end:
-		return fmt.Errorf("the run is full at %s: it has %d events; a shorter run (-for) or a lighter load prints all of it", w.Now(), w.Events())
+		return fmt.Errorf("the run is full at %s: it has %d events; a shorter run (-for) or a lighter load prints all of it", w.Now(), w.EventCount())
 	case len(waiting) > 0:
 		return wrongInput(fmt.Errorf("%q was never done: no such message was sent until %s", waiting[0], end))
 	}
@@ -194,30 +193,32 @@ func checkComplete(w *sim.World, end consensus.Time) error {
 
 // printer makes the lines of a trace in some format.
 type printer interface {
-	begin(scenario.Script) []byte
+	header(scenario.Script) []byte
 	Event(line []byte, e *trace.Event) []byte // appends to line
-	end(violations int) []byte
+	footer(violations int) []byte
 }
 
 // textPrinter makes a line for each event, for people and for grep.
 type textPrinter struct {
-	world    *sim.World
-	lines    trace.Printer
-	commands map[request]string // the text of each request so far
+	world            *sim.World
+	eventPrinter     trace.Printer
+	commandByRequest map[requestID]string // the text of each request so far
 }
 
-// request identifies a command of a client.
-type request struct {
+// requestID identifies a command of a client.
+type requestID struct {
 	client consensus.NodeID
 	seq    uint32
 }
 
 func newTextPrinter(w *sim.World) *textPrinter {
-	p := &textPrinter{world: w, commands: map[request]string{}}
-	w.Setup().Commands(func(client consensus.NodeID, seq uint32, command string) { p.commands[request{client, seq}] = command })
-	p.lines = trace.Printer{
+	p := &textPrinter{world: w, commandByRequest: map[requestID]string{}}
+	w.Setup().VisitStoredCommands(func(client consensus.NodeID, seq uint32, command string) {
+		p.commandByRequest[requestID{client, seq}] = command
+	})
+	p.eventPrinter = trace.Printer{
 		Protocol: w.Protocol(),
-		Command:  func(client consensus.NodeID, seq uint32) string { return p.commands[request{client, seq}] },
+		Command:  func(client consensus.NodeID, seq uint32) string { return p.commandByRequest[requestID{client, seq}] },
 		Dial: func(d uint8, v int64) (name, text string) {
 			return scenario.Dial(d).String(), scenario.FormatDial(scenario.Dial(d), v)
 		},
@@ -225,8 +226,8 @@ func newTextPrinter(w *sim.World) *textPrinter {
 	return p
 }
 
-// begin returns the script as a comment, so that the output says how to repeat the run.
-func (p *textPrinter) begin(s scenario.Script) (text []byte) {
+// header returns the script as a comment, so that the output shows how to repeat the run.
+func (p *textPrinter) header(s scenario.Script) (text []byte) {
 	for line := range strings.Lines(s.StringFor(registry.Known())) {
 		text = append(text, "# "+line...)
 	}
@@ -234,18 +235,18 @@ func (p *textPrinter) begin(s scenario.Script) (text []byte) {
 }
 
 func (p *textPrinter) Event(line []byte, e *trace.Event) []byte {
-	for i := len(p.lines.Texts); i < p.world.Texts(); i++ {
-		p.lines.Texts = append(p.lines.Texts, p.world.Text(uint32(i)))
+	for i := len(p.eventPrinter.Texts); i < p.world.TextCount(); i++ {
+		p.eventPrinter.Texts = append(p.eventPrinter.Texts, p.world.Text(uint32(i)))
 	}
 	if e.Kind == trace.Invoke {
-		p.commands[request{e.Node, e.B}] = p.lines.Texts[e.D]
+		p.commandByRequest[requestID{e.Node, e.B}] = p.eventPrinter.Texts[e.D]
 	}
-	return append(p.lines.Append(line, e), '\n')
+	return append(p.eventPrinter.Append(line, e), '\n')
 }
 
-func (p *textPrinter) end(violations int) []byte {
+func (p *textPrinter) footer(violations int) []byte {
 	w := p.world
-	return fmt.Appendf(nil, "# %d events, %d violations, until %s\ndigest %s\n", w.Events(), violations, w.Now(), w.Digest())
+	return fmt.Appendf(nil, "# %d events, %d violations, until %s\ndigest %s\n", w.EventCount(), violations, w.Now(), w.Digest())
 }
 
 // jsonPrinter makes a journal, for programs.
@@ -254,8 +255,8 @@ type jsonPrinter struct {
 	world *sim.World
 }
 
-func (p jsonPrinter) begin(s scenario.Script) []byte { return p.Begin(nil, s.String()) }
+func (p jsonPrinter) header(s scenario.Script) []byte { return p.Begin(nil, s.String()) }
 
-func (p jsonPrinter) end(violations int) []byte {
+func (p jsonPrinter) footer(violations int) []byte {
 	return p.End(nil, p.world.Now(), violations, p.world.Digest())
 }

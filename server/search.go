@@ -53,8 +53,8 @@ var stallSentences = map[string]string{
 
 // clusterOptions are the flags that parley search, explore and judge share.
 type clusterOptions struct {
-	engine, machine, off, options, format string
-	nodes                                 int
+	engine, machine, disabledRules, engineOptions, format string
+	nodes                                                 int
 }
 
 // addFlags adds -machine and the flags of addEngineFlags.
@@ -67,8 +67,8 @@ func (o *clusterOptions) addFlags(f *flag.FlagSet) {
 func (o *clusterOptions) addEngineFlags(f *flag.FlagSet) {
 	d := scenario.Defaults()
 	f.StringVar(&o.engine, "engine", "", "`NAME` of the algorithm, or the file of an own engine (default: that of the rules in -off, or "+d.Engine+")")
-	f.StringVar(&o.off, "off", "", "`RULES` that are switched off, with commas between them")
-	f.StringVar(&o.options, "options", "", "`VALUES` of options, with commas between them: pre-vote=on,heartbeat=20ms")
+	f.StringVar(&o.disabledRules, "off", "", "`RULES` that are switched off, with commas between them")
+	f.StringVar(&o.engineOptions, "options", "", "`VALUES` of options, with commas between them: pre-vote=on,heartbeat=20ms")
 	f.StringVar(&o.format, "format", "text", "text or json")
 }
 
@@ -78,15 +78,15 @@ func (o *clusterOptions) setup() (scenario.Setup, error) {
 	if o.format != "text" && o.format != "json" {
 		return s, fmt.Errorf("-format is text or json, not %q", o.format)
 	}
-	engineOfRules, _, _ := strings.Cut(o.off, ".")
+	engineOfRules, _, _ := strings.Cut(o.disabledRules, ".")
 	s.Machine, s.Nodes = o.machine, o.nodes
 	if err := chooseEngine(&s, cmp.Or(o.engine, engineOfRules)); err != nil {
 		return s, err
 	}
-	if o.off != "" {
-		s.Off = strings.Split(o.off, ",")
+	if o.disabledRules != "" {
+		s.RulesOff = strings.Split(o.disabledRules, ",")
 	}
-	for option := range strings.FieldsFuncSeq(o.options, func(r rune) bool { return r == ',' }) {
+	for option := range strings.FieldsFuncSeq(o.engineOptions, func(r rune) bool { return r == ',' }) {
 		a, err := scenario.ParseAction("at 0s option "+strings.Replace(option, "=", " ", 1), &s)
 		if err != nil {
 			return s, fmt.Errorf("-options: write %q like pre-vote=on or heartbeat=20ms", option)
@@ -98,26 +98,26 @@ func (o *clusterOptions) setup() (scenario.Setup, error) {
 
 // finding describes the run that a command has found. It is empty if there is none.
 type finding struct {
-	Broke   string `json:",omitempty"` // ID of the invariant
+	Broke   string `json:",omitempty"` // ID of the broken invariant
 	Actions int    `json:",omitempty"`
 	Link    string `json:",omitempty"`
 }
 
-// describe records the run that was found. It returns one text with the script, the sentence and the link.
-func (f *finding) describe(script scenario.Script, sentence string) (text string, err error) {
+// recordRun fills in f from the run that was found. It returns one text with the script, the sentence and the link.
+func (f *finding) recordRun(script scenario.Script, sentence string) (text string, err error) {
 	f.Actions = len(script.Actions)
 	f.Link, err = linkOf(script)
 	return script.StringFor(registry.Known()) + sentence + "\n" + f.Link, err
 }
 
-// print prints a result as json, or else the text. If a promise broke, the error has statusViolated.
-func (o *clusterOptions) print(stdout io.Writer, result any, text, broke string) (err error) {
+// printResult prints result as json, or else text. If brokenInvariant is not empty, the error has statusViolated.
+func (o *clusterOptions) printResult(stdout io.Writer, result any, text, brokenInvariant string) (err error) {
 	if o.format == "json" {
 		err = json.NewEncoder(stdout).Encode(result)
 	} else {
 		_, err = fmt.Fprintln(stdout, text)
 	}
-	if err == nil && broke != "" {
+	if err == nil && brokenInvariant != "" {
 		return &exitError{status: statusViolated}
 	}
 	return err
@@ -126,26 +126,26 @@ func (o *clusterOptions) print(stdout io.Writer, result any, text, broke string)
 // searchOptions are the flags of parley search.
 type searchOptions struct {
 	clusterOptions
-	seed   uint64
-	length time.Duration
-	stalls bool
-	liars  search.Liars
-	wipes  bool
+	seed       uint64
+	timeLimit  time.Duration
+	findStalls bool
+	liars      search.Liars
+	allowWipes bool
 }
 
 func newSearchFlags(o *searchOptions) *flag.FlagSet {
 	f := newFlags("search")
 	o.addFlags(f)
 	f.IntVar(&o.nodes, "nodes", scenario.Defaults().Nodes, "largest number of nodes")
-	f.DurationVar(&o.length, "for", 30*time.Second, "`TIME` after which the search gives up")
-	f.BoolVar(&o.stalls, "stalls", false, "look for runs in which nobody makes progress, not for broken promises")
+	f.DurationVar(&o.timeLimit, "for", 30*time.Second, "`TIME` after which the search gives up")
+	f.BoolVar(&o.findStalls, "stalls", false, "look for runs in which nobody makes progress, not for broken promises")
 	f.IntVar(&o.liars.Count, "liars", 0, "number of nodes that lie")
 	f.Func("lie", "`NAME` of a lie that they tell; without it they tell all, and with it at least one node lies", func(name string) error {
 		lie, err := scenario.ParseLie(name)
 		o.liars.Lies, o.liars.Count = append(o.liars.Lies, lie), max(o.liars.Count, 1)
 		return err
 	})
-	f.BoolVar(&o.wipes, "wipes", false, "also erase disks, after which no algorithm keeps its promises")
+	f.BoolVar(&o.allowWipes, "wipes", false, "also erase disks, after which no algorithm keeps its promises")
 	f.Uint64Var(&o.seed, "seed", 1, "seed of the search")
 	return f
 }
@@ -153,54 +153,54 @@ func newSearchFlags(o *searchOptions) *flag.FlagSet {
 // searchResult is what parley search prints as json.
 type searchResult struct {
 	Runs, Events int
-	Stalled      string `json:",omitempty"` // why nobody makes progress
+	Stalled      string `json:",omitempty"` // why the cluster makes no progress
 	finding
 }
 
-func (o *searchOptions) run(ctx context.Context, c *call) error {
-	if o.length == 0 {
+func (o *searchOptions) run(ctx context.Context, c *invocation) error {
+	if o.timeLimit == 0 {
 		return wrongUsage(errors.New("-for is more than 0"))
 	}
-	hunts, err := o.hunt(ctx)
+	hunts, err := o.runHunts(ctx)
 	if err != nil {
 		return err
 	}
-	var r searchResult
+	var result searchResult
 	var best *search.Found
 	for _, h := range hunts {
-		r.Runs, r.Events = r.Runs+h.Runs, r.Events+h.Events
+		result.Runs, result.Events = result.Runs+h.Runs, result.Events+h.Events
 		if h.Best != nil && (best == nil || len(h.Best.Script.Actions) < len(best.Script.Actions)) {
 			best = h.Best
 		}
 	}
 	var text string
 	switch {
-	case best == nil && o.stalls:
-		text = fmt.Sprintf("Clients got answers in all %d runs with %d events.", r.Runs, r.Events)
+	case best == nil && o.findStalls:
+		text = fmt.Sprintf("Clients got answers in all %d runs with %d events.", result.Runs, result.Events)
 	case best == nil:
-		text = fmt.Sprintf("No promise broke in %d runs with %d events.", r.Runs, r.Events)
-	case best.Number == 0: // no invariant is broken, so the run has stalled
-		r.Stalled = best.Broke
-		text, err = r.describe(best.Script, "Warning: nobody makes progress at the end of this run, although a majority runs and no message is lost. "+stallSentences[r.Stalled])
+		text = fmt.Sprintf("No promise broke in %d runs with %d events.", result.Runs, result.Events)
+	case best.InvariantNumber == 0: // no invariant is broken, so the run has stalled
+		result.Stalled = best.Failure
+		text, err = result.recordRun(best.Script, "Warning: nobody makes progress at the end of this run, although a majority runs and no message is lost. "+stallSentences[result.Stalled])
 	default:
-		r.Broke = best.Broke
-		text, err = r.describe(best.Script, fmt.Sprintf("%s broke after %s of this run. It was found in run %d.", best.Broke, best.At, r.Runs))
+		result.Broke = best.Failure
+		text, err = result.recordRun(best.Script, fmt.Sprintf("%s broke after %s of this run. It was found in run %d.", best.Failure, best.At, result.Runs))
 	}
 	if err != nil {
 		return err
 	}
-	return o.print(c.stdout, r, text, r.Broke)
+	return o.printResult(c.stdout, result, text, result.Broke)
 }
 
-// hunt searches on all processors, until one of them is done or the time is up.
-func (o *searchOptions) hunt(ctx context.Context) ([]*search.Hunt, error) {
+// runHunts searches on all processors, until one of them is done or the time is up.
+func (o *searchOptions) runHunts(ctx context.Context) ([]*search.Hunt, error) {
 	setup, err := o.setup()
 	if err != nil {
 		return nil, wrongUsage(err)
 	}
 	newHunt := search.NewHunt
-	if o.stalls {
-		newHunt = search.NewStalls
+	if o.findStalls {
+		newHunt = search.NewStallHunt
 	}
 	hunts := make([]*search.Hunt, runtime.GOMAXPROCS(0))
 	for i := range hunts {
@@ -210,22 +210,22 @@ func (o *searchOptions) hunt(ctx context.Context) ([]*search.Hunt, error) {
 		if err != nil {
 			return nil, wrongUsage(err)
 		}
-		if o.wipes {
+		if o.allowWipes {
 			hunts[i].AllowWipes()
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, o.length)
+	ctx, cancel := context.WithTimeout(ctx, o.timeLimit)
 	defer cancel()
 	errs := make([]error, len(hunts))
-	var all sync.WaitGroup
+	var workers sync.WaitGroup
 	for i, h := range hunts {
-		all.Go(func() {
+		workers.Go(func() {
 			for ctx.Err() == nil && errs[i] == nil && !h.Done {
 				errs[i] = h.Next()
 			}
 			cancel()
 		})
 	}
-	all.Wait()
+	workers.Wait()
 	return hunts, errors.Join(errs...)
 }

@@ -34,25 +34,25 @@ PARLEY_ROOM_IDLE for -room-idle. If both are set, the flag counts. For -behind-p
 
 // serveOptions are the flags of parley serve.
 type serveOptions struct {
-	addr, url, metrics string
-	data, lessons      string // folders, or ""
-	origins            []string
-	behindProxy        bool
-	logFormat          string
-	logLevel           slog.Level
+	addr, url, metricsAddr string
+	dataDir, lessonsDir    string // folders, or ""
+	origins                []string
+	behindProxy            bool
+	logFormat              string
+	logLevel               slog.Level
 
-	memory             int64 // GOMEMLIMIT, in bytes
-	httpConnections    int
-	requestRate        int           // requests per second of each visitor
-	clientWork         time.Duration // processor time for each visitor in a minute
-	linkSpace          int           // bytes
-	newLinks, newRooms visitor.Limit
-	limits             relay.Limits
+	memoryBytes                int64         // GOMEMLIMIT
+	httpConnections            int           // of each visitor
+	requestRate                int           // requests per second of each visitor
+	cpuTimePerMinute           time.Duration // processor time for each visitor in a minute
+	linkSpaceBytes             int
+	newLinkLimit, newRoomLimit visitor.Limit
+	relayLimits                relay.Limits
 
 	// Other commands that serve the site set these.
-	parts    []site.Part      // further addresses
-	private  bool             // answer only requests for this machine, see refuseOtherHosts
-	announce func(url string) // prints where the site is; nil: the message of parley serve
+	extraParts []site.Part      // handlers for further URLs
+	localOnly  bool             // answer only requests for this machine, see refuseOtherHosts
+	announce   func(url string) // prints where the site is; nil: the message of parley serve
 }
 
 // newServeFlags sets the options to their defaults, and returns the flags that change them.
@@ -60,49 +60,49 @@ func newServeFlags(o *serveOptions) *flag.FlagSet {
 	const kib, mib, million, day = 1 << 10, 1 << 20, 1_000_000, 24 * time.Hour
 	*o = serveOptions{
 		addr: "localhost:8080", logFormat: "text",
-		httpConnections: 300, requestRate: 200, clientWork: 5 * time.Second, linkSpace: 1024 * mib,
-		newLinks: visitor.Limit{Burst: 20, Every: 30 * time.Second},
-		newRooms: visitor.Limit{Burst: 40, Every: 30 * time.Second},
-		memory:   debug.SetMemoryLimit(-1),
+		httpConnections: 300, requestRate: 200, cpuTimePerMinute: 5 * time.Second, linkSpaceBytes: 1024 * mib,
+		newLinkLimit: visitor.Limit{Burst: 20, Every: 30 * time.Second},
+		newRoomLimit: visitor.Limit{Burst: 40, Every: 30 * time.Second},
+		memoryBytes:  debug.SetMemoryLimit(-1), // -1 only reads the limit
 	}
-	o.limits = relay.DefaultLimits().Within(o.memory)
-	all, room := &o.limits, &o.limits.Room
+	o.relayLimits = relay.DefaultLimits().FitToMemory(o.memoryBytes)
+	allRooms, room := &o.relayLimits, &o.relayLimits.Room
 
-	f := flag.NewFlagSet("serve", flag.ContinueOnError)
+	f := newFlags("serve")
 	textFlag(f, &o.addr, "addr", checkAddress, "`HOST:PORT` to listen on; port 0 stands for any free port")
-	f.StringVar(&o.data, "data", "", "`DIR` for short links and live rooms; made if it is missing. Without it there are no short links, and live rooms end with the server")
-	f.StringVar(&o.lessons, "lessons", "", "`DIR` with lessons that you are writing. The page shows them, and reloads when a file changes")
+	f.StringVar(&o.dataDir, "data", "", "`DIR` for short links and live rooms; made if it is missing. Without it there are no short links, and live rooms end with the server")
+	f.StringVar(&o.lessonsDir, "lessons", "", "`DIR` with lessons that you are writing. The page shows them, and reloads when a file changes")
 	textFlag(f, &o.url, "url", checkOrigin, "`URL` of the site for visitors, such as https://parley.example. Links to the site begin with it. Without it they begin with the address that the visitor asked for, and some chats show no pictures of lessons")
 	f.BoolVar(&o.behindProxy, "behind-proxy", false, "all requests come through a reverse proxy, so that X-Forwarded-For and X-Forwarded-Proto can be trusted")
 	f.Func("origins", "`LIST` of other sites whose pages may use the rooms of this server, with commas: https://a.example,https://b.example", o.setOrigins)
-	textFlag(f, &o.metrics, "metrics", checkMetrics, "`WHERE` Prometheus finds the metrics of requests, live rooms and the program: HOST:PORT of their own, such as localhost:9090 (the path is /metrics), or a secret path of the site, such as /metrics-7f3a. Without it there are none")
+	textFlag(f, &o.metricsAddr, "metrics", checkMetrics, "`WHERE` Prometheus finds the metrics of requests, live rooms and the program: HOST:PORT of their own, such as localhost:9090 (the path is /metrics), or a secret path of the site, such as /metrics-7f3a. Without it there are none")
 	textFlag(f, &o.logFormat, "log-format", checkLogFormat, "`FORMAT` of the log, which goes to standard error: text or json")
 	f.TextVar(&o.logLevel, "log-level", slog.LevelInfo, "lowest `LEVEL` that is logged: debug, info, warn or error. With debug, each request is logged")
 
 	numberFlag(f, &o.httpConnections, "http-connections", 1, million, "largest `NUMBER` of connections of one visitor, without those to rooms. With -behind-proxy, only those with a request count")
 	numberFlag(f, &o.requestRate, "request-rate", 1, million, "`NUMBER` of requests that a visitor may make each second on average. Each 128 KiB of an answer count as another one")
-	durationFlag(f, &o.clientWork, "client-work", 100*time.Millisecond, time.Minute, "processor `TIME` a minute for the links and pictures of one visitor")
-	numberFlag(f, &o.newLinks.Burst, "link-burst", 1, 10_000, "largest `NUMBER` of short links that a visitor may make at once")
-	durationFlag(f, &o.newLinks.Every, "link-every", time.Nanosecond, day, "`TIME` after which such a visitor may make another one")
-	numberFlag(f, &o.linkSpace, "link-space", mib, million, "`MiB` for all short links. When they are used up, new links replace old ones")
+	durationFlag(f, &o.cpuTimePerMinute, "client-work", 100*time.Millisecond, time.Minute, "processor `TIME` a minute for the links and pictures of one visitor")
+	numberFlag(f, &o.newLinkLimit.Burst, "link-burst", 1, 10_000, "largest `NUMBER` of short links that a visitor may make at once")
+	durationFlag(f, &o.newLinkLimit.Every, "link-every", time.Nanosecond, day, "`TIME` after which such a visitor may make another one")
+	numberFlag(f, &o.linkSpaceBytes, "link-space", mib, million, "`MiB` for all short links. When they are used up, new links replace old ones")
 
-	numberFlag(f, &o.newRooms.Burst, "room-burst", 1, 10_000, "largest `NUMBER` of rooms that a visitor may make at once")
-	durationFlag(f, &o.newRooms.Every, "room-every", time.Nanosecond, day, "`TIME` after which such a visitor may make another one")
-	numberFlag(f, &all.Rooms, "rooms", 1, million, "largest `NUMBER` of live rooms, including empty ones")
-	numberFlag(f, &all.ClientRooms, "client-rooms", 1, million, "largest `NUMBER` of rooms of one visitor")
-	numberFlag(f, &all.Memory, "rooms-memory", mib, million, "`MiB` of memory for all rooms that are not empty. The rooms of one visitor may take a quarter of it")
-	numberFlag(f, &all.Connections, "connections", 1, million, "largest `NUMBER` of connections to rooms")
-	numberFlag(f, &all.Client, "client-connections", 1, million, "largest `NUMBER` of connections of one visitor to rooms")
+	numberFlag(f, &o.newRoomLimit.Burst, "room-burst", 1, 10_000, "largest `NUMBER` of rooms that a visitor may make at once")
+	durationFlag(f, &o.newRoomLimit.Every, "room-every", time.Nanosecond, day, "`TIME` after which such a visitor may make another one")
+	numberFlag(f, &allRooms.Rooms, "rooms", 1, million, "largest `NUMBER` of live rooms, including empty ones")
+	numberFlag(f, &allRooms.RoomsPerVisitor, "client-rooms", 1, million, "largest `NUMBER` of rooms of one visitor")
+	numberFlag(f, &allRooms.RoomsMemoryBytes, "rooms-memory", mib, million, "`MiB` of memory for all rooms that are not empty. The rooms of one visitor may take a quarter of it")
+	numberFlag(f, &allRooms.Connections, "connections", 1, million, "largest `NUMBER` of connections to rooms")
+	numberFlag(f, &allRooms.ConnsPerVisitor, "client-connections", 1, million, "largest `NUMBER` of connections of one visitor to rooms")
 
-	f.BoolVar(&room.OwnEngines, "own-engines", room.OwnEngines, "the owner of a room may let its members run their own engines, in their tabs. -own-engines=false forbids that")
+	f.BoolVar(&room.AllowOwnEngines, "own-engines", room.AllowOwnEngines, "the owner of a room may let its members run their own engines, in their tabs. -own-engines=false forbids that")
 	numberFlag(f, &room.Members, "room-members", 1, frame.MembersMax, "largest `NUMBER` of members of a room")
-	numberFlag(f, &room.PerVisitor, "room-client", 1, 2*frame.MembersMax, "largest `NUMBER` of connections of one visitor to one room")
-	numberFlag(f, &room.Memory, "room-memory", mib, million, "`MiB` of memory at which the run of a room ends")
-	numberFlag(f, &room.Frames, "frame-rate", 1, 100_000, "`NUMBER` of messages that a connection may send each second on average")
-	numberFlag(f, &room.Bytes, "byte-rate", kib, million, "`KiB` that a connection may send each second on average")
-	durationFlag(f, &room.Idle, "room-idle", time.Minute, 10_000*time.Hour, "`TIME` after which an empty room is removed")
-	durationFlag(f, &room.Enter, "room-enter", time.Second, day, "`TIME` after which a new room is removed that nobody has entered")
-	durationFlag(f, &room.Ban, "room-ban", time.Nanosecond, day, "`TIME` for which newcomers can only watch a room if somebody with their address was removed from it")
+	numberFlag(f, &room.ConnsPerVisitor, "room-client", 1, 2*frame.MembersMax, "largest `NUMBER` of connections of one visitor to one room")
+	numberFlag(f, &room.MemoryBytes, "room-memory", mib, million, "`MiB` of memory at which the run of a room ends")
+	numberFlag(f, &room.FramesPerSecond, "frame-rate", 1, 100_000, "`NUMBER` of messages that a connection may send each second on average")
+	numberFlag(f, &room.BytesPerSecond, "byte-rate", kib, million, "`KiB` that a connection may send each second on average")
+	durationFlag(f, &room.EmptyRetention, "room-idle", time.Minute, 10_000*time.Hour, "`TIME` after which an empty room is removed")
+	durationFlag(f, &room.UnusedRetention, "room-enter", time.Second, day, "`TIME` after which a new room is removed that nobody has entered")
+	durationFlag(f, &room.BanDuration, "room-ban", time.Nanosecond, day, "`TIME` for which newcomers can only watch a room if somebody with their address was removed from it")
 	return f
 }
 
@@ -137,15 +137,15 @@ func checkMetrics(s string) error {
 	return nil
 }
 
-// address returns the origin under which visitors reach the site.
-func (o *serveOptions) address() visitor.Address {
-	return visitor.Address{Origin: o.url, Forwarded: o.behindProxy}
+// siteAddress returns the origin under which visitors reach the site.
+func (o *serveOptions) siteAddress() visitor.Address {
+	return visitor.Address{Origin: o.url, TrustsProxy: o.behindProxy}
 }
 
-// client returns the address of the visitor who sent a request.
-func (o *serveOptions) client(r *http.Request) string {
+// visitorOf returns the address of the visitor who sent a request.
+func (o *serveOptions) visitorOf(r *http.Request) string {
 	if o.behindProxy {
-		return visitor.ByForwarded(r)
+		return visitor.ClientByForwardedFor(r)
 	}
-	return visitor.ByConnection(r)
+	return visitor.ClientByConnection(r)
 }

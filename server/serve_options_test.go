@@ -43,7 +43,7 @@ func TestEnvironment(t *testing.T) {
 	if err := flags.Parse([]string{"-rooms", "8"}); err != nil {
 		t.Fatal(err)
 	}
-	if err := addEnvironment(flags); err != nil || o.addr != "127.0.0.1:1" || o.limits.Rooms != 8 || o.limits.Room.Members != 100 {
+	if err := setFromEnvironment(flags); err != nil || o.addr != "127.0.0.1:1" || o.relayLimits.Rooms != 8 || o.relayLimits.Room.Members != 100 {
 		t.Errorf("%v, %+v", err, &o)
 	}
 }
@@ -52,12 +52,12 @@ func TestEnvironment(t *testing.T) {
 func TestRequests(t *testing.T) {
 	var logged strings.Builder
 	q := newMetricsHandler(func(io.Writer) {}, newLog(&logged, "json", slog.LevelDebug))
-	h := q.observe(site.Handler(http.NotFoundHandler()))
+	h := q.instrument(site.Handler(http.NotFoundHandler()))
 	for _, path := range []string{"/healthz", "/healthz", "/secret"} {
 		h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", path, nil))
 	}
 	var metrics strings.Builder
-	q.requests.WritePrometheus(&metrics)
+	q.requestMetrics.WritePrometheus(&metrics)
 	for _, want := range []string{
 		`parley_http_requests_total{route="/healthz",code="200"} 2`, `parley_http_requests_total{route="/",code="404"} 1`,
 		`parley_http_request_seconds_count{route="/healthz"} 2`,
@@ -99,15 +99,15 @@ func TestTheLogIsBounded(t *testing.T) {
 func TestEachFlagSetsItsOwnLimit(t *testing.T) {
 	var o serveOptions
 	flags := newServeFlags(&o)
-	all, room := &o.limits, &o.limits.Room
+	all, room := &o.relayLimits, &o.relayLimits.Room
 	for name, c := range map[string]struct {
 		field *int
 		unit  int
 	}{
-		"http-connections": {&o.httpConnections, 1}, "link-burst": {&o.newLinks.Burst, 1}, "link-space": {&o.linkSpace, 1 << 20},
-		"room-burst": {&o.newRooms.Burst, 1}, "rooms": {&all.Rooms, 1}, "client-rooms": {&all.ClientRooms, 1}, "rooms-memory": {&all.Memory, 1 << 20},
-		"connections": {&all.Connections, 1}, "client-connections": {&all.Client, 1}, "room-members": {&room.Members, 1},
-		"room-client": {&room.PerVisitor, 1}, "room-memory": {&room.Memory, 1 << 20}, "frame-rate": {&room.Frames, 1}, "byte-rate": {&room.Bytes, 1 << 10},
+		"http-connections": {&o.httpConnections, 1}, "link-burst": {&o.newLinkLimit.Burst, 1}, "link-space": {&o.linkSpaceBytes, 1 << 20},
+		"room-burst": {&o.newRoomLimit.Burst, 1}, "rooms": {&all.Rooms, 1}, "client-rooms": {&all.RoomsPerVisitor, 1}, "rooms-memory": {&all.RoomsMemoryBytes, 1 << 20},
+		"connections": {&all.Connections, 1}, "client-connections": {&all.ConnsPerVisitor, 1}, "room-members": {&room.Members, 1},
+		"room-client": {&room.ConnsPerVisitor, 1}, "room-memory": {&room.MemoryBytes, 1 << 20}, "frame-rate": {&room.FramesPerSecond, 1}, "byte-rate": {&room.BytesPerSecond, 1 << 10},
 	} {
 		if err := flags.Set(name, "7"); err != nil || *c.field != 7*c.unit {
 			t.Errorf("-%s 7 sets %d, %v", name, *c.field, err)
@@ -115,7 +115,7 @@ func TestEachFlagSetsItsOwnLimit(t *testing.T) {
 		*c.field = 0
 	}
 	err := flags.Parse(strings.Fields("-room-idle 1m -room-enter 2s -room-ban 3s -link-every 4s -room-every 5s -client-work 1m -rooms 1000000 -origins http://a,http://b"))
-	if got := fmt.Sprintf("%d %d %d %d %d %s", room.Idle/1e9, room.Enter/1e9, room.Ban/1e9, o.newLinks.Every/1e9, o.newRooms.Every/1e9, o.origins); err != nil || got != "60 2 3 4 5 [http://a http://b]" {
+	if got := fmt.Sprintf("%d %d %d %d %d %s", room.EmptyRetention/1e9, room.UnusedRetention/1e9, room.BanDuration/1e9, o.newLinkLimit.Every/1e9, o.newRoomLimit.Every/1e9, o.origins); err != nil || got != "60 2 3 4 5 [http://a http://b]" {
 		t.Errorf("the flags set %s, %v", got, err)
 	}
 }
@@ -126,10 +126,10 @@ func TestOnlyAProxyMayNameTheVisitor(t *testing.T) {
 	for _, behindProxy := range []bool{false, true} {
 		o := defaults()
 		o.behindProxy = behindProxy
-		if named := o.client(r) == visitor.ByForwarded(r); named != behindProxy {
-			t.Errorf("behind a proxy: %t; the visitor is %s", behindProxy, o.client(r))
+		if named := o.visitorOf(r) == visitor.ClientByForwardedFor(r); named != behindProxy {
+			t.Errorf("behind a proxy: %t; the visitor is %s", behindProxy, o.visitorOf(r))
 		}
-		if limited := o.publicServer(nil, slog.Default()).ConnState != nil; limited == behindProxy {
+		if limited := o.newPublicServer(nil, slog.Default()).ConnState != nil; limited == behindProxy {
 			t.Errorf("behind a proxy: %t; connections count for their own address: %t", behindProxy, limited)
 		}
 	}
@@ -144,7 +144,7 @@ func TestTheFlagsReachTheRooms(t *testing.T) {
 	}
 	for _, data := range []string{"", t.TempDir()} {
 		o := defaults()
-		o.data, o.url, o.origins, o.newRooms.Burst, o.newRooms.Every = data, "https://parley.example", []string{"https://friend.example"}, 2, time.Hour
+		o.dataDir, o.url, o.origins, o.newRoomLimit.Burst, o.newRoomLimit.Every = data, "https://parley.example", []string{"https://friend.example"}, 2, time.Hour
 		rooms, h, err := o.openRooms(pages, nil, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)

@@ -102,7 +102,7 @@ func TestHandler(t *testing.T) {
 		}
 	}
 	request, _ := http.NewRequest("GET", "http://"+l.Addr().String()+"/", nil)
-	request.Header.Set("X-Large", strings.Repeat("x", 2*headerMax))
+	request.Header.Set("X-Large", strings.Repeat("x", 2*headerBytesMax))
 	r, err := http.DefaultClient.Do(request)
 	if err != nil {
 		t.Fatal(err)

@@ -23,23 +23,23 @@ import (
 
 // source is what a LINK|FILE on the command line holds: a recording or a script.
 type source struct {
-	name     string // for messages
-	rec      replay.Recording
-	recorded bool           // rec is a recording with digests, not only a script
-	linked   bool           // it was a link
-	address  replay.Address // of a link
-	look     links.Look     // how a link asks for the run to be shown
+	name       string // for messages
+	recording  replay.Recording
+	isRecorded bool // false: recording holds only a script, and no digests
+	isLink     bool
+	address    replay.Address // only if isLink
+	look       links.Look     // the view, theme and moment that a link selects
 }
 
-// end returns the time until which the source runs.
-func (s *source) end() consensus.Time {
-	if s.recorded {
-		return s.rec.End
+// endTime returns the time until which the source runs.
+func (s *source) endTime() consensus.Time {
+	if s.isRecorded {
+		return s.recording.End
 	}
-	return s.rec.Script.End()
+	return s.recording.Script.End()
 }
 
-// scriptError says what is wrong with a script, and where.
+// scriptError is a mistake in a script, with the name of its file.
 type scriptError struct {
 	file string
 	err  error
@@ -47,19 +47,19 @@ type scriptError struct {
 
 // Error returns "FILE:LINE: what is wrong", without the line if it is not known.
 func (e *scriptError) Error() string {
-	var at *scenario.Error
-	if errors.As(e.err, &at) && at.Line > 0 {
-		return fmt.Sprintf("%s:%d: %v", e.file, at.Line, &scenario.Error{Text: at.Text, Why: at.Why})
+	var lineErr *scenario.Error
+	if errors.As(e.err, &lineErr) && lineErr.Line > 0 {
+		return fmt.Sprintf("%s:%d: %v", e.file, lineErr.Line, &scenario.Error{Text: lineErr.Text, Why: lineErr.Why})
 	}
 	return e.file + ": " + e.err.Error()
 }
 
-// sources reads the LINK|FILE after the flags. If several is set, there may be more than one.
-func (c *call) sources(ctx context.Context, several bool) (all []*source, err error) {
+// readSources reads each LINK|FILE after the flags.
+func (c *invocation) readSources(ctx context.Context, allowSeveral bool) (all []*source, err error) {
 	switch n := c.flags.NArg(); {
 	case n == 0:
 		return nil, wrongUsage(errors.New("takes a LINK or a FILE"))
-	case n > 1 && !several:
+	case n > 1 && !allowSeveral:
 		return nil, wrongUsage(fmt.Errorf("takes one LINK or FILE, behind its flags, and not %q too", c.flags.Arg(1)))
 	}
 	for _, arg := range c.flags.Args() {
@@ -72,9 +72,10 @@ func (c *call) sources(ctx context.Context, several bool) (all []*source, err er
 	return all, nil
 }
 
-// onlySource reads the one LINK|FILE after the flags.
-func (c *call) onlySource(ctx context.Context) (*source, error) {
-	all, err := c.sources(ctx, false)
+// readOneSource reads the one LINK|FILE after the flags.
+func (c *invocation) readOneSource(ctx context.Context) (*source, error) {
+	const allowSeveral = false
+	all, err := c.readSources(ctx, allowSeveral)
 	if err != nil {
 		return nil, err
 	}
@@ -83,10 +84,10 @@ func (c *call) onlySource(ctx context.Context) (*source, error) {
 
 // readSource reads a link, or a file with a link, a script, a recording or a journal. If engine is not empty, it will
 // replace the engine that a script names.
-func (c *call) readSource(ctx context.Context, arg, engine string) (*source, error) {
+func (c *invocation) readSource(ctx context.Context, arg, engine string) (*source, error) {
 	s := &source{name: "the link"}
 	content := []byte(arg)
-	if !isLink(arg) {
+	if !looksLikeLink(arg) {
 		var err error
 		if s.name, content, err = c.readFile(arg); err != nil {
 			return nil, fmt.Errorf("cannot read %s: %w", s.name, withoutPath(err))
@@ -97,57 +98,58 @@ func (c *call) readSource(ctx context.Context, arg, engine string) (*source, err
 	switch trimmed := strings.TrimSpace(text); {
 	case strings.HasPrefix(trimmed, "{"):
 		err = s.readJournal([]byte(text))
-	case isLink(trimmed):
+	case looksLikeLink(trimmed):
 		err = s.readLink(ctx, trimmed)
 	case engine != "" && engine != scenario.EngineOf(text):
-		s.rec, s.recorded, err = replay.ReadText(text)
+		s.recording, s.isRecorded, err = replay.ReadText(text)
 	default:
-		s.rec, s.recorded, err = replay.ReadTextFor(text, registry.Known())
+		s.recording, s.isRecorded, err = replay.ReadTextFor(text, registry.Known())
 	}
 	if err != nil {
 		return nil, wrongInput(&scriptError{s.name, err})
 	}
 	if engine == "" {
-		registry.Pin(&s.rec.Script.Setup, s.rec.Epochs)
+		registry.PinEpochs(&s.recording.Script.Setup, s.recording.Epochs)
 	}
 	return s, nil
 }
 
 // readFile returns the name of a file for messages, and its content; - is standard input. If the file is too long, it
 // reads just enough for the parser to refuse it.
-func (c *call) readFile(name string) (title string, content []byte, err error) {
-	title, from := "standard input", c.stdin
+func (c *invocation) readFile(name string) (displayName string, content []byte, err error) {
+	displayName, input := "standard input", c.stdin
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {
 			return name, nil, err
 		}
 		defer f.Close()
-		title, from = name, f
+		displayName, input = name, f
 	}
-	content, err = io.ReadAll(io.LimitReader(from, 2*replay.TextMax))
-	if err == nil && bytes.Contains(content[:min(len(content), 4)], []byte("{")) { // a journal is far longer than a script
-		content, err = io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(content), from), journal.SizeMax+1))
+	content, err = io.ReadAll(io.LimitReader(input, 2*replay.TextMax))
+	isJournal := bytes.Contains(content[:min(len(content), 4)], []byte("{")) // 3 bytes of a byte order mark may come first
+	if err == nil && isJournal {                                             // a journal is far longer than a script
+		content, err = io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(content), input), journal.SizeMax+1))
 	}
-	return title, content, err
+	return displayName, content, err
 }
 
-// isLink reports whether a text is a link of any kind, or the code of one. Other texts are scripts or names of files.
-func isLink(text string) bool {
+// looksLikeLink reports whether a text is a link of any kind, or the code of one. Other texts are scripts or names of files.
+func looksLikeLink(text string) bool {
 	if strings.ContainsFunc(text, unicode.IsSpace) {
 		return false
 	}
 	_, isAddress := article.ParseAddress(text)
-	isCode := len(text) >= codeMin && unicode.IsDigit(rune(text[0])) && !strings.ContainsAny(text, "./")
+	isCode := len(text) >= linkCodeLengthMin && unicode.IsDigit(rune(text[0])) && !strings.ContainsAny(text, "./")
 	return isAddress || isCode || strings.Contains(text, "#")
 }
 
-// codeMin is the length from which a word that begins with a digit counts as the code of a link.
-const codeMin = 16
+// linkCodeLengthMin is the length from which a word that begins with a digit counts as the code of a link.
+const linkCodeLengthMin = 16
 
 // readLink reads a link of any kind. It looks up a short link at its site.
 func (s *source) readLink(ctx context.Context, link string) (err error) {
-	s.linked = true
+	s.isLink = true
 	if a, ok := article.ParseAddress(link); ok {
 		if s.look, err = links.ParseLook(a.Look); err != nil {
 			return err
@@ -159,21 +161,21 @@ func (s *source) readLink(ctx context.Context, link string) (err error) {
 	if s.address, err = replay.ParseAddress(link); err != nil {
 		return err
 	}
-	s.look = s.look.Or(s.address)
+	s.look = s.look.WithLinkDefaults(s.address)
 	if name := s.address.Scenario; name != "" {
 		var ok bool
-		if s.rec.Script, ok = library.Script(name, registry.Known()); !ok {
+		if s.recording.Script, ok = library.Script(name, registry.Known()); !ok {
 			return fmt.Errorf("there is no scenario %q (see `parley scenarios`)", name)
 		}
 		return nil
 	}
-	s.recorded = true
-	s.rec, err = replay.ReadLink(s.address.Code)
+	s.isRecorded = true
+	s.recording, err = replay.ReadLink(s.address.Code)
 	return err
 }
 
 // readJournal makes a recording of the JSON that parley run prints. A journal has no digests of single actions, so those
-// come from this program. The epoch and the digest of the whole run are the journal's, and verify compares them.
+// come from this program. The epoch and the digest of the whole run come from the journal, for verifyRecording.
 func (s *source) readJournal(content []byte) error {
 	j, err := journal.Read(content, func(engine string) *consensus.Protocol {
 		a, _ := registry.Algorithm(engine) // Read reports an engine that is missing
@@ -189,23 +191,26 @@ func (s *source) readJournal(content []byte) error {
 	if err != nil {
 		return fmt.Errorf("its script: %v", err) // not wrapped, since the script's line is not a line of the file
 	}
-	s.rec, err = record(script, j.End.Time)
-	s.rec.Epochs.Engine, s.rec.Digest, s.recorded = j.Epoch, j.Digest, true
+	s.recording, err = recordScript(script, j.End.Time)
+	s.recording.Epochs.Engine, s.recording.Digest, s.isRecorded = j.Epoch, j.Digest, true
 	return err
 }
 
-// record runs a script until a time, and returns the recording.
-func record(script scenario.Script, end consensus.Time) (replay.Recording, error) {
+// defaultEventLimit, as a largest number of events, allows as many as any run can have.
+const defaultEventLimit = 0
+
+// recordScript runs a script until a time, and returns the recording.
+func recordScript(script scenario.Script, end consensus.Time) (replay.Recording, error) {
 	config, err := registry.Config(script.Setup)
 	if err != nil {
 		return replay.Recording{}, err
 	}
-	return rerun.Record(script, config, end, 0)
+	return rerun.Record(script, config, end, defaultEventLimit)
 }
 
 // linkOf runs a script to its end, and returns its link without the address of a site.
 func linkOf(script scenario.Script) (string, error) {
-	rec, err := record(script, script.For)
+	rec, err := recordScript(script, script.Duration)
 	if err != nil {
 		return "", err
 	}
@@ -213,10 +218,10 @@ func linkOf(script scenario.Script) (string, error) {
 	return replay.Address{Code: code}.String(), err
 }
 
-// verify runs a recording again, up to the given number of events (0: as many as a run can have). It returns
-// whether the run is the recorded one, as a state and as a sentence.
-func verify(ctx context.Context, rec *replay.Recording, events int) (rerun.State, string, error) {
-	verdict, present, err := article.Replay(ctx, rec, events)
+// verifyRecording runs a recording again, for at most maxEvents events. It returns whether the run is the recorded
+// one, as a state and as a sentence.
+func verifyRecording(ctx context.Context, rec *replay.Recording, maxEvents int) (rerun.State, string, error) {
+	verdict, current, err := article.Replay(ctx, rec, maxEvents)
 	if err != nil {
 		return 0, "", wrongInput(err)
 	}
@@ -224,8 +229,8 @@ func verify(ctx context.Context, rec *replay.Recording, events int) (rerun.State
 		return 0, "", fmt.Errorf("stopped at %s of %s", verdict.At, rec.End)
 	}
 	text := verdict.Sentence()
-	if present != rec.Epochs {
-		text += fmt.Sprintf("; it was recorded with %s, and this program has %s", rec.Epochs, present)
+	if current != rec.Epochs {
+		text += fmt.Sprintf("; it was recorded with %s, and this program has %s", rec.Epochs, current)
 	}
 	return verdict.State, text, nil
 }

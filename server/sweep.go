@@ -28,21 +28,21 @@ Runs an experiment on all cores and prints a table for each measure:
 
 // sweepOptions are the flags of parley sweep.
 type sweepOptions struct {
-	csv, svg, results string
-	width, seeds      int
+	csvFile, svgFile, resultsFile string
+	plotWidth, seeds              int
 }
 
 func newSweepFlags(o *sweepOptions) *flag.FlagSet {
 	f := newFlags("sweep")
-	f.StringVar(&o.csv, "csv", "", "write a line for each run to this `file`")
-	f.StringVar(&o.svg, "svg", "", "write the plot to this `file`")
-	f.StringVar(&o.results, "results", "", "write all values to this `file`, in the form from which the site makes its finished pictures")
-	f.IntVar(&o.width, "width", 720, "width of the plot in pixels")
+	f.StringVar(&o.csvFile, "csv", "", "write a line for each run to this `file`")
+	f.StringVar(&o.svgFile, "svg", "", "write the plot to this `file`")
+	f.StringVar(&o.resultsFile, "results", "", "write all values to this `file`, in the form from which the site makes its finished pictures")
+	f.IntVar(&o.plotWidth, "width", 720, "width of the plot in pixels")
 	f.IntVar(&o.seeds, "seeds", 0, "number of seeds, if not that of the sweep")
 	return f
 }
 
-func (o *sweepOptions) run(ctx context.Context, c *call) error {
+func (o *sweepOptions) run(ctx context.Context, c *invocation) error {
 	if c.flags.NArg() != 1 {
 		return wrongUsage(errors.New("name one file or link, after the flags"))
 	}
@@ -64,8 +64,13 @@ func (o *sweepOptions) run(ctx context.Context, c *call) error {
 	if err != nil {
 		return wrongInput(&scriptError{name, err})
 	}
-	printTables(terminal{c.stdout}, results)
-	for _, f := range []struct{ name, content string }{{o.csv, results.CSV()}, {o.svg, plot.SVG(results, o.width)}, {o.results, results.String()}} {
+	printTables(terminalWriter{c.stdout}, results)
+	outputs := []struct{ name, content string }{
+		{o.csvFile, results.CSV()},
+		{o.svgFile, plot.SVG(results, o.plotWidth)},
+		{o.resultsFile, results.String()},
+	}
+	for _, f := range outputs {
 		if f.name != "" {
 			err = errors.Join(err, os.WriteFile(f.name, []byte(f.content), 0o644))
 		}
@@ -74,7 +79,7 @@ func (o *sweepOptions) run(ctx context.Context, c *call) error {
 }
 
 // readSweep returns the text of a sweep, and its name for messages.
-func (c *call) readSweep(arg string) (name, text string, err error) {
+func (c *invocation) readSweep(arg string) (name, text string, err error) {
 	if _, fragment, isLink := strings.Cut(arg, "#"); isLink {
 		code, _, _ := strings.Cut(fragment, "&")
 		text, err = replay.ReadTextCode(code)
@@ -89,8 +94,8 @@ func runSweep(ctx context.Context, s *sweep.Sweep) (sweep.Results, error) {
 	results := sweep.NewResults(s)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(runtime.GOMAXPROCS(0))
-	for run := 0; run < s.Runs() && ctx.Err() == nil; run++ {
-		group.Go(func() error { return results.Do(run) })
+	for run := 0; run < s.RunCount() && ctx.Err() == nil; run++ {
+		group.Go(func() error { return results.MeasureRun(run) })
 	}
 	return results, group.Wait()
 }
@@ -99,7 +104,8 @@ func runSweep(ctx context.Context, s *sweep.Sweep) (sweep.Results, error) {
 func printTables(w io.Writer, r sweep.Results) {
 	for m, measure := range r.Measures {
 		fmt.Fprintln(w, measure.Label)
-		columns := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
+		const padding = 2
+		columns := tabwriter.NewWriter(w, 0, 0, padding, ' ', tabwriter.AlignRight)
 		for _, row := range plot.Table(r, m) {
 			for _, field := range row {
 				fmt.Fprint(columns, strings.ReplaceAll(field.Text, "\u00a0", " "), "\t")

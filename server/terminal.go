@@ -7,16 +7,17 @@ import (
 	"unicode/utf8"
 )
 
-// terminal writes messages for people. The messages quote pages, links and sites of strangers. So it escapes all
-// control characters, which a terminal would obey. Each Write must have whole characters.
-type terminal struct{ io.Writer }
+// terminalWriter escapes control characters, which a terminal would obey. Messages need that because they quote
+// untrusted pages, links and sites. Each Write must contain whole characters.
+type terminalWriter struct{ io.Writer }
 
-func (t terminal) Write(b []byte) (int, error) {
+func (t terminalWriter) Write(b []byte) (int, error) {
 	escaped := make([]byte, 0, len(b))
 	for rest := b; len(rest) > 0; {
 		c, n := utf8.DecodeRune(rest)
 		isValid := c != utf8.RuneError || n > 1
-		if c == '\n' || c == '\t' || isValid && unicode.IsGraphic(c) {
+		isPrintable := isValid && unicode.IsGraphic(c)
+		if isPrintable || c == '\n' || c == '\t' {
 			escaped = append(escaped, rest[:n]...)
 		} else {
 			quoted := strconv.Quote(string(rest[:n]))

@@ -17,7 +17,7 @@ import (
 	"parley/server/site"
 )
 
-// viewer serves the site with one trace. The page fetches the trace and reads it as it reads a file that is dropped on it.
+// viewer serves the site with one trace. The page fetches the trace and treats it like a dropped file.
 type viewer struct {
 	addr      string
 	noBrowser bool
@@ -30,13 +30,13 @@ func (v *viewer) addFlags(f *flag.FlagSet) {
 }
 
 // showFile shows the trace in a file, until ctx ends.
-func (v *viewer) showFile(ctx context.Context, c *call, name string) error {
+func (v *viewer) showFile(ctx context.Context, c *invocation, name string) error {
 	return v.show(ctx, c, func(w http.ResponseWriter, r *http.Request) { http.ServeFile(w, r, name) })
 }
 
 // showStream shows a trace while it is written, and after that until ctx ends. It reads lines as fast as they come, whether
 // or not a page is open, and keeps them in a temporary file. So each page that is opened gets all of them.
-func (v *viewer) showStream(ctx context.Context, c *call, lines io.Reader) error {
+func (v *viewer) showStream(ctx context.Context, c *invocation, lines io.Reader) error {
 	file, err := os.CreateTemp("", "parley-trace-")
 	if err != nil {
 		return err
@@ -46,26 +46,26 @@ func (v *viewer) showStream(ctx context.Context, c *call, lines io.Reader) error
 	s := newSpool(file)
 	go func() {
 		_, _ = io.Copy(s, lines) // an error ends the trace
-		s.end()
+		s.markComplete()
 	}()
-	return v.show(ctx, c, func(w http.ResponseWriter, r *http.Request) { s.follow(ctx, w, r) })
+	return v.show(ctx, c, func(w http.ResponseWriter, r *http.Request) { s.serveAndFollow(ctx, w, r) })
 }
 
 // show serves the site, and a trace at an address that other users and other sites cannot guess.
-func (v *viewer) show(ctx context.Context, c *call, trace http.HandlerFunc) error {
+func (v *viewer) show(ctx context.Context, c *invocation, serveTrace http.HandlerFunc) error {
 	var o serveOptions
 	newServeFlags(&o) // sets the defaults
-	name := rand.Text()
-	o.addr, o.private = v.addr, true
+	secretName := rand.Text()
+	o.addr, o.localOnly = v.addr, true
 	o.requestRate = 1 << 20 // the bytes of a large trace count as many requests
-	o.parts = []site.Part{site.Route{Pattern: "GET /traces/" + name + ".txt", Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // the page reads as fast as it can
+	o.extraParts = []site.Part{site.Route{Pattern: "GET /traces/" + secretName + ".txt", Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // no deadline: a large trace takes long to read
 		w.Header().Set("Content-Type", "application/octet-stream")
 		w.Header().Set("Cache-Control", "no-store")
-		trace(w, r)
+		serveTrace(w, r)
 	})}}
 	o.announce = func(url string) {
-		url += "/#trace=" + name
+		url += "/#trace=" + secretName
 		fmt.Fprintf(c.stdout, "The trace is at %s (Ctrl-C stops it)\n", url)
 		if !v.noBrowser {
 			openBrowser(url)
@@ -92,12 +92,12 @@ type spool struct {
 
 	mu    sync.Mutex
 	size  int64
-	grown chan struct{} // is closed when size changes; nil after the end
+	grown chan struct{} // closed and replaced when size changes; nil after markComplete
 }
 
 func newSpool(file *os.File) *spool { return &spool{file: file, grown: make(chan struct{})} }
 
-// Write appends to the file, and wakes the readers. It must not be called after end.
+// Write appends to the file, and wakes the readers. It must not be called after markComplete.
 func (s *spool) Write(p []byte) (int, error) {
 	n, err := s.file.Write(p)
 	s.mu.Lock()
@@ -107,8 +107,8 @@ func (s *spool) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// end marks the file as complete.
-func (s *spool) end() {
+// markComplete signals to the readers that the file will not grow any more.
+func (s *spool) markComplete() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.grown)
@@ -121,8 +121,8 @@ func (s *spool) state() (size int64, grown chan struct{}) {
 	return s.size, s.grown
 }
 
-// follow answers a request with the whole file. If the file still grows, it also sends the new bytes as they come.
-func (s *spool) follow(ctx context.Context, w http.ResponseWriter, r *http.Request) {
+// serveAndFollow answers a request with the whole file. If the file still grows, it also sends the new bytes as they come.
+func (s *spool) serveAndFollow(ctx context.Context, w http.ResponseWriter, r *http.Request) {
 	size, grown := s.state()
 	if grown == nil {
 		http.ServeContent(w, r, "", time.Time{}, io.NewSectionReader(s.file, 0, size))
@@ -131,7 +131,8 @@ func (s *spool) follow(ctx context.Context, w http.ResponseWriter, r *http.Reque
 	w.Header().Set("Parley-Growing", "yes")
 	for sent := int64(0); ; size, grown = s.state() {
 		n, err := io.Copy(w, io.NewSectionReader(s.file, sent, size-sent))
-		if sent += n; err != nil || grown == nil || http.NewResponseController(w).Flush() != nil {
+		sent += n
+		if err != nil || grown == nil || http.NewResponseController(w).Flush() != nil {
 			return
 		}
 		select {

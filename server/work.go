@@ -11,56 +11,56 @@ import (
 	"parley/server/visitor"
 )
 
-// workLimiter limits the requests that need much of processor time: how many are worked on at the
-// same time, and how much time each visitor gets in a minute. When requests have to wait, the visitor
-// who has used least comes first, so a visitor with many requests does not slow others down.
+// workLimiter limits the requests that need much processor time: how many are worked on at the
+// same time, and how much time each visitor gets in a minute. When requests have to wait, the visitor who
+// has used the least time comes first, so a visitor with many requests does not slow others down.
 type workLimiter struct {
-	limit   visitor.Limit // its tokens are units of time
-	client  func(*http.Request) string
-	cpuTime func(f func()) time.Duration // calls f, and returns processor time that it took
-	queue   *limit.Queue
+	budget         visitor.Limit // of each visitor, in tokens of timePerToken
+	visitorOf      func(*http.Request) string
+	measureCPUTime func(f func()) time.Duration // calls f, and returns the processor time that it took
+	queue          *limit.Queue
 }
 
 const (
-	// workUnit is the processor time of one token.
-	workUnit = 100 * time.Microsecond
+	// timePerToken is the processor time that one token pays for.
+	timePerToken = 100 * time.Microsecond
 	// workWaitMax is how long a request waits for others.
 	workWaitMax = 10 * time.Second
-	// workMax is the largest number of requests that are worked on at once. It bounds the memory that they use.
-	workMax = 4
+	// parallelWorkMax is the largest number of requests that are worked on at once. It bounds the memory that they use.
+	parallelWorkMax = 4
 )
 
-// newWorkLimiter returns a limiter that gives each visitor share of processor time per minute, and all
-// visitors together at most half of the processors. The function client names the sender of a request.
-func newWorkLimiter(share time.Duration, client func(*http.Request) string) *workLimiter {
+// newWorkLimiter returns a limiter that gives each visitor timePerMinute of processor time, and all visitors together
+// at most half of the processors. visitorOf identifies the sender of a request.
+func newWorkLimiter(timePerMinute time.Duration, visitorOf func(*http.Request) string) *workLimiter {
 	return &workLimiter{
-		limit:  visitor.Limit{Burst: int(share / workUnit), Every: time.Minute * workUnit / share},
-		client: client, cpuTime: cputime.Measure, queue: limit.NewQueue(min(max(runtime.GOMAXPROCS(0)/2, 1), workMax)),
+		budget:    visitor.Limit{Burst: int(timePerMinute / timePerToken), Every: time.Minute * timePerToken / timePerMinute},
+		visitorOf: visitorOf, measureCPUTime: cputime.Measure, queue: limit.NewQueue(min(max(runtime.GOMAXPROCS(0)/2, 1), parallelWorkMax)),
 	}
 }
 
-// do calls f for a request, or returns how long its visitor has to wait before the next try.
-func (w *workLimiter) do(r *http.Request, f func()) (wait time.Duration) {
-	client := w.client(r)
-	if wait := w.limit.Take(client); wait > 0 {
+// run calls f for a request, or returns how long its visitor has to wait before the next try.
+func (w *workLimiter) run(r *http.Request, f func()) (wait time.Duration) {
+	client := w.visitorOf(r)
+	if wait := w.budget.Take(client); wait > 0 {
 		return wait
 	}
-	waiting, cancel := context.WithTimeout(r.Context(), workWaitMax)
+	waitCtx, cancel := context.WithTimeout(r.Context(), workWaitMax)
 	defer cancel()
-	if !w.queue.Enter(w.limit.Used(client), waiting.Done()) {
+	if !w.queue.Enter(w.budget.RefillTimeFunc(client), waitCtx.Done()) {
 		return workWaitMax
 	}
 	defer w.queue.Leave()
-	if wait := w.limit.Take(client); wait > 0 { // other requests of this visitor came first
+	if wait := w.budget.Take(client); wait > 0 { // other requests of this visitor came first
 		return wait
 	}
-	w.limit.Spend(client, int(w.cpuTime(f)/workUnit))
+	w.budget.Spend(client, int(w.measureCPUTime(f)/timePerToken))
 	return 0
 }
 
-// doIfAffordable calls f for a request without waiting for a turn, unless its visitor has no time left. f must be short.
-func (w *workLimiter) doIfAffordable(r *http.Request, f func()) {
-	if client := w.client(r); w.limit.Take(client) == 0 {
-		w.limit.Spend(client, int(w.cpuTime(f)/workUnit))
+// runIfAffordable calls f for a request without waiting for a turn, unless its visitor has no time left. f must be short.
+func (w *workLimiter) runIfAffordable(r *http.Request, f func()) {
+	if client := w.visitorOf(r); w.budget.Take(client) == 0 {
+		w.budget.Spend(client, int(w.measureCPUTime(f)/timePerToken))
 	}
 }

@@ -20,17 +20,17 @@ func requestFrom(address string) *http.Request { return &http.Request{RemoteAddr
 // A visitor who asks for much gets only their share, a few requests at a time. Another visitor's requests are still
 // answered.
 func TestWork(t *testing.T) {
-	w := newWorkLimiter(time.Second, visitor.ByConnection)
+	w := newWorkLimiter(time.Second, visitor.ClientByConnection)
 	now := time.Now()
-	w.limit.Now = func() time.Time { return now }
-	w.cpuTime = func(f func()) time.Duration { f(); return 300 * time.Millisecond }
+	w.budget.Now = func() time.Time { return now }
+	w.measureCPUTime = func(f func()) time.Duration { f(); return 300 * time.Millisecond }
 	const seats = 2
 	w.queue = limit.NewQueue(seats)
 	var done, refused, running, most atomic.Int32
 	var all sync.WaitGroup
 	for range 50 {
 		all.Go(func() {
-			wait := w.do(requestFrom("192.0.2.1"), func() {
+			wait := w.run(requestFrom("192.0.2.1"), func() {
 				if n := running.Add(1); n > most.Load() {
 					most.Store(n)
 				}
@@ -46,11 +46,11 @@ func TestWork(t *testing.T) {
 	if n := int(done.Load()); n < 3 || n > 4+seats || n+int(refused.Load()) != 50 || most.Load() > seats {
 		t.Errorf("%d requests were worked on, %d at a time, and %d were refused", n, most.Load(), refused.Load())
 	}
-	if wait := w.do(requestFrom("192.0.2.2"), func() {}); wait > 0 {
+	if wait := w.run(requestFrom("192.0.2.2"), func() {}); wait > 0 {
 		t.Errorf("another visitor waits %s", wait)
 	}
 	now = now.Add(time.Minute)
-	if wait := w.do(requestFrom("192.0.2.1"), func() {}); wait > 0 {
+	if wait := w.run(requestFrom("192.0.2.1"), func() {}); wait > 0 {
 		t.Errorf("a minute later the first visitor waits %s", wait)
 	}
 }
@@ -58,18 +58,18 @@ func TestWork(t *testing.T) {
 // Among waiting requests, the visitor who has used least is served first. A cancelled request is skipped.
 func TestWorkWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorkLimiter(time.Second, visitor.ByConnection)
+		w := newWorkLimiter(time.Second, visitor.ClientByConnection)
 		w.queue = limit.NewQueue(0)
 		var order []string
 		var all sync.WaitGroup
 		for i, address := range []string{"1.0.0.1", "2.0.0.1", "3.0.0.1"} {
-			w.limit.Spend(address, 3000-1000*i)
-			all.Go(func() { w.do(requestFrom(address), func() { order = append(order, address) }) })
+			w.budget.Spend(address, 3000-1000*i)
+			all.Go(func() { w.run(requestFrom(address), func() { order = append(order, address) }) })
 			synctest.Wait()
 		}
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
-		if wait := w.do(requestFrom("192.0.2.4").WithContext(ctx), func() { t.Error("a cancelled request was worked on") }); wait == 0 {
+		if wait := w.run(requestFrom("192.0.2.4").WithContext(ctx), func() { t.Error("a cancelled request was worked on") }); wait == 0 {
 			t.Error("a cancelled request counts as done")
 		}
 		w.queue.Leave()
@@ -88,14 +88,14 @@ func TestWorkWaits(t *testing.T) {
 func TestStrangersDoNotJumpTheQueue(t *testing.T) {
 	for _, addresses := range []int{1, 10} {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorkLimiter(5*time.Second, visitor.ByConnection)
-			w.queue, w.cpuTime = limit.NewQueue(0), func(f func()) time.Duration { f(); return 400 * time.Millisecond }
+			w := newWorkLimiter(5*time.Second, visitor.ClientByConnection)
+			w.queue, w.measureCPUTime = limit.NewQueue(0), func(f func()) time.Duration { f(); return 400 * time.Millisecond }
 			const class = "192.0.2.1"
-			w.limit.Spend(class, int(20*time.Millisecond/workUnit))
+			w.budget.Spend(class, int(20*time.Millisecond/timePerToken))
 			var order []string
 			var all sync.WaitGroup
 			ask := func(address string) {
-				all.Go(func() { w.do(requestFrom(address), func() { order = append(order, address) }) })
+				all.Go(func() { w.run(requestFrom(address), func() { order = append(order, address) }) })
 			}
 			for i := range 10 {
 				ask(fmt.Sprintf("[2001:db8:%d::1]", i%addresses))
@@ -113,14 +113,14 @@ func TestStrangersDoNotJumpTheQueue(t *testing.T) {
 
 // Small answers are compressed at once, but only as long as their visitor has processor time.
 func TestOptionalWorkIsCharged(t *testing.T) {
-	w, now := newWorkLimiter(time.Second, visitor.ByConnection), time.Now()
-	w.limit.Now, w.queue = func() time.Time { return now }, limit.NewQueue(0)
-	w.cpuTime = func(f func()) time.Duration { f(); return 300 * time.Millisecond }
+	w, now := newWorkLimiter(time.Second, visitor.ClientByConnection), time.Now()
+	w.budget.Now, w.queue = func() time.Time { return now }, limit.NewQueue(0)
+	w.measureCPUTime = func(f func()) time.Duration { f(); return 300 * time.Millisecond }
 	calls := 0
 	for range 10 {
-		w.doIfAffordable(requestFrom("192.0.2.1"), func() { calls++ })
+		w.runIfAffordable(requestFrom("192.0.2.1"), func() { calls++ })
 	}
-	if w.doIfAffordable(requestFrom("198.51.100.1"), func() { calls++ }); calls != 4+1 {
+	if w.runIfAffordable(requestFrom("198.51.100.1"), func() { calls++ }); calls != 4+1 {
 		t.Errorf("%d calls were made, want 4 for the first visitor and 1 for the second", calls)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // Four nodes decide blocks. A quorum is three of them.
 func TestBlocksFindsWhatIsBrokenAndWhoIsGuilty(t *testing.T) {
 	p := promising(check.LockRespected, check.OneVote, check.BlockValidity, check.BlockAgreement)
-	p.Rules, p.Byzantine = []consensus.Rule{{ID: "holds"}, {ID: "decides"}}, consensus.ByzantineInfo{Holds: "holds", Decides: "decides"}
+	p.Rules, p.Byzantine = []consensus.Rule{{ID: "holds"}, {ID: "decides"}}, consensus.ByzantineInfo{StatementRule: "holds", DecisionRule: "decides"}
 	const red, blue, nextHeight = 7, 8, consensus.RoundsPerHeight
 	// signed returns the events in which N1 gets a statement of each signer.
 	signed := func(kind consensus.Statement, round consensus.Term, value uint32, signers ...uint32) (events []trace.Event) {

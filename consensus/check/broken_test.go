@@ -21,7 +21,7 @@ func term(id consensus.NodeID, term consensus.Term) trace.Event {
 func entry(id consensus.NodeID, i uint32, term consensus.Term, hash uint32) trace.Event {
 	return trace.Event{Kind: trace.Entry, Node: id, A: i, Term: term, Peer: consensus.Client(1), B: 1, C: hash}
 }
-func applied(id consensus.NodeID, i uint32, term consensus.Term, hash uint32) trace.Event {
+func nodeEntry(id consensus.NodeID, i uint32, term consensus.Term, hash uint32) trace.Event {
 	e := entry(id, i, term, hash)
 	e.Kind = trace.Apply
 	return e
@@ -119,13 +119,13 @@ func TestEachInvariantBreaks(t *testing.T) {
 		{"and then known to have been", story(entry(1, 1, 2, 7), entry(2, 1, 2, 7), term(1, 2), term(2, 9), note(trace.Commit, 2, 1), elected(3, 8), note(trace.Commit, 1, 1)),
 			[]trace.Event{violation(check.LeaderCompleteness, trace.Event{Node: 3, Peer: 1, Term: 8, A: 1, B: 2})}},
 
-		{"two entries applied at one place", story(applied(1, 1, 2, 7), applied(2, 1, 3, 8)),
+		{"two entries applied at one place", story(nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 3, 8)),
 			[]trace.Event{violation(check.StateMachineSafety, trace.Event{Node: 2, Peer: 1, Term: 3, A: 1, B: 2})}},
-		{"one command of two terms applied at one place", story(applied(1, 1, 2, 7), applied(2, 1, 3, 7)),
+		{"one command of two terms applied at one place", story(nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 3, 7)),
 			[]trace.Event{violation(check.StateMachineSafety, trace.Event{Node: 2, Peer: 1, Term: 3, A: 1, B: 2})}},
-		{"another entry applied after a restart", story(applied(1, 1, 2, 7), note(trace.Boot, 1, 0), applied(1, 1, 3, 8)),
+		{"another entry applied after a restart", story(nodeEntry(1, 1, 2, 7), note(trace.Boot, 1, 0), nodeEntry(1, 1, 3, 8)),
 			[]trace.Event{violation(check.StateMachineSafety, trace.Event{Node: 1, Peer: 1, Term: 3, A: 1, B: 2})}},
-		{"one entry applied everywhere, and again", story(applied(1, 1, 2, 7), applied(2, 1, 2, 7), note(trace.Boot, 1, 0), applied(1, 1, 2, 7)), nil},
+		{"one entry applied everywhere, and again", story(nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 2, 7), note(trace.Boot, 1, 0), nodeEntry(1, 1, 2, 7)), nil},
 	} {
 		for i := range c.want {
 			c.want[i].T = consensus.Time(len(c.story) - 1)
@@ -180,10 +180,10 @@ func TestWhoIsReported(t *testing.T) {
 		"not the next machine": {story(note(trace.Added, 6, 0), elected(1, 2), elected(5, 2), elected(6, 2)), ""},
 		"three leaders":        {story(elected(1, 2), elected(2, 2), elected(3, 2)), "election-safety N2 N1 term=2; election-safety N3 N1 term=2"},
 		"two leaders, twice":   {story(elected(1, 2), elected(2, 2), elected(1, 3), elected(2, 3)), "election-safety N2 N1 term=2; election-safety N2 N1 term=3"},
-		"a term is told later": {story(applied(1, 1, 0, 7), applied(2, 1, 2, 7), applied(3, 1, 0, 7), applied(4, 1, 3, 7)), "state-machine-safety N4 N2 term=3 A=1 B=2"},
+		"a term is told later": {story(nodeEntry(1, 1, 0, 7), nodeEntry(2, 1, 2, 7), nodeEntry(3, 1, 0, 7), nodeEntry(4, 1, 3, 7)), "state-machine-safety N4 N2 term=3 A=1 B=2"},
 		"another client or number": {
 			story(executed(1, 1, 2, 1), trace.Event{Kind: trace.Apply, Node: 2, A: 1, Peer: c1 + 1, B: 1, C: 101},
-				executed(1, 2, 2, 1), trace.Event{Kind: trace.Apply, Node: 2, A: 2, Peer: c1, B: 2, C: 101}, applied(1, 3, 0, 7), applied(2, 3, 0, 8)),
+				executed(1, 2, 2, 1), trace.Event{Kind: trace.Apply, Node: 2, A: 2, Peer: c1, B: 2, C: 101}, nodeEntry(1, 3, 0, 7), nodeEntry(2, 3, 0, 8)),
 			"state-machine-safety N2 N1 A=1 B=2; state-machine-safety N2 N1 A=2 B=2; state-machine-safety N2 N1 A=3",
 		},
 		"the node that committed": {
@@ -208,7 +208,7 @@ func TestViolationsAreReportedOnce(t *testing.T) {
 		elected(1, 2), elected(2, 2), role(2, follower), role(2, leader), // one election
 		entry(1, 1, 2, 7), entry(1, 1, 2, 8), note(trace.Truncate, 1, 1), // one leader
 		entry(3, 5, 2, 7), entry(4, 5, 2, 8), note(trace.Truncate, 4, 5), entry(4, 5, 2, 9), // one place
-		applied(1, 1, 2, 7), applied(2, 1, 3, 8), applied(3, 1, 4, 9),
+		nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 3, 8), nodeEntry(3, 1, 4, 9),
 	)
 	c := check.New(&protocol, nodes)
 	count := map[string]int{}
@@ -231,7 +231,7 @@ func TestReportsAreBounded(t *testing.T) {
 	c := check.New(&protocol, nodes)
 	n := 0
 	for i := range uint32(5000) {
-		for _, e := range []trace.Event{applied(1, i+1, 1, 1), applied(2, i+1, 1, 2)} {
+		for _, e := range []trace.Event{nodeEntry(1, i+1, 1, 1), nodeEntry(2, i+1, 1, 2)} {
 			c.Observe(&e, func(trace.Event) { n++ })
 		}
 	}
@@ -242,7 +242,7 @@ func TestReportsAreBounded(t *testing.T) {
 
 // Only the invariants that a protocol lists are checked.
 func TestOnlyWhatAProtocolPromisesIsChecked(t *testing.T) {
-	broken := story(elected(1, 2), elected(2, 2), applied(1, 1, 2, 7), applied(2, 1, 3, 8))
+	broken := story(elected(1, 2), elected(2, 2), nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 3, 8))
 	for _, c := range []struct{ promises, want string }{
 		{"", ""},
 		{check.ElectionSafety, check.ElectionSafety},
@@ -280,7 +280,7 @@ func TestObserveAllocatesLittle(t *testing.T) {
 		}
 		for id := consensus.NodeID(1); id <= nodes; id++ {
 			see(note(trace.Commit, id, i))
-			see(applied(id, i, 2, i))
+			see(nodeEntry(id, i, 2, i))
 		}
 		see(note(trace.Deliver, 1, 0))
 	}
@@ -304,7 +304,7 @@ func run(events int) []trace.Event {
 		for id := consensus.NodeID(1); id <= 5; id++ {
 			s = append(s, entry(id, i, 2, i), note(trace.Sync, id, 1), note(trace.Rule, id, 0), note(trace.Send, id, 0),
 				note(trace.Deliver, id, 0), note(trace.TimerSet, id, 0), note(trace.Commit, id, i), note(trace.Rule, id, 0),
-				applied(id, i, 2, i), note(trace.Progress, id, i), note(trace.Send, id, 0), note(trace.Deliver, id, 0))
+				nodeEntry(id, i, 2, i), note(trace.Progress, id, i), note(trace.Send, id, 0), note(trace.Deliver, id, 0))
 		}
 	}
 	return s

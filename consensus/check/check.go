@@ -1,7 +1,7 @@
 // Package check checks the invariants of a run while it happens. A [Checker] checks Raft, a
 // [Slots] checks Paxos, a [Blocks] checks Tendermint, and a [Copies] checks package copying. They only read
-// the events of a trace, so they work in a World, on a recording and on a trace from elsewhere. They never ask an
-// engine.
+// the events of a trace and never call an engine. So they work in a World, on a recording and on a trace from another
+// system. A node "notes" a change when its engine reports it as a consensus.Note, which becomes an event of the trace.
 //
 //	check.go   Checker; raft.go: the rules of Raft that it checks
 //	slots.go   Slots, for algorithms that decide each slot independently
@@ -44,15 +44,15 @@ const (
 	stateMachineSafety
 	quorumInForce
 	noTrap
-	invariants
+	invariantCount
 )
 
 const (
 	// IndexMax is the highest index of a log that is checked. No engine has a longer log.
 	IndexMax = 1 << 20
-	// AheadMax is how far an index may lie beyond the number of entries that all nodes have
-	// noted. A correct node notes the earlier entries first. Memory grows by index, so
-	// notes of entries further ahead are ignored.
+	// AheadMax is how far an index may exceed the total number of Entry notes so far. Notes
+	// with a higher index are ignored, because memory grows with the index. A correct node
+	// notes the earlier entries first, so it stays within this limit.
 	AheadMax = 1 << 12
 	// commitStepsMax is the largest number of commitSteps that a Checker keeps.
 	commitStepsMax = 256
@@ -61,7 +61,7 @@ const (
 )
 
 // Checker checks Raft's five safety properties after every event and reports each distinct
-// violation once:
+// violation once. Node, Peer, Term, A and B are fields of the reported event:
 //
 //   - Election Safety for each node that leads a term which another node led before:
 //     Node, Peer (the earlier leader), Term.
@@ -73,51 +73,54 @@ const (
 //   - State Machine Safety for each index: Node applied an entry of Term at index A where
 //     Peer had applied another one, of term B.
 //
-// Once a leader has noted a configuration, it also checks for each leader and term that Node was elected in Term,
-// and commits, with a quorum of that configuration.
+// Once a leader has noted a configuration, the Checker also checks Quorum in Force for each leader and term: Node
+// needs a quorum of that configuration to be elected in Term, and to commit.
 //
-// It trusts the trace. A log is the result of the Entry and Truncate notes since the last Boot. An entry that replaces
-// another one removes all entries after it. An entry counts as committed when a node that holds it notes a Commit of
-// this or a later index. It was then committed in the term of that node, or earlier. An engine that steps down for a
-// newer term notes its role before its term. Entries have a term of at least 1. If a trace leaves out the beginning of
-// a log, because of a snapshot or a gap, that part is unknown and agrees with everything.
+// The Checker trusts the trace, and assumes the following:
+//
+//   - A log is the result of the Entry and Truncate notes since the last Boot. Entries have a term of at least 1. An
+//     entry that replaces another one removes all entries after it.
+//   - An entry counts as committed when a node that holds it notes a Commit of this or a later index. It was then
+//     committed in the term of that node, or earlier.
+//   - An engine that steps down for a newer term notes its role before its term.
+//   - If a trace omits the beginning of a log, because of a snapshot or a gap, that part matches every other log.
 //
 // An event costs constant time on average, whatever a node notes. Loops visit only entries that were noted, and visit
 // each of them once.
 type Checker struct {
 	roles          []consensus.RoleInfo
-	invariantIndex [invariants]int // the index of each invariant in Protocol.Invariants; -1: the protocol does not have it
-	enabled        bool            // the protocol has any of the invariants
+	invariantIndex [invariantCount]int // the index of each invariant in Protocol.Invariants; -1: the protocol does not have it
+	enabled        bool                // the protocol has any of the invariants
 
 	nodes          []node // by NodeID-1
 	leaders        consensus.NodeSet
-	elected        map[consensus.Term]consensus.NodeID // the first leader of each term
-	held           vector[held]                        // by index: an entry that some nodes have there
-	heldOtherTerms map[place]held                      // entries of other terms than in held
+	leaderByTerm   map[consensus.Term]consensus.NodeID // the first leader of each term
+	heldEntries    vector[heldEntry]                   // by index: an entry that some nodes have there
+	heldOtherTerms map[position]heldEntry              // entries of other terms than in heldEntries
 	committed      vector[entry]                       // by index
 	commitSteps    []commitStep                        // ascending by upTo and by term, the last commitStepsMax of them
 	committedUpTo  uint32                              // entries up to here are in committed
-	applied        vector[applied]                     // by index
+	applied        vector[nodeEntry]                   // by index
 	entryNotes     uint32                              // Entry notes so far, of all nodes
 	entriesVisited int                                 // entries visited in loops so far; tests bound it
 
-	restoring consensus.NodeID // the node that is noting its log after a Boot
-	reported  map[report]struct{}
-	shared    bool // a clone also uses elected, heldOtherTerms, commitSteps and reported
-	owner     *owner
+	restoringNode consensus.NodeID // the node that is noting its log after a Boot
+	reported      map[violationKey]struct{}
+	shared        bool // a clone also uses elected, heldOtherTerms, commitSteps and reported
+	owner         *owner
 }
 
 // node is the state of one node.
 type node struct {
-	log           vector[entry]
-	base, last    uint32 // the log is known from base+1 to last
-	restoredUpTo  uint32 // during a restart: the log has been noted again up to here
-	committedUpTo uint32 // up to here the log has the committed entries
-	term          consensus.Term
-	leads         bool
-	starting      bool                 // it has booted and not noted its state yet, because it repairs its disk first
-	members       consensus.Membership // zero: the configuration with which the cluster began
-	votes         consensus.NodeSet    // only kept while members is not zero
+	log                  vector[entry]
+	baseIndex, lastIndex uint32 // the log is known from baseIndex+1 to lastIndex
+	restoredUpTo         uint32 // during a restart: the log has been noted again up to here
+	committedUpTo        uint32 // up to here the log has the committed entries
+	term                 consensus.Term
+	isLeader             bool
+	starting             bool                 // it has booted and not noted its state yet, because it repairs its disk first
+	members              consensus.Membership // zero: the configuration with which the cluster began
+	votes                consensus.NodeSet    // only kept while members is not zero
 }
 
 // entry identifies an entry of a log. Term 0 means that it is unknown or missing.
@@ -130,38 +133,38 @@ type entry struct {
 
 func entryOf(e *trace.Event) entry { return entry{e.Term, e.C, e.B, e.Peer} }
 
-// place is an index and a term. Log Matching allows one entry there.
-type place struct {
+// position is an index and a term. Log Matching allows only one entry at a position.
+type position struct {
 	index uint32
 	term  consensus.Term
 }
 
-// held is an entry that nodes have in their logs, with the term of the entry before it. If two logs agree on both at
-// every place that they share, then by induction they are equal up to there.
-type held struct {
+// heldEntry is an entry that nodes have in their logs, with the term of the previous entry. If two logs agree on both
+// at every position that they share, then by induction they are equal up to that position.
+type heldEntry struct {
 	entry
-	before          consensus.Term // 0: unknown or none
-	count           uint8          // the number of nodes that have exactly this entry, unless Log Matching was violated at its place
-	countWithBefore uint8          // how many of the count know the entry before it
-	hasOtherTerms   bool           // Checker.heldOtherTerms has entries of other terms at this index
+	prevTerm      consensus.Term // 0: unknown or none
+	holderCount   uint8          // the nodes with exactly this entry; inexact after a violation of Log Matching
+	prevTermCount uint8          // the holders whose previous entry is known
+	hasOtherTerms bool           // Checker.heldOtherTerms has entries of other terms at this index
 }
 
-// commitStep says that the entries after the previous step up to upTo were committed in the given
-// term or earlier, as node noted.
+// commitStep records that a node has advanced the commit index. The entries after the previous
+// step, up to index upTo, were committed in this term or earlier.
 type commitStep struct {
 	upTo uint32
 	term consensus.Term
 	node consensus.NodeID
 }
 
-// applied is the entry that was first applied at an index.
-type applied struct {
+// nodeEntry is an entry, and the first node that has applied, learned or accepted it.
+type nodeEntry struct {
 	entry
-	node consensus.NodeID // None: no node applied one
+	node consensus.NodeID // None: there is no entry yet
 }
 
-// report identifies a reported violation.
-type report struct {
+// violationKey identifies a reported violation.
+type violationKey struct {
 	invariant uint8
 	node      consensus.NodeID
 	term      consensus.Term
@@ -172,10 +175,12 @@ type report struct {
 func New(p *consensus.Protocol, nodes int) *Checker {
 	c := &Checker{
 		roles: p.Roles, nodes: make([]node, max(0, min(nodes, consensus.NodesMax))),
-		elected: map[consensus.Term]consensus.NodeID{}, heldOtherTerms: map[place]held{}, reported: map[report]struct{}{},
+		leaderByTerm: map[consensus.Term]consensus.NodeID{}, heldOtherTerms: map[position]heldEntry{}, reported: map[violationKey]struct{}{},
 		owner: new(owner),
 	}
-	for i, id := range [...]string{ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, QuorumInForce, NoTrap} {
+	for i, id := range [...]string{
+		ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, QuorumInForce, NoTrap,
+	} {
 		c.invariantIndex[i] = indexOfInvariant(p, id)
 		c.enabled = c.enabled || c.invariantIndex[i] >= 0
 	}
@@ -184,7 +189,7 @@ func New(p *consensus.Protocol, nodes int) *Checker {
 
 // Observe handles the next event of the run and calls out for each violation that it causes.
 func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
-	if c.restoring != consensus.None && !isRestoreNote(c.restoring, e) {
+	if c.restoringNode != consensus.None && !isRestoreNote(c.restoringNode, e) {
 		c.finishRestore()
 	}
 	if e.Kind == trace.Added && e.Node.IsNode() && int(e.Node) == len(c.nodes)+1 {
@@ -202,8 +207,8 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	case trace.Truncate:
 		c.truncate(n, e, out)
 	case trace.Commit:
-		c.commit(n, e, out)
-		if n.leads && n.reconfigured() && e.A > n.base && e.A <= n.last {
+		c.handleCommit(n, e, out)
+		if n.isLeader && n.isReconfigured() && n.knowsIndex(e.A) {
 			c.checkQuorum(n, c.holders(e.A, n.log.get(e.A)), e, out)
 		}
 	case trace.Members:
@@ -211,33 +216,33 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 			*sets[e.Sub] = e.NodeSet()
 		}
 	case trace.Tally:
-		if n.reconfigured() {
+		if n.isReconfigured() {
 			n.votes = e.NodeSet()
 		}
 	case trace.Apply:
-		c.apply(e, out)
+		c.checkApplied(e, out)
 	case trace.Role:
 		c.setRole(n, e, out)
 	case trace.Term:
 		if e.Term != n.term {
 			n.term = e.Term
-			if n.leads {
+			if n.isLeader {
 				c.checkElection(n, e, out)
 			}
 		}
 	case trace.Boot:
-		c.setLeads(n, e.Node, false)
+		c.clearLeader(n, e.Node)
 		n.members, n.votes, n.starting = consensus.Membership{}, consensus.NodeSet{}, true
-		c.boot(n, e.Node)
+		c.beginRestore(n, e.Node)
 	case trace.Crash:
-		c.setLeads(n, e.Node, false)
+		c.clearLeader(n, e.Node)
 		if e.Sub == trace.CrashTrapped {
-			c.reportViolation(noTrap, report{node: e.Node}, trace.Event{T: e.T, Node: e.Node}, out)
+			c.reportViolation(noTrap, violationKey{node: e.Node}, trace.Event{T: e.T, Node: e.Node}, out)
 		}
 	case trace.Compact:
-		if e.A > n.last && e.A <= IndexMax {
-			c.release(n, n.base+1)
-			n.base, n.last, n.committedUpTo = e.A, e.A, e.A
+		if e.A > n.lastIndex && e.A <= IndexMax {
+			c.removeEntriesFrom(n, n.baseIndex+1)
+			n.baseIndex, n.lastIndex, n.committedUpTo = e.A, e.A, e.A
 		}
 	}
 }
@@ -245,38 +250,38 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 // Clone returns an independent copy for the same events so far. The two share their tables
 // until one of them writes.
 func (c *Checker) Clone() trace.Watcher {
-	d := *c
-	d.nodes = slices.Clone(c.nodes)
-	for _, x := range []*Checker{c, &d} {
+	clone := *c
+	clone.nodes = slices.Clone(c.nodes)
+	for _, x := range []*Checker{c, &clone} {
 		x.owner, x.shared = new(owner), true
-		x.held.shared, x.committed.shared, x.applied.shared = true, true, true
+		x.heldEntries.shared, x.committed.shared, x.applied.shared = true, true, true
 		for i := range x.nodes {
 			x.nodes[i].log.shared = true
 		}
 	}
-	return &d
+	return &clone
 }
 
 // unshare copies the small tables before a write, if a clone uses them too.
 func (c *Checker) unshare() {
 	if c.shared {
 		c.commitSteps = slices.Clone(c.commitSteps)
-		c.elected, c.heldOtherTerms, c.reported = maps.Clone(c.elected), maps.Clone(c.heldOtherTerms), maps.Clone(c.reported)
+		c.leaderByTerm, c.heldOtherTerms, c.reported = maps.Clone(c.leaderByTerm), maps.Clone(c.heldOtherTerms), maps.Clone(c.reported)
 		c.shared = false
 	}
 }
 
-// reportViolation reports a violation, unless r says that it was reported before.
-func (c *Checker) reportViolation(invariant int, r report, v trace.Event, out func(trace.Event)) {
+// reportViolation reports a violation, unless one with the same key was reported before.
+func (c *Checker) reportViolation(invariant int, key violationKey, v trace.Event, out func(trace.Event)) {
 	if c.invariantIndex[invariant] < 0 || len(c.reported) >= ReportsMax {
 		return
 	}
-	r.invariant = uint8(invariant)
-	if _, again := c.reported[r]; again {
+	key.invariant = uint8(invariant)
+	if _, isRepeat := c.reported[key]; isRepeat {
 		return
 	}
 	c.unshare()
-	c.reported[r] = struct{}{}
+	c.reported[key] = struct{}{}
 	v.Kind, v.Sub = trace.Violation, uint8(c.invariantIndex[invariant])
 	out(v)
 }
@@ -288,8 +293,8 @@ func indexOfInvariant(p *consensus.Protocol, id string) int {
 
 // roleLeads reports whether a node with that role is a leader.
 func roleLeads(roles []consensus.RoleInfo, role uint8) bool {
-	return int(role) < len(roles) && roles[role].Leads
+	return int(role) < len(roles) && roles[role].IsLeader
 }
 
-// reach returns the highest index that is checked after a number of Entry notes, see AheadMax.
-func reach(entryNotes uint32) uint32 { return min(entryNotes+AheadMax, IndexMax) }
+// indexLimit returns the highest index that is checked after a number of Entry notes, see AheadMax.
+func indexLimit(entryNotes uint32) uint32 { return min(entryNotes+AheadMax, IndexMax) }

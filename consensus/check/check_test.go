@@ -210,7 +210,7 @@ func TestCheckerAgreesWithTheOracleInCorners(t *testing.T) {
 func FuzzChecker(f *testing.F) {
 	var seed []byte
 	for _, e := range story(elected(1, 2), entry(1, 1, 2, 7), entry(2, 1, 2, 8), note(trace.Commit, 1, 1), note(trace.Boot, 1, 0),
-		entry(1, 1, 2, 7), note(trace.Compact, 3, 9), entry(3, 10, 1, 1), note(trace.Truncate, 3, 4), elected(3, 3), applied(2, 1, 1, 1)) {
+		entry(1, 1, 2, 7), note(trace.Compact, 3, 9), entry(3, 10, 1, 1), note(trace.Truncate, 3, 4), elected(3, 3), nodeEntry(2, 1, 1, 1)) {
 		seed = e.Append(seed)
 	}
 	f.Add(seed)

@@ -22,7 +22,7 @@ const (
 	onePrimary
 	newestWins
 	atMostOnce
-	copyInvariants
+	copyInvariantCount
 )
 
 // Copies checks a cluster that copies without consensus:
@@ -37,15 +37,15 @@ const (
 // A request that no log ever had counts as a read.
 type Copies struct {
 	roles          []consensus.RoleInfo
-	invariantIndex [copyInvariants]int
+	invariantIndex [copyInvariantCount]int
 	nodes          []copyNode
-	held           vector[holders] // of each request, in the order in which they first appeared
-	heldCount      uint32
-	// heldIndex has the position in held plus 1, by client and request number. A script can choose numbers that are far
+	requests       vector[requestState] // in the order in which they first appeared
+	requestCount   uint32
+	// requestIndex has the position in requests plus 1, by client and request number. A script can choose numbers that are far
 	// apart, and each of them then costs a leaf. These leaves are small.
-	heldIndex     [consensus.ClientsMax]vector[uint32]
+	requestIndex  [consensus.ClientsMax]vector[uint32]
 	atRisk        []request // acknowledged, not lost, and perhaps not in all logs
-	checked       int       // so many of atRisk were found with a primary, and nothing has changed for them
+	atRiskChecked int       // so many of atRisk were found with a primary, and nothing has changed for them
 	shared        bool      // a clone also uses atRisk
 	entryNotes    uint32    // Entry notes so far
 	writesVisited int       // writes that reportLost has looked at so far; tests bound it
@@ -54,12 +54,12 @@ type Copies struct {
 
 // copyNode is the state of one node.
 type copyNode struct {
-	log             vector[request]
-	last            uint32 // the last index of its log
-	leads           bool
-	leader          consensus.NodeID // the primary that it followed last
-	takeovers       int              // how often it has become a primary
-	leaderTakeovers int              // the takeovers of that primary when this node began to follow it
+	log              vector[request]
+	lastIndex        uint32
+	isPrimary        bool
+	lastPrimary      consensus.NodeID // the primary that it followed last
+	takeovers        int              // how often it has become a primary
+	primaryTakeovers int              // the takeovers of that primary when this node began to follow it
 }
 
 // request identifies a request of a client.
@@ -68,12 +68,12 @@ type request struct {
 	client consensus.NodeID
 }
 
-// holders is what the nodes and the client have done with one request.
-type holders struct {
-	nodes        consensus.NodeSet // the nodes that have it in their logs
-	applied      consensus.NodeSet // the nodes that have carried it out
+// requestState is what the nodes and the client have done with one request.
+type requestState struct {
+	loggedBy     consensus.NodeSet // the nodes that have it in their logs
+	appliedBy    consensus.NodeSet // the nodes that have carried it out
 	acknowledged bool              // the client has its answer
-	listed       bool              // it is in Copies.atRisk, or was reported as lost
+	isTracked    bool              // it is in Copies.atRisk, or was reported as lost
 }
 
 // NewCopies returns a Copies for a run of the protocol with the given number of nodes.
@@ -88,9 +88,9 @@ func NewCopies(p *consensus.Protocol, nodes int) *Copies {
 // Observe handles the next event of the run and calls out for each violation that it causes.
 func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	if e.Kind == trace.Answer && e.Node.IsClient() {
-		if h := c.holders(request{e.B, e.Node}); h != nil && h.nodes.Len() > 0 && !h.acknowledged {
-			h.acknowledged = true
-			c.markAtRisk(request{e.B, e.Node}, h)
+		if state := c.stateOf(request{e.B, e.Node}); state != nil && state.loggedBy.Len() > 0 && !state.acknowledged {
+			state.acknowledged = true
+			c.markAtRisk(request{e.B, e.Node}, state)
 			c.reportLost(e, out)
 		}
 		return
@@ -102,49 +102,49 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	switch e.Kind {
 	case trace.Entry:
 		c.entryNotes++
-		if e.A == 0 || e.A > reach(c.entryNotes) {
+		if e.A == 0 || e.A > indexLimit(c.entryNotes) {
 			return
 		}
 		r := request{e.B, e.Peer}
-		*n.log.at(c.owner, e.A) = r
-		n.last = max(n.last, e.A)
-		if h := c.holders(r); h != nil {
-			if h.nodes.Add(e.Node); h.listed && h.nodes.Len() == len(c.nodes) {
-				c.checked = 0
+		*n.log.writable(c.owner, e.A) = r
+		n.lastIndex = max(n.lastIndex, e.A)
+		if state := c.stateOf(r); state != nil {
+			if state.loggedBy.Add(e.Node); state.isTracked && state.loggedBy.Len() == len(c.nodes) {
+				c.atRiskChecked = 0
 			}
 		}
 	case trace.Truncate:
-		c.checked = 0
-		for ; e.A > 0 && n.last >= e.A; n.last-- {
-			r := n.log.get(n.last)
-			if h := c.holders(r); h != nil {
-				h.nodes.Remove(e.Node)
-				h.applied.Remove(e.Node)
-				c.markAtRisk(r, h)
+		c.atRiskChecked = 0
+		for ; e.A > 0 && n.lastIndex >= e.A; n.lastIndex-- {
+			r := n.log.get(n.lastIndex)
+			if state := c.stateOf(r); state != nil {
+				state.loggedBy.Remove(e.Node)
+				state.appliedBy.Remove(e.Node)
+				c.markAtRisk(r, state)
 			}
 		}
 	case trace.Apply:
-		if h := c.holders(request{e.B, e.Peer}); h != nil && e.Sub == 0 {
-			if h.applied.Has(e.Node) {
+		if state := c.stateOf(request{e.B, e.Peer}); state != nil && e.Sub == 0 {
+			if state.appliedBy.Has(e.Node) {
 				c.reportViolation(atMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: e.A, B: e.B}, out)
 			}
-			h.applied.Add(e.Node)
+			state.appliedBy.Add(e.Node)
 		}
 	case trace.Leader:
 		if e.Peer == consensus.None || e.Peer == e.Node || int(e.Peer) > len(c.nodes) {
 			return
 		}
-		if n.leads && n.leader == e.Peer && n.leaderTakeovers == c.nodes[e.Peer-1].takeovers {
+		if n.isPrimary && n.lastPrimary == e.Peer && n.primaryTakeovers == c.nodes[e.Peer-1].takeovers {
 			c.reportViolation(newestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
 		}
-		n.leader, n.leaderTakeovers = e.Peer, c.nodes[e.Peer-1].takeovers
+		n.lastPrimary, n.primaryTakeovers = e.Peer, c.nodes[e.Peer-1].takeovers
 	case trace.Role:
 		c.setRole(n, e, out)
 	case trace.Crash, trace.Boot:
-		n.leads, c.checked = false, 0
-		for i := uint32(1); i <= n.last && e.Kind == trace.Boot; i++ { // After a start, the node carries out its log again.
-			if h := c.holders(n.log.get(i)); h != nil {
-				h.applied.Remove(e.Node)
+		n.isPrimary, c.atRiskChecked = false, 0
+		for i := uint32(1); i <= n.lastIndex && e.Kind == trace.Boot; i++ { // After a start, the node carries out its log again.
+			if state := c.stateOf(n.log.get(i)); state != nil {
+				state.appliedBy.Remove(e.Node)
 			}
 		}
 		c.reportLost(e, out)
@@ -153,37 +153,37 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 
 // setRole handles a new role of a node, and checks One Primary.
 func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
-	leads := roleLeads(c.roles, e.Sub)
-	if leads == n.leads {
+	isPrimary := roleLeads(c.roles, e.Sub)
+	if isPrimary == n.isPrimary {
 		return
 	}
-	if leads {
+	if isPrimary {
 		n.takeovers++
-		if other := slices.IndexFunc(c.nodes, func(m copyNode) bool { return m.leads }); other >= 0 {
+		if other := slices.IndexFunc(c.nodes, func(m copyNode) bool { return m.isPrimary }); other >= 0 {
 			c.reportViolation(onePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
 		}
 	}
-	n.leads, c.checked = leads, 0
+	n.isPrimary, c.atRiskChecked = isPrimary, 0
 	c.reportLost(e, out)
 }
 
-// holders returns the holders of a request for a change, or nil if no such request can exist.
-func (c *Copies) holders(r request) *holders {
+// stateOf returns the state of a request, which the caller may change, or nil if no such request can exist.
+func (c *Copies) stateOf(r request) *requestState {
 	if !r.client.IsClient() || r.seq == 0 || r.seq > IndexMax {
 		return nil
 	}
-	index := &c.heldIndex[r.client-consensus.ClientFirst]
+	index := &c.requestIndex[r.client-consensus.ClientFirst]
 	if index.get(r.seq) == 0 {
-		c.heldCount++
-		*index.at(c.owner, r.seq) = c.heldCount
+		c.requestCount++
+		*index.writable(c.owner, r.seq) = c.requestCount
 	}
-	return c.held.at(c.owner, index.get(r.seq)-1)
+	return c.requests.writable(c.owner, index.get(r.seq)-1)
 }
 
 // markAtRisk adds a request to atRisk if it is acknowledged and not listed yet.
-func (c *Copies) markAtRisk(r request, h *holders) {
-	if h.acknowledged && !h.listed {
-		h.listed = true
+func (c *Copies) markAtRisk(r request, state *requestState) {
+	if state.acknowledged && !state.isTracked {
+		state.isTracked = true
 		c.unshare()
 		c.atRisk = append(c.atRisk, r)
 	}
@@ -192,36 +192,36 @@ func (c *Copies) markAtRisk(r request, h *holders) {
 // reportLost reports acknowledged writes that no primary has. It looks only at writes that are not
 // in all logs.
 func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
-	var leaders consensus.NodeSet
+	var primaries consensus.NodeSet
 	for i := range c.nodes {
-		if c.nodes[i].leads {
-			leaders.Add(consensus.NodeID(i + 1))
+		if c.nodes[i].isPrimary {
+			primaries.Add(consensus.NodeID(i + 1))
 		}
 	}
-	if leaders.Len() == 0 || len(c.atRisk) == 0 {
+	if primaries.Len() == 0 || len(c.atRisk) == 0 {
 		return
 	}
 	c.unshare()
-	count, last, kept := uint32(0), request{}, c.atRisk[:c.checked]
-	for _, r := range c.atRisk[c.checked:] {
+	lostCount, lastLost, stillAtRisk := uint32(0), request{}, c.atRisk[:c.atRiskChecked]
+	for _, r := range c.atRisk[c.atRiskChecked:] {
 		c.writesVisited++
-		h := c.holders(r)
+		state := c.stateOf(r)
 		switch {
-		case h.nodes.Len() == len(c.nodes):
-			h.listed = false
-		case h.nodes.Intersect(leaders).Len() > 0:
-			kept = append(kept, r)
+		case state.loggedBy.Len() == len(c.nodes):
+			state.isTracked = false
+		case state.loggedBy.Intersect(primaries).Len() > 0:
+			stillAtRisk = append(stillAtRisk, r)
 		default:
-			count, last = count+1, r
+			lostCount, lastLost = lostCount+1, r
 		}
 	}
-	c.atRisk, c.checked = kept, len(kept)
-	if count > 0 {
-		node := leaders.Members()[0]
-		if leaders.Has(e.Node) {
+	c.atRisk, c.atRiskChecked = stillAtRisk, len(stillAtRisk)
+	if lostCount > 0 {
+		node := primaries.Members()[0]
+		if primaries.Has(e.Node) {
 			node = e.Node
 		}
-		c.reportViolation(durability, trace.Event{Node: node, A: count, B: uint32(last.client), C: last.seq}, out)
+		c.reportViolation(durability, trace.Event{Node: node, A: lostCount, B: uint32(lastLost.client), C: lastLost.seq}, out)
 	}
 }
 
@@ -242,16 +242,16 @@ func (c *Copies) unshare() {
 
 // Clone returns an independent copy for the same events so far.
 func (c *Copies) Clone() trace.Watcher {
-	d := *c
-	d.nodes = slices.Clone(c.nodes)
-	for _, x := range []*Copies{c, &d} {
-		x.owner, x.shared, x.held.shared = new(owner), true, true
-		for i := range x.heldIndex {
-			x.heldIndex[i].shared = true
+	clone := *c
+	clone.nodes = slices.Clone(c.nodes)
+	for _, x := range []*Copies{c, &clone} {
+		x.owner, x.shared, x.requests.shared = new(owner), true, true
+		for i := range x.requestIndex {
+			x.requestIndex[i].shared = true
 		}
 		for i := range x.nodes {
 			x.nodes[i].log.shared = true
 		}
 	}
-	return &d
+	return &clone
 }

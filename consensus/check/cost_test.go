@@ -11,7 +11,7 @@ import (
 // for each pair of these rounds would take minutes.
 func TestManyRoundsAreJudged(t *testing.T) {
 	const rounds, height = 2000, consensus.RoundsPerHeight
-	b := &Blocks{protocol: &consensus.Protocol{Invariants: []consensus.Invariant{{ID: LockRespected}}}, nodes: 4, owner: new(owner)}
+	b := &Blocks{protocol: &consensus.Protocol{Invariants: []consensus.Invariant{{ID: LockRespected}}}, nodeCount: 4, owner: new(owner)}
 	cast := func(signer, round uint32, kind consensus.Statement, value uint32) {
 		b.recordVote(&trace.Event{A: signer, Term: height + consensus.Term(round), Sub: kind, C: value})
 	}
@@ -35,7 +35,7 @@ func TestManyRoundsAreJudged(t *testing.T) {
 // While a backup is down, all writes are at risk. An answer does not look at the earlier ones again.
 func TestWritesAtRiskAreCheckedOnce(t *testing.T) {
 	const writes = 1000
-	c := NewCopies(&consensus.Protocol{Roles: []consensus.RoleInfo{{Leads: true}}}, 2)
+	c := NewCopies(&consensus.Protocol{Roles: []consensus.RoleInfo{{IsLeader: true}}}, 2)
 	c.Observe(&trace.Event{Kind: trace.Role, Node: 1}, nil)
 	for i := uint32(1); i <= writes; i++ {
 		c.Observe(&trace.Event{Kind: trace.Entry, Node: 1, Peer: consensus.ClientFirst, A: i, B: i}, nil)

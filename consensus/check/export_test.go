@@ -5,18 +5,18 @@ package check
 func Looked(w any) (looked, leaves int) {
 	switch c := w.(type) {
 	case *Checker:
-		looked, leaves = c.entriesVisited, c.held.leaves()+c.committed.leaves()+c.applied.leaves()
+		looked, leaves = c.entriesVisited, c.heldEntries.leaves()+c.committed.leaves()+c.applied.leaves()
 		for i := range c.nodes {
 			leaves += c.nodes[i].log.leaves()
 		}
 	case *Slots:
-		looked, leaves = c.slotsVisited, c.chosen.leaves()+c.ballots.leaves()
-		for i := range c.commands {
-			leaves += c.commands[i].leaves()
+		looked, leaves = c.slotsVisited, c.chosen.leaves()+c.firstBallots.leaves()
+		for i := range c.commandHashes {
+			leaves += c.commandHashes[i].leaves()
 		}
 		for i := range c.nodes {
 			n := &c.nodes[i]
-			leaves += n.log.leaves() + n.promises.leaves() + n.ahead.leaves()
+			leaves += n.log.leaves() + n.slotPromises.leaves() + n.executedEarly.leaves()
 		}
 	}
 	return looked, leaves

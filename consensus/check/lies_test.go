@@ -30,7 +30,7 @@ var lies = map[string]func(i int) trace.Event{
 	"promises lie far apart": func(i int) trace.Event {
 		return trace.Event{Kind: trace.Term, Node: 1, Term: 1, A: uint32(i*64) % check.IndexMax}
 	},
-	"executed slots lie far apart":  func(i int) trace.Event { return applied(1, uint32(i*64)%check.IndexMax, 1, 1) },
+	"executed slots lie far apart":  func(i int) trace.Event { return nodeEntry(1, uint32(i*64)%check.IndexMax, 1, 1) },
 	"forgotten slots lie far apart": func(i int) trace.Event { return note(trace.Compact, 1, uint32(i*64)%check.IndexMax) },
 	"a forgotten slot and an entry behind it": func(i int) trace.Event {
 		if i%2 == 0 {
@@ -56,7 +56,7 @@ func TestALyingNodeCostsNoMoreThanItsNotes(t *testing.T) {
 	for _, alg := range []consensus.Algorithm{raft.Algorithm(), paxos.MultiPaxos(), paxos.Synod()} {
 		for name, lie := range lies {
 			var w trace.Watcher = check.New(alg.Protocol, 5)
-			if alg.Protocol.Slots {
+			if alg.Protocol.HasSlots {
 				w = check.NewSlots(alg.Protocol, 5)
 			}
 			reports := 0
@@ -83,9 +83,9 @@ func TestHowFarTheChecksReach(t *testing.T) {
 	p := promising(check.StateMachineSafety, check.Agreement)
 	for _, w := range []trace.Watcher{check.New(p, 2), check.NewSlots(p, 2)} {
 		var found []uint32
-		disagree := func(i uint32) []trace.Event { return story(applied(1, i, 1, 7), applied(2, i, 1, 8)) }
+		disagree := func(i uint32) []trace.Event { return story(nodeEntry(1, i, 1, 7), nodeEntry(2, i, 1, 8)) }
 		events := story(disagree(check.AheadMax), disagree(check.AheadMax+1), entry(1, 1, 1, 7), entry(1, 2, 1, 7), disagree(check.AheadMax+2),
-			applied(0, 1, 1, 7), applied(3, 1, 1, 8), applied(1, 1, 1, 9))
+			nodeEntry(0, 1, 1, 7), nodeEntry(3, 1, 1, 8), nodeEntry(1, 1, 1, 9))
 		for i := range events {
 			w.Observe(&events[i], func(v trace.Event) { found = append(found, v.A) })
 		}

@@ -11,7 +11,7 @@ import (
 // protocol is as much of Raft's as a Checker reads. The invariants stand in an order of
 // their own.
 var protocol = consensus.Protocol{
-	Roles: []consensus.RoleInfo{{Name: "follower"}, {Name: "candidate"}, {Name: "leader", Leads: true}},
+	Roles: []consensus.RoleInfo{{Name: "follower"}, {Name: "candidate"}, {Name: "leader", IsLeader: true}},
 	Invariants: []consensus.Invariant{
 		{ID: "x.something-else"}, {ID: check.StateMachineSafety}, {ID: check.LogMatching}, {ID: check.ElectionSafety},
 		{ID: check.LeaderCompleteness}, {ID: check.LeaderAppendOnly},

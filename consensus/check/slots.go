@@ -26,64 +26,64 @@ const (
 	promiseMonotonicity
 	oneValueABallot
 	noGapExecuted
-	slotInvariants
+	slotInvariantCount
 )
 
 // Slots checks the invariants of Paxos after every event and reports each distinct
-// violation once:
+// violation once. Node, Peer, Term, A and B are fields of the reported event:
 //
 //   - Agreement: Node has learned a value of ballot Term in slot A, or executed it there,
 //     and Peer has learned another one.
 //   - Validity: Node has learned a value for slot A that no client has sent. Values that are
 //     on a disk when the run starts count as sent.
-//   - Promise Monotonicity: Node promised ballot Term in slot A (0: in all slots), or
-//     accepted in it, below ballot B that it had promised.
+//   - Promise Monotonicity: Node promised or accepted ballot Term in slot A (0: in all slots),
+//     although it had promised the higher ballot B.
 //   - One Value a Ballot: Node and Peer hold different values in slot A in ballot Term.
 //   - No Gap Executed: Node executed slot A before slot B.
 //
-// It trusts the trace. A node's slots are those of its Entry notes since its last Boot;
-// Sub 0 of an Entry says that it was accepted just now. A node has learned a slot when it
+// Slots trusts the trace. A node's slots are those of its Entry notes since its last Boot.
+// An Entry note with Sub 0 is a new acceptance. A node has learned a slot when it
 // notes it as Chosen, or notes a Commit of this or a later slot.
 //
 // An event costs constant time on average, whatever a node notes. A slot further ahead
 // than AheadMax is ignored.
 type Slots struct {
-	invariantIndex [slotInvariants]int
-	restart        consensus.RuleID // the rule that a node notes at the end of its start
+	invariantIndex [slotInvariantCount]int
+	restartRule    consensus.RuleID // the rule that a node notes at the end of its start
 	enabled        bool             // the protocol has any of the invariants
 
-	nodes        []slotNode                               // by NodeID-1
-	chosen       vector[applied]                          // by slot: the value that was learned first
-	ballots      vector[applied]                          // the value of the first ballot seen in each slot
-	otherBallots map[place]applied                        // the values of all further ballots
-	commands     [consensus.ClientsMax + 1]vector[uint32] // by client and number: the hash of the command plus 1
-	lastRequest  [consensus.ClientsMax + 1]uint32         // the highest number that a client used
-	entryNotes   uint32                                   // Entry notes so far, of all nodes
-	slotsVisited int                                      // slots visited in loops so far; tests bound it
-	reported     map[report]struct{}
-	shared       bool // a clone also uses otherBallots and reported
-	owner        *owner
+	nodes         []slotNode                               // by NodeID-1
+	chosen        vector[nodeEntry]                        // by slot: the value that was learned first
+	firstBallots  vector[nodeEntry]                        // the value of the first ballot seen in each slot
+	otherBallots  map[position]nodeEntry                   // the values of all further ballots
+	commandHashes [consensus.ClientsMax + 1]vector[uint32] // by client and request number: the hash plus 1; 0: unknown
+	lastRequest   [consensus.ClientsMax + 1]uint32         // by client: its highest request number
+	entryNotes    uint32                                   // Entry notes so far, of all nodes
+	slotsVisited  int                                      // slots visited in loops so far; tests bound it
+	reported      map[violationKey]struct{}
+	shared        bool // a clone also uses otherBallots and reported
+	owner         *owner
 }
 
 // slotNode is the state of one node. A Boot resets all of it but the promises.
 type slotNode struct {
-	log       vector[entry]
-	promises  vector[consensus.Term] // by slot: the ballot promised for that slot alone
-	promised  consensus.Term         // the ballot promised for all slots
-	commit    uint32
-	executed  uint32       // all slots up to here are executed
-	ahead     vector[bool] // by slot: it was executed out of order
-	starts    int
-	restoring bool // it has started and is noting the state from its disk
+	log           vector[entry]
+	slotPromises  vector[consensus.Term] // by slot: the ballot promised for that slot alone
+	globalPromise consensus.Term         // the ballot promised for all slots
+	commitIndex   uint32
+	executedUpTo  uint32
+	executedEarly vector[bool] // by slot: it was executed out of order
+	startCount    int
+	restoring     bool // it has started and is noting the state from its disk
 }
 
 // NewSlots returns a Slots for a run of the protocol with the given number of nodes.
 func NewSlots(p *consensus.Protocol, nodes int) *Slots {
 	s := &Slots{
 		nodes:        make([]slotNode, max(0, min(nodes, consensus.NodesMax))),
-		otherBallots: map[place]applied{}, reported: map[report]struct{}{}, owner: new(owner),
+		otherBallots: map[position]nodeEntry{}, reported: map[violationKey]struct{}{}, owner: new(owner),
 	}
-	s.restart, _ = p.Rule(p.Name + ".restart")
+	s.restartRule, _ = p.Rule(p.Name + ".restart")
 	for i, id := range [...]string{Agreement, Validity, PromiseMonotonicity, OneValueABallot, NoGapExecuted} {
 		s.invariantIndex[i] = indexOfInvariant(p, id)
 		s.enabled = s.enabled || s.invariantIndex[i] >= 0
@@ -114,75 +114,80 @@ func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 	n := &s.nodes[i]
 	switch e.Kind {
 	case trace.Boot:
-		*n = slotNode{promises: n.promises, promised: n.promised, starts: n.starts + 1, restoring: true}
+		*n = slotNode{slotPromises: n.slotPromises, globalPromise: n.globalPromise, startCount: n.startCount + 1, restoring: true}
 	case trace.Rule:
-		if e.Rule == s.restart {
+		if e.Rule == s.restartRule {
 			n.restoring = false
 		}
 	case trace.Commit:
-		s.commit(n, e, out)
+		s.handleCommit(n, e, out)
 	default:
 		if e.Kind == trace.Entry {
 			s.entryNotes++
 		}
-		if e.A > reach(s.entryNotes) {
+		if e.A > indexLimit(s.entryNotes) {
 			return
 		}
 		switch e.Kind {
 		case trace.Term:
-			s.promise(n, e, out)
+			s.handlePromise(n, e, out)
 		case trace.Entry:
 			s.setEntry(n, e, out)
 		case trace.Chosen:
-			s.learn(n, e.Node, e.A, out)
+			s.checkLearned(n, e.Node, e.A, out)
 		case trace.Apply:
-			s.execute(n, e, out)
+			s.handleExecution(n, e, out)
 		}
 	}
 }
 
-// commit handles a new commit index. It looks at each slot once after a Boot, and stops at the
+// handleCommit checks the newly committed slots. It looks at each slot once after a Boot, and stops at the
 // first slot without a value.
-func (s *Slots) commit(n *slotNode, e *trace.Event, out func(trace.Event)) {
+func (s *Slots) handleCommit(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	upTo := min(e.A, IndexMax)
-	for slot := n.commit + 1; slot <= upTo; slot++ {
+	for slot := n.commitIndex + 1; slot <= upTo; slot++ {
 		s.slotsVisited++
-		s.learn(n, e.Node, slot, out)
+		s.checkLearned(n, e.Node, slot, out)
 		if n.log.get(slot).term == 0 {
-			break // learn has reported it
+			break // checkLearned has reported the missing value.
 		}
 	}
-	n.commit = max(n.commit, upTo)
+	n.commitIndex = max(n.commitIndex, upTo)
 }
 
-// promise handles a promise for one slot or for all.
-func (s *Slots) promise(n *slotNode, e *trace.Event, out func(trace.Event)) {
-	before := n.promised
+// handlePromise records a promise for one slot or for all, and checks Promise Monotonicity.
+func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)) {
+	promised := n.globalPromise
 	if e.A > 0 {
-		before = n.promises.get(e.A)
-		*n.promises.at(s.owner, e.A) = e.Term
+		promised = n.slotPromises.get(e.A)
+		*n.slotPromises.writable(s.owner, e.A) = e.Term
 	} else {
-		n.promised = e.Term
+		n.globalPromise = e.Term
 	}
-	if e.Term < before {
-		s.reportViolation(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(before)}, out)
+	if e.Term < promised {
+		s.reportViolation(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
 	}
 }
 
 // setEntry handles a new value in a slot of a node.
 func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	v := entryOf(e)
-	*n.log.at(s.owner, e.A) = v
-	if before := max(n.promised, n.promises.get(e.A)); e.Sub == 0 && e.Term < before {
-		s.reportViolation(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(before)}, out)
+	*n.log.writable(s.owner, e.A) = v
+	if promised := max(n.globalPromise, n.slotPromises.get(e.A)); e.Sub == 0 && e.Term < promised {
+		s.reportViolation(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
 	}
-	if n.restoring && n.starts == 1 && sendsCommands(v.client) { // The value was on a disk when the run began.
+	if n.restoring && n.startCount == 1 && sendsCommands(v.client) { // The value was on a disk when the run began.
 		c := v.client - consensus.ClientFirst
 		s.lastRequest[c] = max(s.lastRequest[c], v.seq)
 	}
-	first := s.ballots.get(e.A)
+	s.checkOneValue(v, e, out)
+}
+
+// checkOneValue checks One Value a Ballot for the value v of an Entry note.
+func (s *Slots) checkOneValue(v entry, e *trace.Event, out func(trace.Event)) {
+	first := s.firstBallots.get(e.A)
 	if first.node != consensus.None && first.term != e.Term {
-		first = s.otherBallots[place{e.A, e.Term}]
+		first = s.otherBallots[position{e.A, e.Term}]
 	}
 	switch {
 	case first.node == consensus.None:
@@ -194,17 +199,17 @@ func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 
 // rememberBallot stores the first value of a ballot in a slot.
 func (s *Slots) rememberBallot(e *trace.Event) {
-	a := applied{entryOf(e), e.Node}
-	if s.ballots.get(e.A).node == consensus.None {
-		*s.ballots.at(s.owner, e.A) = a
+	a := nodeEntry{entryOf(e), e.Node}
+	if s.firstBallots.get(e.A).node == consensus.None {
+		*s.firstBallots.writable(s.owner, e.A) = a
 		return
 	}
 	s.unshare()
-	s.otherBallots[place{e.A, e.Term}] = a
+	s.otherBallots[position{e.A, e.Term}] = a
 }
 
-// learn checks the value that a node has learned for a slot.
-func (s *Slots) learn(n *slotNode, id consensus.NodeID, slot uint32, out func(trace.Event)) {
+// checkLearned checks the value that a node has learned for a slot.
+func (s *Slots) checkLearned(n *slotNode, id consensus.NodeID, slot uint32, out func(trace.Event)) {
 	v := n.log.get(slot)
 	if !s.isValid(v) {
 		s.reportViolation(validity, trace.Event{Node: id, Term: v.term, A: slot}, out)
@@ -222,12 +227,12 @@ func (s *Slots) isValid(v entry) bool {
 	if !sendsCommands(v.client) || v.seq == 0 || v.seq > s.lastRequest[c] {
 		return false
 	}
-	if v.seq > reach(s.entryNotes) { // Such numbers would need too much memory.
+	if v.seq > indexLimit(s.entryNotes) { // Storing hashes for such high numbers would take too much memory.
 		return true
 	}
-	hash := s.commands[c].get(v.seq)
+	hash := s.commandHashes[c].get(v.seq)
 	if hash == 0 {
-		*s.commands[c].at(s.owner, v.seq) = v.hash + 1
+		*s.commandHashes[c].writable(s.owner, v.seq) = v.hash + 1
 		return true
 	}
 	return hash == v.hash+1
@@ -236,14 +241,13 @@ func (s *Slots) isValid(v entry) bool {
 // sendsCommands reports whether commands can come from id.
 func sendsCommands(id consensus.NodeID) bool { return id.IsClient() || id == consensus.Clock }
 
-// emptyCommandHash is the hash of an empty command.
 var emptyCommandHash = uint32(consensus.Hash(nil))
 
 // checkAgreement checks Agreement for a value that a node has learned or executed.
 func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot uint32, out func(trace.Event)) {
 	first := s.chosen.get(slot)
 	if first.node == consensus.None {
-		*s.chosen.at(s.owner, slot) = applied{v, id}
+		*s.chosen.writable(s.owner, slot) = nodeEntry{v, id}
 		return
 	}
 	if !sameRequest(first.entry, v) {
@@ -251,17 +255,17 @@ func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot uint32, out fu
 	}
 }
 
-// execute checks a slot that a node has executed.
-func (s *Slots) execute(n *slotNode, e *trace.Event, out func(trace.Event)) {
+// handleExecution records that a node has executed a slot, and checks Agreement and No Gap Executed.
+func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	s.checkAgreement(entryOf(e), e.Node, e.A, out)
-	if e.A != n.executed+1 {
-		s.reportViolation(noGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: n.executed + 1}, out)
-		if e.A > n.executed {
-			*n.ahead.at(s.owner, e.A) = true
+	if e.A != n.executedUpTo+1 {
+		s.reportViolation(noGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: n.executedUpTo + 1}, out)
+		if e.A > n.executedUpTo {
+			*n.executedEarly.writable(s.owner, e.A) = true
 		}
 		return
 	}
-	for n.executed++; n.ahead.get(n.executed + 1); n.executed++ {
+	for n.executedUpTo++; n.executedEarly.get(n.executedUpTo + 1); n.executedUpTo++ {
 		s.slotsVisited++
 	}
 }
@@ -269,20 +273,20 @@ func (s *Slots) execute(n *slotNode, e *trace.Event, out func(trace.Event)) {
 // Clone returns an independent copy for the same events so far. The two share their tables
 // until one of them writes.
 func (s *Slots) Clone() trace.Watcher {
-	d := *s
-	d.nodes = slices.Clone(s.nodes)
-	for _, x := range []*Slots{s, &d} {
+	clone := *s
+	clone.nodes = slices.Clone(s.nodes)
+	for _, x := range []*Slots{s, &clone} {
 		x.owner, x.shared = new(owner), true
-		x.chosen.shared, x.ballots.shared = true, true
-		for i := range x.commands {
-			x.commands[i].shared = true
+		x.chosen.shared, x.firstBallots.shared = true, true
+		for i := range x.commandHashes {
+			x.commandHashes[i].shared = true
 		}
 		for i := range x.nodes {
 			n := &x.nodes[i]
-			n.log.shared, n.promises.shared, n.ahead.shared = true, true, true
+			n.log.shared, n.slotPromises.shared, n.executedEarly.shared = true, true, true
 		}
 	}
-	return &d
+	return &clone
 }
 
 // unshare copies the small tables before a write, if a clone uses them too.
@@ -295,15 +299,15 @@ func (s *Slots) unshare() {
 
 // reportViolation reports a violation, unless it was reported before.
 func (s *Slots) reportViolation(invariant int, v trace.Event, out func(trace.Event)) {
-	r := report{uint8(invariant), v.Node, v.Term, v.A}
+	key := violationKey{uint8(invariant), v.Node, v.Term, v.A}
 	if invariant == oneValueABallot || invariant == agreement {
-		r.term = 0
+		key.term = 0 // Report these once for each node and slot, whatever the ballot.
 	}
-	if _, again := s.reported[r]; again || s.invariantIndex[invariant] < 0 || len(s.reported) >= ReportsMax {
+	if _, isRepeat := s.reported[key]; isRepeat || s.invariantIndex[invariant] < 0 || len(s.reported) >= ReportsMax {
 		return
 	}
 	s.unshare()
-	s.reported[r] = struct{}{}
+	s.reported[key] = struct{}{}
 	v.Kind, v.Sub = trace.Violation, uint8(s.invariantIndex[invariant])
 	out(v)
 }

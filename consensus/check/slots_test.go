@@ -185,7 +185,7 @@ func slotRun(t *testing.T, alg consensus.Algorithm, s scenario.Script, w trace.W
 		t.Fatal(err)
 	}
 	for there := false; !there && !run.Full(); {
-		there = run.RunUntil(s.For, 10_000)
+		there = run.RunUntil(s.Duration, 10_000)
 		_, events := run.Drain()
 		for i := range events {
 			see(&events[i])
@@ -243,7 +243,7 @@ func TestEachRuleOfPaxosProtectsItsInvariant(t *testing.T) {
 			broken := false
 			for seed := uint64(0); seed < seeds && !broken; seed++ {
 				s := slotStorm(alg, seed, rule.ID)
-				if rule.ID == p.Quorum.Meet {
+				if rule.ID == p.Quorum.OverlapRule {
 					s.Setup.Options = []scenario.Option{{Name: "phase1-quorum", Value: 1}, {Name: "phase2-quorum", Value: 1}}
 				}
 				slotRun(t, alg, s, check.NewSlots(p, s.Setup.Nodes), func(e *trace.Event) {
@@ -330,7 +330,7 @@ func TestSlotsAgreesWithTheOracle(t *testing.T) {
 				off = []string{p.Name + "." + name}
 			}
 			s := slotStorm(alg, seed, off...)
-			s.For = 3 * consensus.Second
+			s.Duration = 3 * consensus.Second
 			var w, copied trace.Watcher = check.NewSlots(p, s.Setup.Nodes), nil
 			o := &slotOracle{
 				map[consensus.NodeID]map[uint32]trace.Event{}, map[consensus.NodeID]map[uint32]consensus.Term{},

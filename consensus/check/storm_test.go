@@ -20,8 +20,8 @@ import (
 // requests. Everything follows from the seed.
 func storm(seed uint64, off ...string) scenario.Script {
 	r := consensus.Rand(seed)
-	s := scenario.Script{Setup: scenario.Defaults(), For: 6 * consensus.Second}
-	s.Setup.Seed, s.Setup.Off = r.Uint64(), off
+	s := scenario.Script{Setup: scenario.Defaults(), Duration: 6 * consensus.Second}
+	s.Setup.Seed, s.Setup.RulesOff = r.Uint64(), off
 	s.Setup.Nodes = 3 + 2*int(r.Below(2))
 	s.Setup.Clients = 3
 	some := func(most consensus.Duration) int64 { // of a dial: often little, seldom a lot
@@ -39,12 +39,12 @@ func storm(seed uint64, off ...string) scenario.Script {
 	d[scenario.Pace] = some(100_000)
 	node := func() consensus.NodeID { return consensus.NodeID(1 + r.Below(int64(s.Setup.Nodes))) }
 	later := func(at consensus.Time, a scenario.Action) {
-		if a.At = at + consensus.Time(1+r.Below(int64(400*consensus.Millisecond))); a.At < s.For {
+		if a.At = at + consensus.Time(1+r.Below(int64(400*consensus.Millisecond))); a.At < s.Duration {
 			s.Actions = append(s.Actions, a)
 		}
 	}
 	pause := int64(10*consensus.Millisecond) + r.Below(int64(300*consensus.Millisecond))
-	for at := consensus.Time(0); at < s.For; at += consensus.Time(r.Below(pause) + r.Below(pause)) {
+	for at := consensus.Time(0); at < s.Duration; at += consensus.Time(r.Below(pause) + r.Below(pause)) {
 		a := scenario.Action{At: at, Node: node()}
 		switch r.Below(9) {
 		case 0, 1, 2:
@@ -103,7 +103,7 @@ func world(t testing.TB, s scenario.Script, w trace.Watcher) *sim.World {
 func violations(t testing.TB, s scenario.Script) (found []trace.Event, entries int) {
 	run := world(t, s, check.New(raft.Algorithm().Protocol, s.Setup.Nodes))
 	for there := false; !there && !run.Full(); {
-		there = run.RunUntil(s.For, 10_000)
+		there = run.RunUntil(s.Duration, 10_000)
 		_, events := run.Drain()
 		for i := range events {
 			switch events[i].Kind {
@@ -188,11 +188,11 @@ func TestCheckerAgreesWithTheOracleInStorms(t *testing.T) {
 	for seed := range 8 * len(offs) {
 		off := offs[seed%len(offs)]
 		s := storm(uint64(seed))
-		if s.For = 3 * consensus.Second; off != "" {
-			s.Setup.Off = []string{off}
+		if s.Duration = 3 * consensus.Second; off != "" {
+			s.Setup.RulesOff = []string{off}
 		}
 		run := world(t, s, nil)
-		run.RunUntil(s.For, 1<<30)
+		run.RunUntil(s.Duration, 1<<30)
 		_, events := run.Drain()
 		c, o := check.New(p, s.Setup.Nodes), newOracle(s.Setup.Nodes)
 		broken := map[string]int{}

@@ -5,68 +5,68 @@ import "parley/consensus"
 // handleCopy handles a copy from a node that claims to be the primary.
 func (n *Node) handleCopy(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if m.Term < n.takeover && n.role != Candidate {
-		n.fire(out, ruleLater, laterIgnored, m.From, uint32(m.Term))
+		n.fireRule(out, ruleLaterWins, laterIgnored, m.From, uint32(m.Term))
 		return
 	}
 	if n.role == Primary {
-		n.fire(out, ruleLater, laterYields, m.From, uint32(m.Term))
+		n.fireRule(out, ruleLaterWins, laterYields, m.From, uint32(m.Term))
 	}
 	n.stepDown(m.From, out)
 	n.setTakeover(out, m.Term)
 	n.lastContact = n.now
 	n.resetTakeoverTimer(out)
 	reply := consensus.Message{From: n.id, To: m.From, Kind: KindCopyReply, Term: m.Term}
-	if body.index > n.matched+1 {
-		n.fire(out, ruleCopy, copyGap, m.From, uint32(n.matched)+1)
+	if body.index > n.matchIndex+1 {
+		n.fireRule(out, ruleCopy, copyGap, m.From, uint32(n.matchIndex)+1)
 		reply.Flags = consensus.FlagReply | consensus.FlagNo
 	} else {
 		n.acceptEntries(m.From, body, out)
-		n.raiseWatermark(min(body.watermark, n.matched), out)
+		n.raiseWatermark(min(body.watermark, n.matchIndex), out)
 		reply.Flags = consensus.FlagReply | consensus.FlagYes
 	}
-	out.Send(reply, (&messageBody{index: n.matched, sent: body.sent}).append(out.Buffer()))
+	out.Send(reply, (&messageBody{index: n.matchIndex, sentAt: body.sentAt}).appendTo(out.Buffer()))
 }
 
-// acceptEntries makes the log the same as the primary's: it compares the entries from the beginning,
-// removes its own from the first difference on, and appends the primary's.
+// acceptEntries makes the log equal to the primary's. It removes the node's entries from the first difference on, and
+// appends those of the message.
 func (n *Node) acceptEntries(primary consensus.NodeID, body *messageBody, out *consensus.Effects) {
-	first := consensus.Index(0) // the index of the first entry that is appended
-	for k := range body.entries {
-		i, e := body.index+consensus.Index(k), &body.entries[k]
-		if i <= n.matched {
+	firstAppended := consensus.Index(0)
+	for offset := range body.entries {
+		index, e := body.index+consensus.Index(offset), &body.entries[offset]
+		if index <= n.matchIndex {
 			continue
 		}
-		if i <= n.lastIndex() {
-			if own := &n.log[i-1]; own.Term != e.Term || own.Client != e.Client || own.Seq != e.Seq {
-				n.discard(primary, i, out)
+		if index <= n.lastIndex() {
+			if existing := &n.log[index-1]; existing.Term != e.Term || existing.Client != e.Client || existing.Seq != e.Seq {
+				n.discardFrom(primary, index, out)
 			}
 		}
-		if i > n.lastIndex() {
+		if index > n.lastIndex() {
 			n.addEntry(out, *e)
-			if first == 0 {
-				first = i
+			if firstAppended == 0 {
+				firstAppended = index
 			}
 		}
-		n.matched = i
+		n.matchIndex = index
 	}
-	if n.matched == body.last && n.lastIndex() > body.last {
-		n.discard(primary, body.last+1, out)
+	if n.matchIndex == body.primaryLastIndex && n.lastIndex() > body.primaryLastIndex {
+		n.discardFrom(primary, body.primaryLastIndex+1, out)
 	}
 	switch {
-	case first > 0 && first == n.matched:
-		n.fire(out, ruleCopy, copyOne, primary, uint32(first))
-	case first > 0:
-		n.fire(out, ruleCopy, copyMany, primary, uint32(first), uint32(n.matched))
+	case firstAppended > 0 && firstAppended == n.matchIndex:
+		n.fireRule(out, ruleCopy, copyOne, primary, uint32(firstAppended))
+	case firstAppended > 0:
+		n.fireRule(out, ruleCopy, copyMany, primary, uint32(firstAppended), uint32(n.matchIndex))
 	}
-	n.applyTo(n.lastIndex(), out)
+	n.applyUpTo(n.lastIndex(), out)
 }
 
-// discard removes the entries from index i on, because the primary does not have them.
-func (n *Node) discard(primary consensus.NodeID, i consensus.Index, out *consensus.Effects) {
+// discardFrom removes the entries from index i on, because the primary does not have them.
+func (n *Node) discardFrom(primary consensus.NodeID, i consensus.Index, out *consensus.Effects) {
 	outcome := discardOne
 	if i < n.lastIndex() {
 		outcome = discardMany
 	}
-	n.fire(out, ruleDiscard, outcome, primary, uint32(i), uint32(n.lastIndex()))
-	n.removeFrom(out, i)
+	n.fireRule(out, ruleDiscard, outcome, primary, uint32(i), uint32(n.lastIndex()))
+	n.truncateLogFrom(out, i)
 }

@@ -8,14 +8,14 @@ import (
 
 // Node is a primary or a backup. Only Step changes its state.
 type Node struct {
-	id    consensus.NodeID
-	nodes consensus.NodeSet
-	peers []consensus.NodeID // all others, ascending; never changes
-	opt   options
-	off   consensus.RuleSet
-	rand  consensus.Rand
-	now   consensus.Time // the node's wall clock at this step
-	info  *consensus.MachineInfo
+	id          consensus.NodeID
+	nodes       consensus.NodeSet
+	peers       []consensus.NodeID // all others, ascending; never changes
+	opt         options
+	rulesOff    consensus.RuleSet
+	rand        consensus.Rand
+	now         consensus.Time // the node's wall clock at this step
+	machineInfo *consensus.MachineInfo
 
 	// On disk.
 	takeover consensus.Term    // the takeover that the node follows, or its own
@@ -28,17 +28,17 @@ type Node struct {
 	emptyMachine consensus.Machine // the first state, from which the log is applied again after a truncation
 	machine      consensus.Machine
 	sessions     consensus.Sessions
-	applied      consensus.Index // the last applied index; it is behind the log only at a primary that waits for copies
+	lastApplied  consensus.Index // behind the log only at a primary that waits for copies
 
 	// State of a backup.
-	matched     consensus.Index // up to here the log is known to be the primary's
-	lastContact consensus.Time  // when it last heard the primary, or agreed to a takeover
+	matchIndex  consensus.Index // the log is known to equal the primary's up to this index
+	lastContact consensus.Time  // when it last got a message from the primary, or agreed to a takeover
 
 	// State of a candidate or a primary.
-	votes    consensus.NodeSet
-	progress []progress       // by NodeID
-	pending  []pendingRequest // requests without an answer, ascending by index
-	lessor   consensus.Lessor
+	votes           consensus.NodeSet
+	progress        []progress       // by NodeID
+	pendingRequests []pendingRequest // ascending by index
+	lessor          consensus.Lessor
 }
 
 // progress is a primary's view of a backup.
@@ -71,10 +71,10 @@ const (
 // New returns a node that waits for InputStart.
 func New(c consensus.Config) consensus.Engine {
 	n := &Node{
-		id: c.ID, nodes: c.Nodes, rand: consensus.Rand(c.Seed), info: c.Info,
-		opt: readOptions(c.Settings.Options, c.Nodes.Len()), off: c.Settings.Off,
+		id: c.ID, nodes: c.Nodes, rand: consensus.Rand(c.Seed), machineInfo: c.Info,
+		opt: readOptions(c.Settings.Options, c.Nodes.Len()), rulesOff: c.Settings.Off,
 		emptyMachine: c.Machine.Clone(), machine: c.Machine,
-		lessor: consensus.Lessor{Timer: DeadlineTimer, Rule: ruleTime},
+		lessor: consensus.Lessor{Timer: DeadlineTimer, Rule: ruleTimeThroughLog},
 	}
 	for _, id := range c.Nodes.Members() {
 		n.progress = append(n.progress, make([]progress, int(id)+1-len(n.progress))...)
@@ -85,7 +85,7 @@ func New(c consensus.Config) consensus.Engine {
 	return n
 }
 
-// Step takes one input and adds what follows from it to out.
+// Step handles one input and adds its effects to out.
 func (n *Node) Step(in *consensus.Input, out *consensus.Effects) {
 	n.now = in.Now
 	switch in.Kind {
@@ -101,33 +101,35 @@ func (n *Node) Step(in *consensus.Input, out *consensus.Effects) {
 			n.sendHeartbeats(out)
 		case in.Timer == DeadlineTimer && n.role == Primary:
 			for _, request := range n.lessor.HandleTimer(n.machine, n.takeover, n.now, out) {
-				n.write(&request, out)
+				n.appendAndSend(&request, out)
 			}
 		}
 	case consensus.InputRequest:
 		n.handleRequest(&in.Request, out)
 	case consensus.InputConfigure:
-		n.opt, n.off = readOptions(in.Settings.Options, n.nodes.Len()), in.Settings.Off
-		n.applyCopied(out) // fewer copies may be enough now
+		n.opt, n.rulesOff = readOptions(in.Settings.Options, n.nodes.Len()), in.Settings.Off
+		n.applyCopiedEntries(out) // fewer copies may be enough now
 	}
-	n.lessor.Update(n.machine, n.role == Primary, n.takeover, n.now, 0, out)
+	const noDelay = 0
+	n.lessor.Update(n.machine, n.role == Primary, n.takeover, n.now, noDelay, out)
 }
 
 // receive passes a message to its handler. It ignores invalid ones.
 func (n *Node) receive(m *consensus.Message, out *consensus.Effects) {
-	body, ok := decode(m.Data)
-	valid := ok && n.nodes.Has(m.From) && m.From != n.id && m.Term > 0
+	body, ok := decodeBody(m.Data)
+	isFromPeer := n.nodes.Has(m.From) && m.From != n.id
+	valid := ok && isFromPeer && m.Term > 0
 	switch {
-	case valid && m.Kind == KindCopy && owner(m.Term) == m.From:
+	case valid && m.Kind == KindCopy && takeoverOwner(m.Term) == m.From:
 		n.handleCopy(m, &body, out)
 	case valid && m.Kind == KindCopyReply:
 		n.handleCopyReply(m, &body, out)
-	case valid && m.Kind == KindAsk && owner(m.Term) == m.From:
+	case valid && m.Kind == KindAsk && takeoverOwner(m.Term) == m.From:
 		n.handleAsk(m, &body, out)
 	case valid && m.Kind == KindAskReply:
 		n.handleAskReply(m, &body, out)
 	default:
-		n.fire(out, ruleMalformed, ignoredInvalid, m.From)
+		n.fireRule(out, ruleIgnore, ignoredInvalid, m.From)
 	}
 }
 
@@ -137,7 +139,7 @@ func (n *Node) Clone() consensus.Engine {
 	c.log = slices.Clip(n.log)
 	c.machine, c.sessions = n.machine.Clone(), n.sessions.Clone()
 	c.progress = slices.Clone(n.progress)
-	c.pending = slices.Clone(n.pending)
+	c.pendingRequests = slices.Clone(n.pendingRequests)
 	c.lessor = n.lessor.Clone()
 	return &c
 }

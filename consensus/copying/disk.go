@@ -10,35 +10,35 @@ import (
 
 // The records of a disk; see package record.
 const (
-	mark record.Mark = 0xc0
+	diskMark record.Mark = 0xc0
 
-	recordTakeover  = 1 // takeover, 0: replaces the one before
+	recordTakeover  = 1 // the pair (takeover, 0): replaces the earlier takeover
 	recordEntry     = 2 // the next entry
-	recordRemove    = 3 // index, 0: the entries from this index on are gone
-	recordWatermark = 4 // index, 0: the high watermark
+	recordRemove    = 3 // the pair (index, 0): the entries from this index on are gone
+	recordWatermark = 4 // the pair (index, 0): the high watermark
 )
 
-// encodeDisk is Algorithm.Disk. It fails for a vote or a no-op, because this design has neither.
+// encodeDisk implements Algorithm.EncodeDisk. It fails for a vote or a no-op, because this design has neither.
 func encodeDisk(d consensus.Disk) ([]byte, error) {
 	if d.Vote != consensus.None {
 		return nil, errors.New("this design stores no votes")
 	}
-	b := mark.AppendPair(nil, recordTakeover, uint32(d.Term), 0)
+	b := diskMark.AppendPair(nil, recordTakeover, uint32(d.Term), 0)
 	for i := range d.Log {
-		if !wellFormed(&d.Log[i]) {
+		if !isWellFormed(&d.Log[i]) {
 			return nil, errors.New("this design has no entries without a command")
 		}
-		b = mark.AppendEntry(b, recordEntry, consensus.Index(i+1), &d.Log[i])
+		b = diskMark.AppendEntry(b, recordEntry, consensus.Index(i+1), &d.Log[i])
 	}
 	return b, nil
 }
 
-// replay applies one record of the disk, or says what is wrong with it.
-func (n *Node) replay(kind byte, payload []byte) (problem string) {
+// replayRecord applies one record of the disk. It returns a description of the problem if the record is invalid.
+func (n *Node) replayRecord(kind byte, payload []byte) (problem string) {
 	switch {
 	case kind == recordEntry && len(payload) >= record.EntrySize:
-		i, e := record.Entry(payload)
-		if i != n.lastIndex()+1 || i > LogMax || !wellFormed(&e) {
+		i, e := record.DecodeEntry(payload)
+		if i != n.lastIndex()+1 || i > LogMax || !isWellFormed(&e) {
 			return "holds an entry that cannot follow the one before"
 		}
 		n.log = append(n.log, e)
@@ -60,7 +60,7 @@ func (n *Node) replay(kind byte, payload []byte) (problem string) {
 
 // start starts the node as a backup with what its disk holds.
 func (n *Node) start(disk []byte, out *consensus.Effects) {
-	validBytes, _ := mark.Read("disk", disk, n.replay)
+	validBytes, _ := diskMark.Read("disk", disk, n.replayRecord)
 	out.Note(consensus.Note{Kind: consensus.NoteRole})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: n.takeover})
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(n.lastIndex()) + 1})
@@ -69,20 +69,20 @@ func (n *Node) start(disk []byte, out *consensus.Effects) {
 	}
 	if validBytes < len(disk) { // nothing can be appended after a broken record
 		out.Replace = true
-		whole, _ := encodeDisk(consensus.Disk{Term: n.takeover, Log: n.log}) // replay has checked the entries
-		out.Write = append(out.Write, whole...)
+		rewritten, _ := encodeDisk(consensus.Disk{Term: n.takeover, Log: n.log}) // replayRecord has checked the entries
+		out.Write = append(out.Write, rewritten...)
 		n.saveWatermark(out)
 	}
 	outcome := restartEmpty
 	if len(disk) > 0 {
-		outcome = restartFull
+		outcome = restartWithData
 	}
-	n.fire(out, ruleRestart, outcome, consensus.None, uint32(n.lastIndex()))
+	n.fireRule(out, ruleRestart, outcome, consensus.None, uint32(n.lastIndex()))
 	n.truncateToWatermark(out)
-	n.applyTo(n.lastIndex(), out)
+	n.applyUpTo(n.lastIndex(), out)
 	n.resetTakeoverTimer(out)
 	n.lastContact = n.now // before the crash it may have agreed to a takeover
 	if len(disk) == 0 {
-		n.lastContact -= n.opt.takeover // a new node may agree at once
+		n.lastContact -= n.opt.takeoverTimeout // a new node may agree at once
 	}
 }

@@ -1,11 +1,11 @@
 // Package copying is replication without consensus: a primary copies its log to backups. The primary answers as soon as
-// it has written to its own log. A backup takes over when it hears nothing for a while. When two primaries meet, the
-// later wall clock wins.
+// it has written to its own log. A backup takes over when it receives nothing for a while. When two primaries meet,
+// the one that took over later, by its own wall clock, stays.
 //
-// Parts of this design are in use: asynchronous replication with failover (Redis Sentinel,
-// MySQL with an orchestrator), and last write wins (Cassandra). It loses writes. That is its
+// Real systems use parts of this design: asynchronous replication with failover (Redis Sentinel,
+// MySQL with an orchestrator), and last write wins (Cassandra). The design loses writes. That is its
 // purpose here: each loss has an invariant that reports it and an option that prevents it.
-// It keeps one promise: no request is carried out twice.
+// It guarantees one thing: no request is carried out twice.
 // With all options on, the design is close to Raft, but it still lacks terms that
 // every node remembers, votes only for complete logs, and log matching.
 //

@@ -22,23 +22,23 @@ var lieTable = []consensus.LieInfo{
 // claimedTakeoverOffset is what the lie ClaimTerm adds to the number of a takeover.
 const claimedTakeoverOffset = 1000
 
-// lie returns what a liar sends instead of a message; see consensus.Algorithm.
-func lie(how consensus.Lie, m consensus.Message) []consensus.Message {
-	body, ok := decode(m.Data)
+// falsifyMessage returns what a lying node sends instead of a message; see consensus.Algorithm.
+func falsifyMessage(lie consensus.Lie, m consensus.Message) []consensus.Message {
+	body, ok := decodeBody(m.Data)
 	switch {
 	case !ok:
 		return nil
-	case how == consensus.TwoFaced && m.Kind == KindCopy && len(body.entries) > 0:
+	case lie == consensus.TwoFaced && m.Kind == KindCopy && len(body.entries) > 0:
 		for i := range body.entries {
 			if e := &body.entries[i]; e.Client.IsClient() {
 				e.Command = consensus.Forge(e.Command)
 			}
 		}
-		m.Data = body.append(nil)
-	case how == consensus.VoteAll && m.Kind == KindAskReply && m.Flags&consensus.FlagNo != 0:
+		m.Data = body.appendTo(nil)
+	case lie == consensus.VoteAll && m.Kind == KindAskReply && m.Flags&consensus.FlagNo != 0:
 		m, _ = invertReply(m)
-	case how == consensus.ClaimTerm && m.Kind == KindCopy:
-		m.Term = max(m.Term, m.Term+claimedTakeoverOffset*termNodes) // max keeps the term if the sum overflows
+	case lie == consensus.ClaimTerm && m.Kind == KindCopy:
+		m.Term = max(m.Term, m.Term+claimedTakeoverOffset*termBase) // max keeps the term if the sum overflows
 	default:
 		return nil
 	}

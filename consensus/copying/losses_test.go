@@ -28,7 +28,7 @@ func run(t *testing.T, seed uint64, faults fault, options map[string]int64, off 
 	t.Helper()
 	r, p := consensus.Rand(seed), copying.Algorithm().Protocol
 	s := scenario.Defaults()
-	s.Engine, s.Seed, s.Nodes, s.Clients, s.Off = p.Name, r.Uint64(), 3, 2, off
+	s.Engine, s.Seed, s.Nodes, s.Clients, s.RulesOff = p.Name, r.Uint64(), 3, 2, off
 	s.Dials[scenario.Pace], s.Dials[scenario.Patience] = 50_000, int64(200*ms)
 	s.Dials[scenario.LossRate], s.Dials[scenario.Copies] = r.Below(20_000), r.Below(20_000)
 	machines := registry.Known().Machines
@@ -72,7 +72,7 @@ func run(t *testing.T, seed uint64, faults fault, options map[string]int64, off 
 	for id := consensus.NodeID(1); int(id) <= s.Nodes; id++ {
 		n := fold.Node(id)
 		if have, up := w.Inspect(id); up && !n.Writing && (n.Role != have.Role || n.Term != have.Term || n.Leader != have.Leader ||
-			n.Commit != have.Commit || n.Applied != have.Applied || int(n.Last()) != len(have.Entries)) {
+			n.Commit != have.Commit || n.Applied != have.Applied || int(n.LastIndex()) != len(have.Entries)) {
 			t.Errorf("seed %d: the trace says of %v: %+v, and it shows %+v", seed, id, n, have)
 		}
 	}

@@ -7,50 +7,50 @@ func (n *Node) handleRequest(request *consensus.Request, out *consensus.Effects)
 	reply := consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: n.id}
 	switch {
 	case !request.Valid():
-		n.fire(out, ruleMalformed, ignoredInvalid, request.Client)
+		n.fireRule(out, ruleIgnore, ignoredInvalid, request.Client)
 	case n.role != Primary:
 		outcome := redirectPrimary
 		if n.leader == consensus.None {
 			outcome = redirectNobody
 		}
-		n.fire(out, ruleRedirect, outcome, request.Client, request.Seq, uint32(n.leader))
+		n.fireRule(out, ruleRedirect, outcome, request.Client, request.Seq, uint32(n.leader))
 		reply.Status, reply.Leader = consensus.StatusNotLeader, n.leader
 		out.Answer(reply, nil)
 	case n.isRead(request.Command):
-		n.fire(out, ruleRead, 0, request.Client, request.Seq)
+		n.fireRule(out, ruleRead, onlyOutcome, request.Client, request.Seq)
 		out.Answer(reply, n.machine.Apply(request.Command))
-	case !n.off.Has(ruleOnce) && n.answerRepeated(request, out):
-	case len(n.pending) >= pendingMax || n.lastIndex() >= LogMax:
-		n.fire(out, ruleBusy, 0, request.Client, request.Seq)
+	case !n.rulesOff.Has(ruleAtMostOnce) && n.answerRepeated(request, out): // nothing is left to do
+	case len(n.pendingRequests) >= pendingRequestsMax || n.lastIndex() >= LogMax:
+		n.fireRule(out, ruleBusy, onlyOutcome, request.Client, request.Seq)
 		reply.Status = consensus.StatusBusy
 		out.Answer(reply, nil)
 	default:
-		n.pending = append(n.pending, pendingRequest{n.lastIndex() + 1, request.Seq, request.Client})
-		n.write(request, out)
+		n.pendingRequests = append(n.pendingRequests, pendingRequest{n.lastIndex() + 1, request.Seq, request.Client})
+		n.appendAndSend(request, out)
 	}
 }
 
-// write appends a command to the log and sends it to all backups.
-func (n *Node) write(request *consensus.Request, out *consensus.Effects) {
+// appendAndSend appends a command to the log and sends it to all backups.
+func (n *Node) appendAndSend(request *consensus.Request, out *consensus.Effects) {
 	n.addEntry(out, consensus.Entry{Term: n.takeover, Client: request.Client, Seq: request.Seq, Command: request.Command})
-	n.fire(out, ruleWrite, 0, request.Client, uint32(n.lastIndex()), request.Seq)
+	n.fireRule(out, ruleWrite, onlyOutcome, request.Client, uint32(n.lastIndex()), request.Seq)
 	for _, peer := range n.peers {
 		n.sendEntries(peer, n.progress[peer].next, out)
 	}
-	n.applyCopied(out)
+	n.applyCopiedEntries(out)
 }
 
 // isRead reports whether a command changes nothing. The primary answers it from its own state.
 func (n *Node) isRead(command []byte) bool {
-	if n.info == nil {
+	if n.machineInfo == nil {
 		return false
 	}
-	c := n.info.Command(string(command))
-	return c != nil && c.Reads
+	c := n.machineInfo.Command(string(command))
+	return c != nil && c.ReadOnly
 }
 
-// answerRepeated handles a request that is in the log already, and reports whether it is. The answer still waits for
-// enough copies, because an earlier primary may have written the entry without them.
+// answerRepeated handles a request that is in the log already. It returns false for any other request. The answer
+// still waits for enough copies, because an earlier primary may have written the entry without them.
 func (n *Node) answerRepeated(request *consensus.Request, out *consensus.Effects) bool {
 	i := n.lastIndex()
 	for i > 0 && (n.log[i-1].Client != request.Client || n.log[i-1].Seq > request.Seq) {
@@ -59,29 +59,28 @@ func (n *Node) answerRepeated(request *consensus.Request, out *consensus.Effects
 	if i == 0 || n.log[i-1].Seq < request.Seq {
 		return false
 	}
-	if i > n.applied || n.countCopies(i) < n.opt.copies {
-		n.fire(out, ruleOnce, onceWaits, request.Client, request.Seq)
+	if i > n.lastApplied || n.countCopies(i) < n.opt.copiesNeeded {
+		n.fireRule(out, ruleAtMostOnce, onceWaits, request.Client, request.Seq)
 		return true
 	}
-	n.fire(out, ruleOnce, onceRepeated, request.Client, request.Seq)
+	n.fireRule(out, ruleAtMostOnce, onceRepeated, request.Client, request.Seq)
 	result, _ := n.sessions.Apply(n.machine, *request)
 	out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: n.id}, result)
 	return true
 }
 
-// sendEntries sends a backup the entries from index i on, as many as fit; without entries it is a
-// heartbeat.
+// sendEntries sends a backup the entries from index i on, as many as fit. A message without entries is a heartbeat.
 func (n *Node) sendEntries(peer consensus.NodeID, i consensus.Index, out *consensus.Effects) {
-	body := messageBody{index: i, last: n.lastIndex(), sent: n.now, watermark: n.watermark}
-	for size := 0; i <= n.lastIndex() && size < batchBytes; i++ {
-		size += len(n.log[i-1].Command) + entryOverhead
+	body := messageBody{index: i, primaryLastIndex: n.lastIndex(), sentAt: n.now, watermark: n.watermark}
+	for size := 0; i <= n.lastIndex() && size < batchBytesMax; i++ {
+		size += len(n.log[i-1].Command) + entryOverheadBytes
 		body.entries = append(body.entries, n.log[i-1])
 	}
 	m := consensus.Message{From: n.id, To: peer, Kind: KindCopy, Term: n.takeover}
 	if len(body.entries) > 0 {
 		m.Flags = consensus.FlagPayload
 	}
-	out.Send(m, body.append(out.Buffer()))
+	out.Send(m, body.appendTo(out.Buffer()))
 	n.setProgress(peer, i, n.progress[peer].match, out)
 }
 
@@ -95,13 +94,13 @@ func (n *Node) setProgress(peer consensus.NodeID, next, match consensus.Index, o
 // sendHeartbeats sends each backup the entries that it has not confirmed. A primary that has lost its quorum steps down
 // instead.
 func (n *Node) sendHeartbeats(out *consensus.Effects) {
-	if n.opt.votes > 1 && !n.hasQuorum() {
-		n.fire(out, ruleAsk, askLost, consensus.None, uint32(n.opt.votes))
+	if n.opt.votesNeeded > 1 && !n.hasQuorum() {
+		n.fireRule(out, ruleAsk, askQuorumLost, consensus.None, uint32(n.opt.votesNeeded))
 		n.stepDown(consensus.None, out)
 		return
 	}
-	out.Set(HeartbeatTimer, n.opt.heartbeat)
-	n.fire(out, ruleCopy, copySent, consensus.None)
+	out.SetTimer(HeartbeatTimer, n.opt.heartbeatInterval)
+	n.fireRule(out, ruleCopy, copySent, consensus.None)
 	for _, peer := range n.peers {
 		n.sendEntries(peer, n.progress[peer].match+1, out)
 	}
@@ -110,12 +109,12 @@ func (n *Node) sendHeartbeats(out *consensus.Effects) {
 // handleCopyReply handles a backup's reply to a copy.
 func (n *Node) handleCopyReply(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if n.role != Primary || m.Term != n.takeover || body.index > n.lastIndex() {
-		n.fire(out, ruleMalformed, ignoredLate, m.From)
+		n.fireRule(out, ruleIgnore, ignoredLate, m.From)
 		return
 	}
 	p := &n.progress[m.From]
-	if body.sent <= n.now {
-		p.lastContact = max(p.lastContact, body.sent)
+	if body.sentAt <= n.now {
+		p.lastContact = max(p.lastContact, body.sentAt)
 	}
 	next := p.next
 	if m.Flags&consensus.FlagNo != 0 {
@@ -125,14 +124,14 @@ func (n *Node) handleCopyReply(m *consensus.Message, body *messageBody, out *con
 	if p.next <= n.lastIndex() {
 		n.sendEntries(m.From, p.next, out)
 	}
-	n.applyCopied(out)
+	n.applyCopiedEntries(out)
 }
 
-// applyCopied applies and answers the entries that have enough copies. The primary counts itself.
-func (n *Node) applyCopied(out *consensus.Effects) {
-	for n.role == Primary && n.applied < n.lastIndex() && n.countCopies(n.applied+1) >= n.opt.copies {
-		n.applyTo(n.applied+1, out)
-		n.raiseWatermark(n.applied, out)
+// applyCopiedEntries applies and answers the entries that have enough copies. The primary counts itself.
+func (n *Node) applyCopiedEntries(out *consensus.Effects) {
+	for n.role == Primary && n.lastApplied < n.lastIndex() && n.countCopies(n.lastApplied+1) >= n.opt.copiesNeeded {
+		n.applyUpTo(n.lastApplied+1, out)
+		n.raiseWatermark(n.lastApplied, out)
 	}
 }
 
@@ -147,12 +146,12 @@ func (n *Node) countCopies(i consensus.Index) int {
 	return copies
 }
 
-// answer sends a client the result of its request.
-func (n *Node) answer(pending pendingRequest, result []byte, out *consensus.Effects) {
+// answerClient sends a client the result of its request.
+func (n *Node) answerClient(pending pendingRequest, result []byte, out *consensus.Effects) {
 	outcome := answerAlone
-	if n.opt.copies > 1 {
-		outcome = answerCopies
+	if n.opt.copiesNeeded > 1 {
+		outcome = answerWithCopies
 	}
-	n.fire(out, ruleAnswer, outcome, pending.client, uint32(pending.index), pending.seq, uint32(n.opt.copies))
+	n.fireRule(out, ruleAnswer, outcome, pending.client, uint32(pending.index), pending.seq, uint32(n.opt.copiesNeeded))
 	out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: n.id}, result)
 }

@@ -10,26 +10,29 @@ const (
 	ruleCopy
 	ruleTakeover
 	ruleAsk
-	ruleLater
+	ruleLaterWins
 	ruleDiscard
 	ruleRead
-	ruleOnce
+	ruleAtMostOnce
 	ruleRedirect
 	ruleBusy
-	ruleMalformed
-	ruleTime
+	ruleIgnore
+	ruleTimeThroughLog
 	ruleWatermark
 	ruleEnd
 )
 
-// The outcomes of the rules, as positions in Rule.Sentences.
+// onlyOutcome is the outcome of a rule that has a single sentence.
+const onlyOutcome uint8 = 0
+
+// The outcomes of the other rules, as positions in Rule.Sentences.
 const ( // of ruleRestart
 	restartEmpty uint8 = iota
-	restartFull
+	restartWithData
 )
 const ( // of ruleAnswer
 	answerAlone uint8 = iota
-	answerCopies
+	answerWithCopies
 )
 const ( // of ruleCopy
 	copySent uint8 = iota
@@ -46,17 +49,17 @@ const ( // of ruleAsk
 	askGranted
 	askDenied
 	askWon
-	askLost
-	askEarly
+	askQuorumLost
+	askTooEarly
 )
-const ( // of ruleLater
+const ( // of ruleLaterWins
 	laterYields uint8 = iota
 	laterIgnored
 )
-const ( // of ruleOnce
+const ( // of ruleAtMostOnce
 	onceRepeated uint8 = iota
 	onceWaits
-	onceOff
+	onceRuleOff
 )
 const ( // of ruleDiscard
 	discardOne uint8 = iota
@@ -67,7 +70,7 @@ const ( // of ruleRedirect
 	redirectNobody
 	redirectDeposed
 )
-const ( // of ruleMalformed
+const ( // of ruleIgnore
 	ignoredInvalid uint8 = iota
 	ignoredLate
 )
@@ -85,8 +88,8 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		ID: "copying.restart", Title: "Restart as a backup", Source: "Redis Sentinel documentation: a primary that returns becomes a replica",
 		Description: "A node starts as a backup with the log from its disk. It remembers which takeover it followed.",
 		Sentences: []string{
-			restartEmpty: "{node} starts as a backup, with an empty disk.",
-			restartFull:  "{node} restarts as a backup, with everything that is on its disk. It followed takeover {term}.",
+			restartEmpty:    "{node} starts as a backup, with an empty disk.",
+			restartWithData: "{node} restarts as a backup, with everything that is on its disk. It followed takeover {term}.",
 		},
 	},
 	ruleWrite - 1: {
@@ -99,8 +102,8 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "The primary answers as soon as it has written itself. The option “copies” makes it wait for backups. With all of them no crash loses a write, but a single dead backup then stops all writes.",
 		Protects:    durability,
 		Sentences: []string{
-			answerAlone:  "{node} answers request {b} of {peer}. It does not know whether any backup has the write.",
-			answerCopies: "{node} answers request {b} of {peer}: {c} nodes have the write.",
+			answerAlone:      "{node} answers request {b} of {peer}. It does not know whether any backup has the write.",
+			answerWithCopies: "{node} answers request {b} of {peer}: {c} nodes have the write.",
 		},
 	},
 	ruleCopy - 1: {
@@ -111,7 +114,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			copyOne:  "{node} copies entry {a} from {peer}.",
 			copyMany: "{node} copies the entries {a} to {b} from {peer}.",
 			copyGap:  "{node} asks {peer} for everything from index {a} on.",
-		}, Quiet: 1 << copySent,
+		}, QuietOutcomes: 1 << copySent,
 	},
 	ruleTakeover - 1: {
 		ID: "copying.takeover", Title: "Replace a silent primary", Source: "automatic failover, as in MySQL with an orchestrator",
@@ -127,22 +130,22 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "With the option “votes”, a backup takes over only if so many nodes agree that the primary is silent, and a primary that reaches fewer steps down. A majority prevents two primaries. The cost: a minority serves nobody. The nodes do not compare their logs, so the new primary may lack writes. Raft's servers do, and that is the difference.",
 		Protects:    onePrimary,
 		Sentences: []string{
-			askSent:    "{node} has heard no primary for a while. It needs {a} nodes that agree before it takes over.",
-			askGranted: "{node} has heard no primary either and agrees that {peer} takes over.",
-			askDenied:  "{node} does not agree that {peer} takes over: it is or has heard a primary, or another node wants to take over.",
-			askWon:     "{node} takes over: {a} nodes agree. Nobody asked whether its log is complete.",
-			askLost:    "{node} stops being the primary: fewer than {a} nodes still follow it.",
-			askEarly:   "{node} does not ask to take over: it has heard the primary, or agreed to a takeover, too recently.",
+			askSent:       "{node} has heard no primary for a while. It needs {a} nodes that agree before it takes over.",
+			askGranted:    "{node} has heard no primary either and agrees that {peer} takes over.",
+			askDenied:     "{node} does not agree that {peer} takes over: it is or has heard a primary, or another node wants to take over.",
+			askWon:        "{node} takes over: {a} nodes agree. Nobody asked whether its log is complete.",
+			askQuorumLost: "{node} stops being the primary: fewer than {a} nodes still follow it.",
+			askTooEarly:   "{node} does not ask to take over: it has heard the primary, or agreed to a takeover, too recently.",
 		},
 	},
-	ruleLater - 1: {
+	ruleLaterWins - 1: {
 		ID: "copying.later-clock", Title: "The later takeover wins", Source: "last write wins, as in Apache Cassandra; here for the whole log",
 		Description: "When two primaries meet, the one with the later takeover stays. “Later” is what their wall clocks say. The option “count” numbers the takeovers instead. That number is Raft's term.",
 		Protects:    newestWins,
 		Sentences: []string{
 			laterYields:  "{node} gives way to {peer}: takeover {a:term} is later than its own, {term}.",
 			laterIgnored: "{node} ignores {peer}: takeover {a:term} is earlier than {term}, which it follows.",
-		}, Quiet: 1 << laterIgnored,
+		}, QuietOutcomes: 1 << laterIgnored,
 	},
 	ruleDiscard - 1: {
 		ID: "copying.discard", Title: "Remove what the primary lacks", Source: "Redis documentation, Replication: a full resynchronization deletes the replica's data",
@@ -158,17 +161,17 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "The primary answers reads from its own state. A primary that was replaced without knowing it gives old answers.",
 		Sentences:   []string{"{node} answers read {a} of {peer} from its own state."},
 	},
-	ruleOnce - 1: {
+	ruleAtMostOnce - 1: {
 		ID: "copying.once", Title: "Carry out each request once", Source: "Birrell and Nelson, Implementing Remote Procedure Calls, 1984",
 		Description: "A request that a client sends again is not carried out again. Only its answer is repeated.",
 		Protects:    atMostOnce, Switchable: true,
-		Without: "A request that is sent twice is carried out twice.",
+		WhenOff: "A request that is sent twice is carried out twice.",
 		Sentences: []string{
 			onceRepeated: "{node} has carried out request {a} of {peer} before and only repeats the answer.",
 			onceWaits:    "{node} has request {a} of {peer} already and answers when enough nodes have it.",
-			onceOff:      "{node} carries out request {a} of {peer} again, at index {b}: the rule against this is off.",
+			onceRuleOff:  "{node} carries out request {a} of {peer} again, at index {b}: the rule against this is off.",
 		},
-		Missing: 1 << onceOff,
+		DecisiveOutcomes: 1 << onceRuleOff,
 	},
 	ruleRedirect - 1: {
 		ID: "copying.redirect", Title: "Send clients to the primary", Source: "common practice",
@@ -184,19 +187,19 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "The primary refuses requests when too many wait for copies.",
 		Sentences:   []string{"{node} is busy and refuses request {a} of {peer}."},
 	},
-	ruleTime - 1: consensus.TimeRule("copying.time-through-log"),
+	ruleTimeThroughLog - 1: consensus.TimeRule("copying.time-through-log"),
 	ruleWatermark - 1: {
 		ID: "copying.watermark", Title: "Truncate to the high watermark", Source: "Apache Kafka, KIP-101", Option: "truncate-to-watermark",
 		Description: "The high watermark is the index up to which the log has enough copies. A backup learns it from the primary's next message, so its own is behind. A node that restarts removes all entries above it, even acknowledged ones.",
 		Protects:    durability,
 		Sentences:   []string{"{node} truncates its log to its high watermark, index {a}. Before the crash, it had the log up to index {b}."},
 	},
-	ruleMalformed - 1: {
+	ruleIgnore - 1: {
 		ID: "copying.ignore", Title: "Ignore invalid and late messages", Source: "common practice",
 		Description: "A node ignores invalid messages, and replies that come too late.",
 		Sentences: []string{
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
 			ignoredLate:    "{node} ignores a reply from {peer} that belongs to another takeover.",
-		}, Quiet: 1 << ignoredLate,
+		}, QuietOutcomes: 1 << ignoredLate,
 	},
 }

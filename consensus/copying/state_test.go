@@ -137,7 +137,7 @@ func TestAnEarlyTimerStartsNoVote(t *testing.T) {
 func TestEachLieChangesOnlyItsOwnPartOfACopy(t *testing.T) {
 	c := ledByN1(t, nil)
 	c.write(1, 1, 1)
-	honest, lie := c.inFlight[0], copying.Algorithm().Lie
+	honest, lie := c.inFlight[0], copying.Algorithm().ApplyLie
 	if got := lie(consensus.VoteAll, honest); got != nil {
 		t.Errorf("a node that says yes to everybody sends %v", got)
 	}

@@ -2,87 +2,88 @@ package copying
 
 import "parley/consensus"
 
-// A Term is the name of a takeover: its number or time, and the node.
+// A Term is the name of a takeover: number*termBase + the ID of the node. The number is a time or a counter.
 
 const (
-	termNodes = 128       // Protocol.TermBase
-	roundMax  = 1<<25 - 1 // the highest round that fits into a Term
-	// tick is the unit of the wall clock in the name of a takeover.
-	tick = 100 * consensus.Millisecond
+	termBase          = 128       // Protocol.TermBase
+	takeoverNumberMax = 1<<25 - 1 // the highest number that fits into a Term
+	// takeoverClockUnit is the unit of the wall clock in the name of a takeover.
+	takeoverClockUnit = 100 * consensus.Millisecond
 )
 
-// owner returns the node that has made a takeover.
-func owner(t consensus.Term) consensus.NodeID { return consensus.NodeID(t % termNodes) }
+// takeoverOwner returns the node that has made a takeover.
+func takeoverOwner(t consensus.Term) consensus.NodeID { return consensus.NodeID(t % termBase) }
 
-// takeoverName returns the name of a takeover that begins now. A name from the wall clock can be lower than the one
+// newTakeoverName returns the name of a takeover that begins now. A name from the wall clock can be lower than the one
 // before. A counted name is always higher, like Raft's term.
-func (n *Node) takeoverName() consensus.Term {
-	round := min(max(int64(n.now/tick), 1), roundMax)
-	if n.opt.count {
-		round = min(int64(n.takeover/termNodes)+1, roundMax)
+func (n *Node) newTakeoverName() consensus.Term {
+	number := min(max(int64(n.now/takeoverClockUnit), 1), takeoverNumberMax)
+	if n.opt.countsTakeovers {
+		number = min(int64(n.takeover/termBase)+1, takeoverNumberMax)
 	}
-	return consensus.Term(round)*termNodes + consensus.Term(n.id)
+	return consensus.Term(number)*termBase + consensus.Term(n.id)
 }
 
 // resetTakeoverTimer restarts the takeover timer. Its length is random, so that two backups rarely take over
 // together.
 func (n *Node) resetTakeoverTimer(out *consensus.Effects) {
-	out.Set(TakeoverTimer, n.opt.takeover+consensus.Duration(n.rand.Below(int64(n.opt.takeover/2)+1)))
+	out.SetTimer(TakeoverTimer, n.opt.takeoverTimeout+consensus.Duration(n.rand.Below(int64(n.opt.takeoverTimeout/2)+1)))
 }
 
-// hasTimedOut reports whether the node has heard no primary, and agreed to no takeover, for the
+// hasTimedOut reports whether the node has had no contact with a primary, and agreed to no takeover, for the
 // whole takeover timeout.
-func (n *Node) hasTimedOut() bool { return n.now-n.lastContact >= n.opt.takeover }
+func (n *Node) hasTimedOut() bool { return n.now-n.lastContact >= n.opt.takeoverTimeout }
 
-// handleTakeoverTimeout handles the end of the takeover timer.
+// handleTakeoverTimeout takes over at once if the node needs no votes. Otherwise it asks the other nodes.
 func (n *Node) handleTakeoverTimeout(out *consensus.Effects) {
-	if n.opt.votes <= 1 {
-		n.setTakeover(out, n.takeoverName())
+	if n.opt.votesNeeded <= 1 {
+		n.setTakeover(out, n.newTakeoverName())
 		outcome := takeoverReplaces
 		if n.leader == consensus.None {
 			outcome = takeoverFirst
 		}
-		n.fire(out, ruleTakeover, outcome, n.leader)
+		n.fireRule(out, ruleTakeover, outcome, n.leader)
 		n.becomePrimary(out)
 		return
 	}
 	if !n.hasTimedOut() { // the timer was made to expire early
-		n.fire(out, ruleAsk, askEarly, consensus.None)
+		n.fireRule(out, ruleAsk, askTooEarly, consensus.None)
 		n.resetTakeoverTimer(out)
 		return
 	}
 	n.resetTakeoverTimer(out)
-	n.setTakeover(out, n.takeoverName())
+	n.setTakeover(out, n.newTakeoverName())
 	n.setRole(out, Candidate)
 	n.setLeader(out, consensus.None)
 	n.setVotes(out, consensus.SetOf(n.id))
-	n.fire(out, ruleAsk, askSent, consensus.None, uint32(n.opt.votes))
+	n.fireRule(out, ruleAsk, askSent, consensus.None, uint32(n.opt.votesNeeded))
 	for _, peer := range n.peers {
-		out.Send(consensus.Message{From: n.id, To: peer, Kind: KindAsk, Term: n.takeover}, (&messageBody{sent: n.now}).append(out.Buffer()))
+		out.Send(consensus.Message{From: n.id, To: peer, Kind: KindAsk, Term: n.takeover}, (&messageBody{sentAt: n.now}).appendTo(out.Buffer()))
 	}
 }
 
-// handleAsk handles the question whether a node may take over. A node agrees if it has heard no
-// primary either. Of two candidates, the one with the earlier takeover agrees.
-// A node then agrees to no other takeover for the whole takeover timeout.
+// handleAsk handles the question whether a node may take over. The receiver agrees if it has timed out too.
+// Of two candidates, the one with the earlier takeover agrees. After that, the receiver agrees to no other takeover
+// for the whole takeover timeout.
 func (n *Node) handleAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	flags := consensus.FlagReply | consensus.FlagNo
 	outcome := askDenied
-	if n.role != Primary && n.hasTimedOut() && (n.role != Candidate || m.Term > n.takeover) {
+	isBetterCandidate := n.role == Candidate && n.takeover >= m.Term
+	if n.role != Primary && n.hasTimedOut() && !isBetterCandidate {
 		flags, outcome = consensus.FlagReply|consensus.FlagYes, askGranted
 		n.stepDown(consensus.None, out)
 		n.setTakeover(out, m.Term)
 		n.lastContact = n.now
 		n.resetTakeoverTimer(out)
 	}
-	n.fire(out, ruleAsk, outcome, m.From)
-	out.Send(consensus.Message{From: n.id, To: m.From, Kind: KindAskReply, Flags: flags, Term: m.Term}, body.append(out.Buffer()))
+	n.fireRule(out, ruleAsk, outcome, m.From)
+	out.Send(consensus.Message{From: n.id, To: m.From, Kind: KindAskReply, Flags: flags, Term: m.Term}, body.appendTo(out.Buffer()))
 }
 
 // handleAskReply handles a node's answer to the question whether this node may take over.
 func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	if n.role != Candidate || m.Term != n.takeover || body.sent > n.now {
-		n.fire(out, ruleMalformed, ignoredLate, m.From)
+	if n.role != Candidate || m.Term != n.takeover || body.sentAt > n.now {
+		n.fireRule(out, ruleIgnore, ignoredLate, m.From)
 		return
 	}
 	if m.Flags&consensus.FlagYes == 0 {
@@ -91,9 +92,9 @@ func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *cons
 	votes := n.votes
 	votes.Add(m.From)
 	n.setVotes(out, votes)
-	n.progress[m.From].lastContact = body.sent
-	if votes.Len() >= n.opt.votes && n.hasQuorum() {
-		n.fire(out, ruleAsk, askWon, consensus.None, uint32(votes.Len()))
+	n.progress[m.From].lastContact = body.sentAt
+	if votes.Len() >= n.opt.votesNeeded && n.hasQuorum() {
+		n.fireRule(out, ruleAsk, askWon, consensus.None, uint32(votes.Len()))
 		n.becomePrimary(out)
 	}
 }
@@ -103,20 +104,20 @@ func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *cons
 func (n *Node) hasQuorum() bool {
 	followers := 1
 	for _, peer := range n.peers {
-		if contact := n.progress[peer].lastContact; contact > 0 && n.now-contact < n.opt.takeover-n.opt.heartbeat {
+		if contact := n.progress[peer].lastContact; contact > 0 && n.now-contact < n.opt.takeoverTimeout-n.opt.heartbeatInterval {
 			followers++
 		}
 	}
-	return followers >= n.opt.votes
+	return followers >= n.opt.votesNeeded
 }
 
 // becomePrimary makes the node the primary. It sends heartbeats to all others, and serves clients from its own log.
 func (n *Node) becomePrimary(out *consensus.Effects) {
 	n.setLeader(out, n.id)
 	n.setRole(out, Primary)
-	out.Cancel(TakeoverTimer)
-	out.Set(HeartbeatTimer, n.opt.heartbeat)
-	n.pending = n.pending[:0]
+	out.CancelTimer(TakeoverTimer)
+	out.SetTimer(HeartbeatTimer, n.opt.heartbeatInterval)
+	n.pendingRequests = n.pendingRequests[:0]
 	for _, peer := range n.peers {
 		n.progress[peer].next, n.progress[peer].match = 0, 0
 		n.sendEntries(peer, n.lastIndex()+1, out)
@@ -128,16 +129,16 @@ func (n *Node) becomePrimary(out *consensus.Effects) {
 func (n *Node) stepDown(leader consensus.NodeID, out *consensus.Effects) {
 	n.setLeader(out, leader)
 	if n.role == Primary {
-		for _, pending := range n.pending {
-			n.fire(out, ruleRedirect, redirectDeposed, pending.client, pending.seq)
+		for _, pending := range n.pendingRequests {
+			n.fireRule(out, ruleRedirect, redirectDeposed, pending.client, pending.seq)
 			out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusNotLeader, Leader: leader}, nil)
 		}
-		n.pending = n.pending[:0]
-		out.Cancel(HeartbeatTimer)
+		n.pendingRequests = n.pendingRequests[:0]
+		out.CancelTimer(HeartbeatTimer)
 		n.lastContact = n.now
 		n.resetTakeoverTimer(out)
 	}
 	n.setRole(out, Backup)
 	n.setVotes(out, consensus.NodeSet{})
-	n.applyTo(n.lastIndex(), out)
+	n.applyUpTo(n.lastIndex(), out)
 }

@@ -2,8 +2,7 @@ package copying
 
 import "parley/consensus"
 
-// code is the pseudocode of a node.
-var code = []consensus.CodeLine{
+var pseudocode = []consensus.CodeLine{
 	{Block: "State", Text: "on disk: log[], since (the takeover that I follow)", Rules: []string{"copying.restart"}},
 	{Block: "State", Text: "with “truncate-to-watermark”: at a restart, remove what is above my high watermark", Indent: 1, Rules: []string{"copying.watermark"}},
 
@@ -24,9 +23,9 @@ var code = []consensus.CodeLine{
 	{Block: "Two primaries", Text: "it is earlier: ignore the other", Rules: []string{"copying.later-clock", "copying.ignore"}},
 }
 
-// words are this design's names for concepts of consensus. Where the name is empty, it has no
-// such thing, and the text says what follows from that.
-var words = []consensus.Word{
+// conceptWords are this design's names for the concepts of consensus. An empty Name means that the design lacks the
+// concept, and the Description then explains the consequence.
+var conceptWords = []consensus.Word{
 	{Concept: consensus.ConceptTerm, Name: "time of the takeover", Description: "A wall clock. It can be wrong, and then the older primary wins."},
 	{Concept: consensus.ConceptOwner, Description: "Nothing prevents two primaries at the same time."},
 	{Concept: consensus.ConceptLeader, Name: "primary", Description: "Whoever believes to be it."},
@@ -50,9 +49,9 @@ var words = []consensus.Word{
 }
 
 var headlines = consensus.Headlines{
-	Beginning: "There is no primary yet. The node whose timer expires first takes over.",
-	Leads:     "{node} is the primary.",
-	SeeksOne:  "No primary: {names} asks whether it may take over.",
-	SeeksMany: "No primary: {names} ask whether they may take over.",
-	Idle:      "No primary: the next node whose timer expires takes over.",
+	Beginning:      "There is no primary yet. The node whose timer expires first takes over.",
+	Leader:         "{node} is the primary.",
+	OneCandidate:   "No primary: {names} asks whether it may take over.",
+	ManyCandidates: "No primary: {names} ask whether they may take over.",
+	Idle:           "No primary: the next node whose timer expires takes over.",
 }

@@ -20,7 +20,7 @@ func BenchmarkExplore(b *testing.B) {
 		for !x.Done {
 			x.Run(1000)
 		}
-		states += x.States
+		states += x.StateCount
 	}
 	b.ReportMetric(float64(states)/b.Elapsed().Seconds(), "states/s")
 }

@@ -4,17 +4,17 @@
 // moment, also twice or never. Every timer can expire, and every node can crash. Each such event is a move, and a
 // sequence of moves is a way.
 //
-// An [Explorer] visits each state within [Bounds] once, breadth first. It finds the shortest way to a broken promise,
-// or shows that there is none. A way becomes a script, so a World plays it like every other run.
+// An [Explorer] visits each state within [Bounds] once, breadth first. It finds the shortest way to a broken
+// invariant, or shows that there is none. A way becomes a script, which a World plays like any other run.
 //
 //	explore.go      the breadth-first search
 //	needs.go        the options and operations that rules need
 //	node.go         the steps of a node without time
 //	model.go        a cluster without time, as tables
-//	fingerprint.go  which states of an engine are the same
-//	walk.go         random ways, which get much further
-//	way.go          how a way becomes shorter
-//	script.go       how a way becomes a run
+//	fingerprint.go  decides which states of an engine are equal
+//	walk.go         random ways, which go much deeper
+//	way.go          shortens a way
+//	script.go       turns a way into a script
 package explore
 
 import (
@@ -37,18 +37,18 @@ type Bounds struct {
 
 // Explorer visits all states of a small cluster, breadth first. Make one with New.
 type Explorer struct {
-	States, Moves int  // the numbers of states and moves so far; several moves can lead to the same state
-	Depth         int  // the number of moves from the beginning to the states that it expands now
-	Done          bool // a promise has broken, all states were seen, or their bound is reached
+	StateCount, MoveCount int  // so far; several moves can lead to the same state
+	Depth                 int  // the number of moves from the beginning to the states that are being expanded
+	Done                  bool // an invariant is broken, all states were visited, or Bounds.States is reached
 
-	model       *model
-	bounds      Bounds
-	states      []state
-	from        []origin // by state: how it was first reached
-	table       []uint32 // hash table with open addressing: the index of a state plus 1; 0: free
-	next        int      // the first state that is not expanded yet
-	level       int      // the first state that is deeper than Depth
-	firstBroken uint32   // the first state in which a promise is broken; 0: there is none
+	model            *model
+	bounds           Bounds
+	states           []state
+	origins          []origin // by state: how it was first reached
+	hashTable        []uint32 // open addressing: the index of a state plus 1; 0: free
+	nextToExpand     int      // an index into states
+	nextDepthStart   int      // the first state that is deeper than Depth
+	firstBrokenState uint32   // 0: no invariant is broken so far
 }
 
 // NodesMax is the largest cluster that can be explored.
@@ -56,13 +56,13 @@ const NodesMax = 5
 
 // state is a cluster at a moment.
 type state struct {
-	nodes [NodesMax]uint32 // by NodeID-1: an index into model.locals
-	watch uint32           // an index into model.watches, or brokenBit with the index of an invariant
-	sent  uint32           // all messages that were sent so far, as an index into model.sets
-	spent [4]uint8         // how much of each bound is used
+	nodeStates   [NodesMax]uint32 // by NodeID-1: an index into model.nodeStates
+	watcherIndex uint32           // an index into model.watchers, or brokenBit with the index of an invariant
+	sentSetIndex uint32           // all messages that were sent so far, as an index into model.messageSets
+	spentByBound [4]uint8
 }
 
-// The indexes of state.spent.
+// The indexes of state.spentByBound.
 const (
 	spentTimeouts = iota
 	spentRequests
@@ -73,7 +73,7 @@ const (
 // Kind is the kind of a move.
 type Kind uint8
 
-// The moves.
+// The kinds of moves.
 const (
 	Deliver Kind = iota + 1
 	Timeout
@@ -83,218 +83,227 @@ const (
 	Operate
 )
 
-// move is the compact form of a Move.
-type move struct {
+// compactMove is the compact form of a Move.
+type compactMove struct {
 	kind      Kind
 	node      consensus.NodeID
-	which     uint32 // message, timer, client, or index into model.operations
+	argument  uint32 // by kind: the message, the timer, the request, or an index into model.operations
 	stepIndex uint32 // index into model.steps
 }
 
 // origin is the state and the move by which a state was first reached.
 type origin struct {
 	state uint32
-	move  move
+	move  compactMove
 }
 
-// New returns an Explorer for a setup. The error says why there is nothing to explore.
-func New(setup scenario.Setup, b Bounds) (*Explorer, error) {
+const (
+	hashTableSizeMin    = 1 << 16 // a power of two
+	neededOperationsMin = 2       // see Bounds.Operations
+)
+
+// New returns an Explorer for a setup. It returns an error if the setup is invalid or has too many states.
+func New(setup scenario.Setup, bounds Bounds) (*Explorer, error) {
 	if setup.Nodes > NodesMax {
 		return nil, phrase.Errorf("there are too many orders of events with {1} nodes: explore at most {2}", setup.Nodes, NodesMax)
 	}
-	m, err := newModel(setup, b.Crashes > 0)
+	m, err := newModel(setup, bounds.Crashes > 0)
 	if err != nil {
 		return nil, err
 	}
-	if m.config.Algorithm.Protocol.Clocks {
+	if m.config.Algorithm.Protocol.ComparesClocks {
 		return nil, errors.New("the nodes of this algorithm compare clocks, so there is no end of states: search for a run instead")
 	}
 	if m.config.Algorithm.Protocol.IsByzantine() {
 		return nil, errors.New("the nodes of this algorithm tell each other everything, so there are too many states: search for a run instead")
 	}
-	if len(setup.Off) > 0 && len(m.operationKinds) > 0 {
-		b.Operations = max(b.Operations, 2)
+	if len(setup.RulesOff) > 0 && len(m.operationKinds) > 0 {
+		bounds.Operations = max(bounds.Operations, neededOperationsMin)
 	}
-	x := &Explorer{model: m, bounds: b, table: make([]uint32, 1<<16)}
+	x := &Explorer{model: m, bounds: bounds, hashTable: make([]uint32, hashTableSizeMin)}
 	var first state
 	for i := range setup.Nodes {
 		stepIndex := m.startStep(consensus.NodeID(i+1), setup.Disks[consensus.NodeID(i+1)])
-		first.nodes[i] = m.steps[stepIndex].to
-		first.sent = m.nextSet(first.sent, stepIndex)
-		first.watch = m.nextWatch(first.watch, stepIndex)
+		first.nodeStates[i] = m.steps[stepIndex].nextNodeState
+		first.sentSetIndex = m.nextMessageSet(first.sentSetIndex, stepIndex)
+		first.watcherIndex = m.nextWatcher(first.watcherIndex, stepIndex)
 	}
-	x.add(first, origin{})
-	x.level = 1
+	x.addState(first, origin{})
+	x.nextDepthStart = 1
 	return x, nil
 }
 
-// add adds a state, unless it is known or there are too many.
-func (x *Explorer) add(s state, from origin) {
-	if x.States == x.bounds.States {
+// addState adds a state, unless it is known or there are too many.
+func (x *Explorer) addState(s state, from origin) {
+	if x.StateCount == x.bounds.States {
 		return
 	}
-	if 2*len(x.states) >= len(x.table) {
-		x.table = make([]uint32, 2*len(x.table))
+	if 2*len(x.states) >= len(x.hashTable) {
+		x.hashTable = make([]uint32, 2*len(x.hashTable))
 		for i := range x.states {
-			x.table[x.tableIndex(&x.states[i])] = uint32(i + 1)
+			x.hashTable[x.tableIndex(&x.states[i])] = uint32(i + 1)
 		}
 	}
-	at := x.tableIndex(&s)
-	if x.table[at] != 0 {
+	slot := x.tableIndex(&s)
+	if x.hashTable[slot] != 0 {
 		return
 	}
 	x.states = append(x.states, s)
-	x.from = append(x.from, from)
-	x.States++
-	x.table[at] = uint32(x.States)
-	if s.watch&brokenBit != 0 && x.firstBroken == 0 {
-		x.firstBroken, x.Done = uint32(x.States-1), true
+	x.origins = append(x.origins, from)
+	x.StateCount++
+	x.hashTable[slot] = uint32(x.StateCount)
+	if s.watcherIndex&brokenBit != 0 && x.firstBrokenState == 0 {
+		x.firstBrokenState, x.Done = uint32(x.StateCount-1), true
 	}
 }
 
 // tableIndex returns the index of a state in the table, or the free index where it belongs.
 func (x *Explorer) tableIndex(s *state) int {
-	h := uint64(s.watch)<<32 | uint64(s.sent)
-	for i := range s.nodes {
-		h = consensus.Mix(h + uint64(s.nodes[i]))
+	h := uint64(s.watcherIndex)<<32 | uint64(s.sentSetIndex)
+	for i := range s.nodeStates {
+		h = consensus.Mix(h + uint64(s.nodeStates[i]))
 	}
-	at := int(h) & (len(x.table) - 1)
-	for x.table[at] != 0 && x.states[x.table[at]-1] != *s {
-		at = (at + 1) & (len(x.table) - 1)
+	slot := int(h) & (len(x.hashTable) - 1)
+	for x.hashTable[slot] != 0 && x.states[x.hashTable[slot]-1] != *s {
+		slot = (slot + 1) & (len(x.hashTable) - 1)
 	}
-	return at
+	return slot
 }
 
-// Run expands count more states, or fewer if the search ends.
-func (x *Explorer) Run(count int) {
-	for ; count > 0 && !x.Done; count-- {
-		if x.next == len(x.states) || x.States >= x.bounds.States {
+// Run expands stateCount more states, or fewer if the search ends.
+func (x *Explorer) Run(stateCount int) {
+	for ; stateCount > 0 && !x.Done; stateCount-- {
+		if x.nextToExpand == len(x.states) || x.StateCount >= x.bounds.States {
 			x.Done = true
 			return
 		}
-		if x.next == x.level {
+		if x.nextToExpand == x.nextDepthStart {
 			x.Depth++
-			x.level = len(x.states)
+			x.nextDepthStart = len(x.states)
 		}
-		x.expand(uint32(x.next))
-		x.next++
+		x.expand(uint32(x.nextToExpand))
+		x.nextToExpand++
 	}
 }
 
-// All reports whether every state within the bounds was seen.
-func (x *Explorer) All() bool {
-	return x.Done && x.firstBroken == 0 && x.next == len(x.states) && x.States < x.bounds.States
+// VisitedAll reports whether the search has visited every state within the bounds.
+func (x *Explorer) VisitedAll() bool {
+	return x.Done && x.firstBrokenState == 0 && x.nextToExpand == len(x.states) && x.StateCount < x.bounds.States
 }
 
-// expand does all moves that are possible in a state.
-func (x *Explorer) expand(at uint32) {
-	m, s := x.model, x.states[at]
+// expand tries all moves that are possible in a state.
+func (x *Explorer) expand(stateIndex uint32) {
+	const noBound, noCost, unitCost = 0, 0, 1
+	m, s := x.model, x.states[stateIndex]
 	for i := range m.config.Setup.Nodes {
-		n := s.nodes[i]
-		l := &m.locals[n]
-		id := l.id
-		if l.engine == nil {
-			x.tryMove(at, spentCrashes, 0, move{Restart, id, 0, m.inputStep(n, input{kind: Restart})})
+		nodeIndex := s.nodeStates[i]
+		current := &m.nodeStates[nodeIndex]
+		id := current.id
+		if current.engine == nil {
+			x.tryMove(stateIndex, spentCrashes, noCost, compactMove{Restart, id, 0, m.inputStep(nodeIndex, input{kind: Restart})})
 			continue
 		}
-		timers := l.timers
-		for _, msg := range m.sets[s.sent] {
+		timers := current.runningTimers
+		for _, msg := range m.messageSets[s.sentSetIndex] {
 			if m.messages[msg].To == id {
-				x.tryMove(at, 0, 0, move{Deliver, id, msg, m.deliverStep(n, msg)})
+				x.tryMove(stateIndex, noBound, noCost, compactMove{Deliver, id, msg, m.deliverStep(nodeIndex, msg)})
 			}
 		}
-		if int(s.spent[spentTimeouts]) < x.bounds.Timeouts {
+		if int(s.spentByBound[spentTimeouts]) < x.bounds.Timeouts {
 			for t := range uint8(consensus.TimersMax) {
 				if timers>>t&1 == 1 {
-					x.tryMove(at, spentTimeouts, 1, move{Timeout, id, uint32(t), m.inputStep(n, input{Timeout, t})})
+					timeout := compactMove{Timeout, id, uint32(t), m.inputStep(nodeIndex, input{Timeout, t})}
+					x.tryMove(stateIndex, spentTimeouts, unitCost, timeout)
 				}
 			}
 		}
-		if c := s.spent[spentRequests]; int(c) < x.bounds.Requests {
-			x.tryMove(at, spentRequests, 1, move{Request, id, uint32(c), m.inputStep(n, input{Request, c})})
+		if request := s.spentByBound[spentRequests]; int(request) < x.bounds.Requests {
+			arrival := compactMove{Request, id, uint32(request), m.inputStep(nodeIndex, input{Request, request})}
+			x.tryMove(stateIndex, spentRequests, unitCost, arrival)
 		}
-		if int(s.spent[spentCrashes]) < x.bounds.Crashes {
-			x.tryMove(at, spentCrashes, 1, move{Crash, id, 0, m.inputStep(n, input{kind: Crash})})
+		if int(s.spentByBound[spentCrashes]) < x.bounds.Crashes {
+			x.tryMove(stateIndex, spentCrashes, unitCost, compactMove{Crash, id, 0, m.inputStep(nodeIndex, input{kind: Crash})})
 		}
-		if int(s.spent[spentOperations]) < x.bounds.Operations {
-			for _, o := range m.acceptedOperations(n) {
-				x.tryMove(at, spentOperations, 1, move{Operate, id, uint32(o), m.inputStep(n, input{Operate, o})})
+		if int(s.spentByBound[spentOperations]) < x.bounds.Operations {
+			for _, o := range m.acceptedOperations(nodeIndex) {
+				operate := compactMove{Operate, id, uint32(o), m.inputStep(nodeIndex, input{Operate, o})}
+				x.tryMove(stateIndex, spentOperations, unitCost, operate)
 			}
 		}
 	}
 }
 
-// tryMove adds the state after a move. The move adds cost to state.spent[bound]. A move that changes nothing at the
-// node and sends nothing new is skipped.
-func (x *Explorer) tryMove(at uint32, bound, cost uint8, v move) {
-	m, s := x.model, x.states[at]
-	to, sent := m.steps[v.stepIndex].to, m.nextSet(s.sent, v.stepIndex)
-	if to == s.nodes[v.node-1] && sent == s.sent {
+// tryMove adds the state after a move. The move adds cost to state.spentByBound[bound]. A move that changes nothing
+// at the node and sends nothing new is skipped.
+func (x *Explorer) tryMove(stateIndex uint32, bound, cost uint8, move compactMove) {
+	m, s := x.model, x.states[stateIndex]
+	nodeAfter, sent := m.steps[move.stepIndex].nextNodeState, m.nextMessageSet(s.sentSetIndex, move.stepIndex)
+	if nodeAfter == s.nodeStates[move.node-1] && sent == s.sentSetIndex {
 		return
 	}
-	x.Moves++
-	s.nodes[v.node-1], s.sent, s.watch = to, sent, m.nextWatch(s.watch, v.stepIndex)
-	s.spent[bound] += cost
-	x.add(s, origin{at, v})
+	x.MoveCount++
+	s.nodeStates[move.node-1], s.sentSetIndex, s.watcherIndex = nodeAfter, sent, m.nextWatcher(s.watcherIndex, move.stepIndex)
+	s.spentByBound[bound] += cost
+	x.addState(s, origin{stateIndex, move})
 }
 
-// Counterexample is a shortest way to a broken promise.
+// Counterexample is a shortest way to a broken invariant.
 type Counterexample struct {
 	Invariant string // its ID
-	Moves     int
+	MoveCount int
 	Script    scenario.Script // a run that takes this way
 }
 
-// Counterexample returns the way on which a promise has broken, or nil if none has. The error says why that way cannot
-// be written as a script.
+// Counterexample returns the way to a broken invariant, or nil if none was found. It returns an error if that way
+// cannot be written as a script.
 func (x *Explorer) Counterexample() (*Counterexample, error) {
-	if x.firstBroken == 0 {
+	if x.firstBrokenState == 0 {
 		return nil, nil
 	}
-	way := x.way(x.firstBroken)
-	script, err := x.script(way)
-	invariant := x.model.config.Algorithm.Protocol.Invariants[x.states[x.firstBroken].watch&^brokenBit]
+	way := x.wayTo(x.firstBrokenState)
+	script, err := x.scriptOfWay(way)
+	invariant := x.model.config.Algorithm.Protocol.Invariants[x.states[x.firstBrokenState].watcherIndex&^brokenBit]
 	return &Counterexample{invariant.ID, len(way), script}, err
 }
 
-// way returns the moves from the beginning to a state.
-func (x *Explorer) way(to uint32) (moves []move) {
-	for ; to != 0; to = x.from[to].state {
-		moves = append(moves, x.from[to].move)
+// wayTo returns the moves from the beginning to a state.
+func (x *Explorer) wayTo(stateIndex uint32) (moves []compactMove) {
+	for ; stateIndex != 0; stateIndex = x.origins[stateIndex].state {
+		moves = append(moves, x.origins[stateIndex].move)
 	}
 	slices.Reverse(moves)
 	return moves
 }
 
-// script returns the run of a way.
-func (x *Explorer) script(way []move) (scenario.Script, error) {
+// scriptOfWay returns a script that makes a World take these moves.
+func (x *Explorer) scriptOfWay(way []compactMove) (scenario.Script, error) {
 	m := x.model
 	var sent []uint32
 	var deliveries []int // how often each message has arrived
 	moves := make([]Move, len(way))
-	for i, v := range way {
-		w := &moves[i]
-		w.Kind, w.Node = v.kind, v.node
-		switch v.kind {
+	for i, compact := range way {
+		full := &moves[i]
+		full.Kind, full.Node = compact.kind, compact.node
+		switch compact.kind {
 		case Deliver:
-			w.Message = -1 // Of equal messages, deliver the one that has arrived least often.
+			full.MessageIndex = -1 // Of equal messages, deliver the one that has arrived least often.
 			for k, msg := range sent {
-				if msg == v.which && (w.Message < 0 || deliveries[k] < deliveries[w.Message]) {
-					w.Message = k
+				if msg == compact.argument && (full.MessageIndex < 0 || deliveries[k] < deliveries[full.MessageIndex]) {
+					full.MessageIndex = k
 				}
 			}
-			deliveries[w.Message]++
+			deliveries[full.MessageIndex]++
 		case Timeout:
-			w.Timer = consensus.TimerID(v.which)
+			full.Timer = consensus.TimerID(compact.argument)
 		case Request:
-			w.Client = int(v.which)
+			full.RequestIndex = int(compact.argument)
 		case Operate:
-			w.Operations = m.operations[v.which]
+			full.Operations = m.operations[compact.argument]
 		}
-		for _, msg := range m.steps[v.stepIndex].sends {
+		for _, msg := range m.steps[compact.stepIndex].sentMessages {
 			sent, deliveries = append(sent, msg), append(deliveries, 0)
-			w.Sends = append(w.Sends, m.messages[msg].To)
+			full.Receivers = append(full.Receivers, m.messages[msg].To)
 		}
 	}
-	return scriptOf(m.config, moves, m.loose)
+	return scriptOf(m.config, moves, m.hasLooseWrites)
 }

@@ -14,7 +14,7 @@ import (
 
 func setup(engine string, off ...string) scenario.Setup {
 	s := scenario.Defaults()
-	s.Engine, s.Nodes, s.Off = engine, 3, off
+	s.Engine, s.Nodes, s.RulesOff = engine, 3, off
 	return s
 }
 
@@ -25,7 +25,7 @@ func broken(t *testing.T, x scenario.Script) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.RunUntil(x.For, 0)
+	w.RunUntil(x.Duration, 0)
 	_, events := w.Drain()
 	for i := range events {
 		if e := &events[i]; e.Kind == trace.Violation {
@@ -61,8 +61,8 @@ func TestAllStatesAreSafe(t *testing.T) {
 		{"synod", explore.Bounds{Requests: 1}, 769},
 	} {
 		c.bounds.States = 100_000
-		if x := explored(t, setup(c.engine), c.bounds); !x.All() || x.States != c.states {
-			t.Errorf("%s, %+v: all %v, %d states, want %d", c.engine, c.bounds, x.All(), x.States, c.states)
+		if x := explored(t, setup(c.engine), c.bounds); !x.VisitedAll() || x.StateCount != c.states {
+			t.Errorf("%s, %+v: all %v, %d states, want %d", c.engine, c.bounds, x.VisitedAll(), x.StateCount, c.states)
 		}
 	}
 }
@@ -79,7 +79,7 @@ func TestTheShortestWayIsARun(t *testing.T) {
 		engine, _, _ := strings.Cut(c.rule, ".")
 		x := explored(t, setup(engine, c.rule), explore.Bounds{Timeouts: 2, Requests: 2, Crashes: 1, States: 60_000})
 		found, err := x.Counterexample()
-		if err != nil || found == nil || found.Moves != c.moves || x.All() {
+		if err != nil || found == nil || found.MoveCount != c.moves || x.VisitedAll() {
 			t.Errorf("%s: %+v, %v", c.rule, found, err)
 		} else if got := broken(t, found.Script); got != found.Invariant {
 			t.Errorf("%s: in a World, %q broke, not %s:\n%s", c.rule, got, found.Invariant, found.Script)
@@ -90,16 +90,16 @@ func TestTheShortestWayIsARun(t *testing.T) {
 // A search that stops at its bound of states does not claim to have seen all.
 func TestTheBoundOfStates(t *testing.T) {
 	b := explore.Bounds{Requests: 1, States: 100_000}
-	all := explored(t, setup("synod"), b).States
+	all := explored(t, setup("synod"), b).StateCount
 	if x, err := explore.New(setup("synod"), b); err != nil {
 		t.Fatal(err)
-	} else if x.Run(2); x.Done || x.All() || x.States >= all {
-		t.Errorf("after two states of %d, it has seen %d, and is done: %v", all, x.States, x.Done)
+	} else if x.Run(2); x.Done || x.VisitedAll() || x.StateCount >= all {
+		t.Errorf("after two states of %d, it has seen %d, and is done: %v", all, x.StateCount, x.Done)
 	}
 	for bound, want := range map[int]bool{all - 1: false, all + 1: true} {
 		b.States = bound
-		if x := explored(t, setup("synod"), b); x.All() != want || x.States != min(bound, all) {
-			t.Errorf("with a bound of %d for %d states it saw %d, all: %v", bound, all, x.States, x.All())
+		if x := explored(t, setup("synod"), b); x.VisitedAll() != want || x.StateCount != min(bound, all) {
+			t.Errorf("with a bound of %d for %d states it saw %d, all: %v", bound, all, x.StateCount, x.VisitedAll())
 		}
 	}
 }
@@ -114,14 +114,14 @@ func TestWaysAreRunsAndBecomeShort(t *testing.T) {
 		w := explore.NewWalker(1)
 		var way *explore.Way
 		for err := error(nil); way == nil; {
-			if way, err = w.Next(setup(engine, rule)); err != nil || w.Walks > 100 {
-				t.Fatalf("%s: after %d walks: %v", rule, w.Walks, err)
+			if way, err = w.Next(setup(engine, rule)); err != nil || w.WalkCount > 100 {
+				t.Fatalf("%s: after %d walks: %v", rule, w.WalkCount, err)
 			}
 		}
-		promise, long := way.Broke(), way.Len()
+		promise, long := way.BrokenInvariant(), way.Len()
 		for more := true; ; more = way.Shorten() {
-			if way.Len() > long || way.Broke() != promise {
-				t.Fatalf("%s: %d moves broke %s, and %d break %s", rule, long, promise, way.Len(), way.Broke())
+			if way.Len() > long || way.BrokenInvariant() != promise {
+				t.Fatalf("%s: %d moves broke %s, and %d break %s", rule, long, promise, way.Len(), way.BrokenInvariant())
 			}
 			if long = way.Len(); !more {
 				break
@@ -142,16 +142,16 @@ func TestFollowingRunsOfTheLibrary(t *testing.T) {
 	} {
 		x, _ := library.Script(name, registry.Known())
 		way, err := explore.Follow(x)
-		if err != nil || way == nil || way.Broke() != broken(t, x) {
+		if err != nil || way == nil || way.BrokenInvariant() != broken(t, x) {
 			t.Errorf("%s: %v, %v", name, way != nil, err)
 			continue
 		}
-		if script, err := way.Script(); err != nil || broken(t, script) != way.Broke() {
+		if script, err := way.Script(); err != nil || broken(t, script) != way.BrokenInvariant() {
 			t.Errorf("%s: %v:\n%s", name, err, script)
 		}
 		for _, kind := range []scenario.ActionKind{scenario.Wipe, scenario.Add} {
 			other := x
-			other.Actions = append(slices.Clone(x.Actions), scenario.Action{At: x.For, Kind: kind, Node: 1})
+			other.Actions = append(slices.Clone(x.Actions), scenario.Action{At: x.Duration, Kind: kind, Node: 1})
 			if way, err := explore.Follow(other); way != nil || err != nil {
 				t.Errorf("%s: a way is said to express an action of kind %v: %v", name, kind, err)
 			}
@@ -201,7 +201,7 @@ func TestWhatARuleNeeds(t *testing.T) {
 // The run of a World can be followed in a cluster without time.
 func TestFollow(t *testing.T) {
 	s := setup("raft", "raft.vote-up-to-date")
-	x := scenario.Script{Setup: s, For: 2e9}
+	x := scenario.Script{Setup: s, Duration: 2e9}
 	for _, line := range strings.Split(`at 0s request c1: set x 1
 at 400ms partition n1 | n2 n3
 at 500ms timeout n3
@@ -216,12 +216,12 @@ at 900ms partition n1 | n2 n3`, "\n") {
 	}
 	want := broken(t, x)
 	way, err := explore.Follow(x)
-	if err != nil || want == "" || way == nil || way.Broke() != want {
+	if err != nil || want == "" || way == nil || way.BrokenInvariant() != want {
 		t.Errorf("%q broke, but not on the way: %+v, %v", want, way, err)
 	}
-	x.Setup.Off = nil
+	x.Setup.RulesOff = nil
 	if way, err := explore.Follow(x); way != nil || err != nil {
-		t.Errorf("with the rule, %s broke, %v", way.Broke(), err)
+		t.Errorf("with the rule, %s broke, %v", way.BrokenInvariant(), err)
 	}
 }
 
@@ -238,8 +238,8 @@ func TestNoEndOfStates(t *testing.T) {
 		t.Error(err)
 	}
 	s.Nodes = explore.NodesMax
-	if x := explored(t, s, explore.Bounds{States: 10}); !x.All() || x.States != 1 {
-		t.Errorf("without timeouts, the largest cluster has %d states", x.States)
+	if x := explored(t, s, explore.Bounds{States: 10}); !x.VisitedAll() || x.StateCount != 1 {
+		t.Errorf("without timeouts, the largest cluster has %d states", x.StateCount)
 	}
 }
 
@@ -248,12 +248,12 @@ func TestEachBoundCounts(t *testing.T) {
 	s := setup("raft", "raft.vote-once")
 	for timeouts, breaks := range map[int]bool{1: false, 2: true} {
 		x := explored(t, s, explore.Bounds{Timeouts: timeouts, States: 60_000})
-		if found, err := x.Counterexample(); err != nil || (found != nil) != breaks || x.All() == breaks || breaks && x.Depth != found.Moves-1 {
+		if found, err := x.Counterexample(); err != nil || (found != nil) != breaks || x.VisitedAll() == breaks || breaks && x.Depth != found.MoveCount-1 {
 			t.Errorf("with %d timeouts: %+v at the depth %d, %v", timeouts, found, x.Depth, err)
 		}
 	}
 	// One of three nodes crashes, and may start again. The next crash is too many, although the state is the first one.
-	if x := explored(t, s, explore.Bounds{Crashes: 1, States: 100}); x.Moves != 6 {
-		t.Errorf("one crash gives %d moves", x.Moves)
+	if x := explored(t, s, explore.Bounds{Crashes: 1, States: 100}); x.MoveCount != 6 {
+		t.Errorf("one crash gives %d moves", x.MoveCount)
 	}
 }

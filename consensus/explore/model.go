@@ -8,39 +8,40 @@ import (
 	"parley/consensus/trace"
 )
 
-// model is a cluster without time. Each state of a node, each message and each set of messages has a
-// number. A step of an engine is computed once: after that it is a row in a table. So the state of the
-// whole cluster is a few numbers.
+// model is a cluster without time. Each state of a node, each message and each set of messages has an
+// index. A step of an engine is computed once: after that it is a row in a table. So the state of the
+// whole cluster is a few indexes.
 type model struct {
 	nodeRunner
-	crashes    bool                    // nodes can crash, so the contents of disks matter
+	canCrash   bool                    // if set, the contents of disks matter
 	operations [][]consensus.Operation // all requests that an operator can make
 
-	locals   []local
-	messages []message
-	steps    []step
-	sets     [][]uint32      // sets of messages, ascending
-	watches  []trace.Watcher // the states of the checks
+	nodeStates  []nodeState
+	messages    []message
+	steps       []step
+	messageSets [][]uint32      // each set has indexes into messages, ascending
+	watchers    []trace.Watcher // the states of the invariant checks
 
-	localByHash, messageByHash, setByHash, watchByHash map[uint64]uint32
-	watchAfter                                         map[uint64]uint32 // by watch and step: the next watch, or brokenBit|invariant
-	setAfter                                           map[uint64]uint32 // by set and step: the next set
+	nodeStateByHash, messageByHash, setByHash, watcherByHash map[uint64]uint32
+
+	watcherAfterStep map[uint64]uint32 // by watcher and step: the next watcher, or brokenBit|invariant
+	setAfterStep     map[uint64]uint32 // by set and step: the next set
 
 	effects consensus.Effects // kept to reuse its memory
 }
 
-// local is a state of one node, with the steps from it that are known so far.
-type local struct {
+// nodeState is a state of one node, with the steps from it that are known so far.
+type nodeState struct {
 	node
-	deliverSteps []uint32         // by message: the number of its step; 0: not known yet
-	inputSteps   map[input]uint32 // by input: the number of its step
-	accepted     []uint8          // see model.acceptedOperations; nil: not known yet
+	deliverSteps       []uint32         // by message: the index of its step; 0: not known yet
+	inputSteps         map[input]uint32 // by input: the index of its step
+	acceptedOperations []uint8          // see model.acceptedOperations; nil: not known yet
 }
 
 // input is what can happen to a node besides a message.
 type input struct {
-	kind  Kind
-	which uint8 // the timer, the client, or the index into model.operations
+	kind     Kind
+	argument uint8 // the timer, the request, or the index into model.operations
 }
 
 // message is a message with its messageHash.
@@ -51,28 +52,30 @@ type message struct {
 
 // step is what an input does to a node.
 type step struct {
-	to     uint32   // the next state of the node
-	sends  []uint32 // the numbers of the messages that the node sends
-	events []trace.Event
+	nextNodeState uint32   // an index into model.nodeStates
+	sentMessages  []uint32 // indexes into model.messages
+	events        []trace.Event
 }
 
 // hasher is a trace.Watcher that has a hash of its state.
 type hasher interface{ Sum() uint64 }
 
-// brokenBit is set in the number of a watcher if an invariant is broken. The other bits are then the index of that
+// brokenBit is set in the index of a watcher if an invariant is broken. The other bits are then the index of that
 // invariant.
 const brokenBit = 1 << 31
 
-func newModel(setup scenario.Setup, crashes bool) (*model, error) {
+func newModel(setup scenario.Setup, canCrash bool) (*model, error) {
 	r, err := newNodeRunner(setup)
 	if err != nil {
 		return nil, err
 	}
 	return &model{
-		nodeRunner: r, crashes: crashes, operations: allOperations(r.config.Algorithm.Protocol, r.operationKinds, setup.Nodes),
-		steps: make([]step, 1), sets: make([][]uint32, 1), watches: []trace.Watcher{r.config.Watch},
-		localByHash: map[uint64]uint32{}, messageByHash: map[uint64]uint32{}, setByHash: map[uint64]uint32{0: 0}, watchByHash: map[uint64]uint32{},
-		watchAfter: map[uint64]uint32{}, setAfter: map[uint64]uint32{},
+		nodeRunner: r, canCrash: canCrash, operations: allOperations(r.config.Algorithm.Protocol, r.operationKinds, setup.Nodes),
+		steps:       make([]step, 1),                                         // step 0 is unused: it means "not known yet"
+		messageSets: make([][]uint32, 1), setByHash: map[uint64]uint32{0: 0}, // set 0 is the empty set
+		watchers: []trace.Watcher{r.config.Watch}, watcherByHash: map[uint64]uint32{},
+		nodeStateByHash: map[uint64]uint32{}, messageByHash: map[uint64]uint32{},
+		watcherAfterStep: map[uint64]uint32{}, setAfterStep: map[uint64]uint32{},
 	}, nil
 }
 
@@ -82,165 +85,164 @@ func (m *model) startStep(id consensus.NodeID, disk []byte) uint32 {
 }
 
 // deliverStep returns the step in which a node receives a message.
-func (m *model) deliverStep(at, msg uint32) uint32 {
-	l := &m.locals[at]
-	if int(msg) < len(l.deliverSteps) && l.deliverSteps[msg] != 0 {
-		return l.deliverSteps[msg]
+func (m *model) deliverStep(nodeIndex, msg uint32) uint32 {
+	from := &m.nodeStates[nodeIndex]
+	if int(msg) < len(from.deliverSteps) && from.deliverSteps[msg] != 0 {
+		return from.deliverSteps[msg]
 	}
-	n := m.addStep(l.node, Move{Kind: Deliver}, m.messages[msg].Message)
-	l = &m.locals[at] // addStep may have moved it
-	if int(msg) >= len(l.deliverSteps) {
-		l.deliverSteps = append(l.deliverSteps, make([]uint32, len(m.messages)-len(l.deliverSteps))...)
+	stepIndex := m.addStep(from.node, Move{Kind: Deliver}, m.messages[msg].Message)
+	from = &m.nodeStates[nodeIndex] // addStep may have moved it
+	if int(msg) >= len(from.deliverSteps) {
+		from.deliverSteps = append(from.deliverSteps, make([]uint32, len(m.messages)-len(from.deliverSteps))...)
 	}
-	l.deliverSteps[msg] = n
-	return n
+	from.deliverSteps[msg] = stepIndex
+	return stepIndex
 }
 
 // inputStep returns the step for an input that is not a message.
-func (m *model) inputStep(at uint32, in input) uint32 {
-	l := &m.locals[at]
-	if n, ok := l.inputSteps[in]; ok {
-		return n
+func (m *model) inputStep(nodeIndex uint32, in input) uint32 {
+	from := &m.nodeStates[nodeIndex]
+	if stepIndex, ok := from.inputSteps[in]; ok {
+		return stepIndex
 	}
-	v := Move{Kind: in.kind, Timer: consensus.TimerID(in.which), Client: int(in.which)}
+	move := Move{Kind: in.kind, Timer: consensus.TimerID(in.argument), RequestIndex: int(in.argument)}
 	if in.kind == Operate {
-		v.Operations = m.operations[in.which]
+		move.Operations = m.operations[in.argument]
 	}
-	n := m.addStep(l.node, v, consensus.Message{})
-	l = &m.locals[at] // addStep may have moved it
-	if l.inputSteps == nil {
-		l.inputSteps = map[input]uint32{}
+	stepIndex := m.addStep(from.node, move, consensus.Message{})
+	from = &m.nodeStates[nodeIndex] // addStep may have moved it
+	if from.inputSteps == nil {
+		from.inputSteps = map[input]uint32{}
 	}
-	l.inputSteps[in] = n
-	return n
+	from.inputSteps[in] = stepIndex
+	return stepIndex
 }
 
 // acceptedOperations returns the indexes of the operations that a node would carry out.
-func (m *model) acceptedOperations(at uint32) []uint8 {
-	l := &m.locals[at]
-	if l.accepted == nil {
-		l.accepted = []uint8{}
+func (m *model) acceptedOperations(nodeIndex uint32) []uint8 {
+	current := &m.nodeStates[nodeIndex]
+	if current.acceptedOperations == nil {
+		current.acceptedOperations = []uint8{}
 		for i, operations := range m.operations {
-			if m.accepts(&l.node, operations) {
-				l.accepted = append(l.accepted, uint8(i))
+			if m.acceptsOperations(&current.node, operations) {
+				current.acceptedOperations = append(current.acceptedOperations, uint8(i))
 			}
 		}
 	}
-	return l.accepted
+	return current.acceptedOperations
 }
 
-// addStep makes a move at a node, adds the result to the steps, and returns its number.
-func (m *model) addStep(n node, v Move, msg consensus.Message) uint32 {
+// addStep makes a move at a node, adds the result to the steps, and returns its index.
+func (m *model) addStep(n node, move Move, msg consensus.Message) uint32 {
 	if n.engine != nil {
 		n.engine = n.engine.Clone()
 	}
 	var s step
 	m.effects.Reset()
-	m.nodeRunner.step(&n, v, msg, &m.effects, func(e trace.Event) { s.events = append(s.events, e) })
+	m.nodeRunner.applyMove(&n, move, msg, &m.effects, func(e trace.Event) { s.events = append(s.events, e) })
 	for i := range m.effects.Messages {
-		s.sends = append(s.sends, m.message(&m.effects.Messages[i]))
+		s.sentMessages = append(s.sentMessages, m.internMessage(&m.effects.Messages[i]))
 	}
-	s.to = m.local(&n)
+	s.nextNodeState = m.internNodeState(&n)
 	m.steps = append(m.steps, s)
 	return uint32(len(m.steps) - 1)
 }
 
-// local returns the number of a node's state.
-func (m *model) local(n *node) uint32 {
-	h := mix(uint64(n.id), uint64(n.timers))
+// internNodeState returns the index of a node's state. It adds the state if it is new.
+func (m *model) internNodeState(n *node) uint32 {
+	h := mixHash(uint64(n.id), uint64(n.runningTimers))
 	if n.engine != nil {
-		h = mix(h, fingerprint(n.engine.Clone()))
+		h = mixHash(h, fingerprint(n.engine.Clone()))
 	}
-	if m.crashes || n.engine == nil {
-		h = mix(h, m.diskHash(n))
+	if m.canCrash || n.engine == nil {
+		h = mixHash(h, m.diskHash(n))
 	}
-	number, ok := m.localByHash[h]
+	index, ok := m.nodeStateByHash[h]
 	if !ok {
-		number = uint32(len(m.locals))
-		m.locals = append(m.locals, local{node: *n})
-		m.localByHash[h] = number
+		index = uint32(len(m.nodeStates))
+		m.nodeStates = append(m.nodeStates, nodeState{node: *n})
+		m.nodeStateByHash[h] = index
 	}
-	return number
+	return index
 }
 
 // diskHash returns a hash of a node's disk. Two disks have the same hash if the node starts from both in the same state.
 func (m *model) diskHash(n *node) uint64 {
-	e := m.engine(n.id)
+	e := m.newEngine(n.id)
 	e.Step(&consensus.Input{Kind: consensus.InputStart, Disk: n.disk}, new(consensus.Effects))
 	return fingerprint(e.Clone())
 }
 
-// message returns the number of a message.
-func (m *model) message(msg *consensus.Message) uint32 {
+// internMessage returns the index of a message. It adds the message if it is new.
+func (m *model) internMessage(msg *consensus.Message) uint32 {
 	h := messageHash(msg)
-	n, ok := m.messageByHash[h]
+	index, ok := m.messageByHash[h]
 	if !ok {
-		n = uint32(len(m.messages))
-		kept := *msg
-		kept.Data = slices.Clone(msg.Data)
-		m.messages = append(m.messages, message{kept, h})
-		m.messageByHash[h] = n
+		index = uint32(len(m.messages))
+		clone := *msg
+		clone.Data = slices.Clone(msg.Data)
+		m.messages = append(m.messages, message{clone, h})
+		m.messageByHash[h] = index
 	}
-	return n
+	return index
 }
 
-// nextSet returns the number of a set with the messages of a step added.
-func (m *model) nextSet(set, stepIndex uint32) uint32 {
-	sends := m.steps[stepIndex].sends
+// nextMessageSet returns the index of the union of a set and the messages that a step sends.
+func (m *model) nextMessageSet(set, stepIndex uint32) uint32 {
+	sends := m.steps[stepIndex].sentMessages
 	if len(sends) == 0 {
 		return set
 	}
 	key := uint64(set)<<32 | uint64(stepIndex)
-	if n, ok := m.setAfter[key]; ok {
-		return n
+	if next, ok := m.setAfterStep[key]; ok {
+		return next
 	}
-	all := slices.Concat(m.sets[set], sends)
-	slices.Sort(all)
-	all = slices.Compact(all)
-	n := set
-	if len(all) > len(m.sets[set]) {
+	union := slices.Concat(m.messageSets[set], sends)
+	slices.Sort(union)
+	union = slices.Compact(union)
+	next := set
+	if len(union) > len(m.messageSets[set]) {
 		h := uint64(0)
-		for _, msg := range all {
+		for _, msg := range union {
 			h += m.messages[msg].hash
 		}
 		var ok bool
-		if n, ok = m.setByHash[h]; !ok {
-			n = uint32(len(m.sets))
-			m.sets = append(m.sets, all)
-			m.setByHash[h] = n
+		if next, ok = m.setByHash[h]; !ok {
+			next = uint32(len(m.messageSets))
+			m.messageSets = append(m.messageSets, union)
+			m.setByHash[h] = next
 		}
 	}
-	m.setAfter[key] = n
-	return n
+	m.setAfterStep[key] = next
+	return next
 }
 
-// nextWatch returns the number of the watcher after a step. If the step breaks an invariant, it returns brokenBit with
+// nextWatcher returns the index of the watcher after a step. If the step breaks an invariant, it returns brokenBit with
 // the index of that invariant.
-func (m *model) nextWatch(watch, stepIndex uint32) uint32 {
-	key := uint64(watch)<<32 | uint64(stepIndex)
-	if n, ok := m.watchAfter[key]; ok {
-		return n
+func (m *model) nextWatcher(watcherIndex, stepIndex uint32) uint32 {
+	key := uint64(watcherIndex)<<32 | uint64(stepIndex)
+	if next, ok := m.watcherAfterStep[key]; ok {
+		return next
 	}
-	w := m.watches[watch].Clone()
-	n := uint32(0)
+	w := m.watchers[watcherIndex].Clone()
+	next := uint32(0)
 	for i := range m.steps[stepIndex].events {
-		w.Observe(&m.steps[stepIndex].events[i], func(v trace.Event) { n = max(n, brokenBit|uint32(v.Sub)) })
+		w.Observe(&m.steps[stepIndex].events[i], func(violation trace.Event) { next = max(next, brokenBit|uint32(violation.Sub)) })
 	}
-	if n == 0 {
+	if next == 0 {
 		h := w.(hasher).Sum()
 		var ok bool
-		if n, ok = m.watchByHash[h]; !ok {
-			n = uint32(len(m.watches))
-			m.watches = append(m.watches, w)
-			m.watchByHash[h] = n
+		if next, ok = m.watcherByHash[h]; !ok {
+			next = uint32(len(m.watchers))
+			m.watchers = append(m.watchers, w)
+			m.watcherByHash[h] = next
 		}
 	}
-	m.watchAfter[key] = n
-	return n
+	m.watcherAfterStep[key] = next
+	return next
 }
 
-// messageHash returns a hash of a message.
 func messageHash(m *consensus.Message) uint64 {
 	data := uint32(consensus.Hash(m.Data))
-	return mix(uint64(m.From)<<16|uint64(m.To)<<8|uint64(m.Kind), uint64(m.Term)<<32|uint64(data))
+	return mixHash(uint64(m.From)<<16|uint64(m.To)<<8|uint64(m.Kind), uint64(m.Term)<<32|uint64(data))
 }

@@ -12,17 +12,17 @@ import (
 
 // node is a node without time.
 type node struct {
-	id     consensus.NodeID
-	engine consensus.Engine // nil: the node is down
-	disk   []byte
-	timers uint8 // the timers that are running, as bits
+	id            consensus.NodeID
+	engine        consensus.Engine // nil: the node is down
+	disk          []byte
+	runningTimers uint8 // a bit for each TimerID
 }
 
 // nodeRunner lets nodes without time take steps. Both Explorer and Walker use it.
 type nodeRunner struct {
 	config         sim.Config
 	settings       consensus.Settings
-	loose          bool    // a node has sent messages before its write was durable
+	hasLooseWrites bool    // a node has sent messages before its write was durable
 	operationKinds []uint8 // see OperationKinds
 }
 
@@ -36,81 +36,82 @@ func newNodeRunner(setup scenario.Setup) (r nodeRunner, err error) {
 	return r, err
 }
 
-// engine returns the engine of a node that has not started yet.
-func (r *nodeRunner) engine(id consensus.NodeID) consensus.Engine {
+// newEngine returns the engine of a node that has not started yet.
+func (r *nodeRunner) newEngine(id consensus.NodeID) consensus.Engine {
 	return r.config.Algorithm.New(consensus.Config{
 		ID: id, Nodes: consensus.FirstNodes(r.config.Setup.Nodes), Settings: r.settings,
 		Machine: r.config.Machine.New(), Info: r.config.Machine.Info,
 	})
 }
 
-// step makes a move at a node. m is the message of a Deliver. fx must be empty, and afterwards has the messages that
-// the caller must send. Each event goes to observe.
-func (r *nodeRunner) step(n *node, v Move, m consensus.Message, fx *consensus.Effects, observe func(trace.Event)) {
+// applyMove makes a move at a node, and passes each event to observe. Only a Deliver uses message. effects must be
+// empty; afterwards it holds the messages that the caller must send.
+func (r *nodeRunner) applyMove(n *node, move Move, message consensus.Message, effects *consensus.Effects, observe func(trace.Event)) {
 	var in consensus.Input
-	switch v.Kind {
+	switch move.Kind {
 	case Crash:
-		n.engine, n.timers = nil, 0
+		n.engine, n.runningTimers = nil, 0
 		observe(trace.Event{Kind: trace.Crash, Node: n.id})
 		return
 	case Restart:
-		n.engine = r.engine(n.id)
+		n.engine = r.newEngine(n.id)
 		observe(trace.Event{Kind: trace.Boot, Node: n.id})
 		in = consensus.Input{Kind: consensus.InputStart, Disk: n.disk}
 	case Timeout:
-		n.timers &^= 1 << v.Timer
-		in = consensus.Input{Kind: consensus.InputTimer, Timer: v.Timer}
+		n.runningTimers &^= 1 << move.Timer
+		in = consensus.Input{Kind: consensus.InputTimer, Timer: move.Timer}
 	case Request:
-		q := request(r.config.Machine.Info, v.Client)
-		observe(trace.Event{Kind: trace.Invoke, Node: q.Client, Peer: n.id, B: q.Seq})
-		in = consensus.Input{Kind: consensus.InputRequest, Request: q}
+		req := nthRequest(r.config.Machine.Info, move.RequestIndex)
+		observe(trace.Event{Kind: trace.Invoke, Node: req.Client, Peer: n.id, B: req.Seq})
+		in = consensus.Input{Kind: consensus.InputRequest, Request: req}
 	case Operate:
-		in = consensus.Input{Kind: consensus.InputOperations, Operations: v.Operations}
+		in = consensus.Input{Kind: consensus.InputOperations, Operations: move.Operations}
 	case Deliver:
-		in = consensus.Input{Kind: consensus.InputMessage, Message: m}
+		in = consensus.Input{Kind: consensus.InputMessage, Message: message}
 	}
-	n.engine.Step(&in, fx)
-	r.write(n, fx)
-	for fx.Confirm { // The write takes no time, so the engine gets its confirmation at once.
-		fx.Write, fx.Replace, fx.Loose, fx.Confirm = fx.Write[:0], false, false, false
-		n.engine.Step(&consensus.Input{Kind: consensus.InputDurable}, fx)
-		r.write(n, fx)
+	n.engine.Step(&in, effects)
+	r.applyWrite(n, effects)
+	for effects.Confirm { // The write takes no time, so the engine gets its confirmation at once.
+		effects.Write, effects.Replace, effects.AsyncWrite, effects.Confirm = effects.Write[:0], false, false, false
+		n.engine.Step(&consensus.Input{Kind: consensus.InputDurable}, effects)
+		r.applyWrite(n, effects)
 	}
-	for _, t := range fx.Timers {
-		n.timers &^= 1 << t.Timer
+	for _, t := range effects.Timers {
+		n.runningTimers &^= 1 << t.Timer
 		if t.After >= 0 {
-			n.timers |= 1 << t.Timer
+			n.runningTimers |= 1 << t.Timer
 		}
 	}
-	for i := range fx.Notes {
-		observe(eventOf(n.id, &fx.Notes[i]))
+	for i := range effects.Notes {
+		observe(eventOf(n.id, &effects.Notes[i]))
 	}
 }
 
-// write applies the write of a step to the node's disk.
-func (r *nodeRunner) write(n *node, fx *consensus.Effects) {
+// applyWrite applies the write of a step to the node's disk.
+func (r *nodeRunner) applyWrite(n *node, effects *consensus.Effects) {
 	switch {
-	case fx.Loose && !fx.Confirm: // The engine does not wait. In the worst case, the disk is so slow that a crash loses the write.
-		r.loose = true
-	case fx.Replace:
-		n.disk = slices.Clone(fx.Write)
+	case effects.AsyncWrite && !effects.Confirm:
+		// The engine does not wait for the write. Assume the worst case: the disk is so slow that a crash loses it.
+		r.hasLooseWrites = true
+	case effects.Replace:
+		n.disk = slices.Clone(effects.Write)
 	default:
-		n.disk = append(slices.Clip(n.disk), fx.Write...)
+		n.disk = append(slices.Clip(n.disk), effects.Write...)
 	}
 }
 
 // eventOf returns the event that a World makes of a note.
-func eventOf(id consensus.NodeID, n *consensus.Note) trace.Event {
+func eventOf(id consensus.NodeID, note *consensus.Note) trace.Event {
 	return trace.Event{
-		Kind: trace.KindOfNote(n.Kind), Node: id,
-		Peer: n.Peer, Sub: n.Sub, Rule: n.Rule, Term: n.Term, A: n.A, B: n.B, C: n.C, D: n.D,
+		Kind: trace.KindOfNote(note.Kind), Node: id,
+		Peer: note.Peer, Sub: note.Sub, Rule: note.Rule, Term: note.Term, A: note.A, B: note.B, C: note.C, D: note.D,
 	}
 }
 
-// request returns the n-th request of the clients, from 0. The first ones come from different clients, so that
+// nthRequest returns the n-th request of the clients, from 0. The first ones come from different clients, so that
 // none has to wait for an answer.
-func request(m *consensus.MachineInfo, n int) consensus.Request {
-	q := consensus.Request{Client: consensus.Client(n%consensus.ClientsMax + 1), Seq: uint32(n/consensus.ClientsMax + 1)}
-	q.Command = []byte(m.ExampleWrite(uint32(n+1), q.Client))
-	return q
+func nthRequest(info *consensus.MachineInfo, n int) consensus.Request {
+	req := consensus.Request{Client: consensus.Client(n%consensus.ClientsMax + 1), Seq: uint32(n/consensus.ClientsMax + 1)}
+	req.Command = []byte(info.ExampleWrite(uint32(n+1), req.Client))
+	return req
 }

@@ -19,9 +19,9 @@ const (
 	tick        = 1 * consensus.Millisecond  // the smallest difference between two times
 )
 
-// Timeless returns a setup in which nothing happens by itself: timers are long, and clients wait. So the
+// TimelessSetup returns a setup in which nothing happens by itself: timers are long, and clients wait. So the
 // actions of a script decide everything.
-func Timeless(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
+func TimelessSetup(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
 	s.Dials = scenario.Defaults().Dials
 	d := &s.Dials
 	d[scenario.Latency], d[scenario.Jitter], d[scenario.DiskTime] = int64(messageTime), 0, 0
@@ -42,95 +42,95 @@ func isTimeSpan(p *consensus.Protocol, name string) bool {
 
 // Move is something that happens to a node.
 type Move struct {
-	Kind       Kind
-	Node       consensus.NodeID
-	Timer      consensus.TimerID
-	Client     int                   // the number of the request that arrives, from 0; see request
-	Operations []consensus.Operation // what an operator asks for
-	Message    int                   // the message that arrives, as an index into all that were sent
-	Sends      []consensus.NodeID    // the receivers of the messages that the node sends in this move
+	Kind         Kind
+	Node         consensus.NodeID
+	Timer        consensus.TimerID
+	RequestIndex int                   // the request that arrives; see nthRequest
+	Operations   []consensus.Operation // what an operator asks for
+	MessageIndex int                   // the message that arrives, as an index into all that were sent
+	Receivers    []consensus.NodeID    // of the messages that the node sends in this move
 
 	// These fields identify the message that arrives, see cluster.findMessage.
-	hash uint64
-	from consensus.NodeID
-	kind consensus.MessageKind
+	messageHash uint64
+	messageFrom consensus.NodeID
+	messageKind consensus.MessageKind
 }
 
 // sentMessage is a message that was sent on a way.
 type sentMessage struct {
-	from, to consensus.NodeID
-	sent     consensus.Time
-	due      consensus.Time // when it arrives; never: it does not
-	lost     bool           // a cut of its link stops it
+	from, to     consensus.NodeID
+	sentAt       consensus.Time
+	arrivesAt    consensus.Time // never, if the message does not arrive
+	stoppedByCut bool
 }
 
 const never consensus.Time = -1
 
-// halfway returns when a cut cannot stop the message any more.
-func (m *sentMessage) halfway() consensus.Time { return m.sent + (m.due-m.sent)/2 }
+// halfwayTime returns the time after which a cut cannot stop the message.
+func (m *sentMessage) halfwayTime() consensus.Time { return m.sentAt + (m.arrivesAt-m.sentAt)/2 }
 
-// scriptOf returns the run of a way. Moves of different nodes happen at the same time if neither depends on the other.
-// If loose is set, no write becomes durable during the run.
-func scriptOf(c sim.Config, moves []Move, loose bool) (scenario.Script, error) {
-	script := scenario.Script{Setup: Timeless(c.Setup, c.Algorithm.Protocol)}
-	if loose {
+// scriptOf returns a script that makes a World take these moves. Moves of different nodes happen at the same time if
+// neither depends on the other. If hasLooseWrites is set, no write becomes durable during the run.
+func scriptOf(config sim.Config, moves []Move, hasLooseWrites bool) (scenario.Script, error) {
+	script := scenario.Script{Setup: TimelessSetup(config.Setup, config.Algorithm.Protocol)}
+	if hasLooseWrites {
 		script.Setup.Dials[scenario.DiskTime] = int64(scenario.LatencyMax)
 	}
 	script.Setup.Clients = 0
-	clients := map[int]bool{}
+	seenRequests := map[int]bool{}
 	var messages []*sentMessage
-	var last [NodesMax + 1]consensus.Time
+	var lastMoveAt [NodesMax + 1]consensus.Time
 	for i := range moves {
-		v := &moves[i]
-		at := max(last[v.Node]+movePause, messageTime)
-		action := scenario.Action{Node: v.Node}
-		switch v.Kind {
+		move := &moves[i]
+		at := max(lastMoveAt[move.Node]+movePause, messageTime)
+		action := scenario.Action{Node: move.Node}
+		switch move.Kind {
 		case Deliver:
-			m := messages[v.Message]
-			at = max(at, m.sent+messageTime)
-			m.due = at
+			m := messages[move.MessageIndex]
+			at = max(at, m.sentAt+messageTime)
+			m.arrivesAt = at
 		case Timeout:
-			action.Kind, action.Timer = scenario.Timeout, v.Timer
+			action.Kind, action.Timer = scenario.Timeout, move.Timer
 		case Request:
-			n := len(clients)
-			if clients[v.Client] {
+			n := len(seenRequests)
+			if seenRequests[move.RequestIndex] {
 				return script, errors.New("a client asks several times")
 			}
-			clients[v.Client] = true
-			q := request(c.Machine.Info, n)
-			action = scenario.Action{Kind: scenario.Request, Node: q.Client, Peer: v.Node, Text: string(q.Command)}
+			seenRequests[move.RequestIndex] = true
+			req := nthRequest(config.Machine.Info, n)
+			action = scenario.Action{Kind: scenario.Request, Node: req.Client, Peer: move.Node, Text: string(req.Command)}
 			script.Setup.Clients = max(script.Setup.Clients, min(n+1, consensus.ClientsMax))
 		case Crash:
 			action.Kind = scenario.Crash
 		case Restart:
 			action.Kind = scenario.Restart
 		case Operate:
-			action = scenario.NewOperate(c.Algorithm.Protocol, v.Operations...)
-			action.Peer = v.Node
+			action = scenario.NewOperate(config.Algorithm.Protocol, move.Operations...)
+			action.Peer = move.Node
 		}
 		action.At = at
-		if v.Kind == Request { // The client sends it earlier, so that it arrives in time.
+		if move.Kind == Request { // The client sends it earlier, so that it arrives in time.
 			action.At -= messageTime
 		}
 		if action.Kind != 0 {
 			script.Actions = append(script.Actions, action)
 		}
-		last[v.Node] = at
-		script.For = max(script.For, at)
-		for _, to := range v.Sends {
-			messages = append(messages, &sentMessage{from: v.Node, to: to, sent: at, due: never})
+		lastMoveAt[move.Node] = at
+		script.Duration = max(script.Duration, at)
+		for _, to := range move.Receivers {
+			messages = append(messages, &sentMessage{from: move.Node, to: to, sentAt: at, arrivesAt: never})
 		}
 	}
-	script.Actions = append(script.Actions, cutActions(messages, script.For)...)
+	script.Actions = append(script.Actions, cutActions(messages, script.Duration)...)
 	slices.SortStableFunc(script.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
-	return script, addMessageActions(&script, c, messages)
+	return script, addMessageActions(&script, config, messages)
 }
 
-// cutActions returns cuts and heals that stop messages which never arrive. It sets lost in the messages that they stop.
+// cutActions returns cuts and heals that stop messages which never arrive. It sets stoppedByCut in these messages.
 func cutActions(messages []*sentMessage, end consensus.Time) (actions []scenario.Action) {
 	var links [NodesMax + 1][NodesMax + 1][]*sentMessage
 	for _, m := range messages {
-		if m.sent+messageTime <= end {
+		if m.sentAt+messageTime <= end {
 			links[m.from][m.to] = append(links[m.from][m.to], m)
 		}
 	}
@@ -142,27 +142,27 @@ func cutActions(messages []*sentMessage, end consensus.Time) (actions []scenario
 	return actions
 }
 
-// cutsOfLink is cutActions for the messages of one link. It cuts the link only if that stops no message that must arrive.
+// cutsOfLink is cutActions for the messages of one link. It never stops a message that must arrive.
 func cutsOfLink(messages []*sentMessage) (actions []scenario.Action) {
-	cut := false
+	isCut := false
 	for i := 0; i < len(messages); {
 		first := messages[i]
-		next, arrives := i, false // One step can send several messages, and a cut stops all or none of them.
-		for ; next < len(messages) && messages[next].sent == first.sent; next++ {
-			arrives = arrives || messages[next].due != never
+		next, anyArrives := i, false // One step can send several messages, and a cut stops all or none of them.
+		for ; next < len(messages) && messages[next].sentAt == first.sentAt; next++ {
+			anyArrives = anyArrives || messages[next].arrivesAt != never
 		}
-		action := scenario.Action{At: first.sent - tick, Kind: scenario.Heal, Node: first.from, Peer: first.to}
-		wouldBeStopped := func(m *sentMessage) bool { return m.due != never && m.halfway() > action.At }
+		action := scenario.Action{At: first.sentAt - tick, Kind: scenario.Heal, Node: first.from, Peer: first.to}
+		wouldBeStopped := func(m *sentMessage) bool { return m.arrivesAt != never && m.halfwayTime() > action.At }
 		switch {
-		case arrives && cut:
-			cut = false
+		case anyArrives && isCut:
+			isCut = false
 			actions = append(actions, action)
-		case !arrives && !cut && !slices.ContainsFunc(messages[:i], wouldBeStopped):
-			cut, action.Kind = true, scenario.Cut
+		case !anyArrives && !isCut && !slices.ContainsFunc(messages[:i], wouldBeStopped):
+			isCut, action.Kind = true, scenario.Cut
 			actions = append(actions, action)
 		}
 		for ; i < next; i++ {
-			messages[i].lost = cut
+			messages[i].stoppedByCut = isCut
 		}
 	}
 	return actions
@@ -170,43 +170,45 @@ func cutsOfLink(messages []*sentMessage) (actions []scenario.Action) {
 
 // addMessageActions holds the messages that arrive late, and drops those that never arrive and that no cut stops. These
 // actions need the send numbers of the messages, so it plays the script in a World.
-func addMessageActions(script *scenario.Script, c sim.Config, messages []*sentMessage) error {
-	var sent [NodesMax + 1][]*sentMessage // by sender
+func addMessageActions(script *scenario.Script, config sim.Config, messages []*sentMessage) error {
+	var bySender [NodesMax + 1][]*sentMessage
 	for _, m := range messages {
-		sent[m.from] = append(sent[m.from], m)
+		bySender[m.from] = append(bySender[m.from], m)
 	}
-	c.Setup = script.Setup
-	w, err := sim.New(c)
+	config.Setup = script.Setup
+	world, err := sim.New(config)
 	if err != nil {
 		return err
 	}
-	if err := w.Schedule(script.Actions); err != nil {
+	if err := world.Schedule(script.Actions); err != nil {
 		return err
 	}
-	for at := consensus.Time(0); at <= script.For; at += tick {
-		w.RunUntil(at, 0)
-		_, events := w.Drain()
+	const noEventLimit = 0
+	for at := consensus.Time(0); at <= script.Duration; at += tick {
+		world.RunUntil(at, noEventLimit)
+		_, events := world.Drain()
 		var actions []scenario.Action
 		for i := range events {
 			e := &events[i]
-			if e.Kind != trace.Send || !e.Node.IsNode() || !e.Peer.IsNode() || len(sent[e.Node]) == 0 {
+			isSendBetweenNodes := e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode()
+			if !isSendBetweenNodes || len(bySender[e.Node]) == 0 {
 				continue
 			}
-			m := sent[e.Node][0]
-			sent[e.Node] = sent[e.Node][1:]
-			switch due := m.sent + messageTime; {
-			case m.due == never && !m.lost && due <= script.For:
+			m := bySender[e.Node][0]
+			bySender[e.Node] = bySender[e.Node][1:]
+			switch normalArrival := m.sentAt + messageTime; {
+			case m.arrivesAt == never && !m.stoppedByCut && normalArrival <= script.Duration:
 				actions = append(actions, scenario.Action{Kind: scenario.Drop, Message: e.ID})
-			case m.due > due:
-				actions = append(actions, scenario.Action{Kind: scenario.Hold, Message: e.ID, Value: int64(m.due - due)})
+			case m.arrivesAt > normalArrival:
+				actions = append(actions, scenario.Action{Kind: scenario.Hold, Message: e.ID, Value: int64(m.arrivesAt - normalArrival)})
 			}
 		}
 		for _, a := range actions {
-			if err := w.Act(a); err != nil {
+			if err := world.Act(a); err != nil {
 				return err
 			}
 		}
 	}
-	script.Actions = w.Actions()
+	script.Actions = world.Actions()
 	return nil
 }

@@ -8,10 +8,10 @@ import (
 	"parley/consensus/scenario"
 )
 
-// A Walker takes random ways through the states of a cluster. It gets much deeper than an Explorer. It is like a World
-// whose network is hostile and chooses each next event. Make one with NewWalker.
+// A Walker tries random ways (sequences of moves) through the states of a cluster. It gets much deeper than an
+// Explorer. It acts like a hostile network that chooses each next event. Make one with NewWalker.
 type Walker struct {
-	Walks, Moves int // the numbers of calls of Next and of moves so far
+	WalkCount, MoveCount int // so far; a walk is one call of Next
 
 	rand consensus.Rand
 	checkpoints
@@ -19,19 +19,21 @@ type Walker struct {
 
 // checkpoints are the states from which a Walker continues.
 type checkpoints struct {
-	kept   []*cluster             // states with a new combination of rule outcomes
-	seen   map[[2][64]uint16]bool // the combinations so far, see cluster.outcomes
-	missed []*cluster             // states in which a rule that is off has just made a difference
-	stale  []*cluster             // states in which a node has just replaced an entry by an older one
+	withNewOutcomes []*cluster           // states with a new combination of rule outcomes
+	seenOutcomes    map[outcomeSets]bool // the combinations so far
+	afterOffRule    []*cluster           // states in which a rule that is off has just made a difference
+	afterOlderEntry []*cluster           // states in which a node has just replaced an entry by an older one
 }
 
 // Bounds of a walk. The probabilities in this file are heuristics: they change how soon a fault is found, not what
 // counts as one.
 const (
-	movesMax   = 1600 // roughly the number of moves in one call of Next
-	freshStart = 30   // the number of calls of Next after which the checkpoints are dropped, because they have become similar
-	clientsMax = 16   // the largest number of requests on a way
-	keptMax    = 64   // the largest number of checkpoints in each list
+	movesPerWalk      = 1600 // roughly
+	walksPerReset     = 30   // the checkpoints are dropped this often, because they become similar
+	requestsMax       = 16   // on one way
+	checkpointsMax    = 64   // in each list
+	extensionMovesMin = 25   // a way is extended by about 1, 2 or 4 times this number of moves
+	episodeMovesMax   = 64
 )
 
 // NewWalker returns a Walker whose ways follow from the seed.
@@ -40,58 +42,62 @@ func NewWalker(seed uint64) *Walker {
 }
 
 // Next tries some ways, from the beginning with this setup or from a checkpoint of an earlier way. It returns the
-// first one on which a promise breaks, otherwise nil.
+// first one on which an invariant breaks, otherwise nil.
 func (w *Walker) Next(setup scenario.Setup) (*Way, error) {
-	if w.Walks++; w.seen == nil || w.Walks%freshStart == 0 {
-		w.checkpoints = checkpoints{seen: map[[2][64]uint16]bool{}}
+	if w.WalkCount++; w.seenOutcomes == nil || w.WalkCount%walksPerReset == 0 {
+		w.checkpoints = checkpoints{seenOutcomes: map[outcomeSets]bool{}}
 	}
-	for done := 0; done < movesMax; {
+	for movesMade := 0; movesMade < movesPerWalk; {
 		c, err := w.drawStart(setup)
 		if err != nil {
 			return nil, err
 		}
-		before := len(c.moves)
-		end := before + 25<<w.rand.Below(3)
-		for lossy := w.rand.Below(3); len(c.moves) < end && c.broken == 0; {
-			w.runEpisode(c, w.rand.Below(4) < lossy)
+		startLen := len(c.moves)
+		endLen := startLen + extensionMovesMin<<w.rand.Below(3)
+		for lossyQuarters := w.rand.Below(3); len(c.moves) < endLen && c.brokenNumber == 0; {
+			w.runEpisode(c, w.rand.Below(4) < lossyQuarters)
 		}
-		done += len(c.moves) - before
-		w.Moves += len(c.moves) - before
-		if c.broken != 0 {
+		movesMade += len(c.moves) - startLen
+		w.MoveCount += len(c.moves) - startLen
+		if c.brokenNumber != 0 {
 			return &Way{cluster: c}, nil
 		}
 	}
 	return nil, nil
 }
 
+// oneIn returns true with probability 1/n.
+func (w *Walker) oneIn(n int64) bool { return w.rand.Below(n) == 0 }
+
 // drawStart returns the cluster at which a way starts: a copy of a checkpoint, or a new cluster.
 func (w *Walker) drawStart(setup scenario.Setup) (*cluster, error) {
-	list := [...][]*cluster{nil, w.kept, w.missed, w.stale, w.stale}[w.rand.Below(5)]
+	// Each entry is equally likely. nil means a new cluster.
+	list := [...][]*cluster{nil, w.withNewOutcomes, w.afterOffRule, w.afterOlderEntry, w.afterOlderEntry}[w.rand.Below(5)]
 	if len(list) == 0 {
 		return newCluster(setup)
 	}
 	a, b := list[w.rand.Below(int64(len(list)))], list[w.rand.Below(int64(len(list)))]
-	if len(b.moves) < len(a.moves) { // A short way is easier to follow.
+	if len(b.moves) < len(a.moves) { // Prefer the shorter way, because people will read the result.
 		a = b
 	}
 	c := a.clone()
-	if w.rand.Below(2) == 0 {
-		w.deliverLate(c)
+	if w.oneIn(2) {
+		w.deliverOldMessages(c)
 	}
 	return c, nil
 }
 
 // episode is a period in which only a group of nodes exchange messages.
 type episode struct {
-	group        consensus.NodeSet
-	leader       consensus.NodeID      // the member that tries to lead
-	led          bool                  // that member has become the leader
-	skipsCommand bool                  // the new leader gets no command
-	operates     bool                  // an operator may ask for something
-	calm         bool                  // there are no crashes, timeouts or further commands
-	reorders     bool                  // messages can overtake others
-	blockedKind  consensus.MessageKind // messages of this kind do not arrive; 0: all do
-	firstMessage int                   // the first message that arrives: those before it are late
+	group            consensus.NodeSet
+	leader           consensus.NodeID // the member that tries to lead
+	leaderElected    bool
+	skipsCommand     bool // the new leader gets no command
+	allowsOperations bool
+	deliveriesOnly   bool // there are no crashes, timeouts or further commands
+	allowsReordering bool
+	blockedKind      consensus.MessageKind // messages of this kind do not arrive; 0: all do
+	firstSendIndex   int                   // messages that were sent earlier do not arrive
 }
 
 // runEpisode lets a group of nodes exchange messages for a while, and cuts off the others. One member tries to lead,
@@ -100,177 +106,181 @@ type episode struct {
 func (w *Walker) runEpisode(c *cluster, lossy bool) {
 	var ep episode
 	ep.group = w.drawGroup(c)
-	if w.rand.Below(4) > 0 {
-		ep.firstMessage = c.sent
+	if !w.oneIn(4) {
+		ep.firstSendIndex = c.sentCount
 	}
 	members := ep.group.Members()
 	if len(members) == 0 {
 		return
 	}
 	ep.leader = members[w.rand.Below(int64(len(members)))]
-	ep.skipsCommand, ep.reorders, ep.calm = w.rand.Below(4) == 0, w.rand.Below(4) == 0, w.rand.Below(4) > 0
-	ep.operates = len(c.operationKinds) > 0 && w.rand.Below(3) > 0
-	if w.rand.Below(3) == 0 {
+	ep.skipsCommand, ep.allowsReordering, ep.deliveriesOnly = w.oneIn(4), w.oneIn(4), !w.oneIn(4)
+	ep.allowsOperations = len(c.operationKinds) > 0 && !w.oneIn(3)
+	if w.oneIn(3) {
 		messages := c.config.Algorithm.Protocol.Messages
 		ep.blockedKind = messages[w.rand.Below(int64(len(messages)))].Kind
 	}
-	if c.config.Algorithm.Protocol.Leaderless && c.clients < clientsMax && w.rand.Below(4) > 0 {
+	if c.config.Algorithm.Protocol.Leaderless && c.requestCount < requestsMax && !w.oneIn(4) {
 		ep.skipsCommand = true
-		w.do(c, Move{Kind: Request, Node: ep.leader, Client: c.clients})
+		w.makeMove(c, Move{Kind: Request, Node: ep.leader, RequestIndex: c.requestCount})
 	} else {
-		w.do(c, w.drawTimeout(c, ep.leader))
+		w.makeMove(c, w.drawTimeout(c, ep.leader))
 	}
-	for n := 1 + w.rand.Below(64); n > 0 && c.broken == 0; n-- {
-		v, ok := w.nextMove(c, &ep, members[w.rand.Below(int64(len(members)))])
+	for movesLeft := 1 + w.rand.Below(episodeMovesMax); movesLeft > 0 && c.brokenNumber == 0; movesLeft-- {
+		move, ok := w.nextMove(c, &ep, members[w.rand.Below(int64(len(members)))])
 		if ok {
-			w.do(c, v)
-		} else if ep.calm {
+			w.makeMove(c, move)
+		} else if ep.deliveriesOnly {
 			break
 		}
-		if c.ruleMissed && w.rand.Below(2) == 0 {
-			w.deliverLate(c)
+		if c.offRuleMattered && w.oneIn(2) {
+			w.deliverOldMessages(c)
 		}
 	}
 	if lossy { // On random links, the messages in flight are lost.
-		links := w.rand.Uint64()
-		c.flights = slices.DeleteFunc(c.flights, func(f flight) bool { return links>>(f.From*NodesMax+f.To)&1 == 1 })
+		lossyLinks := w.rand.Uint64()
+		c.inFlight = slices.DeleteFunc(c.inFlight, func(f inFlightMessage) bool { return lossyLinks>>(f.From*NodesMax+f.To)&1 == 1 })
 	}
 }
 
-// deliverLate delivers messages of older terms to the node of the last move. A rule that is off would often have refused these
-// messages.
-func (w *Walker) deliverLate(c *cluster) {
-	at, term := c.at, c.term
-	for range c.flights { // Messages that are sent during this loop are not late.
-		i := c.oldestMessage(at)
-		if i < 0 || c.flights[i].Term >= term || c.nodes[at-1].engine == nil || c.broken != 0 {
+// deliverOldMessages delivers messages of older terms to the node of the last move. A rule that is off would often
+// have refused these messages.
+func (w *Walker) deliverOldMessages(c *cluster) {
+	id, term := c.lastMoveNode, c.lastMessageTerm
+	for range c.inFlight { // Messages that are sent during this loop do not extend it.
+		i := c.oldestMessage(id)
+		foundOlder := i >= 0 && c.inFlight[i].Term < term
+		if !foundOlder || c.nodes[id-1].engine == nil || c.brokenNumber != 0 {
 			return
 		}
-		w.do(c, c.flights[i].move())
+		w.makeMove(c, c.inFlight[i].deliveryMove())
 	}
 }
 
-// drawGroup returns a random set of nodes.
-func (w *Walker) drawGroup(c *cluster) (g consensus.NodeSet) {
-	most := 1 + w.rand.Below(3)
+// drawGroup returns a random set of nodes: on average half of them, three quarters, or all.
+func (w *Walker) drawGroup(c *cluster) (group consensus.NodeSet) {
+	density := 1 + w.rand.Below(3)
 	for i := range c.nodes {
-		if w.rand.Below(4) <= most {
-			g.Add(consensus.NodeID(i + 1))
+		if w.rand.Below(4) <= density {
+			group.Add(consensus.NodeID(i + 1))
 		}
 	}
-	return g
+	return group
 }
 
-// nextMove returns the next move: one of node n, or a delivery within the group. It returns false if there is none.
-func (w *Walker) nextMove(c *cluster, ep *episode, n consensus.NodeID) (Move, bool) {
-	if !ep.led && c.leads.Has(ep.leader) {
-		ep.led = true
+// nextMove returns the next move: one of node id, or a delivery within the group. It returns false if there is none.
+func (w *Walker) nextMove(c *cluster, ep *episode, id consensus.NodeID) (Move, bool) {
+	if !ep.leaderElected && c.leaders.Has(ep.leader) {
+		ep.leaderElected = true
 		switch w.rand.Below(3) {
-		case 0: // from now on, other nodes hear the leader. They may have missed its election.
-			ep.group, ep.firstMessage = w.drawGroup(c), c.sent
+		case 0: // From now on, another group gets the leader's messages. It may have missed the election.
+			ep.group, ep.firstSendIndex = w.drawGroup(c), c.sentCount
 			ep.group.Add(ep.leader)
-		case 1: // no other node hears the leader
+		case 1: // The leader is isolated.
 			ep.group = consensus.SetOf(ep.leader)
 		}
-		if v, ok := w.drawOperation(c, ep); ok {
-			return v, true
+		if move, ok := w.drawOperation(c, ep); ok {
+			return move, true
 		}
-		if !ep.skipsCommand && c.clients < clientsMax {
-			return Move{Kind: Request, Node: ep.leader, Client: c.clients}, true
-		}
-	}
-	if ep.operates && w.rand.Below(8) == 0 {
-		if v, ok := w.drawOperation(c, ep); ok {
-			return v, true
+		if !ep.skipsCommand && c.requestCount < requestsMax {
+			return Move{Kind: Request, Node: ep.leader, RequestIndex: c.requestCount}, true
 		}
 	}
-	const deliveryFrom = 4      // Lower draws are a crash, a request or a timeout.
-	draw := int64(deliveryFrom) // A calm episode only delivers messages.
-	if !ep.calm {
-		draw = w.rand.Below(40)
+	if ep.allowsOperations && w.oneIn(8) {
+		if move, ok := w.drawOperation(c, ep); ok {
+			return move, true
+		}
+	}
+	// The draws between crashDraw and firstDeliveryDraw that are not a request are a timeout.
+	const crashDraw, requestDraw, firstDeliveryDraw, drawCount = 0, 1, 4, 40
+	draw := int64(firstDeliveryDraw)
+	if !ep.deliveriesOnly {
+		draw = w.rand.Below(drawCount)
 	}
 	switch {
-	case c.nodes[n-1].engine == nil:
-		return Move{Kind: Restart, Node: n}, true
-	case draw == 0:
-		return Move{Kind: Crash, Node: n}, true
-	case draw == 1 && c.clients < clientsMax:
-		return Move{Kind: Request, Node: n, Client: c.clients}, true
-	case draw < deliveryFrom:
-		return w.drawTimeout(c, n), true
+	case c.nodes[id-1].engine == nil:
+		return Move{Kind: Restart, Node: id}, true
+	case draw == crashDraw:
+		return Move{Kind: Crash, Node: id}, true
+	case draw == requestDraw && c.requestCount < requestsMax:
+		return Move{Kind: Request, Node: id, RequestIndex: c.requestCount}, true
+	case draw < firstDeliveryDraw:
+		return w.drawTimeout(c, id), true
 	}
 	i := w.drawMessage(c, ep)
 	if i < 0 {
 		return Move{}, false
 	}
-	return c.flights[i].move(), true
+	return c.inFlight[i].deliveryMove(), true
 }
 
 // drawOperation returns a request of an operator that the leader of the episode accepts. It returns false if it finds none.
 func (w *Walker) drawOperation(c *cluster, ep *episode) (Move, bool) {
-	for tries := 0; ep.operates && c.leads.Has(ep.leader) && tries < 3; tries++ {
+	const triesMax = 3
+	for tries := 0; ep.allowsOperations && c.leaders.Has(ep.leader) && tries < triesMax; tries++ {
 		operations := DrawOperations(&w.rand, c.config.Algorithm.Protocol, c.operationKinds, len(c.nodes))
-		if c.accepts(&c.nodes[ep.leader-1], operations) {
+		if c.acceptsOperations(&c.nodes[ep.leader-1], operations) {
 			return Move{Kind: Operate, Node: ep.leader, Operations: operations}, true
 		}
 	}
 	return Move{}, false
 }
 
-// do makes a move, and keeps the cluster if something new or interesting happened.
-func (w *Walker) do(c *cluster, v Move) {
-	if !c.do(v) || c.broken != 0 {
+// makeMove makes a move, and saves a checkpoint if the new state belongs in one of the lists.
+func (w *Walker) makeMove(c *cluster, move Move) {
+	if !c.tryMove(move) || c.brokenNumber != 0 {
 		return
 	}
-	if c.ruleMissed {
-		w.keep(&w.missed, c)
+	if c.offRuleMattered {
+		w.saveCheckpoint(&w.afterOffRule, c)
 	}
 	if c.replacedByOlder {
-		w.keep(&w.stale, c)
+		w.saveCheckpoint(&w.afterOlderEntry, c)
 	}
-	if c.newOutcome && !w.seen[c.outcomes] {
-		w.seen[c.outcomes] = true
-		w.keep(&w.kept, c)
+	if c.addedOutcome && !w.seenOutcomes[c.outcomes] {
+		w.seenOutcomes[c.outcomes] = true
+		w.saveCheckpoint(&w.withNewOutcomes, c)
 	}
 }
 
-// keep adds a copy of a cluster to a list, which has at most keptMax.
-func (w *Walker) keep(list *[]*cluster, c *cluster) {
-	if len(*list) < keptMax {
+// saveCheckpoint adds a copy of a cluster to a list. If the list is full, the copy replaces a random element.
+func (w *Walker) saveCheckpoint(list *[]*cluster, c *cluster) {
+	if len(*list) < checkpointsMax {
 		*list = append(*list, c.clone())
 	} else {
-		(*list)[w.rand.Below(keptMax)] = c.clone()
+		(*list)[w.rand.Below(checkpointsMax)] = c.clone()
 	}
 }
 
 // drawTimeout returns a move in which a random timer of a node expires.
-func (w *Walker) drawTimeout(c *cluster, n consensus.NodeID) Move {
-	timers := c.nodes[n-1].timers
+func (w *Walker) drawTimeout(c *cluster, id consensus.NodeID) Move {
+	timers := c.nodes[id-1].runningTimers
 	for skip := w.rand.Below(int64(max(bits.OnesCount8(timers), 1))); skip > 0; skip-- {
 		timers &= timers - 1 // clears the lowest bit
 	}
-	return Move{Kind: Timeout, Node: n, Timer: consensus.TimerID(bits.TrailingZeros8(timers) % 8)}
+	return Move{Kind: Timeout, Node: id, Timer: consensus.TimerID(bits.TrailingZeros8(timers) % 8)}
 }
 
 // drawMessage returns the index of a random message within the group, or -1. Unless messages can overtake others, it is the
 // first one on its link.
 func (w *Walker) drawMessage(c *cluster, ep *episode) int {
-	from := int(w.rand.Below(int64(len(c.flights))))
-	for k := range c.flights {
-		i := (from + k) % len(c.flights)
-		f := &c.flights[i]
-		if !ep.delivers(f) || c.nodes[f.To-1].engine == nil {
+	start := int(w.rand.Below(int64(len(c.inFlight))))
+	for k := range c.inFlight {
+		i := (start + k) % len(c.inFlight)
+		f := &c.inFlight[i]
+		if !ep.canDeliver(f) || c.nodes[f.To-1].engine == nil {
 			continue
 		}
-		if ep.reorders {
+		if ep.allowsReordering {
 			return i
 		}
-		return slices.IndexFunc(c.flights, func(g flight) bool { return g.From == f.From && g.To == f.To && ep.delivers(&g) })
+		return slices.IndexFunc(c.inFlight, func(g inFlightMessage) bool { return g.From == f.From && g.To == f.To && ep.canDeliver(&g) })
 	}
 	return -1
 }
 
-// delivers reports whether a message can arrive during the episode.
-func (ep *episode) delivers(f *flight) bool {
-	return f.Kind != ep.blockedKind && f.number >= ep.firstMessage && ep.group.Has(f.From) && ep.group.Has(f.To)
+// canDeliver reports whether a message can arrive during the episode.
+func (ep *episode) canDeliver(f *inFlightMessage) bool {
+	withinGroup := ep.group.Has(f.From) && ep.group.Has(f.To)
+	return withinGroup && f.Kind != ep.blockedKind && f.sendIndex >= ep.firstSendIndex
 }

@@ -13,13 +13,13 @@ import (
 
 // ccfLine is a line of CCF's log with the tag raft_trace.
 type ccfLine struct {
-	// Time is a date on real nodes. In CCF's test driver it counts the lines.
+	// Time is a date on real nodes, and a line number in CCF's test driver.
 	Time  json.RawMessage `json:"h_ts"`
 	Event ccfEvent        `json:"msg"`
 }
 
 // ccfEvent is a call of a function in CCF's raft.h. The functions that change the role log the state after the change.
-// The others log it before they do their work.
+// The other functions log the state before they do their work.
 type ccfEvent struct {
 	Function string
 	State    struct {
@@ -36,7 +36,7 @@ type ccfEvent struct {
 	From   string `json:"from_node_id"`
 	To     string `json:"to_node_id"`
 
-	// The function commit logs the new commit index in Index or in Args, depending on the release of CCF.
+	// CCF's function "commit" logs the new commit index in Index or in Args, depending on the release of CCF.
 	Index uint64 `json:"idx"`
 	Args  struct {
 		Index uint64 `json:"idx"`
@@ -54,8 +54,8 @@ type ccfPacket struct {
 	EntriesTerm   uint64 `json:"term_of_idx"`
 	Commit        uint64 `json:"leader_commit_idx"`
 
-	Success string
-	Last    uint64 `json:"last_log_idx"`
+	Success      string
+	LastLogIndex uint64 `json:"last_log_idx"`
 
 	// An election compares the last signatures in the logs.
 	SignedIndex uint64 `json:"last_committable_idx"`
@@ -73,14 +73,14 @@ var (
 	}
 )
 
-// isCCF reports whether a line is an event of the trace. The commands of the test driver have the same tag.
-func isCCF(line []byte) bool {
+// isCCFEvent reports whether a line is an event of the trace. The commands of the test driver have the same tag.
+func isCCFEvent(line []byte) bool {
 	return bytes.Contains(line, []byte(`raft_trace"`)) && bytes.Contains(line, []byte(`"function"`))
 }
 
 func recognizeCCF(head []byte) bool {
 	for line := range bytes.Lines(head) {
-		if isCCF(line) {
+		if isCCFEvent(line) {
 			return true
 		}
 	}
@@ -91,21 +91,21 @@ func recognizeCCF(head []byte) bool {
 func readCCF(r io.Reader, add func(Record) error) error {
 	nodes := map[string]*ccfNode{}
 	return EachLine(r, func(line []byte) error {
-		var l ccfLine
-		if !isCCF(line) {
+		var parsed ccfLine
+		if !isCCFEvent(line) {
 			return nil
 		}
-		if err := decodeLine(line, &l); err != nil || l.Event.State.Node == "" {
+		if err := decodeLine(line, &parsed); err != nil || parsed.Event.State.Node == "" {
 			return err
 		}
-		n, err := nodeNamed(nodes, l.Event.State.Node)
+		n, err := nodeState(nodes, parsed.Event.State.Node)
 		if err != nil {
 			return err
 		}
-		var at time.Time
-		_ = at.UnmarshalJSON(l.Time) // A count of lines leaves the time zero.
-		for _, record := range n.records(&l.Event) {
-			record.Time, record.Node = at, l.Event.State.Node
+		var timestamp time.Time
+		_ = timestamp.UnmarshalJSON(parsed.Time) // A line number leaves the time zero.
+		for _, record := range n.applyEvent(&parsed.Event) {
+			record.Time, record.Node = timestamp, parsed.Event.State.Node
 			if err := add(record); err != nil {
 				return err
 			}
@@ -116,47 +116,47 @@ func readCCF(r io.Reader, add func(Record) error) error {
 
 // ccfNode is the state of a node after its last event.
 type ccfNode struct {
-	leads        bool
-	last, commit uint64
-	request      ccfPacket // the last AppendEntries that the node has received
+	isLeader               bool
+	lastIndex, commitIndex uint64
+	lastRequest            ccfPacket // the last AppendEntries that the node has received
 }
 
-// records returns the records for an event, without time and node.
-func (n *ccfNode) records(e *ccfEvent) []Record {
-	state := e.State
+// applyEvent updates n and returns the records for the event. The caller sets their Time and Node.
+func (n *ccfNode) applyEvent(event *ccfEvent) []Record {
+	state := event.State
 	role := cmp.Or(ccfRoles[state.Role], Follower)
 	var records []Record
-	if n.leads && role != Leader { // The node steps down before it drops its unsigned entries.
+	if n.isLeader && role != Leader { // The node steps down before it drops its unsigned entries.
 		records = append(records, Record{Role: role})
 	}
 
-	record := Record{Term: &state.Term, Role: role, Entries: n.newEntries(e), Last: &Entry{Index: state.Last}}
-	n.commit = max(n.commit, state.Commit)
-	switch e.Function {
+	record := Record{Term: &state.Term, Role: role, Entries: n.newEntries(event), Last: &Entry{Index: state.Last}}
+	n.commitIndex = max(n.commitIndex, state.Commit)
+	switch event.Function {
 	case "commit", "bootstrap":
-		n.commit = max(n.commit, e.Index, e.Args.Index)
+		n.commitIndex = max(n.commitIndex, event.Index, event.Args.Index)
 	case "become_candidate":
 		record.Vote = &state.Node
 	}
-	record.Commit = new(n.commit)
-	if count := len(e.Configurations); count > 0 {
-		record.Voters = slices.Sorted(maps.Keys(e.Configurations[count-1].Nodes))
+	record.Commit = new(n.commitIndex)
+	if count := len(event.Configurations); count > 0 {
+		record.Voters = slices.Sorted(maps.Keys(event.Configurations[count-1].Nodes))
 	}
-	n.leads, n.last = role == Leader, state.Last
+	n.isLeader, n.lastIndex = role == Leader, state.Last
 
 	switch {
-	case e.Packet == nil:
-	case strings.HasPrefix(e.Function, "send_"):
-		record.Sent = e.Packet.message()
-		record.Sent.To = e.To
-		if e.Packet.Success == "OK" {
-			record.Leader = &e.To
+	case event.Packet == nil:
+	case strings.HasPrefix(event.Function, "send_"):
+		record.Sent = event.Packet.toMessage()
+		record.Sent.To = event.To
+		if event.Packet.Success == "OK" {
+			record.Leader = &event.To
 		}
-	case strings.HasPrefix(e.Function, "recv_"):
-		record.Received = e.Packet.message()
-		record.Received.From = e.From
+	case strings.HasPrefix(event.Function, "recv_"):
+		record.Received = event.Packet.toMessage()
+		record.Received.From = event.From
 		if record.Received.Kind == AppendEntries {
-			n.request = *e.Packet
+			n.lastRequest = *event.Packet
 		}
 	}
 	return append(records, record)
@@ -164,27 +164,28 @@ func (n *ccfNode) records(e *ccfEvent) []Record {
 
 // newEntries returns the entries that the node has appended since its last event, as far as their terms are known.
 func (n *ccfNode) newEntries(e *ccfEvent) []Entry {
-	after := n.last
+	previousIndex := n.lastIndex
 	switch {
-	case n.leads, e.Function == "bootstrap": // CCF's scripts replace the first events of a cluster by "bootstrap".
-		return entriesOfTerm(after, e.State.Last, e.State.Term)
+	case n.isLeader, e.Function == "bootstrap": // CCF's scripts replace the first events of a cluster by "bootstrap".
+		return entriesOfTerm(previousIndex, e.State.Last, e.State.Term)
 	case e.Function == "add_configuration" && e.State.Last > 0:
-		// The last entry is new and may replace another. CCF's scripts remove the event that would say so.
-		after = min(after, e.State.Last-1)
+		// The last entry is new and may replace another. CCF's scripts remove the event for that replacement.
+		previousIndex = min(previousIndex, e.State.Last-1)
 	}
-	return entriesOfTerm(max(after, n.request.PreviousIndex), min(e.State.Last, n.request.Index), n.request.EntriesTerm)
+	return entriesOfTerm(max(previousIndex, n.lastRequest.PreviousIndex), min(e.State.Last, n.lastRequest.Index), n.lastRequest.EntriesTerm)
 }
 
-func (p *ccfPacket) message() *Message {
+func (p *ccfPacket) toMessage() *Message {
 	m := &Message{Kind: ccfKinds[p.Type], Term: p.Term}
 	switch m.Kind {
 	case AppendEntries:
-		m.Entries = int(min(p.Index-min(p.Index, p.PreviousIndex), inferredMax))
+		m.Entries = int(min(p.Index-min(p.Index, p.PreviousIndex), inferredEntriesMax))
 		m.Fields = map[string]any{
-			"prev_idx": p.PreviousIndex, "prev_term": p.PreviousTerm, "idx": p.Index, "term_of_idx": p.EntriesTerm, "leader_commit_idx": p.Commit,
+			"prev_idx": p.PreviousIndex, "prev_term": p.PreviousTerm,
+			"idx": p.Index, "term_of_idx": p.EntriesTerm, "leader_commit_idx": p.Commit,
 		}
 	case AppendEntriesReply:
-		m.OK, m.Fields = new(p.Success == "OK"), map[string]any{"last_log_idx": p.Last}
+		m.OK, m.Fields = new(p.Success == "OK"), map[string]any{"last_log_idx": p.LastLogIndex}
 	case RequestVote, PreVote:
 		m.Fields = map[string]any{"last_committable_idx": p.SignedIndex, "term_of_last_committable_idx": p.SignedTerm}
 	case RequestVoteReply, PreVoteReply:

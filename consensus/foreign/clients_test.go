@@ -59,19 +59,19 @@ func TestAnswersAreJudgedOnlyIfAllRequestsAreKnown(t *testing.T) {
 		requests int
 	}{
 		{"", write, "the trace names no state machine", 2},
-		{"kv", []Record{ask("late", "set x "+strings.Repeat("1", textMax-6))}, wrong, 2},
-		{"kv", []Record{ask("late", "set x "+strings.Repeat("1", textMax-5))}, "a command or a result is too long, or has control characters", 2},
+		{"kv", []Record{ask("late", "set x "+strings.Repeat("1", textCharsMax-6))}, wrong, 2},
+		{"kv", []Record{ask("late", "set x "+strings.Repeat("1", textCharsMax-5))}, "a command or a result is too long, or has control characters", 2},
 		{"kv", slices.Concat(full, []Record{answer("5", "")}, write), "", consensus.ClientsMax + 2},
 		{"kv", slices.Concat(full, write), "there are too many requests", consensus.ClientsMax + 1},
 	} {
 		about := Record{About: &About{Nodes: []string{"a"}, Machine: c.machine}}
 		s := read(t, Options{}, lines(slices.Concat([]Record{about}, c.records, []Record{ask("0", "get x"), answer("0", "2")})...))
 		check := s.source.Checks[len(s.source.Checks)-1]
-		got := phrase.English(check.Lacks)
+		got := phrase.English(check.SkipReason)
 		if c.want == wrong {
 			got = strings.Join(s.broken()[linearizability], "")
 		}
-		if got != c.want || check.Lacks != "" && check.Broken != nil || s.count(trace.Invoke) != c.requests {
+		if got != c.want || check.SkipReason != "" && check.Violation != nil || s.count(trace.Invoke) != c.requests {
 			t.Errorf("%d requests are shown and the verdict is %+v, want %d and %q", s.count(trace.Invoke), check, c.requests, c.want)
 		}
 	}

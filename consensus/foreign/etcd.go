@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// etcdLine is a line of a log with an event for the TraceLogger of etcd's raft.
+// etcdLine is a line that a TraceLogger of etcd's raft has written. The name of the time field depends on the logger.
 type etcdLine struct {
-	Zap   loggerTime `json:"ts"`
-	Slog  loggerTime `json:"time"`
-	Event etcdEvent
+	ZapTime  loggerTime `json:"ts"`
+	SlogTime loggerTime `json:"time"`
+	Event    etcdEvent
 }
 
 // loggerTime is a time that a logging library has written. It stays zero if its form is unknown.
@@ -26,12 +26,12 @@ func (t *loggerTime) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// etcdEvent has the state of a node. That is the state before a received message is handled.
+// etcdEvent has the state of a node. If the node receives a message, it is the state before the message is handled.
 type etcdEvent struct {
-	Name string
-	Node string `json:"nid"`
-	Role string
-	Last uint64 `json:"log"`
+	Name      string
+	Node      string `json:"nid"`
+	Role      string
+	LastIndex uint64 `json:"log"`
 	// Conf has the voters, and during a joint configuration also the old ones.
 	Conf  [2][]string
 	State struct {
@@ -50,18 +50,21 @@ type etcdMessage struct {
 }
 
 var (
-	etcdMark  = []byte(`"nid"`)
-	etcdRoles = map[string]string{"StateFollower": Follower, "StatePreCandidate": PreCandidate, "StateCandidate": Candidate, "StateLeader": Leader}
+	etcdNodeKey = []byte(`"nid"`)
+	etcdRoles   = map[string]string{
+		"StateFollower": Follower, "StatePreCandidate": PreCandidate, "StateCandidate": Candidate, "StateLeader": Leader,
+	}
 	etcdKinds = map[string]string{
 		"MsgVote": RequestVote, "MsgVoteResp": RequestVoteReply, "MsgSnap": InstallSnapshot,
-		"MsgApp": AppendEntries, "MsgAppResp": AppendEntriesReply, "MsgHeartbeat": AppendEntries, "MsgHeartbeatResp": AppendEntriesReply,
+		"MsgApp": AppendEntries, "MsgAppResp": AppendEntriesReply,
+		"MsgHeartbeat": AppendEntries, "MsgHeartbeatResp": AppendEntriesReply,
 	}
 )
 
 func recognizeEtcd(head []byte) bool {
 	for line := range bytes.Lines(head) {
 		var l etcdLine
-		if bytes.Contains(line, etcdMark) && json.Unmarshal(line, &l) == nil && l.Event.Node != "" {
+		if bytes.Contains(line, etcdNodeKey) && json.Unmarshal(line, &l) == nil && l.Event.Node != "" {
 			return true
 		}
 	}
@@ -70,149 +73,152 @@ func recognizeEtcd(head []byte) bool {
 
 // readEtcd reads the trace of etcd's raft. It skips other lines of the same log.
 //
-// The trace has the length of each log, but no entries. Their terms follow from the protocol: what a leader appends has
-// its term, and what a follower accepts is a part of its leader's log.
+// The trace has the length of each log, but no entries. Their terms follow from the protocol: a leader appends
+// entries of its own term, and a follower accepts entries from its leader's log.
 func readEtcd(r io.Reader, add func(Record) error) error {
-	reader := etcdReader{nodes: map[string]*etcdNode{}, add: add}
+	reader := etcdReader{nodes: map[string]*etcdNode{}, addRecord: add}
 	return EachLine(r, func(line []byte) error {
-		var l etcdLine
-		if !bytes.Contains(line, etcdMark) {
+		var parsed etcdLine
+		if !bytes.Contains(line, etcdNodeKey) {
 			return nil
 		}
-		if err := decodeLine(line, &l); err != nil || l.Event.Node == "" {
+		if err := decodeLine(line, &parsed); err != nil || parsed.Event.Node == "" {
 			return err
 		}
-		at := time.Time(l.Zap)
-		if at.IsZero() {
-			at = time.Time(l.Slog)
+		timestamp := time.Time(parsed.ZapTime)
+		if timestamp.IsZero() {
+			timestamp = time.Time(parsed.SlogTime)
 		}
-		return reader.read(at, &l.Event)
+		return reader.readEvent(timestamp, &parsed.Event)
 	})
 }
 
 type etcdReader struct {
-	nodes map[string]*etcdNode
-	add   func(Record) error
+	nodes     map[string]*etcdNode
+	addRecord func(Record) error
 }
 
 type etcdNode struct {
-	before etcdEvent // the last event
-	log    termLog
-	// handling is the last received message, until the node replies.
-	handling *etcdMessage
-	// starting says that the node has not read its term and vote yet.
-	starting bool
+	previous etcdEvent
+	log      termLog
+	// unanswered is the last received message. It is nil after the node has sent a message.
+	unanswered *etcdMessage
+	// isStarting is true until the node has loaded its term and vote.
+	isStarting bool
 }
 
-// read adds the records for one event.
-func (r *etcdReader) read(at time.Time, e *etcdEvent) error {
-	n, err := nodeNamed(r.nodes, e.Node)
+// readEvent adds the records for one event.
+func (r *etcdReader) readEvent(timestamp time.Time, e *etcdEvent) error {
+	node, err := nodeState(r.nodes, e.Node)
 	if err != nil {
 		return err
 	}
-	record := Record{Time: at, Node: e.Node}
+	record := Record{Time: timestamp, Node: e.Node}
 	switch {
 	case e.Name == "InitState": // The commit index of this event is that of the snapshot on the disk.
-		n.log.resize(e.Last)
-		n.starting, n.handling, n.before = true, nil, *e
-		record.Start, record.Snapshot, record.Last = true, e.State.Commit, &Entry{Index: e.Last}
-		return r.add(record)
-	case n.starting && e.Name == "ApplyConfChange":
+		node.log.resize(e.LastIndex)
+		node.isStarting, node.unanswered, node.previous = true, nil, *e
+		record.Start, record.Snapshot, record.Last = true, e.State.Commit, &Entry{Index: e.LastIndex}
+		return r.addRecord(record)
+	case node.isStarting && e.Name == "ApplyConfChange":
 		return nil
 	}
 
-	kept, dropped := r.followLog(n, e, &record)
-	if dropped {
-		if err := r.add(Record{Time: at, Node: e.Node, Last: &Entry{Index: kept}}); err != nil {
+	lastKept, truncated := r.inferLogChange(node, e, &record)
+	if truncated {
+		if err := r.addRecord(Record{Time: timestamp, Node: e.Node, Last: &Entry{Index: lastKept}}); err != nil {
 			return err
 		}
 	}
-	changed := n.starting || dropped || e.State != n.before.State || e.Role != n.before.Role || e.Last != n.before.Last
+	stateDiffers := e.State != node.previous.State || e.Role != node.previous.Role || e.LastIndex != node.previous.LastIndex
+	changed := node.isStarting || truncated || stateDiffers
 	if changed {
 		record.Term, record.Commit, record.Role = new(e.State.Term), new(e.State.Commit), etcdRoles[e.Role]
-		record.Vote, record.Last = new(e.State.Vote), &Entry{Index: e.Last}
+		record.Vote, record.Last = new(e.State.Vote), &Entry{Index: e.LastIndex}
 		if e.State.Vote == "0" {
 			record.Vote = new("")
 		}
 	}
 	if e.Name == "ApplyConfChange" { // This event still has the old configuration.
-		e.Conf = n.before.Conf
-	} else if !slices.Equal(e.Conf[0], n.before.Conf[0]) {
+		e.Conf = node.previous.Conf
+	} else if !slices.Equal(e.Conf[0], node.previous.Conf[0]) {
 		record.Voters, changed = e.Conf[0], true
 	}
-	n.followMessage(e, &record)
-	n.before, n.starting = *e, false
-	if !changed && record.Entries == nil && record.Sent == nil && record.Received == nil {
+	node.recordMessage(e, &record)
+	node.previous, node.isStarting = *e, false
+	hasMessage := record.Sent != nil || record.Received != nil
+	if !changed && record.Entries == nil && !hasMessage {
 		return nil
 	}
-	return r.add(record)
+	return r.addRecord(record)
 }
 
-// followMessage puts the message of an event into a record. Nodes send themselves messages too, which are left out.
-func (n *etcdNode) followMessage(e *etcdEvent, record *Record) {
-	m := e.Message
-	if m == nil || m.From == m.To {
+// recordMessage puts the message of an event into a record. It skips a message that a node sends to itself.
+func (n *etcdNode) recordMessage(e *etcdEvent, record *Record) {
+	raw := e.Message
+	if raw == nil || raw.From == raw.To {
 		return
 	}
-	message := &Message{Kind: etcdKinds[m.Type], Term: m.Term, Fields: map[string]any{"type": m.Type}}
-	switch m.Type {
+	message := &Message{Kind: etcdKinds[raw.Type], Term: raw.Term, Fields: map[string]any{"type": raw.Type}}
+	switch raw.Type {
 	case "MsgVote":
-		message.Fields["index"], message.Fields["logTerm"] = m.Index, m.LogTerm
+		message.Fields["index"], message.Fields["logTerm"] = raw.Index, raw.LogTerm
 	case "MsgApp":
-		message.Entries = int(min(m.Entries, inferredMax))
-		message.Fields["index"], message.Fields["logTerm"], message.Fields["commit"] = m.Index, m.LogTerm, m.Commit
+		message.Entries = int(min(raw.Entries, inferredEntriesMax))
+		message.Fields["index"], message.Fields["logTerm"], message.Fields["commit"] = raw.Index, raw.LogTerm, raw.Commit
 	case "MsgHeartbeat":
-		message.Fields["commit"] = m.Commit
+		message.Fields["commit"] = raw.Commit
 	case "MsgSnap":
-		message.Fields["index"] = m.Entries
+		message.Fields["index"] = raw.Entries
 	case "MsgAppResp":
-		message.OK, message.Fields["index"] = new(!m.Reject), m.Index
-		if m.Reject {
-			message.Fields["rejectHint"], message.Fields["logTerm"] = m.RejectHint, m.LogTerm
+		message.OK, message.Fields["index"] = new(!raw.Reject), raw.Index
+		if raw.Reject {
+			message.Fields["rejectHint"], message.Fields["logTerm"] = raw.RejectHint, raw.LogTerm
 		}
 	case "MsgVoteResp", "MsgHeartbeatResp":
-		message.OK = new(!m.Reject)
+		message.OK = new(!raw.Reject)
 	}
-	if m.To == e.Node {
-		message.From, record.Received, n.handling = m.From, message, m
+	if raw.To == e.Node {
+		message.From, record.Received, n.unanswered = raw.From, message, raw
 		return
 	}
-	if message.Kind == AppendEntriesReply && n.handling != nil && n.handling.Term == m.Term {
-		record.Leader = new(m.To)
+	if message.Kind == AppendEntriesReply && n.unanswered != nil && n.unanswered.Term == raw.Term {
+		record.Leader = new(raw.To)
 	}
-	message.To, record.Sent, n.handling = m.To, message, nil
+	message.To, record.Sent, n.unanswered = raw.To, message, nil
 }
 
-// followLog infers how the log has changed since the node's last event, and puts that into a record. If the entries
-// after an index were dropped for others that are unknown, it returns that index.
-func (r *etcdReader) followLog(n *etcdNode, e *etcdEvent, record *Record) (kept uint64, dropped bool) {
-	request := n.handling
+// inferLogChange puts into a record how the log has changed since the node's previous event. If unknown entries have
+// replaced the end of the log, truncated is true, and lastKept is the index of the last entry that remains.
+func (r *etcdReader) inferLogChange(n *etcdNode, e *etcdEvent, record *Record) (lastKept uint64, truncated bool) {
+	request := n.unanswered
+	hasInitialLog := n.previous.State.Term == 1 && n.previous.LastIndex == 0
 	switch {
-	case e.Role == "StateLeader" && n.before.Role == "StateLeader" && e.State.Term == n.before.State.Term:
-		record.Entries = entriesOfTerm(n.log.last, e.Last, e.State.Term)
+	case e.Role == "StateLeader" && n.previous.Role == "StateLeader" && e.State.Term == n.previous.State.Term:
+		record.Entries = entriesOfTerm(n.log.lastIndex, e.LastIndex, e.State.Term)
 
-	case n.before.State.Term == 1 && n.before.Last == 0 && e.Name == "ApplyConfChange" && request == nil:
-		record.Entries = entriesOfTerm(0, e.Last, 1) // a new cluster begins with an entry for each member
+	case hasInitialLog && e.Name == "ApplyConfChange" && request == nil:
+		record.Entries = entriesOfTerm(0, e.LastIndex, 1) // a new cluster begins with an entry for each member
 
-	case request == nil || request.Term != e.State.Term: // The node handles no message of its leader.
+	case request == nil || request.Term != e.State.Term: // The node is not handling a message from its leader.
 
 	case request.Type == "MsgSnap" && e.Name == "ApplyConfChange": // the node restores the snapshot
 		record.Snapshot = request.Entries
 		n.log = termLog{}
 
-	case e.acceptsEntries(request) && request.Index >= n.before.State.Commit:
-		record.Entries = r.entriesOf(request)
-		kept = request.Index
-		dropped = n.log.last > kept && (len(record.Entries) == 0 || record.Entries[0].Index > kept+1)
+	case e.acceptsEntries(request) && request.Index >= n.previous.State.Commit:
+		record.Entries = r.knownEntries(request)
+		lastKept = request.Index
+		truncated = n.log.lastIndex > lastKept && (len(record.Entries) == 0 || record.Entries[0].Index > lastKept+1)
 	}
-	if dropped {
-		n.log.resize(kept)
+	if truncated {
+		n.log.resize(lastKept)
 	}
 	for _, entry := range record.Entries {
 		n.log.put(entry)
 	}
-	n.log.resize(e.Last)
-	return kept, dropped
+	n.log.resize(e.LastIndex)
+	return lastKept, truncated
 }
 
 // acceptsEntries reports whether the event sends a reply that accepts new entries of a request.
@@ -222,18 +228,18 @@ func (e *etcdEvent) acceptsEntries(request *etcdMessage) bool {
 	return isReply && !reply.Reject && reply.Index > request.Index
 }
 
-// entriesOf returns the last entries of a message, as far as their terms are known.
-func (r *etcdReader) entriesOf(m *etcdMessage) []Entry {
+// knownEntries returns the entries at the end of a message whose terms can be inferred.
+func (r *etcdReader) knownEntries(m *etcdMessage) []Entry {
 	entries := entriesOfTerm(m.Index, m.Index+m.Entries, m.Term)
 	if m.LogTerm == m.Term { // terms in a log do not decrease
 		return entries
 	}
 	leader := r.nodes[m.From]
-	if leader == nil || leader.before.State.Term != m.Term { // In a later term, the sender may have another log.
+	if leader == nil || leader.previous.State.Term != m.Term { // In a later term, the sender may have another log.
 		return nil
 	}
 	for i := len(entries) - 1; i >= 0; i-- {
-		if entries[i].Term = leader.log.term(entries[i].Index); entries[i].Term == 0 {
+		if entries[i].Term = leader.log.termAt(entries[i].Index); entries[i].Term == 0 {
 			return entries[i+1:]
 		}
 	}

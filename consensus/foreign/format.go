@@ -13,10 +13,10 @@ import (
 type Format struct {
 	Name string // for example "etcd"
 	// Recognize reports whether a file has this format. It gets the first whole lines: at least one, and at most
-	// LineMax bytes. It is asked again with more lines if no format has recognized them.
+	// LineMax bytes. If no format recognizes them, it is called again with more lines.
 	Recognize func(head []byte) bool
-	// Read calls add for each record of a file, which may be very large or still growing. add keeps the record and what
-	// it points to. Read ends with the first error of add.
+	// Read calls add for each record of a file, which may be very large or still growing. Read must not reuse the memory
+	// that a record points to, because add keeps it. Read stops at the first error of add.
 	Read func(r io.Reader, add func(Record) error) error
 }
 
@@ -24,7 +24,7 @@ type Format struct {
 var Formats = []Format{
 	{"etcd", recognizeEtcd, readEtcd},
 	{"CCF", recognizeCCF, readCCF},
-	{"Parley", recognizeLines, readLines}, // It comes after them, because their lines may have a field "node" too.
+	{"Parley", recognizeParley, readParley}, // after etcd and CCF, whose lines may have a field "node" too
 	{"ShiViz", recognizeShiViz, readShiViz},
 }
 
@@ -36,15 +36,16 @@ const (
 	HeldMax = 100_000
 )
 
-// EachLine calls read for each line that is not empty. The line is valid until read returns. An error gets the number
-// of its line. An error in a last line without a line break is ignored, because the writer was interrupted there.
+// EachLine calls read for each line that is not empty. The line is valid until read returns. An error of read is
+// returned with the line number. If the last of several lines has no line break, its error is ignored, because the
+// writer was interrupted there.
 func EachLine(r io.Reader, read func(line []byte) error) error {
 	lines := bufio.NewReaderSize(r, LineMax)
-	for number := 1; ; number++ {
+	for lineNumber := 1; ; lineNumber++ {
 		line, err := lines.ReadSlice('\n')
 		switch {
 		case errors.Is(err, bufio.ErrBufferFull):
-			return longLineError(number)
+			return longLineError(lineNumber)
 		case err != nil && err != io.EOF:
 			return err
 		}
@@ -52,10 +53,10 @@ func EachLine(r io.Reader, read func(line []byte) error) error {
 		if line = bytes.TrimSpace(line); len(line) > 0 {
 			readErr = read(line)
 		}
-		switch {
-		case readErr != nil && (err == nil || number == 1):
-			return lineError(number, readErr)
-		case err != nil:
+		switch atEOF := err != nil; {
+		case readErr != nil && (!atEOF || lineNumber == 1):
+			return lineError(lineNumber, readErr)
+		case atEOF:
 			return nil
 		}
 	}

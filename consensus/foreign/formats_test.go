@@ -168,7 +168,7 @@ func TestATermLogIsLikeAListOfTerms(t *testing.T) {
 			terms[index] = term
 		}
 		for i, want := range terms {
-			if got := l.term(uint64(i)); got != want {
+			if got := l.termAt(uint64(i)); got != want {
 				t.Fatalf("step %d: index %d has term %d, want %v", step, i, got, terms)
 			}
 		}
@@ -217,7 +217,7 @@ func TestTheLogOfAnEtcdNodeFollowsFromItsMessages(t *testing.T) {
 		}
 		s := read(t, Options{}, file)
 		n := s.firstNode()
-		got := fmt.Sprintf("%s %d, vote %v, leader %v, commit %d: %s", roles[n.Role], n.Term, n.Vote, n.Leader, n.Commit, s.firstLog())
+		got := fmt.Sprintf("%s %d, vote %v, leader %v, commit %d: %s", roleNames[n.Role], n.Term, n.Vote, n.Leader, n.Commit, s.firstLog())
 		if got != step[1] || s.broken() != nil {
 			t.Errorf("after %q: %q, want %q; violations: %v", step[0], got, step[1], s.broken())
 		}

@@ -9,14 +9,13 @@ import (
 
 // This file helps the readers of formats to infer the entries that a trace leaves out.
 
-// Bounds of inferring.
 const (
-	inferredMax = 1024 // entries from one line
-	spansMax    = 256  // terms of one log
+	inferredEntriesMax = 1024 // for one line of a trace
+	spansMax           = 256  // for one termLog
 )
 
-// nodeNamed returns a reader's state for a node, and adds the node if it is new. It fails if there are too many nodes.
-func nodeNamed[Node any](nodes map[string]*Node, name string) (*Node, error) {
+// nodeState returns a reader's state for a node, and adds the node if it is new. It fails if there are too many nodes.
+func nodeState[Node any](nodes map[string]*Node, name string) (*Node, error) {
 	if nodes[name] == nil {
 		if len(nodes) == consensus.NodesMax {
 			return nil, phrase.Errorf("the trace has more than {1} nodes", consensus.NodesMax)
@@ -26,12 +25,12 @@ func nodeNamed[Node any](nodes map[string]*Node, name string) (*Node, error) {
 	return nodes[name], nil
 }
 
-// entriesOfTerm returns the entries after one index and up to another, or the last inferredMax of them.
+// entriesOfTerm returns the entries with the indexes after+1 to last, or only the last inferredEntriesMax of them.
 func entriesOfTerm(after, last, term uint64) []Entry {
 	if last <= after {
 		return nil
 	}
-	entries := make([]Entry, min(last-after, inferredMax))
+	entries := make([]Entry, min(last-after, inferredEntriesMax))
 	for i := range entries {
 		entries[i] = Entry{Index: last - uint64(len(entries)-1-i), Term: term}
 	}
@@ -40,45 +39,45 @@ func entriesOfTerm(after, last, term uint64) []Entry {
 
 // termLog has the terms of the entries in a log. Term 0 is unknown.
 type termLog struct {
-	// spans has the first entry of each run of entries with the same term. Entries before them are unknown.
-	spans []Entry
-	last  uint64
+	// A span is a sequence of entries with the same term. Entries before the first span are unknown.
+	spanStarts []Entry
+	lastIndex  uint64
 }
 
-// spansUpTo returns how many spans begin at an index or before it.
-func (l *termLog) spansUpTo(index uint64) int {
-	return sort.Search(len(l.spans), func(i int) bool { return l.spans[i].Index > index })
+// countSpansUpTo returns how many spans begin at or before index.
+func (l *termLog) countSpansUpTo(index uint64) int {
+	return sort.Search(len(l.spanStarts), func(i int) bool { return l.spanStarts[i].Index > index })
 }
 
-func (l *termLog) term(index uint64) uint64 {
-	if n := l.spansUpTo(index); n > 0 && index <= l.last {
-		return l.spans[n-1].Term
+func (l *termLog) termAt(index uint64) uint64 {
+	if n := l.countSpansUpTo(index); n > 0 && index <= l.lastIndex {
+		return l.spanStarts[n-1].Term
 	}
 	return 0
 }
 
 // put stores an entry. If the entry is new, it becomes the last one of the log.
 func (l *termLog) put(e Entry) {
-	if l.term(e.Index) != e.Term {
+	if l.termAt(e.Index) != e.Term {
 		l.resize(e.Index - 1)
 		l.extend(e.Index, e.Term)
 	}
 }
 
-// resize removes entries, or adds unknown ones.
+// resize removes entries or adds unknown ones, so that the log ends at index last.
 func (l *termLog) resize(last uint64) {
-	if last > l.last {
+	if last > l.lastIndex {
 		l.extend(last, 0)
 	} else {
-		l.spans, l.last = l.spans[:l.spansUpTo(last)], last
+		l.spanStarts, l.lastIndex = l.spanStarts[:l.countSpansUpTo(last)], last
 	}
 }
 
 // extend appends entries of one term, up to a new last index.
 func (l *termLog) extend(last, term uint64) {
-	if l.term(l.last) != term {
-		l.spans = append(l.spans, Entry{Index: l.last + 1, Term: term})
-		l.spans = l.spans[max(0, len(l.spans)-spansMax):]
+	if l.termAt(l.lastIndex) != term {
+		l.spanStarts = append(l.spanStarts, Entry{Index: l.lastIndex + 1, Term: term})
+		l.spanStarts = l.spanStarts[max(0, len(l.spanStarts)-spansMax):]
 	}
-	l.last = last
+	l.lastIndex = last
 }

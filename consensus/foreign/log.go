@@ -8,33 +8,33 @@ import (
 )
 
 const (
-	// cellsMax is the number of entries that remain when a log is shortened. That happens at twice this length.
-	cellsMax = 4096
-	// gapMax is the largest number of unknown entries that are drawn. A larger gap is drawn like a snapshot.
-	gapMax = 256
-	// dataMax is the number of characters that are kept of an entry's data.
-	dataMax = 60
+	// entriesKept is the number of entries that remain in memory when a log has grown to twice this length.
+	entriesKept = 4096
+	// gapEntriesMax is the largest number of unknown entries that are drawn. A larger gap is drawn like a snapshot.
+	gapEntriesMax = 256
+	// dataCharsMax is the number of characters that are kept of an entry's data.
+	dataCharsMax = 60
 )
 
-// cell is an entry of a log. Its term and the hash of its data are 0 if they are unknown.
-type cell struct {
+// logEntry is what is known about an entry. Its term and the hash of its data are 0 if they are unknown.
+type logEntry struct {
 	term consensus.Term
 	hash uint32
 	data string
 }
 
-// log is the end of a node's log.
-type log struct {
-	known    bool   // the trace has said where the log ends, since the node started
-	snapshot uint64 // the entries up to here are in a snapshot, or were never seen
-	before   uint64 // the index before that of cells[0]
-	cells    []cell
+// logTail is the last part of a node's log.
+type logTail struct {
+	isEndKnown    bool   // a record since the node's last start has given the end of the log
+	snapshotIndex uint64 // the entries up to here are in a snapshot, or were never seen
+	offset        uint64 // entries[0] has the index offset+1
+	entries       []logEntry
 
-	// The first entries that the current record has removed, made unknown, and completed.
-	removed, forgotten, changed lowestIndex
+	// The changes that the current record has made. An entry is updated when its term or its data becomes known.
+	firstRemoved, firstUnknown, firstUpdated lowestIndex
 }
 
-// lowestIndex keeps the lowest of some indexes. It counts down from math.MaxUint64, so its zero value has no index.
+// lowestIndex keeps the lowest index that was added. It stores math.MaxUint64 minus the index, so its zero value is empty.
 type lowestIndex uint64
 
 func (x *lowestIndex) add(i uint64) { *x = max(*x, lowestIndex(math.MaxUint64-i)) }
@@ -42,141 +42,145 @@ func (x *lowestIndex) add(i uint64) { *x = max(*x, lowestIndex(math.MaxUint64-i)
 // get returns the lowest index, or math.MaxUint64 if none was added.
 func (x lowestIndex) get() uint64 { return math.MaxUint64 - uint64(x) }
 
-func (l *log) last() uint64 { return l.before + uint64(len(l.cells)) }
+func (l *logTail) lastIndex() uint64 { return l.offset + uint64(len(l.entries)) }
 
-// at returns the entry at an index, or nil if it is not kept.
-func (l *log) at(i uint64) *cell {
-	if i <= l.before || i > l.last() {
+// entryAt returns the entry at an index, or nil if it is not kept.
+func (l *logTail) entryAt(i uint64) *logEntry {
+	if i <= l.offset || i > l.lastIndex() {
 		return nil
 	}
-	return &l.cells[i-l.before-1]
+	return &l.entries[i-l.offset-1]
 }
 
-func (l *log) forgetChanges() { l.removed, l.forgotten, l.changed = 0, 0, 0 }
+func (l *logTail) resetChanges() { l.firstRemoved, l.firstUnknown, l.firstUpdated = 0, 0, 0 }
 
 // truncate removes the entries from index i on. i is at least 1.
-func (l *log) truncate(i uint64) {
-	if i > l.last() {
+func (l *logTail) truncate(i uint64) {
+	if i > l.lastIndex() {
 		return
 	}
-	l.removed.add(i)
-	l.before, l.snapshot = min(l.before, i-1), min(l.snapshot, i-1)
-	l.cells = l.cells[:i-1-l.before]
+	l.firstRemoved.add(i)
+	l.offset, l.snapshotIndex = min(l.offset, i-1), min(l.snapshotIndex, i-1)
+	l.entries = l.entries[:i-1-l.offset]
 }
 
 // extend adds entries of a term, which may be unknown, up to an index.
-func (l *log) extend(to uint64, term consensus.Term) {
-	if to-l.last() > gapMax {
-		l.before, l.snapshot, l.cells = to-1, to-1, nil
+func (l *logTail) extend(lastIndex uint64, term consensus.Term) {
+	if lastIndex-l.lastIndex() > gapEntriesMax {
+		l.offset, l.snapshotIndex, l.entries = lastIndex-1, lastIndex-1, nil
 	}
-	for l.last() < to {
-		l.cells = append(l.cells, cell{term: term})
+	for l.lastIndex() < lastIndex {
+		l.entries = append(l.entries, logEntry{term: term})
 	}
-	if len(l.cells) >= 2*cellsMax {
-		l.before += uint64(len(l.cells) - cellsMax)
-		l.cells = slices.Clone(l.cells[len(l.cells)-cellsMax:])
+	if len(l.entries) >= 2*entriesKept {
+		l.offset += uint64(len(l.entries) - entriesKept)
+		l.entries = slices.Clone(l.entries[len(l.entries)-entriesKept:])
 	}
 }
 
-// forget makes the entries after one index and up to another unknown, because they may have been replaced.
-func (l *log) forget(after, upTo uint64) {
-	for i := max(after, l.before) + 1; i <= upTo; i++ {
-		if c := l.at(i); c.term != 0 {
-			*c = cell{}
-			l.forgotten.add(i)
+// markUnknown clears the entries with the indexes after+1 to upTo, because they may have been replaced.
+func (l *logTail) markUnknown(after, upTo uint64) {
+	for i := max(after, l.offset) + 1; i <= upTo; i++ {
+		if entry := l.entryAt(i); entry.term != 0 {
+			*entry = logEntry{}
+			l.firstUnknown.add(i)
 		}
 	}
 }
 
-// updateLog changes a node's log as a record says. leading says that the node was the leader of its term before the record
-// too, so that it has only appended entries of that term.
-func (b *builder) updateLog(n *node, r *Record, leading bool) {
+// updateLog applies a record to a node's log. staysLeader is true if the node leads its term both before and after the
+// record. Then it can only have appended entries of that term.
+func (b *builder) updateLog(n *node, r *Record, staysLeader bool) {
 	l := &n.log
-	leading = leading && l.known && n.termKnown
-	if r.Snapshot > l.snapshot {
-		if r.Snapshot > l.last() {
-			l.before, l.cells = r.Snapshot, nil
+	staysLeader = staysLeader && l.isEndKnown && n.isTermKnown
+	if r.Snapshot > l.snapshotIndex {
+		if r.Snapshot > l.lastIndex() {
+			l.offset, l.entries = r.Snapshot, nil
 		} else if n.role != leader { // the snapshot may be from the leader, with other entries
-			l.forget(n.commit, r.Snapshot)
+			l.markUnknown(n.commitIndex, r.Snapshot)
 		}
-		l.snapshot = r.Snapshot
+		l.snapshotIndex = r.Snapshot
 	}
 	for _, e := range r.Entries {
 		if e.Index > 0 {
-			b.put(n, e, leading, false)
+			b.putEntry(n, e, staysLeader, fromEntries)
 		}
 	}
 	if r.Last != nil {
 		if l.truncate(r.Last.Index + 1); r.Last.Index > 0 {
-			b.put(n, *r.Last, leading, true)
+			b.putEntry(n, *r.Last, staysLeader, fromLast)
 		}
 	}
 	if len(r.Entries) > 0 || r.Last != nil {
-		l.known, b.has.logs = true, true
+		l.isEndKnown, b.has.logs = true, true
 	}
 }
 
-// put stores an entry in the log of a node. onlyLast says that the record has only the end of the log, so earlier entries
-// may have changed unseen.
-func (b *builder) put(n *node, e Entry, leading, onlyLast bool) {
-	l, c := &n.log, cell{term: consensus.Term(e.Term), data: clip(e.Data, dataMax)}
-	b.has.entryTerms, b.has.data = b.has.entryTerms || e.Term != 0, b.has.data || e.Data != ""
+// The last argument of putEntry: the field of Record that the entry comes from.
+const fromLast, fromEntries = true, false
+
+// putEntry stores an entry in the log of a node. If isFromLast is true, the record gives only the end of the log, so
+// earlier entries may have changed too.
+func (b *builder) putEntry(n *node, e Entry, staysLeader, isFromLast bool) {
+	l, entry := &n.log, logEntry{term: consensus.Term(e.Term), data: clip(e.Data, dataCharsMax)}
+	b.has.entryTerms, b.has.entryData = b.has.entryTerms || e.Term != 0, b.has.entryData || e.Data != ""
 	if e.Data != "" {
-		c.hash = uint32(consensus.Hash([]byte(e.Data))) | 1
+		entry.hash = uint32(consensus.Hash([]byte(e.Data))) | 1 // never 0, which means unknown
 	}
-	if old := l.at(e.Index); old != nil && (differ(old.term, c.term) || differ(old.hash, c.hash)) {
+	if old := l.entryAt(e.Index); old != nil && (knownToDiffer(old.term, entry.term) || knownToDiffer(old.hash, entry.hash)) {
 		l.truncate(e.Index)
 	}
-	if !b.has.entryTerms && !leading { // a log of the same length may have other entries
-		l.forget(n.commit, l.last())
+	if !b.has.entryTerms && !staysLeader { // a log of the same length may have other entries
+		l.markUnknown(n.commitIndex, l.lastIndex())
 	}
-	if e.Index > l.last() {
-		var between consensus.Term
-		switch end := valueOf(l.at(l.last())); {
-		case leading:
-			between = n.term
-		case c.term != 0 && end.term == c.term: // terms never fall in a log
-			between = c.term
-		case onlyLast || e.Index > l.last()+1:
-			l.forget(n.commit, l.last())
+	if e.Index > l.lastIndex() {
+		var gapTerm consensus.Term
+		switch lastEntry := valueOf(l.entryAt(l.lastIndex())); {
+		case staysLeader:
+			gapTerm = n.term
+		case entry.term != 0 && lastEntry.term == entry.term: // terms in a log do not decrease
+			gapTerm = entry.term
+		case isFromLast || e.Index > l.lastIndex()+1:
+			l.markUnknown(n.commitIndex, l.lastIndex())
 		}
-		l.extend(e.Index, between)
+		l.extend(e.Index, gapTerm)
 	}
-	if old := l.at(e.Index); old != nil && old.learn(c) {
-		l.changed.add(e.Index)
+	if old := l.entryAt(e.Index); old != nil && old.merge(entry) {
+		l.firstUpdated.add(e.Index)
 	}
-	b.copyUnknown(n, e.Index)
+	b.fillUnknownEntries(n, e.Index)
 }
 
-// differ reports whether two values are known and different.
-func differ[T ~uint32](x, y T) bool { return x != y && x != 0 && y != 0 }
+// knownToDiffer reports whether x and y are different, and neither is 0 (unknown).
+func knownToDiffer[T ~uint32](x, y T) bool { return x != y && x != 0 && y != 0 }
 
-// learn copies the known fields from another description of the same entry. It reports whether the cell has changed.
-func (c *cell) learn(other cell) bool {
-	old := *c
+// merge copies the known fields from another description of the same entry. It reports whether that changed anything.
+func (e *logEntry) merge(other logEntry) bool {
+	old := *e
 	if other.term != 0 {
-		c.term = other.term
+		e.term = other.term
 	}
 	if other.hash != 0 {
-		c.hash, c.data = other.hash, other.data
+		e.hash, e.data = other.hash, other.data
 	}
-	return *c != old
+	return *e != old
 }
 
-// copyUnknown fills the unknown entries before an index from a node that has the same entry there. By Log Matching they
-// are the same.
-func (b *builder) copyUnknown(n *node, index uint64) {
-	own := valueOf(n.log.at(index))
+// fillUnknownEntries copies the entries that n lacks before index from a node whose entry at index has the same term.
+// By Log Matching, the two logs are equal up to there.
+func (b *builder) fillUnknownEntries(n *node, index uint64) {
+	anchor := valueOf(n.log.entryAt(index))
 	for _, other := range b.nodes {
-		if other == n || own.term == 0 || valueOf(other.log.at(index)).term != own.term {
+		if other == n || anchor.term == 0 || valueOf(other.log.entryAt(index)).term != anchor.term {
 			continue
 		}
 		for i := index - 1; ; i-- {
-			c, known := n.log.at(i), other.log.at(i)
-			if c == nil || c.term != 0 || known == nil || !c.learn(*known) {
+			entry, source := n.log.entryAt(i), other.log.entryAt(i)
+			canFill := entry != nil && entry.term == 0 && source != nil
+			if !canFill || !entry.merge(*source) {
 				break
 			}
-			n.log.changed.add(i)
+			n.log.firstUpdated.add(i)
 		}
 	}
 }

@@ -6,10 +6,10 @@ import (
 	"parley/consensus"
 )
 
-// roles are the names of the roles, in the order of Raft's protocol.
-var roles = []string{Follower, Candidate, Leader, PreCandidate}
+// roleNames is in the order of Raft's protocol.
+var roleNames = []string{Follower, Candidate, Leader, PreCandidate}
 
-// The roles as events have them. They are indexes into roles.
+// The numbers of the roles in events. They are indexes into roleNames.
 const (
 	follower uint8 = iota
 	candidate
@@ -19,66 +19,68 @@ const (
 
 // node is the state of a node according to the records so far.
 type node struct {
-	id       consensus.NodeID
-	name     string
-	recorded bool // the trace has records of its own, and not only its name
-	up       bool
-	starts   int // how often it has started
+	id           consensus.NodeID
+	name         string
+	hasOwnRecord bool // false if only the records of other nodes have named it so far
+	isUp         bool
+	startCount   int
 
-	term      consensus.Term
-	termKnown bool
-	role      uint8
-	vote      consensus.NodeID
-	leader    consensus.NodeID
-	tally     consensus.NodeSet // the votes that it has as a candidate
-	voters    consensus.NodeSet // empty: unknown
-	commit    uint64
-	log       log
+	term          consensus.Term
+	isTermKnown   bool
+	role          uint8
+	votedFor      consensus.NodeID
+	leader        consensus.NodeID
+	votesReceived consensus.NodeSet // as a candidate
+	voters        consensus.NodeSet // empty: unknown
+	commitIndex   uint64
+	log           logTail
 }
 
 // crash clears what the node had in memory. It may have lost the end of its log too.
 func (n *node) crash() {
-	n.up, n.role, n.leader, n.tally, n.commit, n.log.known = false, follower, consensus.None, consensus.NodeSet{}, 0, false
+	n.isUp, n.log.isEndKnown = false, false
+	n.role, n.leader, n.votesReceived, n.commitIndex = follower, consensus.None, consensus.NodeSet{}, 0
 }
 
 func (n *node) restart() {
 	n.crash()
-	n.up = true
-	n.starts++
+	n.isUp = true
+	n.startCount++
 }
 
-// update changes a node as a record says. It adds what follows from the rules of Raft.
-func (b *builder) update(n *node, h *heldRecord) {
-	if h.Term != nil {
-		if term := consensus.Term(*h.Term); term != n.term && n.termKnown {
-			n.vote, n.leader, n.tally = consensus.None, consensus.None, consensus.NodeSet{}
+// updateNode applies a record to the state of a node. It also makes the changes that follow from the rules of Raft.
+func (b *builder) updateNode(n *node, record *heldRecord) {
+	if record.Term != nil {
+		if term := consensus.Term(*record.Term); term != n.term && n.isTermKnown {
+			n.votedFor, n.leader, n.votesReceived = consensus.None, consensus.None, consensus.NodeSet{}
 			if n.role == leader { // the new role may be in the next record
 				n.role = follower
 			}
 		}
-		n.term, n.termKnown, b.has.terms = consensus.Term(*h.Term), true, true
+		n.term, n.isTermKnown, b.has.terms = consensus.Term(*record.Term), true, true
 	}
-	if h.Vote != nil {
-		n.vote = b.idOf(*h.Vote)
-	} else if h.sent.grants(RequestVoteReply) && h.sent.term == n.term {
-		n.vote = b.idOf(h.Sent.To)
+	if record.Vote != nil {
+		n.votedFor = b.nodeID(*record.Vote)
+	} else if record.sentEnvelope.isPositiveReply(RequestVoteReply) && record.sentEnvelope.term == n.term {
+		n.votedFor = b.nodeID(record.Sent.To)
 	}
-	if h.Voters != nil {
-		n.voters = b.nodeSet(h.Voters)
+	if record.Voters != nil {
+		n.voters = b.nodeSet(record.Voters)
 	}
-	b.updateLog(n, &h.Record, n.role == leader && (h.Role == "" || h.Role == Leader))
-	b.updateRole(n, h)
-	if h.Commit != nil {
-		n.commit, b.has.commits = *h.Commit, true
+	staysLeader := n.role == leader && (record.Role == "" || record.Role == Leader)
+	b.updateLog(n, &record.Record, staysLeader)
+	b.updateRole(n, record)
+	if record.Commit != nil {
+		n.commitIndex, b.has.commits = *record.Commit, true
 	}
 }
 
 // updateRole changes the role of a node, the votes that it has, and its leader.
-func (b *builder) updateRole(n *node, h *heldRecord) {
-	if h.Role != "" {
-		role := uint8(max(slices.Index(roles, h.Role), 0))
+func (b *builder) updateRole(n *node, record *heldRecord) {
+	if record.Role != "" {
+		role := uint8(max(slices.Index(roleNames, record.Role), 0))
 		if role != n.role && role != leader {
-			n.tally = consensus.NodeSet{}
+			n.votesReceived = consensus.NodeSet{}
 			if role != follower || n.leader == n.id {
 				n.leader = consensus.None
 			}
@@ -86,20 +88,21 @@ func (b *builder) updateRole(n *node, h *heldRecord) {
 		n.role, b.has.roles = role, true
 	}
 	if n.role == candidate || n.role == preCandidate {
-		n.tally.Add(n.id)
+		n.votesReceived.Add(n.id)
 	}
-	m := h.received
-	isVote := n.role == candidate && m.grants(RequestVoteReply) && m.term == n.term
-	isPreVote := n.role == preCandidate && m.grants(PreVoteReply)
+	received := record.receivedEnvelope
+	isVote := n.role == candidate && received.isPositiveReply(RequestVoteReply) && received.term == n.term
+	isPreVote := n.role == preCandidate && received.isPositiveReply(PreVoteReply)
 	if isVote || isPreVote {
-		n.tally.Add(b.idOf(h.Received.From))
+		n.votesReceived.Add(b.nodeID(record.Received.From))
 	}
+	isFromLeader := received != nil && received.kind == AppendEntries && received.term == n.term
 	switch {
 	case n.role == leader:
 		n.leader = n.id
-	case h.Leader != nil:
-		n.leader = b.idOf(*h.Leader)
-	case m != nil && m.kind == AppendEntries && m.term == n.term && n.role == follower:
-		n.leader = b.idOf(h.Received.From)
+	case record.Leader != nil:
+		n.leader = b.nodeID(*record.Leader)
+	case isFromLeader && n.role == follower:
+		n.leader = b.nodeID(record.Received.From)
 	}
 }

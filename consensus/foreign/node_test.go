@@ -70,7 +70,7 @@ func TestVotesAndLeadersFollowFromMessages(t *testing.T) {
 "node":"N1","start":true                                                         → follower 4, vote N1, leader nobody, []
 `, func(s *shown) string {
 		n := s.firstNode()
-		return fmt.Sprintf("%s %d, vote %v, leader %v, %v", roles[n.Role], n.Term, n.Vote, n.Leader, n.Tally.Members())
+		return fmt.Sprintf("%s %d, vote %v, leader %v, %v", roleNames[n.Role], n.Term, n.Vote, n.Leader, n.Tally.Members())
 	})
 }
 
@@ -84,7 +84,7 @@ func TestANodeIsUpWheneverItHasARecord(t *testing.T) {
 "node":"N1","wake":true  → up true, starts 3, paused false
 `, func(s *shown) string {
 		n := s.firstNode()
-		return fmt.Sprintf("up %t, starts %d, paused %t", n.Up, n.Starts, n.Pause.Running())
+		return fmt.Sprintf("up %t, starts %d, paused %t", n.Up, n.BootCount, n.Pause.Running())
 	})
 }
 
@@ -106,8 +106,8 @@ func TestARecordThatRepeatsWhatIsKnownMakesNoEvents(t *testing.T) {
 // firstLog describes the log of N1. An entry is its term and its data. Term 0 is unknown, and s is in the snapshot.
 func (s *shown) firstLog() string {
 	n := s.firstNode()
-	entries := slices.Repeat([]string{"s"}, int(n.Base))
-	for _, c := range n.Log[min(int(n.Base), len(n.Log)):] {
+	entries := slices.Repeat([]string{"s"}, int(n.SnapshotIndex))
+	for _, c := range n.Log[min(int(n.SnapshotIndex), len(n.Log)):] {
 		entries = append(entries, fmt.Sprintf("%d%s", c.Term, s.texts[c.Hash]))
 	}
 	return strings.Join(entries, " ")

@@ -10,75 +10,76 @@ import (
 
 // Bounds and times for ordering records.
 const (
-	// heldBytesMax is the largest size of the records that wait, in bytes of their file.
+	// heldBytesMax is the largest size of the held records, in bytes of their file.
 	heldBytesMax = 32 << 20
-	// heldGrowing is how long the records of a growing trace wait, by the clock of the trace.
-	heldGrowing = 200 * consensus.Millisecond
-	// skewMax is the largest difference between two clocks that is found by messages without an ID. Equal heartbeats
-	// would be confused beyond it.
+	// growingHoldTime is how long the records of a growing trace are held, by the clock of the trace.
+	growingHoldTime = 200 * consensus.Millisecond
+	// skewMax is the largest difference between two clocks that messages without an ID can reveal. With a larger bound,
+	// equal heartbeats would be mistaken for each other.
 	skewMax = 5 * consensus.Second
-	// stepUntimed is the time between two records that have none.
-	stepUntimed = 5 * consensus.Millisecond
+	// untimedStep is the time between two records in a trace without timestamps.
+	untimedStep = 5 * consensus.Millisecond
 )
 
 // heldRecord is a record that waits until it is the next in the order.
 type heldRecord struct {
 	Record
-	number         int            // its place in the file
-	bytes          int64          // how much of the file had been read
-	clock          consensus.Time // its time, or that of the record before it in the file
-	sent, received *envelope
+	filePosition                   int            // counted in records
+	bytesRead                      int64          // when the record was added
+	timestamp                      consensus.Time // its time, or that of the record before it in the file
+	sentEnvelope, receivedEnvelope *envelope
 }
 
-// queue has the waiting records of one node or client.
+// queue has the held records of one node, or those of all clients.
 type queue struct {
-	records []*heldRecord
-	shift   consensus.Duration // is added to its clock, so that it receives no message before that was sent
+	records     []*heldRecord
+	clockOffset consensus.Duration // added to the timestamps, so that no message arrives before it was sent
 }
 
-// order merges the records of all nodes by time. A record that receives a message waits for the record that sends it.
-type order struct {
-	queues  []*queue
-	byName  map[string]*queue
-	sending map[messageKey][]*heldRecord // the waiting records that send a message
-	count   int                          // the number of all records so far
-	waiting int                          // the number of records in the queues
-	clock   consensus.Time               // the time of the last record that was read
-	timed   bool                         // a record had a time
-	logical bool                         // a time was made up
+// recordMerger merges the records of all nodes by time. A record that receives a message waits for the record that sends it.
+type recordMerger struct {
+	queues          []*queue
+	queuesByName    map[string]*queue
+	heldSends       map[messageKey][]*heldRecord // the held records that send each message
+	totalRecords    int
+	heldRecords     int
+	latestTimestamp consensus.Time
+	hasTimestamps   bool
+	hasLogicalTimes bool // see Record.hasLogicalTime
 }
 
-// add lets a record wait in the queue with a name.
-func (o *order) add(name string, h *heldRecord) {
+// hold appends a record to the named queue.
+func (m *recordMerger) hold(name string, h *heldRecord) {
 	if !h.Time.IsZero() {
-		seconds := min(max(h.Time.Unix(), 0), secondsMax/2) // The other half is room for queue.shift.
-		o.clock = consensus.Time(seconds)*consensus.Second + consensus.Time(h.Time.Nanosecond())
-		o.timed = true
+		seconds := min(max(h.Time.Unix(), 0), unixSecondsMax/2) // The other half is reserved for queue.clockOffset.
+		m.latestTimestamp = consensus.Time(seconds)*consensus.Second + consensus.Time(h.Time.Nanosecond())
+		m.hasTimestamps = true
 	}
-	o.logical = o.logical || h.logical
-	h.number, h.clock = o.count, o.clock
-	o.count++
-	o.waiting++
-	q := o.byName[name]
+	m.hasLogicalTimes = m.hasLogicalTimes || h.hasLogicalTime
+	h.filePosition, h.timestamp = m.totalRecords, m.latestTimestamp
+	m.totalRecords++
+	m.heldRecords++
+	q := m.queuesByName[name]
 	if q == nil {
 		q = new(queue)
-		o.byName[name], o.queues = q, append(o.queues, q)
+		m.queuesByName[name], m.queues = q, append(m.queues, q)
 	}
 	q.records = append(q.records, h)
-	if h.sent != nil {
-		o.sending[h.sent.key] = append(o.sending[h.sent.key], h)
+	if h.sentEnvelope != nil {
+		m.heldSends[h.sentEnvelope.key] = append(m.heldSends[h.sentEnvelope.key], h)
 	}
 }
 
-// next returns the queue whose first record is the next. inFlight reports whether a message has been sent.
-func (o *order) next(inFlight func(messageKey) bool) *queue {
+// nextQueue returns the queue with the earliest first record. A queue that waits for a message to be sent is chosen only
+// if all queues wait. isInFlight reports whether a message has been sent.
+func (m *recordMerger) nextQueue(isInFlight func(messageKey) bool) *queue {
 	var ready, blocked *queue
-	for _, q := range o.queues {
+	for _, q := range m.queues {
 		if len(q.records) == 0 {
 			continue
 		}
 		best := &ready
-		if h := q.records[0]; h.received != nil && !inFlight(h.received.key) && o.willBeSent(h) {
+		if h := q.records[0]; h.receivedEnvelope != nil && !isInFlight(h.receivedEnvelope.key) && m.willBeSent(h) {
 			best = &blocked
 		}
 		if *best == nil || q.isBefore(*best) {
@@ -88,34 +89,36 @@ func (o *order) next(inFlight func(messageKey) bool) *queue {
 	return cmp.Or(ready, blocked)
 }
 
-// willBeSent reports whether a waiting record sends the message that h receives.
-func (o *order) willBeSent(h *heldRecord) bool {
-	senders := o.sending[h.received.key]
-	return len(senders) > 0 && (h.Received.ID != "" || senders[0].clock-h.clock <= skewMax)
+// willBeSent reports whether another held record sends the message that h receives.
+func (m *recordMerger) willBeSent(h *heldRecord) bool {
+	senders := m.heldSends[h.receivedEnvelope.key]
+	return len(senders) > 0 && (h.Received.ID != "" || senders[0].timestamp-h.timestamp <= skewMax)
 }
 
-// time returns the corrected time of the first record.
-func (q *queue) time() consensus.Time { return q.records[0].clock + q.shift }
+// firstTime returns the corrected time of the first record.
+func (q *queue) firstTime() consensus.Time { return q.records[0].timestamp + q.clockOffset }
 
 func (q *queue) isBefore(other *queue) bool {
-	return cmp.Or(cmp.Compare(q.time(), other.time()), cmp.Compare(q.records[0].number, other.records[0].number)) < 0
+	return cmp.Or(cmp.Compare(q.firstTime(), other.firstTime()), cmp.Compare(q.records[0].filePosition, other.records[0].filePosition)) < 0
 }
 
-// take removes the first record of a queue.
-func (o *order) take(q *queue) *heldRecord {
+// takeFirst removes and returns the first record of a queue.
+func (m *recordMerger) takeFirst(q *queue) *heldRecord {
 	h := q.records[0]
 	q.records[0], q.records = nil, q.records[1:]
-	o.waiting--
-	if h.sent != nil {
-		removeAt(o.sending, h.sent.key, 0)
+	m.heldRecords--
+	if h.sentEnvelope != nil {
+		removeAt(m.heldSends, h.sentEnvelope.key, 0)
 	}
 	return h
 }
 
-// correct moves the clock of a queue forward. The bound keeps its times from overflowing.
-func (q *queue) correct(by consensus.Duration) { q.shift = min(q.shift+by, math.MaxInt64/4) }
+// advanceClock moves the clock of a queue forward. The bound keeps its times from overflowing.
+func (q *queue) advanceClock(by consensus.Duration) {
+	q.clockOffset = min(q.clockOffset+by, math.MaxInt64/4)
+}
 
-// removeAt removes element i of the list for a message. That is quick near both ends of the list.
+// removeAt removes element i of lists[key]. It is fast for the first element, and near the end of the list.
 func removeAt[T any](lists map[messageKey][]*T, key messageKey, i int) {
 	switch list := lists[key]; {
 	case len(list) == 1:

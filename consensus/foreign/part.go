@@ -18,41 +18,45 @@ const (
 	textBytesMax = 16 << 20
 )
 
-// shiftFrom is the highest first index of a part that needs no mirror.shift.
-const shiftFrom = 10_000
+const (
+	// unshiftedIndexMax is the highest index with which a part can begin without a mirror.indexShift.
+	unshiftedIndexMax = 10_000
+	// indexShiftUnit divides every mirror.indexShift, so that an index keeps its last digits.
+	indexShiftUnit = 1000
+)
 
-// pendingMax is the largest number of events that wait for the fate of a message before them.
-const pendingMax = 200_000
+// pendingEventsMax is the largest number of events that wait until an earlier message has arrived or is lost.
+const pendingEventsMax = 200_000
 
-// part is the part of the trace that is shown. A Send has the time at which its message arrives. So events wait until
-// all earlier messages have arrived or count as lost.
-type part struct {
-	show        func(frame.Frame) // nil: nothing is shown
-	from, until consensus.Time
-	begun, cut  bool // cut: the part has reached a bound before the end of the trace
-	founders    int  // the number of members at its beginning
-	mirror      mirror
-	topIndex    uint64 // the highest index so far
+// shownPart is the part of the trace that the page gets. A Send contains the arrival time of its message. So events wait
+// until all earlier messages have arrived or count as lost.
+type shownPart struct {
+	showFrame          func(frame.Frame) // nil: nothing is shown
+	startTime, endTime consensus.Time
+	hasBegun, isCut    bool // isCut: the part has reached a bound before the end of the trace
+	initialMemberCount int
+	mirror             mirror
+	highestIndex       uint64
 
-	events   int    // how many were made
-	messages uint32 // the ID of the last Send
-	pending  []*pendingEvent
-	ends     []trace.Event // the Deliver or Loss of each expired message, by time
-	ready    []trace.Event // the events for the next flush
-	sender   sender
-	shown    consensus.Time // the time of the last event that was ready
+	eventCount    int
+	lastMessageID uint32
+	pending       []*pendingEvent
+	endEvents     []trace.Event // the Deliver or Loss of each expired message, by time
+	ready         []trace.Event // the events for the next flush
+	sender        frameSender
+	lastReadyTime consensus.Time
 
-	texts     []string
-	numbers   map[string]uint32 // the place of each text in texts
-	textBytes int
+	texts       []string
+	textNumbers map[string]uint32 // indexes into texts
+	textBytes   int
 }
 
 // pendingEvent is an event that waits for the arrival or loss of a message.
 type pendingEvent struct {
 	trace.Event
 	lacksArrival bool       // it is a Send whose time of arrival is not known yet
-	end          trace.Kind // how an expired message ends: Deliver, Loss, or None if it stays in flight
-	cause        trace.Cause
+	endKind      trace.Kind // how an expired message ends: Deliver, Loss, or None if it stays in flight
+	lossCause    trace.Cause
 }
 
 func (p *pendingEvent) setArrival(t consensus.Time) {
@@ -62,75 +66,80 @@ func (p *pendingEvent) setArrival(t consensus.Time) {
 
 // endEvent returns the Deliver or the Loss of a message.
 func (p *pendingEvent) endEvent(kind trace.Kind) trace.Event {
-	return trace.Event{Kind: kind, ID: p.ID, Node: p.Peer, Peer: p.Node, Sub: p.Sub, Flags: p.Flags, Term: p.Term, Rule: consensus.RuleID(p.cause)}
+	return trace.Event{
+		Kind: kind, ID: p.ID, Node: p.Peer, Peer: p.Node,
+		Sub: p.Sub, Flags: p.Flags, Term: p.Term, Rule: consensus.RuleID(p.lossCause),
+	}
 }
 
 // isOpen reports whether the current moment is in the part.
-func (p *part) isOpen() bool { return p.begun && !p.cut }
+func (p *shownPart) isOpen() bool { return p.hasBegun && !p.isCut }
 
 // textNumber returns the number of a text, and adds the text if it is new. Outside the part, a new text gets 0.
-func (p *part) textNumber(text string) uint32 {
-	n, known := p.numbers[text]
+func (p *shownPart) textNumber(text string) uint32 {
+	n, known := p.textNumbers[text]
 	if !known && p.isOpen() {
 		n = uint32(len(p.texts))
-		p.numbers[text], p.texts, p.textBytes = n, append(p.texts, text), p.textBytes+len(text)
+		p.textNumbers[text], p.texts, p.textBytes = n, append(p.texts, text), p.textBytes+len(text)
 	}
 	return n
 }
 
-// enterPart begins or ends the part, before a record with the time t.
-func (b *builder) enterPart(t consensus.Time) {
+// updatePartBounds begins, extends or ends the part, before a record with the time t is applied.
+func (b *builder) updatePartBounds(t consensus.Time) {
 	p := &b.part
-	if p.show != nil && !p.begun && t >= p.from && len(b.nodes) > 0 {
+	canBegin := p.showFrame != nil && !p.hasBegun && len(b.nodes) > 0
+	if canBegin && t >= p.startTime {
 		b.beginPart()
 	}
 	if p.isOpen() {
-		p.until = min(t, p.from+scenario.RunMax-2*skewMax)
-		p.cut = p.until < t || t > b.now && (p.events >= EventsMax || p.textBytes >= textBytesMax)
+		p.endTime = min(t, p.startTime+scenario.RunMax-2*skewMax)
+		isFull := p.eventCount >= EventsMax || p.textBytes >= textBytesMax
+		p.isCut = p.endTime < t || t > b.now && isFull
 	}
 }
 
-// beginPart opens the run, and shows the state of all nodes.
+// beginPart shows the frame Opened, and then the state of all nodes.
 func (b *builder) beginPart() {
 	p := &b.part
-	p.begun, p.founders, b.now = true, len(b.nodes), p.from
-	if i := slices.IndexFunc(b.names[:len(b.nodes)], b.isService); i > 0 {
-		p.founders = i
+	p.hasBegun, p.initialMemberCount, b.now = true, len(b.nodes), p.startTime
+	if i := slices.IndexFunc(b.nodeNames[:len(b.nodes)], b.isService); i > 0 {
+		p.initialMemberCount = i
 	}
-	p.textNumber("")
+	p.textNumber("") // Text 0 is the empty text.
 	opened := frame.Opened{Protocol: traceProtocol(), Title: b.source.Title, Setup: scenario.Defaults()}
-	opened.Setup.Nodes, opened.Setup.Clients = p.founders, len(b.clients.places)
-	if b.clients.machine != nil && p.from == 0 { // the page judges the answers too, from an empty machine
+	opened.Setup.Nodes, opened.Setup.Clients = p.initialMemberCount, len(b.clients.slots)
+	if b.clients.machine != nil && p.startTime == 0 { // the page judges the answers too, from an empty machine
 		opened.Machine = *b.clients.machine
 	}
-	p.show(opened)
-	highest := slices.MaxFunc(b.nodes, func(x, y *node) int { return cmp.Compare(x.log.last(), y.log.last()) })
-	b.makeRoomForIndexes(highest)
-	for _, n := range b.nodes[:p.founders] {
-		b.show(n)
+	p.showFrame(opened)
+	longestLogNode := slices.MaxFunc(b.nodes, func(x, y *node) int { return cmp.Compare(x.log.lastIndex(), y.log.lastIndex()) })
+	b.fitIndexes(longestLogNode)
+	for _, n := range b.nodes[:p.initialMemberCount] {
+		b.showNode(n)
 	}
-	for _, n := range b.nodes[p.founders:] {
-		b.showAdded(n)
+	for _, n := range b.nodes[p.initialMemberCount:] {
+		b.showAddedNode(n)
 	}
-	if len(b.groups) > 0 {
+	if len(b.partition) > 0 {
 		b.showPartition()
 	}
 }
 
-// makeRoomForIndexes chooses mirror.shift when the part gets its first index. If a later index is too large for a
+// fitIndexes chooses mirror.indexShift when the part gets its first index. If a later index is too large for a
 // trace.State, it ends the part and returns false.
-func (b *builder) makeRoomForIndexes(n *node) bool {
-	p, index := &b.part, max(n.log.last(), n.commit)
+func (b *builder) fitIndexes(n *node) bool {
+	p, index := &b.part, max(n.log.lastIndex(), n.commitIndex)
 	switch m := &p.mirror; {
-	case index <= p.topIndex:
+	case index <= p.highestIndex:
 		return true
-	case p.topIndex == 0 && index > shiftFrom:
-		m.shift = (index - shiftFrom/2) / 1000 * 1000
-	case index-m.shift > uint64(trace.LogMax) || n.log.before > p.topIndex+uint64(trace.GapMax):
-		p.cut, p.until = true, max(b.now, p.from+1)
+	case p.highestIndex == 0 && index > unshiftedIndexMax:
+		m.indexShift = (index - unshiftedIndexMax/2) / indexShiftUnit * indexShiftUnit
+	case index-m.indexShift > uint64(trace.LogMax) || n.log.offset > p.highestIndex+uint64(trace.GapMax):
+		p.isCut, p.endTime = true, max(b.now, p.startTime+1)
 		return false
 	}
-	p.topIndex = index
+	p.highestIndex = index
 	return true
 }
 
@@ -139,14 +148,15 @@ func (b *builder) emit(e trace.Event) { b.emitPending(&pendingEvent{Event: e}) }
 
 func (b *builder) emitPending(e *pendingEvent) *pendingEvent {
 	p := &b.part
-	if p.isOpen() && (p.events >= 2*EventsMax || p.textBytes >= 2*textBytesMax) { // enterPart cuts only between two moments.
-		p.cut, p.until = true, b.now+1
+	// updatePartBounds cuts only between two moments, so a single moment needs a bound too.
+	if p.isOpen() && (p.eventCount >= 2*EventsMax || p.textBytes >= 2*textBytesMax) {
+		p.isCut, p.endTime = true, b.now+1
 	}
 	if !p.isOpen() {
 		return nil
 	}
-	e.T = b.now - p.from
-	p.events++
+	e.T = b.now - p.startTime
+	p.eventCount++
 	p.pending = append(p.pending, e)
 	return e
 }
@@ -156,84 +166,87 @@ func (b *builder) emitSend(e trace.Event) *pendingEvent {
 	if !b.part.isOpen() {
 		return nil
 	}
-	b.part.messages++
-	e.Kind, e.ID = trace.Send, b.part.messages
+	b.part.lastMessageID++
+	e.Kind, e.ID = trace.Send, b.part.lastMessageID
 	return b.emitPending(&pendingEvent{Event: e, lacksArrival: true})
 }
 
-// deliver shows that a message arrives now. send may be nil.
-func (b *builder) deliver(send *pendingEvent) {
+// emitDeliver shows that a message arrives now. send may be nil.
+func (b *builder) emitDeliver(send *pendingEvent) {
 	if send != nil {
-		send.setArrival(b.now - b.part.from)
+		send.setArrival(b.now - b.part.startTime)
 		b.emit(send.endEvent(trace.Deliver))
 	}
 }
 
-// drain moves events from pending to ready, up to the first Send without a time of arrival.
-func (p *part) drain() {
+// drainPending moves events from pending to ready, up to the first Send without a time of arrival.
+func (p *shownPart) drainPending() {
 	for ; len(p.pending) > 0 && !p.pending[0].lacksArrival; p.pending = p.pending[1:] {
 		e := p.pending[0]
 		p.pending[0] = nil
-		p.endBefore(e.T)
-		p.ready, p.shown = append(p.ready, e.Event), e.T
-		if e.end == trace.None {
+		p.drainEndsBefore(e.T)
+		p.ready, p.lastReadyTime = append(p.ready, e.Event), e.T
+		if e.endKind == trace.None {
 			continue
 		}
-		end := e.endEvent(e.end)
-		if end.T = consensus.Time(trace.Wide(e.A, e.B)); e.end == trace.Loss { // it is lost half way
+		end := e.endEvent(e.endKind)
+		end.T = consensus.Time(trace.Wide(e.A, e.B))
+		if e.endKind == trace.Loss { // The message is shown as lost halfway.
 			end.T = (e.T + end.T) / 2
 		}
-		i, _ := slices.BinarySearchFunc(p.ends, end.T+1, func(e trace.Event, t consensus.Time) int { return cmp.Compare(e.T, t) })
-		p.ends = slices.Insert(p.ends, i, end)
+		i, _ := slices.BinarySearchFunc(p.endEvents, end.T+1, func(e trace.Event, t consensus.Time) int { return cmp.Compare(e.T, t) })
+		p.endEvents = slices.Insert(p.endEvents, i, end)
 	}
 }
 
-// endBefore moves the events before time t from ends to ready.
-func (p *part) endBefore(t consensus.Time) {
-	for ; len(p.ends) > 0 && p.ends[0].T < t; p.ends = p.ends[1:] {
-		p.ready, p.shown = append(p.ready, p.ends[0]), p.ends[0].T
+// drainEndsBefore moves the events before time t from endEvents to ready.
+func (p *shownPart) drainEndsBefore(t consensus.Time) {
+	for ; len(p.endEvents) > 0 && p.endEvents[0].T < t; p.endEvents = p.endEvents[1:] {
+		p.ready, p.lastReadyTime = append(p.ready, p.endEvents[0]), p.endEvents[0].T
 	}
 }
 
 // flush shows the events that are ready, and how far the trace was read.
 func (b *builder) flush() {
 	p := &b.part
-	if p.show == nil || b.bytes == b.bytesShown && len(p.ready) == 0 && !b.source.Done {
+	hasNews := b.bytesRead != b.bytesAtLastFlush || len(p.ready) > 0 || b.source.Done
+	if p.showFrame == nil || !hasNews {
 		return
 	}
-	b.bytesShown = b.bytes
-	if b.source.Done && !p.begun { // the trace ends before the part
-		p.from = b.now
-		b.enterPart(b.now)
-		p.drain()
+	b.bytesAtLastFlush = b.bytesRead
+	if b.source.Done && !p.hasBegun { // the trace ends before the part
+		p.startTime = b.now
+		b.updatePartBounds(b.now)
+		p.drainPending()
 	}
-	head := frame.Head{State: frame.Going}
-	if p.begun && len(p.pending) == 0 && (p.cut || b.source.Done) {
-		p.endBefore(scenario.RunMax)
+	head := frame.Head{State: frame.Running}
+	hasEnded := p.hasBegun && (p.isCut || b.source.Done)
+	if hasEnded && len(p.pending) == 0 {
+		p.drainEndsBefore(scenario.RunMax)
 		head.State = frame.Idle
 	}
-	p.show(b.describe())
-	if p.begun {
-		p.sender.send(p.show, p.ready, p.texts)
-		p.ready, head.Time, head.Events = nil, p.shown, uint32(p.sender.events)
-		p.show(head)
+	p.showFrame(b.describeSource())
+	if p.hasBegun {
+		p.sender.sendEvents(p.showFrame, p.ready, p.texts)
+		p.ready, head.Time, head.EventCount = nil, p.lastReadyTime, uint32(p.sender.eventsSent)
+		p.showFrame(head)
 	}
 }
 
-// sender shows events and texts as frames.
-type sender struct{ events, texts int } // how many it has sent
+// frameSender packs events and texts into frames.
+type frameSender struct{ eventsSent, textsSent int }
 
-// send shows more events. texts are all texts so far.
-func (s *sender) send(show func(frame.Frame), events []trace.Event, texts []string) {
-	for s.texts < len(texts) {
-		first, size := s.texts, 0
-		for ; s.texts < len(texts) && s.texts-first < frame.EventsMax && size < frame.SizeMax/2; s.texts++ {
-			size += len(texts[s.texts])
+// sendEvents passes the new texts and then the events to show. texts has all texts so far, also those that were sent.
+func (s *frameSender) sendEvents(show func(frame.Frame), events []trace.Event, texts []string) {
+	for s.textsSent < len(texts) {
+		first, size := s.textsSent, 0
+		for ; s.textsSent < len(texts) && s.textsSent-first < frame.EventsMax && size < frame.SizeMax/2; s.textsSent++ {
+			size += len(texts[s.textsSent])
 		}
-		show(frame.Events{First: uint32(s.events), FirstText: uint32(first), Texts: texts[first:s.texts]})
+		show(frame.Events{First: uint32(s.eventsSent), FirstText: uint32(first), Texts: texts[first:s.textsSent]})
 	}
-	for some := range slices.Chunk(events, frame.EventsMax) {
-		show(frame.Events{First: uint32(s.events), Events: some, FirstText: uint32(s.texts)})
-		s.events += len(some)
+	for chunk := range slices.Chunk(events, frame.EventsMax) {
+		show(frame.Events{First: uint32(s.eventsSent), Events: chunk, FirstText: uint32(s.textsSent)})
+		s.eventsSent += len(chunk)
 	}
 }

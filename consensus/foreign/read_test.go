@@ -59,7 +59,7 @@ func (s *shown) take(f frame.Frame) {
 				s.nodes++
 			}
 			late := e.T > scenario.RunMax || len(s.events) > 0 && e.T < s.events[len(s.events)-1].T
-			if late || e.Node.IsNode() && int(e.Node) > s.nodes || s.source.Real && e.Kind == trace.Entry && e.A > uint32(trace.LogMax) {
+			if late || e.Node.IsNode() && int(e.Node) > s.nodes || s.source.FromLogs && e.Kind == trace.Entry && e.A > uint32(trace.LogMax) {
 				s.t.Fatalf("the page refuses event %d: %+v", len(s.events), e)
 			}
 			s.events = append(s.events, e)
@@ -73,7 +73,7 @@ func read(t testing.TB, o Options, file string) *shown {
 	if _, err := Read(strings.NewReader(file), o, s.take); err != nil {
 		t.Fatal(err)
 	}
-	if !s.source.Done || s.head.State != frame.Idle || int(s.head.Events) != len(s.events) {
+	if !s.source.Done || s.head.State != frame.Idle || int(s.head.EventCount) != len(s.events) {
 		t.Fatalf("the trace ends with %+v after %d events", s.head, len(s.events))
 	}
 	return s
@@ -82,7 +82,7 @@ func read(t testing.TB, o Options, file string) *shown {
 // broken returns how each broken invariant broke.
 func (s *shown) broken() (all map[string][]string) {
 	for _, c := range s.source.Checks {
-		for _, sentence := range c.Broken {
+		for _, sentence := range c.Violation {
 			if all == nil {
 				all = map[string][]string{}
 			}
@@ -108,7 +108,7 @@ func (s *shown) nodesAt(t consensus.Time) (text string) {
 		st.Apply(&s.events[i])
 	}
 	for _, n := range st.Nodes {
-		text += fmt.Sprint(n.ID, " up ", n.Up, " ", roles[n.Role], " term ", n.Term, " vote ", n.Vote, " commit ", n.Commit, " log")
+		text += fmt.Sprint(n.ID, " up ", n.Up, " ", roleNames[n.Role], " term ", n.Term, " vote ", n.Vote, " commit ", n.Commit, " log")
 		for _, c := range n.Log {
 			text += fmt.Sprint(" ", c.Term, s.texts[c.Hash])
 		}
@@ -125,7 +125,7 @@ func TestTwoLeadersAreExplainedByTheirVotes(t *testing.T) {
 {"time":"2026-01-31T12:03:07.200+01:00","node":"b","sent":{"to":"c","kind":"RequestVote reply","term":2,"ok":true}}
 {"time":"2026-01-31T12:03:07.218+01:00","node":"c","term":2,"role":"leader"}
 `)
-	got := fmt.Sprint(s.source.Date, " ", s.source.TimeOfDay(s.source.Checks[0].At), " ", s.broken())
+	got := fmt.Sprint(s.source.Date, " ", s.source.TimeOfDay(s.source.Checks[0].ViolatedAt), " ", s.broken())
 	want := "2026-01-31 UTC+01:00 12:03:07.218 map[Election Safety:[a and c were both elected leader of term 2. b voted for a at 12:03:07.100 and for c at 12:03:07.200.]]"
 	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
@@ -213,7 +213,7 @@ func TestGuessesAreNotChecked(t *testing.T) {
 `
 	for _, guessed := range []bool{false, true} {
 		s := read(t, Options{}, fmt.Sprintf(file, guessed))
-		if (len(s.broken()) == 0) != guessed || (s.source.Checks[0].Lacks != "") != guessed {
+		if (len(s.broken()) == 0) != guessed || (s.source.Checks[0].SkipReason != "") != guessed {
 			t.Errorf("guessed is %t: %+v", guessed, s.source.Checks)
 		}
 	}
@@ -274,7 +274,7 @@ func TestAGrowingTraceIsShownWhileItsWriterIsQuiet(t *testing.T) {
 	pieces := []string{`{"time":1,"node":"a","term":1,"role":"leader","sent":{"to":"b"}}` + "\n", "", `{"time":9,"node":"c","note":"late"}` + "\n"}
 	var states []string
 	_, err := Read(readerFunc(func(p []byte) (int, error) {
-		if states = append(states, fmt.Sprint(s.count(trace.Send), s.head.State == frame.Going)); len(states) > len(pieces) {
+		if states = append(states, fmt.Sprint(s.count(trace.Send), s.head.State == frame.Running)); len(states) > len(pieces) {
 			return 0, io.EOF
 		}
 		return copy(p, pieces[len(states)-1]), nil
@@ -311,8 +311,8 @@ func TestALongTraceNeedsBoundedMemory(t *testing.T) {
 			events += len(f.Events)
 		}
 	})
-	if err != nil || !source.Cut || events > 2*EventsMax || late > early*5/4 || late > 200<<20 {
-		t.Errorf("%v; cut: %t; %d events; %d MiB in the first half and %d MiB in all", err, source.Cut, events, early>>20, late>>20)
+	if err != nil || !source.Truncated || events > 2*EventsMax || late > early*5/4 || late > 200<<20 {
+		t.Errorf("%v; cut: %t; %d events; %d MiB in the first half and %d MiB in all", err, source.Truncated, events, early>>20, late>>20)
 	}
 }
 
@@ -398,8 +398,8 @@ func TestTheLimitsOfARecord(t *testing.T) {
 			}
 		}
 	}
-	for _, length := range []int{nameMax, nameMax + 1} {
-		if _, err := Read(strings.NewReader(lines(Record{Node: strings.Repeat("a", length)})), Options{}, nil); (err != nil) != (length > nameMax) {
+	for _, length := range []int{nameBytesMax, nameBytesMax + 1} {
+		if _, err := Read(strings.NewReader(lines(Record{Node: strings.Repeat("a", length)})), Options{}, nil); (err != nil) != (length > nameBytesMax) {
 			t.Errorf("a name of %d bytes: %v", length, err)
 		}
 	}
@@ -438,8 +438,8 @@ func TestLargeIndexesAreShiftedAndAJumpEndsThePart(t *testing.T) {
 		first, second int
 		shifted, cut  bool
 	}{
-		{shiftFrom, shiftFrom + 1, false, false},
-		{shiftFrom + 1, shiftFrom + 2, true, false},
+		{unshiftedIndexMax, unshiftedIndexMax + 1, false, false},
+		{unshiftedIndexMax + 1, unshiftedIndexMax + 2, true, false},
 		{1e9, 1e9 + 1, true, false},
 		{1, int(trace.GapMax) + 3, false, true},
 	} {
@@ -449,15 +449,15 @@ func TestLargeIndexesAreShiftedAndAJumpEndsThePart(t *testing.T) {
 			want = c.first
 		}
 		last := len(s.firstNode().Log) + int(s.source.IndexShift)
-		if last != want || (s.source.IndexShift > 0) != c.shifted || s.source.Cut != c.cut {
-			t.Errorf("%+v: the log ends at %d, shifted by %d; cut: %t", c, last, s.source.IndexShift, s.source.Cut)
+		if last != want || (s.source.IndexShift > 0) != c.shifted || s.source.Truncated != c.cut {
+			t.Errorf("%+v: the log ends at %d, shifted by %d; cut: %t", c, last, s.source.IndexShift, s.source.Truncated)
 		}
 	}
 }
 
 func TestOnlyTheBrokenInvariantOfAJournalIsReported(t *testing.T) {
 	s := read(t, Options{}, handWritten)
-	if len(s.broken()) != 1 || s.source.Length != 4*consensus.Millisecond || s.source.Checks[0].At != s.source.Length {
+	if len(s.broken()) != 1 || s.source.Length != 4*consensus.Millisecond || s.source.Checks[0].ViolatedAt != s.source.Length {
 		t.Errorf("the journal is described as %+v", s.source)
 	}
 	if slices.ContainsFunc(s.source.Checks, func(c frame.Check) bool { return c.Name == linearizability }) {

@@ -6,16 +6,16 @@ import (
 	"parley/consensus/phrase"
 )
 
-// Record is what one node did or knew at one moment. Its parts happen in the order of the fields. A part that is
-// left out is unknown or unchanged, and a part that repeats what is known does nothing.
+// Record is what one node did or knew at one moment. Its fields are applied in the order in which they are declared.
+// A field that is left out is unknown or unchanged. A field that repeats a known value has no effect.
 //
 // The records of one node must be in order. Those of different nodes may be out of order by up to HeldMax records.
 type Record struct {
 	// Time is the time on the node's clock, or zero if it is unknown.
 	Time time.Time `json:"time,omitzero"`
-	// logical says that Time was made up from the order of the records.
-	logical bool
-	// Node is any name. It is the name of a client if the record has Request or Answer.
+	// hasLogicalTime is true if Time was derived from the order of the records, and not from a clock.
+	hasLogicalTime bool
+	// Node is the name of the node, in any form. It is the name of a client if the record has Request or Answer.
 	Node string `json:"node,omitempty"`
 
 	// About describes the whole trace. It belongs in the first record.
@@ -23,7 +23,8 @@ type Record struct {
 	// Partition has the groups of nodes that can reach each other from now on. An empty list ends the partition.
 	Partition *[][]string `json:"partition,omitempty"`
 
-	// Start says that the node has started. It keeps its term, vote and log. A node is also up when it has any record.
+	// Start is true if the node has started. It keeps its term, vote and log. Any other record of a node that is down
+	// starts it too.
 	Start    bool     `json:"start,omitempty"`
 	Received *Message `json:"received,omitempty"`
 
@@ -32,7 +33,7 @@ type Record struct {
 	Vote *string `json:"vote,omitempty"`
 	// Voters are the nodes that this node counts for a majority.
 	Voters []string `json:"voters,omitempty"`
-	// Snapshot says that the entries up to this index are in a snapshot.
+	// Snapshot is the index of the last entry that is in a snapshot.
 	Snapshot uint64 `json:"snapshot,omitempty"`
 	// Entries are now in the log, in ascending order. An entry that differs from the one at its index replaces it and
 	// all entries after it.
@@ -41,25 +42,25 @@ type Record struct {
 	Last *Entry `json:"last,omitempty"`
 	// Role is Follower, PreCandidate, Candidate or Leader. Every other role is shown as a follower.
 	Role string `json:"role,omitempty"`
-	// Leader is the node that this node takes for the leader, or "" for nobody.
+	// Leader is the node that this node regards as the leader, or "" for nobody.
 	Leader *string `json:"leader,omitempty"`
 	Commit *uint64 `json:"commit,omitempty"`
 
-	// Note is a line for the feed.
+	// Note is a line of text that the page shows in its list of events.
 	Note string   `json:"note,omitempty"`
 	Sent *Message `json:"sent,omitempty"`
-	// Pause says that the node's process is suspended for this many seconds. Wake says that it continues.
+	// Pause is the number of seconds for which the node's process is suspended. Wake is true if it continues now.
 	Pause float64 `json:"pause,omitempty"`
 	Wake  bool    `json:"wake,omitempty"`
-	// Crash says that the node has stopped.
+	// Crash is true if the node has stopped.
 	Crash bool `json:"crash,omitempty"`
 
-	// A client has one request at a time. A new request gives up the one before.
+	// A client has one request at a time. A new request ends the previous one with an unknown result.
 	Request *Request `json:"request,omitempty"`
 	Answer  *Answer  `json:"answer,omitempty"`
 }
 
-// The roles.
+// The values of Record.Role.
 const (
 	Follower     = "follower"
 	PreCandidate = "pre-candidate"
@@ -78,10 +79,10 @@ type About struct {
 	// Services are the names of processes that the nodes use, such as a store. They are drawn when they first appear,
 	// and count in no majority.
 	Services []string `json:"services,omitempty"`
-	// Machine names the state machine of Parley whose commands and results the clients use, such as "kv". Then their
-	// answers are judged.
+	// Machine names the state machine of Parley whose commands and results the clients use, such as "kv". If it is
+	// set, their answers are judged.
 	Machine string `json:"machine,omitempty"`
-	// Guessed says that roles, terms and logs are guesses. They are drawn, but not checked.
+	// Guessed is true if roles, terms and logs are guesses. They are drawn, but not checked.
 	Guessed bool `json:"guessed,omitempty"`
 }
 
@@ -97,9 +98,9 @@ type Entry struct {
 	Data string `json:"data,omitempty"`
 }
 
-// Message is a message that a node has sent or received. A received message belongs to the sent one with the same ends
-// and the same ID. Without an ID, the kind, term, verdict and fields must be the same. A message that nobody receives
-// is lost.
+// Message is a message that a node has sent or received. A received message is paired with the sent one that has the
+// same sender, receiver and ID. Without an ID, Kind, Term, OK and Fields must be the same. A message that is never
+// received counts as lost.
 type Message struct {
 	To   string `json:"to,omitempty"`   // of a sent message
 	From string `json:"from,omitempty"` // of a received message
@@ -107,9 +108,9 @@ type Message struct {
 	// Kind is one of the constants below, or any other name.
 	Kind string `json:"kind,omitempty"`
 	Term uint64 `json:"term,omitempty"`
-	// OK is the verdict of a reply: it grants or accepts, or it does not.
+	// OK is set in a reply: true if it grants a vote or accepts entries, false if it refuses.
 	OK *bool `json:"ok,omitempty"`
-	// Entries is the number of entries that it carries.
+	// Entries is the number of entries that the message carries.
 	Entries int `json:"entries,omitempty"`
 	// Fields are shown when somebody selects the message. Values are anything that JSON can hold.
 	Fields map[string]any `json:"fields,omitempty"`
@@ -130,7 +131,7 @@ const (
 
 // Request is a command of a client.
 type Request struct {
-	To      string `json:"to,omitempty"` // the node that it asks
+	To      string `json:"to,omitempty"` // the node that receives the request
 	Command string `json:"command"`
 }
 
@@ -138,8 +139,8 @@ type Request struct {
 type Answer struct {
 	From   string `json:"from,omitempty"` // the node that has answered; "": the one that was asked
 	Result string `json:"result,omitempty"`
-	// Unknown says that the client has no result. The command may or may not have been carried out.
+	// Unknown is true if the client has no result. The command may or may not have been carried out.
 	Unknown bool `json:"unknown,omitempty"`
-	// Refused says that the command was certainly not carried out.
+	// Refused is true if the command was certainly not carried out.
 	Refused bool `json:"refused,omitempty"`
 }

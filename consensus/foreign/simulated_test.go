@@ -56,8 +56,8 @@ func simulate(t testing.TB, script scenario.Script, until consensus.Time) (recor
 				changed = append(changed, Entry{uint64(e.A), uint64(e.Term), fmt.Sprint(e.Peer, e.B, e.C)})
 			}
 			if !stepGoesOn {
-				r.Term, r.Role, r.Commit, r.Snapshot = new(uint64(n.Term)), p.Roles[n.Role].Name, new(uint64(n.Commit)), uint64(n.Base)
-				r.Entries, r.Last, changed = changed, &Entry{Index: uint64(n.Last()), Term: uint64(n.At(n.Last()).Term)}, nil
+				r.Term, r.Role, r.Commit, r.Snapshot = new(uint64(n.Term)), p.Roles[n.Role].Name, new(uint64(n.Commit)), uint64(n.SnapshotIndex)
+				r.Entries, r.Last, changed = changed, &Entry{Index: uint64(n.LastIndex()), Term: uint64(n.At(n.LastIndex()).Term)}, nil
 				records = append(records, r)
 			}
 		}

@@ -12,137 +12,145 @@ import (
 	"parley/consensus/registry"
 )
 
-// traceProtocol returns the description of Raft without what a trace cannot have: rules, timers and options.
+// traceProtocol returns the description of Raft without the parts that a trace lacks, such as rules, timers and options.
 func traceProtocol() consensus.Protocol {
 	raft, _ := registry.Algorithm("raft")
 	p := *raft.Protocol
 	p.Rules, p.Code, p.Timers, p.Options, p.Presets, p.Lies = nil, nil, nil, nil, nil, nil
 	p.Roles = slices.Clone(p.Roles)
 	for i := range p.Roles {
-		p.Roles[i].Waits, p.Roles[i].Holds = "", ""
+		p.Roles[i].WaitSentence, p.Roles[i].CommitDelayRule = "", ""
 	}
 	return p
 }
 
-// nameOf returns the name of a node in sentences.
-func (b *builder) nameOf(id consensus.NodeID) string {
+// nodeName returns the name that the page shows for a node.
+func (b *builder) nodeName(id consensus.NodeID) string {
 	if id == consensus.None {
 		return id.String()
 	}
-	return shownName(b.names[id-1], "N")
+	return shownName(b.nodeNames[id-1], "N")
 }
 
-// shownNameMax is the number of characters that are shown of a name.
-const shownNameMax = 24
+const (
+	shownNameCharsMax    = 24
+	shortNumberDigitsMax = 3
+)
 
-// shownName returns a name for the page. A short number gets a letter, so that it is not taken for a term.
-func shownName(name, letter string) string {
-	if len(name) <= 3 && strings.Trim(name, "0123456789") == "" {
-		return letter + name
+// shownName returns a name for the page. A short number gets the prefix, so that it is not mistaken for a term.
+func shownName(name, prefix string) string {
+	if len(name) <= shortNumberDigitsMax && strings.Trim(name, "0123456789") == "" {
+		return prefix + name
 	}
-	return clip(name, shownNameMax)
+	return clip(name, shownNameCharsMax)
 }
 
-// datedFrom is a time in 1973. Earlier times count from the beginning of a run.
-const datedFrom = 1e8 * consensus.Second
+// wallClockMin is a time in 1973. An earlier time is not a date, but counts from the beginning of a run.
+const wallClockMin = 1e8 * consensus.Second
 
-// setClock notes in the source when the trace begins.
-func (b *builder) setClock() {
-	if b.origin >= datedFrom {
-		t := time.Unix(0, int64(b.origin)).In(b.zone)
+// setWallClock stores in b.source the date and the time of day at which the trace begins.
+func (b *builder) setWallClock() {
+	if b.startTime >= wallClockMin {
+		t := time.Unix(0, int64(b.startTime)).In(b.timeZone)
 		hour, minute, second := t.Clock()
-		b.source.Clock = consensus.Time(hour*3600+minute*60+second)*consensus.Second + consensus.Time(t.Nanosecond())
+		b.source.StartTimeOfDay = consensus.Time(hour*3600+minute*60+second)*consensus.Second + consensus.Time(t.Nanosecond())
 		b.source.Date = t.Format("2006-01-02") + " UTC" + strings.TrimPrefix(t.Format("Z07:00"), "Z")
 	}
 }
 
-// describe returns what is known about the trace so far.
-func (b *builder) describe() frame.Source {
-	b.setClock()
+// describeSource returns what is known about the trace so far.
+func (b *builder) describeSource() frame.Source {
+	b.setWallClock()
 	s, p := b.source, &b.part
 	for _, n := range b.nodes {
-		s.Nodes = append(s.Nodes, b.nameOf(n.id))
+		s.Nodes = append(s.Nodes, b.nodeName(n.id))
 	}
 	for _, name := range b.clients.names {
 		s.Clients = append(s.Clients, shownName(name, "C"))
 	}
-	s.HasRoles, s.Messages, s.Latency = b.has.roles, slices.Clone(b.network.kinds), b.network.latency
-	s.From, s.Until, s.Cut, s.Length = p.from, p.until, p.cut, b.now
-	s.IndexShift = int64(p.mirror.shift)
+	s.HasRoles, s.Messages, s.Latency = b.has.roles, slices.Clone(b.network.kinds), b.network.averageLatency
+	s.From, s.Until, s.Truncated, s.Length = p.startTime, p.endTime, p.isCut, b.now
+	s.IndexShift = int64(p.mirror.indexShift)
 	if b.options.Size > 0 {
-		s.Percent = uint8(min(100*b.bytes/b.options.Size, 100))
+		s.PercentRead = uint8(min(100*b.bytesRead/b.options.Size, 100))
 	}
-	s.Checks, s.Missing = b.checks(), b.missing()
+	s.Checks, s.Missing = b.verdicts(), b.describeGaps()
 	return s
 }
 
-// checks returns the verdict on each invariant.
-func (b *builder) checks() (checks []frame.Check) {
-	unless := func(has bool, lacks string) string {
-		if has {
+// verdicts returns the verdict on each invariant.
+func (b *builder) verdicts() (checks []frame.Check) {
+	reasonUnless := func(isAvailable bool, reason string) string {
+		if isAvailable {
 			return ""
 		}
-		return lacks
+		return reason
 	}
-	// Each of these says what the trace lacks, or is empty.
-	roles := unless(b.has.roles, phrase.Format("the trace has no roles"))
-	terms := unless(b.has.terms, phrase.Format("the trace has no terms"))
-	logs := unless(b.has.logs, phrase.Format("the trace has no logs"))
-	commits := unless(b.has.commits, phrase.Format("the trace has no commit indexes"))
-	entries := unless(b.has.entryTerms, phrase.Format("the trace has no terms of entries"))
-	terms = cmp.Or(terms, unless(!b.about.Guessed, phrase.Format("roles and logs are only guessed")))
-	c := &b.clients
-	answers := cmp.Or(
-		unless(c.count > 0, phrase.Format("the trace has no requests of clients")),
-		unless(c.judge != nil, phrase.Format("the trace names no state machine")),
-		unless(!c.clipped, phrase.Format("a command or a result is too long, or has control characters")),
-		unless(c.isJudging() && !c.judge.GaveUp, phrase.Format("there are too many requests")))
+	// Each of these is a reason why an invariant cannot be checked, or "".
+	noRoles := reasonUnless(b.has.roles, phrase.Format("the trace has no roles"))
+	noTerms := reasonUnless(b.has.terms, phrase.Format("the trace has no terms"))
+	noLogs := reasonUnless(b.has.logs, phrase.Format("the trace has no logs"))
+	noCommits := reasonUnless(b.has.commits, phrase.Format("the trace has no commit indexes"))
+	noEntryTerms := reasonUnless(b.has.entryTerms, phrase.Format("the trace has no terms of entries"))
+	noTerms = cmp.Or(noTerms, reasonUnless(!b.about.Guessed, phrase.Format("roles and logs are only guessed")))
+	table := &b.clients
+	noAnswers := cmp.Or(
+		reasonUnless(table.requestCount > 0, phrase.Format("the trace has no requests of clients")),
+		reasonUnless(table.answerJudge != nil, phrase.Format("the trace names no state machine")),
+		reasonUnless(!table.hasClippedText, phrase.Format("a command or a result is too long, or has control characters")),
+		reasonUnless(table.isJudging() && !table.answerJudge.GaveUp, phrase.Format("there are too many requests")))
 	for _, check := range []frame.Check{
-		{Name: electionSafety, Lacks: cmp.Or(roles, terms)},
-		{Name: leaderAppendOnly, Lacks: cmp.Or(logs, roles, terms)},
-		{Name: logMatching, Lacks: cmp.Or(logs, terms, entries)},
-		{Name: leaderCompleteness, Lacks: cmp.Or(logs, roles, terms, commits)},
-		{Name: stateMachineSafety, Lacks: cmp.Or(logs, terms, entries, commits)},
-		{Name: linearizability, Lacks: answers},
+		{Name: electionSafety, SkipReason: cmp.Or(noRoles, noTerms)},
+		{Name: leaderAppendOnly, SkipReason: cmp.Or(noLogs, noRoles, noTerms)},
+		{Name: logMatching, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms)},
+		{Name: leaderCompleteness, SkipReason: cmp.Or(noLogs, noRoles, noTerms, noCommits)},
+		{Name: stateMachineSafety, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms, noCommits)},
+		{Name: linearizability, SkipReason: noAnswers},
 	} {
-		if broken := b.judge.broken[check.Name]; broken != nil {
-			check.Lacks, check.At, check.Broken = "", broken.at, broken.sentences
+		if broken := b.judge.firstViolations[check.Name]; broken != nil {
+			check.SkipReason, check.ViolatedAt, check.Violation = "", broken.brokenAt, broken.sentences
 		}
 		checks = append(checks, check)
 	}
 	return checks
 }
 
-// missing returns sentences that say what the trace lacks, and what the page draws instead.
-func (b *builder) missing() (all []string) {
-	say := func(applies bool, sentence string) {
+// describeGaps returns sentences that explain what the trace lacks, and what the page draws instead.
+func (b *builder) describeGaps() (sentences []string) {
+	addIf := func(applies bool, sentence string) {
 		if applies {
-			all = append(all, sentence)
+			sentences = append(sentences, sentence)
 		}
 	}
-	var silent []string
+	var unrecordedNodes []string
 	for _, n := range b.nodes {
-		if b.order.byName[n.name] == nil {
-			silent = append(silent, b.nameOf(n.id))
+		if b.merger.queuesByName[n.name] == nil {
+			unrecordedNodes = append(unrecordedNodes, b.nodeName(n.id))
 		}
 	}
 	var skew consensus.Duration
-	for _, q := range b.order.queues {
-		skew = max(skew, q.shift/consensus.Millisecond*consensus.Millisecond)
+	for _, q := range b.merger.queues {
+		skew = max(skew, q.clockOffset/consensus.Millisecond*consensus.Millisecond)
 	}
 	has := b.has
-	say(!b.order.timed || b.order.logical, phrase.Format("The trace has no times. Its records are drawn at equal distances."))
-	say(skew > 0, phrase.Format("The clocks of the nodes differ. Times were moved by up to {1}, so that no message arrives before it is sent.", skew.String()))
-	say(len(silent) > 0, phrase.Format("The trace has no records of {1}. Their state is unknown.", strings.Join(silent, ", ")))
-	say(has.tooManyNodes, phrase.Format("The trace has more than {1} nodes. The others are neither shown nor checked.", len(b.nodes)))
-	say(has.roles && b.about.Guessed, phrase.Format("Roles, terms and logs are guessed from the messages that a node sends. So they can be late or wrong."))
-	say(!has.roles, phrase.Format("The trace has no roles, so no node is drawn as a leader."))
-	say(!has.logs, phrase.Format("The trace has no logs."))
-	say(has.logs && !has.entryTerms, phrase.Format("The trace has only the lengths of the logs."))
-	say(has.entryTerms && !has.data, phrase.Format("The trace has no commands. Entries are compared by their terms."))
-	say(!has.sent && !has.received, phrase.Format("The trace has no messages."))
-	say(has.sent && !has.received, phrase.Format("The trace does not say when messages arrive. All are drawn as if they did."))
-	say(b.network.unsent > 0, phrase.Format("Messages whose sending is not in the trace: {1}. They are drawn without a delay.", b.network.unsent))
-	say(b.clients.dropped, phrase.Format("Some requests are left out, because too many clients were waiting."))
-	return all
+	addIf(!b.merger.hasTimestamps || b.merger.hasLogicalTimes, phrase.Format("The trace has no times. Its records are drawn at equal distances."))
+	addIf(skew > 0, phrase.Format(
+		"The clocks of the nodes differ. Times were moved by up to {1}, so that no message arrives before it is sent.",
+		skew.String()))
+	addIf(len(unrecordedNodes) > 0,
+		phrase.Format("The trace has no records of {1}. Their state is unknown.", strings.Join(unrecordedNodes, ", ")))
+	addIf(has.tooManyNodes,
+		phrase.Format("The trace has more than {1} nodes. The others are neither shown nor checked.", len(b.nodes)))
+	addIf(has.roles && b.about.Guessed,
+		phrase.Format("Roles, terms and logs are guessed from the messages that a node sends. So they can be late or wrong."))
+	addIf(!has.roles, phrase.Format("The trace has no roles, so no node is drawn as a leader."))
+	addIf(!has.logs, phrase.Format("The trace has no logs."))
+	addIf(has.logs && !has.entryTerms, phrase.Format("The trace has only the lengths of the logs."))
+	addIf(has.entryTerms && !has.entryData, phrase.Format("The trace has no commands. Entries are compared by their terms."))
+	addIf(!has.sentMessages && !has.receivedMessages, phrase.Format("The trace has no messages."))
+	addIf(has.sentMessages && !has.receivedMessages, phrase.Format("The trace does not say when messages arrive. All are drawn as if they did."))
+	addIf(b.network.unmatchedArrivals > 0,
+		phrase.Format("Messages whose sending is not in the trace: {1}. They are drawn without a delay.", b.network.unmatchedArrivals))
+	addIf(b.clients.hasDroppedRequest, phrase.Format("Some requests are left out, because too many clients were waiting."))
+	return sentences
 }

@@ -17,32 +17,34 @@ func (f Join) InBounds() bool {
 	return max(len(f.Address), len(f.Room), len(f.Token)) <= TokenMax && len(f.Name) <= NameMax
 }
 
-// InBounds reports whether the verb exists and the text is short enough.
-func (f Conduct) InBounds() bool { return f.Verb >= Play && f.Verb < verbs && len(f.Text) <= NameMax }
+// InBounds reports whether the verb is valid and the text is short enough.
+func (f Conduct) InBounds() bool { return f.Verb >= Play && f.Verb < verbEnd && len(f.Text) <= NameMax }
 
 // InBounds reports whether the name of the lesson is short enough.
 func (f Load) InBounds() bool { return len(f.Lesson) <= NameMax }
 
-// InBounds reports whether the state exists.
-func (f Head) InBounds() bool { return f.State <= Heavy }
+// InBounds reports whether the state is valid.
+func (f Head) InBounds() bool { return f.State <= TooLarge }
 
-// InBounds reports whether the state exists.
+// InBounds reports whether the state is valid.
 func (f Verdict) InBounds() bool { return f.State <= Stopped }
 
-// InBounds reports whether the token and the interval are short enough.
-func (f Joined) InBounds() bool { return len(f.Token) <= TokenMax && f.Ping <= PingMax }
+// InBounds reports whether the token and the ping interval are short enough.
+func (f Joined) InBounds() bool { return len(f.Token) <= TokenMax && f.PingMillis <= PingMillisMax }
 
-// InBounds reports whether the rights, the states and the nodes of the seats exist.
+// InBounds reports whether the rights, the state, the stage of the game and the seats are valid.
 func (f Room) InBounds() bool {
-	return f.Rights <= MayAct && f.State <= Over && f.Game <= GameOver && len(f.Seats) <= consensus.NodesMax &&
+	hasValidSeats := len(f.Seats) <= consensus.NodesMax &&
 		!slices.ContainsFunc(f.Seats, func(s Seat) bool { return s.State > SeatGone })
+	hasValidState := f.State <= Over && f.Game <= GameOver
+	return f.Rights <= MayAct && hasValidState && hasValidSeats
 }
 
-// InBounds reports whether the reason exists.
+// InBounds reports whether the reason is valid.
 func (f Did) InBounds() bool { return f.Why <= NewFile }
 
-// InBounds reports whether the level and the kinds of the questions exist.
+// InBounds reports whether the mode, the time left and the kinds of the questions are valid.
 func (f Questions) InBounds() bool {
-	return f.Asking <= AsksObeys && f.Left <= AnswerTime &&
+	return f.Mode <= AsksAndObeys && f.MillisLeft <= AnswerMillisMax &&
 		!slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > WhoLies })
 }

@@ -10,54 +10,55 @@ import (
 	"parley/consensus/wire"
 )
 
-// types lists all types of frames. There must be fewer than 64, because package hosting uses the numbers from 64 on.
-var types = wire.Union{
+// frameTypes lists all types of frames. The position in the list is the number of the type, so add new types at the end.
+// There must be fewer than 64, because package hosting uses the numbers from 64 on.
+var frameTypes = wire.Union{
 	// Commands.
 	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, Judge{},
 	Try{}, Hunt{}, Foresee{}, Explore{},
 	Join{}, Leave{}, Conduct{}, Load{}, GetRun{}, Choose{},
 	// Answers.
-	Ready{}, Opened{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{}, Link{}, Library{}, Judged{},
-	Tried{}, Hunted{}, Foreseen{}, Explored{},
+	Ready{}, Opened{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{},
+	Link{}, Library{}, Judged{}, Tried{}, Hunted{}, Foreseen{}, Explored{},
 	Joined{}, Room{}, Did{}, Line{}, Past{}, Questions{},
-	// Later frames. Add new ones at the end, because the place is the number of the type.
+	// Commands and answers that were added later.
 	TryVariants{}, VariantsTried{}, Source{}, LoadFile{}, Examine{}, Examined{},
 }
 
 // ErrFrame is wrapped by every error of Decode.
 var ErrFrame = errors.New("malformed frame")
 
-// Malformed is an ErrFrame that says what is wrong.
+// Malformed is an ErrFrame with a description of the defect.
 type Malformed string
 
 func (m Malformed) Error() string { return ErrFrame.Error() + ": " + string(m) }
 func (m Malformed) Unwrap() error { return ErrFrame }
 
-// headSize is the number of bytes before the body: version, type and request number.
-const headSize = 6
+// headerSize is the number of bytes before the body: version, type and request number.
+const headerSize = 6
 
 // Append adds the encoding of f to b.
 func Append(b []byte, request uint32, f Frame) []byte {
-	b = append(b, Version, types.Number(f))
-	return types.Append(binary.LittleEndian.AppendUint32(b, request), f)
+	b = append(b, Version, frameTypes.TypeNumber(f))
+	return frameTypes.Append(binary.LittleEndian.AppendUint32(b, request), f)
 }
 
 // Decode reads the frame in b. The result shares no memory with b. An error is a Malformed.
 func Decode(b []byte) (request uint32, f Frame, err error) {
-	if err := CheckHead(b, headSize); err != nil {
+	if err := CheckHeader(b, headerSize); err != nil {
 		return 0, nil, err
 	}
-	c := wire.Coder{In: b[headSize:], Reading: true}
-	if f = types.Decode(&c, b[1]); f == nil {
+	c := wire.Coder{In: b[headerSize:], Reading: true}
+	if f = frameTypes.Decode(&c, b[1]); f == nil {
 		return 0, nil, Malformed(c.Problem)
 	}
 	return binary.LittleEndian.Uint32(b[2:]), f, nil
 }
 
-// CheckHead checks the size and the version of an encoded frame whose head has headSize bytes.
-func CheckHead(b []byte, headSize int) error {
+// CheckHeader checks the size and the version of an encoded frame. minSize is the size of its header in bytes.
+func CheckHeader(b []byte, minSize int) error {
 	switch {
-	case len(b) < headSize:
+	case len(b) < minSize:
 		return Malformed("it is too short")
 	case len(b) > SizeMax:
 		return Malformed("it is too long")
@@ -67,13 +68,13 @@ func CheckHead(b []byte, headSize int) error {
 	return nil
 }
 
-// EventList is a list of at most EventsMax events. Most bytes of a run are events, so they keep the fixed form of
-// package trace, which is quicker than wire.Coder.Value.
+// EventList is a list of at most EventsMax events. Most bytes of a run are events, so they use the fixed-size
+// encoding of package trace, which is faster than wire.Coder.Value.
 type EventList []trace.Event
 
 // Code encodes or decodes the events.
 func (l *EventList) Code(c *wire.Coder) {
-	n := c.Count(len(*l), EventsMax, trace.EventSize)
+	n := c.Length(len(*l), EventsMax, trace.EventSize)
 	if !c.Reading {
 		c.Out = slices.Grow(c.Out, n*trace.EventSize)
 		for i := range *l {

@@ -53,7 +53,7 @@ func fill(v reflect.Value, count *int) {
 
 // Decode reads every type of frame into memory of its own. It refuses a part of a frame, and a frame with more bytes.
 func TestFramesReadBack(t *testing.T) {
-	for _, zero := range types {
+	for _, zero := range frameTypes {
 		f := example(zero)
 		b := Append([]byte("before"), 0x01020304, f)[len("before"):]
 		input := bytes.Clone(b)
@@ -74,7 +74,7 @@ func TestFramesReadBack(t *testing.T) {
 }
 
 func TestMalformedFramesAreRefused(t *testing.T) {
-	encoded := func(f Frame, body ...byte) []byte { return append(Append(nil, 0, f)[:headSize], body...) }
+	encoded := func(f Frame, body ...byte) []byte { return append(Append(nil, 0, f)[:headerSize], body...) }
 	huge := []byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1}
 	for _, c := range []struct {
 		name string
@@ -83,7 +83,7 @@ func TestMalformedFramesAreRefused(t *testing.T) {
 	}{
 		{"nothing", nil, "it is too short"},
 		{"another version", []byte{Version + 1, 5, 0, 0, 0, 0}, "this program knows version"},
-		{"unknown type", []byte{Version, byte(len(types)), 0, 0, 0, 0}, "its type is unknown"},
+		{"unknown type", []byte{Version, byte(len(frameTypes)), 0, 0, 0, 0}, "its type is unknown"},
 		{"a body where none is", encoded(Leave{}, 1), "1 bytes are left over"},
 		{"text cut short", encoded(Open{}, 5, 'a'), "it ends too early"},
 		{"text of 2^64-1", encoded(Open{}, huge...), "a list or text has 18446744073709551615 elements"},
@@ -108,11 +108,11 @@ func TestBounds(t *testing.T) {
 		text := func(max int) string { return strings.Repeat("x", max+int(beyond)) }
 		for _, f := range []Frame{
 			ActLine{Text: text(TextMax)}, Join{Name: text(NameMax)}, Join{Token: text(TokenMax)}, Load{Lesson: text(NameMax)},
-			Conduct{Verb: Rename, Text: text(NameMax)}, Conduct{Verb: verbs - 1 + Verb(beyond)}, Conduct{Verb: Play - Verb(beyond)},
-			Head{State: Heavy + HeadState(beyond)}, Joined{Ping: PingMax + uint32(beyond)}, Questions{Left: AnswerTime + uint32(beyond)},
+			Conduct{Verb: Rename, Text: text(NameMax)}, Conduct{Verb: verbEnd - 1 + Verb(beyond)}, Conduct{Verb: Play - Verb(beyond)},
+			Head{State: TooLarge + HeadState(beyond)}, Joined{PingMillis: PingMillisMax + uint32(beyond)}, Questions{MillisLeft: AnswerMillisMax + uint32(beyond)},
 			Room{Rights: MayAct + Rights(beyond)}, Room{Seats: []Seat{{}, {State: SeatGone + SeatState(beyond)}}},
 			Room{State: Over + RoomState(beyond)}, Room{Game: GameOver + Game(beyond)}, Room{Seats: make([]Seat, consensus.NodesMax+int(beyond))},
-			Joined{Token: text(TokenMax)}, Questions{Asking: AsksObeys + Asking(beyond)}, Questions{List: []Question{{Kind: WhoLies + QuestionKind(beyond)}}},
+			Joined{Token: text(TokenMax)}, Questions{Mode: AsksAndObeys + QuestionMode(beyond)}, Questions{List: []Question{{Kind: WhoLies + QuestionKind(beyond)}}},
 		} {
 			if _, _, err := Decode(Append(nil, 0, f)); (err != nil) != (beyond == 1) {
 				t.Errorf("%T %.60v: %v", f, f, err)
@@ -123,7 +123,7 @@ func TestBounds(t *testing.T) {
 
 // A frame that claims a long list must not make Decode allocate that list.
 func TestDecodeAllocatesLittleForLittle(t *testing.T) {
-	lie := append(Append(nil, 0, Ready{})[:headSize], 0, 0x80, 0x20) // 4096 protocols
+	lie := append(Append(nil, 0, Ready{})[:headerSize], 0, 0x80, 0x20) // 4096 protocols
 	lie = append(lie, bytes.Repeat([]byte{0xff}, 4096)...)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
@@ -169,7 +169,7 @@ func TestLayoutChangesWithTheVersion(t *testing.T) {
 	const file = "testdata/layout.txt"
 	version := fmt.Sprintln("version", Version)
 	now := version
-	for _, f := range types {
+	for _, f := range frameTypes {
 		now += layout(reflect.TypeOf(f)) + "\n"
 	}
 	before, _ := os.ReadFile(file)
@@ -184,7 +184,7 @@ func TestLayoutChangesWithTheVersion(t *testing.T) {
 
 // FuzzDecode checks that Decode returns ErrFrame, or a frame that is encoded to the same bytes.
 func FuzzDecode(f *testing.F) {
-	for _, zero := range types {
+	for _, zero := range frameTypes {
 		f.Add(Append(nil, 7, example(zero)))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {

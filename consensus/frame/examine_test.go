@@ -10,9 +10,9 @@ import (
 
 func TestOnlyTheLinesThatMatterBecomeMarkers(t *testing.T) {
 	f := Fault{Title: "lost", Script: "nodes 3", Story: []StoryLine{
-		{At: 1000, Text: "calm"}, {At: 2000, Text: "cause", Matters: true}, {At: 3000, Text: "effect", Matters: true},
+		{At: 1000, Text: "calm"}, {At: 2000, Text: "cause", Important: true}, {At: 3000, Text: "effect", Important: true},
 	}}
-	script, err := f.Marked(strings.ToUpper)
+	script, err := f.MarkedScript(strings.ToUpper)
 	want := []scenario.Marker{{At: 2000, Caption: "CAUSE"}, {At: 3000, Caption: "EFFECT"}}
 	if err != nil || script.Title != "LOST" || !slices.Equal(script.Markers, want) {
 		t.Errorf("%q with %+v, %v", script.Title, script.Markers, err)

@@ -2,6 +2,9 @@
 // in one direction, events in the other. The page uses it with the engine in the Web Worker, and in
 // a live room the relay uses it with every tab. A frame is one encoded message.
 //
+// An own engine is an engine that a user has written (package guest). A phrase is a text that can be translated
+// (package phrase).
+//
 // # Where to look
 //
 //	frame.go     the frames of a run in a worker
@@ -23,7 +26,7 @@
 //	           answers; 0 in frames that answer nothing
 //	rest       the fields of the type, as wire.Coder.Value encodes them
 //
-// So a new field needs no code. It needs a new Version, because a page that was loaded yesterday may
+// So a new field needs no encoding code. It does need a new Version, because a page that was loaded yesterday may
 // talk to the relay of today. Decode does not know the run: the receiver has to check, for example, that
 // the node of an action exists.
 //
@@ -49,7 +52,7 @@
 //	LoadFile          LoadFile
 //	GetRun            Link
 //
-// Each command can also be answered by Refused, with a sentence that says why. Failed can come at
+// Each command can also be answered by Refused, with the reason. Failed can come at
 // any time and is the last frame of a worker.
 //
 // OpenLink opens a link or the text of a recording. The worker then runs the recording a second
@@ -79,7 +82,7 @@ const Version = 27
 const (
 	// SizeMax is the largest size of a frame in bytes.
 	SizeMax = 4 << 20
-	// EventsMax is the largest number of events in one Events frame, and that of texts.
+	// EventsMax is the largest number of events, and of texts, in one Events frame.
 	EventsMax = 16_384
 	// TextMax is the largest size of the text of an action in bytes.
 	TextMax = 16 << 10
@@ -94,35 +97,35 @@ type Frame any
 type (
 	// Open starts the run that Script describes (package scenario's text form).
 	Open struct{ Script string }
-	// Advance runs the World up to the virtual time Until, or for Events more events.
+	// Advance runs the World up to the virtual time Until, but for at most EventLimit events.
 	Advance struct {
-		Until  consensus.Time
-		Events uint32
+		Until      consensus.Time
+		EventLimit uint32
 	}
 	// Inspect asks for all fields of a node or of a message in flight (one of them is set), after
-	// the first After events.
+	// the first AfterEvents events.
 	Inspect struct {
-		After   uint32
-		Node    consensus.NodeID
-		Message uint32
+		AfterEvents uint32
+		Node        consensus.NodeID
+		Message     uint32
 	}
 	// OpenLink starts the run of a link, or of the text of a recording.
 	OpenLink struct{ Link string }
 	// Verify continues the comparison of the opened run with the digests in its link, for about
-	// that many events.
-	Verify struct{ Events uint32 }
+	// EventLimit events.
+	Verify struct{ EventLimit uint32 }
 	// GetLink asks for a link to the run up to a moment, with this title and these markers.
 	GetLink struct {
 		Until   consensus.Time
 		Title   string
 		Markers []scenario.Marker
 	}
-	// Judge asks whether a single machine could have given the answers that clients got. Moments has the events since
-	// the last Judge. If Anew is set, it has those from the beginning of the run.
+	// Judge asks whether a single machine could have given the answers that clients got. ClientEvents has the events
+	// since the last Judge. If FromStart is set, it has those from the beginning of the run.
 	Judge struct {
-		Machine string
-		Anew    bool
-		Moments []Moment
+		Machine      string
+		FromStart    bool
+		ClientEvents []ClientEvent
 	}
 	// Try asks how long clients wait when the node that serves them crashes. The worker measures that in a separate run
 	// with the setup of Script. The open run does not change.
@@ -132,7 +135,7 @@ type (
 		Fault scenario.PartialFault
 		Seed  uint64
 	}
-	// Foresee continues the run of Script from the moment At many times, each time with other faults.
+	// Foresee continues the run of Script from the time At many times, each time with different faults.
 	Foresee struct {
 		Script string
 		At     consensus.Time
@@ -140,12 +143,12 @@ type (
 	// Explore visits states of a small cluster with this setup, for some hundredths of a second. With an empty
 	// Script, it continues the last search.
 	Explore struct{ Script string }
-	// Hunt looks for a run with the setup of Script that breaks a promise. If Stalls is set, it looks for a run without
-	// progress instead. It searches for some hundredths of a second. With an empty Script, it continues the last
-	// search. If the Script has liars or wipes a disk, the runs do too.
+	// Hunt looks for a run with the setup of Script that violates an invariant. If FindStalls is set, it looks for a run
+	// without progress instead. It searches for some hundredths of a second. With an empty Script, it continues the last
+	// search. If Script has Byzantine nodes or wipes a disk, the runs do too.
 	Hunt struct {
-		Script string
-		Stalls bool
+		Script     string
+		FindStalls bool
 	}
 	// GetLibrary asks for the scenarios that come with Parley.
 	GetLibrary struct{}
@@ -153,22 +156,22 @@ type (
 
 // Answers.
 type (
-	// Ready says that the worker has started. Build names its algorithms with their epochs, the default first:
+	// Ready reports that the worker has started. Build names its algorithms with their epochs, the default first:
 	// "parley raft/1 synod/1". Machines are its state machines.
 	Ready struct {
-		Build    string
-		Tolerant string // the algorithm that tolerates liars
-		Machines []consensus.MachineInfo
+		Build              string
+		ByzantineAlgorithm string
+		Machines           []consensus.MachineInfo
 	}
 	// Opened begins a run. It has the descriptions of the algorithm and the machine, and the script
-	// in its canonical form. The other fields repeat what the script says, except for its actions.
+	// in its canonical form. The other fields repeat the contents of the script, except for its actions.
 	Opened struct {
 		Protocol consensus.Protocol
 		Machine  consensus.MachineInfo
 		Script   string
 		Title    string
 		Setup    scenario.Setup
-		For      consensus.Duration // 0: not given
+		Duration consensus.Duration // 0: not given
 		Markers  []scenario.Marker
 	}
 	// Events has the events First, First+1, … of the trace, and the texts FirstText, … that they
@@ -179,21 +182,21 @@ type (
 		FirstText uint32
 		Texts     []string
 	}
-	// Head says how far the World has run.
+	// Head reports how far the World has run.
 	Head struct {
-		Time   consensus.Time
-		Events uint32
-		Digest uint64
-		State  HeadState
-		Halted string // a phrase that says why an own engine has ended the run, which is Full then; "" if none has
+		Time       consensus.Time
+		EventCount uint32
+		Digest     uint64
+		State      HeadState
+		HaltReason string // a phrase, set if an own engine has ended the run; State is then Full
 	}
-	// Acted says that an action is now part of the recording. Line is its line in a script. Forked says that
+	// Acted reports that an action is now part of the recording. Line is its line in a script. Forked is set if
 	// later events or actions were dropped.
 	Acted struct {
 		Line   string
 		Forked bool
 	}
-	// Refused says why a command was not carried out, in a sentence.
+	// Refused explains why a command was not carried out, in a sentence.
 	Refused struct {
 		Why string
 		// Script is set if an Open or OpenLink failed only because the file of an own engine is missing. For a
@@ -201,39 +204,40 @@ type (
 		Script string
 		Until  consensus.Time
 	}
-	// LoadFile asks the worker to compile the file of an own engine, which the page has given it. It is also the answer.
+	// LoadFile asks the worker to compile the file of an own engine, which it got from the page. The worker
+	// answers with a LoadFile too.
 	LoadFile struct{ Digest uint64 }
 	// Detail answers Inspect.
 	Detail struct {
-		After   uint32
-		Node    consensus.NodeID
-		Message uint32
-		Fields  []consensus.Field
+		AfterEvents uint32
+		Node        consensus.NodeID
+		Message     uint32
+		Fields      []consensus.Field
 	}
-	// Failed says that the worker has ended because of a bug. The page writes the details to the browser's console.
+	// Failed reports that the worker has ended because of a bug. The page writes the details to the browser's console.
 	Failed struct{ Why, Stack string }
 	// Wanted names the engine that a room needs, if the tab does not have it.
 	Wanted struct {
-		Engine       string
-		Epoch, World uint32
+		Engine                  string
+		EngineEpoch, WorldEpoch uint32
 	}
 	// Linked describes the link whose run is opened next.
 	Linked struct {
-		Recorded   bool           // it is a recording, which Verify can check; otherwise a scenario
-		OtherEpoch bool           // this program does not have the epochs of the recording, so the run may differ
-		End        consensus.Time // end of the recording, or how long to watch the scenario
-		At         consensus.Time // the moment to show first
-		Timed      bool           // the link has At
-		Until      consensus.Time // where to stop; 0: not given
-		View       []string       // the parts of the page to show; empty: not given
+		IsRecording bool           // it is a recording, which Verify can check; otherwise a scenario
+		OtherEpoch  bool           // this program does not have the epochs of the recording, so the run may differ
+		End         consensus.Time // end of the recording, or how long to watch the scenario
+		At          consensus.Time // the moment to show first
+		HasAt       bool
+		Until       consensus.Time // where to stop; 0: not given
+		View        []string       // the parts of the page to show; empty: not given
 	}
-	// Verdict says whether the run is still the same as when it was recorded.
+	// Verdict reports whether the run is still the same as when it was recorded.
 	Verdict struct {
-		State     VerdictState
-		Action    uint32         // Differs: the first action with another digest, from 1; 0: after the last action
-		At        consensus.Time // Differs: the time of that action; otherwise how far the comparison is
-		SameUntil consensus.Time // up to this time, the run is the same
-		Events    uint32         // number of events in the comparison
+		State      VerdictState
+		Action     uint32         // if Differs: the first action with another digest, from 1; 0: after the last action
+		At         consensus.Time // if Differs: the time of that action; otherwise the time compared so far
+		SameUntil  consensus.Time // up to this time, the run is the same
+		EventCount uint32         // number of events in the comparison
 	}
 	// Judged answers Judge with all anomalies so far. If GaveUp is set, there were too many possible states, and some
 	// answers were not judged.
@@ -243,55 +247,55 @@ type (
 	}
 	// Tried answers Try. Its durations count from the crash, and -1 means that this did not happen.
 	Tried struct {
-		Script  string             // the run
-		Fault   consensus.Time     // when the node crashes
-		Noticed consensus.Duration // until another node stood for election or led
-		Leader  consensus.Duration // until another node led
-		Asked   consensus.Duration // until a client asked the node that answered it
-		Served  consensus.Duration // until that client had the answer
+		Script        string // the run
+		CrashAt       consensus.Time
+		UntilElection consensus.Duration // until another node started an election or became leader
+		UntilLeader   consensus.Duration // until another node became leader
+		UntilRequest  consensus.Duration // until a client sent its request to the node that then answered
+		UntilAnswer   consensus.Duration // until that client had the answer
 	}
 	// VariantsTried answers TryVariants. At is when the fault begins.
 	VariantsTried struct {
 		At   consensus.Time
 		Runs []VariantRun
 	}
-	// Foreseen answers Foresee: Tried futures were run, and a promise breaks in Broken of them.
-	Foreseen struct{ Broken, Tried uint32 }
+	// Foreseen answers Foresee: BrokenRuns of the Runs violate an invariant.
+	Foreseen struct{ BrokenRuns, Runs uint32 }
 	// Explored answers Explore.
 	Explored struct {
-		States uint32         // number of states that were visited
-		Depth  uint32         // the largest number of events from the beginning to one of them
-		Done   bool           // the search has ended
-		All    bool           // there are no other states
-		Script string         // a shortest run that breaks a promise; "": none was found
-		Moves  uint32         // number of moves in that run
-		At     consensus.Time // when that run ends
+		States    uint32         // number of states that were visited
+		Depth     uint32         // the largest number of events from the beginning to one of them
+		Done      bool           // the search has ended
+		Exhausted bool           // every reachable state was visited
+		Script    string         // a shortest run that violates an invariant; "": none was found
+		Moves     uint32         // number of moves in that run
+		At        consensus.Time // when that run ends
 	}
 	// Hunted answers Hunt.
 	Hunted struct {
-		Runs, Events uint64         // number of runs that were tried, and of their events
-		Covered      uint64         // number of pairs of rules that followed each other on a node
-		Done         bool           // the search has ended
-		Script       string         // the shortest run in which something goes wrong; "": none was found yet
-		Broke        uint8          // the invariant that breaks in it, from 1
-		Stalled      string         // why nobody makes progress in it
-		At           consensus.Time // when it goes wrong
-		Actions      uint32         // number of its actions
+		Runs, Events    uint64         // number of runs that were tried, and of their events
+		RulePairs       uint64         // number of pairs of rules that followed each other on a node
+		Done            bool           // the search has ended
+		Script          string         // the shortest run in which something goes wrong; "": none was found yet
+		BrokenInvariant uint8          // the invariant that this run violates, from 1; 0: none
+		StallReason     string         // why this run makes no progress
+		At              consensus.Time // when this run goes wrong
+		Actions         uint32         // number of actions in this run
 	}
-	// Link is a recording, as the code of a link and as text. Fits says that the code is short enough for a link.
-	// Otherwise the page offers the text as a file. Code is empty if it is too long even for a short link.
+	// Link is a recording, as the code of a link and as text. Unless FitsInLink is set, the page offers the text
+	// as a file. Code is empty if it is too long even to be stored behind a short link.
 	Link struct {
-		Code string
-		Fits bool
-		Text string
+		Code       string
+		FitsInLink bool
+		Text       string
 	}
 	// Library lists the scenarios. The address of a scenario is #s=Name.
 	Library struct{ Entries []LibraryEntry }
 )
 
-// Moment is an event of a command: trace.Invoke, Answer or GiveUp of a client, or Invoke and Apply
+// ClientEvent is an event in the life of a command: trace.Invoke, Answer or GiveUp of a client, or Invoke and Apply
 // of consensus.Clock. trace.Refuse ends a command that certainly never happens.
-type Moment struct {
+type ClientEvent struct {
 	Kind   trace.Kind
 	Client consensus.NodeID
 	Seq    uint32 // the number of the command
@@ -299,21 +303,21 @@ type Moment struct {
 	Text   string // the command or its answer
 }
 
-// Anomaly is an answer that no single machine gives, named by its event. Others are the acknowledged
-// commands that it contradicts. If Lost is set, the answer ignores them. Otherwise it is stale: it shows the state before them.
+// Anomaly is an answer that no single machine could give. Contradicted has the acknowledged commands that it contradicts.
+// If Lost is set, the answer ignores these commands. Otherwise the answer is stale: it shows the state before them.
 type Anomaly struct {
-	Answer uint32
-	Others []uint32
-	Lost   bool
+	AnswerEvent  uint32
+	Contradicted []uint32
+	Lost         bool
 }
 
 // VariantRun is the run of one variant of an algorithm under a fault.
 type VariantRun struct {
-	Script  string
-	Options []string           // the labels of the options that are on
-	Serves  bool               // clients got answers in the last third of the run
-	Outage  consensus.Duration // the longest time without an answer
-	Leaders uint32             // how often a node became the leader after the fault
+	Script        string
+	Options       []string           // the labels of the options that are on
+	StillServes   bool               // clients got answers in the last third of the run
+	Outage        consensus.Duration // the longest time without an answer
+	LeaderChanges uint32             // how often a node became the leader after the fault
 }
 
 // LibraryEntry is a scenario that comes with Parley.
@@ -326,20 +330,20 @@ type VerdictState uint8
 const (
 	Checking VerdictState = iota // the same so far
 	Equal                        // the same, event by event
-	Differs                      // another run from some moment on
+	Differs                      // the runs differ from some moment on
 	Stopped                      // the recording has more events than this program runs
 )
 
-// HeadState says whether a run can continue.
+// HeadState shows whether a run can continue.
 type HeadState uint8
 
 // The states of a run.
 const (
-	Going HeadState = iota // more will happen
-	Idle                   // nothing more happens without an action
-	Full                   // the run has reached its bound of events or time
-	Heavy                  // the run is full because its messages, disks and texts are too large
+	Running  HeadState = iota // more will happen
+	Idle                      // nothing more happens without an action
+	Full                      // the run has reached its bound of events or time
+	TooLarge                  // the run is full because its messages, disks and texts are too large
 )
 
-// Over reports whether the run has reached one of its bounds.
-func (s HeadState) Over() bool { return s >= Full }
+// IsFull reports whether the run has reached one of its bounds.
+func (s HeadState) IsFull() bool { return s >= Full }

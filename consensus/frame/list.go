@@ -5,23 +5,23 @@ import (
 	"errors"
 )
 
-// AppendList appends encoded frames to a file that [List] reads.
+// AppendList appends encoded frames to a file that [ReadList] reads. Each frame is prefixed with its size.
 func AppendList(file []byte, frames ...[]byte) []byte {
-	for _, b := range frames {
-		file = append(binary.AppendUvarint(file, uint64(len(b))), b...)
+	for _, encoded := range frames {
+		file = append(binary.AppendUvarint(file, uint64(len(encoded))), encoded...)
 	}
 	return file
 }
 
-// List returns the encoded frames of a file. They share its memory. It returns an error if the file is cut short.
-func List(file []byte) (frames [][]byte, err error) {
+// ReadList returns the encoded frames of a file, as slices of file. It returns an error if the file is truncated.
+func ReadList(file []byte) (frames [][]byte, err error) {
 	for len(file) > 0 {
-		size, n := binary.Uvarint(file)
-		if n <= 0 || size > uint64(len(file)-n) {
+		size, prefixSize := binary.Uvarint(file)
+		if prefixSize <= 0 || size > uint64(len(file)-prefixSize) {
 			return nil, errors.New("the file of frames is cut short: load the page again")
 		}
-		frames = append(frames, file[n:n+int(size)])
-		file = file[n+int(size):]
+		frames = append(frames, file[prefixSize:prefixSize+int(size)])
+		file = file[prefixSize+int(size):]
 	}
 	return frames, nil
 }

@@ -13,11 +13,11 @@ func FuzzList(f *testing.F) {
 	f.Add([]byte{3, 'a'})
 	f.Add(bytes.Repeat([]byte{255}, 12))
 	f.Fuzz(func(t *testing.T, file []byte) {
-		list, err := List(file)
+		list, err := ReadList(file)
 		if err != nil {
 			return
 		}
-		again, err := List(AppendList(nil, list...))
+		again, err := ReadList(AppendList(nil, list...))
 		if err != nil || !slices.EqualFunc(list, again, bytes.Equal) {
 			t.Errorf("%q became %q: %v", list, again, err)
 		}
@@ -26,10 +26,10 @@ func FuzzList(f *testing.F) {
 
 func TestListCutShort(t *testing.T) {
 	file := AppendList(nil, []byte("one"), []byte("two"))
-	if list, err := List(file); err != nil || len(list) != 2 || string(list[1]) != "two" {
+	if list, err := ReadList(file); err != nil || len(list) != 2 || string(list[1]) != "two" {
 		t.Errorf("read %q, %v", list, err)
 	}
-	if _, err := List(file[:len(file)-1]); err == nil {
+	if _, err := ReadList(file[:len(file)-1]); err == nil {
 		t.Error("a file that was cut short is read")
 	}
 }

@@ -5,10 +5,10 @@ import "parley/consensus"
 // QuestionsMax is the largest number of questions that a room asks at once.
 const QuestionsMax = 16
 
-// AnswerTime is the longest time in milliseconds for which a room waits for answers.
-const AnswerTime = 20_000
+// AnswerMillisMax is the longest time for which a room waits for answers.
+const AnswerMillisMax = 20_000
 
-// Questions of a live room. The room derives them from the run, so nobody has to write any.
+// Questions of a live room. The room derives them from the run, so nobody has to write them.
 type (
 	// Choose answers a question. Choice 0 means that the World need not wait for this member, at this question or at
 	// later ones. The relay answers with Questions or Refused.
@@ -19,16 +19,17 @@ type (
 	// Questions are the questions that the room asks now, or has asked last. Every member gets them
 	// after each change. While a question is open, members see no answers but their own (Hidden).
 	Questions struct {
-		Asking  Asking
-		Left    uint32 // milliseconds for which the World still waits for answers, at most AnswerTime; 0: it does not wait
-		List    []Question
-		Traitor bool // the member who gets this frame is the traitor of the Game
+		Mode       QuestionMode
+		MillisLeft uint32 // how long the World still waits for answers, at most AnswerMillisMax; 0: it does not wait
+		List       []Question
+		IsTraitor  bool // the member who gets this frame is the traitor of the Game
 	}
-	// Question is a question about the run.
+	// Question is a question about the run. Kind decides which fields are set. The relay stores it with package gob, so
+	// its field names must not change.
 	Question struct {
 		Number  uint32 // from 1 in each run
 		Kind    QuestionKind
-		Node    consensus.NodeID // ToNode: who is asked; WillSurvive: the leader that crashed
+		Node    consensus.NodeID // ToNode: the node that gets the request; WillSurvive: the leader that crashed
 		Message uint32           // ToNode: the send number of the request
 		Term    consensus.Term   // WhoLeads: the term that the election is about
 		Index   consensus.Index  // WillSurvive: the index of the write; OfLesson: the step
@@ -36,24 +37,24 @@ type (
 		Seq     uint32           // WillSurvive: the number of the client's request
 		Open    bool             // the room still accepts answers
 		Right   Choice           // the right answer, as the run has shown it; 0: not known yet
-		Given   []Given
+		Given   []MemberAnswer   // the answers so far
 	}
-	// Given is the answer of a member.
-	Given struct {
+	// MemberAnswer is the answer of one member to a Question.
+	MemberAnswer struct {
 		Member uint32
 		Choice Choice
 	}
 )
 
-// Asking says how a room asks its members questions. Each level includes those before it.
-type Asking uint8
+// QuestionMode is how a room asks its members questions. Each mode includes those before it.
+type QuestionMode uint8
 
-// The levels.
+// The modes.
 const (
-	AsksNever Asking = iota // it asks nothing
-	AsksOn                  // it asks, and the World does not wait
-	AsksWaits               // the World waits for the answers, for AnswerTime at most
-	AsksObeys               // it waits, and a node answers as its member says, even if that is a lie
+	AsksNever          QuestionMode = iota // the room asks no questions
+	AsksWithoutWaiting                     // the World keeps running while a question is open
+	AsksAndWaits                           // the World waits for the answers, for AnswerMillisMax at most
+	AsksAndObeys                           // a node also replies as its member chose, even if that is a lie
 )
 
 // QuestionKind is what a question is about.
@@ -61,7 +62,7 @@ type QuestionKind uint8
 
 // The kinds of questions.
 const (
-	// ToNode asks the member who runs Node whether that node says yes to a request of another node.
+	// ToNode asks the member who runs Node whether that node accepts a request of another node.
 	ToNode QuestionKind = iota + 1
 	// WhoLeads asks all members without a node who wins the election.
 	WhoLeads
@@ -79,8 +80,8 @@ type Choice uint8
 
 // Answers that are not nodes.
 const (
-	Yes    Choice = 0xf0 + iota
-	No            // for WhoLeads, it means that no node wins
-	Moot          // only in Question.Right: the run will never show the answer
-	Hidden        // only in Given: the answer of another member, which is shown when the question is closed
+	Yes         Choice = 0xf0 + iota
+	No                 // for WhoLeads, it means that no node wins
+	Undecidable        // only in Question.RightKey: the run will never show the answer
+	Hidden             // only in MemberAnswer: the answer of another member, which is shown when the question is closed
 )

@@ -5,21 +5,22 @@ import (
 	"parley/consensus/scenario"
 )
 
-// Allows reports whether a member with these rights may do an action. own has the nodes that the member runs. The relay
-// enforces the result, and the page offers only the allowed actions.
-func (r Rights) Allows(a *scenario.Action, own consensus.NodeSet) bool {
+// Allows reports whether a member with these rights may do an action. ownNodes are the nodes that the member runs.
+// The relay enforces the result, and the page offers only the allowed actions.
+func (r Rights) Allows(a *scenario.Action, ownNodes consensus.NodeSet) bool {
 	if r == MayAct {
 		return true
 	}
+	controlsNode := r >= MayControlNode && ownNodes.Has(a.Node)
 	switch a.Kind {
 	case scenario.Crash, scenario.Restart, scenario.Timeout, scenario.SetClock:
-		return r >= MayNode && own.Has(a.Node)
-	case scenario.Cut, scenario.Heal, scenario.Turn: // only for an own node or its links, not for the whole cluster
-		return r >= MayNode && (own.Has(a.Node) || own.Has(a.Peer))
+		return controlsNode
+	case scenario.Cut, scenario.Heal, scenario.SetDial: // only for the member's node or its links, not for the whole cluster
+		return controlsNode || r >= MayControlNode && ownNodes.Has(a.Peer)
 	case scenario.Pause, scenario.Wake:
-		return r >= MayAsk && a.Node.IsClient() || r >= MayNode && own.Has(a.Node)
+		return r >= MayRequest && a.Node.IsClient() || controlsNode
 	case scenario.Request:
-		return r >= MayAsk
+		return r >= MayRequest
 	}
 	return false
 }

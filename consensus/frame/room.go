@@ -10,8 +10,8 @@ const (
 	NameMax = 64
 	// TokenMax is the largest size of a token, a room's ID and an address in bytes.
 	TokenMax = 256
-	// PingMax is the longest time between two pings of a tab in milliseconds.
-	PingMax = 3_600_000
+	// PingMillisMax is the longest time between two pings of a tab.
+	PingMillisMax = 3_600_000
 	// RunsMax is the largest number of earlier runs that a room keeps.
 	RunsMax = 20
 )
@@ -25,8 +25,7 @@ type (
 	Join struct{ Address, Room, Token, Name string }
 	// Leave leaves the room, so that nobody waits for this tab.
 	Leave struct{}
-	// Conduct changes the room, and not the run. The comment of each verb says which fields it
-	// uses.
+	// Conduct controls the room, not the run. The comment of each Verb lists the fields that it uses.
 	Conduct struct {
 		Verb   Verb
 		Node   consensus.NodeID
@@ -41,63 +40,63 @@ type (
 	// Lesson is the name of the lesson that explains the run, or "". It has at most NameMax letters, digits and
 	// hyphens. If the lesson has several runs, "/" and the name of this run follow.
 	Load struct{ Script, Lesson string }
-	// GetRun asks for an earlier run of the room. The relay answers with Past, of which the worker makes a
-	// Link.
+	// GetRun asks for an earlier run of the room. The relay answers with Past, which the worker turns into a Link.
 	GetRun struct{ Number uint32 }
 )
 
 // Verb is what Conduct does.
 type Verb uint8
 
-// The verbs. Every member may use Claim, Release, Rename and Bring. Everything else is for owners.
+// The verbs. Every member may use Claim, Release, Rename and UseOwnEngine. Everything else is for owners.
 const (
-	Play      Verb = iota + 1 // the World runs
-	Pause                     // the World stops
-	Step                      // the World runs up to the next event that is interesting to see
-	SetPace                   // Value: virtual nanoseconds in a second of real time
-	SetHurry                  // Value 1: times without messages pass quickly; 0: they do not
-	SetRights                 // Value: the Rights of all members other than owners
-	Claim                     // this member takes the seat of Node, which must be empty; Node 0: the first empty seat
-	Release                   // the seat of Node becomes empty, and the relay runs the node; for its member or the owner
-	Give                      // Member gets the seat of Node
-	Rename                    // this member gets the name Text
-	Appoint                   // Member becomes an owner too
-	End                       // the room ends for ever
-	Remove                    // Member has to leave, and the relay runs the nodes of its seats
-	SetAsking                 // Value: how the room asks questions, an Asking
-	Pose                      // asks everybody the question of a step of the lesson. Value: the number of the step, from 1
-	Expect                    // the World waits at a moment for the next Pose, for AnswerTime at most. Value: the moment; 0: it does not
-	NewGame                   // begins another run, which is a Game
-	GameOn                    // the Game goes to its next stage
-	Bring                     // this tab restarts its nodes with an own engine that its worker has loaded; Value and Text are its File
-	verbs
+	Play            Verb = iota + 1 // the World runs
+	Pause                           // the World stops
+	Step                            // the World runs up to the next event that is interesting to see
+	SetPace                         // Value: virtual nanoseconds in a second of real time
+	SetSkipIdle                     // Value 1: times without messages pass quickly; 0: they do not
+	SetRights                       // Value: the Rights of all members other than owners
+	Claim                           // this member takes the seat of Node, which must be empty; Node 0: the first empty seat
+	Release                         // the seat of Node becomes empty; only its member or an owner may do this
+	GiveSeat                        // Member gets the seat of Node
+	Rename                          // this member gets the name Text
+	MakeOwner                       // Member becomes an owner too
+	End                             // the room ends for ever
+	Remove                          // Member has to leave, and the relay runs the nodes of its seats
+	SetQuestionMode                 // Value: a QuestionMode
+	AskQuestion                     // asks everybody the question of the lesson's step number Value, from 1
+	ExpectQuestion                  // at the time Value (0: never), the World waits up to AnswerMillisMax for AskQuestion
+	NewGame                         // begins another run, which is a Game
+	NextGameStage                   // the Game goes to its next stage
+	UseOwnEngine                    // this tab restarts its nodes with a loaded own engine; Value and Text: its File
+	verbEnd
 )
 
-// Answers of a live room.
+// Answers of a live room. The relay stores Past, Did, Earlier and File with package gob, so their names and the names of
+// their fields must not change.
 type (
-	// Joined says that the tab is in the room, as this member. The tab needs the token to come
+	// Joined reports that the tab is in the room, as this member. The tab needs the token to come
 	// back, and must keep it secret. The worker sends a ping (see package hosting) at the interval
-	// Ping, because the relay closes silent connections.
+	// PingMillis, because the relay closes silent connections.
 	Joined struct {
 		Room, Token string
 		Member      uint32
-		Ping        uint32 // milliseconds, at most PingMax; 0: no pings
+		PingMillis  uint32 // at most PingMillisMax; 0: no pings
 	}
 	// Room is the whole state of the room, except for the run. Every member gets it after each
 	// change.
 	Room struct {
-		Run        uint32 // the number of the run, from 1
-		Title      string
-		Lesson     string // the lesson that explains the run, see Load; "" if there is none
-		Game       Game
-		OwnEngines bool   // each tab runs a file of its own, and the relay runs no node
-		Rights     Rights // the rights of members other than owners
-		State      RoomState
-		Pace       uint64 // virtual nanoseconds in a second of real time
-		Hurry      bool   // times without messages pass quickly
-		Members    []Member
-		Seats      []Seat    // one for each node, N1 first
-		Runs       []Earlier // the runs before this one that are kept, the oldest first; at most RunsMax
+		RunNumber   uint32 // from 1
+		Title       string
+		Lesson      string // the lesson that explains the run, see Load; "" if there is none
+		Game        Game
+		OwnEngines  bool   // each tab runs a file of its own, and the relay runs no node
+		Rights      Rights // the rights of members other than owners
+		State       RoomState
+		Pace        uint64 // virtual nanoseconds in a second of real time
+		SkipIdle    bool   // times without messages pass quickly
+		Members     []Member
+		Seats       []Seat    // one for each node, N1 first
+		EarlierRuns []Earlier // the oldest first; at most RunsMax
 	}
 	// Past answers GetRun with the recording of an earlier run.
 	Past struct {
@@ -113,20 +112,20 @@ type (
 	}
 	// Line is the state of the connection to the relay.
 	Line struct {
-		State LineState
-		Code  uint32 // Closed: the close code of the socket (see package hosting); 0: there never was a socket
-		Why   string // Closed: the reason from the relay; Connected: a problem in this browser, "" if there is none
-		Again uint32 // Lost: milliseconds until the next attempt
+		State       LineState
+		CloseCode   uint32 // if Closed: see package hosting; 0: the socket was never opened
+		Why         string // if Closed: the reason from the relay; if Connected: a problem in this browser, or ""
+		RetryMillis uint32 // if Lost: the time until the next attempt
 	}
 )
 
 // Member is a person in a room.
 type Member struct {
-	Number  uint32 // from 1; not given twice
-	Name    string
-	Here    bool // connected
-	Owner   bool // may do everything
-	Excused bool // the World does not wait for their answers, because they only watch or did not answer the last question
+	Number    uint32 // from 1; never reused
+	Name      string
+	Connected bool
+	Owner     bool // may do everything
+	Excused   bool // the World does not wait for their answers, because they only watch or did not answer the last question
 }
 
 // Earlier is an earlier run of the room.
@@ -135,26 +134,26 @@ type Earlier struct {
 	Title  string // at most scenario.TitleMax bytes
 }
 
-// Rights say what members other than owners may do. Each level includes those before it.
+// Rights are what members other than owners may do. Each level includes those before it.
 type Rights uint8
 
 // The levels.
 const (
-	MayWatch Rights = iota // only watch
-	MayNode                // crash, restart, slow down and cut off the node that they run
-	MayAsk                 // send requests as clients
-	MayAct                 // act on everything in the run
+	MayWatch       Rights = iota // only watch
+	MayControlNode               // crash, restart, slow down and cut off the node that they run
+	MayRequest                   // send requests as clients
+	MayAct                       // act on everything in the run
 )
 
 // Seat is where a node of the room runs.
 type Seat struct {
-	Member  uint32 // 0: the seat is empty and the relay runs the node
-	State   SeatState
-	Latency uint32 // recent response time of its tab in microseconds; 0: unknown
+	Member        uint32 // 0: the seat is empty and the relay runs the node
+	State         SeatState
+	LatencyMicros uint32 // recent response time of the member's tab; 0: unknown
 
 	// In a run of own engines:
 	File    File   // the file that the member's tab has
-	Failure string // a phrase that says why the engine has crashed, until the node starts again
+	Failure string // why the engine has crashed, as a phrase; cleared when the node restarts
 }
 
 // File names the file of an own engine. The file itself never leaves its tab. The zero value is no file.
@@ -163,7 +162,7 @@ type File struct {
 	Digest uint64
 }
 
-// SeatState says where a node runs, and whether it can.
+// SeatState shows where a node runs, or that it is down.
 type SeatState uint8
 
 // The states of a seat.
@@ -174,7 +173,7 @@ const (
 	SeatGone                   // the tab was closed, and the node is down until it comes back
 )
 
-// RoomState says whether the World of a room runs.
+// RoomState shows whether the World of a room runs.
 type RoomState uint8
 
 // The states of a room.
@@ -182,21 +181,21 @@ const (
 	Lobby   RoomState = iota // the run has not begun
 	Playing                  // the World runs
 	Paused                   // the World is stopped
-	Over                     // the run is full
+	Over                     // the run has reached one of its bounds
 )
 
-// Reason says why an action was done.
+// Reason is why an action was done.
 type Reason uint8
 
 // The reasons.
 const (
-	Wish      Reason = iota // a member asked for it
-	TabGone                 // the node's tab was closed or reloaded
-	TabBack                 // the node's tab is back, with its disk
-	SeatMoved               // the node now runs somewhere else
-	TabWrong                // the answer of the node's tab was wrong
-	Against                 // the member who runs the node answered against its rules
-	NewFile                 // the member who runs the node has brought another engine
+	MemberRequest  Reason = iota // a member asked for it
+	TabGone                      // the node's tab was closed or reloaded
+	TabBack                      // the node's tab is back, with its disk
+	SeatMoved                    // the node now runs somewhere else
+	BadTabAnswer                 // the answer of the node's tab was wrong
+	RuleOverridden               // the member who runs the node chose an answer that the algorithm forbids
+	NewFile                      // the member who runs the node has loaded another engine
 )
 
 // LineState is the state of a connection.

@@ -8,15 +8,15 @@ type Source struct {
 	Format string // "etcd"; "" in a run that has a World
 	Title  string
 	Note   string // a phrase for the visitor: the author's note, or why the file was not read to its end
-	// Foreign says that Parley has not written the trace.
+	// Foreign is set if the trace was not written by Parley.
 	Foreign bool
-	// Real says that the trace was made from the logs of a real system. Its protocol has no rules. Some fields of its
-	// events are then numbers of texts, and text 0 is empty:
+	// FromLogs is set if the trace was made from the logs of a real system. Its protocol has no rules. Some fields of its
+	// events are then indexes into the texts, and text 0 is empty:
 	//
 	//   - C of an Entry: its data.
 	//   - D of a Send: its fields, with a name, a tab and a value on each line.
 	//   - ID of a Violation: its phrases, one on each line.
-	Real     bool
+	FromLogs bool
 	HasRoles bool // the trace has the roles of nodes
 
 	Nodes, Clients []string                // the names of the nodes and clients
@@ -24,27 +24,26 @@ type Source struct {
 	IndexShift     int64                   // add it to an index in an event to get the real one, which may be too large for events
 	Latency        consensus.Duration      // the latency of a typical message; 0: unknown
 	// Date is the day on which the trace begins, with its time zone. It is "" if the trace has no wall-clock times.
-	// Clock is the time of day at its beginning.
-	Date  string
-	Clock consensus.Duration
+	Date           string
+	StartTimeOfDay consensus.Duration
 
 	// The events are those from From to Until, and their times count from From. Length is how far the trace was read.
 	From, Until, Length consensus.Time
-	Cut                 bool  // the trace continues after Until
+	Truncated           bool  // the trace continues after Until
 	Growing             bool  // the trace is still being written
-	Percent             uint8 // how much of the file was read, 0 to 100
+	PercentRead         uint8 // how much of the file was read, 0 to 100
 	Done                bool  // the whole file was read
 
 	Checks  []Check
-	Missing []string // phrases that say what the trace lacks
+	Missing []string // phrases that describe what the trace lacks
 }
 
 // Check is the verdict on one invariant for a whole trace.
 type Check struct {
-	Name   string         // "Election Safety"
-	Lacks  string         // why it cannot be checked; "": it was checked
-	Broken []string       // phrases that say how it broke first; empty: it did not
-	At     consensus.Time // when it broke first, counted from the beginning of the trace
+	Name       string         // "Election Safety"
+	SkipReason string         // why it cannot be checked; "": it was checked
+	Violation  []string       // phrases that describe the first violation; empty: there is none
+	ViolatedAt consensus.Time // counted from the beginning of the trace
 }
 
 // TimeOfDay formats a time that counts from the beginning of the trace: "12:03:07.218". Without a Date, it returns
@@ -54,8 +53,9 @@ func (s *Source) TimeOfDay(t consensus.Time) string {
 		return (t / consensus.Millisecond * consensus.Millisecond).String()
 	}
 	const day = 24 * 3600 * consensus.Second
-	ms := (s.Clock + t%day + day) % day / consensus.Millisecond
+	ms := (s.StartTimeOfDay + t%day + day) % day / consensus.Millisecond
+	hours, minutes, seconds := ms/3_600_000, ms/60_000%60, ms/1000%60
 	// Each number gets a leading 1, which digits removes again. That keeps its leading zeros.
 	digits := func(v consensus.Time) string { return consensus.FormatDecimal(int64(v), 1)[1:] }
-	return digits(100+ms/3_600_000) + ":" + digits(100+ms/60_000%60) + ":" + digits(100+ms/1000%60) + "." + digits(1000+ms%1000)
+	return digits(100+hours) + ":" + digits(100+minutes) + ":" + digits(100+seconds) + "." + digits(1000+ms%1000)
 }

@@ -8,7 +8,7 @@ import (
 
 func TestTimeOfDayWrapsAtMidnight(t *testing.T) {
 	const second = consensus.Second
-	late := Source{Date: "2024-01-01", Clock: 24*3600*second - second}
+	late := Source{Date: "2024-01-01", StartTimeOfDay: 24*3600*second - second}
 	for _, c := range []struct {
 		source Source
 		at     consensus.Time

@@ -32,7 +32,7 @@ const (
 	dataSection      = 11
 	dataCountSection = 12
 	tagSection       = 13 // for exceptions
-	// sectionOrder has the IDs of the sections in their required order. Custom sections may stand anywhere.
+	// sectionOrder has the IDs of the sections in their required order. Custom sections may appear anywhere.
 	sectionOrder = "\x01\x02\x03\x04\x05\x06\x07\x08\x09\x0c\x0a\x0b"
 
 	functionKind = 0
@@ -49,8 +49,8 @@ const (
 	exportInitialize = "_initialize"    // () is optional. It starts the runtime of a language.
 )
 
-// exports has the number of parameters of each export.
-var exports = []struct {
+// engineExports has the number of parameters of each export.
+var engineExports = []struct {
 	name   string
 	params int
 }{{exportStart, 4}, {exportMessage, 5}, {exportTimer, 1}, {exportRequest, 3}, {exportInitialize, 0}}
@@ -59,39 +59,40 @@ var errDamaged = errors.New("the file of the engine is damaged: build it again")
 
 // layout is what Load learns about a module.
 type layout struct {
-	imports     []Import
-	functions   []*function // by import
-	initializes bool        // it exports exportInitialize
+	imports       []Import
+	functions     []*function // the implementation of each import
+	hasInitialize bool        // the module exports exportInitialize
 }
 
 // signature is the type of a function. Each byte is the type of one value.
 type signature struct{ params, results string }
 
-// i32s returns a signature that has only values of the type i32.
-func i32s(params, results int) signature {
+// i32Signature returns a signature that has only values of the type i32.
+func i32Signature(params, results int) signature {
 	return signature{strings.Repeat("\x7f", params), strings.Repeat("\x7f", results)}
 }
 
-// fitsWASI reports whether a function has at least that many parameters, each an i32 or i64, and at most an i32 as its result.
-func (s signature) fitsWASI(params int) bool {
+// fitsWASI reports whether a function has at least minParams parameters, each an i32 or i64, and returns an i32 or nothing.
+func (s signature) fitsWASI(minParams int) bool {
 	const i32, i64 = "\x7f", "\x7e"
 	hasIntegers := strings.Trim(s.params, i32+i64) == ""
-	return hasIntegers && len(s.params) >= params && len(s.params) <= wasiParamsMax && (s.results == "" || s.results == i32)
+	hasValidCount := len(s.params) >= minParams && len(s.params) <= wasiParamsMax
+	return hasIntegers && hasValidCount && (s.results == "" || s.results == i32)
 }
 
 // reader reads a module. After the first error, it is empty and returns zeros.
 type reader struct {
-	rest   []byte
+	unread []byte
 	failed bool
 }
 
 func (r *reader) bytes(n uint32) []byte {
-	if uint64(n) > uint64(len(r.rest)) {
-		r.rest, r.failed = nil, true
+	if uint64(n) > uint64(len(r.unread)) {
+		r.unread, r.failed = nil, true
 		return nil
 	}
-	b := r.rest[:n]
-	r.rest = r.rest[n:]
+	b := r.unread[:n]
+	r.unread = r.unread[n:]
 	return b
 }
 
@@ -115,11 +116,11 @@ func (r *reader) number() (v uint32) {
 // vector reads a length and that many bytes.
 func (r *reader) vector() []byte { return r.bytes(r.number()) }
 
-// count reads the length of a list whose elements have at least one byte.
-func (r *reader) count() int {
+// listLength reads the length of a list whose elements have at least one byte.
+func (r *reader) listLength() int {
 	n := r.number()
-	if n > uint32(min(len(r.rest), listMax)) {
-		r.rest, r.failed = nil, true
+	if n > uint32(min(len(r.unread), listMax)) {
+		r.unread, r.failed = nil, true
 		return 0
 	}
 	return int(n)
@@ -135,9 +136,9 @@ func appendVector(b, content []byte) []byte {
 type preparer struct {
 	layout
 	types      []signature
-	signatures []signature // by function
-	fuel       int         // the index of the global with the fuel; the next global holds temporary values
-	seen       [13]bool    // by section
+	signatures []signature                // by function index
+	fuelIndex  int                        // the index of the global with the fuel; the next global holds temporary values
+	sawSection [dataCountSection + 1]bool // by section ID
 }
 
 // prepare checks the file of an engine, and returns it with the limits for memory and work.
@@ -149,19 +150,19 @@ func prepare(file []byte) ([]byte, layout, error) {
 		return nil, layout{}, errors.New("this file is not a module of WebAssembly; \"parley new engine\" shows how to build one")
 	}
 	var p preparer
-	r, out := reader{rest: file[len(header):]}, append(make([]byte, 0, len(file)*3/2), header...)
-	for allowed := sectionOrder; len(r.rest) > 0; {
+	r, out := reader{unread: file[len(header):]}, append(make([]byte, 0, len(file)*3/2), header...)
+	for allowedIDs := sectionOrder; len(r.unread) > 0; {
 		id, content := r.byte(), r.vector()
-		place := strings.IndexByte(allowed, id)
+		position := strings.IndexByte(allowedIDs, id)
 		switch {
 		case id == tagSection:
 			return nil, layout{}, errUnsupported
-		case r.failed, id != customSection && place < 0:
+		case r.failed, id != customSection && position < 0:
 			return nil, layout{}, errDamaged
 		}
-		allowed = allowed[place+1:]
-		if id == exportSection && !p.seen[globalSection] { // The fuel needs a section of globals.
-			globals, _ := p.rewriteSection(globalSection, []byte{0})
+		allowedIDs = allowedIDs[position+1:]
+		if id == exportSection && !p.sawSection[globalSection] { // The module has no globals: add a section for the fuel.
+			globals, _ := p.rewriteSection(globalSection, appendNumber(nil, 0))
 			out = appendVector(append(out, globalSection), globals)
 		}
 		content, err := p.rewriteSection(id, content)
@@ -172,27 +173,27 @@ func prepare(file []byte) ([]byte, layout, error) {
 			out = appendVector(append(out, id), content)
 		}
 	}
-	if !p.seen[exportSection] {
-		return nil, layout{}, missingExport(exportStart)
+	if !p.sawSection[exportSection] {
+		return nil, layout{}, missingExportError(exportStart)
 	}
 	return out, p.layout, nil
 }
 
 // rewriteSection returns the new content of a section, or nil if it is left out.
 func (p *preparer) rewriteSection(id byte, content []byte) (_ []byte, err error) {
-	p.seen[id] = true
-	r := &reader{rest: content}
+	p.sawSection[id] = true
+	r := &reader{unread: content}
 	switch id {
 	case customSection:
-		return functionNames(r), nil
+		return keepFunctionNames(r), nil
 	case typeSection:
 		err = p.readTypes(r)
 	case importSection:
-		for i, n := 0, r.count(); i < n && err == nil; i++ {
+		for i, n := 0, r.listLength(); i < n && err == nil; i++ {
 			err = p.readImport(r)
 		}
 	case functionSection:
-		for range r.count() {
+		for range r.listLength() {
 			p.signatures = append(p.signatures, p.readType(r))
 		}
 	case tableSection:
@@ -200,26 +201,27 @@ func (p *preparer) rewriteSection(id byte, content []byte) (_ []byte, err error)
 	case memorySection:
 		content, err = limitMemory(r)
 	case globalSection:
-		p.fuel = r.count()
+		p.fuelIndex = r.listLength()               // The two new globals follow those of the module.
 		const mutableZero = "\x7f\x01\x41\x00\x0b" // a mutable i32 that begins as 0
-		content = append(append(appendNumber(nil, p.fuel+2), r.rest...), mutableZero+mutableZero...)
-		err = skipGlobals(r, p.fuel)
+		content = append(append(appendNumber(nil, p.fuelIndex+2), r.unread...), mutableZero+mutableZero...)
+		err = skipGlobals(r, p.fuelIndex)
 	case exportSection:
-		content, err = p.addExport(r)
+		content, err = p.rewriteExports(r)
 	case startSection:
 		err = errors.New("the engine has a start function: build it as a library (a reactor), not as a program")
 	case elementSection:
-		err = skipElements(r, p.fuel)
+		err = skipElements(r, p.fuelIndex)
 	case codeSection:
-		content, err = p.addCounters(r)
+		content, err = p.rewriteCode(r)
 	case dataSection:
-		if err = skipData(r, p.fuel); !p.seen[dataCountSection] { // Otherwise the code names segments by their numbers.
+		err = skipData(r, p.fuelIndex)
+		if !p.sawSection[dataCountSection] { // With that section, the code may refer to segments by their indexes.
 			content = joinSegments(content)
 		}
 	case dataCountSection:
 		r.number()
 	}
-	if r.failed || err == nil && len(r.rest) > 0 { // A runtime would read the rest as the entries that were added here.
+	if r.failed || err == nil && len(r.unread) > 0 { // A runtime would take leftover bytes for the added entries.
 		return nil, errDamaged
 	}
 	return content, err
@@ -228,9 +230,10 @@ func (p *preparer) rewriteSection(id byte, content []byte) (_ []byte, err error)
 // readTypes reads the types of functions. It refuses those of later versions of WebAssembly, as skipType does.
 func (p *preparer) readTypes(r *reader) error {
 	const functionType, typedReferences, valuesMax = 0x60, "\x63\x64", 1000
-	for range r.count() {
+	for range r.listLength() {
 		form, s := r.byte(), signature{string(r.vector()), string(r.vector())}
-		if values := s.params + s.results; form != functionType || len(values) > valuesMax || strings.ContainsAny(values, typedReferences) {
+		values := s.params + s.results
+		if form != functionType || len(values) > valuesMax || strings.ContainsAny(values, typedReferences) {
 			return errUnsupported
 		}
 		p.types = append(p.types, s)
@@ -249,22 +252,23 @@ func (p *preparer) readType(r *reader) signature {
 
 // readImport reads an import, and finds the function that implements it.
 func (p *preparer) readImport(r *reader) error {
+	const quotedNameMax = 100
 	module, name := string(r.vector()), string(r.vector())
-	title := strconv.Quote(phrase.Clip(module+"."+name, 100))
+	quotedName := strconv.Quote(phrase.Clip(module+"."+name, quotedNameMax))
 	if module == "gojs" {
 		return errors.New("the engine was built for a page: build it with GOOS=wasip1 GOARCH=wasm go build -buildmode=c-shared")
 	}
 	f := findFunction(module, name)
 	if r.byte() != functionKind || f == nil {
-		return phrase.Errorf("the engine imports {1}, but it can only import functions of Parley and of WASI preview 1; see \"parley help engines\"", title)
+		return phrase.Errorf("the engine imports {1}, but it can only import functions of Parley and of WASI preview 1; see \"parley help engines\"", quotedName)
 	}
 	s := p.readType(r)
-	fits := s == i32s(f.params, f.results)
+	fits := s == i32Signature(f.paramCount, f.resultCount)
 	if module == wasiModule {
-		fits = s.fitsWASI(f.params)
+		fits = s.fitsWASI(f.paramCount)
 	}
 	if !fits {
-		return phrase.Errorf("the engine imports {1} with the wrong type: it has {2} parameters and {3} results, each an i32", title, f.params, f.results)
+		return phrase.Errorf("the engine imports {1} with the wrong type: it has {2} parameters and {3} results, each an i32", quotedName, f.paramCount, f.resultCount)
 	}
 	p.signatures, p.functions = append(p.signatures, s), append(p.functions, f)
 	p.imports = append(p.imports, Import{module, name, []byte(s.params), s.results != ""})
@@ -274,7 +278,7 @@ func (p *preparer) readImport(r *reader) error {
 // limitMemory returns a section with one memory that cannot grow beyond MemoryMax.
 func limitMemory(r *reader) ([]byte, error) {
 	const hasMaximum = 1
-	count, flags, initial := r.count(), r.byte(), r.number()
+	count, flags, initial := r.listLength(), r.byte(), r.number()
 	maximum := uint32(MemoryMax / pageSize)
 	if count != 1 || flags > hasMaximum {
 		return nil, errUnsupported
@@ -288,55 +292,55 @@ func limitMemory(r *reader) ([]byte, error) {
 	return appendNumber(appendNumber([]byte{1, hasMaximum}, int(initial)), int(maximum)), nil
 }
 
-// addExport checks the exports, and adds the fuel to them.
-func (p *preparer) addExport(r *reader) ([]byte, error) {
-	count := r.count()
-	content := append(appendNumber(nil, count+1), r.rest...)
+// rewriteExports checks the exports, and adds the global with the fuel to them.
+func (p *preparer) rewriteExports(r *reader) ([]byte, error) {
+	count := r.listLength()
+	content := append(appendNumber(nil, count+1), r.unread...)
 	functions, hasMemory := map[string]signature{}, false
 	for range count {
 		name, kind, i := string(r.vector()), r.byte(), r.number()
 		if kind == functionKind && uint64(i) < uint64(len(p.signatures)) {
 			functions[name] = p.signatures[i]
 		}
-		if kind == globalKind && i >= uint32(p.fuel) {
+		if kind == globalKind && i >= uint32(p.fuelIndex) {
 			return nil, errDamaged
 		}
 		hasMemory = hasMemory || kind == memoryKind && name == "memory"
 	}
-	_, p.initializes = functions[exportInitialize]
-	if _, isProgram := functions["_start"]; isProgram && !p.initializes {
+	_, p.hasInitialize = functions[exportInitialize]
+	if _, isProgram := functions["_start"]; isProgram && !p.hasInitialize {
 		return nil, errors.New("the engine is a program with a main function: build it as a library (in Go: -buildmode=c-shared; in Rust: a cdylib)")
 	}
-	for _, want := range exports {
+	for _, want := range engineExports {
 		s, ok := functions[want.name]
 		if !ok && want.name != exportInitialize {
-			return nil, missingExport(want.name)
+			return nil, missingExportError(want.name)
 		}
-		if s != i32s(want.params, 0) {
+		if s != i32Signature(want.params, 0) {
 			return nil, phrase.Errorf("the engine exports {1} with the wrong type: it has {2} parameters, each an i32, and no result", want.name, want.params)
 		}
 	}
 	if !hasMemory {
-		return nil, missingExport("memory")
+		return nil, missingExportError("memory")
 	}
-	return appendNumber(append(appendVector(content, []byte(FuelGlobal)), globalKind), p.fuel), nil
+	return appendNumber(append(appendVector(content, []byte(FuelGlobal)), globalKind), p.fuelIndex), nil
 }
 
-func missingExport(name string) error {
+func missingExportError(name string) error {
 	return phrase.Errorf("the engine does not export {1}; see \"parley help engines\"", name)
 }
 
-// addCounters returns the code section with a counter in each function.
-func (p *preparer) addCounters(r *reader) ([]byte, error) {
-	count := r.count()
-	content := appendNumber(slices.Grow([]byte(nil), len(r.rest)*3/2), count)
+// rewriteCode returns the code section with fuel checks in each function.
+func (p *preparer) rewriteCode(r *reader) ([]byte, error) {
+	count := r.listLength()
+	content := appendNumber(slices.Grow([]byte(nil), len(r.unread)*3/2), count)
 	var body []byte
 	allLocals := uint64(0)
 	for range count {
 		original := r.vector()
-		locals, err := readLocals(&reader{rest: original})
+		locals, err := readLocals(&reader{unread: original})
 		if err == nil {
-			body, err = addCounter(body[:0], original, p.fuel)
+			body, err = addFuelChecks(body[:0], original, p.fuelIndex)
 		}
 		if err != nil {
 			return nil, err
@@ -353,9 +357,9 @@ func (p *preparer) addCounters(r *reader) ([]byte, error) {
 // of segments, which would take a third of the time of a short run.
 // Segments that are far apart, or have no fixed address, stay as they are.
 func joinSegments(content []byte) []byte {
-	r := reader{rest: content}
+	r := reader{unread: content}
 	var image []byte
-	for range r.count() {
+	for range r.listLength() {
 		isActive, address := r.byte() == 0 && r.byte() == opConst, r.number()
 		if !isActive || r.byte() != opEnd || address > uint32(2*len(content)) {
 			return content
@@ -367,5 +371,5 @@ func joinSegments(content []byte) []byte {
 	if r.failed || len(image) == 0 {
 		return content
 	}
-	return appendVector([]byte{1, 0, opConst, 0, opEnd}, image)
+	return appendVector([]byte{1, 0, opConst, 0, opEnd}, image) // one segment, active, at address 0
 }

@@ -16,7 +16,7 @@ const (
 	opSubtract    = 0x6b // i32.sub
 	opShiftRight  = 0x76 // i32.shr_u
 	opBulk        = 0xfc // the prefix of bulk memory and other instructions
-	opVector      = 0xfd // the prefix of SIMD
+	opSIMD        = 0xfd // the prefix of SIMD
 
 	noValues = 0x40 // the type of a block without parameters and results
 )
@@ -25,52 +25,55 @@ const (
 const (
 	localsMax    = 50_000  // locals of one function
 	allLocalsMax = 1 << 22 // locals of all functions. A few bytes declare thousands, and a runtime needs memory for each.
-	bodyMax      = 7 << 20 // bytes of a function with its counters. The limit of browsers is a little higher.
+	bodyMax      = 7 << 20 // bytes of a function with its fuel checks. The limit of browsers is a little higher.
 )
 
 var errTooMuchCode = errors.New("the engine has too much code, or too much in one function")
 
 var errUnsupported = errors.New("the engine uses a feature that Parley does not run, such as threads, exceptions, garbage collection or several memories: build it for plain WebAssembly 2.0")
 
-// addCounter appends the body of a function to out. The new body uses fuel when it is called, in each round of a loop,
-// and for the bytes that one instruction copies. It traps when the fuel is below 0. fuel is the index of that global.
-func addCounter(out, body []byte, fuel int) ([]byte, error) {
-	r := reader{rest: body}
+// addFuelChecks appends the body of a function to out. The new body uses fuel when it is called, in each iteration of a
+// loop, and for the bytes that one instruction copies. It traps when the global at fuelIndex is below 0.
+func addFuelChecks(out, body []byte, fuelIndex int) ([]byte, error) {
+	r := reader{unread: body}
 	if _, err := readLocals(&r); err != nil {
 		return nil, err
 	}
-	// A round costs 1, and 1 more for each 2 KiB of the function. 63 is the largest constant that fits into one byte.
-	cost := []byte{opConst, byte(min(1+len(body)>>11, 63))}
-	perRound := appendCharge(nil, fuel, cost)
-	copied := len(body) - len(r.rest) // body is in out up to here
-	out = append(append(out, body[:copied]...), perRound...)
-	for len(r.rest) > 0 {
-		before, op := len(body)-len(r.rest), r.byte()
-		copies, err := skipOperands(&r, op, fuel)
+	// A call or an iteration costs 1, and 1 more for each 2 KiB of the function.
+	const oneByteConstMax = 63
+	cost := []byte{opConst, byte(min(1+len(body)/(2<<10), oneByteConstMax))}
+	charge := appendCharge(nil, fuelIndex, cost)
+	copiedUpTo := len(body) - len(r.unread) // out has the body up to this offset
+	out = append(append(out, body[:copiedUpTo]...), charge...)
+	for len(r.unread) > 0 {
+		opStart, op := len(body)-len(r.unread), r.byte()
+		copiesMemory, err := skipOperands(&r, op, fuelIndex)
 		switch {
 		case err != nil:
 			return nil, err
-		case len(out)+len(body)-copied > bodyMax:
+		case len(out)+len(body)-copiedUpTo > bodyMax:
 			return nil, errTooMuchCode
 		case op == opLoop:
-			after := len(body) - len(r.rest)
-			out, copied = append(append(out, body[copied:after]...), perRound...), after
-		case copies: // The number of bytes is on top of the stack. The global after the fuel holds it while 1/64 of it is charged.
-			out, copied = append(out, body[copied:before]...), before
-			size := appendNumber([]byte{opGlobalGet}, fuel+1)
-			out = appendNumber(append(out, opGlobalSet), fuel+1)
-			out = append(appendCharge(out, fuel, append(size, opConst, 6, opShiftRight)), size...)
+			loopStart := len(body) - len(r.unread)
+			out, copiedUpTo = append(append(out, body[copiedUpTo:loopStart]...), charge...), loopStart
+		case copiesMemory:
+			// The size is on top of the stack. Save it in the global after the fuel, charge 1/64 of it, and push it again.
+			const divideBy64 = 6 // as a shift
+			out, copiedUpTo = append(out, body[copiedUpTo:opStart]...), opStart
+			getSize := appendNumber([]byte{opGlobalGet}, fuelIndex+1)
+			out = appendNumber(append(out, opGlobalSet), fuelIndex+1)
+			out = append(appendCharge(out, fuelIndex, append(getSize, opConst, divideBy64, opShiftRight)), getSize...)
 		}
 	}
 	if r.failed {
 		return nil, errDamaged
 	}
-	return append(out, body[copied:]...), nil
+	return append(out, body[copiedUpTo:]...), nil
 }
 
 // readLocals reads the beginning of a function, and returns the number of its locals.
 func readLocals(r *reader) (locals uint64, err error) {
-	for range r.count() {
+	for range r.listLength() {
 		locals += uint64(r.number())
 		if err := skipType(r); err != nil {
 			return 0, err
@@ -84,17 +87,18 @@ func readLocals(r *reader) (locals uint64, err error) {
 
 // appendCharge appends instructions that subtract from the fuel, and trap if it is then below 0. The instructions in cost
 // compute the amount.
-func appendCharge(b []byte, fuel int, cost []byte) []byte {
-	get := appendNumber([]byte{opGlobalGet}, fuel)
-	b = appendNumber(append(append(append(b, get...), cost...), opSubtract, opGlobalSet), fuel)
-	return append(append(b, get...), opConst, 0, opLess, opIf, noValues, opUnreachable, opEnd)
+func appendCharge(b []byte, fuelIndex int, cost []byte) []byte {
+	getFuel := appendNumber([]byte{opGlobalGet}, fuelIndex)
+	b = appendNumber(append(append(append(b, getFuel...), cost...), opSubtract, opGlobalSet), fuelIndex)
+	return append(append(b, getFuel...), opConst, 0, opLess, opIf, noValues, opUnreachable, opEnd)
 }
 
 // skipOperands reads the rest of an instruction. It reports whether the instruction copies or fills memory.
-func skipOperands(r *reader, op byte, globals int) (copies bool, err error) {
+// The opcodes are those of section 5.4 of the WebAssembly specification.
+func skipOperands(r *reader, op byte, globalCount int) (copiesMemory bool, err error) {
 	switch {
 	case op == opGlobalGet, op == opGlobalSet:
-		if r.number() >= uint32(globals) { // The engine must not reach its own fuel.
+		if r.number() >= uint32(globalCount) { // The engine must not reach its own fuel.
 			return false, errDamaged
 		}
 	case op <= 0x01, op == 0x05, op == opEnd, op == 0x0f, op == 0x1a, op == 0x1b, op >= 0x45 && op <= 0xc4, op == 0xd1:
@@ -110,7 +114,7 @@ func skipOperands(r *reader, op byte, globals int) (copies bool, err error) {
 	case op >= 0x28 && op <= 0x3e: // loads and stores
 		return false, skipAddress(r)
 	case op == 0x0e: // br_table
-		for range r.count() + 1 {
+		for range r.listLength() + 1 {
 			r.number()
 		}
 	case op == 0x1c: // select with a type
@@ -122,8 +126,8 @@ func skipOperands(r *reader, op byte, globals int) (copies bool, err error) {
 		r.bytes(8)
 	case op == opBulk:
 		return skipBulk(r)
-	case op == opVector:
-		return false, skipVector(r)
+	case op == opSIMD:
+		return false, skipSIMD(r)
 	default:
 		return false, errUnsupported
 	}
@@ -131,10 +135,10 @@ func skipOperands(r *reader, op byte, globals int) (copies bool, err error) {
 }
 
 // skipType reads the type of a value or a block. It refuses the longer types of later versions of WebAssembly. A runtime
-// would read them as one type, and this package as a type and an instruction. So a loop could escape its counter.
+// would read them as one type, and this package as a type and an instruction. So a loop could escape its fuel check.
 func skipType(r *reader) error {
 	const refNull, ref = 0x63, 0x64
-	if len(r.rest) > 0 && (r.rest[0] == refNull || r.rest[0] == ref) {
+	if len(r.unread) > 0 && (r.unread[0] == refNull || r.unread[0] == ref) {
 		return errUnsupported
 	}
 	r.number()
@@ -153,14 +157,15 @@ func skipAddress(r *reader) error {
 
 // skipBulk reads the rest of an instruction that begins with opBulk. Those that change tables are refused, because
 // nothing would limit their memory and time.
-func skipBulk(r *reader) (copies bool, err error) {
+func skipBulk(r *reader) (copiesMemory bool, err error) {
+	const lastConversion, memoryInit, dataDrop, memoryCopy, memoryFill = 7, 8, 9, 10, 11
 	switch op := r.number(); {
-	case op <= 7: // conversions
+	case op <= lastConversion:
 		return false, nil
-	case op == 9, op == 11: // data.drop, memory.fill
+	case op == dataDrop, op == memoryFill:
 		r.number()
-		return op == 11, nil
-	case op == 8, op == 10: // memory.init, memory.copy
+		return op == memoryFill, nil
+	case op == memoryInit, op == memoryCopy:
 		r.number()
 		r.number()
 		return true, nil
@@ -168,8 +173,8 @@ func skipBulk(r *reader) (copies bool, err error) {
 	return false, errUnsupported
 }
 
-// skipVector reads the rest of an instruction that begins with opVector.
-func skipVector(r *reader) error {
+// skipSIMD reads the rest of an instruction that begins with opSIMD.
+func skipSIMD(r *reader) error {
 	op := r.number()
 	if op <= 11 || op >= 84 && op <= 93 { // loads and stores
 		if err := skipAddress(r); err != nil {

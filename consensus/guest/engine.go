@@ -14,17 +14,17 @@ func (m *Module) New(c consensus.Config) consensus.Engine {
 	return &engine{tape: t, node: t.newNode()}
 }
 
-// engine is a node that has done the first steps of a tape.
+// engine implements consensus.Engine. It is a position on a tape, and the state of the node at that position.
 type engine struct {
-	tape *tape
-	done int // the number of steps that it has done
-	node node
+	tape      *tape
+	stepsDone int
+	node      node
 }
 
-// tape has the steps of a node since its start.
+// tape records the steps of a node since its start.
 type tape struct {
 	module *Module
-	config consensus.Config // its Machine stays empty
+	config consensus.Config // its Machine is only cloned, and never gets a command
 
 	mu    sync.Mutex
 	steps []step
@@ -33,72 +33,76 @@ type tape struct {
 // step is an input, and what the engine did with it.
 type step struct {
 	input
-	calls   []call
-	failure consensus.Failure
-	size    int // the size of the tape up to and including this step, in bytes
+	calls     []call
+	failure   consensus.Failure
+	tapeBytes int // the size of the tape up to and including this step
 }
 
 // The bytes that a step and a call add to the size of a tape, without their data.
 const (
-	stepSize = 160
-	callSize = 64
+	stepOverhead = 160
+	callOverhead = 64
 )
 
 // input is a call of an exported function.
 type input struct {
-	export string
-	args   [5]uint32
-	count  int // the number of args that are used
-	now    consensus.Time
-	data   string
+	export   string
+	args     [5]uint32
+	argCount int
+	now      consensus.Time
+	data     string
 }
 
 // inputFor returns the call for an input of the World. It returns false if own engines get no such input.
-func inputFor(in *consensus.Input, c *consensus.Config) (x input, ok bool) {
-	with := func(export string, data []byte, args ...uint32) input {
-		x := input{export: export, count: len(args), now: in.Now, data: string(data)}
-		copy(x.args[:], args)
-		return x
+func inputFor(in *consensus.Input, c *consensus.Config) (exportCall input, ok bool) {
+	newInput := func(export string, data []byte, args ...uint32) input {
+		exportCall := input{export: export, argCount: len(args), now: in.Now, data: string(data)}
+		copy(exportCall.args[:], args)
+		return exportCall
 	}
-	switch m, q := &in.Message, &in.Request; in.Kind {
+	switch in.Kind {
 	case consensus.InputStart:
-		return with(exportStart, in.Disk, uint32(c.ID), uint32(c.Nodes.Len()), uint32(c.Seed), uint32(len(in.Disk))), true
+		return newInput(exportStart, in.Disk, uint32(c.ID), uint32(c.Nodes.Len()), uint32(c.Seed), uint32(len(in.Disk))), true
 	case consensus.InputMessage:
-		return with(exportMessage, m.Data, uint32(m.From), uint32(m.Kind-consensus.KindEngine)+1, uint32(m.Term), uint32(m.Flags), uint32(len(m.Data))), true
+		m := &in.Message
+		kind := uint32(m.Kind-consensus.KindEngine) + 1 // Engines count kinds from 1.
+		return newInput(exportMessage, m.Data, uint32(m.From), kind, uint32(m.Term), uint32(m.Flags), uint32(len(m.Data))), true
 	case consensus.InputTimer:
-		return with(exportTimer, nil, uint32(in.Timer)), true
+		return newInput(exportTimer, nil, uint32(in.Timer)), true
 	case consensus.InputRequest:
-		return with(exportRequest, q.Command, uint32(q.Client), q.Seq, uint32(len(q.Command))), true
+		r := &in.Request
+		return newInput(exportRequest, r.Command, uint32(r.Client), r.Seq, uint32(len(r.Command))), true
 	}
 	return input{}, false
 }
 
-// Step takes the next step from the tape, or runs the engine for it. If the step fails, out has the Failure only.
+// Step replays the next step from the tape, or runs the engine if the tape does not have it. If the step fails, out has
+// only the Failure.
 func (e *engine) Step(in *consensus.Input, out *consensus.Effects) {
-	x, ok := inputFor(in, &e.tape.config)
+	exportCall, ok := inputFor(in, &e.tape.config)
 	if !ok {
 		return
 	}
 	t := e.tape
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	e.node.begin(&x, out)
-	if e.done < len(t.steps) && t.steps[e.done].input != x { // This clone leaves the shared tape.
-		e.tape = &tape{module: t.module, config: t.config, steps: slices.Clip(t.steps[:e.done])}
+	e.node.beginStep(&exportCall, out)
+	if e.stepsDone < len(t.steps) && t.steps[e.stepsDone].input != exportCall { // The input differs: continue on a new tape.
+		e.tape = &tape{module: t.module, config: t.config, steps: slices.Clip(t.steps[:e.stepsDone])}
 	}
-	if e.done == len(e.tape.steps) {
-		e.tape.record(x, &e.node)
+	if e.stepsDone == len(e.tape.steps) {
+		e.tape.recordStep(exportCall, &e.node)
 	} else {
-		for i := range t.steps[e.done].calls {
-			e.node.do(&t.steps[e.done].calls[i])
+		for i := range t.steps[e.stepsDone].calls {
+			e.node.execute(&t.steps[e.stepsDone].calls[i])
 		}
 	}
-	if failure := e.tape.steps[e.done].failure; failure.Kind != consensus.NoFailure {
+	if failure := e.tape.steps[e.stepsDone].failure; failure.Kind != consensus.NoFailure {
 		out.Reset()
 		out.Failure = failure
 		return
 	}
-	e.done++
+	e.stepsDone++
 	if in.Kind == consensus.InputMessage {
 		e.node.notes.countVote(&in.Message)
 	}
@@ -106,44 +110,45 @@ func (e *engine) Step(in *consensus.Input, out *consensus.Effects) {
 }
 
 func (e *engine) Clone() consensus.Engine {
-	return &engine{tape: e.tape, done: e.done, node: e.node.clone()}
+	return &engine{tape: e.tape, stepsDone: e.stepsDone, node: e.node.clone()}
 }
 
 func (t *tape) newNode() node {
-	return node{id: t.config.ID, nodes: t.config.Nodes, info: t.config.Info, machine: t.config.Machine.Clone()}
+	return node{id: t.config.ID, nodes: t.config.Nodes, machineInfo: t.config.Info, machine: t.config.Machine.Clone()}
 }
 
-// record runs the engine for one more step, and adds that to the tape. n is the node after the steps so far.
-func (t *tape) record(x input, n *node) {
-	s := step{input: x}
-	p, err := t.process()
+// recordStep runs the engine for one more step, and adds the step to the tape. n is the node after the steps so far.
+func (t *tape) recordStep(in input, n *node) {
+	s := step{input: in}
+	p, err := t.acquireProcess()
 	if err != nil {
 		s.failure = consensus.Failure{Kind: consensus.Halted, Text: phrase.Format("{1} could not start its engine: {2}", n.id.String(), err)}
 		t.steps = append(t.steps, s)
 		return
 	}
-	s.calls, s.failure = p.run(&x, n)
-	if s.size = stepSize + len(x.data); len(t.steps) > 0 {
-		s.size += t.steps[len(t.steps)-1].size
+	s.calls, s.failure = p.runStep(&in, n)
+	s.tapeBytes = stepOverhead + len(in.data)
+	if len(t.steps) > 0 {
+		s.tapeBytes += t.steps[len(t.steps)-1].tapeBytes
 	}
 	for i := range s.calls {
-		s.size += callSize + len(s.calls[i].data)
+		s.tapeBytes += callOverhead + len(s.calls[i].data)
 	}
-	if s.size > TapeMax && s.failure.Kind == consensus.NoFailure {
+	if s.tapeBytes > TapeMax && s.failure.Kind == consensus.NoFailure {
 		s.failure = consensus.Failure{Kind: consensus.Halted,
 			Text: phrase.Format("{1} has sent, received and written more than {2} MiB since its start; a shorter run has room", n.id.String(), TapeMax>>20)}
 	}
 	t.steps = append(t.steps, s)
 	if s.failure.Kind == consensus.NoFailure {
-		t.module.keepProcess(p)
+		t.module.putIdleProcess(p)
 	} else {
 		p.instance.Close()
 	}
 }
 
-// process returns a process that has run all steps of the tape. If there is none, a new one repeats them.
-func (t *tape) process() (*process, error) {
-	if p := t.module.takeProcess(t); p != nil {
+// acquireProcess returns a process that has run all steps of the tape. If none is idle, a new process replays the steps.
+func (t *tape) acquireProcess() (*process, error) {
+	if p := t.module.takeIdleProcess(t); p != nil {
 		return p, nil
 	}
 	p, err := newProcess(t)
@@ -151,12 +156,12 @@ func (t *tape) process() (*process, error) {
 		return nil, err
 	}
 	n := t.newNode()
-	var unused consensus.Effects
+	var discarded consensus.Effects
 	for i := range t.steps {
-		n.begin(&t.steps[i].input, &unused)
-		p.run(&t.steps[i].input, &n)
-		n.notes.flush(n.id, &unused)
-		unused.Reset()
+		n.beginStep(&t.steps[i].input, &discarded)
+		p.runStep(&t.steps[i].input, &n)
+		n.notes.flush(n.id, &discarded)
+		discarded.Reset()
 	}
 	return p, nil
 }

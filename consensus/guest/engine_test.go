@@ -67,15 +67,15 @@ func (p *puppet) call(line string) {
 	case name == "note_log":
 		p.memory = nil
 		for _, term := range parseNumbers(data) {
-			p.memory = append(binary.LittleEndian.AppendUint32(p.memory, term), make([]byte, cellSize-4)...)
+			p.memory = append(binary.LittleEndian.AppendUint32(p.memory, term), make([]byte, logEntrySize-4)...)
 		}
 	}
-	if f.unit > 0 {
-		args = append(args, 0, uint32(len(p.memory)/f.unit))
+	if f.elementSize > 0 {
+		args = append(args, 0, uint32(len(p.memory)/f.elementSize))
 	}
-	if p.host(i, args); f.results > 0 {
+	if p.host(i, args); f.resultCount > 0 {
 		p.result = p.read()
-	} else if f.direct != nil {
+	} else if f.runOnProcess != nil {
 		p.result = p.memory
 	}
 }
@@ -145,9 +145,9 @@ func TestACallBeyondALimitCrashesTheNode(t *testing.T) {
 		{"apply 1 c1 1 | #%d", consensus.CommandMax, consensus.CommandMax + 1, "a command has at most"},
 		{"apply 1 %d 1", 0, 2, "there is no client 2"},
 		{"apply %d 0 0", 1, 0, "the indexes of a log"},
-		{"note_apply %d 0 0 0", indexMax - 1, indexMax, "the indexes of a log"},
+		{"note_apply %d 0 0 0", indexLimit - 1, indexLimit, "the indexes of a log"},
 		{"note_log %d", 1, 0, "the indexes of a log"},
-		{"note_log %d | 1 1", indexMax - 2, indexMax - 1, "the indexes of a log"},
+		{"note_log %d | 1 1", indexLimit - 2, indexLimit - 1, "the indexes of a log"},
 		{"note %d 1 0 0 0", PreCandidate, PreCandidate + 1, "the roles are"},
 		{"note 0 1 %d 0 0", 3, 4, "there is no node 4"},
 		{"note 0 1 0 %d 0", 3, 4, "there is no node 4"},

@@ -12,37 +12,38 @@ import (
 
 // Bounds of what the inspector shows.
 const (
-	printedLines = 12  // the last lines that an engine has printed
-	membersMax   = 32  // members of a JSON object
-	nameMax      = 40  // bytes of a member's name
-	valueMax     = 400 // bytes of a value or a line
+	outputLinesMax = 12  // the last lines that an engine has printed
+	membersMax     = 32  // members of a JSON object
+	nameMax        = 40  // bytes of a member's name
+	valueMax       = 400 // bytes of a value or a line
 )
 
-// Inspect returns what the engine has noted, and the last lines that it has printed.
+// Inspect returns the state that the engine has reported, and the last lines that it has printed.
 func (e *engine) Inspect() consensus.State {
-	n, s := &e.node, &e.node.notes
+	n, reported := &e.node, &e.node.notes
 	state := consensus.State{
-		Role: s.now.role, Term: s.now.term, Vote: s.now.vote, Leader: s.now.leader,
-		Commit: consensus.Index(s.now.commit), Applied: consensus.Index(s.lastApplied), First: consensus.Index(s.log.base + 1),
+		Role: reported.current.role, Term: reported.current.term, Vote: reported.current.vote, Leader: reported.current.leader,
+		Commit: consensus.Index(reported.current.commit), Applied: consensus.Index(reported.lastApplied), FirstIndex: consensus.Index(reported.log.snapshotIndex + 1),
 	}
-	for _, x := range s.log.cells {
-		state.Entries = append(state.Entries, consensus.Entry{Term: consensus.Term(x.term), Client: consensus.NodeID(x.client), Seq: x.number})
+	for _, entry := range reported.log.entries {
+		state.Entries = append(state.Entries, consensus.Entry{Term: consensus.Term(entry.term), Client: consensus.NodeID(entry.client), Seq: entry.seq})
 	}
 	fields := consensus.FieldList{Group: "What the engine has noted"}
-	if s.hasState {
-		fields.AddNumber("currentTerm", uint32(s.now.term))
-		fields.AddText("votedFor", s.now.vote.String())
-		fields.AddNumber("commitIndex", s.now.commit)
+	if reported.hasState {
+		fields.AddNumber("currentTerm", uint32(reported.current.term))
+		fields.AddText("votedFor", reported.current.vote.String())
+		fields.AddNumber("commitIndex", reported.current.commit)
 	}
-	fields.AddNumber("lastApplied", s.lastApplied)
+	fields.AddNumber("lastApplied", reported.lastApplied)
 	fields.Group = "What the engine has printed"
-	if printed := strings.TrimSpace(readable(n.printed)); printed != "" {
+	if printed := strings.TrimSpace(sanitize(n.outputTail)); printed != "" {
 		lines := strings.Split(printed, "\n")
-		for i, line := range lines[max(0, len(lines)-printedLines):] {
+		for i, line := range lines[max(0, len(lines)-outputLinesMax):] {
 			fields.AddText(strconv.Itoa(i+1), phrase.Clip(line, valueMax))
 		}
 	}
-	if state.Fields = fields.Fields; n.usesMachine {
+	state.Fields = fields.Fields
+	if n.usesMachine {
 		state.Machine = n.machine.Inspect()
 	}
 	return state
@@ -54,9 +55,9 @@ func Describe(m consensus.Message) []consensus.Field {
 	var fields consensus.FieldList
 	fields.AddNumber("term", uint32(m.Term))
 	text := string(m.Data)
-	switch members := splitObject(text); {
-	case text == "":
-	case readable(text) != text:
+	switch members := splitJSONObject(text); {
+	case text == "": // no data
+	case sanitize(text) != text: // binary data
 		fields.AddText("data", phrase.Clip(hex.EncodeToString(m.Data[:min(len(m.Data), valueMax)]), valueMax))
 	case members == nil:
 		fields.AddText("data", phrase.Clip(text, valueMax))
@@ -71,34 +72,34 @@ func Describe(m consensus.Message) []consensus.Field {
 	return fields.Fields
 }
 
-// splitObject returns the members of a JSON object as they are written, or nil if the text is no object.
-func splitObject(text string) (members []string) {
+// splitJSONObject returns the members of a JSON object as they are written, or nil if the text is not an object.
+func splitJSONObject(text string) (members []string) {
 	if !strings.HasPrefix(text, "{") {
 		return nil
 	}
-	depth, begin, quoted := 0, 1, false
+	depth, memberStart, inString := 0, 1, false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
-		case quoted && c == '\\':
+		case inString && c == '\\':
 			i++
 		case c == '"':
-			quoted = !quoted
-		case quoted:
+			inString = !inString
+		case inString:
 		case c == '{' || c == '[':
 			depth++
 		case depth == 1 && c == '}':
-			return append(members, text[begin:i])
+			return append(members, text[memberStart:i])
 		case c == '}' || c == ']':
 			depth--
 		case depth == 1 && c == ',':
-			members, begin = append(members, text[begin:i]), i+1
+			members, memberStart = append(members, text[memberStart:i]), i+1
 		}
 	}
 	return nil
 }
 
-// readable replaces the control characters of a text, except line breaks and tabs.
-func readable(text string) string {
+// sanitize replaces the control characters of a text, except line breaks and tabs.
+func sanitize(text string) string {
 	return strings.Map(func(r rune) rune {
 		if phrase.IsControl(r) && r != '\n' && r != '\t' {
 			return utf8.RuneError

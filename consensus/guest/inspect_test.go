@@ -24,7 +24,7 @@ func TestTheInspectorShowsTheNotesAndTheLastLines(t *testing.T) {
 	perform(e, "note 1 7 2 3 5; note_log 5 | 6 7; note_apply 4 0 0 0; print | "+strings.Repeat("old\n", 20))
 	perform(e, "print | a\nb\nc\nd\ne\nf\ng\nh\ni\nj\nk; print | k\n")
 	s := e.Inspect()
-	got := fmt.Sprintf("%d %d %d %d %d %d %d %d: %s", s.Role, s.Term, s.Vote, s.Leader, s.Commit, s.Applied, s.First, len(s.Entries), joinFields(s.Fields))
+	got := fmt.Sprintf("%d %d %d %d %d %d %d %d: %s", s.Role, s.Term, s.Vote, s.Leader, s.Commit, s.Applied, s.FirstIndex, len(s.Entries), joinFields(s.Fields))
 	want := "1 7 2 3 5 4 5 2: currentTerm=7 votedFor=" + s.Vote.String() + " commitIndex=5 lastApplied=4 1=old 2=a 3=b 4=c 5=d 6=e 7=f 8=g 9=h 10=i 11=j 12=kk"
 	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)

@@ -3,21 +3,22 @@ package guest
 // A runtime allocates memory for the length that a list claims, before it reads the elements. So the functions in this
 // file read through the sections that need no change. The reader fails if a length is larger than its content.
 
-// functionNames returns a custom section with the names of the functions, which the stack of a trap shows. It returns nil
-// if the section has none, or if they are damaged. Other custom sections are dropped, because the counters move the code that they refer to.
-func functionNames(r *reader) []byte {
-	const sectionName, ofFunctions = "name", 1
-	for isNames := string(r.vector()) == sectionName; isNames && len(r.rest) > 0; {
+// keepFunctionNames reduces a custom section to the names of the functions, which appear in the stack trace of a trap.
+// It returns nil if the section has no names, or if they are damaged. All other custom data is dropped, because it may
+// refer to offsets in the code, which the fuel checks change.
+func keepFunctionNames(r *reader) []byte {
+	const sectionName, functionSubsection = "name", 1
+	for isNameSection := string(r.vector()) == sectionName; isNameSection && len(r.unread) > 0; {
 		id, content := r.byte(), r.vector()
-		if id != ofFunctions {
+		if id != functionSubsection {
 			continue
 		}
-		names := reader{rest: content}
-		for range names.count() {
-			names.number()
-			names.vector()
+		names := reader{unread: content}
+		for range names.listLength() {
+			names.number() // the index of the function
+			names.vector() // its name
 		}
-		if !names.failed && len(names.rest) == 0 {
+		if !names.failed && len(names.unread) == 0 {
 			return appendVector(append(appendVector(nil, []byte(sectionName)), id), content)
 		}
 	}
@@ -27,12 +28,12 @@ func functionNames(r *reader) []byte {
 // skipTable reads the section of tables. It accepts at most one table, of functions.
 func skipTable(r *reader) error {
 	const functionReferences = 0x70
-	count := r.count()
+	count := r.listLength()
 	if count == 0 {
 		return nil
 	}
-	elements, hasMaximum := r.byte(), r.byte() != 0
-	if count > 1 || elements != functionReferences || r.number() > tableMax {
+	elementType, hasMaximum := r.byte(), r.byte() != 0
+	if count > 1 || elementType != functionReferences || r.number() > tableMax {
 		return errUnsupported
 	}
 	if hasMaximum {
@@ -41,10 +42,10 @@ func skipTable(r *reader) error {
 	return nil
 }
 
-// skipConstant reads a constant expression. globals is the number of globals that it may use.
-func skipConstant(r *reader, globals int) error {
+// skipConstant reads a constant expression. globalCount is the number of globals that it may use.
+func skipConstant(r *reader, globalCount int) error {
 	for op := r.byte(); op != opEnd && !r.failed; op = r.byte() {
-		if _, err := skipOperands(r, op, globals); err != nil {
+		if _, err := skipOperands(r, op, globalCount); err != nil {
 			return err
 		}
 	}
@@ -68,34 +69,34 @@ func skipGlobals(r *reader, count int) error {
 // The flags of a segment of elements or data.
 const (
 	segmentPassive        = 1 << iota // the segment has no offset
-	segmentNamesTarget                // the index of a table or memory comes before the offset
+	segmentHasIndex                   // the index of a table or memory comes before the offset
 	segmentHasExpressions             // the elements are expressions, and not indexes of functions
 )
 
-// skipSegmentPlace reads the beginning of a segment, and returns its flags.
-func skipSegmentPlace(r *reader, globals int) (flags uint32, err error) {
+// skipSegmentHeader reads the beginning of a segment, and returns its flags.
+func skipSegmentHeader(r *reader, globalCount int) (flags uint32, err error) {
 	if flags = r.number(); flags&segmentPassive != 0 {
 		return flags, nil
 	}
-	if flags&segmentNamesTarget != 0 {
+	if flags&segmentHasIndex != 0 {
 		r.number()
 	}
-	return flags, skipConstant(r, globals)
+	return flags, skipConstant(r, globalCount)
 }
 
 // skipElements reads the section that fills the table.
-func skipElements(r *reader, globals int) error {
-	if len(r.rest) > tableMax {
+func skipElements(r *reader, globalCount int) error {
+	if len(r.unread) > tableMax {
 		return errTooMuchCode
 	}
-	for range r.count() {
-		flags, err := skipSegmentPlace(r, globals)
-		if err == nil && flags&(segmentPassive|segmentNamesTarget) != 0 {
+	for range r.listLength() {
+		flags, err := skipSegmentHeader(r, globalCount)
+		if err == nil && flags&(segmentPassive|segmentHasIndex) != 0 {
 			err = skipType(r)
 		}
-		for i, n := 0, r.count(); i < n && err == nil; i++ {
+		for i, n := 0, r.listLength(); i < n && err == nil; i++ {
 			if flags&segmentHasExpressions != 0 {
-				err = skipConstant(r, globals)
+				err = skipConstant(r, globalCount)
 			} else {
 				r.number()
 			}
@@ -108,9 +109,9 @@ func skipElements(r *reader, globals int) error {
 }
 
 // skipData reads the section that fills the memory.
-func skipData(r *reader, globals int) error {
-	for range r.count() {
-		if _, err := skipSegmentPlace(r, globals); err != nil {
+func skipData(r *reader, globalCount int) error {
+	for range r.listLength() {
+		if _, err := skipSegmentHeader(r, globalCount); err != nil {
 			return err
 		}
 		r.vector()

@@ -14,11 +14,11 @@ import (
 // TestManualHasTheInterface compares the functions in docs/engines.md with those of this package.
 func TestManualHasTheInterface(t *testing.T) {
 	var want, got []string
-	for _, e := range exports {
+	for _, e := range engineExports {
 		want = append(want, fmt.Sprint(e.name, " ", e.params, " 0"))
 	}
 	for _, f := range parleyFunctions {
-		want = append(want, fmt.Sprint(f.name, " ", f.params, " ", f.results))
+		want = append(want, fmt.Sprint(f.name, " ", f.paramCount, " ", f.resultCount))
 	}
 	for _, row := range regexp.MustCompile("\n\\| `(\\w+)\\((.*?)\\)(.*?)` \\|").FindAllStringSubmatch(docs.Engines, -1) {
 		got = append(got, fmt.Sprint(row[1], " ", len(strings.Fields(row[2])), " ", len(strings.Fields(row[3]))))
@@ -35,7 +35,7 @@ func TestManualHasTheNumbers(t *testing.T) {
 		fmt.Sprintf("of a node | %d MiB", MemoryMax>>20),
 		fmt.Sprintf("an answer | %d MiB", consensus.MessageMax>>20),
 		fmt.Sprintf("A command | %d bytes", consensus.CommandMax),
-		fmt.Sprintf("of the log | %d |", indexMax-1),
+		fmt.Sprintf("of the log | %d |", indexLimit-1),
 		fmt.Sprintf("to imports | %d MiB", StepBytesMax>>20),
 		fmt.Sprintf("| %d units", StepFuel),
 		fmt.Sprintf("| %d calls", CallsMax),

@@ -15,8 +15,8 @@ const (
 	FileMax = 32 << 20
 	// MemoryMax is the largest memory of one node, in bytes.
 	MemoryMax = 64 << 20
-	// StepFuel is the work that one step may do. A call, a round of a loop, and 64 bytes that are copied cost 1 each, or a
-	// little more in a long function. A processor needs some tenths of a second for all of it.
+	// StepFuel is the work that one step may do. A call, an iteration of a loop, and 64 bytes that are copied cost 1
+	// each, or a little more in a long function. A processor needs some tenths of a second for all of it.
 	StepFuel = 50_000_000
 	// CallsMax is the largest number of calls of imports in one step.
 	CallsMax = 20_000
@@ -45,7 +45,7 @@ const (
 	I64 = 0x7e
 )
 
-// Host handles a call of import number i. args has only the low half of an i64. A Host may use the calling Instance.
+// Host handles a call of import number i. An i64 argument is cut to its low 32 bits. A Host may use the calling Instance.
 type Host func(i int, args []uint32) uint32
 
 // Program is a compiled module. It is safe for concurrent use.
@@ -56,10 +56,10 @@ type Program interface {
 
 // Instance is a module with its memory.
 type Instance interface {
-	// Call calls an exported function without a result. The error of a trap says what happened and where.
+	// Call calls an exported function without a result. The error of a trap has its cause and its location.
 	Call(name string, args ...uint32) error
 	// Read copies bytes from the memory into b, and Write copies b into the memory. They return false if a
-	// byte is outside.
+	// byte is outside the memory.
 	Read(address uint32, b []byte) bool
 	Write(address uint32, b []byte) bool
 	// Fuel and SetFuel read and write the exported i32 global FuelGlobal.
@@ -79,45 +79,46 @@ type Module struct {
 	program Program
 	layout  layout
 
-	mu   sync.Mutex
-	idle []*process // the one that was used last is at the end
+	mu            sync.Mutex
+	idleProcesses []*process // least recently used first
 }
 
-// Load checks and compiles the file of an engine. The error is a sentence that says what to change.
+// Load checks and compiles the file of an engine. The error is a sentence that explains what to change.
 func Load(r Runtime, file []byte) (*Module, error) {
-	binary, l, err := prepare(file)
+	prepared, fileLayout, err := prepare(file)
 	if err != nil {
 		return nil, err
 	}
-	program, err := r.Compile(binary, l.imports)
+	program, err := r.Compile(prepared, fileLayout.imports)
 	if err != nil {
 		return nil, phrase.Errorf("the engine is not valid WebAssembly: {1}", err)
 	}
-	return &Module{Digest: consensus.FileDigest(file), program: program, layout: l}, nil
+	return &Module{Digest: consensus.FileDigest(file), program: program, layout: fileLayout}, nil
 }
 
-// takeProcess returns the process that has run all steps of a tape, or nil if it is gone.
-func (m *Module) takeProcess(t *tape) *process {
+// takeIdleProcess removes and returns the process that has run all steps of a tape, or nil if there is none.
+func (m *Module) takeIdleProcess(t *tape) *process {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for i, p := range slices.Backward(m.idle) {
+	for i, p := range slices.Backward(m.idleProcesses) {
 		if p.tape == t {
-			m.idle = slices.Delete(m.idle, i, i+1)
+			m.idleProcesses = slices.Delete(m.idleProcesses, i, i+1)
 			return p
 		}
 	}
 	return nil
 }
 
-// keepProcess keeps a process for its next step. The module does not learn when a run is over. So it keeps three
-// clusters of at least five nodes for each processor, and closes the process that has waited longest.
-func (m *Module) keepProcess(p *process) {
+// putIdleProcess keeps a process for its next step. The module is not notified when a run is over. So it limits the
+// number of idle processes, and closes the one that has been idle longest.
+func (m *Module) putIdleProcess(p *process) {
+	const clustersPerCPU, clusterSizeMin = 3, 5
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.idle = append(m.idle, p)
-	if len(m.idle) > 3*max(p.tape.config.Nodes.Len(), 5)*runtime.GOMAXPROCS(0) {
-		m.idle[0].instance.Close()
-		m.idle = slices.Delete(m.idle, 0, 1)
+	m.idleProcesses = append(m.idleProcesses, p)
+	if len(m.idleProcesses) > clustersPerCPU*max(p.tape.config.Nodes.Len(), clusterSizeMin)*runtime.GOMAXPROCS(0) {
+		m.idleProcesses[0].instance.Close()
+		m.idleProcesses = slices.Delete(m.idleProcesses, 0, 1)
 	}
 }
 
@@ -125,8 +126,8 @@ func (m *Module) keepProcess(p *process) {
 func (m *Module) CloseIdle() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, p := range m.idle {
+	for _, p := range m.idleProcesses {
 		p.instance.Close()
 	}
-	m.idle = nil
+	m.idleProcesses = nil
 }

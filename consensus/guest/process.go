@@ -10,10 +10,10 @@ import (
 
 // process is a running instance of an engine.
 type process struct {
-	tape     *tape
-	instance Instance
-	random   consensus.Rand     // for WASI
-	slept    consensus.Duration // how far WASI's clock is ahead of the node's
+	tape      *tape
+	instance  Instance
+	random    consensus.Rand     // for WASI
+	sleptTime consensus.Duration // how far WASI's clock is ahead of the node's
 
 	// These belong to the step that is running.
 	node      *node
@@ -30,36 +30,36 @@ func newProcess(t *tape) (p *process, err error) {
 	return p, err
 }
 
-// run gives the engine an input. It returns the calls that have changed n or its effects.
-func (p *process) run(x *input, n *node) ([]call, consensus.Failure) {
-	p.node, p.now, p.calls, p.callCount, p.byteCount = n, x.now, nil, 0, 0
-	printedBefore := n.printedBytes
+// runStep gives the engine an input. It returns the calls that have changed n or its effects.
+func (p *process) runStep(in *input, n *node) ([]call, consensus.Failure) {
+	p.node, p.now, p.calls, p.callCount, p.byteCount = n, in.now, nil, 0, 0
+	printedBefore := n.outputBytes
 	p.instance.SetFuel(StepFuel)
 	var trap error
-	if x.export == exportStart && p.tape.module.layout.initializes {
+	if in.export == exportStart && p.tape.module.layout.hasInitialize {
 		trap = p.instance.Call(exportInitialize)
 	}
 	if trap == nil {
-		trap = p.instance.Call(x.export, x.args[:x.count]...)
+		trap = p.instance.Call(in.export, in.args[:in.argCount]...)
 	}
 	switch {
-	case trap == nil, p.failure.Kind != consensus.NoFailure:
+	case trap == nil, p.hasFailed(): // nothing to add
 	case p.instance.Fuel() < 0:
 		p.fail(consensus.Halted, phrase.Errorf("{1} did not finish a step in {2}. Look for a loop without an end: an engine must return, and wait with a timer.",
-			n.id.String(), x.export))
+			n.id.String(), in.export))
 	default:
 		p.fail(consensus.Trapped, trap)
 	}
 	if p.failure.Kind == consensus.Trapped {
-		printedInStep := n.printed[max(0, len(n.printed)-(n.printedBytes-printedBefore)):]
+		printedInStep := n.outputTail[max(0, len(n.outputTail)-(n.outputBytes-printedBefore)):]
 		p.failure.Text = describeTrap(printedInStep, p.failure.Text)
 	}
 	p.node = nil
 	return p.calls, p.failure
 }
 
-// describeTrap puts the output of a step before the text of its trap. The runtimes of Go and Rust print the place of a
-// panic, so the output is kept from there on.
+// describeTrap puts the output of a step before the text of its trap. The runtimes of Go and Rust print the location
+// of a panic, so the output before the panic is dropped.
 func describeTrap(printed, trap string) string {
 	printed = strings.TrimSpace(printed)
 	for _, beginning := range []string{"panic: ", "fatal error: ", "panicked at "} {
@@ -68,47 +68,50 @@ func describeTrap(printed, trap string) string {
 			break
 		}
 	}
-	text := phrase.Clip(readable(printed), consensus.FailureTextMax*3/4) + "\n" + trap
+	text := phrase.Clip(sanitize(printed), consensus.FailureTextMax*3/4) + "\n" + trap
 	return phrase.Clip(strings.TrimSpace(text), consensus.FailureTextMax)
 }
 
-// fail ends the step. The engine has no fuel left, so it traps in its next call or loop.
-func (p *process) fail(kind consensus.FailureKind, why error) {
-	if p.failure.Kind == consensus.NoFailure {
-		p.failure = consensus.Failure{Kind: kind, Text: phrase.Of(why)}
+func (p *process) hasFailed() bool { return p.failure.Kind != consensus.NoFailure }
+
+// fail ends the step. It takes away the engine's fuel, so the engine traps in its next call or loop.
+func (p *process) fail(kind consensus.FailureKind, cause error) {
+	if !p.hasFailed() {
+		p.failure = consensus.Failure{Kind: kind, Text: phrase.Of(cause)}
 	}
 	p.instance.SetFuel(-1)
 }
 
-// handleImport handles a call of import number i. It is the Host of the instance.
-func (p *process) handleImport(i int, args []uint32) uint32 {
+// handleImport handles a call of an import. It is the Host of the instance.
+func (p *process) handleImport(importIndex int, args []uint32) uint32 {
 	if p.callCount++; p.callCount > CallsMax {
 		p.fail(consensus.Halted, phrase.Errorf("{1} called Parley more than {2} times in one step. Look for a loop without an end.", p.node.id.String(), CallsMax))
 	}
-	if p.failure.Kind != consensus.NoFailure {
+	if p.hasFailed() {
 		return 0
 	}
-	f := p.tape.module.layout.functions[i]
-	if f.direct != nil {
-		return f.direct(p, args)
+	f := p.tape.module.layout.functions[importIndex]
+	if f.runOnProcess != nil {
+		return f.runOnProcess(p, args)
 	}
 	c := call{function: f}
 	copy(c.args[:], args)
-	if f.unit > 0 {
-		c.data = p.read(args[f.params-2], uint64(args[f.params-1])*uint64(f.unit))
+	if f.elementSize > 0 {
+		address, length := args[f.paramCount-2], args[f.paramCount-1]
+		c.data = p.readMemory(address, uint64(length)*uint64(f.elementSize))
 	}
-	if f.shorten != nil {
-		f.shorten(p.node, &c)
+	if f.trimCall != nil {
+		f.trimCall(p.node, &c)
 	}
-	return p.do(c)
+	return p.executeCall(c)
 }
 
-// do carries out a call, and keeps it for the tape.
-func (p *process) do(c call) uint32 {
-	if p.failure.Kind != consensus.NoFailure {
+// executeCall carries out a call, and keeps it for the tape.
+func (p *process) executeCall(c call) uint32 {
+	if p.hasFailed() {
 		return 0
 	}
-	result, err := p.node.do(&c)
+	result, err := p.node.execute(&c)
 	if err != nil {
 		p.fail(consensus.Trapped, phrase.Errorf("a wrong call of {1}: {2}", c.function.name, err))
 	}
@@ -116,10 +119,10 @@ func (p *process) do(c call) uint32 {
 	return result
 }
 
-var errOutside = errors.New("the engine gave Parley an address outside its memory")
+var errOutsideMemory = errors.New("the engine gave Parley an address outside its memory")
 
-// countBytes counts bytes that the step moves. If they exceed StepBytesMax, it ends the step and returns false.
-func (p *process) countBytes(size uint64) bool {
+// chargeBytes adds size to the bytes of this step. If the sum exceeds StepBytesMax, it ends the step and returns false.
+func (p *process) chargeBytes(size uint64) bool {
 	if uint64(p.byteCount)+size > StepBytesMax {
 		p.fail(consensus.Trapped, phrase.Errorf("the engine gave Parley more than {1} MiB in one step", StepBytesMax>>20))
 		return false
@@ -128,22 +131,22 @@ func (p *process) countBytes(size uint64) bool {
 	return true
 }
 
-// read returns bytes of the engine's memory. If that fails, it ends the step and returns nil.
-func (p *process) read(address uint32, size uint64) []byte {
-	if size == 0 || !p.countBytes(size) {
+// readMemory returns bytes of the engine's memory. If that fails, it ends the step and returns nil.
+func (p *process) readMemory(address uint32, size uint64) []byte {
+	if size == 0 || !p.chargeBytes(size) {
 		return nil
 	}
 	b := make([]byte, size)
 	if !p.instance.Read(address, b) {
-		p.fail(consensus.Trapped, errOutside)
+		p.fail(consensus.Trapped, errOutsideMemory)
 		return nil
 	}
 	return b
 }
 
-// write copies bytes into the engine's memory. If that fails, it ends the step.
-func (p *process) write(address uint32, b []byte) {
+// writeMemory copies bytes into the engine's memory. If that fails, it ends the step.
+func (p *process) writeMemory(address uint32, b []byte) {
 	if len(b) > 0 && !p.instance.Write(address, b) {
-		p.fail(consensus.Trapped, errOutside)
+		p.fail(consensus.Trapped, errOutsideMemory)
 	}
 }

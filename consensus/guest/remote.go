@@ -8,10 +8,10 @@ import (
 	"parley/consensus/phrase"
 )
 
-// Limits of an engine that runs in a stranger's tab. They are lower than those of an engine that its author runs,
-// because the pages of all members of a room have to show its effects.
+// Limits of an engine that runs in the untrusted tab of a room's member. They are lower than the limits of a local
+// engine, because the pages of all members have to show its effects.
 const (
-	// RemoteIndexMax is the highest index that such an engine can note.
+	// RemoteIndexMax is the highest index that such an engine can report.
 	RemoteIndexMax = 1 << 16
 	// RemoteResultMax is the largest size of its answer to a client, in bytes.
 	RemoteResultMax = 16 << 10
@@ -20,37 +20,39 @@ const (
 // ErrImpossible is the error for effects that no own engine can have.
 var ErrImpossible = errors.New("the tab has sent effects that no own engine can have")
 
-// AdmitRemote checks effects that a stranger has sent for node self. nodes is the size of the cluster. It returns an
-// error unless an own engine can have these effects. It replaces the control characters in their texts. A failure always
-// becomes a trap, which crashes this node and does not end the run.
-func AdmitRemote(fx *consensus.Effects, self consensus.NodeID, nodes int) error {
-	if fx.Failure.Kind != consensus.NoFailure {
-		text := readablePhrase(phrase.Clip(fx.Failure.Text, consensus.FailureTextMax))
-		*fx = consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Clip(text, consensus.FailureTextMax)}}
+// AdmitRemote checks effects that an untrusted tab has sent for node self. It returns an error unless an own engine
+// can have these effects. It also changes them: it replaces the control characters in their texts, and turns every
+// failure into a trap, which crashes this node and does not end the run.
+func AdmitRemote(effects *consensus.Effects, self consensus.NodeID, nodeCount int) error {
+	if effects.Failure.Kind != consensus.NoFailure {
+		text := sanitizePhrase(phrase.Clip(effects.Failure.Text, consensus.FailureTextMax))
+		*effects = consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Clip(text, consensus.FailureTextMax)}}
 		return nil
 	}
-	possible := !fx.Loose && !fx.Confirm && len(fx.Own) == 0
-	for _, m := range fx.Messages {
-		isToPeer := m.To != consensus.None && m.To != self && int(m.To) <= nodes
-		hasOwnKind := m.Kind >= consensus.KindEngine && m.Kind < consensus.KindEngine+KindsMax
-		possible = possible && isToPeer && hasOwnKind && m.Flags&^allFlags == 0
+	possible := !effects.AsyncWrite && !effects.Confirm && len(effects.SelfProposed) == 0
+	for _, m := range effects.Messages {
+		isToPeer := m.To != consensus.None && m.To != self && int(m.To) <= nodeCount
+		hasValidKind := m.Kind >= consensus.KindEngine && m.Kind < consensus.KindEngine+KindsMax
+		hasValidFlags := m.Flags&^allFlags == 0
+		possible = possible && isToPeer && hasValidKind && hasValidFlags
 	}
-	for _, t := range fx.Timers {
+	for _, t := range effects.Timers {
 		possible = possible && t.Timer < consensus.TimersMax
 	}
-	for i := range fx.Replies {
-		r := &fx.Replies[i]
-		if r.Result = []byte(readable(string(r.Result))); len(r.Result) > RemoteResultMax {
+	for i := range effects.Replies {
+		r := &effects.Replies[i]
+		r.Result = []byte(sanitize(string(r.Result)))
+		if len(r.Result) > RemoteResultMax {
 			return phrase.Errorf("in a room, an answer has at most {1} bytes", RemoteResultMax)
 		}
-		hasOwnStatus := r.Status == consensus.StatusDone || r.Status == consensus.StatusNotLeader
-		possible = possible && r.Client.IsClient() && int(r.Leader) <= nodes && hasOwnStatus
+		hasValidStatus := r.Status == consensus.StatusDone || r.Status == consensus.StatusNotLeader
+		possible = possible && r.Client.IsClient() && int(r.Leader) <= nodeCount && hasValidStatus
 	}
-	for _, n := range fx.Notes {
+	for _, n := range effects.Notes {
 		if n.Kind != consensus.NoteTally && n.A > RemoteIndexMax {
 			return phrase.Errorf("in a room, the indexes of a log are 1 to {1}", RemoteIndexMax)
 		}
-		possible = possible && isPossibleNote(n, nodes)
+		possible = possible && isPossibleNote(n, nodeCount)
 	}
 	if !possible {
 		return ErrImpossible
@@ -58,52 +60,53 @@ func AdmitRemote(fx *consensus.Effects, self consensus.NodeID, nodes int) error 
 	return nil
 }
 
-// isPossibleNote reports whether notes.flush can make a note. Each case copies the fields that its kind uses.
-func isPossibleNote(n consensus.Note, nodes int) bool {
-	used := consensus.Note{Kind: n.Kind}
+// isPossibleNote reports whether notes.flush can produce n. It builds a note from only the fields that n's kind uses,
+// forced into their valid ranges, and compares that with n.
+func isPossibleNote(n consensus.Note, nodeCount int) bool {
+	valid := consensus.Note{Kind: n.Kind}
 	switch n.Kind {
 	case consensus.NoteRole:
-		used.Sub = n.Sub % roleCount
+		valid.Sub = n.Sub % roleCount
 	case consensus.NoteTerm:
-		used.Term = n.Term
+		valid.Term = n.Term
 	case consensus.NoteVote:
-		used.Term, used.Peer = n.Term, min(n.Peer, consensus.NodeID(nodes))
+		valid.Term, valid.Peer = n.Term, min(n.Peer, consensus.NodeID(nodeCount))
 	case consensus.NoteLeader:
-		used.Peer = min(n.Peer, consensus.NodeID(nodes))
+		valid.Peer = min(n.Peer, consensus.NodeID(nodeCount))
 	case consensus.NoteTally:
-		used.A = n.A & uint32(consensus.FirstNodes(nodes)[0])
+		valid.A = n.A & uint32(consensus.FirstNodes(nodeCount)[0])
 	case consensus.NoteCommit, consensus.NoteCompact:
-		used.A = n.A
+		valid.A = n.A
 	case consensus.NoteTruncate:
-		used.A = max(n.A, 1)
+		valid.A = max(n.A, 1)
 	case consensus.NoteEntry, consensus.NoteApply:
-		used.A, used.Term = max(n.A, 1), n.Term
+		valid.A, valid.Term = max(n.A, 1), n.Term
 		if n.Peer.IsClient() {
-			used.Peer, used.B = n.Peer, n.B
+			valid.Peer, valid.B = n.Peer, n.B
 		}
 		if n.Kind == consensus.NoteApply {
-			used.Sub = min(n.Sub, 1)
+			valid.Sub = min(n.Sub, 1)
 		}
 	default:
 		return false
 	}
-	return n == used
+	return n == valid
 }
 
 // markBytesMax is how many bytes the marks around the values of a phrase may take. That is enough for 16 values.
 const markBytesMax = 96
 
-// readablePhrase is like readable, but keeps the marks around the values of a phrase. A text with placeholders of its own
-// loses its marks, because a translation would repeat the values at each depth. So does one with many marks, because it
-// is read again at each depth.
-func readablePhrase(text string) string {
+// sanitizePhrase is like sanitize, but keeps the control characters that mark the values of a phrase. Values can be
+// nested phrases, so two kinds of text become plain English instead. If a text contains placeholders, a translation
+// would repeat the values at each level of nesting. If it has many marks, it would be parsed again at too many levels.
+func sanitizePhrase(text string) string {
 	if plain := phrase.English(text); strings.Contains(text, "{") || len(text)-len(plain) > markBytesMax {
-		return readable(plain)
+		return sanitize(plain)
 	}
 	format, texts := phrase.Split(text)
 	values := make([]any, len(texts))
 	for i := range texts {
-		values[i] = readablePhrase(texts[i])
+		values[i] = sanitizePhrase(texts[i])
 	}
-	return phrase.Format(readable(format), values...)
+	return phrase.Format(sanitize(format), values...)
 }

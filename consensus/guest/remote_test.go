@@ -50,9 +50,9 @@ func TestARoomAdmitsOnlyWhatAnOwnEngineCanDo(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, spoil := range map[string]func(*effects){
-		"a loose write":             func(fx *effects) { fx.Loose = true },
+		"a loose write":             func(fx *effects) { fx.AsyncWrite = true },
 		"a confirmed write":         func(fx *effects) { fx.Confirm = true },
-		"a command of its own":      func(fx *effects) { fx.Own = []consensus.Request{{}} },
+		"a command of its own":      func(fx *effects) { fx.SelfProposed = []consensus.Request{{}} },
 		"a message to nobody":       func(fx *effects) { fx.Messages[0].To = 0 },
 		"a message to itself":       func(fx *effects) { fx.Messages[0].To = 1 },
 		"a message to a stranger":   func(fx *effects) { fx.Messages[0].To++ },

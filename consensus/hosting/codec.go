@@ -8,16 +8,16 @@ import (
 	"parley/consensus/wire"
 )
 
-// types has all types of frames. Their numbers begin at firstType.
-var types = wire.Union{&Hello{}, &Work{}, &Done{}, WantDisk{}, Forget{}, Bye{}, Ask{}, Here{}}
+// frameTypes lists the frames of this package. Their numbers begin at firstType.
+var frameTypes = wire.Union{&Hello{}, &Work{}, &Done{}, WantDisk{}, Forget{}, Bye{}, Ask{}, Here{}}
 
 const (
 	firstType = 64
 	headSize  = 2 // version and type
 )
 
-// IsFrame reports whether b is a frame of package frame, which is for the page.
-func IsFrame(b []byte) bool { return len(b) >= headSize && b[1] < firstType }
+// IsPageFrame reports whether b is a frame of package frame, which is for the page.
+func IsPageFrame(b []byte) bool { return len(b) >= headSize && b[1] < firstType }
 
 // HasOtherVersion reports whether b comes from a program with another version.
 func HasOtherVersion(b []byte) bool { return len(b) > 0 && b[0] != Version }
@@ -29,7 +29,7 @@ func Append(b []byte, f Frame) []byte {
 		trimmed.Input = usedFields(&w.Input)
 		f = &trimmed
 	}
-	return types.Append(append(b, Version, firstType+types.Number(f)), f)
+	return frameTypes.Append(append(b, Version, firstType+frameTypes.TypeNumber(f)), f)
 }
 
 // usedFields returns an input with only the fields that its kind uses. A World leaves old values in the others.
@@ -54,11 +54,11 @@ func usedFields(in *consensus.Input) consensus.Input {
 
 // Decode reads the frame in b. The result shares no memory with b. An error is a frame.Malformed.
 func Decode(b []byte) (Frame, error) {
-	if err := frame.CheckHead(b, headSize); err != nil {
+	if err := frame.CheckHeader(b, headSize); err != nil {
 		return nil, err
 	}
 	c := wire.Coder{In: b[headSize:], Reading: true}
-	if f := types.Decode(&c, b[1]-firstType); f != nil {
+	if f := frameTypes.Decode(&c, b[1]-firstType); f != nil {
 		return f, nil
 	}
 	return nil, frame.Malformed(c.Problem)
@@ -71,7 +71,7 @@ func (f *Hello) InBounds() bool {
 		!slices.ContainsFunc(f.Engines, func(e Engine) bool { return len(e.Name) > frame.TokenMax })
 }
 
-// InBounds reports whether an engine can take the input.
+// InBounds reports whether the input has a known kind, and its data is short enough.
 func (f *Work) InBounds() bool {
 	in := &f.Input
 	return in.Kind >= consensus.InputStart && in.Kind <= consensus.InputOperations && len(in.Disk) <= DiskMax &&

@@ -22,19 +22,19 @@ func examples() []hosting.Frame {
 		return &hosting.Work{Place: at, NoReply: true, At: 9, Input: in}
 	}
 	start := work(consensus.Input{Kind: consensus.InputStart, Disk: []byte("disk")})
-	start.Disk = hosting.Disk{Size: 4, Hash: 1 << 60, Given: true}
+	start.Disk = hosting.Disk{Size: 4, Hash: 1 << 60, HasBytes: true}
 	start.Config = hosting.Config{Nodes: consensus.SetOf(1, 100), Seed: 1<<64 - 1, Settings: settings, Machine: "kv"}
 	return []hosting.Frame{
 		&hosting.Hello{
-			Room: "r", Token: "t", Name: "n", Instance: 1 << 63, Engines: []hosting.Engine{{Name: "raft", Epoch: 1, World: 2}},
-			Run: 2, Events: 300, Texts: 4, Actions: 5, Nodes: []hosting.Place{at},
+			Room: "r", Token: "t", Name: "n", Instance: 1 << 63, Engines: []hosting.Engine{{Name: "raft", Epoch: 1, WorldEpoch: 2}},
+			RunNumber: 2, EventCount: 300, TextCount: 4, ActionCount: 5, Nodes: []hosting.Place{at},
 		},
 		start,
 		work(consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 1, To: 3, Kind: 16, Flags: 2, Term: 9, Data: []byte("m")}}),
 		work(consensus.Input{Kind: consensus.InputTimer, Timer: 1}),
 		work(consensus.Input{Kind: consensus.InputRequest, Request: consensus.Request{Client: consensus.Client(1), Seq: 2, Command: []byte("get x")}}),
 		work(consensus.Input{Kind: consensus.InputConfigure, Settings: settings}),
-		&hosting.Done{Place: at, Size: 300, First: 200, Effects: []byte("effects")},
+		&hosting.Done{Place: at, Size: 300, Offset: 200, Effects: []byte("effects")},
 		hosting.WantDisk{Place: at},
 		hosting.Forget{Node: 3},
 		hosting.Bye{},
@@ -46,14 +46,14 @@ func examples() []hosting.Frame {
 // effects returns effects with something in each field.
 func effects() *consensus.Effects {
 	fx := new(consensus.Effects)
-	fx.Write, fx.Replace, fx.Loose = []byte("write"), true, true
+	fx.Write, fx.Replace, fx.AsyncWrite = []byte("write"), true, true
 	fx.Send(consensus.Message{To: 1, Kind: 16, Flags: 1, Term: 5}, append(fx.Buffer(), "data"...))
 	fx.Resend(consensus.Message{To: 2, Kind: 16, Flags: 1, Term: 5})
 	fx.Send(consensus.Message{To: 4, Kind: 17}, fx.Buffer())
-	fx.Set(1, 300)
-	fx.Cancel(2)
+	fx.SetTimer(1, 300)
+	fx.CancelTimer(2)
 	fx.Answer(consensus.Reply{Client: consensus.Client(1), Seq: 8, Status: consensus.StatusDone, Leader: 3}, []byte("result"))
-	fx.Own = append(fx.Own, consensus.Request{Client: consensus.Clock, Seq: 9, Command: []byte("expire x@9")})
+	fx.SelfProposed = append(fx.SelfProposed, consensus.Request{Client: consensus.Clock, Seq: 9, Command: []byte("expire x@9")})
 	fx.Note(consensus.Note{Kind: consensus.NoteRule, Peer: 1, Sub: 2, Rule: 300, Term: 4, A: 5, B: 6, C: 7, D: 8})
 	return fx
 }
@@ -80,7 +80,7 @@ func TestFramesReadBack(t *testing.T) {
 		if _, err := hosting.Decode(append(b, 0)); !errors.Is(err, frame.ErrFrame) {
 			t.Errorf("a byte too many of %T was taken", f)
 		}
-		if hosting.IsFrame(b) {
+		if hosting.IsPageFrame(b) {
 			t.Errorf("%T is taken for a frame of the page", f)
 		}
 	}
@@ -167,10 +167,10 @@ func TestLongAnswers(t *testing.T) {
 		fx.Write = bytes.Repeat([]byte("w"), size)
 		var all []byte
 		var last *hosting.Done
-		for _, b := range hosting.Answer(at, fx) {
+		for _, b := range hosting.EncodeDone(at, fx) {
 			f, err := hosting.Decode(b)
 			last, _ = f.(*hosting.Done)
-			if err != nil || len(b) > hosting.SizeMax || last.Place != at || int(last.First) != len(all) {
+			if err != nil || len(b) > hosting.SizeMax || last.Place != at || int(last.Offset) != len(all) {
 				t.Fatalf("a frame of %d bytes: %v, %+v", len(b), err, last)
 			}
 			all = append(all, last.Effects...)

@@ -8,21 +8,23 @@ import (
 	"parley/consensus/wire"
 )
 
-// partMax is how many bytes of effects fit into one Done, beside the numbers before them.
-const partMax = SizeMax - 64
+const (
+	doneHeadMax = 64                    // bytes reserved for the fields of a Done before its effects
+	partMax     = SizeMax - doneHeadMax // bytes of effects in one Done
+)
 
-// Answer returns the Done frames that answer the work at a place with the effects of the step. If the effects are
+// EncodeDone returns the encoded Done frames that carry the effects of one step. If the effects are
 // longer than EffectsMax, it returns one frame that has only their size.
-func Answer(at Place, fx *consensus.Effects) [][]byte {
-	b := AppendEffects(nil, fx)
-	size := uint32(len(b))
+func EncodeDone(place Place, fx *consensus.Effects) [][]byte {
+	encoded := AppendEffects(nil, fx)
+	size := uint32(len(encoded))
 	if size > EffectsMax {
-		b = nil
+		encoded = nil
 	}
 	var frames [][]byte
-	for first := 0; first == 0 || first < len(b); first += partMax {
-		part := b[first:min(len(b), first+partMax)]
-		frames = append(frames, Append(nil, &Done{Place: at, Size: size, First: uint32(first), Effects: part}))
+	for offset := 0; offset == 0 || offset < len(encoded); offset += partMax {
+		part := encoded[offset:min(len(encoded), offset+partMax)]
+		frames = append(frames, Append(nil, &Done{Place: place, Size: size, Offset: uint32(offset), Effects: part}))
 	}
 	return frames
 }
@@ -30,7 +32,7 @@ func Answer(at Place, fx *consensus.Effects) [][]byte {
 // AppendEffects adds the encoding of effects to b:
 //
 //	Replace, Loose, Confirm flags, Write; lists:
-//	Messages   To, Kind, Flags bytes, Term number, Same flag (the data of the last message), else Data
+//	Messages   To, Kind, Flags bytes, Term number, a flag (same data as the message before), else Data
 //	Timers     Timer byte, After signed
 //	Replies    Client byte, Seq number, Status, Leader bytes, Result
 //	Own        Client byte, Seq number, Command
@@ -64,7 +66,7 @@ func DecodeEffects(b []byte) (*consensus.Effects, error) {
 func codeEffects(c *wire.Coder, fx *consensus.Effects) {
 	const lengthMax = 1 << 30 // The lengths have no bounds of their own.
 	codeBytes := func(c *wire.Coder, v *[]byte) {
-		n := c.Count(len(*v), lengthMax, 1)
+		n := c.Length(len(*v), lengthMax, 1)
 		if !c.Reading {
 			c.Out = append(c.Out, *v...)
 			return
@@ -72,38 +74,38 @@ func codeEffects(c *wire.Coder, fx *consensus.Effects) {
 		*v, c.In = c.In[:n:n], c.In[n:]
 	}
 	c.Flag(&fx.Replace)
-	c.Flag(&fx.Loose)
+	c.Flag(&fx.AsyncWrite)
 	c.Flag(&fx.Confirm)
 	codeBytes(c, &fx.Write)
-	var last []byte
+	var lastData []byte
 	wire.List(c, &fx.Messages, lengthMax, func(c *wire.Coder, m *consensus.Message) {
 		c.Byte((*byte)(&m.To))
 		c.Byte((*byte)(&m.Kind))
 		c.Byte((*byte)(&m.Flags))
-		c.Number((*uint32)(&m.Term))
-		same := bytes.Equal(m.Data, last)
-		c.Flag(&same)
-		if same {
-			m.Data = last
+		c.Uint32((*uint32)(&m.Term))
+		sameData := bytes.Equal(m.Data, lastData)
+		c.Flag(&sameData)
+		if sameData {
+			m.Data = lastData
 			return
 		}
 		codeBytes(c, &m.Data)
-		last = m.Data
+		lastData = m.Data
 	})
 	wire.List(c, &fx.Timers, lengthMax, func(c *wire.Coder, t *consensus.TimerChange) {
 		c.Byte((*byte)(&t.Timer))
-		c.Signed((*int64)(&t.After))
+		c.Int64((*int64)(&t.After))
 	})
 	wire.List(c, &fx.Replies, lengthMax, func(c *wire.Coder, r *consensus.Reply) {
 		c.Byte((*byte)(&r.Client))
-		c.Number(&r.Seq)
+		c.Uint32(&r.Seq)
 		c.Byte((*byte)(&r.Status))
 		c.Byte((*byte)(&r.Leader))
 		codeBytes(c, &r.Result)
 	})
-	wire.List(c, &fx.Own, lengthMax, func(c *wire.Coder, q *consensus.Request) {
+	wire.List(c, &fx.SelfProposed, lengthMax, func(c *wire.Coder, q *consensus.Request) {
 		c.Byte((*byte)(&q.Client))
-		c.Number(&q.Seq)
+		c.Uint32(&q.Seq)
 		codeBytes(c, &q.Command)
 	})
 	wire.List(c, &fx.Notes, lengthMax, func(c *wire.Coder, n *consensus.Note) {
@@ -111,13 +113,13 @@ func codeEffects(c *wire.Coder, fx *consensus.Effects) {
 		c.Byte((*byte)(&n.Peer))
 		c.Byte(&n.Sub)
 		rule := uint32(n.Rule)
-		c.Number(&rule)
+		c.Uint32(&rule)
 		n.Rule = consensus.RuleID(rule)
-		c.Number((*uint32)(&n.Term))
-		c.Number(&n.A)
-		c.Number(&n.B)
-		c.Number(&n.C)
-		c.Number(&n.D)
+		c.Uint32((*uint32)(&n.Term))
+		c.Uint32(&n.A)
+		c.Uint32(&n.B)
+		c.Uint32(&n.C)
+		c.Uint32(&n.D)
 	})
 	c.Byte((*byte)(&fx.Failure.Kind))
 	if fx.Failure.Kind != consensus.NoFailure {

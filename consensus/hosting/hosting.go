@@ -1,13 +1,13 @@
 // Package hosting is the protocol between the World of a live room, which runs at a relay, and the
 // tabs that run its nodes. It uses the same WebSocket as package frame. The relay sends a tab one
 // input for one node (Work). The engine in the tab takes a step, and the tab answers with the
-// effects: messages, timers, answers to clients (Done). The World takes them:
+// effects: messages, timers, answers to clients (Done). The World applies them:
 //
 //	World.NextWork -> Work -> tab: Engine.Step, disk -> Done -> World.Complete -> events to everybody
 //
-// The relay takes the same step with an engine of its own, and compares the effects. If they differ, it uses its own
-// and takes the node from the tab. So a wrong answer of a tab cannot change the run. The exception is a run of own
-// engines: their files stay in the tabs, so the relay can only check that the effects are possible.
+// The relay takes the same step with a copy of the engine, and compares the effects. If they differ, it uses those of
+// the copy and takes the node from the tab. So a wrong answer of a tab cannot change the run. The exception is a run of
+// own engines (package guest): their files stay in the tabs, so the relay can only check that the effects are possible.
 //
 // The World gets the effects in the order in which it created the work, and each action has a
 // virtual time. So the recording of a room gives the same digest when it runs in a single tab.
@@ -24,20 +24,18 @@
 //
 // A tab begins with Hello. The relay answers with Joined, Room and the part of the trace that the
 // tab does not have; or with Wanted if the tab has no engine for the room; or it closes the socket
-// with one of the codes below. Opened comes before the trace if the tab has no part of the trace (Texts
-// is 0), or if its counts do not fit this room. A tab that connects again says how much of the trace
-// it has and how far its nodes are. If Instance is the same as before, it still has their engines,
+// with one of the codes below. Opened comes before the trace if the tab has no part of the trace (TextCount
+// is 0), or if its counts do not fit this room. A tab that connects again reports how much of the trace
+// it has, and the Place of each of its nodes. If Instance is the same as before, the tab still has their engines,
 // and the World continues.
 //
-// Boot counts the starts of a node, and Seq its inputs since the start, which is number 1. After a
-// lost connection, the relay sends the open work again, and the tab repeats its last Done. The engine does
+// Boot counts the starts of a node, and Seq its inputs since the last start. The start itself has Seq 1. After a
+// lost connection, the relay sends the unanswered work again, and the tab repeats its last Done. The engine does
 // not take the same step twice. If NoReply is set, the World has continued without the tab: the
 // engine takes the step, but the tab does not answer.
 //
-// The tab writes Effects.Write to its own storage before it sends Done. A start names the disk by
-// size and hash. If the tab does not have that disk, it asks for the bytes with WantDisk. Forget
-// says that the node has crashed. Bye says that the tab closes. Ask asks whether the tab is still
-// there, and Here is the answer.
+// The tab writes Effects.Write to its own storage before it sends Done. The Work that starts a node identifies the disk by
+// size and hash. If the tab does not have that disk, it asks for the bytes with WantDisk.
 //
 // All frames are binary messages. The only text messages are Ping, which a tab sends at the
 // interval that Joined gives, and Pong, the answer. They have no version and do not depend on the
@@ -53,19 +51,19 @@ import (
 // left the room, 1001 the relay stops, 1009 a frame is too large, 1012 the relay restarts, 1013 the
 // relay or the room is full, or the tab is too slow.
 const (
-	CloseMalformed = 4000 // a malformed frame
-	CloseHello     = 4001 // no Hello in time, or a second one
-	CloseVersion   = 4002 // the page has another version: reload it
-	CloseNoRoom    = 4004 // the room does not exist (any more)
-	CloseToken     = 4005 // the token belongs to no member
-	CloseSeat      = 4006 // an answer for a node that this tab does not run
-	CloseEffects   = 4007 // an answer with other effects than the relay's engine has
-	CloseRate      = 4008 // too many frames or bytes in a short time
-	CloseTwice     = 4009 // another tab has connected with the same token
-	CloseIdle      = 4010 // the tab was silent for too long; it may connect again
-	CloseEnded     = 4011 // the owner has ended the room
-	CloseRemoved   = 4012 // the owner has removed this member
-	CloseLarge     = 4013 // the run needs more memory than the server has, and was ended
+	CloseMalformed    = 4000
+	CloseBadHello     = 4001 // no Hello in time, or a second one
+	CloseVersion      = 4002 // the page has another version: reload it
+	CloseNoRoom       = 4004 // the room does not exist (any more)
+	CloseUnknownToken = 4005
+	CloseWrongSeat    = 4006 // an answer for a node that this tab does not run
+	CloseWrongEffects = 4007 // an answer with other effects than the relay's engine has
+	CloseRateLimit    = 4008 // too many frames or bytes in a short time
+	CloseDuplicateTab = 4009 // another tab has connected with the same token
+	CloseIdle         = 4010 // the tab was silent for too long; it may connect again
+	CloseEnded        = 4011 // the owner has ended the room
+	CloseRemoved      = 4012 // the owner has removed this member
+	CloseRunTooLarge  = 4013 // the run needs more memory than the server has, and was ended
 )
 
 // The text messages that keep a connection alive.
@@ -95,19 +93,19 @@ type (
 		Room, Token, Name string // Token is "" for a new member
 		Instance          uint64 // random; a new one means that the old engines are lost
 		Engines           []Engine
-		Run               uint32     // the number of the run that the tab knows
-		Events            uint32     // how many events of that run the tab has
-		Texts             uint32     // how many texts of that run the tab has
-		Actions           uint32     // how many actions of that run the tab has (frame.Did)
-		Nodes             []Place    // how far the nodes in the tab are
-		File              frame.File // the own engine that the tab has, see frame.Bring
+		RunNumber         uint32
+		EventCount        uint32 // the counts describe the part of that run that the tab has
+		TextCount         uint32
+		ActionCount       uint32     // one for each frame.Did
+		Nodes             []Place    // the last input of each node in the tab
+		File              frame.File // the own engine that the tab has, see frame.UseOwnEngine
 	}
 	// Engine is an algorithm that a tab can run, with its behaviour epochs.
 	Engine struct {
-		Name         string
-		Epoch, World uint32
+		Name              string
+		Epoch, WorldEpoch uint32
 	}
-	// Place says how far a node is: Boot counts its starts, Seq its inputs since the last start.
+	// Place identifies one input of a node: Boot counts the starts of the node, Seq its inputs since the last start.
 	Place struct {
 		Node      consensus.NodeID
 		Boot, Seq uint32
@@ -116,10 +114,10 @@ type (
 	Work struct {
 		Place
 		NoReply bool           // the World has continued without the tab, so the tab must not answer
-		At      consensus.Time // the World's own time
+		At      consensus.Time // the time of the World, not of the node's clock
 		Input   consensus.Input
 		Config  Config // set only for a start
-		Disk    Disk   // set only for a start; if it is Given, Input.Disk has the bytes
+		Disk    Disk   // set only for a start; with HasBytes, Input.Disk has the bytes
 	}
 	// Config describes a new engine.
 	Config struct {
@@ -131,22 +129,22 @@ type (
 	}
 	// Disk identifies the durable bytes of a disk.
 	Disk struct {
-		Size  uint32
-		Hash  uint64 // the consensus.Hash of the bytes
-		Given bool   // the bytes are sent with the work
+		Size     uint32
+		Hash     uint64 // the consensus.Hash of the bytes
+		HasBytes bool   // the bytes are sent with the work
 	}
 	// Done answers a Work with the effects of the step, as AppendEffects encodes them. A long answer takes several frames.
 	Done struct {
 		Place
 		Size    uint32 // the size of all effects, in bytes
-		First   uint32 // how many bytes came in the frames before
+		Offset  uint32 // how many bytes came in the frames before
 		Effects []byte
 	}
 	// WantDisk asks for a start again, with the bytes of the disk.
 	WantDisk struct{ Place }
-	// Forget says that a node has crashed, so its engine is not needed any more.
+	// Forget reports that a node has crashed, so its engine is not needed any more.
 	Forget struct{ Node consensus.NodeID }
-	// Bye says that the tab closes, so that the room does not wait for it.
+	// Bye announces that the tab closes, so that the room does not wait for it.
 	Bye struct{}
 	// Ask asks whether the tab is still there.
 	Ask struct{}

@@ -11,8 +11,8 @@ import (
 // field describes one field of an event's line, and converts it in both directions.
 type field struct {
 	name, description string
-	write             func(e *trace.Event) any                     // nil as the value leaves the field out
-	read              func(e *trace.Event, v json.RawMessage) bool // false if the value is wrong; nil if the reader ignores the field
+	write             func(e *trace.Event) any                     // returns nil to leave the field out
+	read              func(e *trace.Event, v json.RawMessage) bool // false for a wrong value; nil: the reader skips it
 }
 
 // readerOf returns a field.read that decodes a value of type T and gives it to set.
@@ -23,76 +23,79 @@ func readerOf[T any](set func(e *trace.Event, v T) bool) func(*trace.Event, json
 	}
 }
 
-// place reads and writes one number in an event.
-type place struct {
+// accessor reads and writes one number in an event.
+type accessor struct {
 	get func(e *trace.Event) int64
 	set func(e *trace.Event, v int64)
 }
 
-// store sets the number, and reports whether it fits into its place.
-func (p place) store(e *trace.Event, v int64) bool {
-	p.set(e, v)
-	return p.get(e) == v
+// trySet sets the number, and reports whether the event could hold it without loss.
+func (a accessor) trySet(e *trace.Event, v int64) bool {
+	a.set(e, v)
+	return a.get(e) == v
 }
 
-// placeOf returns the place of the field whose address at returns.
-func placeOf[T ~uint8 | ~uint16 | ~uint32 | ~int64](at func(*trace.Event) *T) place {
-	return place{func(e *trace.Event) int64 { return int64(*at(e)) }, func(e *trace.Event, v int64) { *at(e) = T(v) }}
+// accessorOf returns the accessor for a member of trace.Event.
+func accessorOf[T ~uint8 | ~uint16 | ~uint32 | ~int64](addressIn func(*trace.Event) *T) accessor {
+	return accessor{
+		func(e *trace.Event) int64 { return int64(*addressIn(e)) },
+		func(e *trace.Event, v int64) { *addressIn(e) = T(v) },
+	}
 }
 
-// The places, named after the fields of trace.Event.
+// The accessors, named after the members of trace.Event.
 var (
-	inT     = placeOf(func(e *trace.Event) *consensus.Time { return &e.T })
-	inTerm  = placeOf(func(e *trace.Event) *consensus.Term { return &e.Term })
-	inID    = placeOf(func(e *trace.Event) *uint32 { return &e.ID })
-	inA     = placeOf(func(e *trace.Event) *uint32 { return &e.A })
-	inB     = placeOf(func(e *trace.Event) *uint32 { return &e.B })
-	inC     = placeOf(func(e *trace.Event) *uint32 { return &e.C })
-	inD     = placeOf(func(e *trace.Event) *uint32 { return &e.D })
-	inNode  = placeOf(func(e *trace.Event) *consensus.NodeID { return &e.Node })
-	inPeer  = placeOf(func(e *trace.Event) *consensus.NodeID { return &e.Peer })
-	inSub   = placeOf(func(e *trace.Event) *uint8 { return &e.Sub })
-	inRule  = placeOf(func(e *trace.Event) *consensus.RuleID { return &e.Rule })
-	inDrift = place{func(e *trace.Event) int64 { return int64(int32(e.C)) }, inC.set}
+	inT     = accessorOf(func(e *trace.Event) *consensus.Time { return &e.T })
+	inTerm  = accessorOf(func(e *trace.Event) *consensus.Term { return &e.Term })
+	inID    = accessorOf(func(e *trace.Event) *uint32 { return &e.ID })
+	inA     = accessorOf(func(e *trace.Event) *uint32 { return &e.A })
+	inB     = accessorOf(func(e *trace.Event) *uint32 { return &e.B })
+	inC     = accessorOf(func(e *trace.Event) *uint32 { return &e.C })
+	inD     = accessorOf(func(e *trace.Event) *uint32 { return &e.D })
+	inNode  = accessorOf(func(e *trace.Event) *consensus.NodeID { return &e.Node })
+	inPeer  = accessorOf(func(e *trace.Event) *consensus.NodeID { return &e.Peer })
+	inSub   = accessorOf(func(e *trace.Event) *uint8 { return &e.Sub })
+	inRule  = accessorOf(func(e *trace.Event) *consensus.RuleID { return &e.Rule })
+	inDrift = accessor{func(e *trace.Event) int64 { return int64(int32(e.C)) }, inC.set}
 )
 
-// wide returns the place of a 64-bit number whose halves are in two other places.
-func wide(lo, hi place) place {
-	return place{
+// wide returns the accessor for a 64-bit number that is stored as two halves.
+func wide(lo, hi accessor) accessor {
+	return accessor{
 		func(e *trace.Event) int64 { return lo.get(e) | hi.get(e)<<32 },
 		func(e *trace.Event, v int64) { lo.set(e, v); hi.set(e, v>>32) },
 	}
 }
 
-// inFlags returns the place of a number in some adjacent flags of a message.
-func inFlags(mask consensus.MessageFlags) place {
-	lowest := mask & -mask
-	return place{
-		func(e *trace.Event) int64 { return int64(e.Flags & mask / lowest) },
-		func(e *trace.Event, v int64) { e.Flags |= consensus.MessageFlags(v) * lowest & mask },
+// inFlags returns the accessor for a number that is stored in adjacent flags of a message.
+func inFlags(mask consensus.MessageFlags) accessor {
+	lowestBit := mask & -mask
+	return accessor{
+		func(e *trace.Event) int64 { return int64(e.Flags & mask / lowestBit) },
+		func(e *trace.Event, v int64) { e.Flags |= consensus.MessageFlags(v) * lowestBit & mask },
 	}
 }
 
-// number returns a field whose value is the number at a place.
-func number(name, description string, at place) field {
-	return field{name, description, func(e *trace.Event) any { return at.get(e) }, readerOf(at.store)}
+// number returns a field whose value is a number.
+func number(name, description string, access accessor) field {
+	return field{name, description, func(e *trace.Event) any { return access.get(e) }, readerOf(access.trySet)}
 }
 
-// named returns a field whose value is the name of the number at a place.
-func named(name, description string, at place, all names) field {
+// enum returns a field whose value is the name of a number.
+func enum(name, description string, access accessor, valueNames nameTable) field {
 	return field{name, description,
-		func(e *trace.Event) any { return all.name(at.get(e)) },
+		func(e *trace.Event) any { return valueNames.nameOf(access.get(e)) },
 		readerOf(func(e *trace.Event, v string) bool {
-			n, ok := all.number(v)
-			return ok && at.store(e, n)
+			n, ok := valueNames.numberOf(v)
+			return ok && access.trySet(e, n)
 		})}
 }
 
-// unlessZero returns a copy of the field that is left out if the number at a place is 0.
-func (f field) unlessZero(at place) field {
+// omitIfZero returns a copy of the field that is left out if access reads 0.
+func (f field) omitIfZero(access accessor) field {
 	write := f.write
 	f.write = func(e *trace.Event) any {
-		if at.get(e) == 0 {
+		if access.get(e) == 0 {
 			return nil
 		}
 		return write(e)
@@ -100,42 +103,42 @@ func (f field) unlessZero(at place) field {
 	return f
 }
 
-// count returns a field with a number, which is left out if it is 0.
-func count(name, description string, at place) field {
-	return number(name, description, at).unlessZero(at)
+// optionalNumber returns a field with a number, which is left out if it is 0.
+func optionalNumber(name, description string, access accessor) field {
+	return number(name, description, access).omitIfZero(access)
 }
 
 // endpoint returns a field with the name of a node or client, which is left out if there is none.
-func endpoint(name, description string, at place) field {
-	return named(name, description, at, endpoints).unlessZero(at)
+func endpoint(name, description string, access accessor) field {
+	return enum(name, description, access, endpointNames).omitIfZero(access)
 }
 
-// flag returns a field that is true if the number at a place is not 0. Otherwise it is left out.
-func flag(name, description string, at place) field {
+// flag returns a field that is true if access reads a number other than 0. Otherwise it is left out.
+func flag(name, description string, access accessor) field {
 	return field{name, description,
 		func(*trace.Event) any { return true },
-		readerOf(func(e *trace.Event, on bool) bool { return !on || at.store(e, 1) })}.unlessZero(at)
+		readerOf(func(e *trace.Event, on bool) bool { return !on || access.trySet(e, 1) })}.omitIfZero(access)
 }
 
-// members returns the field "nodes", which lists the NodeSet of the event.
-func members(description string) field {
+// nodeList returns the field "nodes", which lists the NodeSet of the event.
+func nodeList(description string) field {
 	return field{"nodes", description,
 		func(e *trace.Event) any {
 			ids := e.NodeSet().Members()
-			return namesOf(len(ids), func(i int) string { return ids[i].String() })
+			return newNameTable(len(ids), func(i int) string { return ids[i].String() })
 		},
 		readerOf(func(e *trace.Event, list []string) bool {
 			var set consensus.NodeSet
 			for _, name := range list {
-				set.Add(consensus.NodeID(slices.Index(endpoints, name)))
+				set.Add(consensus.NodeID(slices.Index(endpointNames, name)))
 			}
 			e.SetNodeSet(set)
 			return set.Len() == len(list)
 		})}
 }
 
-// numbers is the field that lists A to D of the event.
-var numbers = field{"numbers", "the numbers in its sentence, without zeros at the end",
+// sentenceNumbers is the field that lists A to D of the event.
+var sentenceNumbers = field{"numbers", "the numbers in its sentence, without zeros at the end",
 	func(e *trace.Event) any {
 		for list := []uint32{e.A, e.B, e.C, e.D}; len(list) > 0; list = list[:len(list)-1] {
 			if list[len(list)-1] != 0 {
@@ -150,17 +153,17 @@ var numbers = field{"numbers", "the numbers in its sentence, without zeros at th
 		return len(list) <= 4
 	})}
 
-// group is the number of a group of a partition. It is left out when the partition ends.
-var group = field{"group", "the number of the group, from 1",
+// partitionGroup is the number of a group of a partition. It is left out when the partition ends.
+var partitionGroup = field{"group", "the number of the group, from 1",
 	func(e *trace.Event) any {
 		if e.Sub == 0 && e.NodeSet().Len() == 0 {
 			return nil
 		}
 		return int(e.Sub) + 1
 	},
-	readerOf(func(e *trace.Event, v int64) bool { return inSub.store(e, v-1) })}
+	readerOf(func(e *trace.Event, v int64) bool { return inSub.trySet(e, v-1) })}
 
-// derived returns a field with a text for people. It repeats what other fields say, so the reader ignores it.
+// derived returns a field with a text for people. It repeats other fields, so the reader ignores it.
 func derived(name, description string, text func(e *trace.Event) string) field {
 	return field{name: name, description: description, write: func(e *trace.Event) any {
 		if s := text(e); s != "" {

@@ -9,16 +9,16 @@
 //	…
 //	{"kind":"end","time":450000000,"events":1024,"violations":0,"digest":"0123456789abcdef"}
 //
-// In the first line, version is the version of this format, engine and epoch are the name of the
-// algorithm and its behaviour epoch, and script is what was run (see scenario.Script). If the
+// In the first line, version is the version of this format, engine is the name of the
+// algorithm, epoch its consensus.Protocol.Epoch, and script is what was run (see scenario.Script). If the
 // algorithm has ballots instead of terms, the line also has the field ballots: a ballot is round*ballots + the number
 // of the proposer. In the last line, time is the end of the run, events the number of events,
-// violations how many of them are violations, and digest that of package trace. A journal without a
+// violations the number of violations among them, and digest their trace.Digest. A journal without a
 // last line is not complete. The page shows it as foreign (see package foreign), so a journal that is written by hand
 // needs no digest. It may leave out the numbers of the events too.
 //
 // In an event, kind is its name (see package trace), event its number from 0, time the virtual time
-// in nanoseconds, and node the place where it happened. Kinds lists the other fields. Times and
+// in nanoseconds, and node the node or client where it happened. [Kinds] lists the other fields. Times and
 // numbers are integers. Nodes and clients are strings ("N1", "C1"), sets of nodes are lists of
 // them. Fields without a value are left out.
 //
@@ -84,8 +84,7 @@ type Journal struct {
 	End      *End         // nil if the journal has no last line
 }
 
-// Error says what is wrong in a journal, and in which line, from 1. Line is 0 if the error belongs
-// to no line.
+// Error describes what is wrong in a journal. Line counts from 1, and is 0 if the error belongs to no line.
 type Error struct {
 	Line int
 	Why  string
@@ -105,7 +104,7 @@ func (e *Error) Phrase() string {
 // ErrDigest is the error of Check for events that were changed.
 var ErrDigest = errors.New("the events do not match the digest in the last line: the journal was changed")
 
-// Check returns an error, a sentence, if the journal is incomplete or was changed. Such a journal
+// Check returns an error for users if the journal is incomplete or was changed. Such a journal
 // can still be shown.
 func (j *Journal) Check() error {
 	switch {

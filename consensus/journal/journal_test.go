@@ -88,7 +88,7 @@ func write(t testing.TB, text string, length consensus.Time) ([]byte, *trace.Log
 			b = j.Event(b, &events[i])
 		}
 	}
-	for i := range w.Texts() {
+	for i := range w.TextCount() {
 		log.AddText(w.Text(uint32(i)))
 	}
 	return j.End(b, w.Now(), violations, w.Digest()), &log, w.Digest()
@@ -332,7 +332,7 @@ func TestAnEventMayNameOnlyWhatTheRunHasByThen(t *testing.T) {
 		"the machine after that":       {[]trace.Event{{Kind: trace.Added, Node: 4}, {Kind: trace.Role, Node: 5}}, false},
 		"a peer that does not exist":   {[]trace.Event{{Kind: trace.Send, Node: 1, Peer: 4}}, false},
 		"any peer of a rule":           {[]trace.Event{{Kind: trace.Rule, Node: 1, Rule: 1, Peer: consensus.Client(9)}}, true},
-		"a machine too many":           {append(slices.Repeat([]trace.Event{{Kind: trace.Added}}, 20), trace.Event{Kind: trace.Role, Node: scenario.MachinesMax + 1}), false},
+		"a machine too many":           {append(slices.Repeat([]trace.Event{{Kind: trace.Added}}, 20), trace.Event{Kind: trace.Role, Node: scenario.GrownNodesMax + 1}), false},
 		"a text twice":                 {[]trace.Event{{Kind: trace.Invoke, D: 3}, {Kind: trace.Invoke, D: 3}}, true},
 		"the highest number of a text": {[]trace.Event{{Kind: trace.Invoke, D: 1 << 16}}, true},
 		"a higher number of a text":    {[]trace.Event{{Kind: trace.Invoke, D: 1<<16 + 1}}, false},

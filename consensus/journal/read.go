@@ -13,15 +13,15 @@ import (
 	"parley/consensus/trace"
 )
 
-// Read reads a journal. known returns the description of an algorithm, or nil if there is none with
+// Read reads a journal. findProtocol returns the description of an algorithm, or nil if there is none with
 // that name. Read accepts an incomplete journal; see Journal.Check. An error is an *Error.
-func Read(b []byte, known func(engine string) *consensus.Protocol) (*Journal, error) {
+func Read(b []byte, findProtocol func(engine string) *consensus.Protocol) (*Journal, error) {
 	if len(b) > SizeMax {
 		return nil, &Error{0, "a journal has at most " + strconv.Itoa(SizeMax>>20) + " MiB"}
 	}
-	r := reader{journal: new(Journal), known: known, texts: map[uint32]string{}}
+	r := reader{journal: new(Journal), findProtocol: findProtocol, textsByNumber: map[uint32]string{}}
 	for line := 1; len(b) > 0; line++ {
-		text, rest, complete := bytes.Cut(b, []byte{'\n'})
+		text, rest, hasNewline := bytes.Cut(b, []byte{'\n'})
 		b = rest
 		if len(bytes.TrimSpace(text)) == 0 {
 			continue
@@ -30,7 +30,7 @@ func Read(b []byte, known func(engine string) *consensus.Protocol) (*Journal, er
 			return nil, &Error{line, "it comes after the last line of the journal"}
 		}
 		if err := r.readLine(text); err != nil {
-			if !complete && r.journal.Protocol != nil { // an incomplete last line
+			if !hasNewline && r.journal.Protocol != nil { // The last line was cut off.
 				break
 			}
 			return nil, &Error{line, phrase.Of(err)}
@@ -39,32 +39,32 @@ func Read(b []byte, known func(engine string) *consensus.Protocol) (*Journal, er
 	if r.journal.Protocol == nil {
 		return nil, &Error{0, "this is not a journal: its first line must have the kind \"begin\""}
 	}
-	for n := uint32(0); len(r.texts) > 0; n++ { // A number that no event uses gets an empty text.
-		r.journal.Log.AddText(r.texts[n])
-		delete(r.texts, n)
+	for n := uint32(0); len(r.textsByNumber) > 0; n++ { // A number that no event uses gets an empty text.
+		r.journal.Log.AddText(r.textsByNumber[n])
+		delete(r.textsByNumber, n)
 	}
 	return r.journal, nil
 }
 
-// reader reads the lines of a journal. The errors of its methods say what is wrong with the current line.
+// reader reads the lines of a journal. The errors of its methods describe what is wrong with the current line.
 type reader struct {
-	nodes   int // the number of nodes, including the machines that were added so far
-	journal *Journal
-	known   func(engine string) *consensus.Protocol
-	kinds   *[trace.Kinds]kind
-	texts   map[uint32]string // the texts so far, by number
+	nodeCount     int // including the machines that were added so far
+	journal       *Journal
+	findProtocol  func(engine string) *consensus.Protocol
+	formats       *[trace.Kinds]lineFormat
+	textsByNumber map[uint32]string
 }
 
-// textsAhead is how much larger the number of a text may be than that of its event.
-const textsAhead = 1 << 16
+// textNumberLeadMax is how much larger the number of a text may be than that of its event.
+const textNumberLeadMax = 1 << 16
 
 // firstLineMax is the largest size of the first line. JSON needs at most six bytes for a byte of its script.
 const firstLineMax = LineMax + 6*scenario.TextMax
 
 // readLine reads a line that is not empty.
 func (r *reader) readLine(b []byte) error {
-	first := r.journal.Protocol == nil
-	if len(b) > LineMax && !first || len(b) > firstLineMax {
+	isFirstLine := r.journal.Protocol == nil
+	if len(b) > LineMax && !isFirstLine || len(b) > firstLineMax {
 		return phrase.Errorf("it is longer than {1} bytes", LineMax)
 	}
 	var fields map[string]json.RawMessage
@@ -74,15 +74,15 @@ func (r *reader) readLine(b []byte) error {
 	var kind string
 	switch err := json.Unmarshal(fields["kind"], &kind); {
 	case err != nil:
-		return wrongField("kind")
-	case first && kind == "begin":
+		return wrongFieldError("kind")
+	case isFirstLine && kind == "begin":
 		return r.readBegin(b)
-	case first:
+	case isFirstLine:
 		return errors.New("the first line must have the kind \"begin\"")
 	case kind == "begin":
 		return errors.New("only the first line can have the kind \"begin\"")
 	case kind == "end":
-		return decode(b, &r.journal.End)
+		return decodeLine(b, &r.journal.End)
 	}
 	k, ok := trace.KindNamed(kind)
 	if !ok {
@@ -91,22 +91,22 @@ func (r *reader) readLine(b []byte) error {
 	return r.readEvent(k, fields)
 }
 
-// decode reads a line that is valid JSON into a struct.
-func decode(b []byte, into any) error {
+// decodeLine reads a line that is valid JSON into a struct.
+func decodeLine(b []byte, into any) error {
 	if problem, ok := json.Unmarshal(b, into).(*json.UnmarshalTypeError); ok {
-		return wrongField(problem.Field)
+		return wrongFieldError(problem.Field)
 	}
 	return nil
 }
 
-func wrongField(name string) error {
+func wrongFieldError(name string) error {
 	return phrase.Errorf("its field {1} has a wrong value", strconv.Quote(name))
 }
 
 // readBegin reads the first line.
 func (r *reader) readBegin(b []byte) error {
 	j := r.journal
-	if err := decode(b, &j.Begin); err != nil {
+	if err := decodeLine(b, &j.Begin); err != nil {
 		return err
 	}
 	if j.Version > Version {
@@ -115,18 +115,19 @@ func (r *reader) readBegin(b []byte) error {
 	if j.Version < 1 {
 		return errors.New("it has no version")
 	}
-	s, err := scenario.Parse(j.Script)
+	script, err := scenario.Parse(j.Script)
 	if err != nil {
 		return phrase.Errorf("its script: {1}", err)
 	}
-	if s.Setup.Engine != j.Engine {
-		return phrase.Errorf("its script is for the engine {1}, but the journal is for {2}", strconv.Quote(s.Setup.Engine), strconv.Quote(j.Engine))
+	if script.Setup.Engine != j.Engine {
+		return phrase.Errorf("its script is for the engine {1}, but the journal is for {2}",
+			strconv.Quote(script.Setup.Engine), strconv.Quote(j.Engine))
 	}
-	p := r.known(j.Engine)
+	p := r.findProtocol(j.Engine)
 	if p == nil {
 		return phrase.Errorf("there is no algorithm {1}", strconv.Quote(j.Engine))
 	}
-	j.Setup, j.Protocol, r.kinds, r.nodes = s.Setup, p, kindsOf(p, nil), s.Setup.Nodes
+	j.Setup, j.Protocol, r.formats, r.nodeCount = script.Setup, p, lineFormats(p, nil), script.Setup.Nodes
 	return nil
 }
 
@@ -139,14 +140,14 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 	if number, given := values["event"]; given && string(number) != strconv.Itoa(j.Log.Len()) {
 		return phrase.Errorf("its number is not {1}", j.Log.Len())
 	}
-	e, fields := trace.Event{Kind: k, T: -1}, slices.Concat(common, r.kinds[k].fields)
+	e, fields := trace.Event{Kind: k, T: -1}, slices.Concat(commonFields, r.formats[k].fields)
 	for _, f := range fields {
 		if value, ok := values[f.name]; ok && f.read != nil && !f.read(&e, value) {
-			return wrongField(f.name)
+			return wrongFieldError(f.name)
 		}
 	}
-	if k == trace.Added && r.nodes < scenario.MachinesMax {
-		r.nodes++
+	if k == trace.Added && r.nodeCount < scenario.GrownNodesMax {
+		r.nodeCount++
 	}
 	if err := r.checkEvent(&e); err != nil {
 		return err
@@ -169,26 +170,26 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 // checkEvent returns an error if the event cannot follow the events so far.
 func (r *reader) checkEvent(e *trace.Event) error {
 	j := r.journal
-	last := consensus.Time(0)
+	lastTime := consensus.Time(0)
 	if n := j.Log.Len(); n > 0 {
-		last = j.Log.At(n - 1).T
+		lastTime = j.Log.At(n - 1).T
 	}
 	switch {
-	case e.T < last:
+	case e.T < lastTime:
 		return errors.New("it is earlier than the event before it")
 	case e.T > scenario.RunMax:
 		return errors.New("it is later than any run can last")
-	case !r.exists(e.Node) || e.Kind != trace.Rule && !r.exists(e.Peer):
+	case !r.hasEndpoint(e.Node) || e.Kind != trace.Rule && !r.hasEndpoint(e.Peer):
 		return errors.New("it names a node that the run does not have")
 	}
 	return nil
 }
 
-// exists reports whether the run has a node or client.
-func (r *reader) exists(id consensus.NodeID) bool {
+// hasEndpoint reports whether the run has the node or client.
+func (r *reader) hasEndpoint(id consensus.NodeID) bool {
 	switch {
 	case id.IsNode():
-		return int(id) <= r.nodes
+		return int(id) <= r.nodeCount
 	case id.IsClient():
 		return int(id-consensus.ClientFirst) < r.journal.Setup.Clients
 	}
@@ -197,12 +198,12 @@ func (r *reader) exists(id consensus.NodeID) bool {
 
 // addText stores the text of an event under its number.
 func (r *reader) addText(n uint32, text string) error {
-	if int64(n) > int64(r.journal.Log.Len())+textsAhead {
+	if int64(n) > int64(r.journal.Log.Len())+textNumberLeadMax {
 		return errors.New("the number of its text is too high")
 	}
-	if before, ok := r.texts[n]; ok && before != text {
+	if before, ok := r.textsByNumber[n]; ok && before != text {
 		return phrase.Errorf("text {1} had another value before", int(n))
 	}
-	r.texts[n] = text
+	r.textsByNumber[n] = text
 	return nil
 }

@@ -10,15 +10,14 @@ import (
 
 // Writer writes a journal line by line.
 type Writer struct {
-	protocol *consensus.Protocol
-	kinds    *[trace.Kinds]kind
-	events   int
+	protocol   *consensus.Protocol
+	formats    *[trace.Kinds]lineFormat
+	eventCount int
 }
 
-// NewWriter returns a Writer for a run of the algorithm. texts returns the texts of its trace by
-// number.
-func NewWriter(p *consensus.Protocol, texts func(n uint32) string) *Writer {
-	return &Writer{protocol: p, kinds: kindsOf(p, texts)}
+// NewWriter returns a Writer for a run of the algorithm. textByNumber returns the texts of its trace.
+func NewWriter(p *consensus.Protocol, textByNumber func(n uint32) string) *Writer {
+	return &Writer{protocol: p, formats: lineFormats(p, textByNumber)}
 }
 
 // Begin adds the first line to b, with the script of the run.
@@ -30,9 +29,9 @@ func (w *Writer) Begin(b []byte, script string) []byte {
 // Event adds the line of the next event to b.
 func (w *Writer) Event(b []byte, e *trace.Event) []byte {
 	b = appendJSON(append(b, `{"kind":`...), e.Kind.String())
-	b = appendJSON(append(b, `,"event":`...), w.events)
-	w.events++
-	for _, f := range slices.Concat(common, w.kinds[e.Kind].fields) {
+	b = appendJSON(append(b, `,"event":`...), w.eventCount)
+	w.eventCount++
+	for _, f := range slices.Concat(commonFields, w.formats[e.Kind].fields) {
 		if value := f.write(e); value != nil {
 			b = appendJSON(append(b, `,"`+f.name+`":`...), value)
 		}
@@ -42,7 +41,7 @@ func (w *Writer) Event(b []byte, e *trace.Event) []byte {
 
 // End adds the last line to b.
 func (w *Writer) End(b []byte, now consensus.Time, violations int, d trace.Digest) []byte {
-	return append(appendJSON(b, End{"end", now, w.events, violations, d.String()}), '\n')
+	return append(appendJSON(b, End{"end", now, w.eventCount, violations, d.String()}), '\n')
 }
 
 // appendJSON adds a value. The special characters of HTML are escaped, so a journal can be part of a page.

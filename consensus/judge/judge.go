@@ -3,14 +3,18 @@
 //
 // It knows nothing about the disk or the messages of an engine. A driver watches the events of a run and acts on them: it
 // cuts links, crashes nodes, sends requests and lets timers expire. Its actions are an ordinary script, so a link repeats
-// the run. Only a broken promise or a lack of progress is a fault. A missed situation is only reported.
+// the run.
+//
+// A fault is a mistake of the engine: a broken invariant or a lack of progress. A disturbance is what the driver does to
+// the cluster, such as a crash. A play is a list of steps that leads to a critical situation. If it misses that
+// situation, this is reported, but is no fault.
 //
 // A [Judge] does one task at a time, and the result depends on nothing but the task. Package report hands out the
 // tasks and collects the results.
 //
 //	judge.go   the tasks, and what is measured before them
 //	trials.go  the table of trials
-//	plays.go   how the driver reaches each situation; storms.go: random faults
+//	plays.go   how the driver reaches each situation; storms.go: random disturbances
 //	driver.go  the steps that a play is made of
 //	run.go     one run, until something is wrong
 //	story.go   a fault in words
@@ -33,70 +37,73 @@ import (
 
 const ms = consensus.Millisecond
 
-// Judge tries one engine. It is safe for concurrent use.
+// Judge tests one engine. It is safe for concurrent use.
 type Judge struct {
 	setup               scenario.Setup // the engine, with its options and the rules that are off
 	protocol            *consensus.Protocol
-	likeRaft            bool // the engine has the invariants of Raft
-	allowsEarlyTimeouts bool // its promises hold although timers expire early
+	isLikeRaft          bool // the engine has the invariants of Raft
+	allowsEarlyTimeouts bool // its invariants hold even if timers expire early
 
-	// What the engine has shown in a run without faults.
-	timeout         consensus.Duration // about the time for an election
+	// What the engine has shown in a run without disturbances.
+	electionTime    consensus.Duration // about how long an election takes
 	answersRequests bool
-	notesRole       bool
-	notesLog        bool
-	usesFlags       bool // its replies have consensus.FlagYes
+	notesRole       bool // it reports its role with a consensus.Note
+	notesLog        bool // it reports its entries in the same way
+	setsFlagYes     bool // on its positive replies
 	makesSnapshots  bool
 	countsTicks     bool  // its first timer only drives a counter
-	heartbeatKind   uint8 // the kind of message that an idle cluster sends after a timer; its sender leads
+	heartbeatKind   uint8 // the kind of message that an idle leader sends when its timer expires
 }
 
-// New returns a judge for the engine of a setup, with its options and the rules that are off. It does the first run.
+// New returns a judge for the engine of a setup, with its options and the rules that are off. It measures the engine
+// in a first run.
 func New(s scenario.Setup) (*Judge, error) {
 	j := &Judge{setup: scenario.Defaults()}
-	j.setup.Engine, j.setup.File, j.setup.Earlier, j.setup.Options, j.setup.Off = s.Engine, s.File, s.Earlier, s.Options, s.Off
+	j.setup.Engine, j.setup.File, j.setup.EarlierEpochs, j.setup.Options, j.setup.RulesOff = s.Engine, s.File, s.EarlierEpochs, s.Options, s.RulesOff
 	config, err := registry.Config(j.setup)
 	if err != nil {
 		return nil, err
 	}
 	j.protocol = config.Algorithm.Protocol
-	j.likeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i consensus.Invariant) bool { return i.ID == check.ElectionSafety })
+	j.isLikeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i consensus.Invariant) bool { return i.ID == check.ElectionSafety })
 	j.allowsEarlyTimeouts = !slices.ContainsFunc(j.protocol.Options, func(o consensus.OptionInfo) bool {
-		return o.NeedsClocks && s.Option(j.protocol, o.Name) != 0
+		return o.NeedsClocks && s.OptionValue(j.protocol, o.Name) != 0
 	})
-	return j, j.measure()
+	return j, j.measureEngine()
 }
 
-// Bounds of Judge.timeout.
+// Bounds of Judge.electionTime.
 const (
-	timeoutMin  = 300 * ms
-	timeoutMax  = 10 * consensus.Second
-	timeoutStep = 100 * ms // it is rounded up to a multiple of this
+	electionTimeMin  = 300 * ms
+	electionTimeMax  = 10 * consensus.Second
+	electionTimeStep = 100 * ms // the time is rounded up to a multiple of this
 )
 
-// measure watches a run without faults. All waits of the trials are multiples of the time for an election in it.
-func (j *Judge) measure() error {
-	j.timeout = timeoutMax // so that nothing counts as a stall
+// measureEngine watches a run without disturbances. The waits of the trials are multiples of the election time in that run.
+func (j *Judge) measureEngine() error {
+	j.electionTime = electionTimeMax // so that nothing counts as a stall
 	d := j.newDriver(0, 1)
-	d.setup.Dials[scenario.Patience] = int64(timeoutMin)
+	d.setup.Dials[scenario.Patience] = int64(electionTimeMin)
 	if d.start(3); d.err != nil {
 		return d.err
 	}
-	timeout := d.measureTimeout()
-	j.answersRequests = d.askUntil(10*timeout, func() bool { return d.answered > 0 })
-	d.wait(2 * timeout)
-	expiries := j.learnFrom(d.events)
-	j.countsTicks = expiries > 8*int(d.world.Now()/timeout)+8 // An election timer would expire far less often.
-	j.makesSnapshots = j.answersRequests && d.loadUntilSnapshot(1)
-	j.timeout = timeout
+	electionTime := d.measureElectionTime()
+	j.answersRequests = d.writeUntil(10*electionTime, func() bool { return d.answerCount > 0 })
+	d.wait(2 * electionTime)
+	expiries := j.detectFeatures(d.events)
+	const expiriesPerElectionMax = 8 // An election timer expires far less often.
+	j.countsTicks = expiries > expiriesPerElectionMax*(int(d.world.Now()/electionTime)+1)
+	j.makesSnapshots = j.answersRequests && d.loadUntilSnapshot(n1)
+	j.electionTime = electionTime
 	return nil
 }
 
-// measureTimeout waits for the first leader or answer. It returns that time or the longest election timer, whichever is longer.
-func (d *driver) measureTimeout() consensus.Duration {
-	hasProgress := func() bool { return d.answered > 0 || d.leads.Len() > 0 }
-	d.askUntil(3*timeoutMax, hasProgress)
-	timeout := timeoutMin
+// measureElectionTime waits for the first leader or answer. It returns that time or the longest election timer,
+// whichever is longer.
+func (d *driver) measureElectionTime() consensus.Duration {
+	hasProgress := func() bool { return d.answerCount > 0 || d.leaders.Len() > 0 }
+	d.writeUntil(3*electionTimeMax, hasProgress)
+	timeout := electionTimeMin
 	if hasProgress() {
 		timeout = max(timeout, d.world.Now())
 	}
@@ -105,12 +112,13 @@ func (d *driver) measureTimeout() consensus.Duration {
 			timeout = max(timeout, consensus.Duration(trace.Wide(e.C, e.D)))
 		}
 	}
-	return min(timeout+timeoutStep-1, timeoutMax) / timeoutStep * timeoutStep
+	return min(timeout+electionTimeStep-1, electionTimeMax) / electionTimeStep * electionTimeStep
 }
 
-// learnFrom finds out what the engine notes, and how its messages look. It returns how often the first timer has expired.
-func (j *Judge) learnFrom(events []trace.Event) (expiries int) {
-	var fired consensus.NodeID // the node whose timer began the current step
+// detectFeatures finds out what the engine notes, and how its messages look.
+// It returns how often the first timer has expired.
+func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
+	var firedNode consensus.NodeID // the node whose timer began the current step
 	for i := range events {
 		switch e := &events[i]; e.Kind {
 		case trace.Role:
@@ -118,13 +126,13 @@ func (j *Judge) learnFrom(events []trace.Event) (expiries int) {
 		case trace.Entry:
 			j.notesLog = true
 		case trace.TimerFire:
-			if fired = e.Node; e.Sub == 0 {
+			if firedNode = e.Node; e.Sub == 0 {
 				expiries++
 			}
 		case trace.Deliver:
-			fired, j.usesFlags = consensus.None, j.usesFlags || isYes(e)
+			firedNode, j.setsFlagYes = consensus.None, j.setsFlagYes || isYesReply(e)
 		case trace.Send:
-			if e.Node == fired && j.answersRequests {
+			if e.Node == firedNode && j.answersRequests {
 				j.heartbeatKind = e.Sub
 			}
 		}
@@ -132,36 +140,36 @@ func (j *Judge) learnFrom(events []trace.Event) (expiries int) {
 	return expiries
 }
 
-// Do lists the trials, plays one run of a trial, or shortens the run of a fault, as the task says.
+// Do lists the trials, plays one run of a trial, or shortens the run of a fault, depending on the task.
 func (j *Judge) Do(task frame.Examine) (frame.Examined, error) {
 	effort := int(max(task.Effort, 1))
 	switch {
 	case task.Task == frame.ListTrials:
-		return frame.Examined{Trials: j.list(effort)}, nil
+		return frame.Examined{Trials: j.listTrials(effort)}, nil
 	case task.Task == frame.ShortenRun:
-		return j.shorten(task.Script, effort)
-	case int(task.Trial) >= len(trials):
+		return j.shortenRun(task.Script, effort)
+	case int(task.TrialIndex) >= len(trials):
 		return frame.Examined{}, errors.New("there is no such trial")
 	}
-	d := j.play(&trials[task.Trial], int(task.Run))
+	d := j.playRun(&trials[task.TrialIndex], int(task.RunIndex))
 	if d.err != nil {
 		return frame.Examined{}, d.err
 	}
-	result := frame.Examined{Missed: d.missed}
+	result := frame.Examined{MissReason: d.missReason}
 	if d.fault != nil {
 		result.Fault = d.summary()
 	}
 	return result, nil
 }
 
-// What shortening one fault may cost, for each unit of effort.
+// The budget for shortening one run, for each unit of effort.
 const (
-	shortenRuns   = 150
-	shortenEvents = 400_000
+	shortenRunsMax   = 150
+	shortenEventsMax = 400_000
 )
 
-// shorten makes the run of a fault short, and returns the fault with its story.
-func (j *Judge) shorten(text string, effort int) (frame.Examined, error) {
+// shortenRun makes the run of a fault short, and returns the fault with its story.
+func (j *Judge) shortenRun(text string, effort int) (frame.Examined, error) {
 	script, err := scenario.ParseFor(text, registry.Known())
 	if err != nil {
 		return frame.Examined{}, err
@@ -173,24 +181,24 @@ func (j *Judge) shorten(text string, effort int) (frame.Examined, error) {
 	if r.fault == nil {
 		return frame.Examined{}, phrase.Errorf("the run that showed a fault did not show it a second time")
 	}
-	s := search.NewShrinkerWith(*r.asFound(), func(x scenario.Script) (*search.Found, int, error) {
-		if len(x.Setup.Options) < len(script.Setup.Options) { // That would be another engine.
+	shrinker := search.NewShrinkerWith(*r.asFound(), func(candidate scenario.Script) (*search.Found, int, error) {
+		if len(candidate.Setup.Options) < len(script.Setup.Options) { // Without an option, the engine would behave differently.
 			return nil, 0, nil
 		}
-		r, err := j.replay(x)
+		r, err := j.replay(candidate)
 		if err != nil {
 			return nil, 0, err
 		}
 		return r.asFound(), len(r.events), nil
 	})
-	runs := shortenRuns * effort
-	if r.fault.broke == noLeader || r.fault.broke == unanswered { // Each such run is long.
-		runs /= 5
+	runsLeft := shortenRunsMax * effort
+	if r.fault.id == faultNoLeader || r.fault.id == faultUnanswered { // Each such run is long.
+		runsLeft /= 5
 	}
-	for runs > 0 && s.Events < shortenEvents*effort && s.Next() {
-		runs--
+	for runsLeft > 0 && shrinker.Events < shortenEventsMax*effort && shrinker.Next() {
+		runsLeft--
 	}
-	if r, err = j.replay(s.Best.Script); err != nil {
+	if r, err = j.replay(shrinker.Best.Script); err != nil {
 		return frame.Examined{}, err
 	}
 	return frame.Examined{Fault: r.faultWithStory()}, nil
@@ -200,7 +208,7 @@ func (j *Judge) shorten(text string, effort int) (frame.Examined, error) {
 func (j *Judge) replay(script scenario.Script) (*run, error) {
 	r, err := j.newRun(script)
 	if err == nil {
-		r.advance(script.For, nil)
+		r.advance(script.Duration, nil)
 		r.judgeAnswers()
 	}
 	return r, err

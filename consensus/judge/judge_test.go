@@ -61,29 +61,29 @@ func TestNoFalseAlarm(t *testing.T) {
 			if testing.Short() {
 				rounds = 1
 			}
-			for i, info := range j.list(rounds) {
-				if wanted := info.ID != "snapshots" || strings.Contains(name, "snapshot"); wanted != (info.Skipped == "") {
-					t.Errorf("%s: skipped because %q", info.ID, info.Skipped)
+			for i, info := range j.listTrials(rounds) {
+				if wanted := info.ID != "snapshots" || strings.Contains(name, "snapshot"); wanted != (info.SkipReason == "") {
+					t.Errorf("%s: skipped because %q", info.ID, info.SkipReason)
 				}
 				reached, step := 0, 1
 				if testing.Short() && info.ID == "storms" {
 					step = 30
 				}
-				for number := 0; number < int(info.Runs); number += step {
-					d := j.play(&trials[i], number)
+				for number := 0; number < int(info.RunCount); number += step {
+					d := j.playRun(&trials[i], number)
 					if d.fault != nil {
-						t.Fatalf("%s, run %d: %s\n%s", info.ID, number, d.fault.broke, d.summary().Script)
+						t.Fatalf("%s, run %d: %s\n%s", info.ID, number, d.fault.id, d.summary().Script)
 					}
-					if d.missed == "" {
+					if d.missReason == "" {
 						reached += step
 					}
-					d.fault = &fault{event: len(d.events) - 1}
+					d.fault = &fault{eventIndex: len(d.events) - 1}
 					if c := d.firstClue(); c != nil && name != "etcd" { // Its leader sends entries before they are on its disk.
 						t.Errorf("%s, run %d: %s", info.ID, number, phrase.English(c.text))
 					}
 				}
-				if blind := !j.notesLog && strings.HasPrefix(info.ID, "figure"); blind && reached > 0 || !blind && j.allowsEarlyTimeouts && 3*reached < int(info.Runs) {
-					t.Errorf("%s: %d of %d runs reached their situation", info.ID, reached, info.Runs)
+				if blind := !j.notesLog && strings.HasPrefix(info.ID, "figure"); blind && reached > 0 || !blind && j.allowsEarlyTimeouts && 3*reached < int(info.RunCount) {
+					t.Errorf("%s: %d of %d runs reached their situation", info.ID, reached, info.RunCount)
 				}
 			}
 		})
@@ -94,8 +94,8 @@ func TestNoFalseAlarm(t *testing.T) {
 func firstFault(t *testing.T, setup scenario.Setup, trialID string) frame.Fault {
 	t.Helper()
 	j, i := must(New(setup)), slices.IndexFunc(trials, func(x trial) bool { return x.id == trialID })
-	for number := range j.list(1)[i].Runs {
-		if f := must(j.Do(frame.Examine{Task: frame.TryRun, Trial: uint32(i), Run: number})).Fault; f.Key != "" {
+	for number := range j.listTrials(1)[i].RunCount {
+		if f := must(j.Do(frame.Examine{Task: frame.TryRun, TrialIndex: uint32(i), RunIndex: number})).Fault; f.Key != "" {
 			return must(j.Do(frame.Examine{Task: frame.ShortenRun, Script: f.Script})).Fault
 		}
 	}
@@ -172,14 +172,14 @@ func TestStudents(t *testing.T) {
 		"reads-locally":                 {"answers", "local-read", 8},
 		"panics-at-half-record":         {"persistence", "own.no-panic", 5},
 		"panics-beyond-log":             {"replication", "own.no-panic", 8},
-		"never-goes-back":               {"replication", unanswered, 15},
-		"fixed-timeout":                 {"replication", noLeader, 0},
-		"ignores-heartbeats":            {"elections", restless, 0},
+		"never-goes-back":               {"replication", faultUnanswered, 15},
+		"fixed-timeout":                 {"replication", faultNoLeader, 0},
+		"ignores-heartbeats":            {"elections", faultUnstableLeader, 0},
 	} {
 		t.Run(traits, func(t *testing.T) {
 			t.Parallel()
 			want.check(t, studentWith(t, traits))
-			if want.key != restless && (!testing.Short() || want.trial != "replication") {
+			if want.key != faultUnstableLeader && (!testing.Short() || want.trial != "replication") {
 				finding{want.trial, "", 2*want.actions + 5}.check(t, studentWith(t, traits+" silent"))
 			}
 		})
@@ -206,7 +206,7 @@ func complete(setup scenario.Setup, workers int) *report.Report {
 			}
 		}
 		for _, task := range slices.Backward(tasks) {
-			r.Take(task, must(j.Do(task)))
+			r.Record(task, must(j.Do(task)))
 		}
 	}
 	return r
@@ -219,7 +219,7 @@ func TestReport(t *testing.T) {
 	text, failed := "", 0
 	for i := range one.Trials {
 		verdict, _ := one.Trials[i].Verdict()
-		if other, _ := many.Trials[i].Verdict(); other != verdict || one.Trials[i].Fault != many.Trials[i].Fault {
+		if other, _ := many.Trials[i].Verdict(); other != verdict || one.Trials[i].FaultNumber != many.Trials[i].FaultNumber {
 			t.Errorf("%s: %s with one worker, %s with many", one.Trials[i].ID, verdict, other)
 		}
 		if verdict == report.Fails {
@@ -232,8 +232,8 @@ func TestReport(t *testing.T) {
 	panics := firstFault(t, studentWith(t, "panics-beyond-log"), "replication")
 	for _, f := range slices.Concat(one.Faults, complete(studentWith(t, "skeleton"), 2).Faults, []frame.Fault{panics}) {
 		text += told(f)
-		script := must(f.Marked(phrase.English))
-		if r := must(must(New(setup)).replay(script)); len(script.Markers) == 0 || f.Broke != unanswered && r.fault.at != script.Markers[len(script.Markers)-1].At {
+		script := must(f.MarkedScript(phrase.English))
+		if r := must(must(New(setup)).replay(script)); len(script.Markers) == 0 || f.Kind != faultUnanswered && r.fault.time != script.Markers[len(script.Markers)-1].At {
 			t.Errorf("the last marker is not at the fault:\n%s", script.String())
 		}
 	}
@@ -249,8 +249,8 @@ func TestReport(t *testing.T) {
 // TestWaitsFollowTheEngine measures the timeouts of engines.
 func TestWaitsFollowTheEngine(t *testing.T) {
 	for traits, least := range map[string]consensus.Duration{"": 300 * ms, "ticks": 300 * ms, "slow": 2000 * ms} {
-		if j := must(New(studentWith(t, traits+" skeleton"))); j.timeout < least || j.timeout > 2*least || j.countsTicks != (traits == "ticks") {
-			t.Errorf("%q: the timeout is %s, ticks: %t", traits, j.timeout, j.countsTicks)
+		if j := must(New(studentWith(t, traits+" skeleton"))); j.electionTime < least || j.electionTime > 2*least || j.countsTicks != (traits == "ticks") {
+			t.Errorf("%q: the timeout is %s, ticks: %t", traits, j.electionTime, j.countsTicks)
 		}
 	}
 }
@@ -259,11 +259,11 @@ func TestEffortMultipliesTheRuns(t *testing.T) {
 	j := must(New(studentWith(t, "")))
 	once, thrice := must(j.Do(frame.Examine{})).Trials, must(j.Do(frame.Examine{Effort: 3})).Trials
 	for i, trial := range once {
-		if thrice[i].Runs != 3*trial.Runs || (trial.Runs == 0) != (trial.Skipped != "") {
-			t.Errorf("%s has %d runs, and %d with three times the effort", trial.ID, trial.Runs, thrice[i].Runs)
+		if thrice[i].RunCount != 3*trial.RunCount || (trial.RunCount == 0) != (trial.SkipReason != "") {
+			t.Errorf("%s has %d runs, and %d with three times the effort", trial.ID, trial.RunCount, thrice[i].RunCount)
 		}
 	}
-	if _, err := j.Do(frame.Examine{Task: frame.TryRun, Trial: uint32(len(once))}); err == nil {
+	if _, err := j.Do(frame.Examine{Task: frame.TryRun, TrialIndex: uint32(len(once))}); err == nil {
 		t.Error("there is a trial after the last")
 	}
 }
@@ -281,7 +281,7 @@ func TestEachRoundPlaysEachVariantWithANewSeed(t *testing.T) {
 		}
 	}
 	for number := range 6 {
-		j.play(&trial{plays: []play{{named(" a"), 2}, {named(" b"), 1}}}, number)
+		j.playRun(&trial{plays: []play{{named(" a"), 2}, {named(" b"), 1}}}, number)
 	}
 	if played != " a0 a1 b0 a0~ a1~ b0~" || len(seeds) != 6 {
 		t.Errorf("played%s, with %d seeds; ~ is jitter", played, len(seeds))
@@ -290,12 +290,12 @@ func TestEachRoundPlaysEachVariantWithANewSeed(t *testing.T) {
 
 func TestOnlyTheTimerOfAnIdleLeaderSendsHeartbeats(t *testing.T) {
 	j := Judge{answersRequests: true}
-	expiries := j.learnFrom([]trace.Event{
+	expiries := j.detectFeatures([]trace.Event{
 		{Kind: trace.TimerFire, Node: 1}, {Kind: trace.Send, Node: 1, Sub: 16},
 		{Kind: trace.TimerFire, Node: 1, Sub: 1}, {Kind: trace.Send, Node: 1, Sub: 18}, {Kind: trace.Send, Node: 2, Sub: 20},
 		{Kind: trace.Deliver, Node: 1, Peer: 2}, {Kind: trace.Send, Node: 1, Sub: 21},
 	})
-	if expiries != 1 || j.heartbeatKind != 18 || j.usesFlags || j.notesLog || j.notesRole {
+	if expiries != 1 || j.heartbeatKind != 18 || j.setsFlagYes || j.notesLog || j.notesRole {
 		t.Errorf("%d expiries, %+v", expiries, j)
 	}
 }

@@ -23,21 +23,21 @@ func after(j *Judge, actions string) *run {
 func TestAClusterIsHealthyIfAMajorityIsUndisturbed(t *testing.T) {
 	j := must(New(ours("")))
 	for actions, want := range map[string]bool{
-		"crash n1":                          true,
-		"crash n1; crash n2":                false,
-		"crash n1; crash n2; restart n1":    true,
-		"crash n1; pause n2 1s":             false,
-		"partition n1 | n2 n3 n4":           true,
-		"partition n1 n2 | n3 n4":           false,
-		"partition n1 | n2 n3 n4; crash n2": false,
-		"partition n1 n2 | n3 n4; heal all": true,
-		"cut n1 > n2":                       false,
-		"cut n1 > n2; heal all":             true,
-		"loss 5%":                           false,
-		"loss 5%; loss 0%":                  true,
-		"pace 10/s":                         true,
-		"patience 100ms":                    false,
-		"patience " + j.timeout.String():    true,
+		"crash n1":                            true,
+		"crash n1; crash n2":                  false,
+		"crash n1; crash n2; restart n1":      true,
+		"crash n1; pause n2 1s":               false,
+		"partition n1 | n2 n3 n4":             true,
+		"partition n1 n2 | n3 n4":             false,
+		"partition n1 | n2 n3 n4; crash n2":   false,
+		"partition n1 n2 | n3 n4; heal all":   true,
+		"cut n1 > n2":                         false,
+		"cut n1 > n2; heal all":               true,
+		"loss 5%":                             false,
+		"loss 5%; loss 0%":                    true,
+		"pace 10/s":                           true,
+		"patience 100ms":                      false,
+		"patience " + j.electionTime.String(): true,
 	} {
 		if got := after(j, actions).healthy; got != want {
 			t.Errorf("%s: healthy: %t", actions, got)
@@ -57,28 +57,28 @@ func TestAnswersAndFaultsGiveAClusterNewTime(t *testing.T) {
 	backlog := strings.Repeat("r", (stallTimeouts-1)/4)
 	for _, c := range [][2]string{
 		{"La" + retries, ""},
-		{"La" + retries + "r", unanswered},
-		{"La" + retries + "tr", unanswered},
+		{"La" + retries + "r", faultUnanswered},
+		{"La" + retries + "tr", faultUnanswered},
 		{"La" + retries + "a" + retries, ""},
 		{"La" + retries + "T" + retries + backlog, ""},
-		{"La" + retries + "T" + retries + backlog + "r", unanswered},
+		{"La" + retries + "T" + retries + backlog + "r", faultUnanswered},
 		{"La" + strings.Repeat("t", 2*stallTimeouts) + "r", ""},
-		{"LFa" + retries + "r", noLeader},
+		{"LFa" + retries + "r", faultNoLeader},
 		{elections, ""},
-		{elections + "L", restless},
+		{elections + "L", faultUnstableLeader},
 		{elections + "a" + elections, ""},
 		{elections + "T" + elections, ""},
 	} {
 		r, broke := after(j, "crash n4"), ""
 		for i, letter := range c[0] {
 			e := events[letter]
-			e.T = consensus.Time(i+1) * j.timeout
+			e.T = consensus.Time(i+1) * j.electionTime
 			r.checkLeader(e.T)
-			r.followLeaders(&e)
+			r.trackLeaders(&e)
 			r.checkProgress(&e)
 		}
 		if r.fault != nil {
-			broke = r.fault.broke
+			broke = r.fault.id
 		}
 		if broke != c[1] {
 			t.Errorf("%s: got %q, want %q", c[0], broke, c[1])
@@ -88,7 +88,7 @@ func TestAnswersAndFaultsGiveAClusterNewTime(t *testing.T) {
 
 func TestAStoryTellsWhatWasDoneToTheCluster(t *testing.T) {
 	r := after(must(New(ours(""))), "crash n1; restart n1; cut n2 > n3; partition n1 n4; heal all; pause n2 1s; pace 1/s; loss 5%")
-	r.fail(flood, r.world.Now())
+	r.recordFault(faultFlood, r.world.Now())
 	var lines []string
 	for _, line := range r.faultWithStory().Story {
 		lines = append(lines, line.Sentence(phrase.English))
@@ -105,15 +105,15 @@ func TestAStoryTellsWhatWasDoneToTheCluster(t *testing.T) {
 
 func TestALongStoryKeepsWhatLeadsUpToEachImportantLine(t *testing.T) {
 	var story []frame.StoryLine
-	leading := strings.Repeat("b", leadUp-1)
+	leading := strings.Repeat("b", contextLines-1)
 	for _, letter := range "aaa" + leading + "!a" + leading + "!b!" {
-		story = append(story, frame.StoryLine{Text: string(letter), Matters: letter == '!'})
+		story = append(story, frame.StoryLine{Text: string(letter), Important: letter == '!'})
 	}
 	got := ""
 	for _, line := range abridge(story) {
 		got += line.Text
 	}
-	if want := gap + leading + "!" + gap + leading + "!b!"; got != want {
+	if want := gapLine + leading + "!" + gapLine + leading + "!b!"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

@@ -12,13 +12,13 @@ import (
 // randomBelow returns a random number from 0 to n-1.
 func (d *driver) randomBelow(n int) int { return int(d.rand.Below(int64(n))) }
 
-func (d *driver) anyNode() node { return node(1 + d.randomBelow(d.setup.Nodes)) }
+func (d *driver) randomNode() node { return node(1 + d.randomBelow(d.setup.Nodes)) }
 
-// anyMajority returns a random majority of the smallest size that contains n.
-func (d *driver) anyMajority(n node) []node {
+// randomMajority returns a random majority of the smallest size that contains n.
+func (d *driver) randomMajority(n node) []node {
 	nodes := consensus.SetOf(n)
 	for 2*nodes.Len() <= d.setup.Nodes {
-		nodes.Add(d.anyNode())
+		nodes.Add(d.randomNode())
 	}
 	return nodes.Members()
 }
@@ -26,99 +26,104 @@ func (d *driver) anyMajority(n node) []node {
 // unreliableNetwork delays, reorders and copies messages, also those of clients. The leader crashes once.
 func unreliableNetwork(d *driver) {
 	d.setup.Clients, d.setup.Dials[scenario.Reorder] = 3, scenario.Million
-	d.setup.Dials[scenario.Patience] = int64(d.judge.timeout / 2)
+	d.setup.Dials[scenario.Patience] = int64(d.judge.electionTime / 2)
 	d.startWithLeader(3)
-	d.setDial(scenario.Jitter, 0, 0, int64(2*hop)<<d.choose(2))
-	d.setDial(scenario.Copies, 0, 0, scenario.Million/4)
-	for _, n := range d.all() {
+	d.setGlobalDial(scenario.Jitter, int64(2*hopTime)<<d.choose(2))
+	d.setGlobalDial(scenario.Copies, scenario.Million/4)
+	for _, n := range d.allNodes() {
 		d.setDial(scenario.Copies, consensus.Client(1), n, scenario.Million/2)
 	}
-	d.setDial(scenario.Pace, 0, 0, 50_000)
-	d.wait(2 * timeoutMin)
+	d.setGlobalDial(scenario.Pace, fastPace/4)
+	d.wait(2 * electionTimeMin)
 	d.reboot(d.leader())
-	d.wait(2*d.judge.timeout + timeoutMin)
-	d.setDial(scenario.Pace, 0, 0, 0)
+	d.wait(2*d.judge.electionTime + electionTimeMin)
+	d.setGlobalDial(scenario.Pace, 0)
 }
 
-// ambush injects faults at critical moments, such as a vote or a write. Each run has only some kinds of faults.
-func ambush(d *driver) {
+// targetedDisturbances disturbs the cluster at critical events, such as a vote or a write. Each run uses only some
+// kinds of disturbances.
+func targetedDisturbances(d *driver) {
+	const rounds = 25
 	d.setup.Clients = 4
 	dials := &d.setup.Dials
-	dials[scenario.Patience] = int64(timeoutMin / 2)
-	dials[scenario.Reorder], dials[scenario.TornTail] = int64(d.randomBelow(2))*scenario.Million, int64(d.randomBelow(2))*scenario.Million
+	dials[scenario.Patience] = int64(electionTimeMin / 2)
+	dials[scenario.Reorder] = int64(d.randomBelow(2)) * scenario.Million
+	dials[scenario.TornTail] = int64(d.randomBelow(2)) * scenario.Million
 	dials[scenario.Copies] = int64(d.randomBelow(2)) * scenario.Million / 8
-	d.start(3 + 2*(d.randomBelow(3)/2)) // One run in three has five nodes.
-	d.setDial(scenario.Pace, 0, 0, 10_000<<d.randomBelow(3))
-	d.campaign(d.anyNode(), 3)
-	kinds := 1 | d.randomBelow(1<<len(strikes)) // one bit for each of the strikes that this run has
-	for range 25 {
-		moment, victim := moments[d.randomBelow(len(moments))], d.leader()
-		d.waitForEvent(4*hop, func(e trace.Event) bool {
-			if e.Kind == moment && e.Node.IsNode() {
+	d.start(3 + 2*(d.randomBelow(3)/2))                      // One run in three has five nodes.
+	d.setGlobalDial(scenario.Pace, 10_000<<d.randomBelow(3)) // 10, 20 or 40 requests per second
+	d.campaign(d.randomNode(), quickAttempts)
+	enabledBits := 1 | d.randomBelow(1<<len(disturbances)) // one bit for each of the disturbances that this run uses
+	for range rounds {
+		awaitedKind, victim := criticalEvents[d.randomBelow(len(criticalEvents))], d.leader()
+		d.waitForEvent(4*hopTime, func(e trace.Event) bool {
+			if e.Kind == awaitedKind && e.Node.IsNode() {
 				victim = e.Node
 			}
-			return e.Kind == moment
+			return e.Kind == awaitedKind
 		})
-		i := d.randomBelow(len(strikes))
-		for kinds>>i&1 == 0 {
-			i = d.randomBelow(len(strikes))
+		i := d.randomBelow(len(disturbances))
+		for enabledBits>>i&1 == 0 {
+			i = d.randomBelow(len(disturbances))
 		}
-		strikes[i](d, victim)
+		disturbances[i](d, victim)
 	}
-	d.setDial(scenario.Pace, 0, 0, 0)
+	d.setGlobalDial(scenario.Pace, 0)
 }
 
-// moments are the events for which an ambush waits.
-var moments = [...]trace.Kind{trace.Write, trace.Sync, trace.Vote, trace.Role, trace.Entry, trace.Commit, trace.Answer, trace.Truncate}
+// criticalEvents are the events for which targetedDisturbances waits.
+var criticalEvents = [...]trace.Kind{
+	trace.Write, trace.Sync, trace.Vote, trace.Role, trace.Entry, trace.Commit, trace.Answer, trace.Truncate,
+}
 
-// strikes are the faults of an ambush. Each run has the first.
-var strikes = [...]func(d *driver, victim node){
+// disturbances are the actions of targetedDisturbances. The first one is enabled in every run.
+var disturbances = [...]func(d *driver, victim node){
 	func(d *driver, _ node) { // another majority elects a leader
-		n := d.anyNode()
-		d.connect(d.anyMajority(n)...)
+		n := d.randomNode()
+		d.connectOnly(d.randomMajority(n)...)
 		d.campaign(n, 1+d.randomBelow(2))
 	},
 	func(d *driver, victim node) { d.reboot(victim) },
 	func(d *driver, _ node) { d.heal() },
-	func(d *driver, victim node) { d.cut(victim, d.anyNode()) },
-	func(d *driver, _ node) { d.expire(d.anyNode()) },
-	func(d *driver, victim node) { // what the victim has sent arrives late
+	func(d *driver, victim node) { d.cut(victim, d.randomNode()) },
+	func(d *driver, _ node) { d.expireTimers(d.randomNode()) },
+	func(d *driver, victim node) { // some messages of the victim arrive late
 		if d.isStopped() {
 			return
 		}
 		for _, f := range slices.Clone(d.state.Messages) {
 			if f.From == victim && f.To.IsNode() && d.randomBelow(2) == 0 {
-				d.act(scenario.Action{Kind: scenario.Hold, Message: f.ID, Value: int64(hop) << d.randomBelow(5)})
+				d.act(scenario.Action{Kind: scenario.Hold, Message: f.ID, Value: int64(hopTime) << d.randomBelow(5)})
 			}
 		}
 	},
 }
 
-// storm plays random faults from search.Storm. Their times fit the timeouts of the paper, so it stretches them for a
-// slower engine.
-func storm(d *driver) {
+// randomStorm plays random disturbances from search.Storm. Their times fit the timeouts of the Raft paper, so they are
+// scaled for a slower engine.
+func randomStorm(d *driver) {
 	script, err := search.Storm(d.judge.setup, d.rand.Uint64())
 	if d.err = err; err != nil {
 		return
 	}
-	stretch := d.judge.timeout / timeoutMin
+	timeScale := d.judge.electionTime / electionTimeMin
 	d.setup.Seed, d.setup.Clients = script.Setup.Seed, script.Setup.Clients
 	d.start(script.Setup.Nodes)
 	for dial, value := range script.Setup.Dials {
 		switch scenario.Dial(dial) {
 		case scenario.Pace:
-			value /= int64(stretch)
+			value /= int64(timeScale)
 		case scenario.Patience:
-			value = max(value*int64(stretch), int64(4*hop))
+			value = max(value*int64(timeScale), int64(4*hopTime))
 		}
 		if value != d.setup.Dials[dial] {
-			d.setDial(scenario.Dial(dial), 0, 0, value)
+			d.setGlobalDial(scenario.Dial(dial), value)
 		}
 	}
 	for _, a := range script.Actions {
-		d.wait(a.At*stretch - d.now())
+		d.wait(a.At*timeScale - d.now())
 		d.act(a)
 	}
-	d.wait(script.For*stretch - d.now())
-	d.setDial(scenario.Pace, 0, 0, 0)
+	d.wait(script.Duration*timeScale - d.now())
+	d.setGlobalDial(scenario.Pace, 0)
 }

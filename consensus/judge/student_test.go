@@ -397,7 +397,7 @@ func studentWith(t testing.TB, traits string) scenario.Setup {
 	}
 	file := "\x00asm\x01\x00\x00\x00\x00" + sized(sized(traits)) + "\x01" + sized(types) + "\x02" + sized(imports) + "\x03" + sized(functions) +
 		"\x05" + sized("\x01\x00\x01") + "\x07" + sized(exports) + "\x0a" + sized("\x04"+strings.Repeat("\x02\x00\x0b", 4))
-	m, err := registry.Load(course(strings.Fields(traits)), []byte(file))
+	m, err := registry.LoadModule(course(strings.Fields(traits)), []byte(file))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,10 +12,10 @@ type trial struct {
 	plays                 []play
 }
 
-// play drives a run into a situation. Afterwards the driver ends all faults, and reads everything that was written.
+// play drives a run into a situation. Afterwards the driver ends all disturbances, and reads everything that was written.
 type play struct {
-	drive    func(*driver)
-	variants int // the number of combinations of its choices, or of its random runs
+	drive        func(*driver)
+	variantCount int // the number of combinations of its choices, or of its random runs
 }
 
 // trials are in the order in which people build an engine.
@@ -23,12 +23,18 @@ var trials = []trial{
 	{
 		"elections", phrase.Format("Elections"),
 		phrase.Format("There is one leader in a term, it stays, and another one follows when it fails."),
-		[]play{{calm, 1}, {succession, 4}, {splitVote, 2}, {rivals, 6}, {doubledVote, 1}, {lateVote, 1}},
+		[]play{
+			{undisturbedCluster, 1}, {leaderSuccession, 4}, {splitVote, 2},
+			{rivalCandidates, 6}, {doubledVote, 1}, {lateVote, 1},
+		},
 	},
 	{
 		"replication", phrase.Format("Replication"),
 		phrase.Format("Requests are answered, followers catch up, and late messages do no harm."),
-		[]play{{firstRequests, 2}, {catchUp, 2}, {staleCandidate, 1}, {longCandidate, 1}, {lateEntries, 2}, {lateReply, 2}, {replyOfOldTerm, 1}},
+		[]play{
+			{firstRequests, 2}, {catchUp, 2}, {staleCandidate, 1},
+			{candidateWithLongLog, 1}, {lateEntries, 2}, {lateReply, 2}, {replyOfOldTerm, 1},
+		},
 	},
 	{
 		"persistence", phrase.Format("Persistence"),
@@ -38,7 +44,7 @@ var trials = []trial{
 	{
 		"partitions", phrase.Format("Partitions"),
 		phrase.Format("The majority goes on, the minority decides nothing, and an old leader does no harm."),
-		[]play{{leaderInMinority, 2}, {oldLeaderReturns, 2}, {oneWay, 2}},
+		[]play{{leaderInMinority, 2}, {oldLeaderReturns, 2}, {oneWayLinks, 2}},
 	},
 	{
 		"figure-7", phrase.Format("Figure 7"),
@@ -53,35 +59,37 @@ var trials = []trial{
 	{
 		"snapshots", phrase.Format("Snapshots"),
 		phrase.Format("A follower that is far behind gets a snapshot, and nodes restart from theirs."),
-		[]play{{farBehind, 3}, {repeatAfterSnapshot, 1}},
+		[]play{{followerFarBehind, 3}, {repeatAfterSnapshot, 1}},
 	},
 	{
 		"answers", phrase.Format("Linearizable answers"),
 		phrase.Format("No read is stale, a repeated request takes effect once, and each client gets its own answer."),
-		[]play{{staleRead, 2}, {readAtNewLeader, 1}, {repeatedRequest, 3}, {replacedRequest, 2}, {unreliableNetwork, 4}},
+		[]play{
+			{staleRead, 2}, {readAtNewLeader, 1}, {repeatedRequest, 3},
+			{replacedRequest, 2}, {unreliableNetwork, 4},
+		},
 	},
 	{
 		"storms", phrase.Format("Random storms"),
 		phrase.Format("All promises hold under random faults, and the cluster works again when they end."),
-		[]play{{ambush, 80}, {storm, 20}},
+		[]play{{targetedDisturbances, 80}, {randomStorm, 20}},
 	},
 }
 
-// list describes the trials.
-func (j *Judge) list(effort int) (list []frame.Trial) {
+func (j *Judge) listTrials(effort int) (list []frame.Trial) {
 	for i := range trials {
 		t := &trials[i]
-		info := frame.Trial{ID: t.id, Name: t.name, Description: t.description, Skipped: j.whySkipped(t)}
-		if info.Skipped == "" {
-			info.Runs = uint32(t.variants() * effort)
+		info := frame.Trial{ID: t.id, Name: t.name, Description: t.description, SkipReason: j.skipReason(t)}
+		if info.SkipReason == "" {
+			info.RunCount = uint32(t.runsPerRound() * effort)
 		}
 		list = append(list, info)
 	}
 	return list
 }
 
-// whySkipped says why a trial makes no sense for the engine, or returns "".
-func (j *Judge) whySkipped(t *trial) string {
+// skipReason returns why a trial makes no sense for the engine, or "" if it does.
+func (j *Judge) skipReason(t *trial) string {
 	switch {
 	case t.id == "elections" && (j.notesRole || j.answersRequests), t.id == "replication":
 	case t.id == "elections":
@@ -94,23 +102,22 @@ func (j *Judge) whySkipped(t *trial) string {
 	return ""
 }
 
-// variants returns the number of runs in one round of the trial.
-func (t *trial) variants() (n int) {
+func (t *trial) runsPerRound() (n int) {
 	for _, p := range t.plays {
-		n += p.variants
+		n += p.variantCount
 	}
 	return n
 }
 
-// play does a run of a trial. The runs go through all variants of all plays, again and again with other seeds. In the first
-// round all messages take the same time, which makes runs easy to read and to shorten.
-func (j *Judge) play(t *trial, number int) *driver {
-	variant, plays := number%t.variants(), t.plays
-	for ; variant >= plays[0].variants; plays = plays[1:] {
-		variant -= plays[0].variants
+// playRun does one run of a trial. The runs go through all variants of all plays, again and again with other seeds.
+// In the first round all messages take the same time, which makes runs easy to read and to shorten.
+func (j *Judge) playRun(t *trial, runNumber int) *driver {
+	variant, plays := runNumber%t.runsPerRound(), t.plays
+	for ; variant >= plays[0].variantCount; plays = plays[1:] {
+		variant -= plays[0].variantCount
 	}
-	d := j.newDriver(variant, uint64(number+1))
-	if number >= t.variants() {
+	d := j.newDriver(variant, uint64(runNumber+1))
+	if runNumber >= t.runsPerRound() {
 		d.setup.Dials[scenario.Jitter] = int64(4 * ms)
 	}
 	plays[0].drive(d)

@@ -24,7 +24,7 @@ type Command struct {
 
 // Parse reads a command. If it does not fit the description, problem is a sentence that says why.
 func (c *Command) Parse(info *consensus.MachineInfo, command []byte) (problem string) {
-	name, rest := Cut(command)
+	name, rest := CutWord(command)
 	if len(name) == 0 {
 		return "the command is empty: say " + commandNames(info)
 	}
@@ -41,13 +41,13 @@ func (c *Command) Parse(info *consensus.MachineInfo, command []byte) (problem st
 func (c *Command) parseArguments(info *consensus.CommandInfo, rest []byte) (problem string) {
 	for i := range info.Params {
 		p := &info.Params[i]
-		if p.Word != "" {
+		if p.Keyword != "" { // the optional parameters begin here
 			break
 		}
 		if p.Kind == consensus.ParamWords {
 			c.Words[i], rest = bytes.TrimFunc(rest, isSeparator), nil
 		} else {
-			c.Words[i], rest = Cut(rest)
+			c.Words[i], rest = CutWord(rest)
 		}
 		if len(c.Words[i]) == 0 {
 			return usageSentence(info)
@@ -67,13 +67,13 @@ func (c *Command) parseArguments(info *consensus.CommandInfo, rest []byte) (prob
 // parseOptional reads the arguments that begin with a keyword. It returns false if a keyword is unknown or repeated,
 // or lacks its value.
 func (c *Command) parseOptional(params []consensus.ParamInfo, text []byte) bool {
-	for word, rest := Cut(text); len(word) > 0; word, rest = Cut(rest) {
-		i := slices.IndexFunc(params, func(p consensus.ParamInfo) bool { return matchesName(word, p.Word) })
+	for word, rest := CutWord(text); len(word) > 0; word, rest = CutWord(rest) {
+		i := slices.IndexFunc(params, func(p consensus.ParamInfo) bool { return matchesName(word, p.Keyword) })
 		if i < 0 || c.Words[i] != nil {
 			return false
 		}
 		if params[i].Kind != consensus.ParamFlag {
-			word, rest = Cut(rest)
+			word, rest = CutWord(rest)
 		}
 		if len(word) == 0 {
 			return false
@@ -83,11 +83,11 @@ func (c *Command) parseOptional(params []consensus.ParamInfo, text []byte) bool 
 	return true
 }
 
-// checkArgument says what is wrong with argument i, if anything. It stores the value of a number in Numbers.
-func (c *Command) checkArgument(i int, p *consensus.ParamInfo) string {
+// checkArgument returns what is wrong with argument i, or "". It stores the value of a number in Numbers.
+func (c *Command) checkArgument(i int, p *consensus.ParamInfo) (problem string) {
 	word := c.Words[i]
 	switch {
-	case word == nil || p.Max == 0:
+	case word == nil || p.Max == 0: // left out, or without a limit
 	case p.Kind == consensus.ParamNumber:
 		for j, digit := range word {
 			switch {
@@ -109,27 +109,27 @@ func (c *Command) checkArgument(i int, p *consensus.ParamInfo) string {
 	return ""
 }
 
-// usageSentence says how a command is written: "set takes a key and a value: set KEY VALUE".
+// usageSentence explains how a command is written: "set takes a key and a value: set KEY VALUE".
 func usageSentence(c *consensus.CommandInfo) string {
-	var text []string
+	var required []string
 	for i := range c.Params {
-		if c.Params[i].Word == "" {
-			text = append(text, c.Params[i].Description)
+		if c.Params[i].Keyword == "" {
+			required = append(required, c.Params[i].Description)
 		}
 	}
-	if len(text) == 0 {
+	if len(required) == 0 {
 		return c.Name + " stands alone: " + c.Usage()
 	}
-	return c.Name + " takes " + joinWords(text, "and") + ": " + c.Usage()
+	return c.Name + " takes " + joinWords(required, "and") + ": " + c.Usage()
 }
 
 // commandNames lists the commands of a machine: "set, get or delete".
 func commandNames(info *consensus.MachineInfo) string {
-	var all []string
+	var names []string
 	for i := range info.Commands {
-		all = append(all, info.Commands[i].Name)
+		names = append(names, info.Commands[i].Name)
 	}
-	return joinWords(all, "or")
+	return joinWords(names, "or")
 }
 
 // joinWords joins one or more words: "a, b and c".
@@ -141,21 +141,22 @@ func joinWords(words []string, conjunction string) string {
 	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
 }
 
-// matchesName reports whether a word is this name. A name in capitals may also be written in small letters.
+// matchesName reports whether a word is this name. An upper-case name may also be written in lower case.
 func matchesName(word []byte, name string) bool {
 	if len(word) != len(name) {
 		return false
 	}
 	for i, c := range word {
-		if c != name[i] && !(c >= 'a' && c <= 'z' && c-'a'+'A' == name[i]) {
+		isLowerCaseOfName := c >= 'a' && c <= 'z' && c-'a'+'A' == name[i]
+		if c != name[i] && !isLowerCaseOfName {
 			return false
 		}
 	}
 	return true
 }
 
-// Cut returns the first word of b, and what follows it. It need not decode UTF-8, because all separators are ASCII.
-func Cut(b []byte) (word, rest []byte) {
+// CutWord returns the first word of b, and what follows it. It need not decode UTF-8, because all separators are ASCII.
+func CutWord(b []byte) (word, rest []byte) {
 	for len(b) > 0 && isSeparator(rune(b[0])) {
 		b = b[1:]
 	}
@@ -169,27 +170,29 @@ func Cut(b []byte) (word, rest []byte) {
 	return b[:end:end], b[end:]
 }
 
-// isSeparator reports whether r separates words. Control characters do, so no answer of a machine
-// contains one, whatever a client sends.
-func isSeparator(r rune) bool { return r <= ' ' || r == 0x7f }
+// isSeparator reports whether r separates words. All ASCII control characters are separators, so they never get
+// from a client's command into an answer.
+func isSeparator(r rune) bool { return r <= ' ' || r == asciiDelete }
+
+const asciiDelete = 0x7f
 
 // Answer is a buffer that a machine reuses for its answers.
-type Answer struct{ b []byte }
+type Answer struct{ buffer []byte }
 
-// Say joins the parts to an answer, which is valid until the next call. It is not inlined, because its many calls would
+// Reply joins the parts into an answer, which is valid until the next call. It is not inlined, because its many calls would
 // make the download larger.
 //
 //go:noinline
-func (a *Answer) Say(parts ...string) []byte {
-	a.b = a.b[:0]
+func (a *Answer) Reply(parts ...string) []byte {
+	a.buffer = a.buffer[:0]
 	for _, s := range parts {
-		a.b = append(a.b, s...)
+		a.buffer = append(a.buffer, s...)
 	}
-	return a.b
+	return a.buffer
 }
 
-// OK is the answer to a command that changed the state and has nothing else to say.
+// OK is the answer to a command that changed the state and has no other result.
 const OK = "ok"
 
-// Number returns a number as text.
-func Number(n int64) string { return strconv.FormatInt(n, 10) }
+// FormatNumber returns a number as text.
+func FormatNumber(n int64) string { return strconv.FormatInt(n, 10) }

@@ -12,67 +12,67 @@ import (
 // Leases are the time limits in the state of a machine. A machine that embeds them is a
 // consensus.Timed. The zero value is ready to use.
 type Leases struct {
-	LastID uint32               // the ID of the newest deadline
-	Live   []consensus.Deadline // ascending by ID
-	shared bool                 // Live is shared with a copy: copy it before the first write
+	LastID  uint32               // the ID of the newest deadline
+	Pending []consensus.Deadline // ascending by ID
+	shared  bool                 // Pending is shared with a copy: copy it before the first write
 }
 
 // Expire is the command that ends a deadline.
 var Expire = consensus.CommandInfo{
-	Name: "expire", Short: "{deadline} is over", Clock: true,
+	Name: "expire", Short: "{deadline} is over", FromClock: true,
 	Params:      []consensus.ParamInfo{{Name: "deadline", Example: "x@1", Max: 128, Description: "a deadline"}},
 	Description: "Ends what had a time limit. The leader proposes it when the time is over.",
-	Refuses:     "a deadline that was renewed or has ended",
+	Refusals:    "a deadline that was renewed or has ended",
 }
 
-// Start adds a deadline and returns its ID. The subject names the key, lease or session that the deadline ends.
-func (l *Leases) Start(subject string, after consensus.Duration) uint32 {
+// AddDeadline adds a deadline and returns its ID. The subject names the key, lease or session that will expire.
+func (l *Leases) AddDeadline(subject string, duration consensus.Duration) uint32 {
 	l.unshare()
 	l.LastID++
-	l.Live = append(l.Live, consensus.Deadline{ID: l.LastID, After: after, Subject: subject})
+	l.Pending = append(l.Pending, consensus.Deadline{ID: l.LastID, TTL: duration, Subject: subject})
 	return l.LastID
 }
 
-// Stop removes a deadline, if there is one with this ID.
-func (l *Leases) Stop(id uint32) {
-	if i := l.firstFrom(id); i < len(l.Live) && l.Live[i].ID == id {
+// CancelDeadline removes a deadline, if there is one with this ID.
+func (l *Leases) CancelDeadline(id uint32) {
+	if i := l.searchID(id); i < len(l.Pending) && l.Pending[i].ID == id {
 		l.unshare()
-		l.Live = slices.Delete(l.Live, i, i+1)
+		l.Pending = slices.Delete(l.Pending, i, i+1)
 	}
 }
 
-// End removes the deadline that a word such as "x@17" names, and returns it. If there is none, problem says so.
-func (l *Leases) End(word []byte) (ended consensus.Deadline, problem string) {
-	at := bytes.LastIndexByte(word, '@')
-	id, err := strconv.ParseUint(string(word[at+1:]), 10, 32)
-	if at < 0 || err != nil {
-		return ended, "a deadline is written NAME@NUMBER"
+// ExpireDeadline removes and returns the deadline that a word such as "x@17" names. If there is none, it returns a problem.
+func (l *Leases) ExpireDeadline(word []byte) (expired consensus.Deadline, problem string) {
+	separatorIndex := bytes.LastIndexByte(word, '@')
+	id, err := strconv.ParseUint(string(word[separatorIndex+1:]), 10, 32)
+	if separatorIndex < 0 || err != nil {
+		return expired, "a deadline is written NAME@NUMBER"
 	}
-	if !l.Has(uint32(id), string(word[:at])) {
-		return ended, "there is no such deadline: it was renewed or has ended"
+	if !l.HasDeadline(uint32(id), string(word[:separatorIndex])) {
+		return expired, "there is no such deadline: it was renewed or has ended"
 	}
-	ended = l.Live[l.firstFrom(uint32(id))]
-	l.Stop(ended.ID)
-	return ended, ""
+	expired = l.Pending[l.searchID(uint32(id))]
+	l.CancelDeadline(expired.ID)
+	return expired, ""
 }
 
-// Has reports whether there is a deadline with this ID and subject.
-func (l *Leases) Has(id uint32, subject string) bool {
+// HasDeadline reports whether there is a deadline with this ID and subject.
+func (l *Leases) HasDeadline(id uint32, subject string) bool {
 	later := l.Deadlines(id - 1)
 	return len(later) > 0 && later[0].ID == id && later[0].Subject == subject
 }
 
-// Deadlines returns the deadlines whose ID is greater than after.
-func (l *Leases) Deadlines(after uint32) []consensus.Deadline {
-	if after >= l.LastID {
+// Deadlines returns the deadlines whose ID is greater than afterID.
+func (l *Leases) Deadlines(afterID uint32) []consensus.Deadline {
+	if afterID >= l.LastID {
 		return nil
 	}
-	return l.Live[l.firstFrom(after+1):]
+	return l.Pending[l.searchID(afterID+1):]
 }
 
-// firstFrom returns the index of the first deadline with at least this ID.
-func (l *Leases) firstFrom(id uint32) int {
-	return sort.Search(len(l.Live), func(i int) bool { return l.Live[i].ID >= id })
+// searchID returns the index of the first deadline with at least this ID.
+func (l *Leases) searchID(id uint32) int {
+	return sort.Search(len(l.Pending), func(i int) bool { return l.Pending[i].ID >= id })
 }
 
 // Share returns a copy. The two share memory until one of them writes.
@@ -86,15 +86,16 @@ func (l *Leases) Share() Leases {
 //go:noinline
 func (l *Leases) unshare() {
 	if l.shared {
-		l.Live = append(make([]consensus.Deadline, 0, len(l.Live)+spareCapacity), l.Live...)
+		l.Pending = append(make([]consensus.Deadline, 0, len(l.Pending)+spareCapacity), l.Pending...)
 		l.shared = false
 	}
 }
 
-// AppendFields adds the deadlines to the fields of a machine: how long each one lasts.
+// AppendFields appends a field for each deadline, with its duration.
 func (l *Leases) AppendFields(group string, fields []consensus.Field) []consensus.Field {
-	for _, deadline := range l.Live {
-		fields = append(fields, consensus.Field{Group: group, Name: deadline.String(), Value: strconv.FormatInt(int64(deadline.After/consensus.Millisecond), 10) + " ms"})
+	for _, deadline := range l.Pending {
+		duration := strconv.FormatInt(int64(deadline.TTL/consensus.Millisecond), 10) + " ms"
+		fields = append(fields, consensus.Field{Group: group, Name: deadline.String(), Value: duration})
 	}
 	return fields
 }

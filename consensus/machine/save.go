@@ -15,7 +15,10 @@ func Load[M any](b []byte, m *M) bool {
 	c, loaded := wire.Coder{In: b, Reading: true}, new(M)
 	c.Value(loaded)
 	c.End()
-	if checked, ok := any(loaded).(interface{ Check() error }); c.Problem != "" || ok && checked.Check() != nil {
+	if c.Problem != "" {
+		return false
+	}
+	if checker, ok := any(loaded).(interface{ Check() error }); ok && checker.Check() != nil {
 		return false
 	}
 	*m = *loaded

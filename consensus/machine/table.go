@@ -13,7 +13,7 @@ type Table[V any] struct {
 	shared bool    // Rows is shared with a copy: copy it before the first write
 }
 
-// spareCapacity is the room for new elements that a list gets when it is copied for a write.
+// spareCapacity is the extra capacity that a slice gets when it is copied for a write.
 const spareCapacity = 8
 
 // Row is a key with its value.
@@ -31,7 +31,7 @@ func (t *Table[V]) Find(key []byte) (int, bool) {
 	return i, i < len(t.Rows) && t.Rows[i].Key == string(key)
 }
 
-// Get returns the value of a key, the zero value if there is none.
+// Get returns the value of a key, or the zero value if there is none.
 func (t *Table[V]) Get(key []byte) (value V) {
 	if i, found := t.Find(key); found {
 		value = t.Rows[i].Value
@@ -60,14 +60,15 @@ func Edit[T any](t *Table[*T], key []byte) *T {
 	return value
 }
 
-// Delete removes the row at an index.
-func (t *Table[V]) Delete(i int) {
+// DeleteRow removes the row at an index.
+func (t *Table[V]) DeleteRow(i int) {
 	t.unshare()
 	t.Rows = slices.Delete(t.Rows, i, i+1)
 }
 
-// Move removes the rows from first up to end, and adds others. No key of the table may sort between these.
-func (t *Table[V]) Move(first, end int, rows []Row[V]) {
+// ReplaceRows removes Rows[first:end], and inserts the given sorted rows as one block, at the position of their keys.
+// No remaining key may sort between two of the new keys.
+func (t *Table[V]) ReplaceRows(first, end int, rows []Row[V]) {
 	t.unshare()
 	t.Rows = slices.Delete(t.Rows, first, end)
 	if len(rows) > 0 {
@@ -77,7 +78,7 @@ func (t *Table[V]) Move(first, end int, rows []Row[V]) {
 }
 
 // Share returns a copy. The two share their rows until one of them writes, so a copy of thousands
-// of rows costs nothing. A value must not be changed after that; see Edit.
+// of rows costs nothing. After that, a value must not be changed in place; use Edit.
 func (t *Table[V]) Share() Table[V] {
 	t.shared = true
 	return *t

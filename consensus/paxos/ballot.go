@@ -12,31 +12,34 @@ import "parley/consensus"
 // proposal with a ballot; the safety of Paxos depends on that (Paxos Made Simple, sections
 // 2.2 and 2.5).
 
-// ballotNodes is the number of ballots in a round, Protocol.TermBase.
-const ballotNodes = 128
+// ballotsPerRound is the 128 of the formula above, and the value of Protocol.TermBase.
+const ballotsPerRound = 128
 
 // RoundMax is the last round. After it a proposer starts no new ballot.
 const RoundMax = 1 << 24
 
 // BallotMax is larger than every ballot.
-const BallotMax consensus.Term = (RoundMax + 1) * ballotNodes
+const BallotMax consensus.Term = (RoundMax + 1) * ballotsPerRound
 
 // Ballot returns a proposer's ballot in a round from 1 to RoundMax.
 func Ballot(round uint32, proposer consensus.NodeID) consensus.Term {
-	return consensus.Term(round*ballotNodes + uint32(proposer))
+	return consensus.Term(round*ballotsPerRound + uint32(proposer))
 }
 
 // Round returns the round of a ballot, 0 for ballot 0.
-func Round(b consensus.Term) uint32 { return uint32(b) / ballotNodes }
+func Round(b consensus.Term) uint32 { return uint32(b) / ballotsPerRound }
 
 // Owner returns the proposer of a ballot. It is None for ballot 0, and for a ballot that was
 // chosen while the rule of unique ballots was off.
-func Owner(b consensus.Term) consensus.NodeID { return consensus.NodeID(uint32(b) % ballotNodes) }
+func Owner(b consensus.Term) consensus.NodeID { return consensus.NodeID(uint32(b) % ballotsPerRound) }
 
-// isBallot reports whether b is a valid ballot of the proposer from.
-func isBallot(b consensus.Term, from consensus.NodeID) bool {
-	return Round(b) >= 1 && b < BallotMax && (Owner(b) == from || Owner(b) == consensus.None)
+// isBallotOf reports whether b is a ballot that the given proposer may use.
+func isBallotOf(b consensus.Term, proposer consensus.NodeID) bool {
+	return Round(b) >= 1 && b < BallotMax && (Owner(b) == proposer || Owner(b) == consensus.None)
 }
+
+// uniqueBallot is the argument of nextBallot for a ballot that contains its proposer.
+const uniqueBallot = true
 
 // nextBallot returns a ballot above b that only this proposer uses, or 0 after the last
 // round. If the rule of unique ballots is off, the ballot does not contain the proposer,

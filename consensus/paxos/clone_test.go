@@ -24,7 +24,7 @@ func differ(a, b *consensus.Effects) string {
 		return reflect.DeepEqual(x, y) && bytes.Equal(d, e)
 	}
 	switch {
-	case !bytes.Equal(a.Write, b.Write) || a.Replace != b.Replace || a.Loose != b.Loose:
+	case !bytes.Equal(a.Write, b.Write) || a.Replace != b.Replace || a.AsyncWrite != b.AsyncWrite:
 		return "writes"
 	case !slices.EqualFunc(a.Messages, b.Messages, sameMessage):
 		return fmt.Sprintf("messages: %v and %v", a.Messages, b.Messages)
@@ -92,7 +92,7 @@ func stray(e consensus.Engine, id consensus.NodeID, draw *consensus.Rand) {
 		case 2:
 			in.Message = consensus.Message{
 				From: from, To: id, Kind: KindLearn, Term: ballot, Flags: consensus.FlagReply,
-				Data: closeVotes(appendVote(appendLearn(nil, slot), vote{slot, withBallot(command, ballot), true}), KindLearn, 1),
+				Data: setVoteCount(appendVote(appendLearn(nil, slot), vote{slot, withBallot(command, ballot), true}), KindLearn, 1),
 			}
 		case 3:
 			in.Kind, in.Timer = consensus.InputTimer, consensus.TimerID(draw.Below(2))
@@ -132,10 +132,10 @@ func TestInspectedStateStays(t *testing.T) {
 func TestSlotsAgainstAPlainList(t *testing.T) {
 	draw := consensus.Rand(5)
 	type pair struct {
-		s     slots
+		s     slotLog
 		plain map[consensus.Index]consensus.Entry
 	}
-	all := []pair{{slots{}, map[consensus.Index]consensus.Entry{}}}
+	all := []pair{{slotLog{}, map[consensus.Index]consensus.Entry{}}}
 	for range 5000 {
 		p := &all[draw.Below(int64(len(all)))]
 		switch i := consensus.Index(1 + draw.Below(300)); {
@@ -155,7 +155,7 @@ func TestSlotsAgainstAPlainList(t *testing.T) {
 		flat := all[n].s.entries()
 		for i := consensus.Index(1); i <= 310; i++ {
 			want := all[n].plain[i].Term
-			if got := all[n].s.at(i).Term; got != want {
+			if got := all[n].s.entryAt(i).Term; got != want {
 				t.Fatalf("copy %d, slot %d: %d, want %d", n, i, got, want)
 			}
 			if int(i) <= len(flat) && flat[i-1].Term != want || int(i) > len(flat) && want != 0 {

@@ -30,13 +30,13 @@ type Disk struct {
 type Slot struct {
 	// Promised is the highest ballot that a Synod acceptor has promised in this slot, or 0.
 	Promised consensus.Term
-	// Tried is the highest ballot that this node's proposer has used in this slot, if the
-	// node is not an acceptor that stores it as Promised (Synod).
-	Tried consensus.Term
+	// LastTried is the highest ballot that this node's proposer has used in this slot (Synod).
+	// A node that is also an acceptor stores that ballot in Promised instead.
+	LastTried consensus.Term
 	// Accepted is the proposal that the acceptor accepted last, with its ballot in
 	// Accepted.Term; 0 means none. If the slot is Chosen, it is the chosen value.
 	Accepted consensus.Entry
-	// Chosen says that the node knows that Accepted is chosen.
+	// Chosen is true if the node knows that Accepted is chosen.
 	Chosen bool
 }
 
@@ -59,11 +59,11 @@ const (
 	recordChosenBallot = 5
 	recordQuorums      = 6
 
-	quorumsPayloadBytes = 18 // bytes of the payload of recordQuorums
+	quorumsPayloadBytes = 18
 )
 
-// appendPair adds a record of a slot and a ballot.
-func appendPair(b []byte, kind byte, slot consensus.Index, ballot consensus.Term) []byte {
+// appendBallotRecord adds a record of a slot and a ballot.
+func appendBallotRecord(b []byte, kind byte, slot consensus.Index, ballot consensus.Term) []byte {
 	return diskMark.AppendPair(b, kind, uint32(slot), uint32(ballot))
 }
 
@@ -83,15 +83,15 @@ func (d Disk) Encode() []byte {
 		b = appendQuorums(b, quorums{d.Acceptors, d.Phase1, d.Phase2})
 	}
 	if d.Promised > 0 {
-		b = appendPair(b, recordPromise, 0, d.Promised)
+		b = appendBallotRecord(b, recordPromise, 0, d.Promised)
 	}
 	for i := range d.Slots {
 		s, slot := &d.Slots[i], consensus.Index(i+1)
 		if s.Promised > 0 {
-			b = appendPair(b, recordPromise, slot, s.Promised)
+			b = appendBallotRecord(b, recordPromise, slot, s.Promised)
 		}
-		if s.Tried > 0 {
-			b = appendPair(b, recordTried, slot, s.Tried)
+		if s.LastTried > 0 {
+			b = appendBallotRecord(b, recordTried, slot, s.LastTried)
 		}
 		switch {
 		case s.Chosen:
@@ -103,20 +103,20 @@ func (d Disk) Encode() []byte {
 	return b
 }
 
-// encodeDisk implements Algorithm.Disk. The acceptor has accepted the entries of the log, and has promised the ballot Term.
-// With promisePerSlot it has a promise for each of these slots (Synod). Otherwise it has one promise for all slots.
-func encodeDisk(from consensus.Disk, promisePerSlot bool) ([]byte, error) {
-	if from.Vote != consensus.None {
+// encodeDisk implements Algorithm.EncodeDisk. It returns the disk of an acceptor that has accepted source.Log and has promised
+// the ballot source.Term: in each slot of the log if promisePerSlot is true (Synod), otherwise once for all slots.
+func encodeDisk(source consensus.Disk, promisePerSlot bool) ([]byte, error) {
+	if source.Vote != consensus.None {
 		return nil, errors.New("a node of Paxos stores promises, not votes: the ballot says who got the promise")
 	}
-	d := Disk{Slots: make([]Slot, len(from.Log))}
+	d := Disk{Slots: make([]Slot, len(source.Log))}
 	if !promisePerSlot {
-		d.Promised = from.Term
+		d.Promised = source.Term
 	}
-	for i, e := range from.Log {
+	for i, e := range source.Log {
 		d.Slots[i].Accepted = e
 		if promisePerSlot {
-			d.Slots[i].Promised = from.Term
+			d.Slots[i].Promised = source.Term
 		}
 	}
 	return d.Encode(), nil
@@ -124,31 +124,32 @@ func encodeDisk(from consensus.Disk, promisePerSlot bool) ([]byte, error) {
 
 // readDisk returns what a disk holds, and how many of its bytes are valid records. If the disk is damaged, it returns
 // the state before the damage, and an error with the position. More than gapMax empty slots in a row count as damage. A
-// torn write is no damage; see record.Mark.Read.
+// torn write does not count as damage; see record.Mark.Read.
 func readDisk(b []byte, gapMax int) (d Disk, validBytes int, err error) {
-	validBytes, err = diskMark.Read("paxos disk", b, func(kind byte, p []byte) string { return d.applyRecord(kind, p, gapMax) })
+	validBytes, err = diskMark.Read("paxos disk", b, func(kind byte, payload []byte) string { return d.applyRecord(kind, payload, gapMax) })
 	return d, validBytes, err
 }
 
 // IsSparse reports whether the highest slot on a disk exceeds the number of records by more than AheadMax. A node needs
 // memory for each empty slot, so a few bytes of such a disk can cost megabytes. IsSparse itself allocates no slots.
 func IsSparse(disk []byte) bool {
-	var records, highest uint32
-	_, _ = diskMark.Read("paxos disk", disk, func(kind byte, p []byte) string { // a node also stops at the first damage
+	var records, highestSlot uint32
+	_, _ = diskMark.Read("paxos disk", disk, func(kind byte, payload []byte) string { // a node also stops at the first damage
 		records++
-		if kind != recordQuorums && len(p) >= record.PairSize {
-			highest = max(highest, binary.LittleEndian.Uint32(p))
+		if kind != recordQuorums && len(payload) >= record.PairSize {
+			highestSlot = max(highestSlot, binary.LittleEndian.Uint32(payload))
 		}
 		return ""
 	})
-	return highest > records+AheadMax
+	return highestSlot > records+AheadMax
 }
 
-// applyRecord applies one record to d, or says what is wrong with it.
+// applyRecord applies one record to d, or returns what is wrong with the record.
 func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) (problem string) {
 	le := binary.LittleEndian
 	if kind == recordQuorums && len(payload) == quorumsPayloadBytes {
-		q := quorums{consensus.NodeSet{le.Uint64(payload), le.Uint64(payload[8:])}, int(payload[16]), int(payload[17])}
+		acceptors := consensus.NodeSet{le.Uint64(payload), le.Uint64(payload[8:])}
+		q := quorums{acceptors: acceptors, phase1: int(payload[16]), phase2: int(payload[17])}
 		if !q.arePossible() {
 			return "has invalid quorums"
 		}
@@ -162,27 +163,28 @@ func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) (problem strin
 	if Round(ballot) == 0 || ballot >= BallotMax {
 		return "has an invalid ballot"
 	}
-	if kind == recordPromise && slot == 0 && len(payload) == record.PairSize {
+	isPair := len(payload) == record.PairSize // only a slot and a ballot
+	if kind == recordPromise && slot == 0 && isPair {
 		d.Promised = ballot
 		return ""
 	}
 	if slot == 0 || slot > SlotMax || int(slot) > len(d.Slots)+gapMax+1 {
 		return "has an invalid slot"
 	}
-	s := d.slot(slot)
+	s := d.ensureSlot(slot)
 	switch {
-	case kind == recordPromise && len(payload) == record.PairSize:
+	case kind == recordPromise && isPair:
 		s.Promised = ballot
-	case kind == recordTried && len(payload) == record.PairSize:
-		s.Tried = ballot
-	case kind == recordChosenBallot && len(payload) == record.PairSize:
+	case kind == recordTried && isPair:
+		s.LastTried = ballot
+	case kind == recordChosenBallot && isPair:
 		if s.Accepted.Term != ballot {
 			return "chooses a missing proposal"
 		}
 		s.Chosen = true
 	case (kind == recordAccept || kind == recordChosenValue) && len(payload) >= record.EntrySize:
-		_, e := record.Entry(payload)
-		if !wellFormed(e) {
+		_, e := record.DecodeEntry(payload)
+		if !isWellFormed(e) {
 			return "has an invalid value"
 		}
 		s.Accepted, s.Chosen = e, s.Chosen || kind == recordChosenValue
@@ -192,8 +194,8 @@ func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) (problem strin
 	return ""
 }
 
-// slot returns a slot. It adds empty slots to Slots if necessary.
-func (d *Disk) slot(i consensus.Index) *Slot {
+// ensureSlot returns slot i. It adds empty slots to Slots if necessary.
+func (d *Disk) ensureSlot(i consensus.Index) *Slot {
 	for len(d.Slots) < int(i) {
 		d.Slots = append(d.Slots, Slot{})
 	}

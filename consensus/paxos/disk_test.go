@@ -23,8 +23,8 @@ func someDisks() []Disk {
 		}},
 		{Acceptors: consensus.SetOf(1, 99, 100), Phase1: 2, Phase2: 2, Slots: []Slot{
 			{Promised: b(2, 2), Accepted: withBallot(y, b(1, 3))},
-			{Promised: b(1, 100), Tried: b(4, 100)},
-			{Tried: b(RoundMax, 100)},
+			{Promised: b(1, 100), LastTried: b(4, 100)},
+			{LastTried: b(RoundMax, 100)},
 		}},
 	}
 }
@@ -71,7 +71,7 @@ func TestTornTailIsIgnored(t *testing.T) {
 
 func TestDamageIsReported(t *testing.T) {
 	whole := someDisks()[3].Encode()
-	first := appendPair(nil, recordPromise, 0, b(7, 1))
+	first := appendBallotRecord(nil, recordPromise, 0, b(7, 1))
 	for i := range first {
 		bad := append([]byte(nil), whole...)
 		bad[i] ^= 0x40
@@ -100,23 +100,23 @@ func TestSenselessRecordsAreReported(t *testing.T) {
 	numbered := withBallot(consensus.Entry{Seq: 4}, b(1, 1))
 	long := entry(b(1, 1), 1, 1, strings.Repeat("v", consensus.CommandMax+1))
 	for name, record := range map[string][]byte{
-		"no ballot":               appendPair(nil, recordPromise, 0, 0),
-		"a ballot without round":  appendPair(nil, recordPromise, 0, 5),
-		"a ballot beyond all":     appendPair(nil, recordPromise, 0, BallotMax),
-		"no slot":                 appendPair(nil, recordTried, 0, b(1, 1)),
-		"a slot beyond all":       appendPair(nil, recordPromise, SlotMax+1, b(1, 1)),
+		"no ballot":               appendBallotRecord(nil, recordPromise, 0, 0),
+		"a ballot without round":  appendBallotRecord(nil, recordPromise, 0, 5),
+		"a ballot beyond all":     appendBallotRecord(nil, recordPromise, 0, BallotMax),
+		"no slot":                 appendBallotRecord(nil, recordTried, 0, b(1, 1)),
+		"a slot beyond all":       appendBallotRecord(nil, recordPromise, SlotMax+1, b(1, 1)),
 		"a slot too far ahead":    diskMark.AppendEntry(nil, recordAccept, AheadMax+2, &far),
 		"a stranger's value":      diskMark.AppendEntry(nil, recordAccept, 1, &stranger),
 		"a numbered no-op":        diskMark.AppendEntry(nil, recordChosenValue, 1, &numbered),
 		"a value too long":        diskMark.AppendEntry(nil, recordAccept, 1, &long),
-		"nothing that was chosen": appendPair(nil, recordChosenBallot, 1, b(1, 1)),
+		"nothing that was chosen": appendBallotRecord(nil, recordChosenBallot, 1, b(1, 1)),
 		"impossible quorums":      appendQuorums(nil, quorums{nodes(3), 4, 1}),
 		"quorums of nobody":       appendQuorums(nil, quorums{nodes(0), 0, 0}),
 		"an empty phase 2 quorum": appendQuorums(nil, quorums{nodes(3), 3, 0}),
 		"an empty phase 1 quorum": appendQuorums(nil, quorums{nodes(3), 0, 3}),
 		"a long promise":          diskMark.AppendEntry(nil, recordPromise, 1, &far),
-		"a short value":           appendPair(nil, recordAccept, 1, b(1, 1)),
-		"an unknown kind":         appendPair(nil, 9, 1, b(1, 1)),
+		"a short value":           appendBallotRecord(nil, recordAccept, 1, b(1, 1)),
+		"an unknown kind":         appendBallotRecord(nil, 9, 1, b(1, 1)),
 		"a short one":             record.Close(append(diskMark.Open(nil, recordPromise, 3), 1, 2, 3), 0),
 	} {
 		if _, err := decodeDisk(record); err == nil {

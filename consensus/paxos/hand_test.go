@@ -169,7 +169,7 @@ func (h *hand) write(id consensus.NodeID, out *consensus.Effects) {
 	if len(out.Write) == 0 && !out.Replace {
 		return
 	}
-	if out.Loose {
+	if out.AsyncWrite {
 		h.loose[id] = append(h.loose[id], out.Write...)
 		return
 	}
@@ -192,7 +192,7 @@ func (h *hand) write(id consensus.NodeID, out *consensus.Effects) {
 // take releases the effects of a step: notes, timers, messages, replies.
 func (h *hand) take(id consensus.NodeID, out *consensus.Effects) {
 	h.t.Helper()
-	for _, q := range out.Own {
+	for _, q := range out.SelfProposed {
 		h.ref.asked(q)
 	}
 	for _, n := range out.Notes {

@@ -7,204 +7,205 @@ import (
 	"parley/consensus/phrase"
 )
 
-// state returns what both algorithms show of a node.
-func (r *replica) state() consensus.State {
+// commonState returns the part of Inspect that is the same in both algorithms.
+func (r *replica) commonState() consensus.State {
 	return consensus.State{
 		Role: r.role, Term: r.term, Commit: r.commit, Applied: r.applied,
-		First: 1, Entries: r.log.entries(), Chosen: append([]consensus.Index(nil), r.chosenAhead...),
+		FirstIndex: 1, Entries: r.log.entries(), Chosen: append([]consensus.Index(nil), r.chosenAhead...),
 		Machine: r.machine.Inspect(),
 	}
 }
 
 // Inspect returns the state that the page and the tests see.
 func (s *synod) Inspect() consensus.State {
-	state := s.state()
-	f := fieldList{consensus.FieldList{Group: "Roles"}}
-	f.AddText("proposer", yesOrNo(s.isProposer()))
-	f.AddText("acceptor", yesOrNo(s.isAcceptor()))
-	f.AddText("learner", yesOrNo(s.executes))
-	f.AddText("now", synodRoles[s.role].Name)
-	f.quorums(s.quorums)
+	state := s.commonState()
+	fields := fieldList{consensus.FieldList{Group: "Roles"}}
+	fields.AddText("proposer", yesOrNo(s.isProposer()))
+	fields.AddText("acceptor", yesOrNo(s.isAcceptor()))
+	fields.AddText("learner", yesOrNo(s.isLearner))
+	fields.AddText("now", synodRoles[s.role].Name)
+	fields.addQuorums(s.quorums)
 
-	f.Group = "Acceptor, open slots"
-	for i := range min(len(s.open), openShown) {
-		slot, in := s.base+consensus.Index(i+1), &s.open[i]
+	fields.Group = "Acceptor, open slots"
+	for i := range min(len(s.openSlots), listedSlotsMax) {
+		slot, inst := s.base+consensus.Index(i+1), &s.openSlots[i]
 		if s.isChosen(slot) {
 			continue
 		}
 		name := phrase.Format("slot {1}", int(slot))
-		f.ballot(phrase.Format("{1}: promised", name), in.promised)
-		f.AddText(phrase.Format("{1}: accepted", name), proposalText(s.log.at(slot)))
+		fields.addBallot(phrase.Format("{1}: promised", name), inst.promised)
+		fields.AddText(phrase.Format("{1}: accepted", name), proposalText(s.log.entryAt(slot)))
 	}
 
-	f.Group = "Proposer"
+	fields.Group = "Proposer"
 	for i := range s.proposals {
 		p := &s.proposals[i]
 		name := phrase.Format("slot {1}", int(p.slot))
-		f.ballot(phrase.Format("{1}: ballot", name), p.ballot)
-		f.AddText(phrase.Format("{1}: phase", name), [...]string{phaseWaits: "interrupted, waits", phaseOne: "1", phaseTwo: "2"}[p.phase])
-		if p.hasOwn {
-			f.AddText(phrase.Format("{1}: own value", name), p.own.String())
+		fields.addBallot(phrase.Format("{1}: ballot", name), p.ballot)
+		phaseNames := [...]string{phaseBackOff: phrase.Format("interrupted, waits"), phaseOne: "1", phaseTwo: "2"}
+		fields.AddText(phrase.Format("{1}: phase", name), phaseNames[p.phase])
+		if p.hasOwnValue {
+			fields.AddText(phrase.Format("{1}: own value", name), p.ownValue.String())
 		}
 		if p.phase == phaseOne {
-			f.AddText(phrase.Format("{1}: promises", name), p.promises.String())
-			f.AddText(phrase.Format("{1}: highest accepted", name), proposalText(p.best))
+			fields.AddText(phrase.Format("{1}: promises", name), p.promisedBy.String())
+			fields.AddText(phrase.Format("{1}: highest accepted", name), proposalText(p.highestVote))
 		}
-		if p.proposed {
-			f.AddText(phrase.Format("{1}: proposed", name), proposalText(p.value))
-			f.AddText(phrase.Format("{1}: accepted by", name), p.accepted.String())
+		if p.hasProposed {
+			fields.AddText(phrase.Format("{1}: proposed", name), proposalText(p.value))
+			fields.AddText(phrase.Format("{1}: accepted by", name), p.acceptedBy.String())
 		}
-		if p.attempts > 0 {
-			f.AddNumber(phrase.Format("{1}: times interrupted", name), uint32(p.attempts))
+		if p.preemptions > 0 {
+			fields.AddNumber(phrase.Format("{1}: times interrupted", name), uint32(p.preemptions))
 		}
 	}
-	f.AddNumber("requests waiting", uint32(len(s.waiting)))
-	f.learner(&s.replica)
+	fields.AddNumber("requests waiting", uint32(len(s.waitingRequests)))
+	fields.addLearner(&s.replica)
 	if s.opt.tellLearners {
-		for i := range min(len(s.open), openShown) {
-			if in := &s.open[i]; in.tally.Len() > 0 {
-				f.AddText(phrase.Format("slot {1}: known to be accepted", int(s.base)+i+1), phrase.Format("{1} by {2}", proposalText(in.value), in.tally.String()))
+		for i := range min(len(s.openSlots), listedSlotsMax) {
+			if inst := &s.openSlots[i]; inst.acceptedBy.Len() > 0 {
+				fields.AddText(phrase.Format("slot {1}: known to be accepted", int(s.base)+i+1), phrase.Format("{1} by {2}", proposalText(inst.value), inst.acceptedBy.String()))
 			}
 		}
 	}
-	state.Fields = f.Fields
+	state.Fields = fields.Fields
 	return state
 }
 
-// openShown bounds how many open slots are listed one by one.
-const openShown = 32
+// listedSlotsMax bounds how many open slots are listed one by one.
+const listedSlotsMax = 32
 
 // Inspect returns the state that the page and the tests see.
 func (m *multi) Inspect() consensus.State {
-	state := m.state()
+	state := m.commonState()
 	state.Leader = m.leader
-	f := fieldList{consensus.FieldList{Group: "Acceptor"}}
-	f.ballot("promised (ballot_num)", m.term)
-	f.AddText("accepted", phrase.Format("up to slot {1}", int(m.log.last)))
-	f.AddText("role", multiRoles[m.role].Name)
-	f.quorums(m.quorums)
+	fields := fieldList{consensus.FieldList{Group: "Acceptor"}}
+	fields.addBallot("promised (ballot_num)", m.term)
+	fields.AddText("accepted", phrase.Format("up to slot {1}", int(m.log.lastSlot)))
+	fields.AddText("role", multiRoles[m.role].Name)
+	fields.addQuorums(m.quorums)
 
-	f.Group = "Failure detector"
-	f.AddText("leader", m.leader.String())
-	f.ballot("ballot of the latest leader", m.leaderBallot)
-	f.ballot("highest ballot seen", m.highestSeen)
+	fields.Group = "Failure detector"
+	fields.AddText("leader", m.leader.String())
+	fields.addBallot("ballot of the latest leader", m.leaderBallot)
+	fields.addBallot("highest ballot seen", m.highestSeen)
 
 	if m.role == Proposer {
-		f.Group = "Phase 1 (scout)"
-		f.ballot("ballot", m.ballot)
-		f.AddNumber("from slot", uint32(m.preparedFrom))
-		f.AddText("promises", m.promises.String())
-		for i := range min(len(m.recovered), openShown) {
-			f.AddText(phrase.Format("highest accepted, slot {1}", int(m.recovered[i].slot)), proposalText(m.recovered[i].entry))
+		fields.Group = "Phase 1 (scout)"
+		fields.addBallot("ballot", m.ballot)
+		fields.AddNumber("from slot", uint32(m.preparedFrom))
+		fields.AddText("promises", m.promisedBy.String())
+		for i := range min(len(m.recoveredVotes), listedSlotsMax) {
+			fields.AddText(phrase.Format("highest accepted, slot {1}", int(m.recoveredVotes[i].slot)), proposalText(m.recoveredVotes[i].entry))
 		}
 	}
 	if m.role == Leader {
-		f.Group = "Leader"
-		f.ballot("ballot", m.ballot)
-		f.AddNumber("next slot (slot_in)", uint32(m.nextSlot))
-		f.AddNumber("window", uint32(m.opt.window))
-		f.AddNumber("chosen before its time, up to", uint32(m.chosenBefore))
-		f.AddNumber("requests waiting", uint32(len(m.waiting)))
-		for i := range min(len(m.open), openShown) {
-			open := &m.open[i]
-			f.AddText(phrase.Format("slot {1}: accepted by", int(open.slot)), open.acks.String())
+		fields.Group = "Leader"
+		fields.addBallot("ballot", m.ballot)
+		fields.AddNumber("next slot (slot_in)", uint32(m.nextSlot))
+		fields.AddNumber("window", uint32(m.opt.windowSlots))
+		fields.AddNumber("chosen before its time, up to", uint32(m.inheritedCommit))
+		fields.AddNumber("requests waiting", uint32(len(m.waitingRequests)))
+		for i := range min(len(m.openSlots), listedSlotsMax) {
+			open := &m.openSlots[i]
+			fields.AddText(phrase.Format("slot {1}: accepted by", int(open.slot)), open.acceptedBy.String())
 		}
 		for i, peer := range m.peers {
-			state.Progress = append(state.Progress, consensus.Progress{Peer: peer, Next: m.nextSlot, Match: m.match[i]})
+			state.Progress = append(state.Progress, consensus.Progress{Peer: peer, Next: m.nextSlot, Match: m.matchSlots[i]})
 		}
 	}
-	f.learner(&m.replica)
-	state.Fields = f.Fields
+	fields.addLearner(&m.replica)
+	state.Fields = fields.Fields
 	return state
 }
 
 // DescribeSynod returns the fields of a message of Synod in the papers' terms.
 func DescribeSynod(m consensus.Message) []consensus.Field {
-	return describe(m, "slot", KindAsk)
+	return describeMessage(m, "slot", KindAsk)
 }
 
 // DescribeMulti returns the fields of a message of Multi-Paxos in the papers' terms.
 func DescribeMulti(m consensus.Message) []consensus.Field {
-	return describe(m, "from slot", KindHeartbeat)
+	return describeMessage(m, "from slot", KindHeartbeat)
 }
 
-// describe returns the fields of a message of either algorithm. The slot of phase 1 gets phase1Label as its name. Kinds
-// of messages after lastKind do not belong to the algorithm.
-func describe(m consensus.Message, phase1Label string, lastKind consensus.MessageKind) []consensus.Field {
-	f := fieldList{}
-	f.ballot("ballot", m.Term)
+// describeMessage returns the fields of a message of either algorithm. phase1Label names the slot of a prepare or a
+// promise. Kinds of messages after lastKind do not belong to the algorithm.
+func describeMessage(m consensus.Message, phase1Label string, lastKind consensus.MessageKind) []consensus.Field {
+	fields := fieldList{}
+	fields.addBallot("ballot", m.Term)
 	body, ok := decode(m.Kind, m.Data)
 	if !ok || m.Kind > lastKind {
-		f.AddText("data", phrase.Format("{1} bytes, not a valid Paxos message", len(m.Data)))
-		return f.Fields
+		fields.AddText("data", phrase.Format("{1} bytes, not a valid Paxos message", len(m.Data)))
+		return fields.Fields
 	}
 	switch m.Kind {
 	case KindPrepare:
-		f.AddNumber(phase1Label, uint32(body.slot))
+		fields.AddNumber(phase1Label, uint32(body.slot))
 	case KindPromise:
-		f.AddNumber(phase1Label, uint32(body.slot))
+		fields.AddNumber(phase1Label, uint32(body.slot))
 		if body.commit > 0 {
-			f.AddNumber("chosen up to", uint32(body.commit))
+			fields.AddNumber("chosen up to", uint32(body.commit))
 		}
-		f.votes("accepted", &body)
+		fields.addVotes("accepted", &body)
 	case KindAccept:
-		f.AddNumber("slot", uint32(body.slot))
-		f.AddText("value", body.value.String())
-		if lastKind == KindHeartbeat {
-			f.AddNumber("chosen up to", uint32(body.commit))
+		fields.AddNumber("slot", uint32(body.slot))
+		fields.AddText("value", body.value.String())
+		if lastKind == KindHeartbeat { // only Multi-Paxos uses this field
+			fields.AddNumber("chosen up to", uint32(body.commit))
 		}
 	case KindAccepted:
-		f.AddNumber("slot", uint32(body.slot))
+		fields.AddNumber("slot", uint32(body.slot))
 		if body.hasValue {
-			f.AddText("value", body.value.String())
+			fields.AddText("value", body.value.String())
 		}
 	case KindNack:
-		f.AddNumber("slot", uint32(body.slot))
-		f.ballot("refused ballot", body.refused)
-		f.AddNumber("in phase", uint32(body.phase))
+		fields.AddNumber("slot", uint32(body.slot))
+		fields.addBallot("refused ballot", body.refusedBallot)
+		fields.AddNumber("in phase", uint32(body.phase))
 	case KindLearn:
-		f.AddNumber("all chosen up to", uint32(body.commit))
-		f.votes("chosen", &body)
+		fields.AddNumber("all chosen up to", uint32(body.commit))
+		fields.addVotes("chosen", &body)
 	case KindAsk:
-		f.AddNumber("from slot", uint32(body.slot))
-		f.AddNumber("knows of slots up to", uint32(body.top))
+		fields.AddNumber("from slot", uint32(body.slot))
+		fields.AddNumber("knows of slots up to", uint32(body.highestSlot))
 	case KindHeartbeat:
-		f.AddNumber("chosen up to", uint32(body.commit))
+		fields.AddNumber("chosen up to", uint32(body.commit))
 	}
-	return f.Fields
+	return fields.Fields
 }
 
 // fieldList gathers fields in the papers' terms.
 type fieldList struct{ consensus.FieldList }
 
-func (f *fieldList) ballot(name string, b consensus.Term) { f.AddText(name, ballotText(b)) }
+func (f *fieldList) addBallot(name string, b consensus.Term) { f.AddText(name, ballotText(b)) }
 
-func (f *fieldList) quorums(q quorums) {
+func (f *fieldList) addQuorums(q quorums) {
 	f.AddText("quorums", phrase.Format("{1} for phase 1, {2} for phase 2, of {3} acceptors", q.phase1, q.phase2, q.acceptors.Len()))
 }
 
-// learner adds which slots are chosen and executed.
-func (f *fieldList) learner(r *replica) {
+// addLearner adds which slots are chosen and executed.
+func (f *fieldList) addLearner(r *replica) {
 	f.Group = "Learner"
 	f.AddNumber("chosen up to", uint32(r.commit))
 	for _, slot := range r.chosenAhead {
-		f.AddText(phrase.Format("slot {1}: chosen", int(slot)), r.log.at(slot).String())
+		f.AddText(phrase.Format("slot {1}: chosen", int(slot)), r.log.entryAt(slot).String())
 	}
 	f.AddNumber("executed up to (slot_out - 1)", uint32(r.applied))
 }
 
-// votesShown bounds how many votes of a message are listed one by one.
-const votesShown = 64
+// listedVotesMax bounds how many votes of a message are listed one by one.
+const listedVotesMax = 64
 
-// votes adds the votes of a message, and their number under the given name.
-func (f *fieldList) votes(name string, body *messageBody) {
-	if body.count == 0 {
+// addVotes adds the votes of a message, and their number under the given name.
+func (f *fieldList) addVotes(name string, body *messageBody) {
+	if body.voteCount == 0 {
 		f.AddText(name, "none")
 		return
 	}
-	f.AddText(name, strconv.Itoa(body.count))
+	f.AddText(name, strconv.Itoa(body.voteCount))
 	rest := *body
-	for range min(body.count, votesShown) {
+	for range min(body.voteCount, listedVotesMax) {
 		v := rest.nextVote()
 		text := proposalText(v.entry)
 		if v.chosen && name != "chosen" {
@@ -225,10 +226,10 @@ func ballotText(b consensus.Term) string {
 	if b == 0 {
 		return "none"
 	}
-	return string(consensus.AppendTerm(nil, b, ballotNodes))
+	return string(consensus.AppendTerm(nil, b, ballotsPerRound))
 }
 
-// proposalText says what is proposed and in which ballot.
+// proposalText returns the value and the ballot of a proposal.
 func proposalText(e consensus.Entry) string {
 	if e.Term == 0 {
 		return "nothing"

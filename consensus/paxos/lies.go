@@ -2,23 +2,23 @@ package paxos
 
 import "parley/consensus"
 
-// contrary returns the opposite of a reply; see consensus.Algorithm. A promise or an acceptance becomes a nack with the
+// oppositeReply implements Algorithm.InvertReply. A promise or an acceptance becomes a nack with a ballot of the
 // next round. A nack becomes an acceptance, or a promise that reports no accepted proposal.
-func contrary(m consensus.Message) (consensus.Message, bool) {
+func oppositeReply(m consensus.Message) (consensus.Message, bool) {
 	body, ok := decode(m.Kind, m.Data)
 	phase := phaseOne
 	switch {
 	case !ok:
 		return m, false
 	case m.Kind == KindNack && body.phase == phaseOne:
-		m.Kind, m.Term, m.Data = KindPromise, body.refused, appendPromise(nil, body.slot, 0)
+		m.Kind, m.Term, m.Data = KindPromise, body.refusedBallot, appendPromise(nil, body.slot, 0)
 	case m.Kind == KindNack:
-		m.Kind, m.Term, m.Data = KindAccepted, body.refused, appendAccepted(nil, body.slot)
+		m.Kind, m.Term, m.Data = KindAccepted, body.refusedBallot, appendAccepted(nil, body.slot)
 	case m.Kind == KindAccepted:
 		phase = phaseTwo
 		fallthrough
 	case m.Kind == KindPromise:
-		next := nextBallot(m.Term, Owner(m.Term), true)
+		next := nextBallot(m.Term, Owner(m.Term), uniqueBallot)
 		if next == 0 {
 			return m, false
 		}
@@ -26,7 +26,7 @@ func contrary(m consensus.Message) (consensus.Message, bool) {
 	default:
 		return m, false
 	}
-	m.Flags = m.Flags&^consensus.FlagPayload ^ (consensus.FlagYes | consensus.FlagNo)
+	m.Flags = m.Flags&^consensus.FlagPayload ^ (consensus.FlagYes | consensus.FlagNo) // no payload; yes and no swap
 	return m, true
 }
 
@@ -41,28 +41,28 @@ var lieTable = []consensus.LieInfo{
 	consensus.InventInfo,
 }
 
-// roundsClaimed is the number of rounds that the lie ClaimTerm adds.
-const roundsClaimed = 10
+// claimedExtraRounds is the number of rounds that the lie ClaimTerm adds.
+const claimedExtraRounds = 10
 
-// lie returns what a liar sends instead of a message; see consensus.Algorithm.
-func lie(how consensus.Lie, m consensus.Message) []consensus.Message {
+// applyLie implements Algorithm.ApplyLie. It returns what a lying node sends instead of m, or nil if the lie does not change m.
+func applyLie(kind consensus.Lie, m consensus.Message) []consensus.Message {
 	body, ok := decode(m.Kind, m.Data)
 	switch {
 	case !ok:
 		return nil
-	case how == consensus.TwoFaced && m.Kind == KindAccept && body.value.Client.IsClient():
-		m.Data = appendAccept(nil, body.slot, body.commit, forge(body.value))
-	case how == consensus.TwoFaced && m.Kind == KindLearn && body.count > 0:
-		m.Data = withForgedVotes(appendLearn(nil, body.commit), &m, body)
-	case m.Kind == KindNack && (how == consensus.VoteAll || how == consensus.VoteTwice && body.phase == phaseTwo):
-		m, _ = contrary(m)
-	case how == consensus.ClaimTerm && m.Kind == KindAccept:
-		for range roundsClaimed {
-			m.Term = max(m.Term, nextBallot(m.Term, Owner(m.Term), true))
+	case kind == consensus.TwoFaced && m.Kind == KindAccept && body.value.Client.IsClient():
+		m.Data = appendAccept(nil, body.slot, body.commit, forgeEntry(body.value))
+	case kind == consensus.TwoFaced && m.Kind == KindLearn && body.voteCount > 0:
+		m.Data = appendForgedVotes(appendLearn(nil, body.commit), &m, body)
+	case m.Kind == KindNack && (kind == consensus.VoteAll || kind == consensus.VoteTwice && body.phase == phaseTwo):
+		m, _ = oppositeReply(m)
+	case kind == consensus.ClaimTerm && m.Kind == KindAccept:
+		for range claimedExtraRounds {
+			m.Term = max(m.Term, nextBallot(m.Term, Owner(m.Term), uniqueBallot))
 		}
-	case how == consensus.Bluff && m.Kind == KindPromise && body.count > 0:
-		m.Data = withForgedVotes(appendPromise(nil, body.slot, body.commit), &m, body)
-	case how == consensus.Forget && m.Kind == KindPromise && body.count > 0:
+	case kind == consensus.Bluff && m.Kind == KindPromise && body.voteCount > 0:
+		m.Data = appendForgedVotes(appendPromise(nil, body.slot, body.commit), &m, body)
+	case kind == consensus.Forget && m.Kind == KindPromise && body.voteCount > 0:
 		m.Data, m.Flags = appendPromise(nil, body.slot, 0), m.Flags&^consensus.FlagPayload
 	default:
 		return nil
@@ -70,22 +70,22 @@ func lie(how consensus.Lie, m consensus.Message) []consensus.Message {
 	return []consensus.Message{m}
 }
 
-// forge returns an entry with another command. A no-op stays as it is.
-func forge(e consensus.Entry) consensus.Entry {
+// forgeEntry returns an entry with another command. A no-op stays as it is.
+func forgeEntry(e consensus.Entry) consensus.Entry {
 	if e.Client.IsClient() {
 		e.Command = consensus.Forge(e.Command)
 	}
 	return e
 }
 
-// withForgedVotes completes a body with the votes of a message, each with a forged command and at least the ballot of
-// the message.
-func withForgedVotes(b []byte, m *consensus.Message, body messageBody) []byte {
-	for range body.count {
+// appendForgedVotes appends the votes of body to b and writes their number. Each vote gets a forged command, and at
+// least the ballot of m.
+func appendForgedVotes(b []byte, m *consensus.Message, body messageBody) []byte {
+	for range body.voteCount {
 		v := body.nextVote()
-		v.entry = forge(v.entry)
+		v.entry = forgeEntry(v.entry)
 		v.entry.Term = max(v.entry.Term, m.Term)
 		b = appendVote(b, v)
 	}
-	return closeVotes(b, m.Kind, body.count)
+	return setVoteCount(b, m.Kind, body.voteCount)
 }

@@ -6,58 +6,57 @@ import (
 	"parley/consensus"
 )
 
-// slots holds, for each slot, the proposal that the node accepted last or the chosen value.
+// slotLog holds, for each slot, the proposal that the node accepted last or the chosen value.
 // Entry.Term is its ballot; 0 means an empty slot. The first slot is 1. Copies share chunks
 // until one of them writes, so a copy is cheap.
-type slots struct {
+type slotLog struct {
 	chunks    []*[chunkSize]consensus.Entry
-	exclusive []bool // for each chunk: no copy shares it
-	last      consensus.Index
+	ownsChunk []bool // ownsChunk[i] is true if no copy shares chunks[i]
+	lastSlot  consensus.Index
 }
 
 // chunkSize is the number of slots of a chunk. A write to a shared chunk copies this many.
 const chunkSize = 64
 
-// at returns the entry of slot i, empty after the last slot. Its command must not be
-// changed.
-func (s *slots) at(i consensus.Index) consensus.Entry {
-	if i == 0 || i > s.last || s.chunks[(i-1)/chunkSize] == nil {
+// entryAt returns the entry of slot i, or an empty entry if there is none. Its command must not be changed.
+func (s *slotLog) entryAt(i consensus.Index) consensus.Entry {
+	if i == 0 || i > s.lastSlot || s.chunks[(i-1)/chunkSize] == nil {
 		return consensus.Entry{}
 	}
 	return s.chunks[(i-1)/chunkSize][(i-1)%chunkSize]
 }
 
-// set stores e in slot i and keeps its command.
-func (s *slots) set(i consensus.Index, e consensus.Entry) {
-	c := int(i-1) / chunkSize
-	for len(s.chunks) <= c {
+// set stores e in slot i. It does not copy the command.
+func (s *slotLog) set(i consensus.Index, e consensus.Entry) {
+	chunk := int(i-1) / chunkSize
+	for len(s.chunks) <= chunk {
 		s.chunks = append(s.chunks, nil)
-		s.exclusive = append(s.exclusive, true)
+		s.ownsChunk = append(s.ownsChunk, true)
 	}
-	if s.chunks[c] == nil {
-		s.chunks[c], s.exclusive[c] = new([chunkSize]consensus.Entry), true
+	if s.chunks[chunk] == nil {
+		s.chunks[chunk], s.ownsChunk[chunk] = new([chunkSize]consensus.Entry), true
 	}
-	if !s.exclusive[c] {
-		copied := *s.chunks[c]
-		s.chunks[c], s.exclusive[c] = &copied, true
+	if !s.ownsChunk[chunk] {
+		copied := *s.chunks[chunk]
+		s.chunks[chunk], s.ownsChunk[chunk] = &copied, true
 	}
-	s.chunks[c][(i-1)%chunkSize] = e
-	s.last = max(s.last, i)
+	s.chunks[chunk][(i-1)%chunkSize] = e
+	s.lastSlot = max(s.lastSlot, i)
 }
 
 // share returns an independent copy.
-func (s *slots) share() slots {
-	clear(s.exclusive)
-	return slots{
+func (s *slotLog) share() slotLog {
+	clear(s.ownsChunk)
+	return slotLog{
 		chunks:    slices.Clone(s.chunks),
-		exclusive: slices.Clone(s.exclusive),
-		last:      s.last,
+		ownsChunk: slices.Clone(s.ownsChunk),
+		lastSlot:  s.lastSlot,
 	}
 }
 
 // entries returns all entries in one slice.
-func (s *slots) entries() []consensus.Entry {
-	all := make([]consensus.Entry, s.last)
+func (s *slotLog) entries() []consensus.Entry {
+	all := make([]consensus.Entry, s.lastSlot)
 	for i, chunk := range s.chunks {
 		if chunk != nil {
 			copy(all[i*chunkSize:], chunk[:])
@@ -66,7 +65,7 @@ func (s *slots) entries() []consensus.Entry {
 	return all
 }
 
-// sameValue reports whether two entries have the same client, number and command.
+// sameValue reports whether two entries have the same client, sequence number and command.
 func sameValue(a, b consensus.Entry) bool {
 	return a.Client == b.Client && a.Seq == b.Seq && string(a.Command) == string(b.Command)
 }
@@ -78,8 +77,8 @@ var noop = consensus.Entry{}
 // isNoop reports whether the entry's value is a no-op.
 func isNoop(e consensus.Entry) bool { return e.Client == consensus.None }
 
-// wellFormed reports whether a value is valid: a client's command or a no-op.
-func wellFormed(e consensus.Entry) bool {
+// isWellFormed reports whether a value is valid: a client's command or a no-op.
+func isWellFormed(e consensus.Entry) bool {
 	if isNoop(e) {
 		return e.Seq == 0 && len(e.Command) == 0
 	}
@@ -98,22 +97,22 @@ func withBallot(e consensus.Entry, b consensus.Term) consensus.Entry {
 	return e
 }
 
-// indexSet is a small ascending list of slots.
-type indexSet []consensus.Index
+// slotSet is a small ascending list of slots.
+type slotSet []consensus.Index
 
-func (s indexSet) has(i consensus.Index) bool {
+func (s slotSet) has(i consensus.Index) bool {
 	_, found := slices.BinarySearch(s, i)
 	return found
 }
 
-func (s *indexSet) add(i consensus.Index) {
-	if at, found := slices.BinarySearch(*s, i); !found {
-		*s = slices.Insert(*s, at, i)
+func (s *slotSet) add(i consensus.Index) {
+	if position, found := slices.BinarySearch(*s, i); !found {
+		*s = slices.Insert(*s, position, i)
 	}
 }
 
-// takeFirst removes the first element if it is i, and reports whether it did.
-func (s *indexSet) takeFirst(i consensus.Index) bool {
+// removeIfFirst removes the first element if it is i, and reports whether it did.
+func (s *slotSet) removeIfFirst(i consensus.Index) bool {
 	if len(*s) == 0 || (*s)[0] != i {
 		return false
 	}

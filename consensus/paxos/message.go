@@ -6,8 +6,7 @@ import (
 	"parley/consensus"
 )
 
-// The kinds of messages of both algorithms. The envelope of a message has its ballot as
-// Term.
+// The kinds of messages of both algorithms. The ballot of a message is in Message.Term.
 const (
 	KindPrepare   = consensus.KindEngine + iota // phase 1a: a proposer asks for promises
 	KindPromise                                 // phase 1b: an acceptor promises, and reports its accepted proposals
@@ -21,7 +20,7 @@ const (
 
 // The phases of a proposal. A nack contains phaseOne or phaseTwo.
 const (
-	phaseWaits uint8 = iota // the proposer waits for its back-off to end
+	phaseBackOff uint8 = iota // the proposer waits for its back-off to end
 	phaseOne
 	phaseTwo
 )
@@ -33,43 +32,41 @@ const (
 	// AheadMax is how far a slot may be beyond a node's commit index. The node ignores later slots. This limits the
 	// memory of an acceptor and the size of a promise.
 	AheadMax = 512
-	// learnMax and learnBytes limit the values, and the bytes of their commands, in one
+	// learnValuesMax and learnBytesMax limit the values, and the bytes of their commands, in one
 	// message with chosen values.
-	learnMax   = 64
-	learnBytes = 64 << 10
-	// knownBits is the number of slots that messageBody.known covers.
-	knownBits = 64
+	learnValuesMax = 64
+	learnBytesMax  = 64 << 10
+	// chosenMaskBits is the number of slots that messageBody.chosenMask covers.
+	chosenMaskBits = 64
 )
 
-// messageBody is the decoded body of a message of any kind. All numbers are little-endian:
+// messageBody is the decoded body of a message of any kind. Numbers are little-endian; sizes are in bytes:
 //
 //	prepare    slot (4): Synod: this slot; Multi-Paxos: all slots from this one on
 //	promise    slot (4) and commit (4), then votes
 //	accept     slot (4), commit (4), value
 //	accepted   slot (4), then the value if it goes to learners
-//	nack       slot (4), the rejected ballot (4), its phase (1); the promise is Term
+//	nack       slot (4), the rejected ballot (4), its phase (1); the promised ballot is Message.Term
 //	learn      commit (4), votes
-//	ask        slot (4), top (4), known (8)
+//	ask        slot (4), highestSlot (4), chosenMask (8)
 //	heartbeat  commit (4)
-//
-// A value is client (1), number (4), length of the command (2), command. Votes are
-// their count (2), then for each slot (4), ballot (4), chosen (1), value, in ascending
-// order of slots.
+//	value      client (1), sequence number (4), length of the command (2), command
+//	votes      count (2), then each vote, ascending by slot: slot (4), ballot (4), chosen (1), value
 type messageBody struct {
 	slot consensus.Index
 	// commit is the sender's commit index: it knows that all slots up to this one are
 	// chosen.
 	commit consensus.Index
-	// top is the highest slot that the sender has seen.
-	top consensus.Index
-	// known has bit i set if the sender knows that slot+i is chosen.
-	known    uint64
-	refused  consensus.Term // the rejected ballot, and its phase
-	phase    byte
-	value    consensus.Entry // Term is not set
-	hasValue bool
-	count    int    // the number of votes
-	votes    []byte // their encoding
+	// highestSlot is the highest slot that the sender has seen.
+	highestSlot consensus.Index
+	// chosenMask has bit i set if the sender knows that slot+i is chosen.
+	chosenMask    uint64
+	refusedBallot consensus.Term
+	phase         byte            // the phase in which refusedBallot was rejected
+	value         consensus.Entry // Term is not set
+	hasValue      bool
+	voteCount     int
+	encodedVotes  []byte // see nextVote
 }
 
 // vote is a proposal that an acceptor has accepted in a slot, or the value that is chosen
@@ -97,7 +94,7 @@ func appendEntryValue(b []byte, e consensus.Entry) []byte {
 func appendVote(b []byte, v vote) []byte {
 	b = appendIndex(b, v.slot)
 	b = binary.LittleEndian.AppendUint32(b, uint32(v.entry.Term))
-	b = append(b, flag(v.chosen))
+	b = append(b, boolToByte(v.chosen))
 	return appendEntryValue(b, v.entry)
 }
 
@@ -109,16 +106,15 @@ func payloadFlag(e consensus.Entry) consensus.MessageFlags {
 	return consensus.FlagPayload
 }
 
-// flag returns 1 for true and 0 for false.
-func flag(yes bool) byte {
+func boolToByte(yes bool) byte {
 	if yes {
 		return 1
 	}
 	return 0
 }
 
-// Functions that encode a body. If it has votes, append them afterwards and call
-// closeVotes, which writes their number.
+// The following functions encode bodies. appendPromise and appendLearn write a vote count of 0: append the votes
+// afterwards, and call setVoteCount.
 
 func appendPrepare(b []byte, slot consensus.Index) []byte { return appendIndex(b, slot) }
 
@@ -132,16 +128,16 @@ func appendLearn(b []byte, commit consensus.Index) []byte {
 
 // appendDecision encodes a complete learn message with the chosen value of one slot.
 func appendDecision(b []byte, commit, slot consensus.Index, e consensus.Entry) []byte {
-	return closeVotes(appendVote(appendLearn(b, commit), vote{slot: slot, entry: e, chosen: true}), KindLearn, 1)
+	return setVoteCount(appendVote(appendLearn(b, commit), vote{slot: slot, entry: e, chosen: true}), KindLearn, 1)
 }
 
-// closeVotes writes the number of votes into the body b.
-func closeVotes(b []byte, kind consensus.MessageKind, count int) []byte {
-	at := 4 // after commit
+// setVoteCount writes the number of votes into the body b.
+func setVoteCount(b []byte, kind consensus.MessageKind, count int) []byte {
+	offset := 4 // after commit
 	if kind == KindPromise {
-		at = 8 // after slot and commit
+		offset = 8 // after slot and commit
 	}
-	binary.LittleEndian.PutUint16(b[at:], uint16(count))
+	binary.LittleEndian.PutUint16(b[offset:], uint16(count))
 	return b
 }
 
@@ -160,86 +156,86 @@ func appendNack(b []byte, slot consensus.Index, refused consensus.Term, phase by
 	return append(b, phase)
 }
 
-func appendAsk(b []byte, slot, top consensus.Index, known uint64) []byte {
-	return binary.LittleEndian.AppendUint64(appendIndex(appendIndex(b, slot), top), known)
+func appendAsk(b []byte, slot, highestSlot consensus.Index, chosenMask uint64) []byte {
+	return binary.LittleEndian.AppendUint64(appendIndex(appendIndex(b, slot), highestSlot), chosenMask)
 }
 
 func appendHeartbeat(b []byte, commit consensus.Index) []byte { return appendIndex(b, commit) }
 
-// reader decodes numbers from the front of b. It sets invalid if there are too few bytes, or if a value is out of range.
+// reader decodes numbers from the front of rest. It sets invalid if there are too few bytes, or if a value is out of range.
 type reader struct {
-	b       []byte
+	rest    []byte
 	invalid bool
 }
 
-func (r *reader) bytes(n int) []byte {
-	if len(r.b) < n {
+func (r *reader) readBytes(n int) []byte {
+	if len(r.rest) < n {
 		r.invalid = true
-		r.b = nil
+		r.rest = nil
 		return zeros[:n]
 	}
-	p := r.b[:n:n]
-	r.b = r.b[n:]
+	p := r.rest[:n:n]
+	r.rest = r.rest[n:]
 	return p
 }
 
 // zeros is what a reader returns after the end of its input.
 var zeros [consensus.CommandMax]byte
 
-func (r *reader) index() consensus.Index {
-	i := consensus.Index(binary.LittleEndian.Uint32(r.bytes(4)))
+func (r *reader) readIndex() consensus.Index {
+	i := consensus.Index(binary.LittleEndian.Uint32(r.readBytes(4)))
 	if i > SlotMax {
 		r.invalid = true
 	}
 	return i
 }
 
-// slot reads an index that must not be 0.
-func (r *reader) slot() consensus.Index {
-	i := r.index()
+// readSlot reads an index that must not be 0.
+func (r *reader) readSlot() consensus.Index {
+	i := r.readIndex()
 	if i == 0 {
 		r.invalid = true
 	}
 	return i
 }
 
-func (r *reader) ballot() consensus.Term {
-	b := consensus.Term(binary.LittleEndian.Uint32(r.bytes(4)))
+func (r *reader) readBallot() consensus.Term {
+	b := consensus.Term(binary.LittleEndian.Uint32(r.readBytes(4)))
 	if Round(b) == 0 || b >= BallotMax {
 		r.invalid = true
 	}
 	return b
 }
 
-// bit reads a byte that must be 0 or 1.
-func (r *reader) bit() bool {
-	v := r.bytes(1)[0]
+// readBool reads a byte that must be 0 or 1.
+func (r *reader) readBool() bool {
+	v := r.readBytes(1)[0]
 	if v > 1 {
 		r.invalid = true
 	}
 	return v == 1
 }
 
-// value reads an entry without its ballot. The command points into the message.
-func (r *reader) value() consensus.Entry {
-	head := r.bytes(valueHeadSize)
-	n := int(binary.LittleEndian.Uint16(head[5:]))
-	if n > consensus.CommandMax {
+// readValue reads an entry without its ballot. The command points into the message.
+func (r *reader) readValue() consensus.Entry {
+	head := r.readBytes(valueHeadSize)
+	commandSize := int(binary.LittleEndian.Uint16(head[5:]))
+	if commandSize > consensus.CommandMax {
 		r.invalid = true
 		return consensus.Entry{}
 	}
-	e := consensus.Entry{Client: consensus.NodeID(head[0]), Seq: binary.LittleEndian.Uint32(head[1:]), Command: r.bytes(n)}
-	if !wellFormed(e) {
+	e := consensus.Entry{Client: consensus.NodeID(head[0]), Seq: binary.LittleEndian.Uint32(head[1:]), Command: r.readBytes(commandSize)}
+	if !isWellFormed(e) {
 		r.invalid = true
 	}
 	return e
 }
 
-func (r *reader) vote() (v vote) {
-	v.slot = r.slot()
-	ballot := r.ballot()
-	v.chosen = r.bit()
-	v.entry = r.value()
+func (r *reader) readVote() (v vote) {
+	v.slot = r.readSlot()
+	ballot := r.readBallot()
+	v.chosen = r.readBool()
+	v.entry = r.readValue()
 	v.entry.Term = ballot
 	return v
 }
@@ -247,58 +243,58 @@ func (r *reader) vote() (v vote) {
 // decode decodes the body of a message and checks all of it, so that nextVote cannot fail
 // later. It allocates nothing.
 func decode(kind consensus.MessageKind, data []byte) (body messageBody, ok bool) {
-	r := reader{b: data}
+	r := reader{rest: data}
 	switch kind {
 	case KindPrepare:
-		body.slot = r.slot()
+		body.slot = r.readSlot()
 	case KindPromise:
-		body.slot, body.commit = r.slot(), r.index()
+		body.slot, body.commit = r.readSlot(), r.readIndex()
 		body.readVotes(&r)
 	case KindAccept:
-		body.slot, body.commit = r.slot(), r.index()
-		body.value, body.hasValue = r.value(), true
+		body.slot, body.commit = r.readSlot(), r.readIndex()
+		body.value, body.hasValue = r.readValue(), true
 	case KindAccepted:
-		body.slot = r.slot()
-		if len(r.b) > 0 {
-			body.value, body.hasValue = r.value(), true
+		body.slot = r.readSlot()
+		if len(r.rest) > 0 {
+			body.value, body.hasValue = r.readValue(), true
 		}
 	case KindNack:
-		body.slot, body.refused = r.slot(), r.ballot()
-		body.phase = r.bytes(1)[0]
+		body.slot, body.refusedBallot = r.readSlot(), r.readBallot()
+		body.phase = r.readBytes(1)[0]
 		r.invalid = r.invalid || body.phase != phaseOne && body.phase != phaseTwo
 	case KindLearn:
-		body.commit = r.index()
+		body.commit = r.readIndex()
 		body.readVotes(&r)
 	case KindAsk:
-		body.slot, body.top = r.slot(), r.index()
-		body.known = binary.LittleEndian.Uint64(r.bytes(8))
+		body.slot, body.highestSlot = r.readSlot(), r.readIndex()
+		body.chosenMask = binary.LittleEndian.Uint64(r.readBytes(8))
 	case KindHeartbeat:
-		body.commit = r.index()
+		body.commit = r.readIndex()
 	default:
 		return body, false
 	}
-	return body, !r.invalid && len(r.b) == 0
+	return body, !r.invalid && len(r.rest) == 0
 }
 
 // readVotes checks the votes of a body, and keeps their encoding for nextVote.
-func (q *messageBody) readVotes(r *reader) {
-	q.count = int(binary.LittleEndian.Uint16(r.bytes(2)))
-	q.votes = r.b
-	before := consensus.Index(0)
-	for range q.count {
-		v := r.vote()
-		if r.invalid || v.slot <= before {
+func (body *messageBody) readVotes(r *reader) {
+	body.voteCount = int(binary.LittleEndian.Uint16(r.readBytes(2)))
+	body.encodedVotes = r.rest
+	previousSlot := consensus.Index(0)
+	for range body.voteCount {
+		v := r.readVote()
+		if r.invalid || v.slot <= previousSlot {
 			r.invalid = true
 			return
 		}
-		before = v.slot
+		previousSlot = v.slot
 	}
 }
 
-// nextVote returns the next vote. Call it at most count times.
-func (q *messageBody) nextVote() vote {
-	r := reader{b: q.votes}
-	v := r.vote()
-	q.votes = r.b
+// nextVote returns the next vote. Call it at most voteCount times.
+func (body *messageBody) nextVote() vote {
+	r := reader{rest: body.encodedVotes}
+	v := r.readVote()
+	body.encodedVotes = r.rest
 	return v
 }

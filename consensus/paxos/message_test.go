@@ -14,7 +14,7 @@ func someMessages() []consensus.Message {
 		for _, v := range votes {
 			head = appendVote(head, v)
 		}
-		return consensus.Message{Kind: kind, Term: b(2, 1), Data: closeVotes(head, kind, len(votes))}
+		return consensus.Message{Kind: kind, Term: b(2, 1), Data: setVoteCount(head, kind, len(votes))}
 	}
 	one := vote{slot: 3, entry: withBallot(x, b(1, 2)), chosen: true}
 	two := vote{slot: 9, entry: withBallot(noop, b(2, 100))}
@@ -45,10 +45,10 @@ func (q messageBody) encode(kind consensus.MessageKind) []byte {
 			head = appendPromise(nil, q.slot, q.commit)
 		}
 		rest := q
-		for range q.count {
+		for range q.voteCount {
 			head = appendVote(head, rest.nextVote())
 		}
-		return closeVotes(head, kind, q.count)
+		return setVoteCount(head, kind, q.voteCount)
 	case KindAccept:
 		return appendAccept(nil, q.slot, q.commit, q.value)
 	case KindAccepted:
@@ -57,9 +57,9 @@ func (q messageBody) encode(kind consensus.MessageKind) []byte {
 		}
 		return appendAccepted(nil, q.slot)
 	case KindNack:
-		return appendNack(nil, q.slot, q.refused, q.phase)
+		return appendNack(nil, q.slot, q.refusedBallot, q.phase)
 	case KindAsk:
-		return appendAsk(nil, q.slot, q.top, q.known)
+		return appendAsk(nil, q.slot, q.highestSlot, q.chosenMask)
 	}
 	return appendHeartbeat(nil, q.commit)
 }
@@ -84,11 +84,11 @@ func TestMessagesEncodeAndDecode(t *testing.T) {
 func TestMalformedMessagesAreRefused(t *testing.T) {
 	long := entry(0, 1, 1, strings.Repeat("v", consensus.CommandMax+1))
 	v := vote{slot: 4, entry: withBallot(x, b(1, 1))}
-	unsorted := closeVotes(appendVote(appendVote(appendPromise(nil, 1, 0), v), v), KindPromise, 2)
-	tooMany := closeVotes(appendVote(appendPromise(nil, 1, 0), v), KindPromise, 2)
+	unsorted := setVoteCount(appendVote(appendVote(appendPromise(nil, 1, 0), v), v), KindPromise, 2)
+	tooMany := setVoteCount(appendVote(appendPromise(nil, 1, 0), v), KindPromise, 2)
 	badVote := v
 	badVote.entry.Term = 3
-	flagged := closeVotes(appendVote(appendLearn(nil, 1), v), KindLearn, 1)
+	flagged := setVoteCount(appendVote(appendLearn(nil, 1), v), KindLearn, 1)
 	flagged[4+2+8] = 2
 	for name, c := range map[string]struct {
 		kind consensus.MessageKind
@@ -103,7 +103,7 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 		"a no-op with a command":   {KindAccept, appendAccept(nil, 1, 0, consensus.Entry{Command: []byte("x")})},
 		"votes out of order":       {KindPromise, unsorted},
 		"fewer votes than counted": {KindPromise, tooMany},
-		"a vote without ballot":    {KindPromise, closeVotes(appendVote(appendPromise(nil, 1, 0), badVote), KindPromise, 1)},
+		"a vote without ballot":    {KindPromise, setVoteCount(appendVote(appendPromise(nil, 1, 0), badVote), KindPromise, 1)},
 		"a flag that is no flag":   {KindLearn, flagged},
 		"a refused ballot 0":       {KindNack, appendNack(nil, 1, 0, 1)},
 		"a ballot beyond all":      {KindNack, appendNack(nil, 1, BallotMax, 1)},

@@ -11,37 +11,37 @@ import (
 // replica in the second paper). It can become the leader, the distinguished proposer, whose
 // phase 1 covers all slots.
 type multi struct {
-	replica // term is the acceptor's promise for all slots
+	replica // replica.term is the acceptor's promise for all slots
 	opt     multiOptions
 
-	highestSeen  consensus.Term   // highest ballot that the node has seen
-	leaderBallot consensus.Term   // highest ballot of a leader that has sent a message
-	leader       consensus.NodeID // the leader that the node follows, or None
-	asking       bool             // the node has asked for decisions and waits for the reply
+	highestSeen     consensus.Term   // highest ballot that the node has seen
+	leaderBallot    consensus.Term   // highest ballot of a leader that has sent a message
+	leader          consensus.NodeID // the leader that the node follows, or None
+	awaitsDecisions bool             // an ask message has no reply yet
 
 	// State of a proposer in phase 1 and of a leader, for its own ballot.
-	ballot       consensus.Term
-	promises     consensus.NodeSet // the acceptors that have promised the ballot
-	preparedFrom consensus.Index   // the promises cover all slots from here on
-	chosenBefore consensus.Index   // all slots up to here were chosen earlier, as the promises report
-	recovered    []recoveredVote   // the accepted proposals that the promises reported, ascending by slot
+	ballot          consensus.Term
+	promisedBy      consensus.NodeSet // the acceptors that have promised the ballot
+	preparedFrom    consensus.Index   // the promises cover all slots from here on
+	inheritedCommit consensus.Index   // the highest commit index of this node and of the promises in phase 1
+	recoveredVotes  []recoveredVote   // the accepted proposals that the promises reported, ascending by slot
 
 	// State of a leader.
-	nextSlot consensus.Index   // where the next value is proposed
-	open     []inflight        // proposed but not yet chosen, ascending by slot
-	match    []consensus.Index // for each of peers, the highest slot that it has accepted from this leader
-	stalled  int               // the number of heartbeats for which catchUp has made no progress
+	nextSlot          consensus.Index   // where the next value is proposed
+	openSlots         []openSlot        // proposed but not yet chosen, ascending by slot
+	matchSlots        []consensus.Index // for each of peers, the highest slot that it has accepted from this leader
+	stalledHeartbeats int               // the number of heartbeats for which catchUp has made no progress
 
-	// gapMax is the largest number of empty slots in a row on a valid disk. It is SlotMax, because a new leader that is
+	// diskGapMax is the largest number of empty slots in a row on a valid disk. It is SlotMax, because a new leader that is
 	// far behind leaves such a gap. MultiPaxosEpoch1 has a lower limit.
-	gapMax int
+	diskGapMax int
 }
 
 // CachedBytes implements consensus.Caching. A proposer also holds the commands that only other nodes have stored.
 func (m *multi) CachedBytes() int {
 	size := m.replica.CachedBytes()
-	for i := range m.recovered {
-		size += len(m.recovered[i].entry.Command)
+	for i := range m.recoveredVotes {
+		size += len(m.recoveredVotes[i].entry.Command)
 	}
 	return size
 }
@@ -53,11 +53,11 @@ type recoveredVote struct {
 	acceptedBy consensus.NodeSet // the acceptors of this value, with any ballot
 }
 
-// inflight is a slot in phase 2 (a commander, in Paxos Made Moderately Complex).
-type inflight struct {
-	slot    consensus.Index
-	acks    consensus.NodeSet // the acceptors of the leader's ballot
-	overdue bool              // a heartbeat has passed since the accept request was sent, so the next one repeats the request
+// openSlot is a slot in phase 2 (a commander, in Paxos Made Moderately Complex).
+type openSlot struct {
+	slot       consensus.Index
+	acceptedBy consensus.NodeSet // the acceptors of the leader's ballot
+	overdue    bool              // a heartbeat has passed since the accept request was sent, so the next one repeats the request
 }
 
 // The roles of a Multi-Paxos node, as positions in Protocol.Roles.
@@ -76,12 +76,12 @@ const (
 
 // newMulti returns a node of Multi-Paxos that waits for InputStart.
 func newMulti(c consensus.Config) consensus.Engine {
-	m := &multi{replica: newReplica(&c), opt: readMultiOptions(c.Settings.Options, c.Nodes), gapMax: int(SlotMax)}
-	m.lessor = consensus.Lessor{Timer: DeadlineTimer, Rule: ruleMultiTime}
+	m := &multi{replica: newReplica(&c), opt: readMultiOptions(c.Settings.Options, c.Nodes), diskGapMax: int(SlotMax)}
+	m.lessor = consensus.Lessor{Timer: DeadlineTimer, Rule: ruleMultiDeadline}
 	return m
 }
 
-// Step takes one input and adds what follows from it to out.
+// Step handles one input and adds its effects to out.
 func (m *multi) Step(in *consensus.Input, out *consensus.Effects) {
 	switch in.Kind {
 	case consensus.InputStart:
@@ -95,32 +95,33 @@ func (m *multi) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputConfigure:
 		m.configure(&in.Settings, out)
 	}
-	m.persistFirst(out)
-	m.lessor.Update(m.machine, m.role == Leader, m.ballot, in.Now, 0, out)
+	m.persistBeforeReply(out)
+	const deadlineDelay = 0 // only the leader proposes expiries, so it need not wait for other nodes
+	m.lessor.Update(m.machine, m.role == Leader, m.ballot, in.Now, deadlineDelay, out)
 }
 
 // start starts the node with the state on its disk. It does not lead.
 func (m *multi) start(disk []byte, out *consensus.Effects) {
-	d, validBytes, err := readDisk(disk, m.gapMax)
+	d, validBytes, err := readDisk(disk, m.diskGapMax)
 	m.term = d.Promised
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: m.role})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: m.term})
 	out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: m.leader})
 	m.restore(&d, out)
 	m.highestSeen = m.term
-	for i := m.firstUnchosen(); i <= m.log.last; i++ {
-		m.highestSeen = max(m.highestSeen, m.log.at(i).Term)
+	for i := m.firstUnchosen(); i <= m.log.lastSlot; i++ {
+		m.highestSeen = max(m.highestSeen, m.log.entryAt(i).Term)
 	}
 	m.setQuorums(m.opt.quorums, out)
-	m.noteRestart(&d, len(disk), validBytes, err, out)
-	m.waitForLeader(out)
+	m.finishRestart(&d, len(disk), validBytes, err, out)
+	m.resetElectionTimer(out)
 }
 
 // receive passes a message to its handler. It ignores invalid messages.
 func (m *multi) receive(msg *consensus.Message, out *consensus.Effects) {
-	body, ok := m.validate(msg)
-	if !ok || msg.Kind == KindAccepted && !isBallot(msg.Term, m.id) {
-		m.fire(out, ruleMalformed, 0, msg.From)
+	body, ok := m.decodeAndValidate(msg)
+	if !ok || msg.Kind == KindAccepted && !isBallotOf(msg.Term, m.id) {
+		m.fire(out, ruleMalformed, onlyOutcome, msg.From)
 		return
 	}
 	switch msg.Kind {
@@ -139,8 +140,8 @@ func (m *multi) receive(msg *consensus.Message, out *consensus.Effects) {
 	case KindLearn:
 		m.handleLearn(msg, &body, out)
 	case KindAsk:
-		if n := m.sendChosen(msg.From, &body, out); n > 0 {
-			m.fire(out, ruleAsk, askAnswered, msg.From, uint32(body.slot), uint32(n))
+		if sentValues := m.sendChosen(msg.From, &body, out); sentValues > 0 {
+			m.fire(out, ruleAsk, askAnswered, msg.From, uint32(body.slot), uint32(sentValues))
 		}
 	}
 }
@@ -149,14 +150,14 @@ func (m *multi) receive(msg *consensus.Message, out *consensus.Effects) {
 func (m *multi) handleTimer(t consensus.TimerID, now consensus.Time, out *consensus.Effects) {
 	switch {
 	case t == ElectionTimer && m.role == Acceptor:
-		outcome := detectorSilent
+		outcome := detectorLeaderSilent
 		if m.leader == consensus.None {
-			outcome = detectorNobody
+			outcome = detectorNoLeader
 		}
-		m.fire(out, ruleDetector, outcome, m.leader)
+		m.fire(out, ruleFailureDetector, outcome, m.leader)
 		m.startPhase1(out)
 	case t == ElectionTimer && m.role == Proposer:
-		m.prepareAgain(out)
+		m.resendPrepare(out)
 	case t == HeartbeatTimer && m.role == Leader:
 		m.handleHeartbeatTimer(out)
 	case t == DeadlineTimer && m.role == Leader:
@@ -165,19 +166,20 @@ func (m *multi) handleTimer(t consensus.TimerID, now consensus.Time, out *consen
 	}
 }
 
-// configure applies new settings. A timer restarts if its time changed. The sizes of the
+// configure applies new settings. A timer restarts if its duration changed. The sizes of the
 // quorums never change, unless the rule that quorums overlap is off.
 func (m *multi) configure(settings *consensus.Settings, out *consensus.Effects) {
 	old := m.opt
-	m.off, m.opt = settings.Off, readMultiOptions(settings.Options, m.nodes)
+	m.disabledRules, m.opt = settings.Off, readMultiOptions(settings.Options, m.nodes)
 	m.setQuorums(m.opt.quorums, out)
+	timeoutChanged := m.opt.electionTimeoutMin != old.electionTimeoutMin || m.opt.electionTimeoutMax != old.electionTimeoutMax
 	switch {
-	case m.role == Leader && m.opt.heartbeat != old.heartbeat:
-		out.Set(HeartbeatTimer, m.opt.heartbeat)
-	case m.role != Leader && (m.opt.electionMin != old.electionMin || m.opt.electionMax != old.electionMax):
-		m.waitForLeader(out)
+	case m.role == Leader && m.opt.heartbeatInterval != old.heartbeatInterval:
+		out.SetTimer(HeartbeatTimer, m.opt.heartbeatInterval)
+	case m.role != Leader && timeoutChanged:
+		m.resetElectionTimer(out)
 	}
-	m.settle(out)
+	m.executeChosen(out)
 	m.fillWindow(out)
 }
 
@@ -185,17 +187,17 @@ func (m *multi) configure(settings *consensus.Settings, out *consensus.Effects) 
 func (m *multi) Clone() consensus.Engine {
 	c := *m
 	c.replica = m.replica.clone()
-	c.recovered = slices.Clone(m.recovered)
-	c.open = slices.Clone(m.open)
-	c.match = slices.Clone(m.match)
+	c.recoveredVotes = slices.Clone(m.recoveredVotes)
+	c.openSlots = slices.Clone(m.openSlots)
+	c.matchSlots = slices.Clone(m.matchSlots)
 	return &c
 }
 
-// setTerm makes a ballot the acceptor's promise.
-func (m *multi) setTerm(b consensus.Term, out *consensus.Effects) {
+// setPromisedBallot changes the acceptor's promise, and writes it to the disk.
+func (m *multi) setPromisedBallot(b consensus.Term, out *consensus.Effects) {
 	m.term = b
 	m.highestSeen = max(m.highestSeen, b)
-	out.Write = appendPair(out.Write, recordPromise, 0, b)
+	out.Write = appendBallotRecord(out.Write, recordPromise, 0, b)
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: b})
 }
 
@@ -206,16 +208,16 @@ func (m *multi) setLeader(id consensus.NodeID, out *consensus.Effects) {
 	}
 }
 
-func (m *multi) setPromises(set consensus.NodeSet, out *consensus.Effects) {
-	if m.promises != set {
-		m.promises = set
-		out.Tally(set)
+func (m *multi) setPromisedBy(set consensus.NodeSet, out *consensus.Effects) {
+	if m.promisedBy != set {
+		m.promisedBy = set
+		out.NoteTally(set)
 	}
 }
 
-// waitForLeader restarts the election timer with a random timeout, so that two nodes rarely
+// resetElectionTimer restarts the election timer with a random timeout, so that two nodes rarely
 // time out together.
-func (m *multi) waitForLeader(out *consensus.Effects) {
-	spread := m.rand.Below(int64(m.opt.electionMax-m.opt.electionMin) + 1)
-	out.Set(ElectionTimer, m.opt.electionMin+consensus.Duration(spread))
+func (m *multi) resetElectionTimer(out *consensus.Effects) {
+	spread := m.rand.Below(int64(m.opt.electionTimeoutMax-m.opt.electionTimeoutMin) + 1)
+	out.SetTimer(ElectionTimer, m.opt.electionTimeoutMin+consensus.Duration(spread))
 }

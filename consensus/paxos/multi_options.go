@@ -16,7 +16,7 @@ const (
 	optMultiCount
 )
 
-// millisecond is that duration as the value of an option.
+// millisecond is consensus.Millisecond with the type of option values.
 const millisecond = int64(consensus.Millisecond)
 
 var multiOptionTable = [optMultiCount]consensus.OptionInfo{
@@ -61,23 +61,23 @@ var multiOptionTable = [optMultiCount]consensus.OptionInfo{
 
 // multiOptions are the values of the options table, by name.
 type multiOptions struct {
-	electionMin, electionMax, heartbeat consensus.Duration
-	quorums                             quorums
-	window, pendingMax                  int
-	announce                            bool
+	electionTimeoutMin, electionTimeoutMax, heartbeatInterval consensus.Duration
+	quorums                                                   quorums
+	windowSlots, pendingMax                                   int
+	announceAtOnce                                            bool
 }
 
-func readMultiOptions(given []int64, nodes consensus.NodeSet) multiOptions {
-	value := func(i int) int64 { return consensus.OptionValue(multiOptionTable[:], given, i) }
+func readMultiOptions(values []int64, nodes consensus.NodeSet) multiOptions {
+	value := func(i int) int64 { return consensus.OptionValue(multiOptionTable[:], values, i) }
 	o := multiOptions{
-		electionMin: consensus.Duration(value(optElectionMin)),
-		electionMax: consensus.Duration(value(optElectionMax)),
-		heartbeat:   consensus.Duration(value(optHeartbeat)),
-		quorums:     quorumsOfSizes(nodes, int(value(optPhase1)), int(value(optPhase2))),
-		window:      int(value(optWindow)),
-		pendingMax:  int(value(optPendingMax)),
-		announce:    value(optAnnounce) == 1,
+		electionTimeoutMin: consensus.Duration(value(optElectionMin)),
+		electionTimeoutMax: consensus.Duration(value(optElectionMax)),
+		heartbeatInterval:  consensus.Duration(value(optHeartbeat)),
+		quorums:            quorumsOfSizes(nodes, int(value(optPhase1)), int(value(optPhase2))),
+		windowSlots:        int(value(optWindow)),
+		pendingMax:         int(value(optPendingMax)),
+		announceAtOnce:     value(optAnnounce) == 1,
 	}
-	o.electionMax = max(o.electionMax, o.electionMin)
+	o.electionTimeoutMax = max(o.electionTimeoutMax, o.electionTimeoutMin)
 	return o
 }

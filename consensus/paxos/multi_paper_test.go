@@ -193,11 +193,11 @@ func TestComplex2_2_PromiseTellsAllAcceptedFromASlotOn(t *testing.T) {
 	h.answer(multiAcceptMsg(2, 4, b(1, 2), 3, 0, z))
 	q := h.wantAnswer(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
 	first, second := q.nextVote(), q.nextVote()
-	if q.count != 2 || first.slot != 1 || first.entry.Term != b(1, 1) || second.slot != 3 || string(second.entry.Command) != "z" || second.entry.Term != b(1, 2) {
-		t.Errorf("told of %d: %+v and %+v", q.count, first, second)
+	if q.voteCount != 2 || first.slot != 1 || first.entry.Term != b(1, 1) || second.slot != 3 || string(second.entry.Command) != "z" || second.entry.Term != b(1, 2) {
+		t.Errorf("told of %d: %+v and %+v", q.voteCount, first, second)
 	}
-	if q = h.wantAnswer(prepareMsg(3, 4, b(2, 3), 2), KindPromise, b(2, 3)); q.count != 1 {
-		t.Errorf("told of %d from slot 2 on", q.count)
+	if q = h.wantAnswer(prepareMsg(3, 4, b(2, 3), 2), KindPromise, b(2, 3)); q.voteCount != 1 {
+		t.Errorf("told of %d from slot 2 on", q.voteCount)
 	}
 }
 
@@ -282,7 +282,7 @@ func TestComplex3_SilenceStartsPhase1AndWordsPutItOff(t *testing.T) {
 	}
 	h.crash(1)
 	h.expire(2, ElectionTimer)
-	h.wantFired(2, ruleDetector, detectorSilent)
+	h.wantFired(2, ruleFailureDetector, detectorLeaderSilent)
 	h.run()
 	if h.state(2).Role != Leader || h.state(3).Leader != 2 {
 		t.Error("nobody followed the leader that was lost")
@@ -325,8 +325,8 @@ func TestComplex4_2_PromiseOfADecidedSlotNeedsNoVote(t *testing.T) {
 	h.deliver(3, 2, KindPrepare)
 	m, _ := h.find(2, 3, KindPromise)
 	q, _ := decode(m.Kind, m.Data)
-	if q.commit != 200 || q.count != learnMax {
-		t.Fatalf("told that all are chosen up to %d, and %d values", q.commit, q.count)
+	if q.commit != 200 || q.voteCount != learnValuesMax {
+		t.Fatalf("told that all are chosen up to %d, and %d values", q.commit, q.voteCount)
 	}
 	h.crash(1)
 	h.put(m)
@@ -357,7 +357,7 @@ func TestComplex4_2_LeaderThatCannotCatchUpRunsPhase1Again(t *testing.T) {
 	h.leadWith(5, 2, 4)
 	h.crash(2)
 	h.drop(nil)
-	for i := 0; h.state(5).Role == Leader && i < 2*stalledMax; i++ {
+	for i := 0; h.state(5).Role == Leader && i < 2*stalledHeartbeatsMax; i++ {
 		h.expire(5, HeartbeatTimer)
 		h.drop(func(m consensus.Message) bool { return m.Kind != KindPrepare })
 	}
@@ -374,8 +374,8 @@ func TestComplex4_3_StateIsWrittenBeforeAnAnswer(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 4).wants()
 	for _, m := range []consensus.Message{prepareMsg(1, 4, b(1, 1), 1), multiAcceptMsg(2, 4, b(1, 2), 1, 0, x)} {
 		out := h.step(4, consensus.Input{Kind: consensus.InputMessage, Message: m})
-		if len(out.Messages) == 0 || len(out.Write) == 0 || out.Loose {
-			t.Errorf("kind %d: wrote %d bytes, loose %v", m.Kind, len(out.Write), out.Loose)
+		if len(out.Messages) == 0 || len(out.Write) == 0 || out.AsyncWrite {
+			t.Errorf("kind %d: wrote %d bytes, loose %v", m.Kind, len(out.Write), out.AsyncWrite)
 		}
 	}
 	out := h.step(4, consensus.Input{Kind: consensus.InputMessage, Message: heartbeatMsg(2, 4, b(1, 2), 1)})
@@ -423,7 +423,7 @@ func TestFollowerAsksForWhatItMissed(t *testing.T) {
 	h.request(1, 1, 2, "b")
 	h.run()
 	h.wantChosen(1, "a", 3) // asked when slot 2 came along with the news of slot 1
-	h.wantFired(3, ruleAsk, askAsked)
+	h.wantFired(3, ruleAsk, askSent)
 	h.expire(1, HeartbeatTimer)
 	h.run()
 	h.wantChosen(2, "b", 1, 2, 3)
@@ -442,7 +442,7 @@ func TestFollowerAsksAgainAfterALoss(t *testing.T) {
 		for heartbeats := 1; heartbeats <= 3; heartbeats++ {
 			h.expire(1, HeartbeatTimer)
 			h.deliver(1, 3, KindHeartbeat)
-			if asked := h.count(3, ruleAsk, askAsked); asked != heartbeats {
+			if asked := h.count(3, ruleAsk, askSent); asked != heartbeats {
 				t.Fatalf("each %s is lost, and N3 has asked %d times after %d heartbeats", lost, asked, heartbeats)
 			}
 			deliver(h)
@@ -457,7 +457,7 @@ func TestFollowerAsksAgainAfterALoss(t *testing.T) {
 func TestFollowerFarBehindCatchesUpInManyMessages(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 3)
 	h.lead(1)
-	const n = AheadMax + learnMax + 1
+	const n = AheadMax + learnValuesMax + 1
 	for i := uint32(1); i <= n; i++ {
 		h.request(1, 1, i, "c"+strconv.Itoa(int(i)))
 		h.runAmong(1, 2)
@@ -466,7 +466,7 @@ func TestFollowerFarBehindCatchesUpInManyMessages(t *testing.T) {
 	h.expire(1, HeartbeatTimer)
 	h.run()
 	h.wantChosen(n, "c"+strconv.Itoa(n), 3)
-	if asks := (n + learnMax - 1) / learnMax; h.sent[KindAsk] > asks+1 || h.sent[KindLearn] > asks+1 {
+	if asks := (n + learnValuesMax - 1) / learnValuesMax; h.sent[KindAsk] > asks+1 || h.sent[KindLearn] > asks+1 {
 		t.Errorf("took %v", h.sent)
 	}
 	if got := machineOf(h.engines[3]).commands; len(got) != n {
@@ -511,7 +511,7 @@ func TestDeposedLeaderThatIsTaughtOtherwiseStops(t *testing.T) {
 	// Whatever made N1 ask: the decision is not what it proposes there.
 	h.step(1, consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{
 		From: 3, To: 1, Kind: KindLearn, Term: b(1, 3), Flags: consensus.FlagReply,
-		Data: closeVotes(appendVote(appendLearn(nil, 1), vote{1, h.state(3).Entries[0], true}), KindLearn, 1),
+		Data: setVoteCount(appendVote(appendLearn(nil, 1), vote{1, h.state(3).Entries[0], true}), KindLearn, 1),
 	}})
 	if h.state(1).Role == Leader {
 		t.Error("it leads on")
@@ -559,7 +559,7 @@ func learnMsg(from, to consensus.NodeID, values ...consensus.Entry) consensus.Me
 	for i, v := range values {
 		data = appendVote(data, vote{consensus.Index(i + 1), withBallot(v, b(9, from)), true})
 	}
-	return consensus.Message{From: from, To: to, Kind: KindLearn, Flags: consensus.FlagReply, Data: closeVotes(data, KindLearn, len(values))}
+	return consensus.Message{From: from, To: to, Kind: KindLearn, Flags: consensus.FlagReply, Data: setVoteCount(data, KindLearn, len(values))}
 }
 
 func TestAFollowerDoesNotGoBackToAnEarlierLeader(t *testing.T) {
@@ -585,7 +585,7 @@ func TestALeaderGoesOnOnlyIfItIsTaughtItsOwnValue(t *testing.T) {
 		h.request(1, 3, 1, "z")
 		h.put(learnMsg(2, 1, test.taught))
 		_, waits := h.timers[1][ElectionTimer]
-		if leads := test.role == Leader; h.state(1).Role != test.role || waits == leads || (h.value(1, 2) == "z") != leads || h.engines[1].(*multi).openAt(1) >= 0 {
+		if leads := test.role == Leader; h.state(1).Role != test.role || waits == leads || (h.value(1, 2) == "z") != leads || h.engines[1].(*multi).findOpenSlot(1) >= 0 {
 			t.Errorf("after it has learned %v, N1 shows:%s", test.taught, fieldsText(h.state(1).Fields))
 		}
 	}
@@ -594,20 +594,20 @@ func TestALeaderGoesOnOnlyIfItIsTaughtItsOwnValue(t *testing.T) {
 func TestAnAcceptorAnswersAnotherValueForAChosenSlotWithTheDecision(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 3).wants()
 	h.put(learnMsg(2, 1, x))
-	if q := h.wantAnswer(acceptMsg(3, 1, b(1, 3), 1, y), KindLearn, 0); q.count != 1 || !sameValue(q.nextVote().entry, x) {
+	if q := h.wantAnswer(acceptMsg(3, 1, b(1, 3), 1, y), KindLearn, 0); q.voteCount != 1 || !sameValue(q.nextVote().entry, x) {
 		t.Errorf("the answer is %+v", q)
 	}
 }
 
 func TestMessagesWithChosenValuesAreBounded(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 3).wants()
-	h.put(learnMsg(2, 1, slices.Repeat([]consensus.Entry{x}, 2*learnMax)...))
+	h.put(learnMsg(2, 1, slices.Repeat([]consensus.Entry{x}, 2*learnValuesMax)...))
 	q := h.wantAnswer(consensus.Message{From: 3, To: 1, Kind: KindAsk, Data: appendAsk(nil, 2, 0, 0b11)}, KindLearn, 0)
-	if first := q.nextVote().slot; q.count != learnMax || first != 4 {
-		t.Errorf("a node that lacks slot 4 and all after it gets %d values from slot %d on", q.count, first)
+	if first := q.nextVote().slot; q.voteCount != learnValuesMax || first != 4 {
+		t.Errorf("a node that lacks slot 4 and all after it gets %d values from slot %d on", q.voteCount, first)
 	}
-	if q := h.wantAnswer(prepareMsg(3, 1, b(10, 3), learnMax), KindPromise, b(10, 3)); q.count != learnMax || q.commit != 2*learnMax {
-		t.Errorf("a promise has %d values, and says that all up to %d are chosen", q.count, q.commit)
+	if q := h.wantAnswer(prepareMsg(3, 1, b(10, 3), learnValuesMax), KindPromise, b(10, 3)); q.voteCount != learnValuesMax || q.commit != 2*learnValuesMax {
+		t.Errorf("a promise has %d values, and says that all up to %d are chosen", q.voteCount, q.commit)
 	}
 }
 
@@ -619,7 +619,7 @@ func TestANewLeaderThatIsBehindAsksUntilItsPatienceEnds(t *testing.T) {
 	h.request(1, 2, 1, "y")
 	h.expire(1, HeartbeatTimer)
 	h.put(learnMsg(2, 1, x)) // its patience begins again
-	for range stalledMax + 1 {
+	for range stalledHeartbeatsMax + 1 {
 		h.put(learnMsg(2, 1, x)) // nothing new
 		h.expire(1, HeartbeatTimer)
 	}

@@ -12,16 +12,16 @@ func (m *multi) fillWindow(out *consensus.Effects) (proposed int) {
 	if m.role != Leader {
 		return 0
 	}
-	for m.nextSlot <= min(max(m.commit, m.chosenBefore)+consensus.Index(m.opt.window), SlotMax) {
+	for m.nextSlot <= min(max(m.commit, m.inheritedCommit)+consensus.Index(m.opt.windowSlots), SlotMax) {
 		slot := m.nextSlot
 		m.dropRecoveredBefore(slot)
 		if m.isChosen(slot) { // phase 1 reported that it is chosen
 			m.nextSlot++
 			continue
 		}
-		earlierAcks, value, ok := m.valueFor(slot, out)
+		earlierAcks, value, ok := m.pickValue(slot, out)
 		if !ok {
-			if len(m.recovered) == 0 {
+			if len(m.recoveredVotes) == 0 {
 				return proposed
 			}
 			m.nextSlot++ // the gap stays open
@@ -34,51 +34,52 @@ func (m *multi) fillWindow(out *consensus.Effects) (proposed int) {
 	return proposed
 }
 
-// valueFor chooses the value for a slot. The leader must propose the value that phase 1 found there (Paxos Made Simple,
+// pickValue chooses a slot's value. The leader must propose the value that phase 1 found there (Paxos Made Simple,
 // section 2.2, P2c). An empty slot before such a slot gets a no-op (section 3). All other slots are free for clients.
-// The result earlierAcks has the acceptors of earlier ballots, which count only if the rule of one ballot is off.
-func (m *multi) valueFor(slot consensus.Index, out *consensus.Effects) (earlierAcks consensus.NodeSet, value consensus.Entry, ok bool) {
-	if len(m.recovered) > 0 {
-		found := &m.recovered[0]
+// The result earlierAcks has the acceptors of earlier ballots, which count only if ruleOneBallot is off.
+// ok is false if there is nothing to propose in the slot.
+func (m *multi) pickValue(slot consensus.Index, out *consensus.Effects) (earlierAcks consensus.NodeSet, value consensus.Entry, ok bool) {
+	if len(m.recoveredVotes) > 0 {
+		recovered := &m.recoveredVotes[0]
 		switch {
-		case found.slot > slot && m.off.Has(ruleFillGaps):
+		case recovered.slot > slot && m.disabledRules.Has(ruleFillGaps):
 			m.fire(out, ruleFillGaps, fillOff, consensus.None, uint32(slot))
 			return earlierAcks, noop, false
-		case found.slot > slot:
-			m.fire(out, ruleFillGaps, fillNoop, consensus.None, uint32(slot), uint32(found.slot))
+		case recovered.slot > slot:
+			m.fire(out, ruleFillGaps, fillNoop, consensus.None, uint32(slot), uint32(recovered.slot))
 			return earlierAcks, noop, true
-		case !m.off.Has(ruleAdopt):
-			m.fire(out, ruleAdopt, adoptBound, found.entry.Client, uint32(slot), uint32(found.entry.Term), found.entry.Seq)
-			if m.off.Has(ruleOneBallot) {
-				earlierAcks = found.acceptedBy
+		case !m.disabledRules.Has(ruleAdopt):
+			m.fire(out, ruleAdopt, adoptBound, recovered.entry.Client, uint32(slot), uint32(recovered.entry.Term), recovered.entry.Seq)
+			if m.disabledRules.Has(ruleOneBallot) {
+				earlierAcks = recovered.acceptedBy
 			}
-			return earlierAcks, found.entry, true
+			return earlierAcks, recovered.entry, true
 		}
-		m.fire(out, ruleAdopt, adoptOff, found.entry.Client, uint32(slot), uint32(found.entry.Term), found.entry.Seq)
+		m.fire(out, ruleAdopt, adoptOff, recovered.entry.Client, uint32(slot), uint32(recovered.entry.Term), recovered.entry.Seq)
 	}
-	for i := range m.waiting {
-		if w := &m.waiting[i]; w.slot == 0 {
+	for i := range m.waitingRequests {
+		if w := &m.waitingRequests[i]; w.slot == 0 {
 			w.slot = slot
 			m.fire(out, ruleRequest, requestTaken, w.client, uint32(slot), w.seq)
 			return earlierAcks, consensus.Entry{Client: w.client, Seq: w.seq, Command: w.command}, true
 		}
 	}
-	return earlierAcks, noop, len(m.recovered) > 0
+	return earlierAcks, noop, len(m.recoveredVotes) > 0
 }
 
 // acceptSlot is phase 2a for one slot: the leader accepts the value itself and asks all
-// others to accept it. The message also has the leader's commit index.
+// others to accept it. The message also carries the leader's commit index.
 func (m *multi) acceptSlot(slot consensus.Index, v consensus.Entry, earlierAcks consensus.NodeSet, out *consensus.Effects) {
 	v.Term = m.ballot
 	m.storeAccepted(slot, v, out)
-	m.fire(out, ruleAccept, 0, v.Client, uint32(slot), v.Seq, uint32(m.quorums.phase2))
+	m.fire(out, ruleAccept, onlyOutcome, v.Client, uint32(slot), v.Seq, uint32(m.quorums.phase2))
 	m.broadcast(m.nodes, consensus.Message{Kind: KindAccept, Term: m.ballot, Flags: payloadFlag(v)},
 		appendAccept(out.Buffer(), slot, m.commit, v), out)
 	if earlierAcks.Len() > 0 {
-		m.fire(out, ruleOneBallot, oneBallotFound, v.Client, uint32(slot), uint32(earlierAcks.Len()))
+		m.fire(out, ruleOneBallot, oneBallotOffRecovered, v.Client, uint32(slot), uint32(earlierAcks.Len()))
 	}
-	m.open = append(m.open, inflight{slot: slot, acks: earlierAcks.Union(consensus.SetOf(m.id))})
-	m.endPhase2(len(m.open)-1, out)
+	m.openSlots = append(m.openSlots, openSlot{slot: slot, acceptedBy: earlierAcks.Union(consensus.SetOf(m.id))})
+	m.endPhase2(len(m.openSlots)-1, out)
 }
 
 // handleAccept handles an accept request, phase 2b: an acceptor accepts the value unless it has
@@ -86,7 +87,7 @@ func (m *multi) acceptSlot(slot consensus.Index, v consensus.Entry, earlierAcks 
 func (m *multi) handleAccept(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	m.highestSeen = max(m.highestSeen, msg.Term)
 	if msg.Term < m.term {
-		if !m.off.Has(ruleKeepPromise) {
+		if !m.disabledRules.Has(ruleKeepPromise) {
 			m.fireBallot(out, ruleKeepPromise, keepRefusedAccept, msg.From, msg.Term, uint32(body.slot), uint32(m.term))
 			m.sendNack(msg, body.slot, m.term, phaseTwo, out)
 			return
@@ -96,26 +97,26 @@ func (m *multi) handleAccept(msg *consensus.Message, body *messageBody, out *con
 	m.followLeader(msg, out)
 	v := withBallot(body.value, msg.Term)
 	switch {
-	case m.isChosen(body.slot) && !sameValue(m.log.at(body.slot), v):
+	case m.isChosen(body.slot) && !sameValue(m.log.entryAt(body.slot), v):
 		m.sendChosen(msg.From, &messageBody{slot: body.slot}, out)
 		return
 	case m.isChosen(body.slot):
 		m.fireBallot(out, ruleAccepted, acceptedAgain, msg.From, msg.Term, uint32(body.slot))
 	case body.slot > m.commit+AheadMax:
-		m.fire(out, ruleAhead, 0, msg.From, uint32(body.slot), uint32(m.commit+AheadMax))
-		m.followCommit(msg, body.commit, out)
+		m.fire(out, ruleAhead, onlyOutcome, msg.From, uint32(body.slot), uint32(m.commit+AheadMax))
+		m.learnUpToCommit(msg, body.commit, out)
 		return
 	default:
 		m.acceptValue(msg, body.slot, v, out)
 	}
 	out.Send(consensus.Message{From: m.id, To: msg.From, Kind: KindAccepted, Term: msg.Term, Flags: consensus.FlagReply | consensus.FlagYes},
 		appendAccepted(out.Buffer(), body.slot))
-	m.followCommit(msg, body.commit, out)
+	m.learnUpToCommit(msg, body.commit, out)
 }
 
 // acceptValue stores a proposal, unless the acceptor has it already.
 func (m *multi) acceptValue(msg *consensus.Message, slot consensus.Index, v consensus.Entry, out *consensus.Effects) {
-	if have := m.log.at(slot); have.Term == v.Term && sameValue(have, v) {
+	if stored := m.log.entryAt(slot); stored.Term == v.Term && sameValue(stored, v) {
 		m.fireBallot(out, ruleAccepted, acceptedAgain, msg.From, msg.Term, uint32(slot))
 		return
 	}
@@ -129,69 +130,69 @@ func (m *multi) acceptValue(msg *consensus.Message, slot consensus.Index, v cons
 // Simple, section 2.2, P1a and P2b). In Paxos Made Moderately Complex, Figure 4, an
 // acceptor accepts only the ballot that it has promised.
 func (m *multi) raisePromise(msg *consensus.Message, slot consensus.Index, out *consensus.Effects) {
-	before := m.term
-	if msg.Term <= before {
+	oldPromise := m.term
+	if msg.Term <= oldPromise {
 		return
 	}
-	if m.off.Has(ruleAcceptRaises) {
-		m.fireBallot(out, ruleAcceptRaises, raisesOff, msg.From, msg.Term, uint32(slot), uint32(before))
+	if m.disabledRules.Has(ruleAcceptRaises) {
+		m.fireBallot(out, ruleAcceptRaises, raisesOff, msg.From, msg.Term, uint32(slot), uint32(oldPromise))
 		return
 	}
-	m.setTerm(msg.Term, out)
-	m.fireBallot(out, ruleAcceptRaises, raisesDone, msg.From, msg.Term, uint32(slot), uint32(before))
+	m.setPromisedBallot(msg.Term, out)
+	m.fireBallot(out, ruleAcceptRaises, raisesDone, msg.From, msg.Term, uint32(slot), uint32(oldPromise))
 }
 
 // countAccepted handles the reply that an acceptor has accepted the leader's
 // proposal in a slot.
 func (m *multi) countAccepted(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if m.role != Leader || msg.Term != m.ballot || body.slot >= m.nextSlot {
-		m.fireBallot(out, ruleStale, 0, msg.From, msg.Term, uint32(body.slot))
+		m.fireBallot(out, ruleStale, onlyOutcome, msg.From, msg.Term, uint32(body.slot))
 		return
 	}
 	for i, peer := range m.peers {
-		if peer == msg.From && body.slot > m.match[i] {
-			m.match[i] = body.slot
+		if peer == msg.From && body.slot > m.matchSlots[i] {
+			m.matchSlots[i] = body.slot
 			m.noteProgress(i, out)
 		}
 	}
-	i := m.openAt(body.slot)
-	if i < 0 || m.open[i].acks.Has(msg.From) {
+	i := m.findOpenSlot(body.slot)
+	if i < 0 || m.openSlots[i].acceptedBy.Has(msg.From) {
 		return // chosen already, or a duplicate
 	}
-	open := &m.open[i]
-	open.acks.Add(msg.From)
-	m.fire(out, ruleChosen, chosenCounted, msg.From, uint32(body.slot), uint32(m.quorums.count(open.acks)), uint32(m.quorums.phase2))
+	open := &m.openSlots[i]
+	open.acceptedBy.Add(msg.From)
+	m.fire(out, ruleChosen, chosenCounted, msg.From, uint32(body.slot), uint32(m.quorums.countAcceptors(open.acceptedBy)), uint32(m.quorums.phase2))
 	if m.endPhase2(i, out) {
 		m.fillWindow(out)
 	}
 }
 
-// openAt returns the position of a slot in open, or -1.
-func (m *multi) openAt(slot consensus.Index) int {
-	return slices.IndexFunc(m.open, func(open inflight) bool { return open.slot == slot })
+// findOpenSlot returns the position of a slot in openSlots, or -1.
+func (m *multi) findOpenSlot(slot consensus.Index) int {
+	return slices.IndexFunc(m.openSlots, func(open openSlot) bool { return open.slot == slot })
 }
 
-// endPhase2: the value of m.open[i] is chosen once a quorum has accepted it with the leader's ballot. The leader's next
-// message announces that to the others. If the rule is off, the leader's own acceptance is enough. The result reports
-// whether the value is chosen.
+// endPhase2: the value of openSlots[i] is chosen once a quorum has accepted it with the leader's ballot. The leader's
+// next message announces that to the others. If the rule is off, the leader's own acceptance is enough. The result
+// reports whether the value is chosen.
 func (m *multi) endPhase2(i int, out *consensus.Effects) bool {
-	open := m.open[i]
+	open := m.openSlots[i]
 	outcome := chosenQuorum
-	if m.quorums.count(open.acks) < m.quorums.phase2 {
-		if !m.off.Has(ruleChosen) {
+	if m.quorums.countAcceptors(open.acceptedBy) < m.quorums.phase2 {
+		if !m.disabledRules.Has(ruleChosen) {
 			return false
 		}
 		outcome = chosenOff
 	}
-	v := m.log.at(open.slot)
-	m.fire(out, ruleChosen, outcome, v.Client, uint32(open.slot), uint32(m.quorums.count(open.acks)), uint32(m.quorums.phase2), v.Seq)
-	m.open = slices.Delete(m.open, i, i+1)
-	before := m.commit
+	v := m.log.entryAt(open.slot)
+	m.fire(out, ruleChosen, outcome, v.Client, uint32(open.slot), uint32(m.quorums.countAcceptors(open.acceptedBy)), uint32(m.quorums.phase2), v.Seq)
+	m.openSlots = slices.Delete(m.openSlots, i, i+1)
+	oldCommit := m.commit
 	m.learn(open.slot, v, out)
-	m.settle(out)
-	if m.opt.announce && m.commit > before {
+	m.executeChosen(out)
+	if m.opt.announceAtOnce && m.commit > oldCommit {
 		m.broadcast(m.nodes, consensus.Message{Kind: KindLearn, Term: m.ballot}, appendLearn(out.Buffer(), m.commit), out)
-		m.fire(out, ruleAnnounce, 0, consensus.None, uint32(m.commit))
+		m.fire(out, ruleAnnounce, onlyOutcome, consensus.None, uint32(m.commit))
 	}
 	return true
 }
@@ -199,18 +200,18 @@ func (m *multi) endPhase2(i int, out *consensus.Effects) bool {
 // handleHeartbeatTimer runs at each heartbeat: the leader sends heartbeats, and repeats requests that got
 // no quorum since the last one.
 func (m *multi) handleHeartbeatTimer(out *consensus.Effects) {
-	out.Set(HeartbeatTimer, m.opt.heartbeat)
+	out.SetTimer(HeartbeatTimer, m.opt.heartbeatInterval)
 	m.sendHeartbeat(out)
-	for i := range m.open {
-		open := &m.open[i]
+	for i := range m.openSlots {
+		open := &m.openSlots[i]
 		if !open.overdue {
 			open.overdue = true
 			continue
 		}
-		v := m.log.at(open.slot)
-		n := m.broadcast(m.nodes.Minus(open.acks), consensus.Message{Kind: KindAccept, Term: m.ballot, Flags: payloadFlag(v)},
+		v := m.log.entryAt(open.slot)
+		receivers := m.broadcast(m.nodes.Minus(open.acceptedBy), consensus.Message{Kind: KindAccept, Term: m.ballot, Flags: payloadFlag(v)},
 			appendAccept(out.Buffer(), open.slot, m.commit, v), out)
-		m.fire(out, ruleRetransmit, retransmitAccept, consensus.None, uint32(open.slot), uint32(n))
+		m.fire(out, ruleRetransmit, retransmitAccept, consensus.None, uint32(open.slot), uint32(receivers))
 	}
 	m.catchUp(out)
 }
@@ -221,6 +222,6 @@ func (m *multi) sendHeartbeat(out *consensus.Effects) {
 }
 
 // noteProgress notes the highest slot that a peer has accepted.
-func (m *multi) noteProgress(i int, out *consensus.Effects) {
-	out.Note(consensus.Note{Kind: consensus.NoteProgress, Peer: m.peers[i], A: uint32(m.nextSlot), B: uint32(m.match[i])})
+func (m *multi) noteProgress(peerIndex int, out *consensus.Effects) {
+	out.Note(consensus.Note{Kind: consensus.NoteProgress, Peer: m.peers[peerIndex], A: uint32(m.nextSlot), B: uint32(m.matchSlots[peerIndex])})
 }

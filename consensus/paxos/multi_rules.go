@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // The rules of Multi-Paxos only.
 const (
-	ruleDetector consensus.RuleID = ruleShared + 1 + iota
+	ruleFailureDetector consensus.RuleID = lastSharedRule + 1 + iota
 	ruleStableLeader
 	ruleOnePhase1
 	ruleWindow
@@ -12,36 +12,39 @@ const (
 	ruleSameBallot
 	ruleCatchUp
 	ruleAnnounce
-	ruleMultiTime
+	ruleMultiDeadline
 )
 
-// The outcomes of these rules, and additional outcomes of shared rules, as positions in Rule.Sentences.
+// The outcomes that Multi-Paxos adds to shared rules, as positions in Rule.Sentences.
 const (
 	keepRefusedHeartbeat = keepOff + 1
 	learnUpTo            = learnNew + 1
-	redirectNobody       = redirectTo + 1
+	redirectNoLeader     = redirectTo + 1
 	redirectDeposed      = redirectTo + 2
+
+	oneBallotOffRecovered uint8 = 0
+	preemptedByDecision   uint8 = 2 // 0 and 1 are for a preempted proposer and leader
 )
-const oneBallotFound uint8 = 0
-const preemptedByDecision uint8 = 2
-const ( // of ruleDetector
-	detectorSilent uint8 = iota
-	detectorNobody
+
+// The outcomes of the rules of Multi-Paxos only.
+const ( // of ruleFailureDetector
+	detectorLeaderSilent uint8 = iota
+	detectorNoLeader
 )
 const ( // of ruleOnePhase1
-	onePhase1Found uint8 = iota
-	onePhase1Free
+	onePhase1FoundValues uint8 = iota
+	onePhase1NoValues
 )
 const ( // of ruleStableLeader
-	stableWaits uint8 = iota
-	stableOff
+	stableLeaderWaits uint8 = iota
+	stableLeaderOff
 )
 const ( // of ruleHeartbeat
 	heartbeatSent uint8 = iota
-	heartbeatHeard
+	heartbeatReceived
 )
 const ( // of ruleSameBallot
-	sameBallotHeld uint8 = iota
+	sameBallotMismatch uint8 = iota
 	sameBallotOff
 )
 const ( // of ruleCatchUp
@@ -49,6 +52,7 @@ const ( // of ruleCatchUp
 	catchUpRestarts
 )
 
+// multiRules has the shared rules, with additional sentences for Multi-Paxos, followed by its own rules.
 var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]string{
 	rulePrepare: {"{node} starts phase 1 with ballot {term} for all slots from {a} on. It needs {b} promises."},
 	rulePromise: {
@@ -73,59 +77,59 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]st
 	},
 },
 	consensus.Rule{
-		ID: "failure-detector", Title: "Replace a silent leader", Source: moderate + "section 3; " + simple + "section 2.4",
+		ID: "failure-detector", Title: "Replace a silent leader", Source: paperModerate + "section 3; " + paperSimple + "section 2.4",
 		Description: "A node that hears nothing from a leader during its election timeout tries to become the leader. A wrong suspicion costs time, never safety.",
 		Sentences: []string{
-			detectorSilent: "{node} heard nothing from its leader {peer} during its election timeout and tries to become the leader.",
-			detectorNobody: "{node} heard from no leader during its election timeout and tries to become the leader.",
+			detectorLeaderSilent: "{node} heard nothing from its leader {peer} during its election timeout and tries to become the leader.",
+			detectorNoLeader:     "{node} heard from no leader during its election timeout and tries to become the leader.",
 		},
 	},
 	consensus.Rule{
-		ID: "stable-leader", Title: "Let a leader lead", Source: simple + "section 2.4; " + moderate + "section 3",
-		Description: "A node that learns of a higher ballot lets the other node lead. It tries again only when it hears from no leader.",
-		Progress:    true, Switchable: true,
-		Without: "The node tries again immediately. Nodes can interrupt one another forever, so that nothing is chosen.",
+		ID: "stable-leader", Title: "Let a leader lead", Source: paperSimple + "section 2.4; " + paperModerate + "section 3",
+		Description:       "A node that learns of a higher ballot lets the other node lead. It tries again only when it hears from no leader.",
+		NeededForProgress: true, Switchable: true,
+		WhenOff: "The node tries again immediately. Nodes can interrupt one another forever, so that nothing is chosen.",
 		Sentences: []string{
-			stableWaits: "{node} lets {peer} lead with ballot {term}.",
-			stableOff:   "{node} immediately tries a higher ballot than {peer}'s {term}: the rule to let a leader lead is off.",
+			stableLeaderWaits: "{node} lets {peer} lead with ballot {term}.",
+			stableLeaderOff:   "{node} immediately tries a higher ballot than {peer}'s {term}: the rule to let a leader lead is off.",
 		},
-		Missing: 1 << stableOff,
+		DecisiveOutcomes: 1 << stableLeaderOff,
 	},
 	consensus.Rule{
-		ID: "one-phase-1", Title: "One phase 1 for all slots", Source: simple + "section 3; " + moderate + "Figures 6 and 7",
+		ID: "one-phase-1", Title: "One phase 1 for all slots", Source: paperSimple + "section 3; " + paperModerate + "Figures 6 and 7",
 		Description: "A leader runs phase 1 once for all slots. After that, each slot takes one round trip.",
 		Sentences: []string{
-			onePhase1Found: "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. The promises report that all slots up to {b} are chosen, and accepted values in {c} later slots.",
-			onePhase1Free:  "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. The promises report no values there.",
+			onePhase1FoundValues: "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. The promises report that all slots up to {b} are chosen, and accepted values in {c} later slots.",
+			onePhase1NoValues:    "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. The promises report no values there.",
 		},
 	},
 	consensus.Rule{
-		ID: "window", Title: "Limit the open slots", Source: simple + "section 3, α; " + moderate + "section 2.1, WINDOW",
+		ID: "window", Title: "Limit the open slots", Source: paperSimple + "section 3, α; " + paperModerate + "section 2.1, WINDOW",
 		Description: "A leader proposes only in a limited number of slots after the last one up to which all are chosen.",
 		Sentences:   []string{"{node} lets request {a} of {peer} wait: all {b} slots of its window are in use."},
 	},
 	consensus.Rule{
-		ID: "heartbeat", Title: "Heartbeats", Source: moderate + "section 3",
+		ID: "heartbeat", Title: "Heartbeats", Source: paperModerate + "section 3",
 		Description: "A leader sends heartbeats at regular intervals. They also tell up to which slot all values are chosen.",
 		Sentences: []string{
-			heartbeatSent:  "{node} sends heartbeats as the leader: all slots up to {a} are chosen.",
-			heartbeatHeard: "{node} hears from its leader {peer}: all slots up to {a} are chosen.",
+			heartbeatSent:     "{node} sends heartbeats as the leader: all slots up to {a} are chosen.",
+			heartbeatReceived: "{node} hears from its leader {peer}: all slots up to {a} are chosen.",
 		},
-		Quiet: 1<<heartbeatSent | 1<<heartbeatHeard,
+		QuietOutcomes: 1<<heartbeatSent | 1<<heartbeatReceived,
 	},
 	consensus.Rule{
-		ID: "learn-same-ballot", Title: "Learn only from the same ballot", Source: simple + "sections 2.2 and 2.3",
+		ID: "learn-same-ballot", Title: "Learn only from the same ballot", Source: paperSimple + "sections 2.2 and 2.3",
 		Description: "A leader announces only that a slot is chosen, not its value. A node may take its own accepted value only if it accepted it with the leader's ballot.",
 		Protects:    agreement, Switchable: true,
-		Without: "A node takes any value that it has accepted in a chosen slot, even if that value is from an old ballot and was never chosen.",
+		WhenOff: "A node takes any value that it has accepted in a chosen slot, even if that value is from an old ballot and was never chosen.",
 		Sentences: []string{
-			sameBallotHeld: "{node} learns from {peer} that slot {a} is chosen, but its own value there is of ballot {b:term}, not {term}: it must ask for the chosen value.",
-			sameBallotOff:  "{node} takes its own value of ballot {b:term} in slot {a} for chosen, although {peer} leads with ballot {term}: comparing the ballots is off.",
+			sameBallotMismatch: "{node} learns from {peer} that slot {a} is chosen, but its own value there is of ballot {b:term}, not {term}: it must ask for the chosen value.",
+			sameBallotOff:      "{node} takes its own value of ballot {b:term} in slot {a} for chosen, although {peer} leads with ballot {term}: comparing the ballots is off.",
 		},
-		Missing: 1 << sameBallotOff,
+		DecisiveOutcomes: 1 << sameBallotOff,
 	},
 	consensus.Rule{
-		ID: "catch-up", Title: "New leaders catch up", Source: moderate + "section 4.2",
+		ID: "catch-up", Title: "New leaders catch up", Source: paperModerate + "section 4.2",
 		Description: "A new leader gets the values that were chosen before its time from the nodes that know them.",
 		Sentences: []string{
 			catchUpAsks:     "{node} lacks the chosen values of slots {a} to {b} and asks {peer} for them.",
@@ -133,10 +137,10 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]st
 		},
 	},
 	consensus.Rule{
-		ID: "announce", Title: "Announce decisions immediately", Source: simple + "section 2.3; " + moderate + "Figure 6, decision",
-		Description: "With the option \"announce\", a leader tells all others immediately that a value is chosen, instead of with its next message.",
-		Sentences:   []string{"{node} announces that all slots up to {a} are chosen."},
-		Quiet:       1,
+		ID: "announce", Title: "Announce decisions immediately", Source: paperSimple + "section 2.3; " + paperModerate + "Figure 6, decision",
+		Description:   "With the option \"announce\", a leader tells all others immediately that a value is chosen, instead of with its next message.",
+		Sentences:     []string{"{node} announces that all slots up to {a} are chosen."},
+		QuietOutcomes: 1 << onlyOutcome,
 	},
 	consensus.TimeRule("time-through-log"),
 )

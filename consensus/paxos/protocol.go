@@ -4,24 +4,27 @@ import "parley/consensus"
 
 // Synod returns the Synod protocol, for the registry.
 func Synod() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &synodProtocol, New: newSynod, Describe: DescribeSynod, Contrary: contrary, Lie: lie,
-		Disk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, true) }}
+	const promisePerSlot = true
+	return consensus.Algorithm{Protocol: &synodProtocol, New: newSynod, Describe: DescribeSynod, InvertReply: oppositeReply, ApplyLie: applyLie,
+		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) }}
 }
 
 // MultiPaxos returns Multi-Paxos, for the registry.
 func MultiPaxos() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &multiProtocol, New: newMulti, Describe: DescribeMulti, Contrary: contrary, Lie: lie,
-		Disk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, false) }}
+	const promisePerSlot = false
+	return consensus.Algorithm{Protocol: &multiProtocol, New: newMulti, Describe: DescribeMulti, InvertReply: oppositeReply, ApplyLie: applyLie,
+		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) }}
 }
 
-// MultiPaxosEpoch1 returns the Multi-Paxos that old links run. It has a bug: a node that has led while it was more than
-// AheadMax slots behind treats its own disk as damaged, and forgets what it has accepted.
+// MultiPaxosEpoch1 returns the first version of Multi-Paxos, which old shared links need to replay their runs.
+// It has a bug: a node that has led while it was more than AheadMax slots behind treats its own disk as
+// damaged, and forgets what it has accepted.
 func MultiPaxosEpoch1() consensus.Algorithm {
 	a, protocol := MultiPaxos(), multiProtocol
 	protocol.Epoch, a.Protocol = 1, &protocol
 	a.New = func(c consensus.Config) consensus.Engine {
 		m := newMulti(c).(*multi)
-		m.gapMax = AheadMax
+		m.diskGapMax = AheadMax
 		return m
 	}
 	return a
@@ -29,10 +32,10 @@ func MultiPaxosEpoch1() consensus.Algorithm {
 
 var synodProtocol = consensus.Protocol{
 	Name: "synod", Title: "Synod", Epoch: 1,
-	TermWord: "ballot", IndexWord: "slot", TermBase: ballotNodes,
+	TermWord: "ballot", IndexWord: "slot", TermBase: ballotsPerRound,
 	Leaderless: true,
-	Slots:      true,
-	Quorum:     consensus.QuorumInfo{Lead: "phase1-quorum", Decide: "phase2-quorum", Among: "acceptors", Meet: "synod.quorums-meet"},
+	HasSlots:   true,
+	Quorum:     consensus.QuorumInfo{ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", AcceptorsOption: "acceptors", OverlapRule: "synod.quorums-meet"},
 	Rules:      synodRules,
 	Invariants: invariantTable,
 	Messages:   synodMessages,
@@ -47,9 +50,9 @@ var synodProtocol = consensus.Protocol{
 
 var multiProtocol = consensus.Protocol{
 	Name: "multipaxos", Title: "Multi-Paxos", Epoch: 2,
-	TermWord: "ballot", IndexWord: "slot", TermBase: ballotNodes,
-	Slots:      true,
-	Quorum:     consensus.QuorumInfo{Lead: "phase1-quorum", Decide: "phase2-quorum", Meet: "multipaxos.quorums-meet"},
+	TermWord: "ballot", IndexWord: "slot", TermBase: ballotsPerRound,
+	HasSlots:   true,
+	Quorum:     consensus.QuorumInfo{ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", OverlapRule: "multipaxos.quorums-meet"},
 	Rules:      multiRules,
 	Invariants: invariantTable,
 	Messages:   multiMessages,
@@ -62,46 +65,46 @@ var multiProtocol = consensus.Protocol{
 	Headlines:  multiHeadlines,
 }
 
-// invariantTable has the safety properties of Paxos, and what clients see of them. In the
-// sentence of a violation {node} and {peer} are the two nodes, {term} is the ballot and {a}
+// invariantTable has the safety properties of Paxos, and linearizability for its clients. In
+// Invariant.Violation, {node} and {peer} are the two nodes, {term} is the ballot and {a}
 // the slot.
 var invariantTable = []consensus.Invariant{
 	{
-		ID: agreement, Name: "Agreement", Source: simple + "section 2.1; " + moderate + "section 2.1, R1",
+		ID: agreement, Name: "Agreement", Source: paperSimple + "section 2.1; " + paperModerate + "section 2.1, R1",
 		Description: "At most one value is chosen in a slot. No two nodes ever learn different values.",
-		Broken:      "{node} and {peer} have learned different values for slot {a}.",
+		Violation:   "{node} and {peer} have learned different values for slot {a}.",
 	},
 	{
-		ID: validity, Name: "Validity", Source: simple + "section 2.1",
+		ID: validity, Name: "Validity", Source: paperSimple + "section 2.1",
 		Description: "Only a client's command or a no-op can be chosen.",
-		Broken:      "{node} has learned a value for slot {a} that no client has sent.",
+		Violation:   "{node} has learned a value for slot {a} that no client has sent.",
 	},
 	{
-		ID: monotonicity, Name: "Promise Monotonicity", Source: simple + "section 2.2, P1a; " + moderate + "section 2.2, A1 and A2",
+		ID: monotonicity, Name: "Promise Monotonicity", Source: paperSimple + "section 2.2, P1a; " + paperModerate + "section 2.2, A1 and A2",
 		Description: "An acceptor never lowers its promise, and never accepts a proposal with a ballot below it.",
-		Broken:      "{node} used ballot {term} after it had promised the higher ballot {b:term} (slot {a}; 0 means all slots).",
+		Violation:   "{node} used ballot {term} after it had promised the higher ballot {b:term} (slot {a}; 0 means all slots).",
 	},
 	{
-		ID: oneValue, Name: "One Value a Ballot", Source: simple + "section 2.2; " + moderate + "section 2.2, A4",
+		ID: oneValuePerBallot, Name: "One Value a Ballot", Source: paperSimple + "section 2.2; " + paperModerate + "section 2.2, A4",
 		Description: "At most one value is proposed in a slot with the same ballot.",
-		Broken:      "{node} and {peer} accepted different values in slot {a} with the same ballot {term}.",
+		Violation:   "{node} and {peer} accepted different values in slot {a} with the same ballot {term}.",
 	},
 	{
-		ID: noGapExecuted, Name: "No Gap Executed", Source: simple + "section 3; " + moderate + "section 2.1, R2 and R3",
+		ID: noGapExecuted, Name: "No Gap Executed", Source: paperSimple + "section 3; " + paperModerate + "section 2.1, R2 and R3",
 		Description: "A node executes a slot only after it has executed all earlier slots.",
-		Broken:      "{node} executed slot {a} before slot {b}.",
+		Violation:   "{node} executed slot {a} before slot {b}.",
 	},
 	{
-		ID: linear, Name: "Linearizability", Source: simple + "section 3",
+		ID: linearizability, Name: "Linearizability", Source: paperSimple + "section 3",
 		Description: "To its clients the cluster behaves like one machine that executes each request exactly once, at some moment between the request and its answer.",
-		Broken:      "No order of the clients' requests explains the answers that they got. {node} got the first answer that does not fit.",
+		Violation:   "No order of the clients' requests explains the answers that they got. {node} got the first answer that does not fit.",
 	},
 }
 
 // messageTable has the messages of both algorithms, by kind.
 var messageTable = [...]consensus.MessageInfo{
 	{
-		Kind: KindPrepare, Name: "prepare (1a)", Short: "1a", Reply: KindPromise,
+		Kind: KindPrepare, Name: "prepare (1a)", Short: "1a", ReplyKind: KindPromise,
 		Description: "A proposer asks for a promise to ignore lower ballots, and for the proposals accepted so far.",
 	},
 	{
@@ -109,7 +112,7 @@ var messageTable = [...]consensus.MessageInfo{
 		Description: "An acceptor promises, and reports the proposals that it has accepted.",
 	},
 	{
-		Kind: KindAccept, Name: "accept (2a)", Short: "2a", Reply: KindAccepted,
+		Kind: KindAccept, Name: "accept (2a)", Short: "2a", ReplyKind: KindAccepted,
 		Description: "A proposer asks the acceptors to accept a value with its ballot.",
 	},
 	{
@@ -125,7 +128,7 @@ var messageTable = [...]consensus.MessageInfo{
 		Description: "A node tells which values are chosen.",
 	},
 	{
-		Kind: KindAsk, Name: "ask", Short: "?", Reply: KindLearn,
+		Kind: KindAsk, Name: "ask", Short: "?", ReplyKind: KindLearn,
 		Description: "A node asks for chosen values that it does not know.",
 	},
 	{
@@ -135,48 +138,48 @@ var messageTable = [...]consensus.MessageInfo{
 }
 
 var (
-	synodMessages = messageTable[:len(messageTable)-1]
+	synodMessages = messageTable[:len(messageTable)-1] // without the heartbeat
 	multiMessages = messageTable[:]
 )
 
 var synodRoles = [...]consensus.RoleInfo{
 	SynodIdle: {
 		Name: "waiting", Description: "Proposes nothing at the moment. As an acceptor it promises and accepts; as a learner it executes chosen values.",
-		Waits: "{node} waits another {left} before it tries again with a higher ballot.",
+		WaitSentence: "{node} waits another {left} before it tries again with a higher ballot.",
 	},
 	SynodPreparing: {
-		Name: "preparing", Seeks: true, Description: "A proposer in phase 1: it asks the acceptors to promise its ballot.",
-		Waits: "{node} cannot propose a value yet: {have} of {nodes} acceptors promised ballot {term}, {need} are needed.",
+		Name: "preparing", CollectsVotes: true, Description: "A proposer in phase 1: it asks the acceptors to promise its ballot.",
+		WaitSentence: "{node} cannot propose a value yet: {have} of {nodes} acceptors promised ballot {term}, {need} are needed.",
 	},
 	SynodProposing: {
-		Name: "proposing", Leads: true, Seeks: true, Description: "A proposer in phase 2: it asks the acceptors to accept its value.",
-		Waits: "The value of {node} is not chosen yet: {have} of {nodes} acceptors accepted it with ballot {term}, {need} are needed.",
+		Name: "proposing", IsLeader: true, CollectsVotes: true, Description: "A proposer in phase 2: it asks the acceptors to accept its value.",
+		WaitSentence: "The value of {node} is not chosen yet: {have} of {nodes} acceptors accepted it with ballot {term}, {need} are needed.",
 	},
 }
 
 var multiRoles = [...]consensus.RoleInfo{
 	Acceptor: {
 		Name: "acceptor", Description: "Promises, accepts and executes chosen values. It proposes nothing.",
-		Waits: "{node} will not try to become the leader for another {left}.",
+		WaitSentence: "{node} will not try to become the leader for another {left}.",
 	},
 	Proposer: {
-		Name: "proposer", Seeks: true, Description: "A node in phase 1: it asks for promises for all slots, to become the leader.",
-		Waits: "{node} cannot lead yet: {have} of {nodes} acceptors promised ballot {term}, {need} are needed.",
+		Name: "proposer", CollectsVotes: true, Description: "A node in phase 1: it asks for promises for all slots, to become the leader.",
+		WaitSentence: "{node} cannot lead yet: {have} of {nodes} acceptors promised ballot {term}, {need} are needed.",
 	},
 	Leader: {
-		Name: "leader", Leads: true, Description: "The distinguished proposer: it proposes the clients' commands, each in its own slot.",
-		Waits: "{command} is not chosen in slot {index} yet: {have} of {nodes} acceptors accepted it with ballot {term}, {need} are needed.",
+		Name: "leader", IsLeader: true, Description: "The distinguished proposer: it proposes the clients' commands, each in its own slot.",
+		WaitSentence: "{command} is not chosen in slot {index} yet: {have} of {nodes} acceptors accepted it with ballot {term}, {need} are needed.",
 	},
 }
 
 var synodTimers = [...]consensus.TimerInfo{
-	RetryTimer:         {Name: "retry", Arc: true, Description: "When it expires, a proposer repeats its request to the acceptors that have not replied, or tries a higher ballot after a back-off."},
+	RetryTimer:         {Name: "retry", DrawnAsArc: true, Description: "When it expires, a proposer repeats its request to the acceptors that have not replied, or tries a higher ballot after a back-off."},
 	LearnTimer:         {Name: "learn", Description: "When it expires, the node asks another one for chosen values, and checks slots that stay open."},
 	SynodDeadlineTimer: consensus.DeadlineTimer,
 }
 
 var multiTimers = [...]consensus.TimerInfo{
-	ElectionTimer:  {Name: "election timeout", Arc: true, Description: "When it expires, the node tries to become the leader. Each message from a leader and each promise restarts it."},
+	ElectionTimer:  {Name: "election timeout", DrawnAsArc: true, Description: "When it expires, the node tries to become the leader. Each message from a leader and each promise restarts it."},
 	HeartbeatTimer: {Name: "heartbeat", Description: "When it expires, the leader sends heartbeats, and repeats requests without a reply."},
 	DeadlineTimer:  consensus.DeadlineTimer,
 }

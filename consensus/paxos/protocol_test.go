@@ -52,7 +52,7 @@ func TestTablesOfRulesAreComplete(t *testing.T) {
 			if r.Source == "" || len(r.Sentences) == 0 || !strings.HasSuffix(r.Description, ".") {
 				t.Errorf("%s lacks its source, its sentence or what it tells", r.ID)
 			}
-			if r.Switchable != (r.Without != "") {
+			if r.Switchable != (r.WhenOff != "") {
 				t.Errorf("%s: what happens without it belongs to rules that can be switched off", r.ID)
 			}
 			if r.Protects != "" && !slices.ContainsFunc(p.Invariants, func(v consensus.Invariant) bool { return v.ID == r.Protects }) {
@@ -61,12 +61,12 @@ func TestTablesOfRulesAreComplete(t *testing.T) {
 			for _, s := range r.Sentences {
 				checkSentence(t, r.ID, s)
 			}
-			if r.Quiet>>len(r.Sentences) != 0 {
+			if r.QuietOutcomes>>len(r.Sentences) != 0 {
 				t.Errorf("%s is quiet about outcomes that there are not", r.ID)
 			}
 		}
 		for _, v := range p.Invariants {
-			checkSentence(t, v.ID, v.Broken)
+			checkSentence(t, v.ID, v.Violation)
 			if v.Name == "" || v.Source == "" || !strings.HasSuffix(v.Description, ".") {
 				t.Errorf("%s lacks something", v.ID)
 			}
@@ -124,16 +124,16 @@ func TestTheRestOfTheProtocolIsComplete(t *testing.T) {
 			kinds[m.Kind], shorts[m.Short] = true, true
 		}
 		for _, m := range p.Messages {
-			if m.Reply != 0 && !kinds[m.Reply] {
-				t.Errorf("%s: %s is answered by a kind %d that there is not", p.Name, m.Name, m.Reply)
+			if m.ReplyKind != 0 && !kinds[m.ReplyKind] {
+				t.Errorf("%s: %s is answered by a kind %d that there is not", p.Name, m.Name, m.ReplyKind)
 			}
 		}
 		leads := 0
 		for i, r := range p.Roles {
-			if r.Name == "" || r.Description == "" || i == 0 && (r.Leads || r.Seeks) {
+			if r.Name == "" || r.Description == "" || i == 0 && (r.IsLeader || r.CollectsVotes) {
 				t.Errorf("%s: role %+v", p.Name, r)
 			}
-			if r.Leads {
+			if r.IsLeader {
 				leads++
 			}
 		}
@@ -166,13 +166,13 @@ func TestTheLegendIsComplete(t *testing.T) {
 			}
 		}
 		h := p.Headlines
-		for _, s := range []string{h.Beginning, h.Leads, h.SeeksOne, h.SeeksMany, h.Idle} {
+		for _, s := range []string{h.Beginning, h.Leader, h.OneCandidate, h.ManyCandidates, h.Idle} {
 			if !strings.HasSuffix(s, ".") {
 				t.Errorf("%s: the headline %q is no sentence", p.Name, s)
 			}
 		}
-		if p.TermText(b(2, 3)) != "2.N3" || !p.Slots || p.Leaderless != (p.Name == "synod") {
-			t.Errorf("%s: ballot %s, slots %v, leaderless %v", p.Name, p.TermText(b(2, 3)), p.Slots, p.Leaderless)
+		if p.TermText(b(2, 3)) != "2.N3" || !p.HasSlots || p.Leaderless != (p.Name == "synod") {
+			t.Errorf("%s: ballot %s, slots %v, leaderless %v", p.Name, p.TermText(b(2, 3)), p.HasSlots, p.Leaderless)
 		}
 		// What the page takes for the quorums is what the engine uses.
 		for _, sizes := range [][2]int64{{0, 0}, {4, 2}, {0, 1}, {1, 1}, {9, 9}} {
@@ -183,7 +183,7 @@ func TestTheLegendIsComplete(t *testing.T) {
 				}
 				h.start(1)
 				want := p.Quorums(5, func(i int) int64 { return h.set.Options[i] }, h.set.Off)
-				if q := quorumsOf(h.engines[1]); q.acceptors != want.Among || q.phase1 != want.Lead || q.phase2 != want.Decide {
+				if q := quorumsOf(h.engines[1]); q.acceptors != want.Acceptors || q.phase1 != want.ElectionSize || q.phase2 != want.DecisionSize {
 					t.Errorf("%s, %v, rule off %v: uses %+v, the page shows %+v", p.Name, sizes, off, q, want)
 				}
 			}
@@ -200,10 +200,10 @@ func TestOptionsAreBounded(t *testing.T) {
 	for _, nodes := range []consensus.NodeSet{nodes(1), nodes(5), nodes(100)} {
 		for _, given := range [][]int64{nil, low, high} {
 			s, m := readSynodOptions(given, nodes), readMultiOptions(given, nodes)
-			if s.window < 1 || s.window > 128 || s.pendingMax < 1 || s.retry < ms || s.backOffMax < s.backOffMin || s.learn < ms {
+			if s.window < 1 || s.window > 128 || s.pendingMax < 1 || s.retryInterval < ms || s.backOffMax < s.backOffMin || s.learnInterval < ms {
 				t.Errorf("Synod, %v: %+v", given, s)
 			}
-			if m.window < 1 || m.window > 128 || m.pendingMax < 1 || m.electionMax < m.electionMin || m.heartbeat < ms {
+			if m.windowSlots < 1 || m.windowSlots > 128 || m.pendingMax < 1 || m.electionTimeoutMax < m.electionTimeoutMin || m.heartbeatInterval < ms {
 				t.Errorf("Multi-Paxos, %v: %+v", given, m)
 			}
 		}
@@ -268,7 +268,7 @@ func TestRequestsAreTakenUpOnce(t *testing.T) {
 		if alg.Protocol.Name == "multipaxos" {
 			h.request(1, 1, 1, "a")
 			h.wantReply(1, consensus.StatusNotLeader, "")
-			h.wantFired(1, ruleRedirect, redirectNobody)
+			h.wantFired(1, ruleRedirect, redirectNoLeader)
 			h.lead(1)
 			h.request(2, 1, 1, "a")
 			if r := h.replies[len(h.replies)-1]; r.Leader != 1 {
@@ -334,11 +334,11 @@ func TestConfigureWhileRunning(t *testing.T) {
 	for c := 1; c <= 3; c++ {
 		h.request(1, c, 1, "x")
 	}
-	if n := len(h.engines[1].(*multi).open); n != 1 {
+	if n := len(h.engines[1].(*multi).openSlots); n != 1 {
 		t.Errorf("%d slots are open with a window of 1", n)
 	}
 	h.configure("window=3") // and those who waited go on
-	if n := len(h.engines[1].(*multi).open); n != 3 {
+	if n := len(h.engines[1].(*multi).openSlots); n != 3 {
 		t.Errorf("%d slots are open with a window of 3", n)
 	}
 
@@ -402,7 +402,7 @@ func TestRepliesThatSayNothingNewChangeNothing(t *testing.T) {
 		}
 		h.put(nackMsg(3, 1, b(2, 2), 1, b(1, 1), 1)) // about an earlier ballot
 		h.phase2(1, 4)
-		if h.wantReply(1, consensus.StatusDone, "1"); h.count(1, ruleNack, nackHeard) > 0 {
+		if h.wantReply(1, consensus.StatusDone, "1"); h.count(1, ruleNack, nackReceived) > 0 {
 			t.Errorf("%s: N1 has given up its ballot", alg.Protocol.Name)
 		}
 	}

@@ -2,7 +2,7 @@ package paxos
 
 import "parley/consensus"
 
-// quorums has the acceptors and the sizes of the quorums of both phases. A proposer needs
+// quorums holds the acceptors and the sizes of the quorums of both phases. A proposer needs
 // promises from a phase 1 quorum before it proposes. A value is chosen once a phase 2 quorum
 // has accepted it with the same ballot.
 //
@@ -18,8 +18,8 @@ type quorums struct {
 // majorities returns the quorums of the original Paxos: more than half of the acceptors in
 // both phases.
 func majorities(acceptors consensus.NodeSet) quorums {
-	m := acceptors.Len()/2 + 1
-	return quorums{acceptors, m, m}
+	majority := acceptors.Len()/2 + 1
+	return quorums{acceptors, majority, majority}
 }
 
 // quorumsOfSizes returns quorums of the given sizes. A size of 0 becomes the smallest size that
@@ -38,5 +38,7 @@ func (q quorums) arePossible() bool {
 // overlap reports whether every phase 1 quorum overlaps every phase 2 quorum.
 func (q quorums) overlap() bool { return q.phase1+q.phase2 > q.acceptors.Len() }
 
-// count returns how many of the nodes are acceptors.
-func (q quorums) count(nodes consensus.NodeSet) int { return nodes.Intersect(q.acceptors).Len() }
+// countAcceptors returns how many of the nodes are acceptors.
+func (q quorums) countAcceptors(nodes consensus.NodeSet) int {
+	return nodes.Intersect(q.acceptors).Len()
+}

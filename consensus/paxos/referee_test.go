@@ -108,7 +108,7 @@ func (r *referee) note(id consensus.NodeID, n consensus.Note) {
 		}
 		at := proposed{slot, n.Term}
 		if first, ok := r.ballot[at]; ok && first.value != v {
-			r.breaks(oneValue, id, slot)
+			r.breaks(oneValuePerBallot, id, slot)
 		} else if !ok {
 			r.ballot[at] = told{v, id}
 		}
@@ -165,7 +165,7 @@ func (r *referee) differs(id consensus.NodeID, s consensus.State, inOrder bool) 
 	}
 	entries := 0
 	for i, e := range s.Entries {
-		slot := s.First + consensus.Index(i)
+		slot := s.FirstIndex + consensus.Index(i)
 		if e.Term == 0 {
 			continue
 		}
@@ -204,14 +204,14 @@ func unlike(d Disk, e consensus.Engine) string {
 			return fmt.Sprintf("it holds the promise %s, and the node's is %s", ballotText(d.Promised), ballotText(e.term))
 		}
 	case *synod:
-		for i := range e.open {
+		for i := range e.openSlots {
 			slot := int(e.base) + i + 1
 			promised := consensus.Term(0)
 			if slot <= len(d.Slots) {
 				promised = d.Slots[slot-1].Promised
 			}
-			if promised != e.open[i].promised {
-				return fmt.Sprintf("slot %d holds the promise %s, and the node's is %s", slot, ballotText(promised), ballotText(e.open[i].promised))
+			if promised != e.openSlots[i].promised {
+				return fmt.Sprintf("slot %d holds the promise %s, and the node's is %s", slot, ballotText(promised), ballotText(e.openSlots[i].promised))
 			}
 		}
 	}

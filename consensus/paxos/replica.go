@@ -10,16 +10,16 @@ import (
 // slots, the values that it knows to be chosen, its state machine, and the clients that
 // wait.
 type replica struct {
-	id    consensus.NodeID
-	nodes consensus.NodeSet
-	peers []consensus.NodeID // all others, ascending; never changes
-	off   consensus.RuleSet  // rules that are switched off
-	rand  consensus.Rand
+	id            consensus.NodeID
+	nodes         consensus.NodeSet
+	peers         []consensus.NodeID // all others, ascending; never changes
+	disabledRules consensus.RuleSet
+	rand          consensus.Rand
 
 	quorums           quorums // the quorums in use
 	configuredQuorums quorums // the quorums that the options ask for
-	firstQuorums      quorums // the quorums with which the node first ran; zero before its first start
-	quorumsSaved      bool    // firstQuorums are on disk or in a pending write
+	initialQuorums    quorums // the quorums with which the node first ran; zero before its first start
+	quorumsSaved      bool    // initialQuorums are on disk or in a pending write
 
 	role uint8
 	// term is the ballot of the latest promise.
@@ -27,31 +27,31 @@ type replica struct {
 
 	// The slots, as far as the node knows.
 	// Invariant, while all rules are on: applied <= commit <= log.last.
-	log         slots           // accepted proposals, and chosen values
-	commit      consensus.Index // all slots up to here are known to be chosen
-	notedCommit consensus.Index // the commit index of the last note
-	chosenAhead indexSet        // slots beyond commit+1 that are known to be chosen
-	unsaved     []byte          // records of chosen slots, for the next write
-	executes    bool            // the node is a learner and executes chosen values
-	// slotRequests says that clients may ask for a slot by number (Synod). The value of such a
-	// request is not executed.
-	slotRequests bool
+	log            slotLog         // accepted proposals, and chosen values
+	commit         consensus.Index // all slots up to here are known to be chosen
+	notedCommit    consensus.Index // the commit index of the last note
+	chosenAhead    slotSet         // slots beyond commit+1 that are known to be chosen
+	unsavedRecords []byte          // records of chosen slots, for the next write
+	isLearner      bool            // only a learner executes chosen values
+	// allowsSlotRequests is true if clients may ask for a slot by number (Synod). The value of
+	// such a request is not executed.
+	allowsSlotRequests bool
 
-	applied      consensus.Index // all slots up to here are executed
-	appliedAhead indexSet        // later slots that are executed already; only while the rule of order is off
-	machine      consensus.Machine
-	sessions     consensus.Sessions
-	lessor       consensus.Lessor // waits for the machine's deadlines
-	waiting      []pendingRequest
+	applied         consensus.Index // all slots up to here are executed
+	appliedAhead    slotSet         // later slots that are executed already; only while ruleInOrder is off
+	machine         consensus.Machine
+	sessions        consensus.Sessions
+	lessor          consensus.Lessor // waits for the machine's deadlines
+	waitingRequests []pendingRequest
 }
 
-// unsavedMax is the size in bytes at which unsaved records are written without waiting for another write.
-const unsavedMax = 4096
+// unsavedBytesMax is the size at which unsavedRecords are written without waiting for another write.
+const unsavedBytesMax = 4096
 
 func newReplica(c *consensus.Config) replica {
 	r := replica{
-		id: c.ID, nodes: c.Nodes, off: c.Settings.Off, rand: consensus.Rand(c.Seed),
-		machine: c.Machine, executes: true,
+		id: c.ID, nodes: c.Nodes, disabledRules: c.Settings.Off, rand: consensus.Rand(c.Seed),
+		machine: c.Machine, isLearner: true,
 	}
 	r.peers = c.Nodes.Minus(consensus.SetOf(c.ID)).Members()
 	return r
@@ -62,27 +62,28 @@ func (r *replica) clone() replica {
 	c := *r
 	c.log = r.log.share()
 	c.chosenAhead, c.appliedAhead = slices.Clone(r.chosenAhead), slices.Clone(r.appliedAhead)
-	c.unsaved = slices.Clone(r.unsaved)
+	c.unsavedRecords = slices.Clone(r.unsavedRecords)
 	c.machine = r.machine.Clone()
 	c.sessions = r.sessions.Clone()
 	c.lessor = r.lessor.Clone()
-	c.waiting = slices.Clone(r.waiting)
+	c.waitingRequests = slices.Clone(r.waitingRequests)
 	return c
 }
 
-// validate decodes a message. It reports whether the message comes from another node of the cluster and
-// has a ballot that its kind may have. Messages can come from untrusted programs.
-func (r *replica) validate(m *consensus.Message) (messageBody, bool) {
+// decodeAndValidate decodes a message. It reports whether the message comes from another node of the cluster and
+// has a valid ballot for its kind. Messages can come from untrusted programs.
+func (r *replica) decodeAndValidate(m *consensus.Message) (messageBody, bool) {
 	body, ok := decode(m.Kind, m.Data)
 	switch m.Kind {
 	case KindPrepare, KindAccept, KindHeartbeat:
-		ok = ok && isBallot(m.Term, m.From)
+		ok = ok && isBallotOf(m.Term, m.From)
 	case KindPromise:
-		ok = ok && isBallot(m.Term, r.id)
+		ok = ok && isBallotOf(m.Term, r.id)
 	case KindAccepted, KindNack:
 		ok = ok && Round(m.Term) > 0
 	}
-	return body, ok && r.nodes.Has(m.From) && m.From != r.id && m.Term < BallotMax
+	isFromPeer := r.nodes.Has(m.From) && m.From != r.id
+	return body, ok && isFromPeer && m.Term < BallotMax
 }
 
 // Quorums.
@@ -93,16 +94,16 @@ func (r *replica) validate(m *consensus.Message) (messageBody, bool) {
 func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
 	changed := wanted != r.configuredQuorums
 	r.configuredQuorums = wanted
-	before := r.quorums
+	oldQuorums := r.quorums
 	switch {
-	case r.off.Has(ruleQuorumsMeet) && wanted.arePossible():
+	case r.disabledRules.Has(ruleQuorumsMeet) && wanted.arePossible():
 		r.quorums = wanted
-		if !wanted.overlap() && before != r.quorums {
+		if !wanted.overlap() && oldQuorums != r.quorums {
 			r.noteQuorums(meetOff, wanted, out)
 		}
-	case r.firstQuorums.phase1 > 0:
-		r.quorums = r.firstQuorums
-		if wanted != r.firstQuorums && (changed || before != r.quorums) {
+	case r.initialQuorums.phase1 > 0: // the node has run before
+		r.quorums = r.initialQuorums
+		if wanted != r.initialQuorums && (changed || oldQuorums != r.quorums) {
 			r.noteQuorums(meetFixed, wanted, out)
 		}
 	case !wanted.arePossible() || !wanted.overlap():
@@ -111,8 +112,8 @@ func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
 	default:
 		r.quorums = wanted
 	}
-	if r.firstQuorums.phase1 == 0 {
-		r.firstQuorums = r.quorums
+	if r.initialQuorums.phase1 == 0 {
+		r.initialQuorums = r.quorums
 	}
 }
 
@@ -131,7 +132,7 @@ func (r *replica) noteQuorums(outcome uint8, wanted quorums, out *consensus.Effe
 // caller has noted the promises before. A Truncate note removes entries that the trace
 // still shows but the disk has lost.
 func (r *replica) restore(d *Disk, out *consensus.Effects) {
-	r.firstQuorums = quorums{d.Acceptors, d.Phase1, d.Phase2}
+	r.initialQuorums = quorums{d.Acceptors, d.Phase1, d.Phase2}
 	r.quorumsSaved = d.Phase1 > 0
 	for i := range d.Slots {
 		if s, slot := &d.Slots[i], consensus.Index(i+1); s.Accepted.Term > 0 {
@@ -146,9 +147,10 @@ func (r *replica) restore(d *Disk, out *consensus.Effects) {
 		}
 	}
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(r.commit + 1)})
-	for i := consensus.Index(1); i <= r.log.last; i++ {
-		if r.log.at(i).Term > 0 {
-			r.noteEntry(i, false, out)
+	for i := consensus.Index(1); i <= r.log.lastSlot; i++ {
+		if r.log.entryAt(i).Term > 0 {
+			const accepted = false // the entry comes from the disk
+			r.noteEntry(i, accepted, out)
 		}
 	}
 	for _, i := range r.chosenAhead {
@@ -158,25 +160,25 @@ func (r *replica) restore(d *Disk, out *consensus.Effects) {
 	r.execute(out)
 }
 
-// persistFirst ends each step: an acceptor writes its promises and accepted proposals
+// persistBeforeReply ends each step: an acceptor writes its promises and accepted proposals
 // before it replies (Paxos Made Simple, section 2.5). The host holds the messages back
 // until the write is durable, unless the rule is off. Records of chosen slots wait for the
 // next write, because the node can learn them again.
-func (r *replica) persistFirst(out *consensus.Effects) {
-	if len(out.Write) == 0 && len(r.unsaved) < unsavedMax {
+func (r *replica) persistBeforeReply(out *consensus.Effects) {
+	if len(out.Write) == 0 && len(r.unsavedRecords) < unsavedBytesMax {
 		return
 	}
 	if !r.quorumsSaved {
-		out.Write = appendQuorums(out.Write, r.firstQuorums)
+		out.Write = appendQuorums(out.Write, r.initialQuorums)
 		r.quorumsSaved = true
 	}
 	if !out.Replace {
-		out.Write = append(out.Write, r.unsaved...)
+		out.Write = append(out.Write, r.unsavedRecords...)
 	}
-	r.unsaved = r.unsaved[:0]
+	r.unsavedRecords = r.unsavedRecords[:0]
 	outcome := persistDone
-	if r.off.Has(rulePersist) {
-		out.Loose = true
+	if r.disabledRules.Has(rulePersist) {
+		out.AsyncWrite = true
 		outcome = persistOff
 	}
 	r.fire(out, rulePersist, outcome, consensus.None, uint32(len(out.Write)))
@@ -186,23 +188,24 @@ func (r *replica) persistFirst(out *consensus.Effects) {
 func (r *replica) storeAccepted(slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
 	r.log.set(slot, e)
 	out.Write = diskMark.AppendEntry(out.Write, recordAccept, slot, &e)
-	r.noteEntry(slot, true, out)
+	const accepted = true
+	r.noteEntry(slot, accepted, out)
 }
 
-// noteRestart notes how the node started. If the end of the disk is broken, it writes the
+// finishRestart notes how the node started. If the end of the disk is broken, it writes the
 // disk again, because nothing can be appended after a broken record.
-func (r *replica) noteRestart(d *Disk, size, validBytes int, err error, out *consensus.Effects) {
+func (r *replica) finishRestart(d *Disk, diskBytes, validBytes int, err error, out *consensus.Effects) {
 	outcome := restartEmpty
 	switch {
 	case err != nil:
 		outcome = restartDamaged
-	case validBytes < size:
+	case validBytes < diskBytes:
 		outcome = restartTorn
-	case size > 0:
+	case diskBytes > 0:
 		outcome = restartWhole
 	}
-	r.fire(out, ruleRestart, outcome, consensus.None, uint32(r.commit), uint32(r.log.last), uint32(size-validBytes))
-	if validBytes < size {
+	r.fire(out, ruleRestart, outcome, consensus.None, uint32(r.commit), uint32(r.log.lastSlot), uint32(diskBytes-validBytes))
+	if validBytes < diskBytes {
 		out.Write = append(d.Encode(), out.Write...)
 		out.Replace = true
 	}
@@ -211,27 +214,27 @@ func (r *replica) noteRestart(d *Disk, size, validBytes int, err error, out *con
 // Messages.
 
 // broadcast sends the same message to all other nodes of a set, and returns their number.
-func (r *replica) broadcast(set consensus.NodeSet, m consensus.Message, data []byte, out *consensus.Effects) int {
-	count := 0
+func (r *replica) broadcast(receivers consensus.NodeSet, m consensus.Message, data []byte, out *consensus.Effects) int {
+	sent := 0
 	m.From = r.id
 	for _, peer := range r.peers {
-		if !set.Has(peer) {
+		if !receivers.Has(peer) {
 			continue
 		}
 		m.To = peer
-		if count == 0 {
+		if sent == 0 {
 			out.Send(m, data)
 		} else {
 			out.Resend(m)
 		}
-		count++
+		sent++
 	}
-	return count
+	return sent
 }
 
-// sendNack tells a proposer that the acceptor has promised a higher ballot (section 2.5).
+// sendNack informs a proposer that the acceptor has promised a higher ballot (Paxos Made Simple, section 2.5).
 func (r *replica) sendNack(m *consensus.Message, slot consensus.Index, promised consensus.Term, phase byte, out *consensus.Effects) {
-	if r.off.Has(ruleNack) {
+	if r.disabledRules.Has(ruleNack) {
 		r.fireBallot(out, ruleNack, nackOff, m.From, promised, uint32(slot), uint32(m.Term))
 		return
 	}
@@ -240,20 +243,24 @@ func (r *replica) sendNack(m *consensus.Message, slot consensus.Index, promised 
 		appendNack(out.Buffer(), slot, m.Term, phase))
 }
 
-// Each change of a variable adds a note, so that the notes of a run describe the whole
-// state.
+// Notes. Each change of a variable adds a note to the trace, so that the notes of a run describe the whole state.
 
+// onlyOutcome is the outcome of a rule that has only one sentence.
+const onlyOutcome uint8 = 0
+
+// fire records in the trace that a rule was applied. The outcome selects one of its sentences, and the numbers fill
+// the placeholders {a}, {b} and so on.
 func (r *replica) fire(out *consensus.Effects, rule consensus.RuleID, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
 	out.Fire(rule, outcome, peer, r.term, numbers...)
 }
 
-// fireBallot is like fire, for a rule that is about another ballot than the node's own.
+// fireBallot is like fire, for a rule that is about a ballot other than the node's own.
 func (r *replica) fireBallot(out *consensus.Effects, rule consensus.RuleID, outcome uint8, peer consensus.NodeID, ballot consensus.Term, numbers ...uint32) {
 	out.Fire(rule, outcome, peer, ballot, numbers...)
 }
 
-// highestOutcome returns the outcome for a new highest proposal, accepted by the given node.
-func (r *replica) highestOutcome(from consensus.NodeID) uint8 {
+// adoptHighestOutcome returns the outcome of ruleAdoptHighest for a new highest proposal, accepted by the given node.
+func (r *replica) adoptHighestOutcome(from consensus.NodeID) uint8 {
 	if from == r.id {
 		return highestOwn
 	}
@@ -267,11 +274,11 @@ func (r *replica) setRole(out *consensus.Effects, role uint8) {
 	}
 }
 
-// noteEntry notes the value of a slot. Sub 0 says that the node has just accepted it; Sub
-// 1, that it learned the value or found it on its disk.
+// noteEntry notes the value of a slot. accepted is true if the node has just accepted the value, and false if it has
+// learned the value or read it from its disk.
 func (r *replica) noteEntry(slot consensus.Index, accepted bool, out *consensus.Effects) {
-	note := r.log.at(slot).Note(consensus.NoteEntry, slot)
-	note.Sub = flag(!accepted)
+	note := r.log.entryAt(slot).Note(consensus.NoteEntry, slot)
+	note.Sub = boolToByte(!accepted)
 	out.Note(note)
 }
 

@@ -13,18 +13,19 @@ func (r *replica) isChosen(slot consensus.Index) bool {
 func (r *replica) firstUnchosen() consensus.Index { return r.commit + 1 }
 
 // learn stores that a value is chosen in a slot, and reports whether this is new. Call
-// settle after the last value of a step.
+// executeChosen after the last value of a step.
 func (r *replica) learn(slot consensus.Index, e consensus.Entry, out *consensus.Effects) bool {
 	if r.isChosen(slot) || slot > r.commit+AheadMax {
 		return false
 	}
-	if have := r.log.at(slot); have.Term > 0 && sameValue(have, e) {
-		r.unsaved = appendPair(r.unsaved, recordChosenBallot, slot, have.Term)
+	if stored := r.log.entryAt(slot); stored.Term > 0 && sameValue(stored, e) {
+		r.unsavedRecords = appendBallotRecord(r.unsavedRecords, recordChosenBallot, slot, stored.Term)
 	} else {
 		e = withCopiedCommand(e)
 		r.log.set(slot, e)
 		out.Write = diskMark.AppendEntry(out.Write, recordChosenValue, slot, &e)
-		r.noteEntry(slot, false, out)
+		const justAccepted = false
+		r.noteEntry(slot, justAccepted, out)
 	}
 	if slot != r.firstUnchosen() {
 		r.chosenAhead.add(slot)
@@ -32,14 +33,14 @@ func (r *replica) learn(slot consensus.Index, e consensus.Entry, out *consensus.
 		return true
 	}
 	r.commit = slot
-	for r.chosenAhead.takeFirst(r.firstUnchosen()) {
+	for r.chosenAhead.removeIfFirst(r.firstUnchosen()) {
 		r.commit++
 	}
 	return true
 }
 
-// settle notes the new commit index and executes the chosen slots.
-func (r *replica) settle(out *consensus.Effects) {
+// executeChosen notes the new commit index and executes the chosen slots.
+func (r *replica) executeChosen(out *consensus.Effects) {
 	r.noteCommit(out)
 	r.execute(out)
 }
@@ -50,10 +51,10 @@ func (r *replica) settle(out *consensus.Effects) {
 // first open one (Paxos Made Simple, section 3; Paxos Made Moderately Complex, section 2.1,
 // R2 and R3).
 func (r *replica) execute(out *consensus.Effects) {
-	if !r.executes {
+	if !r.isLearner {
 		return
 	}
-	if r.off.Has(ruleInOrder) {
+	if r.disabledRules.Has(ruleInOrder) {
 		for _, slot := range r.chosenAhead {
 			if !r.appliedAhead.has(slot) {
 				r.appliedAhead.add(slot)
@@ -65,7 +66,7 @@ func (r *replica) execute(out *consensus.Effects) {
 	first := r.applied + 1
 	for r.applied < r.commit {
 		r.applied++
-		if !r.appliedAhead.takeFirst(r.applied) {
+		if !r.appliedAhead.removeIfFirst(r.applied) {
 			r.perform(r.applied, out)
 		}
 	}
@@ -80,21 +81,21 @@ func (r *replica) execute(out *consensus.Effects) {
 
 // perform executes the command of one slot and answers its client.
 func (r *replica) perform(slot consensus.Index, out *consensus.Effects) {
-	e := r.log.at(slot)
-	if isNoop(e) || r.slotRequests && isSlotCommand(e.Command) {
+	e := r.log.entryAt(slot)
+	if isNoop(e) || r.allowsSlotRequests && isSlotCommand(e.Command) {
 		out.NoteEntry(consensus.NoteApply, slot, &e)
 		return
 	}
 	result, repeated := r.performOnce(slot, e, out)
-	out.NoteEntry(consensus.NoteApply, slot, &e).Sub = flag(repeated)
-	r.answer(e.Client, e.Seq, slot, result, out)
+	out.NoteEntry(consensus.NoteApply, slot, &e).Sub = boolToByte(repeated)
+	r.answerExecutedRequest(e.Client, e.Seq, slot, result, out)
 }
 
 // performOnce: a command can be chosen in two slots if its client sent it twice. It is
 // executed only once (Paxos Made Moderately Complex, section 2.1: a replica performs a
 // command for the first slot and skips it in others).
 func (r *replica) performOnce(slot consensus.Index, e consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
-	if r.off.Has(ruleOnce) && r.sessions.Last(e.Client) >= e.Seq {
+	if r.disabledRules.Has(ruleOnce) && r.sessions.LastSeq(e.Client) >= e.Seq {
 		r.fire(out, ruleOnce, onceOff, e.Client, uint32(slot), e.Seq)
 		return r.machine.Apply(e.Command), false
 	}
@@ -107,17 +108,16 @@ func (r *replica) performOnce(slot consensus.Index, e consensus.Entry, out *cons
 
 // Asking for chosen values, and sending them.
 
-// ask asks a node for chosen values that this node does not know. top is the highest slot
-// that this node has seen.
-func (r *replica) ask(peer consensus.NodeID, top consensus.Index, out *consensus.Effects) {
-	known := uint64(0)
+// askForChosen asks a peer for chosen values that this node does not know.
+func (r *replica) askForChosen(peer consensus.NodeID, highestSeenSlot consensus.Index, out *consensus.Effects) {
+	knownMask := uint64(0)
 	for _, slot := range r.chosenAhead {
-		if d := slot - r.firstUnchosen(); d < knownBits {
-			known |= 1 << d
+		if offset := slot - r.firstUnchosen(); offset < chosenMaskBits {
+			knownMask |= 1 << offset
 		}
 	}
 	out.Send(consensus.Message{From: r.id, To: peer, Kind: KindAsk, Term: r.term},
-		appendAsk(out.Buffer(), r.firstUnchosen(), top, known))
+		appendAsk(out.Buffer(), r.firstUnchosen(), highestSeenSlot, knownMask))
 }
 
 // sendChosen sends chosen values that the other node does not know, as many as fit into a
@@ -125,15 +125,20 @@ func (r *replica) ask(peer consensus.NodeID, top consensus.Index, out *consensus
 func (r *replica) sendChosen(peer consensus.NodeID, body *messageBody, out *consensus.Effects) int {
 	b := appendLearn(out.Buffer(), r.commit)
 	count, size := 0, 0
-	top := r.commit
+	lastChosen := r.commit
 	if n := len(r.chosenAhead); n > 0 {
-		top = r.chosenAhead[n-1]
+		lastChosen = r.chosenAhead[n-1]
 	}
-	for slot := body.slot; slot <= top && slot-body.slot < AheadMax && count < learnMax && size < learnBytes; slot++ {
-		if d := slot - body.slot; !r.isChosen(slot) || d < knownBits && body.known>>d&1 == 1 {
+	for slot := body.slot; slot <= lastChosen && count < learnValuesMax && size < learnBytesMax; slot++ {
+		offset := slot - body.slot
+		if offset >= AheadMax {
+			break
+		}
+		peerKnows := offset < chosenMaskBits && body.chosenMask>>offset&1 == 1
+		if !r.isChosen(slot) || peerKnows {
 			continue
 		}
-		e := r.log.at(slot)
+		e := r.log.entryAt(slot)
 		b = appendVote(b, vote{slot: slot, entry: e, chosen: true})
 		count++
 		size += len(e.Command)
@@ -142,7 +147,7 @@ func (r *replica) sendChosen(peer consensus.NodeID, body *messageBody, out *cons
 		out.Send(consensus.Message{
 			From: r.id, To: peer, Kind: KindLearn, Term: r.term,
 			Flags: consensus.FlagReply | consensus.FlagYes | consensus.FlagPayload,
-		}, closeVotes(b, KindLearn, count))
+		}, setVoteCount(b, KindLearn, count))
 	}
 	return count
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // The rules of both algorithms, as positions in their tables, counted from 1. The rules that
-// belong to only one algorithm follow after ruleShared. Recordings name rules by their ID string,
+// belong to only one algorithm follow after lastSharedRule. Recordings name rules by their ID string,
 // traces by this number: add new rules at the end of a table.
 const (
 	ruleRestart consensus.RuleID = iota + 1
@@ -40,7 +40,7 @@ const (
 	ruleStale
 	ruleAhead
 	ruleMalformed
-	ruleShared = ruleMalformed
+	lastSharedRule = ruleMalformed
 )
 
 // The outcomes of the shared rules, as positions in Rule.Sentences.
@@ -103,12 +103,12 @@ const ( // of ruleChosen
 )
 const ( // of ruleNack
 	nackSent uint8 = iota
-	nackHeard
+	nackReceived
 	nackOff
 )
 const learnNew uint8 = 0
 const ( // of ruleAsk
-	askAsked uint8 = iota
+	askSent uint8 = iota
 	askAnswered
 )
 const ( // of ruleInOrder
@@ -135,40 +135,40 @@ const ( // of ruleRetransmit
 	retransmitAccept
 )
 
-// The papers that Rule.Source cites. A section follows.
+// The papers that Rule.Source cites. Each rule appends its section.
 const (
-	simple   = "Paxos Made Simple, "
-	moderate = "Paxos Made Moderately Complex, "
-	flexible = "Flexible Paxos, "
+	paperSimple   = "Paxos Made Simple, "
+	paperModerate = "Paxos Made Moderately Complex, "
+	paperFlexible = "Flexible Paxos, "
 )
 
 // The IDs of the invariants.
 const (
-	agreement     = "paxos.agreement"
-	validity      = "paxos.validity"
-	monotonicity  = "paxos.promise-monotonicity"
-	oneValue      = "paxos.one-value-a-ballot"
-	noGapExecuted = "paxos.no-gap-executed"
-	linear        = "paxos.linearizability"
+	agreement         = "paxos.agreement"
+	validity          = "paxos.validity"
+	monotonicity      = "paxos.promise-monotonicity"
+	oneValuePerBallot = "paxos.one-value-a-ballot"
+	noGapExecuted     = "paxos.no-gap-executed"
+	linearizability   = "paxos.linearizability"
 )
 
 // ruleTable returns the rules of an algorithm: first the shared rules, then its own. It puts the algorithm's name in
-// front of each ID, and adds moreSentences to the shared rules. Without the shared rule progress, this algorithm can
-// get stuck.
-func ruleTable(name string, progress consensus.RuleID, moreSentences map[consensus.RuleID][]string, own ...consensus.Rule) []consensus.Rule {
-	rules := slices.Concat(sharedRules[:], own)
+// front of each ID, and adds moreSentences to the shared rules. neededForProgress is a shared rule without which
+// this algorithm can get stuck.
+func ruleTable(name string, neededForProgress consensus.RuleID, moreSentences map[consensus.RuleID][]string, ownRules ...consensus.Rule) []consensus.Rule {
+	rules := slices.Concat(sharedRules[:], ownRules)
 	for i := range rules {
 		r := &rules[i]
 		r.ID = name + "." + r.ID
 		r.Sentences = append(slices.Clip(r.Sentences), moreSentences[consensus.RuleID(i+1)]...)
-		r.Progress = r.Progress || consensus.RuleID(i+1) == progress
+		r.NeededForProgress = r.NeededForProgress || consensus.RuleID(i+1) == neededForProgress
 	}
 	return rules
 }
 
-var sharedRules = [ruleShared]consensus.Rule{
+var sharedRules = [lastSharedRule]consensus.Rule{
 	ruleRestart - 1: {
-		ID: "restart", Title: "Restart from the disk", Source: simple + "section 2.5",
+		ID: "restart", Title: "Restart from the disk", Source: paperSimple + "section 2.5",
 		Description: "A restarted node continues with the state from its disk: its promises, the values it has accepted, and the values it knows to be chosen.",
 		Sentences: []string{
 			restartEmpty:   "{node} starts with an empty disk: it knows of no promises and no accepted proposals.",
@@ -178,103 +178,103 @@ var sharedRules = [ruleShared]consensus.Rule{
 		},
 	},
 	rulePersist - 1: {
-		ID: "persist-before-reply", Title: "Write to disk before replying", Source: simple + "section 2.5",
+		ID: "persist-before-reply", Title: "Write to disk before replying", Source: paperSimple + "section 2.5",
 		Description: "An acceptor writes its promises and accepted proposals to stable storage before it replies. A proposer does the same with each ballot that it uses.",
 		Protects:    monotonicity, Switchable: true,
-		Without: "An acceptor that crashes forgets its promises and the proposals that it accepted, and then breaks those promises.",
+		WhenOff: "An acceptor that crashes forgets its promises and the proposals that it accepted, and then breaks those promises.",
 		Sentences: []string{
 			persistDone: "{node} writes {a} bytes to its disk before it sends anything.",
 			persistOff:  "{node} sends its messages before its promises and accepted proposals are on disk: a crash now would lose the last {a} bytes.",
 		},
-		Quiet:   1 << persistDone,
-		Missing: 1 << persistOff,
+		QuietOutcomes:    1 << persistDone,
+		DecisiveOutcomes: 1 << persistOff,
 	},
 	ruleQuorumsMeet - 1: {
-		ID: "quorums-meet", Title: "Quorums overlap", Source: flexible + "sections 3 and 4, simple quorums",
+		ID: "quorums-meet", Title: "Quorums overlap", Source: paperFlexible + "sections 3 and 4, simple quorums",
 		Description: "Every phase 1 quorum has an acceptor in common with every phase 2 quorum. Two quorums of the same phase need no common acceptor.",
 		Protects:    agreement, Switchable: true,
-		Without: "The quorum sizes are used as they are set. A proposer may not hear of a chosen value, and a second value is chosen in the same slot.",
+		WhenOff: "The quorum sizes are used as they are set. A proposer may not hear of a chosen value, and a second value is chosen in the same slot.",
 		Sentences: []string{
 			meetRefused: "{node} rejects quorums of {a} for phase 1 and {b} for phase 2: with {c} acceptors they may have no acceptor in common. It uses majorities instead, {d} for both.",
 			meetFixed:   "{node} keeps its quorums of {c} for phase 1 and {d} for phase 2, because values may have been chosen with them. To use {a} and {b}, start a new cluster.",
 			meetOff:     "{node} uses quorums of {a} for phase 1 and {b} for phase 2, although with {c} acceptors they may have no acceptor in common: the rule against this is off.",
 		},
-		Missing: 1 << meetOff,
+		DecisiveOutcomes: 1 << meetOff,
 	},
 	ruleUniqueBallots - 1: {
-		ID: "unique-ballots", Title: "One proposer per ballot", Source: simple + "sections 2.2 and 2.5; " + moderate + "section 2.2",
+		ID: "unique-ballots", Title: "One proposer per ballot", Source: paperSimple + "sections 2.2 and 2.5; " + paperModerate + "section 2.2",
 		Description: "No two proposers ever use the same ballot, because each ballot contains the ID of its proposer.",
-		Protects:    oneValue, Switchable: true,
-		Without: "Ballots do not contain the ID of their proposer. Two proposers use the same ballot for different values, and acceptors cannot tell them apart.",
+		Protects:    oneValuePerBallot, Switchable: true,
+		WhenOff: "Ballots do not contain the ID of their proposer. Two proposers use the same ballot for different values, and acceptors cannot tell them apart.",
 		Sentences: []string{
 			uniqueOff:       "{node} uses a ballot without its own ID in slot {a}: another proposer may use the same ballot.",
 			uniqueExhausted: "{node} has no ballot left for slot {a}.",
 		},
-		Missing: 1 << uniqueOff,
+		DecisiveOutcomes: 1 << uniqueOff,
 	},
 	rulePrepare - 1: {
-		ID: "prepare", Title: "Phase 1: ask for promises", Source: simple + "section 2.2, phase 1 (a)",
+		ID: "prepare", Title: "Phase 1: ask for promises", Source: paperSimple + "section 2.2, phase 1 (a)",
 		Description: "A proposer chooses a ballot higher than all that it has seen, and asks the acceptors to promise it.",
 	},
 	rulePromise - 1: {
-		ID: "promise", Title: "Phase 1: promise a ballot", Source: simple + "section 2.2, phase 1 (b)",
+		ID: "promise", Title: "Phase 1: promise a ballot", Source: paperSimple + "section 2.2, phase 1 (b)",
 		Description: "An acceptor promises a ballot that is higher than all its earlier promises, and reports the proposals that it has accepted.",
 	},
 	ruleKeepPromise - 1: {
-		ID: "keep-promise", Title: "Keep promises", Source: simple + "section 2.2, P1a",
+		ID: "keep-promise", Title: "Keep promises", Source: paperSimple + "section 2.2, P1a",
 		Description: "An acceptor accepts no proposal and promises no ballot below its highest promise.",
 		Protects:    monotonicity, Switchable: true,
-		Without: "An acceptor accepts a proposal with an old ballot after it has promised a newer one. The newer proposer does not know of this proposal, and another value is chosen.",
+		WhenOff: "An acceptor accepts a proposal with an old ballot after it has promised a newer one. The newer proposer does not know of this proposal, and another value is chosen.",
 		Sentences: []string{
 			keepRefusedPrepare: "{node} does not promise ballot {term} to {peer}: it has already promised ballot {b:term}.",
 			keepRefusedAccept:  "{node} does not accept {peer}'s proposal with ballot {term} in slot {a}: it has already promised ballot {b:term}.",
 			keepOff:            "{node} accepts {peer}'s proposal with ballot {term} in slot {a}, although it has promised ballot {b:term}: the rule to keep promises is off.",
 		},
-		Missing: 1 << keepOff,
+		DecisiveOutcomes: 1 << keepOff,
 	},
 	rulePhase1Quorum - 1: {
-		ID: "phase-1-quorum", Title: "Wait for a quorum of promises", Source: simple + "section 2.2, phase 2 (a)",
+		ID: "phase-1-quorum", Title: "Wait for a quorum of promises", Source: paperSimple + "section 2.2, phase 2 (a)",
 		Description: "A proposer sends no proposal before a phase 1 quorum has promised its ballot.",
 		Protects:    agreement, Switchable: true,
-		Without: "A proposer continues after the first promise. It does not learn what other acceptors have accepted, and gets another value chosen.",
+		WhenOff: "A proposer continues after the first promise. It does not learn what other acceptors have accepted, and gets another value chosen.",
 		Sentences: []string{
 			quorumCounted: "{node} gets a promise for ballot {term} from {peer}: {b} of {c} promises.",
 			quorumReached: "{node} has {b} promises for ballot {term} and needs {c}: phase 2 starts.",
 			quorumOff:     "{node} starts phase 2 with only {b} of {c} promises: waiting for a quorum is off.",
 		},
-		Missing: 1 << quorumOff,
+		DecisiveOutcomes: 1 << quorumOff,
 	},
 	ruleAdopt - 1: {
-		ID: "adopt", Title: "Adopt a value that may be chosen", Source: simple + "section 2.2, P2c",
+		ID: "adopt", Title: "Adopt a value that may be chosen", Source: paperSimple + "section 2.2, P2c",
 		Description: "If the promises report accepted proposals, the proposer proposes one of their values again. Only otherwise may it propose its own value.",
 		Protects:    agreement, Switchable: true,
-		Without: "A proposer always proposes its own value, even if another value has already been chosen.",
+		WhenOff: "A proposer always proposes its own value, even if another value has already been chosen.",
 		Sentences: []string{
 			adoptBound: "{node} must propose the value of ballot {b:term} again in slot {a}: it may have been chosen.",
 			adoptOff:   "{node} does not propose the value of ballot {b:term} again in slot {a}: adopting values is off.",
 		},
-		Missing: 1 << adoptOff,
+		DecisiveOutcomes: 1 << adoptOff,
 	},
 	ruleAdoptHighest - 1: {
-		ID: "adopt-highest", Title: "Adopt the value of the highest ballot", Source: simple + "section 2.2, P2c; " + moderate + "Figure 7, pmax",
+		ID: "adopt-highest", Title: "Adopt the value of the highest ballot", Source: paperSimple + "section 2.2, P2c; " + paperModerate + "Figure 7, pmax",
 		Description: "Of all accepted proposals that the promises report, the proposer adopts the one with the highest ballot. The order in which the promises arrive does not matter.",
 		Protects:    agreement, Switchable: true,
-		Without: "The proposer adopts the last proposal that is reported. An old proposal that was never chosen can replace a chosen one.",
+		WhenOff: "The proposer adopts the last proposal that is reported. An old proposal that was never chosen can replace a chosen one.",
 		Sentences: []string{
 			highestTaken: "{node} learns that {peer} accepted a proposal with ballot {term} in slot {a}: the highest so far.",
 			highestKept:  "{node} learns that {peer} accepted a proposal with ballot {b:term} in slot {a}, but prefers the one with the higher ballot {term}.",
 			highestOff:   "{node} learns that {peer} accepted a proposal with ballot {term} in slot {a}, and takes it instead of the one with ballot {b:term}: the rule to take the highest is off.",
 			highestOwn:   "{node} itself accepted a proposal with ballot {term} in slot {a}: the highest so far.",
 		},
-		Missing: 1 << highestOff,
+		DecisiveOutcomes: 1 << highestOff,
 	},
 	ruleAccept - 1: {
-		ID: "accept", Title: "Phase 2: propose a value", Source: simple + "section 2.2, phase 2 (a)",
+		ID: "accept", Title: "Phase 2: propose a value", Source: paperSimple + "section 2.2, phase 2 (a)",
 		Description: "A proposer that has a phase 1 quorum asks the acceptors to accept one value with its ballot.",
 		Sentences:   []string{"{node} proposes {entry} in slot {a} with ballot {term} and needs {c} acceptors."},
 	},
 	ruleAccepted - 1: {
-		ID: "accepted", Title: "Phase 2: accept a value", Source: simple + "section 2.2, phase 2 (b)",
+		ID: "accepted", Title: "Phase 2: accept a value", Source: paperSimple + "section 2.2, phase 2 (b)",
 		Description: "An acceptor accepts a proposal unless it has promised a higher ballot.",
 		Sentences: []string{
 			acceptedNew:   "{node} accepts {peer}'s proposal with ballot {term} in slot {a}.",
@@ -282,84 +282,84 @@ var sharedRules = [ruleShared]consensus.Rule{
 		},
 	},
 	ruleAcceptRaises - 1: {
-		ID: "accept-raises-promise", Title: "Accepting is also promising", Source: simple + "section 2.2, P1a and P2b",
+		ID: "accept-raises-promise", Title: "Accepting is also promising", Source: paperSimple + "section 2.2, P1a and P2b",
 		Description: "When an acceptor accepts a proposal, it also promises its ballot.",
 		Protects:    agreement, Switchable: true,
-		Without: "An acceptor that missed a prepare request accepts the proposal, and later accepts one with a lower ballot. This overwrites a value that may have been chosen.",
+		WhenOff: "An acceptor that missed a prepare request accepts the proposal, and later accepts one with a lower ballot. This overwrites a value that may have been chosen.",
 		Sentences: []string{
 			raisesDone: "{node} promises ballot {term} because it accepts a proposal with it. Its earlier promise was {b:term}.",
 			raisesOff:  "{node} accepts a proposal with ballot {term} but keeps its lower promise {b:term}: the rule to raise the promise is off.",
 		},
-		Missing: 1 << raisesOff,
+		DecisiveOutcomes: 1 << raisesOff,
 	},
 	ruleOneBallot - 1: {
-		ID: "count-one-ballot", Title: "Count one ballot only", Source: simple + "sections 2.2 and 2.3",
+		ID: "count-one-ballot", Title: "Count one ballot only", Source: paperSimple + "sections 2.2 and 2.3",
 		Description: "A value is chosen only when a quorum has accepted it with the same ballot.",
 		Protects:    agreement, Switchable: true,
-		Without: "A proposer counts acceptors of different ballots together. It takes a value for chosen that a later proposer need not adopt.",
+		WhenOff: "A proposer counts acceptors of different ballots together. It takes a value for chosen that a later proposer need not adopt.",
 	},
 	ruleChosen - 1: {
-		ID: "chosen-by-quorum", Title: "A quorum chooses a value", Source: simple + "sections 2.2 and 2.3; " + flexible + "section 3",
+		ID: "chosen-by-quorum", Title: "A quorum chooses a value", Source: paperSimple + "sections 2.2 and 2.3; " + paperFlexible + "section 3",
 		Description: "A value is chosen once a phase 2 quorum has accepted it.",
 		Protects:    agreement, Switchable: true,
-		Without: "One acceptor is enough. The value counts as chosen, but a proposer that does not hear of it gets another value chosen.",
+		WhenOff: "One acceptor is enough. The value counts as chosen, but a proposer that does not hear of it gets another value chosen.",
 		Sentences: []string{
 			chosenQuorum:  "Slot {a} is chosen: {node} knows that {b} acceptors accepted ballot {term}, and {c} are enough.",
 			chosenCounted: "{node} learns that {peer} accepted its ballot {term} in slot {a}: {b} of {c} acceptors.",
 			chosenOff:     "{node} takes slot {a} for chosen with only {b} of {c} acceptors: waiting for a quorum is off.",
 		},
-		Missing: 1 << chosenOff,
+		DecisiveOutcomes: 1 << chosenOff,
 	},
 	ruleNack - 1: {
-		ID: "nack", Title: "Report rejections", Source: simple + "section 2.5",
+		ID: "nack", Title: "Report rejections", Source: paperSimple + "section 2.5",
 		Description: "An acceptor that rejects a request because of a higher promise tells the proposer, so that the proposer can stop.",
 		Switchable:  true,
-		Without:     "The acceptor does not reply. The proposer finds out only when it gets no quorum.",
+		WhenOff:     "The acceptor does not reply. The proposer finds out only when it gets no quorum.",
 		Sentences: []string{
-			nackSent:  "{node} rejects ballot {b:term} of {peer}: it has promised the higher ballot {term}.",
-			nackHeard: "{node} learns that {peer} rejects its ballot {b:term} and has promised ballot {term}.",
-			nackOff:   "{node} does not reply to {peer}, whose ballot {b:term} is too low: nacks are off.",
+			nackSent:     "{node} rejects ballot {b:term} of {peer}: it has promised the higher ballot {term}.",
+			nackReceived: "{node} learns that {peer} rejects its ballot {b:term} and has promised ballot {term}.",
+			nackOff:      "{node} does not reply to {peer}, whose ballot {b:term} is too low: nacks are off.",
 		},
-		Quiet:   1 << nackSent,
-		Missing: 1 << nackOff,
+		QuietOutcomes:    1 << nackSent,
+		DecisiveOutcomes: 1 << nackOff,
 	},
 	rulePreempted - 1: {
-		ID: "give-way", Title: "Give way to a higher ballot", Source: simple + "section 2.2, last paragraph; " + moderate + "Figures 6 and 7, preempted",
+		ID: "give-way", Title: "Give way to a higher ballot", Source: paperSimple + "section 2.2, last paragraph; " + paperModerate + "Figures 6 and 7, preempted",
 		Description: "A proposer abandons its ballot when it learns of a higher one.",
 		Sentences:   []string{"{node} stops phase 1 of its ballot {b:term}: {peer} has started ballot {term}."},
 	},
 	ruleLearn - 1: {
-		ID: "learn", Title: "Learn chosen values", Source: simple + "section 2.3",
+		ID: "learn", Title: "Learn chosen values", Source: paperSimple + "section 2.3",
 		Description: "A node that is told a chosen value stores it. No other value can be chosen in that slot.",
 		Sentences:   []string{learnNew: "{node} learns from {peer} which value is chosen in slot {a}, with ballot {term}."},
 	},
 	ruleAsk - 1: {
-		ID: "ask", Title: "Ask for missed decisions", Source: simple + "section 2.3; " + moderate + "section 4.2",
+		ID: "ask", Title: "Ask for missed decisions", Source: paperSimple + "section 2.3; " + paperModerate + "section 4.2",
 		Description: "A node that may have missed a decision asks the others for it.",
 		Sentences: []string{
-			askAsked:    "{node} asks {peer} which values are chosen from slot {a} on.",
+			askSent:     "{node} asks {peer} which values are chosen from slot {a} on.",
 			askAnswered: "{node} sends {peer} {b} chosen values that {peer} does not know, from slot {a} on.",
 		},
-		Quiet: 1 << askAsked,
+		QuietOutcomes: 1 << askSent,
 	},
 	ruleInOrder - 1: {
-		ID: "execute-in-order", Title: "Execute in slot order", Source: simple + "section 3; " + moderate + "section 2.1, R2 and R3",
+		ID: "execute-in-order", Title: "Execute in slot order", Source: paperSimple + "section 3; " + paperModerate + "section 2.1, R2 and R3",
 		Description: "A learner executes the chosen commands in the order of their slots. It waits while an earlier slot is undecided.",
 		Protects:    noGapExecuted, Switchable: true,
-		Without: "A learner executes each command as soon as it is chosen. The order differs between the learners, and so do their state machines.",
+		WhenOff: "A learner executes each command as soon as it is chosen. The order differs between the learners, and so do their state machines.",
 		Sentences: []string{
 			orderOne:  "{node} executes slot {a}.",
 			orderMany: "{node} executes slots {a} to {b}.",
 			orderOff:  "{node} executes slot {a} although slot {b} is not decided: the rule of order is off.",
 		},
-		Quiet:   1<<orderOne | 1<<orderMany,
-		Missing: 1 << orderOff,
+		QuietOutcomes:    1<<orderOne | 1<<orderMany,
+		DecisiveOutcomes: 1 << orderOff,
 	},
 	ruleOnce - 1: {
-		ID: "execute-once", Title: "Execute each command once", Source: moderate + "section 2.1 and Figure 1, perform",
+		ID: "execute-once", Title: "Execute each command once", Source: paperModerate + "section 2.1 and Figure 1, perform",
 		Description: "A command can be chosen in several slots if its client sent it again. It is executed only once, and the client gets the same answer each time.",
-		Protects:    linear, Switchable: true,
-		Without: "A command that a client sends again after a lost answer is executed again.",
+		Protects:    linearizability, Switchable: true,
+		WhenOff: "A command that a client sends again after a lost answer is executed again.",
 		Sentences: []string{
 			onceSkipped:    "{node} skips slot {a}: it has already executed request {b} of {peer}.",
 			onceRemembered: "{node} has already executed request {a} of {peer} and repeats its answer.",
@@ -367,21 +367,21 @@ var sharedRules = [ruleShared]consensus.Rule{
 			onceLate:       "{node} ignores request {a} of {peer}: {peer} has already sent a newer one.",
 			onceOff:        "{node} executes request {b} of {peer} again, in slot {a}: the rule to execute a command once is off.",
 		},
-		Missing: 1 << onceOff,
+		DecisiveOutcomes: 1 << onceOff,
 	},
 	ruleAnswer - 1: {
-		ID: "answer-after-execution", Title: "Answer after execution", Source: simple + "section 3; " + moderate + "section 2.1",
+		ID: "answer-after-execution", Title: "Answer after execution", Source: paperSimple + "section 3; " + paperModerate + "section 2.1",
 		Description: "A node answers a client only after it has executed the client's command.",
-		Protects:    linear,
+		Protects:    linearizability,
 		Sentences:   []string{answerExecuted: "{node} answers request {b} of {peer}: slot {a} is executed."},
 	},
 	ruleRequest - 1: {
-		ID: "propose-command", Title: "Propose in a free slot", Source: simple + "section 3; " + moderate + "section 2.1",
+		ID: "propose-command", Title: "Propose in a free slot", Source: paperSimple + "section 3; " + paperModerate + "section 2.1",
 		Description: "A proposer proposes a client's command in the first slot that it knows to be free.",
 		Sentences:   []string{requestTaken: "{node} chooses slot {a} for request {b} of {peer}."},
 	},
 	ruleRedirect - 1: {
-		ID: "redirect", Title: "Redirect clients", Source: simple + "section 3",
+		ID: "redirect", Title: "Redirect clients", Source: paperSimple + "section 3",
 		Description: "A node that cannot serve a client sends it to a node that can, if it knows one.",
 		Sentences:   []string{redirectTo: "{node} sends {peer} with request {a} to {b:node}."},
 	},
@@ -391,14 +391,14 @@ var sharedRules = [ruleShared]consensus.Rule{
 		Sentences:   []string{"{node} is busy and rejects request {a} of {peer}: {b} requests are waiting."},
 	},
 	ruleFillGaps - 1: {
-		ID: "fill-gaps", Title: "Fill gaps with no-ops", Source: simple + "section 3",
-		Description: "A proposer fills an open slot with a no-op if later slots are chosen or may be. Otherwise those later slots could not be executed.",
-		Switchable:  true,
-		Without:     "The slot can stay open, and later slots wait for it.",
-		Missing:     1 << fillOff,
+		ID: "fill-gaps", Title: "Fill gaps with no-ops", Source: paperSimple + "section 3",
+		Description:      "A proposer fills an open slot with a no-op if later slots are chosen or may be. Otherwise those later slots could not be executed.",
+		Switchable:       true,
+		WhenOff:          "The slot can stay open, and later slots wait for it.",
+		DecisiveOutcomes: 1 << fillOff,
 	},
 	ruleRetransmit - 1: {
-		ID: "retransmit", Title: "Repeat unanswered requests", Source: simple + "section 2.1, messages may be lost",
+		ID: "retransmit", Title: "Repeat unanswered requests", Source: paperSimple + "section 2.1, messages may be lost",
 		Description: "A proposer repeats its request to all acceptors that have not replied for a while.",
 		Sentences: []string{
 			retransmitPrepare: "{node} has no quorum of promises for ballot {term} yet and repeats its request to the {b} others that have not replied.",
@@ -406,12 +406,12 @@ var sharedRules = [ruleShared]consensus.Rule{
 		},
 	},
 	ruleStale - 1: {
-		ID: "stale-answer-ignored", Title: "Ignore late messages", Source: simple + "section 2.1, messages may be late or duplicated",
+		ID: "stale-answer-ignored", Title: "Ignore late messages", Source: paperSimple + "section 2.1, messages may be late or duplicated",
 		Description: "A node ignores messages that arrive too late to matter.",
 		Sentences:   []string{"{node} ignores a late message from {peer} about ballot {term}."},
 	},
 	ruleAhead - 1: {
-		ID: "bounded-slots", Title: "Limit how far ahead slots are", Source: "Parley: every log is bounded; " + simple + "section 3, the window α",
+		ID: "bounded-slots", Title: "Limit how far ahead slots are", Source: "Parley: every log is bounded; " + paperSimple + "section 3, the window α",
 		Description: "A node ignores slots too far beyond the first one that it does not know to be chosen. It has to catch up first.",
 		Sentences:   []string{"{node} ignores {peer}'s request for slot {a}: it accepts slots up to {b} and has to catch up first."},
 	},

@@ -188,7 +188,7 @@ func (s *storm) input(id consensus.NodeID, in consensus.Input) {
 		return
 	}
 	life := n.life
-	if out.Loose {
+	if out.AsyncWrite {
 		s.release(id, out)
 		s.after(s.disk, func() {
 			if s.nodes[id].life != life {
@@ -451,7 +451,7 @@ func TestStormsWithoutRules(t *testing.T) {
 			}
 		}
 		t.Logf("%s: broken %v", alg.Protocol.Name, broken)
-		for _, invariant := range []string{agreement, monotonicity, oneValue, noGapExecuted} {
+		for _, invariant := range []string{agreement, monotonicity, oneValuePerBallot, noGapExecuted} {
 			if broken[invariant] == 0 {
 				t.Errorf("%s: %s never broke", alg.Protocol.Name, invariant)
 			}

@@ -202,7 +202,7 @@ func TestStory_ProposalAfterTheDecision(t *testing.T) {
 	h.deliver(2, 5, KindLearn)
 	h.wantReply(3, consensus.StatusDone, "slot 1: x")
 	h.wantFired(2, ruleAnswerWithDecision, 0)
-	h.wantFired(5, rulePassOn, passOnHeard) // whoever it is, others may not know
+	h.wantFired(5, rulePassOn, passOnLearned) // whoever it is, others may not know
 	if h.state(5).Role != SynodIdle {
 		t.Error("N5 goes on proposing")
 	}
@@ -223,8 +223,8 @@ func TestStory_IndependentDecisions(t *testing.T) {
 		t.Errorf("decisions by slot were executed: %v", got)
 	}
 	for id := consensus.NodeID(1); id <= 5; id++ {
-		if e := h.engines[id].(*synod); len(e.open) != 0 || len(e.proposals) != 0 {
-			t.Errorf("%v still remembers %d instances and %d proposals", id, len(e.open), len(e.proposals))
+		if e := h.engines[id].(*synod); len(e.openSlots) != 0 || len(e.proposals) != 0 {
+			t.Errorf("%v still remembers %d instances and %d proposals", id, len(e.openSlots), len(e.proposals))
 		}
 	}
 }

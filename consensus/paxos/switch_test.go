@@ -495,7 +495,7 @@ func TestEachRuleKeepsItsInvariant(t *testing.T) {
 			if !broken(h) {
 				t.Errorf("with the rule off, %s holds: %v", protects, h.ref.broken)
 			}
-			if !slices.ContainsFunc(h.fired, func(f firing) bool { return f.note.Rule == r && c.alg.Protocol.Rules[r-1].Misses(f.note.Sub) }) {
+			if !slices.ContainsFunc(h.fired, func(f firing) bool { return f.note.Rule == r && c.alg.Protocol.Rules[r-1].IsDecisive(f.note.Sub) }) {
 				t.Error("no sentence says that the rule was missing")
 			}
 		})

@@ -13,16 +13,16 @@ type synod struct {
 	replica
 	opt synodOptions
 
-	// The state of the acceptor and the learner in undecided slots: open[i] belongs to slot
+	// The state of the acceptor and the learner in undecided slots: openSlots[i] belongs to slot
 	// base+1+i. All slots up to base are decided.
-	base consensus.Index
-	open []instance
+	base      consensus.Index
+	openSlots []instance
 
 	// The proposer's state: at most one proposal for a slot, ascending by slot.
 	proposals []proposal
 	retry     retryTimer
 
-	askNext int // position in peers of the next node to ask for decisions
+	nextPeerToAsk int // a position in peers
 }
 
 // instance is the state of a slot that the node does not know to be decided.
@@ -32,12 +32,12 @@ type instance struct {
 	promised consensus.Term
 	// highestSeen is the highest ballot that the node has seen in this slot.
 	highestSeen consensus.Term
-	// tally is the set of acceptors that accepted value with its ballot, as far as this
+	// acceptedBy is the set of acceptors that accepted value with its ballot, as far as this
 	// learner knows.
-	tally        consensus.NodeSet
+	acceptedBy   consensus.NodeSet
 	value        consensus.Entry
-	idle         uint8 // ticks of the learn timer since the last message about the slot; wraps around
-	emptyProbes  uint8 // how often findOut has found no accepted value in the slot
+	idleTicks    uint8 // ticks of the learn timer since the last message about the slot; wraps around
+	emptyProbes  uint8 // how often phase 1 has found no value to propose in the slot
 	mayBeDecided bool  // another node knows of this slot or of a later one
 }
 
@@ -59,10 +59,10 @@ const (
 // newSynod returns a node of Synod that waits for InputStart.
 func newSynod(c consensus.Config) consensus.Engine {
 	s := &synod{replica: newReplica(&c)}
-	s.slotRequests = true
+	s.allowsSlotRequests = true
 	s.lessor = consensus.Lessor{Timer: SynodDeadlineTimer, Rule: ruleSynodTime}
 	s.opt = readSynodOptions(c.Settings.Options, c.Nodes)
-	s.executes = s.opt.learners.Has(s.id)
+	s.isLearner = s.opt.learners.Has(s.id)
 	return s
 }
 
@@ -81,44 +81,44 @@ func (s *synod) Step(in *consensus.Input, out *consensus.Effects) {
 		s.configure(&in.Settings, out)
 	}
 	s.noteRole(out)
-	s.persistFirst(out)
-	s.retry.set(in.Now, s.proposals, out)
-	s.lessor.Update(s.machine, s.isProposer() && s.executes, s.term, in.Now, s.deadlineDelay(), out)
+	s.persistBeforeReply(out)
+	s.retry.update(in.Now, s.proposals, out)
+	s.lessor.Update(s.machine, s.isProposer() && s.isLearner, s.term, in.Now, s.deadlineDelay(), out)
 }
 
-// deadlineDelay returns how long this node waits after a deadline has passed. There is no leader, so nodes with higher
-// IDs wait longer. The first proposer that is up ends the deadline, and the others learn that in time.
+// deadlineDelay returns how long this node waits before it proposes the command for a passed deadline of the state
+// machine. There is no leader, so nodes with higher IDs wait longer: usually only the first live proposer proposes it.
 func (s *synod) deadlineDelay() consensus.Duration {
-	return consensus.Duration(s.id-1) * s.opt.retry
+	return consensus.Duration(s.id-1) * s.opt.retryInterval
 }
 
 // start starts the node with the state on its disk.
 func (s *synod) start(disk []byte, out *consensus.Effects) {
-	d, validBytes, err := readDisk(disk, AheadMax)
+	state, validBytes, err := readDisk(disk, AheadMax)
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: s.role})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm})
-	s.restore(&d, out)
+	s.restore(&state, out)
 	s.base = s.commit
-	last := len(d.Slots) - 1
-	for i := range d.Slots {
-		slot, stored := consensus.Index(i+1), &d.Slots[i]
+	lastPosition := len(state.Slots) - 1
+	for i := range state.Slots {
+		slot, stored := consensus.Index(i+1), &state.Slots[i]
 		if slot > s.commit {
-			in := s.instance(slot)
-			in.promised = stored.Promised
-			in.highestSeen = max(in.promised, stored.Tried, stored.Accepted.Term)
+			inst := s.instance(slot)
+			inst.promised = stored.Promised
+			inst.highestSeen = max(inst.promised, stored.LastTried, stored.Accepted.Term)
 		}
-		if stored.Promised > 0 && (slot > s.commit || i == last) {
+		if stored.Promised > 0 && (slot > s.commit || i == lastPosition) {
 			s.setTerm(stored.Promised, slot, out)
 		}
 	}
 	s.setQuorums(s.opt.quorums, out)
-	s.noteRestart(&d, len(disk), validBytes, err, out)
-	s.waitToAsk(out)
+	s.finishRestart(&state, len(disk), validBytes, err, out)
+	s.startLearnTimer(out)
 }
 
 // receive passes a message to its handler. It ignores invalid messages.
 func (s *synod) receive(m *consensus.Message, out *consensus.Effects) {
-	body, ok := s.validate(m)
+	body, ok := s.decodeAndValidate(m)
 	if !ok || m.Kind == KindHeartbeat {
 		s.fire(out, ruleMalformed, 0, m.From)
 		return
@@ -141,18 +141,17 @@ func (s *synod) receive(m *consensus.Message, out *consensus.Effects) {
 	}
 }
 
-// handleTimer handles a timer.
 func (s *synod) handleTimer(t consensus.TimerID, now consensus.Time, out *consensus.Effects) {
 	switch t {
 	case RetryTimer:
 		s.retry.expire(s.proposals)
 		s.retryProposals(out)
 	case LearnTimer:
-		s.findOut(out)
-		s.waitToAsk(out)
+		s.findMissedDecisions(out)
+		s.startLearnTimer(out)
 	case SynodDeadlineTimer:
 		s.queueExpiries(s.lessor.HandleTimer(s.machine, s.term, now, out))
-		s.settleAndPropose(out)
+		s.executeAndPropose(out)
 	}
 }
 
@@ -160,20 +159,20 @@ func (s *synod) handleTimer(t consensus.TimerID, now consensus.Time, out *consen
 // unless the rule that quorums overlap is off.
 func (s *synod) configure(settings *consensus.Settings, out *consensus.Effects) {
 	old := s.opt
-	s.off, s.opt = settings.Off, readSynodOptions(settings.Options, s.nodes)
-	s.executes = s.opt.learners.Has(s.id)
+	s.disabledRules, s.opt = settings.Off, readSynodOptions(settings.Options, s.nodes)
+	s.isLearner = s.opt.learners.Has(s.id)
 	s.setQuorums(s.opt.quorums, out)
-	if s.opt.learn != old.learn {
-		s.waitToAsk(out)
+	if s.opt.learnInterval != old.learnInterval {
+		s.startLearnTimer(out)
 	}
-	s.settle(out)
+	s.executeChosen(out)
 }
 
 // Clone returns an independent copy.
 func (s *synod) Clone() consensus.Engine {
 	c := *s
 	c.replica = s.replica.clone()
-	c.open = slices.Clone(s.open)
+	c.openSlots = slices.Clone(s.openSlots)
 	c.proposals = slices.Clone(s.proposals)
 	return &c
 }
@@ -184,15 +183,15 @@ func (s *synod) isProposer() bool { return s.opt.proposers.Has(s.id) }
 // isAcceptor reports whether the node is one of the acceptors.
 func (s *synod) isAcceptor() bool { return s.quorums.acceptors.Has(s.id) }
 
-// instance returns the state of a slot after commit, at most AheadMax after it.
+// instance returns the state of a slot, which must be 1 to AheadMax slots beyond the commit index.
 func (s *synod) instance(slot consensus.Index) *instance {
-	for len(s.open) < int(slot-s.base) {
-		s.open = append(s.open, instance{})
+	for len(s.openSlots) < int(slot-s.base) {
+		s.openSlots = append(s.openSlots, instance{})
 	}
-	return &s.open[slot-s.base-1]
+	return &s.openSlots[slot-s.base-1]
 }
 
-// isInReach reports whether a slot is at most AheadMax beyond the commit index. If not, it fires the rule that says so.
+// isInReach reports whether a slot is at most AheadMax beyond the commit index. If not, it fires ruleAhead.
 func (s *synod) isInReach(slot consensus.Index, from consensus.NodeID, out *consensus.Effects) bool {
 	if slot <= s.commit+AheadMax {
 		return true
@@ -202,9 +201,9 @@ func (s *synod) isInReach(slot consensus.Index, from consensus.NodeID, out *cons
 }
 
 // setTerm makes a ballot the node's latest promise.
-func (s *synod) setTerm(b consensus.Term, slot consensus.Index, out *consensus.Effects) {
-	s.term = b
-	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: b, A: uint32(slot)})
+func (s *synod) setTerm(ballot consensus.Term, slot consensus.Index, out *consensus.Effects) {
+	s.term = ballot
+	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: ballot, A: uint32(slot)})
 }
 
 // noteRole notes the role of the node: that of its most advanced proposal.

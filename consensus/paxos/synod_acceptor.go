@@ -10,38 +10,37 @@ func (s *synod) handlePrepare(m *consensus.Message, body *messageBody, out *cons
 		return
 	}
 	s.observeBallot(body.slot, m.Term)
-	in := s.instance(body.slot)
-	if m.Term < in.promised {
-		s.fireBallot(out, ruleKeepPromise, keepRefusedPrepare, m.From, m.Term, uint32(body.slot), uint32(in.promised))
-		s.sendNack(m, body.slot, in.promised, phaseOne, out)
+	inst := s.instance(body.slot)
+	if m.Term < inst.promised {
+		s.fireBallot(out, ruleKeepPromise, keepRefusedPrepare, m.From, m.Term, uint32(body.slot), uint32(inst.promised))
+		s.sendNack(m, body.slot, inst.promised, phaseOne, out)
 		return
 	}
-	e := s.log.at(body.slot)
+	accepted := s.log.entryAt(body.slot)
 	outcome := promiseGiven
 	switch {
-	case m.Term == in.promised:
+	case m.Term == inst.promised:
 		outcome = promiseAgain
-	case e.Term > 0:
+	case accepted.Term > 0:
 		outcome = promiseWithVotes
 	}
-	if m.Term > in.promised {
-		s.promise(body.slot, m.Term, out)
+	if m.Term > inst.promised {
+		s.storePromise(body.slot, m.Term, out)
 	}
-	s.fireBallot(out, rulePromise, outcome, m.From, m.Term, uint32(body.slot), uint32(e.Term))
+	s.fireBallot(out, rulePromise, outcome, m.From, m.Term, uint32(body.slot), uint32(accepted.Term))
 	b := appendPromise(out.Buffer(), body.slot, 0)
 	count, flags := 0, consensus.FlagReply|consensus.FlagYes
-	if e.Term > 0 {
-		b = appendVote(b, vote{slot: body.slot, entry: e})
-		count, flags = 1, flags|payloadFlag(e)
+	if accepted.Term > 0 {
+		b = appendVote(b, vote{slot: body.slot, entry: accepted})
+		count, flags = 1, flags|payloadFlag(accepted)
 	}
-	out.Send(consensus.Message{From: s.id, To: m.From, Kind: KindPromise, Term: m.Term, Flags: flags}, closeVotes(b, KindPromise, count))
+	out.Send(consensus.Message{From: s.id, To: m.From, Kind: KindPromise, Term: m.Term, Flags: flags}, setVoteCount(b, KindPromise, count))
 	s.giveWay(body.slot, m.Term, out)
 }
 
-// promise stores a promise for a slot.
-func (s *synod) promise(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
+func (s *synod) storePromise(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
 	s.instance(slot).promised = ballot
-	out.Write = appendPair(out.Write, recordPromise, slot, ballot)
+	out.Write = appendBallotRecord(out.Write, recordPromise, slot, ballot)
 	s.setTerm(ballot, slot, out)
 }
 
@@ -52,21 +51,21 @@ func (s *synod) handleAccept(m *consensus.Message, body *messageBody, out *conse
 		return
 	}
 	s.observeValue(body.slot, m.Term)
-	in := s.instance(body.slot)
-	if m.Term < in.promised {
-		if !s.off.Has(ruleKeepPromise) {
-			s.fireBallot(out, ruleKeepPromise, keepRefusedAccept, m.From, m.Term, uint32(body.slot), uint32(in.promised))
-			s.sendNack(m, body.slot, in.promised, phaseTwo, out)
+	inst := s.instance(body.slot)
+	if m.Term < inst.promised {
+		if !s.disabledRules.Has(ruleKeepPromise) {
+			s.fireBallot(out, ruleKeepPromise, keepRefusedAccept, m.From, m.Term, uint32(body.slot), uint32(inst.promised))
+			s.sendNack(m, body.slot, inst.promised, phaseTwo, out)
 			return
 		}
-		s.fireBallot(out, ruleKeepPromise, keepOff, m.From, m.Term, uint32(body.slot), uint32(in.promised))
+		s.fireBallot(out, ruleKeepPromise, keepOff, m.From, m.Term, uint32(body.slot), uint32(inst.promised))
 	}
-	v := withBallot(withCopiedCommand(body.value), m.Term)
+	value := withBallot(withCopiedCommand(body.value), m.Term)
 	outcome := acceptedAgain
-	if have := s.log.at(body.slot); have.Term != m.Term || !sameValue(have, v) {
+	if stored := s.log.entryAt(body.slot); stored.Term != m.Term || !sameValue(stored, value) {
 		outcome = acceptedNew
-		s.raisePromise(body.slot, m, in.promised, out)
-		s.storeAccepted(body.slot, v, out)
+		s.raisePromise(body.slot, m, inst.promised, out)
+		s.storeAccepted(body.slot, value, out)
 	}
 	s.fireBallot(out, ruleAccepted, outcome, m.From, m.Term, uint32(body.slot))
 	reply := consensus.Message{From: s.id, To: m.From, Kind: KindAccepted, Term: m.Term, Flags: consensus.FlagReply | consensus.FlagYes}
@@ -75,10 +74,10 @@ func (s *synod) handleAccept(m *consensus.Message, body *messageBody, out *conse
 		out.Send(reply, appendAccepted(out.Buffer(), body.slot))
 		return
 	}
-	reply.Flags |= payloadFlag(v)
-	out.Send(reply, appendAcceptedValue(out.Buffer(), body.slot, v))
-	s.notifyLearners(body.slot, v, m.From, out)
-	s.settleAndPropose(out)
+	reply.Flags |= payloadFlag(value)
+	out.Send(reply, appendAcceptedValue(out.Buffer(), body.slot, value))
+	s.notifyLearners(body.slot, value, m.From, out)
+	s.executeAndPropose(out)
 }
 
 // raisePromise: an acceptor that accepts a proposal also promises its ballot. Otherwise an
@@ -88,42 +87,42 @@ func (s *synod) raisePromise(slot consensus.Index, m *consensus.Message, promise
 	if m.Term <= promised {
 		return
 	}
-	if s.off.Has(ruleAcceptRaises) {
+	if s.disabledRules.Has(ruleAcceptRaises) {
 		s.fireBallot(out, ruleAcceptRaises, raisesOff, m.From, m.Term, uint32(slot), uint32(promised))
 		return
 	}
-	s.promise(slot, m.Term, out)
+	s.storePromise(slot, m.Term, out)
 	s.fireBallot(out, ruleAcceptRaises, raisesDone, m.From, m.Term, uint32(slot), uint32(promised))
 }
 
 // notifyLearners sends all learners the proposal that this acceptor has accepted (section 2.3).
-// It leaves out the node except, which has the proposal already.
-func (s *synod) notifyLearners(slot consensus.Index, v consensus.Entry, except consensus.NodeID, out *consensus.Effects) {
+// It skips one node, which has the proposal already.
+func (s *synod) notifyLearners(slot consensus.Index, v consensus.Entry, skippedNode consensus.NodeID, out *consensus.Effects) {
 	to := s.opt.learners
-	to.Remove(except)
+	to.Remove(skippedNode)
 	s.broadcast(to, consensus.Message{Kind: KindAccepted, Term: v.Term, Flags: consensus.FlagReply | consensus.FlagYes | payloadFlag(v)},
 		appendAcceptedValue(out.Buffer(), slot, v), out)
-	if s.executes {
+	if s.isLearner {
 		s.countForLearner(slot, s.id, v, out)
 	}
 }
 
 // giveWay: if the node is also a proposer in this slot, it abandons a ballot that is lower than the given one.
 func (s *synod) giveWay(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
-	if p := s.proposal(slot); p != nil && p.phase != phaseWaits && ballot > p.ballot {
+	if p := s.proposal(slot); p != nil && p.phase != phaseBackOff && ballot > p.ballot {
 		s.preempt(p, ballot, out)
 	}
 }
 
 // observeBallot stores the highest ballot that the node has seen in a slot.
 func (s *synod) observeBallot(slot consensus.Index, ballot consensus.Term) {
-	in := s.instance(slot)
-	in.highestSeen = max(in.highestSeen, ballot)
-	in.idle = 0
+	inst := s.instance(slot)
+	inst.highestSeen = max(inst.highestSeen, ballot)
+	inst.idleTicks = 0
 }
 
-// observeValue is like observeBallot, for a message with a value. That value may be chosen, so findOut looks at the
-// slot again soon.
+// observeValue is like observeBallot, for a message with a value. That value may be chosen, so probeIfIdle tries
+// the slot again soon.
 func (s *synod) observeValue(slot consensus.Index, ballot consensus.Term) {
 	s.observeBallot(slot, ballot)
 	s.instance(slot).emptyProbes = 0
@@ -136,6 +135,6 @@ func (s *synod) answerDecided(peer consensus.NodeID, slot consensus.Index, out *
 		return false
 	}
 	s.fire(out, ruleAnswerWithDecision, 0, peer, uint32(slot))
-	s.announceTo(peer, slot, s.log.at(slot), consensus.FlagReply|consensus.FlagYes, out)
+	s.announceTo(peer, slot, s.log.entryAt(slot), consensus.FlagReply|consensus.FlagYes, out)
 	return true
 }

@@ -32,7 +32,7 @@ func isSlotCommand(command []byte) bool {
 	return ok && (len(rest) == 0 || rest[0] == ' ')
 }
 
-// parseSlotCommand parses a command that asks for a slot, or says what is wrong with it.
+// parseSlotCommand parses a command that asks for a slot. For an invalid command, problem is the answer to the client.
 func parseSlotCommand(command []byte) (slot consensus.Index, value, problem string) {
 	const digitsMax = 10
 	number, value, _ := strings.Cut(strings.Trim(string(command[len(slotWord):]), " "), " ")
@@ -48,32 +48,33 @@ func parseSlotCommand(command []byte) (slot consensus.Index, value, problem stri
 
 // handleRequest handles a client's request.
 func (s *synod) handleRequest(request *consensus.Request, out *consensus.Effects) {
-	bySlot := isSlotCommand(request.Command)
+	asksForSlot := isSlotCommand(request.Command)
+	needsLearner := !asksForSlot && !s.isLearner // this node could not return the result of the command
 	switch {
 	case !request.Valid():
 		s.fire(out, ruleMalformed, 0, request.Client)
-	case !s.isProposer() || !bySlot && !s.executes && s.nextServer() != consensus.None:
+	case !s.isProposer() || needsLearner && s.redirectTarget() != consensus.None:
 		s.redirect(request, out)
-	case bySlot:
+	case asksForSlot:
 		s.requestSlot(request, out)
-	case !s.answerRepeated(request, out) && !s.refuseBusy(request, s.opt.pendingMax, out):
+	case !s.handleDuplicate(request, out) && !s.refuseIfBusy(request, s.opt.pendingMax, out):
 		s.dropOlderRequests(request)
-		s.waiting = append(s.waiting, pendingRequest{client: request.Client, seq: request.Seq, command: slices.Clone(request.Command)})
-		s.settleAndPropose(out)
+		s.waitingRequests = append(s.waitingRequests, pendingRequest{client: request.Client, seq: request.Seq, command: slices.Clone(request.Command)})
+		s.executeAndPropose(out)
 	}
 }
 
-// redirect: a node that is not a proposer names one. It prefers a proposer that is also a
+// redirect: a node that cannot serve a client sends it to a proposer. It prefers one that is also a
 // learner, because only such a node can return the result of a command.
 func (s *synod) redirect(request *consensus.Request, out *consensus.Effects) {
-	to := s.nextServer()
+	to := s.redirectTarget()
 	s.fire(out, ruleRedirect, redirectTo, request.Client, request.Seq, uint32(to))
 	s.reply(request.Client, request.Seq, consensus.StatusNotLeader, to, nil, out)
 }
 
-// nextServer returns the next node after this one that is both proposer and learner. If there is none and this
+// redirectTarget returns the next node after this one that is both proposer and learner. If there is none and this
 // node is not a proposer, it returns the first proposer. Otherwise it returns None.
-func (s *synod) nextServer() consensus.NodeID {
+func (s *synod) redirectTarget() consensus.NodeID {
 	next, _ := slices.BinarySearch(s.peers, s.id)
 	for i := range s.peers {
 		if peer := s.peers[(next+i)%len(s.peers)]; s.opt.proposers.Has(peer) && s.opt.learners.Has(peer) {
@@ -100,44 +101,43 @@ func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) 
 	case s.isChosen(slot):
 		s.fire(out, ruleSlotRequest, slotRequestDecided, request.Client, uint32(slot), request.Seq)
 		s.replyDecided(request.Client, request.Seq, slot, out)
-	case s.waitsFor(request):
+	case s.isWaiting(request):
 		s.fire(out, ruleOnce, onceWaits, request.Client, request.Seq, uint32(slot))
-	case !s.refuseBusy(request, s.opt.pendingMax, out):
+	case !s.refuseIfBusy(request, s.opt.pendingMax, out):
 		s.dropOlderRequests(request)
 		s.fire(out, ruleSlotRequest, slotRequestTaken, request.Client, uint32(slot), request.Seq)
-		s.waiting = append(s.waiting, pendingRequest{
-			client: request.Client, seq: request.Seq, slot: slot, fixed: true, command: slices.Clone(request.Command),
+		s.waitingRequests = append(s.waitingRequests, pendingRequest{
+			client: request.Client, seq: request.Seq, slot: slot, hasFixedSlot: true, command: slices.Clone(request.Command),
 		})
-		s.proposeFor(len(s.waiting)-1, slot, out)
-		s.settleAndPropose(out)
+		s.proposeRequest(len(s.waitingRequests)-1, slot, out)
+		s.executeAndPropose(out)
 	}
 }
 
-// waitsFor reports whether a request is waiting already.
-func (s *synod) waitsFor(request *consensus.Request) bool {
-	return slices.ContainsFunc(s.waiting, func(w pendingRequest) bool { return w.client == request.Client && w.seq == request.Seq })
+func (s *synod) isWaiting(request *consensus.Request) bool {
+	return slices.ContainsFunc(s.waitingRequests, func(w pendingRequest) bool { return w.client == request.Client && w.seq == request.Seq })
 }
 
 // proposeWaiting proposes the waiting commands, each in the first undecided slot in which this node
 // proposes nothing else.
 func (s *synod) proposeWaiting(out *consensus.Effects) {
-	for i := 0; i < len(s.waiting); i++ {
-		if s.waiting[i].slot != 0 {
+	for i := 0; i < len(s.waitingRequests); i++ {
+		if s.waitingRequests[i].slot != 0 {
 			continue
 		}
-		w := &s.waiting[i]
-		slot, ok := s.freeSlot(w.lost)
+		w := &s.waitingRequests[i]
+		slot, ok := s.freeSlot(w.lostSlots)
 		if !ok {
 			return
 		}
 		w.slot = slot
 		outcome := requestTaken
-		if w.lost > lossesBeforeSkip {
+		if w.lostSlots > lossesBeforeSkip {
 			outcome = requestSkipsSlots
 		}
-		s.fire(out, ruleRequest, outcome, w.client, uint32(slot), w.seq, uint32(w.lost))
-		if s.proposeFor(i, slot, out) {
-			i = -1 // the slot is decided, and waiting has changed
+		s.fire(out, ruleRequest, outcome, w.client, uint32(slot), w.seq, uint32(w.lostSlots))
+		if s.proposeRequest(i, slot, out) {
+			i = -1 // start again: the slot is decided, so s.waiting has changed
 		}
 	}
 }
@@ -146,13 +146,13 @@ func (s *synod) proposeWaiting(out *consensus.Effects) {
 // slow node could lose every slot to a faster one.
 const lossesBeforeSkip = 3
 
-// lostMax limits the count of lost slots.
-const lostMax = 100
+// lossesMax limits the count of the slots that a command has lost.
+const lossesMax = 100
 
 // freeSlot returns the first slot in which a command may be proposed, if the window is not
 // full. For a command that has lost often, it is a later one.
-func (s *synod) freeSlot(lost uint8) (consensus.Index, bool) {
-	first := s.firstUnchosen() + consensus.Index(max(lost, lossesBeforeSkip)-lossesBeforeSkip)
+func (s *synod) freeSlot(losses uint8) (consensus.Index, bool) {
+	first := s.firstUnchosen() + consensus.Index(max(losses, lossesBeforeSkip)-lossesBeforeSkip)
 	for slot := first; slot <= min(s.commit+AheadMax, SlotMax); slot++ {
 		if s.isChosen(slot) {
 			continue
@@ -161,44 +161,44 @@ func (s *synod) freeSlot(lost uint8) (consensus.Index, bool) {
 		if p == nil {
 			return slot, len(s.proposals) < s.opt.window
 		}
-		if !p.hasOwn && p.phase != phaseTwo {
+		if !p.hasOwnValue && p.phase != phaseTwo {
 			return slot, true
 		}
 	}
 	return 0, false
 }
 
-// proposeFor proposes a waiting command in a slot, and reports whether this decided the
+// proposeRequest proposes the command of waiting[i] in a slot, and reports whether this decided the
 // slot at once. If the node already proposes another value there, the command waits for the
 // outcome.
-func (s *synod) proposeFor(i int, slot consensus.Index, out *consensus.Effects) (decided bool) {
-	w := &s.waiting[i]
-	own := consensus.Entry{Client: w.client, Seq: w.seq, Command: w.command}
+func (s *synod) proposeRequest(i int, slot consensus.Index, out *consensus.Effects) (decided bool) {
+	w := &s.waitingRequests[i]
+	ownValue := consensus.Entry{Client: w.client, Seq: w.seq, Command: w.command}
 	if p := s.proposal(slot); p != nil {
-		if !p.hasOwn && p.phase != phaseTwo {
-			p.own, p.hasOwn = own, true
+		if !p.hasOwnValue && p.phase != phaseTwo {
+			p.ownValue, p.hasOwnValue = ownValue, true
 		}
 		return false
 	}
-	s.propose(proposal{slot: slot, own: own, hasOwn: true}, out)
+	s.propose(proposal{slot: slot, ownValue: ownValue, hasOwnValue: true}, out)
 	return s.isChosen(slot)
 }
 
 // updateWaiting handles the decision of a slot. A request for this slot gets the decision. A command that lost the slot
 // waits for another one. A command that won it waits to be executed.
 func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *consensus.Effects) {
-	for i := 0; i < len(s.waiting); {
-		w := &s.waiting[i]
+	for i := 0; i < len(s.waitingRequests); {
+		w := &s.waitingRequests[i]
 		switch {
 		case w.slot != slot:
-		case w.fixed:
+		case w.hasFixedSlot:
 			s.fire(out, ruleSlotRequest, slotRequestDecided, w.client, uint32(slot), w.seq)
 			s.replyDecided(w.client, w.seq, slot, out)
 			s.dropWaiting(i)
 			continue
 		case w.client != v.Client || w.seq != v.Seq:
-			w.slot, w.lost = 0, min(w.lost+1, lostMax)
-		case !s.executes:
+			w.slot, w.lostSlots = 0, min(w.lostSlots+1, lossesMax)
+		case !s.isLearner:
 			s.fire(out, ruleAnswer, answerChosen, w.client, uint32(slot), w.seq)
 			s.reply(w.client, w.seq, consensus.StatusDone, s.id, []byte("chosen in slot "+strconv.Itoa(int(slot))), out)
 			s.dropWaiting(i)
@@ -210,7 +210,7 @@ func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *cons
 
 // replyDecided answers with the value that is chosen in a slot.
 func (s *synod) replyDecided(client consensus.NodeID, seq uint32, slot consensus.Index, out *consensus.Effects) {
-	s.reply(client, seq, consensus.StatusDone, s.id, []byte("slot "+strconv.Itoa(int(slot))+": "+valueText(s.log.at(slot))), out)
+	s.reply(client, seq, consensus.StatusDone, s.id, []byte("slot "+strconv.Itoa(int(slot))+": "+valueText(s.log.entryAt(slot))), out)
 }
 
 // valueText returns a value as people read it.

@@ -6,43 +6,43 @@ import (
 	"parley/consensus"
 )
 
-// countForLearner: if acceptors tell the learners what they accept, a learner detects by
+// countForLearner: if acceptors send the learners what they accept, a learner detects by
 // itself that a quorum has accepted the same proposal (section 2.3). If the rule of one
 // ballot is off, it counts acceptors of all ballots.
 func (s *synod) countForLearner(slot consensus.Index, acceptor consensus.NodeID, v consensus.Entry, out *consensus.Effects) {
-	in := s.instance(slot)
-	countsAllBallots := s.off.Has(ruleOneBallot)
-	if v.Term > in.value.Term {
-		in.value = withCopiedCommand(v)
+	inst := s.instance(slot)
+	countsAllBallots := s.disabledRules.Has(ruleOneBallot)
+	if v.Term > inst.value.Term {
+		inst.value = withCopiedCommand(v)
 		if !countsAllBallots {
-			in.tally = consensus.NodeSet{}
+			inst.acceptedBy = consensus.NodeSet{}
 		}
 	}
-	if v.Term < in.value.Term {
+	if v.Term < inst.value.Term {
 		if !countsAllBallots {
-			s.fireBallot(out, ruleOneBallot, oneBallotStale, acceptor, v.Term, uint32(slot), uint32(in.value.Term))
+			s.fireBallot(out, ruleOneBallot, oneBallotStale, acceptor, v.Term, uint32(slot), uint32(inst.value.Term))
 			return
 		}
-		s.fireBallot(out, ruleOneBallot, oneBallotOff, acceptor, v.Term, uint32(slot), uint32(in.value.Term))
+		s.fireBallot(out, ruleOneBallot, oneBallotOff, acceptor, v.Term, uint32(slot), uint32(inst.value.Term))
 	}
-	in.tally.Add(acceptor)
-	have := s.quorums.count(in.tally)
+	inst.acceptedBy.Add(acceptor)
+	acceptorCount := s.quorums.countAcceptors(inst.acceptedBy)
 	outcome := chosenQuorum
-	if have < s.quorums.phase2 {
-		if !s.off.Has(ruleChosen) {
+	if acceptorCount < s.quorums.phase2 {
+		if !s.disabledRules.Has(ruleChosen) {
 			return
 		}
 		outcome = chosenOff
 	}
-	s.fireBallot(out, ruleChosen, outcome, in.value.Client, in.value.Term, uint32(slot), uint32(have), uint32(s.quorums.phase2), in.value.Seq)
-	s.decide(slot, in.value, out)
+	s.fireBallot(out, ruleChosen, outcome, inst.value.Client, inst.value.Term, uint32(slot), uint32(acceptorCount), uint32(s.quorums.phase2), inst.value.Seq)
+	s.decide(slot, inst.value, out)
 }
 
 // handleLearn handles decisions from another node. If this node was proposing in such a slot, it
 // stops. It also announces the decision, unless the message is an announcement to all.
 func (s *synod) handleLearn(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	learned := 0
-	for range body.count {
+	for range body.voteCount {
 		v := body.nextVote()
 		if !v.chosen || s.isChosen(v.slot) || !s.isInReach(v.slot, m.From, out) {
 			continue
@@ -54,13 +54,13 @@ func (s *synod) handleLearn(m *consensus.Message, body *messageBody, out *consen
 		if wasProposing && m.Flags&consensus.FlagReply != 0 {
 			to := s.nodes
 			to.Remove(m.From)
-			s.announce(v.slot, s.log.at(v.slot), to, passOnHeard, out)
+			s.announce(v.slot, s.log.entryAt(v.slot), to, passOnLearned, out)
 		}
 	}
-	s.settleAndPropose(out)
+	s.executeAndPropose(out)
 	if learned > 0 && body.commit > s.commit { // the sender knows more decisions
-		s.fire(out, ruleAsk, askAsked, m.From, uint32(s.firstUnchosen()))
-		s.ask(m.From, s.highestSlot(), out)
+		s.fire(out, ruleAsk, askSent, m.From, uint32(s.firstUnchosen()))
+		s.askForChosen(m.From, s.highestSlot(), out)
 	}
 }
 
@@ -71,36 +71,36 @@ func (s *synod) decide(slot consensus.Index, v consensus.Entry, out *consensus.E
 		return
 	}
 	s.dropProposal(slot)
-	s.updateWaiting(slot, s.log.at(slot), out)
+	s.updateWaiting(slot, s.log.entryAt(slot), out)
 }
 
-// settleAndPropose follows every step that may have decided a slot. It executes decisions,
+// executeAndPropose follows every step that may have decided a slot. It executes decisions,
 // deletes the state of decided slots, and proposes waiting commands.
-func (s *synod) settleAndPropose(out *consensus.Effects) {
-	s.settle(out)
-	s.forget(out)
+func (s *synod) executeAndPropose(out *consensus.Effects) {
+	s.executeChosen(out)
+	s.forgetDecided(out)
 	s.proposeWaiting(out)
 }
 
-// forget: a node deletes its promises and accepted proposals in decided slots, because it
+// forgetDecided: a node deletes its promises and accepted proposals in decided slots, because it
 // replies to requests there with the decision (Paxos Made Moderately Complex, section 4.2).
-func (s *synod) forget(out *consensus.Effects) {
-	decided := int(s.commit - s.base)
-	if decided == 0 {
+func (s *synod) forgetDecided(out *consensus.Effects) {
+	decidedCount := int(s.commit - s.base)
+	if decidedCount == 0 {
 		return
 	}
-	stored := min(decided, len(s.open))
-	hadPromises := slices.ContainsFunc(s.open[:stored], func(in instance) bool { return in.promised > 0 })
-	s.open = slices.Delete(s.open, 0, stored)
+	storedCount := min(decidedCount, len(s.openSlots))
+	hadPromises := slices.ContainsFunc(s.openSlots[:storedCount], func(inst instance) bool { return inst.promised > 0 })
+	s.openSlots = slices.Delete(s.openSlots, 0, storedCount)
 	s.base = s.commit
 	if hadPromises {
-		s.fire(out, ruleForget, 0, consensus.None, uint32(s.base)-uint32(decided)+1, uint32(s.base))
+		s.fire(out, ruleForget, 0, consensus.None, uint32(s.base)-uint32(decidedCount)+1, uint32(s.base))
 	}
 }
 
 // announce sends the chosen value of a slot to a set of nodes. The outcome belongs to rulePassOn.
 func (s *synod) announce(slot consensus.Index, v consensus.Entry, to consensus.NodeSet, outcome uint8, out *consensus.Effects) {
-	if s.off.Has(rulePassOn) {
+	if s.disabledRules.Has(rulePassOn) {
 		s.fireBallot(out, rulePassOn, passOnOff, v.Client, v.Term, uint32(slot))
 		return
 	}
@@ -116,60 +116,63 @@ func (s *synod) announceTo(peer consensus.NodeID, slot consensus.Index, v consen
 	out.Send(consensus.Message{From: s.id, To: peer, Kind: KindLearn, Term: v.Term, Flags: flags | payloadFlag(v)}, b)
 }
 
-// waitToAsk starts the learn timer with a random part, from half to one and a half of the
+// startLearnTimer starts the learn timer with a random duration, from half to one and a half of the
 // interval, so that the nodes do not all ask at once.
-func (s *synod) waitToAsk(out *consensus.Effects) {
-	out.Set(LearnTimer, s.opt.learn/2+consensus.Duration(s.rand.Below(int64(s.opt.learn))))
+func (s *synod) startLearnTimer(out *consensus.Effects) {
+	out.SetTimer(LearnTimer, s.opt.learnInterval/2+consensus.Duration(s.rand.Below(int64(s.opt.learnInterval))))
 }
 
 // emptyProbesMax limits the wait before a proposer tries a slot again in which it has found no value. The
 // wait doubles each time, up to 2^(emptyProbesMax+1) ticks.
 const emptyProbesMax = 5
 
-// findOut: a node that may have missed a decision asks the others in turn. If no node
+// findMissedDecisions: a node that may have missed a decision asks the others in turn. If no node
 // knows, a proposer finds out with a proposal of its own, which must adopt a value that may
 // have been chosen (section 2.3, last paragraph).
-func (s *synod) findOut(out *consensus.Effects) {
+func (s *synod) findMissedDecisions(out *consensus.Effects) {
 	if len(s.peers) > 0 {
-		peer := s.peers[s.askNext%len(s.peers)]
-		s.askNext = (s.askNext + 1) % len(s.peers)
-		s.fire(out, ruleAsk, askAsked, peer, uint32(s.firstUnchosen()))
-		s.ask(peer, s.highestSlot(), out)
+		peer := s.peers[s.nextPeerToAsk%len(s.peers)]
+		s.nextPeerToAsk = (s.nextPeerToAsk + 1) % len(s.peers)
+		s.fire(out, ruleAsk, askSent, peer, uint32(s.firstUnchosen()))
+		s.askForChosen(peer, s.highestSlot(), out)
 	}
-	blocked := s.blockingSlot()
-	for i := 0; i < len(s.open); i++ {
+	lastBlocking := s.blockingSlot()
+	for i := 0; i < len(s.openSlots); i++ {
 		slot := s.base + consensus.Index(i+1)
-		s.probeIfIdle(slot, slot <= blocked, out)
+		s.probeIfIdle(slot, slot <= lastBlocking, out)
 	}
-	s.settleAndPropose(out)
+	s.executeAndPropose(out)
 }
 
 // probeIfIdle counts a tick of the learn timer for an open slot. If the slot has been idle for long, a proposer starts
-// a proposal there. With fill, a later command waits for the slot, so the proposal may be a no-op.
-func (s *synod) probeIfIdle(slot consensus.Index, fill bool, out *consensus.Effects) {
-	in := s.instance(slot)
-	in.idle++
-	used := in.highestSeen > 0 || in.mayBeDecided
+// a proposal there. fillsGap means that a later command waits for the slot, so the proposal may be a no-op.
+func (s *synod) probeIfIdle(slot consensus.Index, fillsGap bool, out *consensus.Effects) {
+	inst := s.instance(slot)
+	inst.idleTicks++
+	mayHaveValue := inst.highestSeen > 0 || inst.mayBeDecided
+	isIdle := inst.idleTicks >= 2<<inst.emptyProbes // see emptyProbesMax
 	switch {
-	case s.isChosen(slot) || s.proposal(slot) != nil || !used && !fill:
+	case s.isChosen(slot) || s.proposal(slot) != nil:
 		return
-	case !s.isProposer() || len(s.proposals) >= s.opt.window || in.idle < 2<<in.emptyProbes:
+	case !mayHaveValue && !fillsGap:
+		return
+	case !s.isProposer() || len(s.proposals) >= s.opt.window || !isIdle:
 		return
 	case s.rand.Uint64()&1 == 0: // so that two nodes rarely try at the same time
 		return
 	}
-	in.idle, in.mayBeDecided = 0, false
-	if fill && s.off.Has(ruleFillGaps) {
+	inst.idleTicks, inst.mayBeDecided = 0, false
+	if fillsGap && s.disabledRules.Has(ruleFillGaps) {
 		s.fire(out, ruleFillGaps, fillOff, consensus.None, uint32(slot))
-		fill = false
+		fillsGap = false
 	}
 	switch {
-	case fill:
+	case fillsGap:
 		s.fire(out, ruleFillGaps, fillStarts, consensus.None, uint32(slot))
-		s.propose(proposal{slot: slot, fill: true}, out)
-	case used && s.off.Has(ruleFindOut):
+		s.propose(proposal{slot: slot, fillsGap: true}, out)
+	case mayHaveValue && s.disabledRules.Has(ruleFindOut):
 		s.fire(out, ruleFindOut, findOutOff, consensus.None, uint32(slot))
-	case used:
+	case mayHaveValue:
 		s.fire(out, ruleFindOut, findOutStarts, consensus.None, uint32(slot))
 		s.propose(proposal{slot: slot}, out)
 	}
@@ -178,11 +181,11 @@ func (s *synod) probeIfIdle(slot consensus.Index, fill bool, out *consensus.Effe
 // blockingSlot returns the last open slot before a chosen command that a client waits for, or 0.
 // The command can be executed only after that slot is decided.
 func (s *synod) blockingSlot() (last consensus.Index) {
-	if !s.executes {
+	if !s.isLearner {
 		return 0
 	}
-	for i := range s.waiting {
-		if w := &s.waiting[i]; !w.fixed && w.slot > s.commit && s.isChosen(w.slot) {
+	for i := range s.waitingRequests {
+		if w := &s.waitingRequests[i]; !w.hasFixedSlot && w.slot > s.commit && s.isChosen(w.slot) {
 			last = max(last, w.slot-1)
 		}
 	}
@@ -191,9 +194,9 @@ func (s *synod) blockingSlot() (last consensus.Index) {
 
 // highestSlot returns the highest slot that this node has seen.
 func (s *synod) highestSlot() consensus.Index {
-	for i := len(s.open) - 1; i >= 0; i-- {
+	for i := len(s.openSlots) - 1; i >= 0; i-- {
 		slot := s.base + consensus.Index(i+1)
-		if s.open[i].highestSeen > 0 || s.isChosen(slot) {
+		if s.openSlots[i].highestSeen > 0 || s.isChosen(slot) {
 			return slot
 		}
 	}
@@ -203,7 +206,7 @@ func (s *synod) highestSlot() consensus.Index {
 // answerAsk sends a node the decisions that it missed, and stores which slots that node has
 // seen.
 func (s *synod) answerAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	for slot := s.firstUnchosen(); slot <= min(body.top, s.commit+AheadMax); slot++ {
+	for slot := s.firstUnchosen(); slot <= min(body.highestSlot, s.commit+AheadMax); slot++ {
 		s.instance(slot).mayBeDecided = true
 	}
 	if n := s.sendChosen(m.From, body, out); n > 0 {

@@ -19,8 +19,8 @@ const (
 	optSynodCount
 )
 
-// maskMax is the largest set of nodes that an option can hold: one bit each.
-const maskMax = 1<<62 - 1
+// nodeMaskMax is the largest set of nodes that an option can hold: one bit each.
+const nodeMaskMax = 1<<62 - 1
 
 var synodOptionTable = [optSynodCount]consensus.OptionInfo{
 	optSynodPhase1: {
@@ -32,15 +32,15 @@ var synodOptionTable = [optSynodCount]consensus.OptionInfo{
 		Description: "A value is chosen once this many acceptors have accepted it with the same ballot. With 0, Parley takes the smallest size that always overlaps a phase 1 quorum, or a majority if both are 0. Fixed when the cluster starts.",
 	},
 	optSynodProposers: {
-		Name: "proposers", Label: "Proposers", Max: maskMax,
+		Name: "proposers", Label: "Proposers", Max: nodeMaskMax,
 		Description: "The nodes that propose, as a sum: 1 for N1, 2 for N2, 4 for N3, 8 for N4 and so on. 0 means all nodes.",
 	},
 	optSynodAcceptors: {
-		Name: "acceptors", Label: "Acceptors", Max: maskMax,
+		Name: "acceptors", Label: "Acceptors", Max: nodeMaskMax,
 		Description: "The nodes that promise and accept, as a sum like the proposers. 0 means all nodes. Fixed when the cluster starts.",
 	},
 	optSynodLearners: {
-		Name: "learners", Label: "Learners", Max: maskMax,
+		Name: "learners", Label: "Learners", Max: nodeMaskMax,
 		Description: "The nodes that execute chosen values, as a sum like the proposers. 0 means all nodes.",
 	},
 	optSynodTellLearners: {
@@ -81,27 +81,27 @@ var synodOptionTable = [optSynodCount]consensus.OptionInfo{
 
 // synodOptions are the values of the options table, by name.
 type synodOptions struct {
-	quorums                quorums
-	proposers, learners    consensus.NodeSet
-	tellLearners           bool
-	retry, learn           consensus.Duration
-	backOffMin, backOffMax consensus.Duration
-	window, pendingMax     int
+	quorums                      quorums
+	proposers, learners          consensus.NodeSet
+	tellLearners                 bool
+	retryInterval, learnInterval consensus.Duration
+	backOffMin, backOffMax       consensus.Duration
+	window, pendingMax           int
 }
 
 func readSynodOptions(given []int64, nodes consensus.NodeSet) synodOptions {
 	value := func(i int) int64 { return consensus.OptionValue(synodOptionTable[:], given, i) }
 	o := synodOptions{
-		quorums:      quorumsOfSizes(nodes.Masked(value(optSynodAcceptors)), int(value(optSynodPhase1)), int(value(optSynodPhase2))),
-		proposers:    nodes.Masked(value(optSynodProposers)),
-		learners:     nodes.Masked(value(optSynodLearners)),
-		tellLearners: value(optSynodTellLearners) == 1,
-		retry:        consensus.Duration(value(optSynodRetry)),
-		learn:        consensus.Duration(value(optSynodLearn)),
-		backOffMin:   consensus.Duration(value(optSynodBackOffMin)),
-		backOffMax:   consensus.Duration(value(optSynodBackOffMax)),
-		window:       int(value(optSynodWindow)),
-		pendingMax:   int(value(optSynodPendingMax)),
+		quorums:       quorumsOfSizes(nodes.Masked(value(optSynodAcceptors)), int(value(optSynodPhase1)), int(value(optSynodPhase2))),
+		proposers:     nodes.Masked(value(optSynodProposers)),
+		learners:      nodes.Masked(value(optSynodLearners)),
+		tellLearners:  value(optSynodTellLearners) == 1,
+		retryInterval: consensus.Duration(value(optSynodRetry)),
+		learnInterval: consensus.Duration(value(optSynodLearn)),
+		backOffMin:    consensus.Duration(value(optSynodBackOffMin)),
+		backOffMax:    consensus.Duration(value(optSynodBackOffMax)),
+		window:        int(value(optSynodWindow)),
+		pendingMax:    int(value(optSynodPendingMax)),
 	}
 	o.backOffMax = max(o.backOffMax, o.backOffMin)
 	return o

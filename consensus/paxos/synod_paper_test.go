@@ -22,7 +22,7 @@ func promiseMsg(from, to consensus.NodeID, b consensus.Term, slot consensus.Inde
 	for _, v := range votes {
 		data = appendVote(data, v)
 	}
-	return consensus.Message{From: from, To: to, Kind: KindPromise, Term: b, Data: closeVotes(data, KindPromise, len(votes))}
+	return consensus.Message{From: from, To: to, Kind: KindPromise, Term: b, Data: setVoteCount(data, KindPromise, len(votes))}
 }
 
 func acceptedMsg(from, to consensus.NodeID, b consensus.Term, slot consensus.Index) consensus.Message {
@@ -112,8 +112,8 @@ func TestSimple2_2_P1a_AcceptUnlessPromisedHigher(t *testing.T) {
 				return
 			}
 			q := h.wantAnswer(acceptMsg(from, 4, c.proposed, 1, x), KindNack, b(3, 2))
-			if q.refused != c.proposed || q.phase != 2 || h.value(4, 1) != "" {
-				t.Errorf("refused %s in phase %d, and has %q", ballotText(q.refused), q.phase, h.value(4, 1))
+			if q.refusedBallot != c.proposed || q.phase != 2 || h.value(4, 1) != "" {
+				t.Errorf("refused %s in phase %d, and has %q", ballotText(q.refusedBallot), q.phase, h.value(4, 1))
 			}
 		})
 	}
@@ -121,18 +121,18 @@ func TestSimple2_2_P1a_AcceptUnlessPromisedHigher(t *testing.T) {
 
 func TestSimple2_2_Phase1b_PromiseTellsTheHighestAccepted(t *testing.T) {
 	h := newHand(t, Synod(), 4).wants()
-	if q := h.wantAnswer(prepareMsg(1, 4, b(1, 1), 1), KindPromise, b(1, 1)); q.count != 0 {
-		t.Errorf("told of %d proposals, having accepted none", q.count)
+	if q := h.wantAnswer(prepareMsg(1, 4, b(1, 1), 1), KindPromise, b(1, 1)); q.voteCount != 0 {
+		t.Errorf("told of %d proposals, having accepted none", q.voteCount)
 	}
 	h.answer(acceptMsg(1, 4, b(1, 1), 1, x))
 	h.answer(acceptMsg(2, 4, b(1, 2), 1, y))
 	q := h.wantAnswer(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
-	if v := q.nextVote(); q.count != 1 || v.entry.Term != b(1, 2) || string(v.entry.Command) != "y" || v.chosen {
-		t.Errorf("told of %d proposals, first %+v", q.count, v)
+	if v := q.nextVote(); q.voteCount != 1 || v.entry.Term != b(1, 2) || string(v.entry.Command) != "y" || v.chosen {
+		t.Errorf("told of %d proposals, first %+v", q.voteCount, v)
 	}
 	// The other slots know nothing of that.
-	if q := h.wantAnswer(prepareMsg(1, 4, b(1, 1), 2), KindPromise, b(1, 1)); q.count != 0 {
-		t.Errorf("told of %d proposals of another slot", q.count)
+	if q := h.wantAnswer(prepareMsg(1, 4, b(1, 1), 2), KindPromise, b(1, 1)); q.voteCount != 0 {
+		t.Errorf("told of %d proposals of another slot", q.voteCount)
 	}
 }
 
@@ -140,8 +140,8 @@ func TestSimple2_2_Phase1b_NoPromiseBelowAPromise(t *testing.T) {
 	h := newHand(t, Synod(), 4)
 	h.wantAnswer(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
 	q := h.wantAnswer(prepareMsg(2, 4, b(2, 2), 1), KindNack, b(2, 3))
-	if q.refused != b(2, 2) || q.phase != 1 {
-		t.Errorf("refused %s in phase %d", ballotText(q.refused), q.phase)
+	if q.refusedBallot != b(2, 2) || q.phase != 1 {
+		t.Errorf("refused %s in phase %d", ballotText(q.refusedBallot), q.phase)
 	}
 	// A copy of the promised one is answered again.
 	h.wantAnswer(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
@@ -347,7 +347,7 @@ func TestSimple2_3_LearnerThatMissedADecisionAsks(t *testing.T) {
 	h.expire(5, LearnTimer)
 	h.run()
 	h.wantChosen(1, "x", 5)
-	h.wantFired(5, ruleAsk, askAsked)
+	h.wantFired(5, ruleAsk, askSent)
 	h.wantFired(1, ruleAsk, askAnswered)
 }
 
@@ -424,8 +424,8 @@ func TestSimple2_5_StateIsWrittenBeforeAnAnswer(t *testing.T) {
 		prepareMsg(1, 4, b(1, 1), 1), acceptMsg(2, 4, b(1, 2), 1, x), prepareMsg(1, 4, b(1, 1), 2),
 	} {
 		out := h.step(4, consensus.Input{Kind: consensus.InputMessage, Message: m})
-		if len(out.Messages) == 0 || len(out.Write) == 0 || out.Loose {
-			t.Errorf("kind %d: wrote %d bytes, loose %v", m.Kind, len(out.Write), out.Loose)
+		if len(out.Messages) == 0 || len(out.Write) == 0 || out.AsyncWrite {
+			t.Errorf("kind %d: wrote %d bytes, loose %v", m.Kind, len(out.Write), out.AsyncWrite)
 		}
 	}
 	// What is known already needs no write.
@@ -471,7 +471,7 @@ func TestSimple2_5_BallotsAreDisjointAndTotallyOrdered(t *testing.T) {
 	for round := uint32(1); round <= 50; round++ {
 		for id := consensus.NodeID(1); id <= consensus.NodesMax; id++ {
 			v := Ballot(round, id)
-			if seen[v] || Round(v) != round || Owner(v) != id || !isBallot(v, id) {
+			if seen[v] || Round(v) != round || Owner(v) != id || !isBallotOf(v, id) {
 				t.Fatalf("ballot %d of round %d and %v", v, round, id)
 			}
 			seen[v] = true
@@ -483,7 +483,7 @@ func TestSimple2_5_BallotsAreDisjointAndTotallyOrdered(t *testing.T) {
 	if nextBallot(Ballot(RoundMax, 3), 1, true) != 0 {
 		t.Error("there is a ballot behind the last round")
 	}
-	if isBallot(Ballot(1, 2), 3) || isBallot(0, 1) || isBallot(BallotMax, 0) {
+	if isBallotOf(Ballot(1, 2), 3) || isBallotOf(0, 1) || isBallotOf(BallotMax, 0) {
 		t.Error("somebody else's ballot, no ballot, or one beyond the last counts as one's own")
 	}
 }

@@ -13,28 +13,28 @@ type proposal struct {
 	ballot consensus.Term // the ballot of the latest attempt
 	phase  uint8
 
-	// own is a client's value that the proposer wants to propose, if hasOwn is set. If fill
-	// is set it may propose a no-op, so that the slot is decided.
-	own    consensus.Entry
-	hasOwn bool
-	fill   bool
+	// ownValue is a client's value that the proposer wants to propose, if hasOwnValue is set. If fillsGap
+	// is set, the proposer may propose a no-op, so that the slot is decided.
+	ownValue    consensus.Entry
+	hasOwnValue bool
+	fillsGap    bool
 
-	promises consensus.NodeSet // the acceptors that promised ballot
-	// best is the proposal with the highest ballot that the promises reported. Its Term is
+	promisedBy consensus.NodeSet // the acceptors that promised ballot
+	// highestVote is the proposal with the highest ballot that the promises reported. Its Term is
 	// 0 if they reported none.
-	best consensus.Entry
-	// value is the value that was proposed with ballot, if proposed is set.
-	value    consensus.Entry
-	proposed bool
-	accepted consensus.NodeSet // the acceptors that accepted value with ballot
+	highestVote consensus.Entry
+	// value is the value that was proposed with ballot, if hasProposed is set.
+	value       consensus.Entry
+	hasProposed bool
+	acceptedBy  consensus.NodeSet // the acceptors that accepted value with ballot
 
-	attempts      uint8              // how often a higher ballot interrupted the proposer here
+	preemptions   uint8              // how often a higher ballot interrupted the proposer here
 	wait          consensus.Duration // the time until the proposer retries
-	waitStartsNow bool               // wait starts with this step
+	waitStartsNow bool               // the wait was set in this step, so no time of it has passed
 }
 
-// attemptsMax limits proposal.attempts.
-const attemptsMax = 32
+// preemptionsMax limits proposal.preemptions.
+const preemptionsMax = 32
 
 // proposal returns the proposal of a slot, or nil. The pointer is valid until a proposal is
 // added or removed.
@@ -67,35 +67,35 @@ func (s *synod) propose(p proposal, out *consensus.Effects) {
 // promise it (section 2.2, phase 1 (a)). It writes the ballot to disk, so that it never
 // uses it again (section 2.5).
 func (s *synod) prepareSlot(p *proposal, out *consensus.Effects) {
-	in := s.instance(p.slot)
-	in.idle = 0
-	unique := !s.off.Has(ruleUniqueBallots)
-	ballot := nextBallot(max(in.highestSeen, in.promised, p.ballot), s.id, unique)
+	inst := s.instance(p.slot)
+	inst.idleTicks = 0
+	unique := !s.disabledRules.Has(ruleUniqueBallots)
+	ballot := nextBallot(max(inst.highestSeen, inst.promised, p.ballot), s.id, unique)
 	if ballot == 0 {
 		s.fire(out, ruleUniqueBallots, uniqueExhausted, consensus.None, uint32(p.slot))
 		s.dropProposal(p.slot)
 		return
 	}
-	p.ballot, p.phase, p.promises, p.best = ballot, phaseOne, consensus.NodeSet{}, consensus.Entry{}
-	if !s.off.Has(ruleOneBallot) {
-		p.accepted, p.proposed = consensus.NodeSet{}, false
+	p.ballot, p.phase, p.promisedBy, p.highestVote = ballot, phaseOne, consensus.NodeSet{}, consensus.Entry{}
+	if !s.disabledRules.Has(ruleOneBallot) {
+		p.acceptedBy, p.hasProposed = consensus.NodeSet{}, false
 	}
-	in.highestSeen = ballot
-	s.setWait(p, s.opt.retry)
+	inst.highestSeen = ballot
+	s.setWait(p, s.opt.retryInterval)
 	s.fireBallot(out, rulePrepare, 0, consensus.None, ballot, uint32(p.slot), uint32(s.quorums.phase1))
 	if !unique {
 		s.fireBallot(out, ruleUniqueBallots, uniqueOff, consensus.None, ballot, uint32(p.slot))
 	}
 	s.broadcast(s.quorums.acceptors, consensus.Message{Kind: KindPrepare, Term: ballot}, appendPrepare(out.Buffer(), p.slot), out)
 	if !s.isAcceptor() {
-		out.Write = appendPair(out.Write, recordTried, p.slot, ballot)
-		out.Tally(p.promises)
+		out.Write = appendBallotRecord(out.Write, recordTried, p.slot, ballot)
+		out.NoteTally(p.promisedBy)
 		return
 	}
-	s.promise(p.slot, ballot, out)
-	p.promises.Add(s.id)
-	out.Tally(p.promises)
-	s.considerVote(p, s.id, s.log.at(p.slot), out)
+	s.storePromise(p.slot, ballot, out)
+	p.promisedBy.Add(s.id)
+	out.NoteTally(p.promisedBy)
+	s.considerVote(p, s.id, s.log.entryAt(p.slot), out)
 	s.endPhase1(p, out)
 }
 
@@ -103,17 +103,19 @@ func (s *synod) prepareSlot(p *proposal, out *consensus.Effects) {
 // 2 (a)).
 func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	p := s.proposal(body.slot)
-	if p == nil || p.phase != phaseOne || !s.quorums.acceptors.Has(m.From) || body.count > 1 || !s.isCurrentPromise(p, m, out) {
+	inPhase1 := p != nil && p.phase == phaseOne
+	isValid := s.quorums.acceptors.Has(m.From) && body.voteCount <= 1 // a slot has at most one vote
+	if !inPhase1 || !isValid || !s.isCurrentPromise(p, m, out) {
 		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
 		return
 	}
-	if p.promises.Has(m.From) {
+	if p.promisedBy.Has(m.From) {
 		return // a duplicate
 	}
-	p.promises.Add(m.From)
-	out.Tally(p.promises)
-	s.fireBallot(out, rulePhase1Quorum, quorumCounted, m.From, p.ballot, uint32(p.slot), uint32(s.quorums.count(p.promises)), uint32(s.quorums.phase1))
-	if body.count == 1 {
+	p.promisedBy.Add(m.From)
+	out.NoteTally(p.promisedBy)
+	s.fireBallot(out, rulePhase1Quorum, quorumCounted, m.From, p.ballot, uint32(p.slot), uint32(s.quorums.countAcceptors(p.promisedBy)), uint32(s.quorums.phase1))
+	if body.voteCount == 1 {
 		s.considerVote(p, m.From, body.nextVote().entry, out)
 	}
 	s.endPhase1(p, out)
@@ -122,7 +124,7 @@ func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *conse
 // isCurrentPromise: only promises for the proposer's current ballot count (section 2.2, phase 2 (a)). If the rule
 // is off, those for its earlier ballots count too.
 func (s *synod) isCurrentPromise(p *proposal, m *consensus.Message, out *consensus.Effects) bool {
-	if m.Term < p.ballot && s.off.Has(ruleCurrentPromises) && !p.promises.Has(m.From) {
+	if m.Term < p.ballot && s.disabledRules.Has(ruleCurrentPromises) && !p.promisedBy.Has(m.From) {
 		s.fireBallot(out, ruleCurrentPromises, 0, m.From, m.Term, uint32(p.slot), uint32(p.ballot))
 		return true
 	}
@@ -135,58 +137,58 @@ func (s *synod) considerVote(p *proposal, from consensus.NodeID, e consensus.Ent
 	switch {
 	case e.Term == 0:
 		return
-	case e.Term > p.best.Term:
-		p.best = withCopiedCommand(e)
-		s.fireBallot(out, ruleAdoptHighest, s.highestOutcome(from), from, e.Term, uint32(p.slot))
-	case s.off.Has(ruleAdoptHighest):
-		s.fireBallot(out, ruleAdoptHighest, highestOff, from, e.Term, uint32(p.slot), uint32(p.best.Term))
-		p.best = withCopiedCommand(e)
+	case e.Term > p.highestVote.Term:
+		p.highestVote = withCopiedCommand(e)
+		s.fireBallot(out, ruleAdoptHighest, s.adoptHighestOutcome(from), from, e.Term, uint32(p.slot))
+	case s.disabledRules.Has(ruleAdoptHighest):
+		s.fireBallot(out, ruleAdoptHighest, highestOff, from, e.Term, uint32(p.slot), uint32(p.highestVote.Term))
+		p.highestVote = withCopiedCommand(e)
 	default:
-		s.fireBallot(out, ruleAdoptHighest, highestKept, from, p.best.Term, uint32(p.slot), uint32(e.Term))
+		s.fireBallot(out, ruleAdoptHighest, highestKept, from, p.highestVote.Term, uint32(p.slot), uint32(e.Term))
 	}
 }
 
 // endPhase1 starts phase 2 once a quorum has promised. If the rule is off, one promise is
 // enough.
 func (s *synod) endPhase1(p *proposal, out *consensus.Effects) {
-	have := s.quorums.count(p.promises)
+	count := s.quorums.countAcceptors(p.promisedBy)
 	switch {
-	case have >= s.quorums.phase1:
-		s.fireBallot(out, rulePhase1Quorum, quorumReached, consensus.None, p.ballot, uint32(p.slot), uint32(have), uint32(s.quorums.phase1))
-	case s.off.Has(rulePhase1Quorum) && have > 0:
-		s.fireBallot(out, rulePhase1Quorum, quorumOff, consensus.None, p.ballot, uint32(p.slot), uint32(have), uint32(s.quorums.phase1))
+	case count >= s.quorums.phase1:
+		s.fireBallot(out, rulePhase1Quorum, quorumReached, consensus.None, p.ballot, uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
+	case s.disabledRules.Has(rulePhase1Quorum) && count > 0:
+		s.fireBallot(out, rulePhase1Quorum, quorumOff, consensus.None, p.ballot, uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
 	default:
 		return
 	}
-	if v, ok := s.valueFor(p, out); ok {
+	if v, ok := s.pickValue(p, out); ok {
 		s.acceptSlot(p, v, out)
 	}
 }
 
-// valueFor: the proposer must propose the reported value with the highest ballot. It may propose its own value only if
-// none was reported (section 2.2, P2c). A proposer that only looks for a decision (findOut) ends its proposal if no
-// value was reported.
-func (s *synod) valueFor(p *proposal, out *consensus.Effects) (consensus.Entry, bool) {
-	reported := p.best.Term > 0
-	ignoresReports := s.off.Has(ruleAdopt) && (p.hasOwn || p.fill)
+// pickValue: the proposer must propose the reported value with the highest ballot. It may propose its own value only if
+// none was reported (section 2.2, P2c). A proposer that only looks for a decision (see probeIfIdle) ends its proposal if
+// no value was reported. Then the second result is false.
+func (s *synod) pickValue(p *proposal, out *consensus.Effects) (consensus.Entry, bool) {
+	reported := p.highestVote.Term > 0
+	ignoresReports := s.disabledRules.Has(ruleAdopt) && (p.hasOwnValue || p.fillsGap)
 	switch {
 	case reported && !ignoresReports:
-		s.fireBallot(out, ruleAdopt, adoptBound, p.best.Client, p.ballot, uint32(p.slot), uint32(p.best.Term), p.best.Seq)
-		return p.best, true
+		s.fireBallot(out, ruleAdopt, adoptBound, p.highestVote.Client, p.ballot, uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
+		return p.highestVote, true
 	case reported:
-		s.fireBallot(out, ruleAdopt, adoptOff, p.best.Client, p.ballot, uint32(p.slot), uint32(p.best.Term), p.best.Seq)
-	case p.hasOwn:
-		s.fireBallot(out, ruleAdopt, adoptOwnValue, p.own.Client, p.ballot, uint32(p.slot), 0, p.own.Seq)
+		s.fireBallot(out, ruleAdopt, adoptOff, p.highestVote.Client, p.ballot, uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
+	case p.hasOwnValue:
+		s.fireBallot(out, ruleAdopt, adoptOwnValue, p.ownValue.Client, p.ballot, uint32(p.slot), 0, p.ownValue.Seq)
 	}
 	switch {
-	case p.hasOwn:
-		return p.own, true
-	case p.fill:
+	case p.hasOwnValue:
+		return p.ownValue, true
+	case p.fillsGap:
 		s.fireBallot(out, ruleFillGaps, fillNoop, consensus.None, p.ballot, uint32(p.slot))
 		return noop, true
 	}
-	in := s.instance(p.slot)
-	in.emptyProbes = min(in.emptyProbes+1, emptyProbesMax)
+	inst := s.instance(p.slot)
+	inst.emptyProbes = min(inst.emptyProbes+1, emptyProbesMax)
 	s.fireBallot(out, ruleFindOut, findOutNothing, consensus.None, p.ballot, uint32(p.slot))
 	s.dropProposal(p.slot)
 	return noop, false
@@ -196,20 +198,20 @@ func (s *synod) valueFor(p *proposal, out *consensus.Effects) (consensus.Entry, 
 // ballot (section 2.2, phase 2 (a)).
 func (s *synod) acceptSlot(p *proposal, v consensus.Entry, out *consensus.Effects) {
 	v.Term = p.ballot
-	p.phase, p.value, p.proposed = phaseTwo, v, true
-	if n := p.accepted.Len(); n > 0 {
+	p.phase, p.value, p.hasProposed = phaseTwo, v, true
+	if n := p.acceptedBy.Len(); n > 0 {
 		s.fireBallot(out, ruleOneBallot, oneBallotCarried, v.Client, p.ballot, uint32(p.slot), uint32(n))
 	}
-	s.setWait(p, s.opt.retry)
+	s.setWait(p, s.opt.retryInterval)
 	s.fireBallot(out, ruleAccept, 0, v.Client, p.ballot, uint32(p.slot), v.Seq, uint32(s.quorums.phase2))
 	s.broadcast(s.quorums.acceptors, consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(v)},
 		appendAccept(out.Buffer(), p.slot, 0, v), out)
 	if s.isAcceptor() {
-		p.accepted.Add(s.id)
+		p.acceptedBy.Add(s.id)
 		s.storeAccepted(p.slot, v, out)
 		s.fireBallot(out, ruleAccepted, acceptedOwn, s.id, p.ballot, uint32(p.slot))
 	}
-	out.Tally(p.accepted)
+	out.NoteTally(p.acceptedBy)
 	slot := p.slot
 	if s.isAcceptor() && s.opt.tellLearners { // this may decide the slot and remove p
 		s.notifyLearners(slot, v, consensus.None, out)
@@ -227,73 +229,74 @@ func (s *synod) countAccepted(m *consensus.Message, body *messageBody, out *cons
 	}
 	p := s.proposal(body.slot)
 	switch {
-	case p != nil && p.proposed && s.mayCount(p, m, out):
-		if p.accepted.Has(m.From) {
+	case p != nil && p.hasProposed && s.mayCountAccepted(p, m, out):
+		if p.acceptedBy.Has(m.From) {
 			return // a duplicate
 		}
-		p.accepted.Add(m.From)
-		out.Tally(p.accepted)
-		s.fireBallot(out, ruleChosen, chosenCounted, m.From, p.ballot, uint32(p.slot), uint32(s.quorums.count(p.accepted)), uint32(s.quorums.phase2))
+		p.acceptedBy.Add(m.From)
+		out.NoteTally(p.acceptedBy)
+		s.fireBallot(out, ruleChosen, chosenCounted, m.From, p.ballot, uint32(p.slot), uint32(s.quorums.countAcceptors(p.acceptedBy)), uint32(s.quorums.phase2))
 		s.endPhase2(body.slot, out)
 	case !body.hasValue:
 		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
 	}
-	if body.hasValue && s.executes && !s.isChosen(body.slot) {
+	if body.hasValue && s.isLearner && !s.isChosen(body.slot) {
 		s.observeValue(body.slot, m.Term)
 		s.countForLearner(body.slot, m.From, withBallot(body.value, m.Term), out)
 	}
-	s.settleAndPropose(out)
+	s.executeAndPropose(out)
 }
 
-// mayCount: only acceptors of the same ballot count together (section 2.2). If the rule is
+// mayCountAccepted: only acceptors of the same ballot count together (section 2.2). If the rule is
 // off, those of earlier ballots count too.
-func (s *synod) mayCount(p *proposal, m *consensus.Message, out *consensus.Effects) bool {
+func (s *synod) mayCountAccepted(p *proposal, m *consensus.Message, out *consensus.Effects) bool {
 	if m.Term == p.ballot {
 		return true
 	}
-	if Owner(m.Term) != s.id || !s.off.Has(ruleOneBallot) {
+	if Owner(m.Term) != s.id || !s.disabledRules.Has(ruleOneBallot) {
 		return false
 	}
 	s.fireBallot(out, ruleOneBallot, oneBallotOff, m.From, m.Term, uint32(p.slot), uint32(p.ballot))
 	return true
 }
 
-// endPhase2: the value is chosen once a quorum has accepted it, and the proposer tells the
-// others (section 2.3). If the rule is off, one acceptor is enough.
+// endPhase2: the value is chosen once a quorum has accepted it, and the proposer announces
+// it (section 2.3). If the rule is off, one acceptor is enough.
 func (s *synod) endPhase2(slot consensus.Index, out *consensus.Effects) {
 	p := s.proposal(slot)
 	if p == nil { // the learner of this node has detected the decision
-		s.settleAndPropose(out)
+		s.executeAndPropose(out)
 		return
 	}
-	have := s.quorums.count(p.accepted)
+	count := s.quorums.countAcceptors(p.acceptedBy)
 	outcome := chosenQuorum
-	if have < s.quorums.phase2 {
-		if !s.off.Has(ruleChosen) || have == 0 {
+	if count < s.quorums.phase2 {
+		if !s.disabledRules.Has(ruleChosen) || count == 0 {
 			return
 		}
 		outcome = chosenOff
 	}
 	v := p.value
-	s.fireBallot(out, ruleChosen, outcome, v.Client, p.ballot, uint32(slot), uint32(have), uint32(s.quorums.phase2), v.Seq)
+	s.fireBallot(out, ruleChosen, outcome, v.Client, p.ballot, uint32(slot), uint32(count), uint32(s.quorums.phase2), v.Seq)
 	to := s.nodes
 	if s.opt.tellLearners { // learners detect the decision themselves
 		to = to.Minus(s.opt.learners)
 	}
 	s.announce(slot, v, to, passOnDecided, out)
 	s.decide(slot, v, out)
-	s.settleAndPropose(out)
+	s.executeAndPropose(out)
 }
 
 // handleNack handles the reply that an acceptor has promised a higher ballot.
 func (s *synod) handleNack(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	p := s.proposal(body.slot)
-	if p == nil || p.phase == phaseWaits || p.ballot != body.refused || m.Term <= p.ballot {
+	rejectsCurrentBallot := p != nil && p.phase != phaseBackOff && p.ballot == body.refusedBallot
+	if !rejectsCurrentBallot || m.Term <= p.ballot {
 		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
 		return
 	}
 	s.observeBallot(body.slot, m.Term)
-	s.fireBallot(out, ruleNack, nackHeard, m.From, m.Term, uint32(body.slot), uint32(body.refused))
+	s.fireBallot(out, ruleNack, nackReceived, m.From, m.Term, uint32(body.slot), uint32(body.refusedBallot))
 	s.preempt(p, m.Term, out)
 }
 
@@ -301,23 +304,24 @@ func (s *synod) handleNack(m *consensus.Message, body *messageBody, out *consens
 // 2.2). Later it tries again with an even higher ballot. It waits for a random time first,
 // which doubles each time, so that one of two proposers can finish. Without this wait they
 // can interrupt one another forever (section 2.4).
-func (s *synod) preempt(p *proposal, by consensus.Term, out *consensus.Effects) {
-	s.fireBallot(out, rulePreempted, p.phase-phaseOne, Owner(by), by, uint32(p.slot), uint32(p.ballot))
-	p.phase = phaseWaits
-	p.attempts = min(p.attempts+1, attemptsMax)
-	out.Tally(consensus.NodeSet{})
-	if s.off.Has(ruleBackOff) {
+func (s *synod) preempt(p *proposal, higherBallot consensus.Term, out *consensus.Effects) {
+	outcome := p.phase - phaseOne // the rule has one sentence for each phase
+	s.fireBallot(out, rulePreempted, outcome, Owner(higherBallot), higherBallot, uint32(p.slot), uint32(p.ballot))
+	p.phase = phaseBackOff
+	p.preemptions = min(p.preemptions+1, preemptionsMax)
+	out.NoteTally(consensus.NodeSet{})
+	if s.disabledRules.Has(ruleBackOff) {
 		s.setWait(p, waitWithoutBackOff)
-		s.fire(out, ruleBackOff, backOffOff, Owner(by), uint32(p.slot))
+		s.fire(out, ruleBackOff, backOffOff, Owner(higherBallot), uint32(p.slot))
 		return
 	}
 	span := s.opt.backOffMin
-	for i := uint8(1); i < p.attempts && span < s.opt.backOffMax; i++ {
+	for i := uint8(1); i < p.preemptions && span < s.opt.backOffMax; i++ {
 		span *= 2
 	}
 	wait := waitWithoutBackOff + consensus.Duration(s.rand.Below(int64(min(span, s.opt.backOffMax))))
 	s.setWait(p, wait)
-	s.fire(out, ruleBackOff, backOffWaits, Owner(by), uint32(p.slot), uint32(wait/consensus.Millisecond), uint32(p.attempts))
+	s.fire(out, ruleBackOff, backOffWaits, Owner(higherBallot), uint32(p.slot), uint32(wait/consensus.Millisecond), uint32(p.preemptions))
 }
 
 // retryProposals continues the proposals whose wait is over. After a higher ballot a
@@ -326,18 +330,19 @@ func (s *synod) preempt(p *proposal, by consensus.Term, out *consensus.Effects) 
 func (s *synod) retryProposals(out *consensus.Effects) {
 	for p := s.dueProposal(); p != nil; p = s.dueProposal() {
 		switch p.phase {
-		case phaseWaits:
+		case phaseBackOff:
 			s.prepareSlot(p, out)
 		case phaseOne:
-			s.setWait(p, s.opt.retry)
-			n := s.broadcast(s.quorums.acceptors.Minus(p.promises), consensus.Message{Kind: KindPrepare, Term: p.ballot}, appendPrepare(out.Buffer(), p.slot), out)
+			s.setWait(p, s.opt.retryInterval)
+			n := s.broadcast(s.quorums.acceptors.Minus(p.promisedBy), consensus.Message{Kind: KindPrepare, Term: p.ballot},
+				appendPrepare(out.Buffer(), p.slot), out)
 			s.fireBallot(out, ruleRetransmit, retransmitPrepare, consensus.None, p.ballot, uint32(p.slot), uint32(n))
 		case phaseTwo:
-			s.setWait(p, s.opt.retry)
-			n := s.broadcast(s.quorums.acceptors.Minus(p.accepted), consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(p.value)},
+			s.setWait(p, s.opt.retryInterval)
+			n := s.broadcast(s.quorums.acceptors.Minus(p.acceptedBy), consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(p.value)},
 				appendAccept(out.Buffer(), p.slot, 0, p.value), out)
 			s.fireBallot(out, ruleRetransmit, retransmitAccept, consensus.None, p.ballot, uint32(p.slot), uint32(n))
 		}
 	}
-	s.settleAndPropose(out)
+	s.executeAndPropose(out)
 }

@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // The rules of Synod only.
 const (
-	ruleBackOff consensus.RuleID = ruleShared + 1 + iota
+	ruleBackOff consensus.RuleID = lastSharedRule + 1 + iota
 	rulePassOn
 	ruleAnswerWithDecision
 	ruleFindOut
@@ -33,7 +33,7 @@ const ( // of ruleBackOff
 )
 const ( // of rulePassOn
 	passOnDecided uint8 = iota
-	passOnHeard
+	passOnLearned
 	passOnOff
 )
 const ( // of ruleFindOut
@@ -71,53 +71,53 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleID][]string{
 	},
 },
 	consensus.Rule{
-		ID: "back-off", Title: "Wait at random before a new ballot", Source: simple + "section 2.4; " + moderate + "section 3",
-		Description: "A proposer that was interrupted by a higher ballot waits for a random time before it tries again. The wait gets longer each time.",
-		Progress:    true, Switchable: true,
-		Without: "Proposers try again immediately and can interrupt one another forever. Nothing is chosen, although no node has failed.",
+		ID: "back-off", Title: "Wait at random before a new ballot", Source: paperSimple + "section 2.4; " + paperModerate + "section 3",
+		Description:       "A proposer that was interrupted by a higher ballot waits for a random time before it tries again. The wait gets longer each time.",
+		NeededForProgress: true, Switchable: true,
+		WhenOff: "Proposers try again immediately and can interrupt one another forever. Nothing is chosen, although no node has failed.",
 		Sentences: []string{
 			backOffWaits: "{node} was interrupted by a higher ballot in slot {a}, {c} times so far, and waits {b} ms before it tries again.",
 			backOffOff:   "{node} tries slot {a} again immediately: back-off is off.",
 		},
-		Missing: 1 << backOffOff,
+		DecisiveOutcomes: 1 << backOffOff,
 	},
 	consensus.Rule{
-		ID: "pass-on", Title: "Pass on decisions", Source: simple + "section 2.3",
+		ID: "pass-on", Title: "Pass on decisions", Source: paperSimple + "section 2.3",
 		Description: "A proposer that learns a decision tells the nodes that may not know it.",
 		Switchable:  true,
-		Without:     "Only the proposer knows the decision. All others learn it when they ask.",
+		WhenOff:     "Only the proposer knows the decision. All others learn it when they ask.",
 		Sentences: []string{
 			passOnDecided: "{node} tells all others which value is chosen in slot {a}.",
-			passOnHeard:   "{node} was proposing in slot {a}, learns which value is chosen there, and tells the others.",
+			passOnLearned: "{node} was proposing in slot {a}, learns which value is chosen there, and tells the others.",
 			passOnOff:     "{node} does not tell the others which value is chosen in slot {a}: passing on is off.",
 		},
-		Missing: 1 << passOnOff,
+		DecisiveOutcomes: 1 << passOnOff,
 	},
 	consensus.Rule{
-		ID: "answer-with-decision", Title: "Answer with the chosen value", Source: simple + "section 2.3",
+		ID: "answer-with-decision", Title: "Answer with the chosen value", Source: paperSimple + "section 2.3",
 		Description: "A node answers each request about a decided slot with the chosen value.",
 		Sentences:   []string{"{node} tells {peer} which value is chosen in slot {a}."},
 	},
 	consensus.Rule{
-		ID: "find-out", Title: "Find out what is chosen", Source: simple + "section 2.3, last paragraph",
+		ID: "find-out", Title: "Find out what is chosen", Source: paperSimple + "section 2.3, last paragraph",
 		Description: "If a value may be chosen but no node knows, a proposer finds out with a proposal of its own: it must adopt that value.",
 		Switchable:  true,
-		Without:     "If its proposer is lost, a slot stays open until a client asks for it.",
+		WhenOff:     "If its proposer is lost, a slot stays open until a client asks for it.",
 		Sentences: []string{
 			findOutStarts:  "{node} starts a ballot to find out whether a value is chosen in slot {a}.",
 			findOutNothing: "{node} finds no accepted value in slot {a}: nothing is chosen there so far.",
 			findOutOff:     "{node} does not find out whether a value is chosen in slot {a}: the rule is off.",
 		},
-		Missing: 1 << findOutOff,
+		DecisiveOutcomes: 1 << findOutOff,
 	},
 	consensus.Rule{
-		ID: "forget", Title: "Delete what is no longer needed", Source: moderate + "section 4.2",
-		Description: "A node deletes its promise and its accepted proposal in a slot when that slot and all earlier ones are decided.",
-		Sentences:   []string{"{node} deletes its promises for slots {a} to {b}: these slots are decided."},
-		Quiet:       1,
+		ID: "forget", Title: "Delete what is no longer needed", Source: paperModerate + "section 4.2",
+		Description:   "A node deletes its promise and its accepted proposal in a slot when that slot and all earlier ones are decided.",
+		Sentences:     []string{"{node} deletes its promises for slots {a} to {b}: these slots are decided."},
+		QuietOutcomes: 1,
 	},
 	consensus.Rule{
-		ID: "one-decision-a-slot", Title: "One decision per slot", Source: simple + "sections 2.1 and 3",
+		ID: "one-decision-a-slot", Title: "One decision per slot", Source: paperSimple + "sections 2.1 and 3",
 		Description: "Each slot is an independent decision. A client that asks for a slot gets the value that is chosen there.",
 		Sentences: []string{
 			slotRequestTaken:   "{node} accepts request {b} of {peer} for slot {a}.",
@@ -127,10 +127,10 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleID][]string{
 	},
 	consensus.TimeRule("time-through-log"),
 	consensus.Rule{
-		ID: "count-current-promises", Title: "Count promises of one ballot only", Source: simple + "section 2.2, phase 2 (a)",
+		ID: "count-current-promises", Title: "Count promises of one ballot only", Source: paperSimple + "section 2.2, phase 2 (a)",
 		Description: "A proposer counts only the promises for its current ballot. A late promise for an earlier ballot says nothing about what was accepted since.",
 		Protects:    agreement, Switchable: true,
-		Without:   "A proposer counts a late promise for its earlier ballot. It misses a value that was chosen meanwhile, and gets another one chosen.",
+		WhenOff:   "A proposer counts a late promise for its earlier ballot. It misses a value that was chosen meanwhile, and gets another one chosen.",
 		Sentences: []string{"{node} counts the late promise of {peer} for ballot {term} in slot {a} as one for ballot {b:term}: the rule against this is off."},
 	},
 )

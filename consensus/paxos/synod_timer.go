@@ -35,9 +35,9 @@ func (t *retryTimer) expire(proposals []proposal) {
 	t.running, t.dirty = false, true
 }
 
-// set starts the timer with the shortest wait, or stops it if there is no proposal. It does nothing if no wait has
+// update starts the timer with the shortest wait, or stops it if there is no proposal. It does nothing if no wait has
 // changed.
-func (t *retryTimer) set(now consensus.Time, proposals []proposal, out *consensus.Effects) {
+func (t *retryTimer) update(now consensus.Time, proposals []proposal, out *consensus.Effects) {
 	if !t.dirty {
 		return
 	}
@@ -60,10 +60,10 @@ func (t *retryTimer) set(now consensus.Time, proposals []proposal, out *consensu
 	if shortest < 0 {
 		if t.running {
 			t.running = false
-			out.Cancel(RetryTimer)
+			out.CancelTimer(RetryTimer)
 		}
 		return
 	}
 	t.running, t.startedAt, t.duration = true, now, shortest
-	out.Set(RetryTimer, shortest)
+	out.SetTimer(RetryTimer, shortest)
 }

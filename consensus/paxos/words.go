@@ -70,21 +70,21 @@ var synodWords = []consensus.Word{
 }
 
 var multiHeadlines = consensus.Headlines{
-	Beginning: "There is no leader yet. The node whose election timeout expires first asks for promises.",
-	Leads:     "{node} leads with ballot {term}.",
-	SeeksOne:  "No leader: {names} asks for promises of ballot {term}, for all slots at once.",
-	SeeksMany: "No leader: {names} ask for promises; the highest ballot is {term}.",
-	Idle:      "No leader: the next node whose election timeout expires asks for promises.",
-	Decided:   "All slots up to {decided} are chosen.",
+	Beginning:      "There is no leader yet. The node whose election timeout expires first asks for promises.",
+	Leader:         "{node} leads with ballot {term}.",
+	OneCandidate:   "No leader: {names} asks for promises of ballot {term}, for all slots at once.",
+	ManyCandidates: "No leader: {names} ask for promises; the highest ballot is {term}.",
+	Idle:           "No leader: the next node whose election timeout expires asks for promises.",
+	DecidedSuffix:  "All slots up to {decided} are chosen.",
 }
 
 var synodHeadlines = consensus.Headlines{
-	Beginning: "No node proposes a value yet. Any node can accept a client's request and propose it.",
-	Leads:     "{node} has a quorum of promises and proposes with ballot {term}.",
-	SeeksOne:  "{names} asks for promises of ballot {term}.",
-	SeeksMany: "{names} propose at the same time: a duel. The highest ballot is {term}.",
-	Idle:      "No node proposes a value.",
-	Decided:   "All slots up to {decided} are chosen.",
+	Beginning:      "No node proposes a value yet. Any node can accept a client's request and propose it.",
+	Leader:         "{node} has a quorum of promises and proposes with ballot {term}.",
+	OneCandidate:   "{names} asks for promises of ballot {term}.",
+	ManyCandidates: "{names} propose at the same time: a duel. The highest ballot is {term}.",
+	Idle:           "No node proposes a value.",
+	DecidedSuffix:  "All slots up to {decided} are chosen.",
 }
 
 // missingWord lists the parts of Paxos that Parley does not have.

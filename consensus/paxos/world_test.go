@@ -61,7 +61,7 @@ func faults(r *consensus.Rand, nodes int) []scenario.Action {
 	}
 	acts = append(acts, scenario.Action{At: end, Kind: scenario.Heal})
 	for _, dial := range []scenario.Dial{scenario.LossRate, scenario.Copies, scenario.Reorder} {
-		acts = append(acts, scenario.Action{At: end, Kind: scenario.Turn, Dial: dial})
+		acts = append(acts, scenario.Action{At: end, Kind: scenario.SetDial, Dial: dial})
 	}
 	for id := 1; id <= nodes; id++ {
 		acts = append(acts, scenario.Action{At: end, Kind: scenario.Restart, Node: consensus.NodeID(id)})
@@ -91,7 +91,7 @@ func TestInTheWorldClientsSeeOneMachine(t *testing.T) {
 			}
 			late := 0
 			for _, o := range seen.Ops() {
-				if o.Done {
+				if o.HasAnswer {
 					answered++
 				}
 			}
@@ -114,7 +114,7 @@ func TestInTheWorldClientsSeeOneMachine(t *testing.T) {
 				}
 				for i, e := range s.Entries {
 					c := n.At(consensus.Index(i + 1))
-					if c.Set != (e.Term != 0) || c.Set && (c.Term != e.Term || c.Client != e.Client || c.Seq != e.Seq || c.Hash != uint32(consensus.Hash(e.Command))) {
+					if c.HasEntry != (e.Term != 0) || c.HasEntry && (c.Term != e.Term || c.Client != e.Client || c.Seq != e.Seq || c.Hash != uint32(consensus.Hash(e.Command))) {
 						t.Errorf("%s, seed %d: the trace says of slot %d of %v: %+v, it has %+v", alg.Protocol.Name, seed, i+1, id, c, e)
 					}
 				}
@@ -122,7 +122,7 @@ func TestInTheWorldClientsSeeOneMachine(t *testing.T) {
 			if late > 0 {
 				t.Errorf("%s, seed %d: %d nodes are far behind four seconds after the last fault", alg.Protocol.Name, seed, late)
 			}
-			if v := linear.Check(seen.Ops(), linear.Of(kv.Type())); v.Outcome != linear.Linearizable {
+			if v := linear.Check(seen.Ops(), linear.ModelOf(kv.Type())); v.Outcome != linear.Linearizable {
 				t.Errorf("%s, seed %d: %s at key %q", alg.Protocol.Name, seed, v.Outcome, v.Key)
 			}
 		}

@@ -44,24 +44,24 @@ func valueText(value any) string {
 // ends with the text.
 func Split(phrase string) (format string, values []string) {
 	var b strings.Builder
-	depth, begin := 0, 0
+	depth, valueStart := 0, 0
 	for i, r := range phrase {
 		switch {
 		case r == valueBegin:
 			if depth++; depth == 1 {
 				b.WriteString(placeholder(len(values)))
-				begin = i + len(string(valueBegin))
+				valueStart = i + len(string(valueBegin))
 			}
 		case r == valueEnd && depth > 0:
 			if depth--; depth == 0 {
-				values = append(values, phrase[begin:i])
+				values = append(values, phrase[valueStart:i])
 			}
 		case depth == 0:
 			b.WriteRune(r)
 		}
 	}
 	if depth > 0 {
-		values = append(values, phrase[begin:])
+		values = append(values, phrase[valueStart:])
 	}
 	return b.String(), values
 }
@@ -72,11 +72,11 @@ func English(phrase string) string {
 }
 
 // IsControl reports whether a character controls a terminal or the direction of writing. The marks of a phrase are such
-// characters, so a text from a stranger must lose them before it becomes a value.
+// characters, so remove all of them from untrusted text before it becomes a value.
 func IsControl(r rune) bool {
-	isCode := r < ' ' || r >= 0x7f && r < 0xa0
+	isControlCode := r < ' ' || r >= 0x7f && r < 0xa0 // C0, DEL and C1
 	isDirection := r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069'
-	return isCode || isDirection
+	return isControlCode || isDirection
 }
 
 // Clip returns at most size bytes of a text. A text that is cut ends with an ellipsis, so size must be at least 3.

@@ -8,9 +8,9 @@ func (r *Raft) beginQuorumCheck(out *consensus.Effects) {
 		return
 	}
 	for _, peer := range r.config().peers {
-		r.progress[peer].active = false
+		r.progress[peer].repliedSinceCheck = false
 	}
-	out.Set(QuorumTimer, r.opt.electionMin)
+	out.SetTimer(QuorumTimer, r.opt.electionMin)
 }
 
 // checkQuorum: a leader steps down if no majority has answered it during an election timeout. Then its heartbeats
@@ -21,12 +21,12 @@ func (r *Raft) checkQuorum(out *consensus.Effects) {
 	}
 	c, active := r.config(), consensus.SetOf(r.id)
 	for _, peer := range c.peers {
-		if r.progress[peer].active {
+		if r.progress[peer].repliedSinceCheck {
 			active.Add(peer)
 		}
 	}
 	if c.IsQuorum(active) {
-		r.fire(out, ruleCheckQuorum, quorumHeard, consensus.None)
+		r.fire(out, ruleCheckQuorum, quorumActive, consensus.None)
 		r.beginQuorumCheck(out)
 		return
 	}

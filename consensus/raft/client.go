@@ -15,7 +15,7 @@ type pendingRequest struct {
 }
 
 // handleRequest handles a client's request (§5.1, §8). Reads are commands like all others, unless an option
-// says otherwise; see read.go.
+// lets them bypass the log; see read.go.
 func (r *Raft) handleRequest(request *consensus.Request, out *consensus.Effects) {
 	switch {
 	case !request.Valid():
@@ -27,19 +27,19 @@ func (r *Raft) handleRequest(request *consensus.Request, out *consensus.Effects)
 	case r.transferee != consensus.None:
 		r.fire(out, ruleTransfer, transferBusy, request.Client, request.Seq, uint32(r.transferee))
 		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
-	case len(r.pending) >= r.opt.pendingMax || r.log.last() >= LogMax:
-		r.fire(out, ruleBusy, 0, request.Client, request.Seq, uint32(len(r.pending)))
+	case len(r.pendingRequests) >= r.opt.pendingMax || r.log.last() >= LogMax:
+		r.fire(out, ruleBusy, 0, request.Client, request.Seq, uint32(len(r.pendingRequests)))
 		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
 	default:
 		r.propose(request, out)
 	}
 }
 
-// redirect: a server that is not the leader names the leader, if it knows it (§8).
+// redirect: a server that is not the leader sends the client to the leader, if it knows one (§8).
 func (r *Raft) redirect(client consensus.NodeID, seq uint32, out *consensus.Effects) {
 	outcome := redirectLeader
 	if r.leader == consensus.None {
-		outcome = redirectNobody
+		outcome = redirectNoLeader
 	}
 	r.fire(out, ruleRedirect, outcome, client, seq, uint32(r.leader))
 	out.Answer(consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusNotLeader, Leader: r.leader}, nil)
@@ -48,21 +48,21 @@ func (r *Raft) redirect(client consensus.NodeID, seq uint32, out *consensus.Effe
 // answerRepeated: if the request was applied before, the server repeats the stored answer. If it is in the log already,
 // it is not appended again (§8). The result reports whether the request is such a repetition.
 func (r *Raft) answerRepeated(request *consensus.Request, out *consensus.Effects) bool {
-	if r.off.Has(ruleApplyOnce) {
+	if r.rulesOff.Has(ruleApplyOnce) {
 		return false
 	}
-	last := r.sessions.Last(request.Client)
-	if request.Seq == last {
-		r.fire(out, ruleApplyOnce, onceRemembered, request.Client, request.Seq)
+	lastSeq := r.sessions.LastSeq(request.Client)
+	if request.Seq == lastSeq {
+		r.fire(out, ruleApplyOnce, onceRepeatsAnswer, request.Client, request.Seq)
 		result, _ := r.sessions.Apply(r.machine, *request)
 		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: r.id}, result)
 		return true
 	}
-	if request.Seq < last {
+	if request.Seq < lastSeq {
 		r.fire(out, ruleApplyOnce, onceLate, request.Client, request.Seq)
 		return true
 	}
-	for _, pending := range r.pending {
+	for _, pending := range r.pendingRequests {
 		if pending.client == request.Client && pending.seq == request.Seq {
 			r.fire(out, ruleApplyOnce, onceWaits, request.Client, request.Seq, uint32(pending.index))
 			return true
@@ -74,22 +74,22 @@ func (r *Raft) answerRepeated(request *consensus.Request, out *consensus.Effects
 // propose: the leader appends the command to its log and sends it to all others. It answers
 // when the entry is applied (§5.3).
 func (r *Raft) propose(request *consensus.Request, out *consensus.Effects) {
-	r.appendOwn(out, &consensus.Entry{Term: r.term, Client: request.Client, Seq: request.Seq, Command: request.Command})
+	r.appendAsLeader(out, &consensus.Entry{Term: r.term, Client: request.Client, Seq: request.Seq, Command: request.Command})
 	i := r.log.last()
-	r.pending = append(r.pending, pendingRequest{i, request.Seq, request.Client})
+	r.pendingRequests = append(r.pendingRequests, pendingRequest{i, request.Seq, request.Client})
 	r.fire(out, ruleLeaderAppendOnly, appendOnlyAdded, request.Client, uint32(i), request.Seq)
 	r.replicateAll(out)
 	r.advanceCommit(out)
 }
 
-// answer: the leader returns the result after it has applied the entry to its state machine
+// answerClient: the leader returns the result after it has applied the entry to its state machine
 // (§5.3).
-func (r *Raft) answer(i consensus.Index, result []byte, out *consensus.Effects) {
-	if len(r.pending) == 0 || r.pending[0].index != i {
+func (r *Raft) answerClient(i consensus.Index, result []byte, out *consensus.Effects) {
+	if len(r.pendingRequests) == 0 || r.pendingRequests[0].index != i {
 		return
 	}
-	pending := r.pending[0]
-	r.pending = slices.Delete(r.pending, 0, 1)
+	pending := r.pendingRequests[0]
+	r.pendingRequests = slices.Delete(r.pendingRequests, 0, 1)
 	r.fire(out, ruleAnswerApplied, 0, pending.client, uint32(i), pending.seq)
 	out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: r.id}, result)
 }
@@ -98,9 +98,9 @@ func (r *Raft) answer(i consensus.Index, result []byte, out *consensus.Effects) 
 // cannot know whether they will be committed. If they are, the next leader applies them
 // once.
 func (r *Raft) rejectPending(out *consensus.Effects) {
-	for _, pending := range r.pending {
+	for _, pending := range r.pendingRequests {
 		r.fire(out, ruleRedirect, redirectDeposed, pending.client, pending.seq)
 		out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusNotLeader}, nil)
 	}
-	r.pending = r.pending[:0]
+	r.pendingRequests = r.pendingRequests[:0]
 }

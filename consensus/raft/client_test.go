@@ -13,7 +13,7 @@ import (
 func TestSection8_RedirectToTheLeader(t *testing.T) {
 	c := running(t, 3)
 	c.request(2, 1, 1, "get x")
-	c.wantFired(2, ruleRedirect, redirectNobody)
+	c.wantFired(2, ruleRedirect, redirectNoLeader)
 	if got := c.last(); got.Status != consensus.StatusNotLeader || got.Leader != consensus.None {
 		t.Errorf("without a leader the answer is %+v", got)
 	}
@@ -105,7 +105,7 @@ func TestSection8_ExecutedRequestIsAnsweredAtOnce(t *testing.T) {
 	c.request(1, 1, 1, "set x 1")
 	c.flush()
 	c.request(1, 1, 1, "set x 1")
-	c.wantFired(1, ruleApplyOnce, onceRemembered)
+	c.wantFired(1, ruleApplyOnce, onceRepeatsAnswer)
 	if got := c.last(); len(c.replies) != 2 || got.Status != consensus.StatusDone || string(got.Result) != "ok" {
 		t.Errorf("it was answered %+v", got)
 	}
@@ -162,7 +162,7 @@ func TestDeposedLeaderSendsClientsAway(t *testing.T) {
 	if len(c.replies) != 2 || c.replies[0].Status != consensus.StatusNotLeader || c.replies[1].Status != consensus.StatusNotLeader {
 		t.Errorf("they were answered %+v", c.replies)
 	}
-	if c.raft(1).pending != nil && len(c.raft(1).pending) != 0 {
+	if c.raft(1).pendingRequests != nil && len(c.raft(1).pendingRequests) != 0 {
 		t.Error("a follower remembers requests")
 	}
 	c.wantTerms(1, 1, 2)
@@ -239,7 +239,7 @@ func TestConfigureWhileRunning(t *testing.T) {
 	if len(c.node(2).out.Timers) != 0 {
 		t.Error("a switch restarted a timer")
 	}
-	if !c.raft(2).off.Has(ruleVoteOnce) {
+	if !c.raft(2).rulesOff.Has(ruleVoteOnce) {
 		t.Error("the rule is still on")
 	}
 }

@@ -10,24 +10,24 @@ import (
 // entries before it are committed too (§5.3, §5.4.2; Figure 2, leaders).
 func (r *Raft) advanceCommit(out *consensus.Effects) {
 	c := r.config()
-	if r.countCopies(c.voters, r.commit+1) < majority(c.voters) && !r.off.Has(ruleCommitMajority) {
-		return // This is the usual case, and it needs no sorting.
+	if r.countCopies(c.voters, r.commit+1) < majority(c.voters) && !r.rulesOff.Has(ruleCommitMajority) {
+		return // No majority has the next entry. This usual case avoids the sorting below.
 	}
-	i := r.log.last() // if the rule is off, the leader's own copy is enough
-	if !r.off.Has(ruleCommitMajority) {
-		i = consensus.Index(r.reachedByQuorum(func(p *progress) uint32 { return uint32(p.match) }))
+	newCommit := r.log.last() // if the rule is off, the leader's own copy is enough
+	if !r.rulesOff.Has(ruleCommitMajority) {
+		newCommit = consensus.Index(r.reachedByQuorum(func(p *progress) uint32 { return uint32(p.match) }))
 	}
-	if i <= r.commit || !r.mayCountCopies(i, out) {
+	if newCommit <= r.commit || !r.mayCountCopies(newCommit, out) {
 		return
 	}
-	r.setCommit(out, i)
-	switch have := r.countCopies(c.voters, i); {
-	case have < majority(c.voters):
-		r.fire(out, ruleCommitMajority, commitMajorityOff, consensus.None, uint32(i), uint32(have), uint32(len(c.voters)))
-	case c.Joint():
-		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(i), uint32(r.countCopies(c.outgoing, i)), uint32(have))
+	r.setCommit(out, newCommit)
+	switch copies := r.countCopies(c.voters, newCommit); {
+	case copies < majority(c.voters):
+		r.fire(out, ruleCommitMajority, commitMajorityOff, consensus.None, uint32(newCommit), uint32(copies), uint32(len(c.voters)))
+	case c.IsJoint():
+		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(newCommit), uint32(r.countCopies(c.outgoing, newCommit)), uint32(copies))
 	default:
-		r.fire(out, ruleCommitMajority, commitMajority, consensus.None, uint32(i), uint32(have), uint32(len(c.voters)))
+		r.fire(out, ruleCommitMajority, commitMajority, consensus.None, uint32(newCommit), uint32(copies), uint32(len(c.voters)))
 	}
 	r.apply(out)
 }
@@ -39,7 +39,7 @@ func majority(voters []consensus.NodeID) int { return len(voters)/2 + 1 }
 func (r *Raft) reachedByQuorum(value func(*progress) uint32) uint32 {
 	c := r.config()
 	reached := r.reachedByMajority(c.voters, value)
-	if c.Joint() {
+	if c.IsJoint() {
 		return min(reached, r.reachedByMajority(c.outgoing, value))
 	}
 	return reached
@@ -47,7 +47,8 @@ func (r *Raft) reachedByQuorum(value func(*progress) uint32) uint32 {
 
 // reachedByMajority returns the highest value that a majority of the voters has reached.
 func (r *Raft) reachedByMajority(voters []consensus.NodeID, value func(*progress) uint32) uint32 {
-	values := make([]uint32, 0, 16) // on the stack for usual clusters
+	const usualVotersMax = 16 // up to this many values stay on the stack
+	values := make([]uint32, 0, usualVotersMax)
 	for _, id := range voters {
 		values = append(values, value(&r.progress[id]))
 	}
@@ -77,8 +78,8 @@ func (r *Raft) mayCountCopies(i consensus.Index, out *consensus.Effects) bool {
 	if term == r.term {
 		return true
 	}
-	outcome := currentTermHeld
-	if r.off.Has(ruleCommitCurrent) {
+	outcome := currentTermWaits
+	if r.rulesOff.Has(ruleCommitCurrent) {
 		outcome = currentTermOff
 	}
 	r.fire(out, ruleCommitCurrent, outcome, consensus.None, uint32(i), uint32(term))
@@ -127,13 +128,13 @@ func (r *Raft) applyEntry(i consensus.Index, out *consensus.Effects) {
 	}
 	result, repeated := r.applyOnce(i, &e, out)
 	out.NoteEntry(consensus.NoteApply, i, &e).Sub = flag(repeated)
-	r.answer(i, result, out)
+	r.answerClient(i, result, out)
 }
 
 // applyOnce: a command can be in the log twice if its client sent it twice. It is applied
 // once; the second time only its answer is repeated (§8).
 func (r *Raft) applyOnce(i consensus.Index, e *consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
-	if r.off.Has(ruleApplyOnce) && r.sessions.Last(e.Client) >= e.Seq {
+	if r.rulesOff.Has(ruleApplyOnce) && r.sessions.LastSeq(e.Client) >= e.Seq {
 		r.fire(out, ruleApplyOnce, onceOff, e.Client, uint32(i), e.Seq)
 		return r.machine.Apply(e.Command), false
 	}

@@ -88,7 +88,7 @@ func TestSection5_4_2_OldEntriesAreCommittedIndirectly(t *testing.T) {
 	if got := c.raft(1).commit; got != 0 {
 		t.Fatalf("entries of older terms were committed by counting, up to %d", got)
 	}
-	c.wantFired(1, ruleCommitCurrent, currentTermHeld)
+	c.wantFired(1, ruleCommitCurrent, currentTermWaits)
 	c.request(1, 1, 900, "set x 1")
 	c.flush()
 	if got := c.raft(1).commit; got != 3 {

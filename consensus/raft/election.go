@@ -26,9 +26,9 @@ func (r *Raft) becomeFollower(out *consensus.Effects) {
 		r.rejectPending(out)
 		r.rejectReads(out)
 		for _, t := range [...]consensus.TimerID{HeartbeatTimer, QuorumTimer, TransferTimer, LeaseTimer} {
-			out.Cancel(t)
+			out.CancelTimer(t)
 		}
-		r.waitForLeader(out)
+		r.resetElectionTimer(out)
 	}
 }
 
@@ -39,25 +39,25 @@ func (r *Raft) stepDown(out *consensus.Effects) {
 	r.keepVote(out)
 }
 
-// keepVote: a vote lasts until the term grows (§5.2). If the rule is off, the server forgets it whenever it steps down
-// or follows a leader, as if both began a new term.
+// keepVote: a vote lasts until the term grows (§5.2). If the rule is off, the server forgets its vote whenever it steps
+// down or follows a leader, as if a new term began.
 func (r *Raft) keepVote(out *consensus.Effects) {
-	if r.off.Has(ruleKeepVote) && r.vote != consensus.None {
+	if r.rulesOff.Has(ruleKeepVote) && r.vote != consensus.None {
 		r.fire(out, ruleKeepVote, 0, r.vote)
 		r.setVote(out, consensus.None)
 	}
 }
 
-// waitForLeader restarts the election timer with a new random timeout (§5.2).
-func (r *Raft) waitForLeader(out *consensus.Effects) {
-	out.Set(ElectionTimer, r.electionTimeout())
+// resetElectionTimer restarts the election timer with a new random timeout (§5.2).
+func (r *Raft) resetElectionTimer(out *consensus.Effects) {
+	out.SetTimer(ElectionTimer, r.electionTimeout())
 }
 
 // electionTimeout chooses a random timeout, so that two servers rarely time out together
 // (§5.2, §9.3).
 func (r *Raft) electionTimeout() consensus.Duration {
 	spread := r.rand.Below(int64(r.opt.electionMax-r.opt.electionMin) + 1)
-	if r.off.Has(ruleRandomized) {
+	if r.rulesOff.Has(ruleRandomized) {
 		return r.opt.electionMin
 	}
 	return r.opt.electionMin + r.spreadByPriority(consensus.Duration(spread))
@@ -66,7 +66,7 @@ func (r *Raft) electionTimeout() consensus.Duration {
 // handleElectionTimeout: a server that heard from no leader during its election timeout tries to become the
 // leader (§5.2; Figure 2, followers).
 func (r *Raft) handleElectionTimeout(out *consensus.Effects) {
-	r.contact.recent = false
+	r.leaderContact.isRecent = false
 	switch {
 	case r.term >= TermMax: // there is no later term
 	case !r.mayLead(out):
@@ -91,9 +91,9 @@ func (r *Raft) startElection(reason uint8, out *consensus.Effects) {
 	r.setVotes(out, consensus.SetOf(r.id))
 
 	timeout := r.electionTimeout()
-	out.Set(ElectionTimer, timeout)
+	out.SetTimer(ElectionTimer, timeout)
 	outcome := randomizedDrawn
-	if r.off.Has(ruleRandomized) {
+	if r.rulesOff.Has(ruleRandomized) {
 		outcome = randomizedOff
 	}
 	r.fire(out, ruleRandomized, outcome, consensus.None, uint32(timeout/consensus.Millisecond))
@@ -107,7 +107,7 @@ func (r *Raft) startElection(reason uint8, out *consensus.Effects) {
 func (r *Raft) askVoters(kind consensus.MessageKind, term consensus.Term, transfer bool, out *consensus.Effects) {
 	request := voteRequest{lastIndex: r.log.last(), lastTerm: r.log.lastTerm(), transfer: transfer}
 	for _, peer := range r.config().peers {
-		if r.config().Votes(peer) {
+		if r.config().HasVote(peer) {
 			out.Send(consensus.Message{From: r.id, To: peer, Kind: kind, Term: term}, request.append(out.Buffer()))
 		}
 	}
@@ -120,7 +120,7 @@ func (r *Raft) handleRequestVote(m *consensus.Message, request voteRequest, out 
 		r.fireVoteGranted(m.From, out)
 		r.setVote(out, m.From)
 		if r.role != Leader {
-			r.waitForLeader(out)
+			r.resetElectionTimer(out)
 		}
 	}
 	r.send(out, m.From, KindRequestVoteReply, replyFlags(granted), voteReply{granted}.append(out.Buffer()))
@@ -138,7 +138,7 @@ func (r *Raft) mayVote(m *consensus.Message, request voteRequest, out *consensus
 // voteIsFree: a server votes for at most one candidate in a term, the first one that asks
 // (§5.2).
 func (r *Raft) voteIsFree(candidate consensus.NodeID, out *consensus.Effects) bool {
-	if r.vote == consensus.None || r.vote == candidate || r.off.Has(ruleVoteOnce) {
+	if r.vote == consensus.None || r.vote == candidate || r.rulesOff.Has(ruleVoteOnce) {
 		return true
 	}
 	r.fire(out, ruleVoteOnce, voteRefused, candidate, uint32(r.vote))
@@ -154,7 +154,7 @@ func (r *Raft) logIsUpToDate(candidate consensus.NodeID, request voteRequest, ou
 		return true
 	}
 	outcome := upToDateRefused
-	if r.off.Has(ruleUpToDate) {
+	if r.rulesOff.Has(ruleUpToDate) {
 		outcome = upToDateOff
 	}
 	r.fire(out, ruleUpToDate, outcome, candidate, uint32(index), uint32(term), uint32(request.lastIndex), uint32(request.lastTerm))
@@ -166,7 +166,6 @@ func (q voteRequest) isUpToDate(index consensus.Index, term consensus.Term) bool
 	return q.lastTerm > term || q.lastTerm == term && q.lastIndex >= index
 }
 
-// fireVoteGranted fires the rule that grants the vote.
 func (r *Raft) fireVoteGranted(candidate consensus.NodeID, out *consensus.Effects) {
 	switch r.vote {
 	case consensus.None:
@@ -184,7 +183,7 @@ func (r *Raft) countVote(m *consensus.Message, reply voteReply, out *consensus.E
 	case r.ignoreStale(m, out):
 		return
 	case r.role != Candidate:
-		r.fire(out, ruleStaleAnswer, staleElection, m.From)
+		r.fire(out, ruleStaleReply, staleElection, m.From)
 		return
 	case !reply.granted:
 		r.fire(out, ruleMajorityWins, majorityRefused, m.From)
@@ -195,7 +194,7 @@ func (r *Raft) countVote(m *consensus.Message, reply voteReply, out *consensus.E
 	r.setVotes(out, votes)
 	switch c := r.config(); {
 	case r.winIfElected(out):
-	case c.Joint():
+	case c.IsJoint():
 		r.fireJoint(out, jointCounted, m.From, votes)
 	default:
 		r.fire(out, ruleMajorityWins, majorityCounted, m.From, uint32(votes.Intersect(c.Voters).Len()), uint32(majority(c.voters)))
@@ -207,7 +206,7 @@ func (r *Raft) ignoreStale(m *consensus.Message, out *consensus.Effects) bool {
 	if m.Term >= r.term {
 		return false
 	}
-	r.fire(out, ruleStaleAnswer, staleTerm, m.From, uint32(m.Term))
+	r.fire(out, ruleStaleReply, staleTerm, m.From, uint32(m.Term))
 	return true
 }
 
@@ -217,12 +216,12 @@ func (r *Raft) winIfElected(out *consensus.Effects) bool {
 	c := r.config()
 	votes, outcome := r.votes.Intersect(c.Voters).Len(), majorityWon
 	if !c.IsQuorum(r.votes) {
-		if !r.off.Has(ruleMajorityWins) || votes < majority(c.voters)-1 {
+		if !r.rulesOff.Has(ruleMajorityWins) || votes < majority(c.voters)-1 {
 			return false
 		}
 		outcome = majorityOff
 	}
-	if c.Joint() && outcome == majorityWon {
+	if c.IsJoint() && outcome == majorityWon {
 		r.fireJoint(out, jointWon, consensus.None, r.votes)
 	} else {
 		r.fire(out, ruleMajorityWins, outcome, consensus.None, uint32(votes), uint32(len(c.voters)))
@@ -236,21 +235,21 @@ func (r *Raft) winIfElected(out *consensus.Effects) bool {
 func (r *Raft) becomeLeader(out *consensus.Effects) {
 	r.setRole(out, Leader)
 	r.setLeader(out, r.id)
-	out.Cancel(ElectionTimer)
-	out.Set(HeartbeatTimer, r.opt.heartbeat)
-	r.pending = r.pending[:0]
-	r.contact.recent = false
+	out.CancelTimer(ElectionTimer)
+	out.SetTimer(HeartbeatTimer, r.opt.heartbeat)
+	r.pendingRequests = r.pendingRequests[:0]
+	r.leaderContact.isRecent = false
 	r.progress = make([]progress, r.id+1)
 	r.progress[r.id].match = r.log.last()
 	r.trackPeers(r.log.last(), out)
 	r.beginQuorumCheck(out)
 	r.renewLease(out)
-	if r.off.Has(ruleNoop) || r.log.last() >= LogMax {
+	if r.rulesOff.Has(ruleNoop) || r.log.last() >= LogMax {
 		r.fire(out, ruleNoop, noopOff, consensus.None)
 		r.broadcastHeartbeat(out)
 		return
 	}
-	r.appendOwn(out, &consensus.Entry{Term: r.term})
+	r.appendAsLeader(out, &consensus.Entry{Term: r.term})
 	r.fire(out, ruleNoop, noopAdded, consensus.None, uint32(r.log.last()))
 	r.replicateAll(out)
 	r.advanceCommit(out)
@@ -264,10 +263,10 @@ func (r *Raft) followLeader(m *consensus.Message, out *consensus.Effects) {
 		r.stepDown(out)
 	}
 	r.keepVote(out)
-	r.noteContact()
+	r.recordLeaderContact()
 	if r.leader != m.From {
 		r.setLeader(out, m.From)
-		r.fire(out, ruleHeartbeat, heartbeatFollow, m.From)
+		r.fire(out, ruleHeartbeat, heartbeatNewLeader, m.From)
 	}
-	r.waitForLeader(out)
+	r.resetElectionTimer(out)
 }

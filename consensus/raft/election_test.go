@@ -244,7 +244,7 @@ func TestSection5_1_StaleVoteDoesNotCount(t *testing.T) {
 	c.drop(nil)
 	c.timeout(1)
 	c.message(late)
-	c.wantFired(1, ruleStaleAnswer, staleTerm)
+	c.wantFired(1, ruleStaleReply, staleTerm)
 	if c.raft(1).role != Candidate {
 		t.Error("a vote of term 1 won term 2")
 	}

@@ -20,7 +20,7 @@ import (
 // have time to agree.
 func faults(seed uint64) (s scenario.Script, calm consensus.Time) {
 	r := consensus.Rand(seed)
-	s = scenario.Script{Setup: scenario.Defaults(), For: 3500 * consensus.Millisecond}
+	s = scenario.Script{Setup: scenario.Defaults(), Duration: 3500 * consensus.Millisecond}
 	calm = 1500 * consensus.Millisecond
 	s.Setup.Seed, s.Setup.Nodes, s.Setup.Clients = r.Uint64(), 2+int(r.Below(6)), 3
 	below := func(n consensus.Duration) int64 { return r.Below(int64(n)) >> r.Below(4) }
@@ -74,7 +74,7 @@ func faults(seed uint64) (s scenario.Script, calm consensus.Time) {
 	}
 	act(scenario.Action{At: calm, Kind: scenario.Heal})
 	for _, dial := range []scenario.Dial{scenario.Jitter, scenario.LossRate, scenario.Copies, scenario.Reorder} {
-		act(scenario.Action{At: calm, Kind: scenario.Turn, Dial: dial})
+		act(scenario.Action{At: calm, Kind: scenario.SetDial, Dial: dial})
 	}
 	slices.SortStableFunc(s.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
 	return s, calm
@@ -90,7 +90,7 @@ func TestFaults(t *testing.T) {
 	} else if testing.Short() {
 		seeds = 300
 	}
-	model := linear.Of(kv.Type())
+	model := linear.ModelOf(kv.Type())
 	counts := map[trace.Kind]int{}
 	for seed := uint64(1); seed <= seeds; seed++ {
 		s, calm := faults(seed)
@@ -104,7 +104,7 @@ func TestFaults(t *testing.T) {
 		}
 		late := 0 // answers after the calm began
 		for there := false; !there && !w.Full(); {
-			there = w.RunUntil(s.For, 10_000)
+			there = w.RunUntil(s.Duration, 10_000)
 			_, events := w.Drain()
 			for i := range events {
 				e := &events[i]

@@ -7,10 +7,11 @@ func (r *Raft) handleAppendEntries(m *consensus.Message, request *appendRequest,
 	if r.rejectStale(m, request, out) || !r.acceptLeader(m, out) || !r.isConsistent(m.From, request, out) {
 		return
 	}
-	last := r.storeEntries(m.From, request, out)
-	r.keepLaterEntries(m.From, last, out)
-	r.followCommit(m.From, request.commit, last, out)
-	r.sendAppendReply(m.From, &appendReply{success: true, prevIndex: request.prevIndex, match: request.prevIndex + consensus.Index(request.count), round: request.round}, out)
+	lastNew := r.storeEntries(m.From, request, out)
+	r.keepLaterEntries(m.From, lastNew, out)
+	r.followCommit(m.From, request.commit, lastNew, out)
+	match := request.prevIndex + consensus.Index(request.count)
+	r.sendAppendReply(m.From, &appendReply{success: true, prevIndex: request.prevIndex, match: match, round: request.round}, out)
 }
 
 // acceptLeader follows the sender of entries or of a snapshot. It returns false if the server leads this term itself.
@@ -30,7 +31,7 @@ func (r *Raft) rejectStale(m *consensus.Message, request *appendRequest, out *co
 	if m.Term >= r.term {
 		return false
 	}
-	if r.off.Has(ruleTermStale) {
+	if r.rulesOff.Has(ruleTermStale) {
 		r.fire(out, ruleTermStale, staleAccepted, m.From, uint32(m.Term))
 		return false
 	}
@@ -47,16 +48,16 @@ func (r *Raft) isConsistent(leader consensus.NodeID, request *appendRequest, out
 	if ownTerm == request.prevTerm || request.prevIndex < r.snapshot.index { // a snapshot has committed entries only
 		return true
 	}
-	if r.off.Has(ruleConsistency) {
+	if r.rulesOff.Has(ruleConsistency) {
 		r.fire(out, ruleConsistency, consistencyOff, leader, uint32(request.prevIndex), uint32(request.prevTerm))
 		return true
 	}
 	refusal := appendReply{prevIndex: request.prevIndex, conflictTerm: ownTerm, conflictIndex: r.log.last() + 1, wiped: r.wiped, round: request.round}
 	if ownTerm == 0 {
-		r.fire(out, ruleConsistency, consistencyShort, leader, uint32(request.prevIndex), uint32(r.log.last()))
+		r.fire(out, ruleConsistency, consistencyShortLog, leader, uint32(request.prevIndex), uint32(r.log.last()))
 	} else {
 		refusal.conflictIndex = r.firstOfTerm(request.prevIndex)
-		r.fire(out, ruleConsistency, consistencyTerm, leader, uint32(request.prevIndex), uint32(ownTerm), uint32(request.prevTerm))
+		r.fire(out, ruleConsistency, consistencyWrongTerm, leader, uint32(request.prevIndex), uint32(ownTerm), uint32(request.prevTerm))
 	}
 	r.sendAppendReply(leader, &refusal, out)
 	return false
@@ -72,30 +73,30 @@ func (r *Raft) firstOfTerm(i consensus.Index) consensus.Index {
 
 // storeEntries appends the entries that the log lacks, and returns the index of the last new
 // entry (Figure 2, receiver 3 and 4).
-func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) (last consensus.Index) {
+func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) (lastNew consensus.Index) {
 	i, rest := min(request.prevIndex, r.log.last()), request.entries // i is prevIndex, unless the consistency check is off
-	first := consensus.Index(0)                                      // the index of the first entry that is appended
+	firstAppended := consensus.Index(0)
 	for range request.count {
 		var e consensus.Entry
 		rest = decodeEntry(rest, &e)
 		i++
-		if !r.makeRoom(leader, i, e.Term, out) {
+		if !r.resolveConflict(leader, i, e.Term, out) {
 			continue
 		}
 		r.addEntry(out, &e)
-		if first == 0 {
-			first = r.log.last()
+		if firstAppended == 0 {
+			firstAppended = r.log.last()
 		}
 	}
 	switch {
-	case first == r.log.last() && first > 0:
-		r.fire(out, ruleAppendNew, appendNewOne, leader, uint32(first))
-	case first > 0:
-		r.fire(out, ruleAppendNew, appendNewMany, leader, uint32(first), uint32(r.log.last()))
+	case firstAppended == r.log.last() && firstAppended > 0:
+		r.fire(out, ruleAppendNew, appendNewOne, leader, uint32(firstAppended))
+	case firstAppended > 0:
+		r.fire(out, ruleAppendNew, appendNewMany, leader, uint32(firstAppended), uint32(r.log.last()))
 	case request.count > 0:
-		r.fire(out, ruleAppendNew, appendNewHad, leader, uint32(request.count), uint32(i))
+		r.fire(out, ruleAppendNew, appendNewDuplicate, leader, uint32(request.count), uint32(i))
 	default:
-		r.fire(out, ruleHeartbeat, heartbeatHeard, leader)
+		r.fire(out, ruleHeartbeat, heartbeatReceived, leader)
 	}
 	return i
 }
@@ -103,17 +104,17 @@ func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out
 // keepLaterEntries: entries after those of an AppendEntries stay. The message may be old, and the follower may have
 // confirmed them already (§5.5: a repeated AppendEntries does no harm). If the rule is off, they are removed.
 func (r *Raft) keepLaterEntries(leader consensus.NodeID, lastNew consensus.Index, out *consensus.Effects) {
-	if first := max(lastNew, r.snapshot.index) + 1; r.off.Has(ruleAppendNew) && first <= r.log.last() {
+	if first := max(lastNew, r.snapshot.index) + 1; r.rulesOff.Has(ruleAppendNew) && first <= r.log.last() {
 		r.fire(out, ruleAppendNew, appendNewOff, leader, uint32(first), uint32(r.log.last()))
-		r.removeFrom(out, first)
+		r.truncateLog(out, first)
 	}
 }
 
-// makeRoom reports whether to append the entry with this index and term. If an existing
+// resolveConflict reports whether to append the entry with this index and term. If an existing
 // entry there has another term, it is removed together with all that follow it (§5.3;
 // Figure 2, receiver 3). If the rule is off, the existing entry stays and the leader's is
 // skipped.
-func (r *Raft) makeRoom(leader consensus.NodeID, i consensus.Index, term consensus.Term, out *consensus.Effects) bool {
+func (r *Raft) resolveConflict(leader consensus.NodeID, i consensus.Index, term consensus.Term, out *consensus.Effects) (mustAppend bool) {
 	if i > r.log.last() {
 		return true
 	}
@@ -121,7 +122,7 @@ func (r *Raft) makeRoom(leader consensus.NodeID, i consensus.Index, term consens
 	if ownTerm == term || i <= r.snapshot.index {
 		return false
 	}
-	if r.off.Has(ruleTruncate) {
+	if r.rulesOff.Has(ruleTruncate) {
 		r.fire(out, ruleTruncate, truncateOff, leader, uint32(i), uint32(ownTerm), uint32(term))
 		return false
 	}
@@ -130,7 +131,7 @@ func (r *Raft) makeRoom(leader consensus.NodeID, i consensus.Index, term consens
 		outcome = truncateMany
 	}
 	r.fire(out, ruleTruncate, outcome, leader, uint32(i), uint32(ownTerm), uint32(term), uint32(r.log.last()))
-	r.removeFrom(out, i)
+	r.truncateLog(out, i)
 	return true
 }
 

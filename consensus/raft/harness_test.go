@@ -326,7 +326,7 @@ func memoryOf(e consensus.Engine) (numbers []uint64) {
 		}
 	}
 	r := *e.(*Raft)
-	r.info = nil
+	r.machineInfo = nil
 	walk(reflect.ValueOf(&r))
 	return numbers
 }
@@ -340,7 +340,7 @@ func (c *cluster) checkRole(n *node) {
 		!leads && timers[DeadlineTimer]+timers[QuorumTimer]+timers[TransferTimer]+timers[LeaseTimer] > 0 {
 		c.t.Fatalf("%v is a %s with the timers %v", n.id, roleTable[r.role].Name, *timers)
 	}
-	if !leads && (len(r.progress)+len(r.pending)+len(r.lease.rounds) > 0 || r.transferee != consensus.None || r.lease.held || r.lease.forfeited) {
+	if !leads && (len(r.progress)+len(r.pendingRequests)+len(r.lease.pendingRounds) > 0 || r.transferee != consensus.None || r.lease.held || r.lease.forfeited) {
 		c.t.Fatalf("%v has the state of a leader, and does not lead", n.id)
 	}
 	if r.role == Follower && r.votes.Len() > 0 {
@@ -349,7 +349,7 @@ func (c *cluster) checkRole(n *node) {
 }
 
 func effectsText(e *consensus.Effects) string {
-	return fmt.Sprint(e.Write, e.Replace, e.Loose, e.Confirm, e.Messages, e.Timers, e.Replies, e.Notes)
+	return fmt.Sprint(e.Write, e.Replace, e.AsyncWrite, e.Confirm, e.Messages, e.Timers, e.Replies, e.Notes)
 }
 
 // take does what a host does with effects.
@@ -358,7 +358,7 @@ func (c *cluster) take(n *node) {
 		n.unsynced, n.replaces = nil, true
 	}
 	n.unsynced = append(n.unsynced, n.out.Write...)
-	if len(n.out.Write) > 0 && !n.out.Loose {
+	if len(n.out.Write) > 0 && !n.out.AsyncWrite {
 		n.disk, n.unsynced, n.replaces = n.written(), nil, false
 	}
 	if n.out.Confirm {
@@ -449,8 +449,8 @@ func (c *cluster) check(n *node) {
 	if r := n.engine.(*Raft); r.votes != f.votes {
 		c.t.Fatalf("%v's notes add up to votes %v, but it has %v", n.id, f.votes, r.votes)
 	}
-	if r := n.engine.(*Raft); r.config().Membership != f.members || s.First != f.base+1 {
-		c.t.Fatalf("%v's notes add up to %v after index %d, but it has %v after %d", n.id, f.members, f.base, r.config().Membership, s.First-1)
+	if r := n.engine.(*Raft); r.config().Membership != f.members || s.FirstIndex != f.base+1 {
+		c.t.Fatalf("%v's notes add up to %v after index %d, but it has %v after %d", n.id, f.members, f.base, r.config().Membership, s.FirstIndex-1)
 	}
 	if int(f.base)+len(s.Entries) != len(f.log) {
 		c.t.Fatalf("%v's notes add up to %d entries, but it has %d", n.id, len(f.log), len(s.Entries))
@@ -469,7 +469,7 @@ func (c *cluster) check(n *node) {
 		c.t.Fatalf("%v: applied %d, commit %d, last %d", n.id, s.Applied, s.Commit, len(s.Entries))
 	}
 	d, _, err := readDisk(n.written())
-	s.Entries = s.Entries[d.base()-f.base:] // some of those in the snapshot stay in memory
+	s.Entries = s.Entries[d.baseIndex()-f.base:] // some of those in the snapshot stay in memory
 	if err != nil {
 		c.t.Fatalf("%v's disk: %v", n.id, err)
 	}

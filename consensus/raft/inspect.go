@@ -12,7 +12,7 @@ func (r *Raft) Inspect() consensus.State {
 	s := consensus.State{
 		Role: r.role, Term: r.term, Vote: r.vote, Leader: r.leader,
 		Commit: r.commit, Applied: r.applied,
-		First: r.log.base + 1, Entries: r.log.entriesAfter(r.log.base),
+		FirstIndex: r.log.base + 1, Entries: r.log.entriesAfter(r.log.base),
 		Machine: r.machine.Inspect(),
 	}
 	if r.role == Leader {
@@ -38,7 +38,7 @@ func (r *Raft) fields() []consensus.Field {
 		f.Group = "Configuration"
 		for i, set := range c.Sets() {
 			if set.Len() > 0 {
-				f.AddText(consensus.MembershipSets[i], set.String())
+				f.AddText(consensus.MembershipSetNames[i], set.String())
 			}
 		}
 	}
@@ -49,7 +49,7 @@ func (r *Raft) fields() []consensus.Field {
 	f.AddNumber("commitIndex", uint32(r.commit))
 	f.AddNumber("lastApplied", uint32(r.applied))
 
-	if roleTable[r.role].Seeks {
+	if roleTable[r.role].CollectsVotes {
 		f.Group = "Volatile state of a candidate"
 		f.AddText("votes", r.votes.String())
 	}
@@ -59,15 +59,15 @@ func (r *Raft) fields() []consensus.Field {
 			p := &r.progress[peer]
 			f.AddNumber("nextIndex["+peer.String()+"]", uint32(p.next))
 			f.AddNumber("matchIndex["+peer.String()+"]", uint32(p.match))
-			f.AddText(phrase.Format("progress[{1}]", peer.String()), p.state())
+			f.AddText(phrase.Format("progress[{1}]", peer.String()), p.stateName())
 		}
-		f.AddNumber("requests waiting", uint32(len(r.pending)))
+		f.AddNumber("requests waiting", uint32(len(r.pendingRequests)))
 		if r.transferee != consensus.None {
 			f.AddText("handing over to", r.transferee.String())
 		}
 	}
-	if len(r.reads) > 0 {
-		f.AddNumber("reads waiting", uint32(len(r.reads)))
+	if len(r.pendingReads) > 0 {
+		f.AddNumber("reads waiting", uint32(len(r.pendingReads)))
 	}
 	return f.Fields
 }
@@ -85,13 +85,13 @@ func Describe(m consensus.Message) []consensus.Field {
 			f.AddNumber("lastLogIndex", uint32(body.lastIndex))
 			f.AddNumber("lastLogTerm", uint32(body.lastTerm))
 			if body.transfer {
-				f.boolean("leadershipTransfer", true)
+				f.addBool("leadershipTransfer", true)
 			}
 		}
 	case KindRequestVoteReply, KindPreVoteReply:
 		var body voteReply
 		if body, valid = decodeVoteReply(m.Data); valid {
-			f.boolean("voteGranted", body.granted)
+			f.addBool("voteGranted", body.granted)
 		}
 	case KindAppendEntries:
 		var body appendRequest
@@ -100,13 +100,13 @@ func Describe(m consensus.Message) []consensus.Field {
 			f.AddNumber("prevLogIndex", uint32(body.prevIndex))
 			f.AddNumber("prevLogTerm", uint32(body.prevTerm))
 			f.AddNumber("leaderCommit", uint32(body.commit))
-			f.round(body.round)
-			f.entries(&body)
+			f.addRound(body.round)
+			f.addEntries(&body)
 		}
 	case KindAppendEntriesReply:
 		var body appendReply
 		if body, valid = decodeAppendReply(m.Data); valid {
-			f.boolean("success", body.success)
+			f.addBool("success", body.success)
 			f.AddNumber("prevLogIndex", uint32(body.prevIndex))
 			if body.success {
 				f.AddNumber("matchIndex", uint32(body.match))
@@ -114,25 +114,25 @@ func Describe(m consensus.Message) []consensus.Field {
 				f.AddNumber("conflictTerm", uint32(body.conflictTerm))
 				f.AddNumber("conflictIndex", uint32(body.conflictIndex))
 			}
-			f.round(body.round)
+			f.addRound(body.round)
 		}
 	case KindInstallSnapshot:
 		var body installRequest
 		if body, valid = decodeInstallRequest(m.Data, m.Term); valid {
 			f.AddText("leaderId", m.From.String())
-			f.AddNumber("lastIncludedIndex", uint32(body.last.index))
-			f.AddNumber("lastIncludedTerm", uint32(body.last.term))
+			f.AddNumber("lastIncludedIndex", uint32(body.lastIncluded.index))
+			f.AddNumber("lastIncludedTerm", uint32(body.lastIncluded.term))
 			f.AddNumber("offset", body.offset)
-			f.AddText("data", phrase.Format("{1} of {2} bytes", len(body.data), int(body.size)))
-			f.boolean("done", int(body.offset)+len(body.data) == int(body.size))
+			f.AddText("data", phrase.Format("{1} of {2} bytes", len(body.data), int(body.totalSize)))
+			f.addBool("done", int(body.offset)+len(body.data) == int(body.totalSize))
 		}
 	case KindInstallSnapshotReply:
 		var body installReply
 		if body, valid = decodeInstallReply(m.Data); valid {
 			f.AddNumber("lastIncludedIndex", uint32(body.index))
-			f.boolean("done", body.received == receivedAll)
-			if body.received != receivedAll {
-				f.AddNumber("offset", body.received)
+			f.addBool("done", body.receivedBytes == receivedAll)
+			if body.receivedBytes != receivedAll {
+				f.AddNumber("offset", body.receivedBytes)
 			}
 		}
 	case KindReadIndex, KindReadIndexReply:
@@ -156,27 +156,27 @@ func Describe(m consensus.Message) []consensus.Field {
 // fieldList gathers fields in the paper's terms.
 type fieldList struct{ consensus.FieldList }
 
-func (f *fieldList) boolean(name string, v bool) { f.AddText(name, strconv.FormatBool(v)) }
+func (f *fieldList) addBool(name string, v bool) { f.AddText(name, strconv.FormatBool(v)) }
 
-// round adds the number of a round of heartbeats, if the message has one.
-func (f *fieldList) round(round uint32) {
+// addRound adds the number of a round of heartbeats, if the message has one.
+func (f *fieldList) addRound(round uint32) {
 	if round != 0 {
 		f.AddNumber("round", round)
 	}
 }
 
-// entriesShown bounds how many entries of a message are listed one by one.
-const entriesShown = 64
+// listedEntriesMax bounds how many entries of a message are listed one by one.
+const listedEntriesMax = 64
 
-// entries adds the entries of an AppendEntries.
-func (f *fieldList) entries(request *appendRequest) {
+// addEntries adds the entries of an AppendEntries.
+func (f *fieldList) addEntries(request *appendRequest) {
 	if request.count == 0 {
 		f.AddText("entries[]", "none: a heartbeat")
 		return
 	}
 	f.AddText("entries[]", strconv.Itoa(request.count))
 	rest := request.entries
-	for i := range min(request.count, entriesShown) {
+	for i := range min(request.count, listedEntriesMax) {
 		var e consensus.Entry
 		rest = decodeEntry(rest, &e)
 		text := e.String()

@@ -12,7 +12,7 @@ func (r *Raft) probeCompacted(out *consensus.Effects) {
 	}
 	for _, peer := range r.config().peers {
 		if p := &r.progress[peer]; p.next <= r.log.base && p.snapshot == nil {
-			p.probe(r.log.base + 1)
+			p.becomeProbe(r.log.base + 1)
 			r.noteProgress(out, peer)
 		}
 	}
@@ -29,7 +29,7 @@ func (r *Raft) beginSnapshot(peer consensus.NodeID, lastSent *batch, out *consen
 	if r.config().Witnesses.Has(peer) {
 		s = s.withoutState()
 	}
-	p.probe(p.next)
+	p.becomeProbe(p.next)
 	p.snapshot = &s
 	r.fire(out, ruleInstall, installBegins, peer, uint32(p.next), uint32(s.index), uint32(len(s.data)))
 	r.sendPiece(peer, lastSent, out)
@@ -39,9 +39,9 @@ func (r *Raft) beginSnapshot(peer consensus.NodeID, lastSent *batch, out *consen
 // sendPiece sends the next piece of a snapshot. Each heartbeat repeats it until the follower has answered.
 func (r *Raft) sendPiece(peer consensus.NodeID, lastSent *batch, out *consensus.Effects) {
 	p := &r.progress[peer]
-	rest := p.snapshot.data[p.offset:]
+	rest := p.snapshot.data[p.snapshotOffset:]
 	request := installRequest{
-		last: p.snapshot.position, offset: p.offset, size: uint32(len(p.snapshot.data)), round: r.round,
+		lastIncluded: p.snapshot.position, offset: p.snapshotOffset, totalSize: uint32(len(p.snapshot.data)), round: r.round,
 		data: rest[:min(len(rest), r.opt.pieceSize)],
 	}
 	r.send(out, peer, KindInstallSnapshot, consensus.FlagPayload, request.append(out.Buffer()))
@@ -51,19 +51,21 @@ func (r *Raft) sendPiece(peer consensus.NodeID, lastSent *batch, out *consensus.
 // handleInstallReply handles the reply to an InstallSnapshot.
 func (r *Raft) handleInstallReply(peer consensus.NodeID, reply *installReply, out *consensus.Effects) {
 	var lastSent batch
-	switch p := &r.progress[peer]; {
+	p := &r.progress[peer]
+	isCurrentSnapshot := p.snapshot != nil && reply.index == p.snapshot.index
+	switch {
 	case reply.index > r.log.last():
 		r.fire(out, ruleMalformed, 0, peer)
-	case reply.received == receivedAll:
+	case reply.receivedBytes == receivedAll:
 		r.advanceMatch(peer, reply.index, out)
-	case p.snapshot == nil || reply.index != p.snapshot.index || reply.received == p.offset || reply.received >= uint32(len(p.snapshot.data)):
-		r.fire(out, ruleStaleAnswer, stalePiece, peer)
-	case reply.received == 0: // the follower has restarted, and there may be a newer snapshot
+	case !isCurrentSnapshot || reply.receivedBytes == p.snapshotOffset || reply.receivedBytes >= uint32(len(p.snapshot.data)):
+		r.fire(out, ruleStaleReply, stalePiece, peer)
+	case reply.receivedBytes == 0: // the follower has restarted, and there may be a newer snapshot
 		p.snapshot = nil
 		r.beginSnapshot(peer, &lastSent, out)
 	default:
-		p.offset = reply.received
-		r.fire(out, ruleInstall, installNextPiece, peer, p.offset)
+		p.snapshotOffset = reply.receivedBytes
+		r.fire(out, ruleInstall, installNextPiece, peer, p.snapshotOffset)
 		r.sendPiece(peer, &lastSent, out)
 	}
 }
@@ -79,19 +81,19 @@ type incomingSnapshot struct {
 
 // handleInstallSnapshot replies to an InstallSnapshot (Figure 13, receiver implementation).
 func (r *Raft) handleInstallSnapshot(m *consensus.Message, request *installRequest, out *consensus.Effects) {
-	reply := installReply{index: request.last.index, received: receivedAll, round: request.round}
+	reply := installReply{index: request.lastIncluded.index, receivedBytes: receivedAll, round: request.round}
 	switch {
 	case m.Term < r.term:
 		r.fire(out, ruleTermStale, staleSnapshot, m.From, uint32(m.Term))
 		reply = installReply{} // the sender needs only the newer term
 	case !r.acceptLeader(m, out):
 		return
-	case request.last.index <= r.commit || r.log.term(request.last.index) == request.last.term: // receiver 6
-		r.fire(out, ruleInstall, installNeedless, m.From, uint32(request.last.index))
-		r.followCommit(m.From, request.last.index, request.last.index, out)
+	case request.lastIncluded.index <= r.commit || r.log.term(request.lastIncluded.index) == request.lastIncluded.term: // receiver 6
+		r.fire(out, ruleInstall, installNeedless, m.From, uint32(request.lastIncluded.index))
+		r.followCommit(m.From, request.lastIncluded.index, request.lastIncluded.index, out)
 	case !r.storePiece(m.From, request, out):
-		reply.received = uint32(len(r.incoming.data))
-	case !r.install(m.From, out):
+		reply.receivedBytes = uint32(len(r.incomingSnapshot.data))
+	case !r.installSnapshot(m.From, out):
 		r.fire(out, ruleMalformed, 0, m.From)
 		return
 	}
@@ -100,36 +102,36 @@ func (r *Raft) handleInstallSnapshot(m *consensus.Message, request *installReque
 
 // storePiece keeps a piece if it is the next one, and reports whether the snapshot is complete (receiver 2 to 4).
 func (r *Raft) storePiece(leader consensus.NodeID, request *installRequest, out *consensus.Effects) bool {
-	incoming := &r.incoming
-	if incoming.term != r.term || incoming.index != request.last.index {
-		*incoming = incomingSnapshot{term: r.term, index: request.last.index}
+	incoming := &r.incomingSnapshot
+	if incoming.term != r.term || incoming.index != request.lastIncluded.index {
+		*incoming = incomingSnapshot{term: r.term, index: request.lastIncluded.index}
 	}
 	if int(request.offset) == len(incoming.data) {
 		incoming.data = append(incoming.data, request.data...)
 	}
-	if len(incoming.data) >= int(request.size) {
+	if len(incoming.data) >= int(request.totalSize) {
 		return true
 	}
-	r.fire(out, ruleInstall, installPiece, leader, uint32(len(incoming.data)), request.size)
+	r.fire(out, ruleInstall, installPiece, leader, uint32(len(incoming.data)), request.totalSize)
 	return false
 }
 
-// install: the follower discards its log, and takes state and configuration from the snapshot (receiver 7 and 8). It
-// returns false if the snapshot is invalid.
-func (r *Raft) install(leader consensus.NodeID, out *consensus.Effects) bool {
-	s, index := snapshotOf(r.incoming.data), r.incoming.index
-	r.incoming = incomingSnapshot{}
-	uncommitted, before := r.commit+1, r.config()
+// installSnapshot: the follower discards its log, and takes state and configuration from the snapshot (receiver 7 and
+// 8). It returns false if the snapshot is invalid.
+func (r *Raft) installSnapshot(leader consensus.NodeID, out *consensus.Effects) bool {
+	s, index := snapshotOf(r.incomingSnapshot.data), r.incomingSnapshot.index
+	r.incomingSnapshot = incomingSnapshot{}
+	firstUncommitted, oldConfig := r.commit+1, r.config()
 	if s.index != index || s.term > r.term || !r.restore(s) {
 		return false
 	}
 	r.rewriteDisk(out)
 	r.fire(out, ruleInstall, installDone, leader, uint32(s.index))
-	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(uncommitted)})
+	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(firstUncommitted)})
 	r.noteCompacted(out)
 	out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(r.commit)})
-	if c := r.config(); c.index > 0 || before.index > 0 {
-		out.Members(&c.Membership, c.index)
+	if c := r.config(); c.index > 0 || oldConfig.index > 0 {
+		out.NoteMembers(&c.Membership, c.index)
 	}
 	return true
 }

@@ -32,7 +32,7 @@ func TestPiecesOfTwoSnapshotsAreNotMixed(t *testing.T) {
 		}
 		sendPiece := func(from consensus.NodeID, term consensus.Term, s snapshot, offset int) {
 			piece := s.data[offset:min(offset+pieceSize, len(s.data))]
-			q := installRequest{last: s.position, offset: uint32(offset), size: uint32(len(s.data)), data: piece}
+			q := installRequest{lastIncluded: s.position, offset: uint32(offset), totalSize: uint32(len(s.data)), data: piece}
 			c.message(consensus.Message{From: from, To: 3, Kind: KindInstallSnapshot, Term: term, Data: q.append(nil)})
 		}
 		older := nextSnapshot()
@@ -147,9 +147,9 @@ func TestRepliesThatDoNotFitLeaveASnapshotOnItsWay(t *testing.T) {
 		data []byte
 		want string
 	}{
-		{KindInstallSnapshotReply, installReply{index: 3, received: 32}.append(nil), "it says nothing new"},
-		{KindInstallSnapshotReply, installReply{index: 4, received: size}.append(nil), "it says nothing new"},
-		{KindInstallSnapshotReply, installReply{index: 5, received: receivedAll}.append(nil), "an invalid message"},
+		{KindInstallSnapshotReply, installReply{index: 3, receivedBytes: 32}.append(nil), "it says nothing new"},
+		{KindInstallSnapshotReply, installReply{index: 4, receivedBytes: size}.append(nil), "it says nothing new"},
+		{KindInstallSnapshotReply, installReply{index: 5, receivedBytes: receivedAll}.append(nil), "an invalid message"},
 		{KindAppendEntriesReply, (&appendReply{prevIndex: 1, conflictIndex: 1}).append(nil), "a late rejection"},
 		{KindAppendEntriesReply, (&appendReply{success: true, match: 1}).append(nil), "nothing has changed"},
 	} {
@@ -204,7 +204,7 @@ func TestWhatAFollowerDoesWithASnapshot(t *testing.T) {
 			c.wantSaid(1, test.want)
 			c.wantTerms(1, test.terms...)
 			reply, _ := decodeInstallReply(c.intercept(1, 2).Data)
-			if commit := c.raft(1).commit; commit != test.commit || reply.index != commit || (reply.received == receivedAll) != (commit > 0) {
+			if commit := c.raft(1).commit; commit != test.commit || reply.index != commit || (reply.receivedBytes == receivedAll) != (commit > 0) {
 				t.Errorf("the commit index is %d and the reply %+v, want index %d", commit, reply, test.commit)
 			}
 		})
@@ -230,7 +230,7 @@ func TestASnapshotReplacesTheConfiguration(t *testing.T) {
 // The snapshots of two leaders can differ although they end at the same index.
 func TestPiecesOfTwoLeadersAreNotMixed(t *testing.T) {
 	c := running(t, 3)
-	q := installRequest{last: position{5, 1}, size: 99, data: []byte("the beginning")}
+	q := installRequest{lastIncluded: position{5, 1}, totalSize: 99, data: []byte("the beginning")}
 	c.message(consensus.Message{From: 3, To: 1, Kind: KindInstallSnapshot, Term: 1, Data: q.append(nil)})
 	c.sendSnapshot(1, position{5, 2}, snapshotData(5, 2))
 	c.wantFired(1, ruleInstall, installDone)

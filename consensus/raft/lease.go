@@ -13,44 +13,44 @@ import (
 
 // lease is the state of a leader's lease.
 type lease struct {
-	held      bool
-	end       consensus.Time // on the leader's clock
-	rounds    []roundStart   // the rounds that no quorum has answered yet, oldest first
-	forfeited bool           // the leader takes no more leases in this term
+	held          bool
+	expiresAt     consensus.Time // on the leader's clock
+	pendingRounds []roundStart   // the rounds that no quorum has answered yet, oldest first
+	forfeited     bool           // the leader takes no more leases in this term
 }
 
-// roundStart says when a round of heartbeats began.
+// roundStart records when a round of heartbeats began.
 type roundStart struct {
-	round uint32
-	at    consensus.Time
+	round     uint32
+	startedAt consensus.Time
 }
 
 // roundsMax is the largest number of rounds whose start a leader remembers.
 const roundsMax = 64
 
-// leaseSpan returns how long a lease lasts from the start of its round, or 0 if there are no leases. It ends in time even
-// if the leader's clock is too slow and a follower's is too fast, each by the drift of the option.
+// leaseSpan returns how long a lease lasts from the start of its round, or 0 if there are no leases. The lease ends in
+// time even if the leader's clock is too slow and a follower's is too fast, each by leaseDriftPercent.
 func (o *options) leaseSpan() consensus.Duration {
 	if !o.leases {
 		return 0
 	}
-	return o.electionMin * consensus.Duration(100-o.leaseDrift) / consensus.Duration(100+o.leaseDrift)
+	return o.electionMin * consensus.Duration(100-o.leaseDriftPercent) / consensus.Duration(100+o.leaseDriftPercent)
 }
 
 // hasLease reports whether the leader may answer reads alone now.
-func (r *Raft) hasLease() bool { return r.lease.held && r.now < r.lease.end }
+func (r *Raft) hasLease() bool { return r.lease.held && r.now < r.lease.expiresAt }
 
-// renewLease makes the next heartbeats a new round.
+// renewLease begins a new round of heartbeats. The lease is extended when a quorum has answered that round.
 func (r *Raft) renewLease(out *consensus.Effects) {
 	if r.opt.leases && !r.lease.forfeited {
 		r.beginRound(out)
 	}
 }
 
-// noteRoundStart remembers that the latest round begins now.
-func (r *Raft) noteRoundStart() {
+// recordRoundStart stores that the latest round begins now.
+func (r *Raft) recordRoundStart() {
 	if l := &r.lease; r.opt.leases && !l.forfeited {
-		l.rounds = append(l.rounds[:min(len(l.rounds), roundsMax-1)], roundStart{r.round, r.now})
+		l.pendingRounds = append(l.pendingRounds[:min(len(l.pendingRounds), roundsMax-1)], roundStart{r.round, r.now})
 	}
 }
 
@@ -58,14 +58,14 @@ func (r *Raft) noteRoundStart() {
 func (r *Raft) extendLease(out *consensus.Effects) {
 	l, confirmed := &r.lease, r.confirmedRound()
 	answered := 0
-	for answered < len(l.rounds) && l.rounds[answered].round <= confirmed {
+	for answered < len(l.pendingRounds) && l.pendingRounds[answered].round <= confirmed {
 		answered++
 	}
 	if answered == 0 {
 		return
 	}
-	end := l.rounds[answered-1].at + r.opt.leaseSpan()
-	l.rounds = slices.Delete(l.rounds, 0, answered)
+	end := l.pendingRounds[answered-1].startedAt + r.opt.leaseSpan()
+	l.pendingRounds = slices.Delete(l.pendingRounds, 0, answered)
 	if end <= r.now {
 		return
 	}
@@ -73,8 +73,8 @@ func (r *Raft) extendLease(out *consensus.Effects) {
 	if !r.hasLease() {
 		outcome = leaseGained
 	}
-	l.held, l.end = true, end
-	out.Set(LeaseTimer, end-r.now)
+	l.held, l.expiresAt = true, end
+	out.SetTimer(LeaseTimer, end-r.now)
 	r.fire(out, ruleLease, outcome, consensus.None, milliseconds(end-r.now))
 }
 
@@ -87,7 +87,7 @@ func (r *Raft) expireLease(out *consensus.Effects) {
 // dropLease ends the lease early. The next round of heartbeats brings a new one.
 func (r *Raft) dropLease(out *consensus.Effects) {
 	r.lease = lease{forfeited: r.lease.forfeited}
-	out.Cancel(LeaseTimer)
+	out.CancelTimer(LeaseTimer)
 }
 
 // forfeitLease: after a TimeoutNow, followers vote for the successor at once. The message can arrive at any later

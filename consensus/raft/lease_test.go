@@ -63,7 +63,7 @@ func TestAReplyAfterManyUnansweredRoundsGivesNoLongerLease(t *testing.T) {
 	c.exchange(1, 2)
 	c.now = (roundsMax + 10 + 100) * millisecond
 	c.wantLease(false)
-	if n := len(c.raft(1).lease.rounds); n > roundsMax {
+	if n := len(c.raft(1).lease.pendingRounds); n > roundsMax {
 		t.Errorf("the leader remembers %d rounds", n)
 	}
 }

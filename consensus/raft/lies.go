@@ -43,36 +43,37 @@ var lieTable = []consensus.LieInfo{
 	consensus.InventInfo,
 }
 
-// termsClaimed is the number of terms that the lie ClaimTerm adds.
-const termsClaimed = 10
+// claimedTermJump is the number of terms that the lie ClaimTerm adds.
+const claimedTermJump = 10
 
 // lie returns what a liar sends instead of a message; see consensus.Algorithm.
-func lie(how consensus.Lie, m consensus.Message) []consensus.Message {
-	truth := m.Data
-	refuses, hasEntries := m.Flags&consensus.FlagNo != 0, m.Kind == KindAppendEntries && m.Flags&consensus.FlagPayload != 0
+func lie(kind consensus.Lie, m consensus.Message) []consensus.Message {
+	honestData := m.Data
+	refuses := m.Flags&consensus.FlagNo != 0
+	hasEntries := m.Kind == KindAppendEntries && m.Flags&consensus.FlagPayload != 0
 	switch {
-	case how == consensus.TwoFaced && hasEntries:
-		m.Data = withEntries(&m, func(e *consensus.Entry) {
+	case kind == consensus.TwoFaced && hasEntries:
+		m.Data = rewriteEntries(&m, func(e *consensus.Entry) {
 			if e.Client.IsClient() {
 				e.Command = consensus.Forge(e.Command)
 			}
 		})
-	case how == consensus.VoteTwice && refuses && m.Kind == KindRequestVoteReply, how == consensus.VoteAll && refuses:
+	case kind == consensus.VoteTwice && refuses && m.Kind == KindRequestVoteReply, kind == consensus.VoteAll && refuses:
 		m, _ = contrary(m)
-	case how == consensus.ClaimTerm && hasEntries:
-		m.Term = min(m.Term+termsClaimed, TermMax)
-		m.Data = withEntries(&m, func(e *consensus.Entry) { e.Term = m.Term })
-	case how == consensus.Bluff && m.Kind == KindRequestVote:
+	case kind == consensus.ClaimTerm && hasEntries:
+		m.Term = min(m.Term+claimedTermJump, TermMax)
+		m.Data = rewriteEntries(&m, func(e *consensus.Entry) { e.Term = m.Term })
+	case kind == consensus.Bluff && m.Kind == KindRequestVote:
 		m.Data = voteRequest{lastIndex: LogMax, lastTerm: m.Term}.append(nil)
 	}
-	if bytes.Equal(m.Data, truth) {
+	if bytes.Equal(m.Data, honestData) {
 		return nil
 	}
 	return []consensus.Message{m}
 }
 
-// withEntries returns the body of an AppendEntries after a change to each of its entries.
-func withEntries(m *consensus.Message, change func(*consensus.Entry)) []byte {
+// rewriteEntries returns the body of an AppendEntries after a change to each of its entries.
+func rewriteEntries(m *consensus.Message, change func(*consensus.Entry)) []byte {
 	body, ok := decodeAppendRequest(m.Data, m.Term)
 	if !ok {
 		return m.Data

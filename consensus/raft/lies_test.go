@@ -20,7 +20,7 @@ func TestWhatEachLieChanges(t *testing.T) {
 		"heartbeat": {Kind: KindAppendEntries, Data: appendRound((&appendRequest{}).appendHead(nil), 1)},
 		"success":   {Kind: KindAppendEntriesReply, Flags: replyFlags(true), Data: (&appendReply{success: true, prevIndex: 3, match: 4}).append(nil)},
 		"rejection": {Kind: KindAppendEntriesReply, Flags: replyFlags(false), Data: (&appendReply{prevIndex: 3, conflictIndex: 1}).append(nil)},
-		"piece":     {Kind: KindInstallSnapshot, Flags: consensus.FlagPayload, Data: (&installRequest{last: position{1, 1}, size: 1, data: []byte{0}}).append(nil)},
+		"piece":     {Kind: KindInstallSnapshot, Flags: consensus.FlagPayload, Data: (&installRequest{lastIncluded: position{1, 1}, totalSize: 1, data: []byte{0}}).append(nil)},
 	}
 	const granted, head = "term=2; voteGranted=true; ", "leaderId=N1; prevLogIndex=0; prevLogTerm=0; leaderCommit=0; entries[]=2; "
 	for how, want := range map[consensus.Lie]map[string]string{

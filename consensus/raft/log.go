@@ -13,8 +13,8 @@ import (
 // A chunk holds its entries without pointers, so that the garbage collector need not scan
 // them.
 type log struct {
-	full []chunk // each has exactly chunkSize entries
-	tail chunk   // has fewer than chunkSize entries
+	fullChunks []chunk // each has exactly chunkSize entries
+	tail       chunk   // has fewer than chunkSize entries
 
 	offset   consensus.Index // the index before the first entry of the chunks; offset <= base
 	base     consensus.Index // the entries up to here were compacted (§7)
@@ -31,21 +31,21 @@ type chunk struct {
 	commands []byte
 }
 
-// storedEntry is an entry without pointers. Its command is in chunk.commands, from the end of the entry before it up to
-// its own end.
+// storedEntry is an entry without pointers. Its command is in chunk.commands, from the commandEnd of the previous
+// entry up to its own commandEnd.
 type storedEntry struct {
-	term   consensus.Term
-	seq    uint32
-	end    uint32
-	client consensus.NodeID
+	term       consensus.Term
+	seq        uint32
+	commandEnd uint32
+	client     consensus.NodeID
 }
 
-// start returns where the command of entry n begins.
-func (c *chunk) start(n int) uint32 {
+// commandStart returns where the command of entry n begins.
+func (c *chunk) commandStart(n int) uint32 {
 	if n == 0 {
 		return 0
 	}
-	return c.entries[n-1].end
+	return c.entries[n-1].commandEnd
 }
 
 func (c *chunk) add(e *consensus.Entry) {
@@ -53,9 +53,9 @@ func (c *chunk) add(e *consensus.Entry) {
 	c.entries = append(c.entries, storedEntry{e.Term, e.Seq, uint32(len(c.commands)), e.Client})
 }
 
-// cut returns the first n entries. The memory after them is never written again.
-func (c *chunk) cut(n int) chunk {
-	end := c.start(n)
+// prefix returns the first n entries. The memory after them is never written again.
+func (c *chunk) prefix(n int) chunk {
+	end := c.commandStart(n)
 	return chunk{c.entries[:n:n], c.commands[:end:end]}
 }
 
@@ -63,15 +63,15 @@ func (c *chunk) cut(n int) chunk {
 // the log.
 func (l *log) find(i consensus.Index) (*chunk, int) {
 	n := int(i - 1 - l.offset)
-	if c := n / chunkSize; c < len(l.full) {
-		return &l.full[c], n % chunkSize
+	if c := n / chunkSize; c < len(l.fullChunks) {
+		return &l.fullChunks[c], n % chunkSize
 	}
-	return &l.tail, n - len(l.full)*chunkSize
+	return &l.tail, n - len(l.fullChunks)*chunkSize
 }
 
 // last returns the index of the last entry, 0 when the log is empty.
 func (l *log) last() consensus.Index {
-	return l.offset + consensus.Index(len(l.full)*chunkSize+len(l.tail.entries))
+	return l.offset + consensus.Index(len(l.fullChunks)*chunkSize+len(l.tail.entries))
 }
 
 // at returns the entry at index i, which must be in the log. Its command is shared and must
@@ -86,15 +86,15 @@ func (l *log) read(i consensus.Index, e *consensus.Entry) {
 	c, n := l.find(i)
 	s := &c.entries[n]
 	e.Term, e.Client, e.Seq, e.Command = s.term, s.client, s.seq, nil
-	if start := c.start(n); start < s.end {
-		e.Command = c.commands[start:s.end:s.end]
+	if start := c.commandStart(n); start < s.commandEnd {
+		e.Command = c.commands[start:s.commandEnd:s.commandEnd]
 	}
 }
 
 // commandSize returns the number of bytes of the command at index i.
 func (l *log) commandSize(i consensus.Index) int {
 	c, n := l.find(i)
-	return int(c.entries[n].end - c.start(n))
+	return int(c.entries[n].commandEnd - c.commandStart(n))
 }
 
 // term returns the term of the entry at index i; 0 for index 0, before base and beyond the end.
@@ -117,13 +117,13 @@ func (l *log) add(e *consensus.Entry) {
 	tail := &l.tail
 	if len(tail.entries) == cap(tail.entries) {
 		tail.entries = append(make([]storedEntry, 0, chunkSize), tail.entries...)
-		if k := len(l.full); k > 0 && tail.commands == nil {
-			tail.commands = make([]byte, 0, len(l.full[k-1].commands)+chunkSize) // this chunk will be about as large as the last one
+		if k := len(l.fullChunks); k > 0 && tail.commands == nil {
+			tail.commands = make([]byte, 0, len(l.fullChunks[k-1].commands)+chunkSize) // this chunk will be about as large as the last one
 		}
 	}
 	tail.add(e)
 	if len(tail.entries) == chunkSize {
-		l.full = append(l.full, *tail)
+		l.fullChunks = append(l.fullChunks, *tail)
 		*tail = chunk{}
 	}
 }
@@ -131,24 +131,24 @@ func (l *log) add(e *consensus.Entry) {
 // truncate removes the entries from index i on, which must be after base.
 func (l *log) truncate(i consensus.Index) {
 	c, n := l.find(i)
-	l.tail = c.cut(n)
-	if kept := int(i-1-l.offset) / chunkSize; kept < len(l.full) {
-		l.full = l.full[:kept:kept]
+	l.tail = c.prefix(n)
+	if keptChunks := int(i-1-l.offset) / chunkSize; keptChunks < len(l.fullChunks) {
+		l.fullChunks = l.fullChunks[:keptChunks:keptChunks]
 	}
 }
 
 // compact removes the entries up to index i, which must be in the log.
 func (l *log) compact(i consensus.Index) {
 	l.base, l.baseTerm = i, l.term(i)
-	if gone := int(i-l.offset) / chunkSize; gone > 0 {
-		l.full, l.offset = slices.Clone(l.full[gone:]), l.offset+consensus.Index(gone*chunkSize)
+	if removedChunks := int(i-l.offset) / chunkSize; removedChunks > 0 {
+		l.fullChunks, l.offset = slices.Clone(l.fullChunks[removedChunks:]), l.offset+consensus.Index(removedChunks*chunkSize)
 	}
 }
 
 // bytesUpTo returns the size of the commands in the full chunks up to index i, which must be in the log.
 func (l *log) bytesUpTo(i consensus.Index) (bytes int) {
 	for c := range int(i-l.offset) / chunkSize {
-		bytes += len(l.full[c].commands)
+		bytes += len(l.fullChunks[c].commands)
 	}
 	return bytes
 }
@@ -159,7 +159,7 @@ func logAfter(s *snapshot) log { return log{offset: s.index, base: s.index, base
 // share returns a copy. The shared part is never written again.
 func (l *log) share() log {
 	c := *l
-	c.full, c.tail = slices.Clip(l.full), l.tail.cut(len(l.tail.entries))
+	c.fullChunks, c.tail = slices.Clip(l.fullChunks), l.tail.prefix(len(l.tail.entries))
 	return c
 }
 

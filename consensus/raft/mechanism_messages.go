@@ -9,45 +9,47 @@ import (
 
 // installRequest is the body of an InstallSnapshot: one piece of a snapshot (Figure 13).
 type installRequest struct {
-	last   position // lastIncludedIndex and lastIncludedTerm
-	offset uint32   // where the piece begins in the snapshot, in bytes
-	size   uint32   // the size of the whole snapshot; the paper's done is offset+len(data) == size
-	round  uint32   // as in appendRequest
-	data   []byte
+	lastIncluded position // lastIncludedIndex and lastIncludedTerm
+	offset       uint32   // where the piece begins in the snapshot, in bytes
+	totalSize    uint32   // of the whole snapshot; the paper's done is offset+len(data) == totalSize
+	round        uint32   // as in appendRequest
+	data         []byte
 }
 
-// position names an entry of a log.
+// position identifies an entry of a log.
 type position struct {
 	index consensus.Index
 	term  consensus.Term
 }
 
 func (q *installRequest) append(b []byte) []byte {
-	return append(appendNumbers(b, uint32(q.last.index), uint32(q.last.term), q.offset, q.size, q.round), q.data...)
+	return append(appendNumbers(b, uint32(q.lastIncluded.index), uint32(q.lastIncluded.term), q.offset, q.totalSize, q.round), q.data...)
 }
 
 func decodeInstallRequest(b []byte, term consensus.Term) (body installRequest, ok bool) {
-	body.data, ok = decodeNumbers(b, (*uint32)(&body.last.index), (*uint32)(&body.last.term), &body.offset, &body.size, &body.round)
-	return body, ok && body.last.index >= 1 && body.last.index <= LogMax && body.last.term >= 1 && body.last.term <= term &&
-		len(body.data) > 0 && uint64(body.offset)+uint64(len(body.data)) <= uint64(body.size)
+	body.data, ok = decodeNumbers(b, (*uint32)(&body.lastIncluded.index), (*uint32)(&body.lastIncluded.term), &body.offset, &body.totalSize, &body.round)
+	validIndex := body.lastIncluded.index >= 1 && body.lastIncluded.index <= LogMax
+	validTerm := body.lastIncluded.term >= 1 && body.lastIncluded.term <= term
+	validPiece := len(body.data) > 0 && uint64(body.offset)+uint64(len(body.data)) <= uint64(body.totalSize)
+	return body, ok && validIndex && validTerm && validPiece
 }
 
 // installReply is the body of an InstallSnapshot's answer.
 type installReply struct {
-	index    consensus.Index // lastIncludedIndex of the request
-	received uint32          // how many bytes the follower has, or receivedAll
-	round    uint32          // as in appendReply
+	index         consensus.Index // lastIncludedIndex of the request
+	receivedBytes uint32          // how much of the snapshot the follower has, or receivedAll
+	round         uint32          // as in appendReply
 }
 
-// receivedAll is installReply.received of a follower that has everything up to the index.
+// receivedAll is installReply.receivedBytes of a follower that has everything up to the index.
 const receivedAll = math.MaxUint32
 
 func (q installReply) append(b []byte) []byte {
-	return appendNumbers(b, uint32(q.index), q.received, q.round)
+	return appendNumbers(b, uint32(q.index), q.receivedBytes, q.round)
 }
 
 func decodeInstallReply(b []byte) (reply installReply, ok bool) {
-	b, ok = decodeNumbers(b, (*uint32)(&reply.index), &reply.received, &reply.round)
+	b, ok = decodeNumbers(b, (*uint32)(&reply.index), &reply.receivedBytes, &reply.round)
 	return reply, ok && len(b) == 0
 }
 

@@ -49,7 +49,7 @@ const ( // of ruleStalePreVote
 	stalePreVoteOff
 )
 const ( // of ruleCheckQuorum
-	quorumHeard uint8 = iota
+	quorumActive uint8 = iota
 	quorumLost
 )
 const ( // of ruleTransfer
@@ -114,12 +114,12 @@ const ( // of ruleParallelWrite
 	parallelDurable
 )
 
-var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
+var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 	ruleKeepVote - basicRulesEnd: {
 		ID: "raft.keep-vote", Title: "Keep the vote until the term ends", Source: paper + "section 5.2; Figure 2, State",
 		Description: "A server keeps its vote until the term ends, also when it steps down or hears from the leader of that term.",
 		Protects:    electionSafety, Switchable: true,
-		Without:   "A server forgets its vote whenever it steps down or follows a leader. It can then vote for a second candidate in the same term.",
+		WhenOff:   "A server forgets its vote whenever it steps down or follows a leader. It can then vote for a second candidate in the same term.",
 		Sentences: []string{"{node} forgets its vote for {peer}, although term {term} goes on: the rule to keep it is off."},
 	},
 	rulePreVote - basicRulesEnd: {
@@ -135,18 +135,18 @@ var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			preVoteCounted: "{node} counts the pre-vote of {peer}.",
 			preVoteRefused: "{node} does not get the pre-vote of {peer}.",
 		},
-		Quiet: 1 << preVoteRefused,
+		QuietOutcomes: 1 << preVoteRefused,
 	},
 	ruleStalePreVote - basicRulesEnd: {
 		ID: "raft.answer-old-pre-vote", Title: "Answer a PreVote of an old term", Source: "etcd, issue 8501", Option: "pre-vote",
-		Description: "A server answers a PreVote from an older term, so that the sender learns the newer term.",
-		Progress:    true, Switchable: true,
-		Without: "A server with the best log but an old term never learns the newer term. If the others need its vote, no leader is elected.",
+		Description:       "A server answers a PreVote from an older term, so that the sender learns the newer term.",
+		NeededForProgress: true, Switchable: true,
+		WhenOff: "A server with the best log but an old term never learns the newer term. If the others need its vote, no leader is elected.",
 		Sentences: []string{
 			stalePreVoteAnswered: "{node} gives {peer} no pre-vote: {peer} is in term {a}, and the current term is {term}.",
 			stalePreVoteOff:      "{node} drops the PreVote of {peer} from the old term {a}, so {peer} does not learn of term {term}: the rule to answer it is off.",
 		},
-		Missing: 1 << stalePreVoteOff,
+		DecisiveOutcomes: 1 << stalePreVoteOff,
 	},
 	ruleStickiness - basicRulesEnd: {
 		ID: "raft.leader-stickiness", Title: "Stay with a leader that is heard", Source: thesis + "section 4.2.3", Option: "leader-stickiness",
@@ -161,10 +161,10 @@ var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		ID: "raft.check-quorum", Title: "Step down without a majority", Source: thesis + "section 6.2", Option: "check-quorum",
 		Description: "A leader steps down if no majority has answered it during an election timeout.",
 		Sentences: []string{
-			quorumHeard: "{node} has heard from a majority and stays the leader.",
-			quorumLost:  "{node} steps down: no majority has answered it for {a} ms.",
+			quorumActive: "{node} has heard from a majority and stays the leader.",
+			quorumLost:   "{node} steps down: no majority has answered it for {a} ms.",
 		},
-		Quiet: 1 << quorumHeard,
+		QuietOutcomes: 1 << quorumActive,
 	},
 	ruleTransfer - basicRulesEnd: {
 		ID: "raft.transfer", Title: "Hand over the leadership", Source: thesis + "section 3.10", Operation: "transfer",
@@ -196,7 +196,7 @@ var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		ID: "raft.change-after-commit", Title: "Commit before changing members", Source: "Ongaro on the mailing list raft-dev, July 2015", Operation: "remove",
 		Description: "A new leader changes the configuration only after it has committed an entry of its own term.",
 		Protects:    leaderCompleteness, Switchable: true,
-		Without:   "Two leaders in a row begin different changes. The majorities of the two new configurations need not overlap, and a committed entry is lost.",
+		WhenOff:   "Two leaders in a row begin different changes. The majorities of the two new configurations need not overlap, and a committed entry is lost.",
 		Sentences: []string{"{node} changes the configuration before it has committed an entry of term {term}: the rule against this is off."},
 	},
 	ruleJoint - basicRulesEnd: {
@@ -215,12 +215,12 @@ var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Option: "joint-consensus", Operation: "remove",
 		Description: "A leader appends the new configuration only after the joint configuration is committed.",
 		Protects:    leaderCompleteness, Switchable: true,
-		Without: "The new voters decide alone while most old voters know nothing of the change. So the old voters can elect a second leader.",
+		WhenOff: "The new voters decide alone while most old voters know nothing of the change. So the old voters can elect a second leader.",
 		Sentences: []string{
 			jointLeft:      "{node} leaves the joint configuration, which is committed. From index {a} on, only the new voters count.",
 			jointLeftEarly: "{node} leaves the joint configuration at index {b} before it is committed: the rule against this is off.",
 		},
-		Missing: 1 << jointLeftEarly,
+		DecisiveOutcomes: 1 << jointLeftEarly,
 	},
 	ruleVotersOnly - basicRulesEnd: {
 		ID: "raft.only-voters-lead", Title: "Only voters with data lead", Source: thesis + "sections 4.2.1 and 11.7.2", Operation: "add-learner",
@@ -255,14 +255,14 @@ var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		ID: "raft.snapshot-configuration", Title: "A snapshot has the configuration", Source: paper + "section 7", Option: "snapshot-every", Operation: "remove",
 		Description: "A snapshot contains the configuration, because the entry that held it is gone.",
 		Protects:    leaderCompleteness, Switchable: true,
-		Without:   "A server that starts from a snapshot goes back to the first members. With servers that were removed, it can form a second majority.",
+		WhenOff:   "A server that starts from a snapshot goes back to the first members. With servers that were removed, it can form a second majority.",
 		Sentences: []string{"{node} leaves the configuration out of its snapshot: the rule to save it is off."},
 	},
 	ruleSnapshotSessions - basicRulesEnd: {
 		ID: "raft.snapshot-sessions", Title: "A snapshot has the sessions", Source: thesis + "section 6.3", Option: "snapshot-every",
 		Description: "A snapshot contains the last request and answer of each client.",
 		Protects:    linearizability, Switchable: true,
-		Without:   "A server that starts from a snapshot does not know which requests were applied. It applies a repeated request again.",
+		WhenOff:   "A server that starts from a snapshot does not know which requests were applied. It applies a repeated request again.",
 		Sentences: []string{"{node} leaves the sessions of the clients out of its snapshot: the rule to save them is off."},
 	},
 	ruleInstall - basicRulesEnd: {
@@ -275,7 +275,7 @@ var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			installDone:      "{node} replaces its log and its state by the snapshot of {peer}, up to index {a}.",
 			installNeedless:  "{node} does not need the snapshot of {peer}: it has everything up to index {a}.",
 		},
-		Quiet: 1<<installNextPiece | 1<<installNeedless,
+		QuietOutcomes: 1<<installNextPiece | 1<<installNeedless,
 	},
 	ruleReadIndex - basicRulesEnd: {
 		ID: "raft.read-index", Title: "Confirm the leadership before a read", Source: thesis + "section 6.4", Option: "read-index",
@@ -290,12 +290,12 @@ var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		ID: "raft.read-after-commit", Title: "Commit before answering reads", Source: paper + "section 8", Option: "read-index",
 		Description: "A new leader answers no read until it has committed an entry of its own term. Before that, it does not know which entries are committed.",
 		Protects:    linearizability, Switchable: true,
-		Without: "A new leader answers a read before it has applied all that the last leader committed. The answer is stale.",
+		WhenOff: "A new leader answers a read before it has applied all that the last leader committed. The answer is stale.",
 		Sentences: []string{
 			readHeld:     "{node} cannot answer read {a} of {peer} until it has committed an entry of term {term}.",
 			readTooEarly: "{node} relies on its commit index {b} for read {a} of {peer}, although it has committed nothing in term {term}: the rule against this is off.",
 		},
-		Missing: 1 << readTooEarly,
+		DecisiveOutcomes: 1 << readTooEarly,
 	},
 	ruleLease - basicRulesEnd: {
 		ID: "raft.lease", Title: "Answer reads under a lease", Source: thesis + "section 6.4.1", Option: "lease-reads",
@@ -307,7 +307,7 @@ var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			leaseOver:      "{node} has no lease any more: no majority has answered in time.",
 			leaseForfeited: "{node} gives up its lease for this term: the others will vote for {peer} without waiting.",
 		},
-		Quiet: 1 << leaseExtended,
+		QuietOutcomes: 1 << leaseExtended,
 	},
 	ruleFollowerRead - basicRulesEnd: {
 		ID: "raft.follower-read", Title: "Read at a follower", Source: thesis + "section 6.4", Option: "follower-reads",
@@ -334,6 +334,6 @@ var moreRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			parallelSent:    "{node} goes on while its disk writes the log up to index {a}. It does not count its own copy yet.",
 			parallelDurable: "{node} has the log up to index {a} on its own disk, and counts itself.",
 		},
-		Quiet: 1 << parallelDurable,
+		QuietOutcomes: 1 << parallelDurable,
 	},
 }

@@ -6,11 +6,11 @@ import (
 	"parley/consensus"
 )
 
-// configuration is a Membership, with the lists that a server needs of it. It never changes.
+// configuration is a Membership, with sets and lists that are derived from it. It never changes.
 type configuration struct {
 	consensus.Membership
 	index            consensus.Index    // the index of the entry or snapshot that holds it; 0 for the first configuration
-	members          consensus.NodeSet  // voters of both halves, and learners
+	members          consensus.NodeSet  // the old and the new voters, and the learners
 	voters, outgoing []consensus.NodeID // ascending
 	peers            []consensus.NodeID // all members but this server, ascending
 }
@@ -25,14 +25,14 @@ func (r *Raft) newConfig(m consensus.Membership, i consensus.Index) configuratio
 
 // firstConfig returns the configuration with which the cluster began.
 func (r *Raft) firstConfig() configuration {
-	return r.newConfig(consensus.Membership{Voters: r.founders}, 0)
+	return r.newConfig(consensus.Membership{Voters: r.initialVoters}, 0)
 }
 
 // config returns the configuration in force: the latest one in the log, whether it is committed or not (§6).
 func (r *Raft) config() *configuration { return &r.configs[len(r.configs)-1] }
 
-// configsUpTo returns how many of the configurations are at index i or before it; at least the first one.
-func (r *Raft) configsUpTo(i consensus.Index) int {
+// countConfigsUpTo returns how many of the configurations are at index i or before it; at least the first one.
+func (r *Raft) countConfigsUpTo(i consensus.Index) int {
 	n := len(r.configs)
 	for n > 1 && r.configs[n-1].index > i {
 		n--
@@ -43,7 +43,7 @@ func (r *Raft) configsUpTo(i consensus.Index) int {
 // noteConfig notes that another configuration is in force.
 func (r *Raft) noteConfig(out *consensus.Effects) {
 	c := r.config()
-	out.Members(&c.Membership, c.index)
+	out.NoteMembers(&c.Membership, c.index)
 	if r.role != Leader {
 		r.fire(out, ruleConfig, configAdopted, consensus.None, uint32(c.index))
 	}
@@ -51,17 +51,17 @@ func (r *Raft) noteConfig(out *consensus.Effects) {
 
 // revertConfig: when entries from index i on are removed, the configuration before them is in force again (thesis 4.1).
 func (r *Raft) revertConfig(i consensus.Index, out *consensus.Effects) {
-	if n := r.configsUpTo(i - 1); n < len(r.configs) {
+	if n := r.countConfigsUpTo(i - 1); n < len(r.configs) {
 		removed := r.config().index
 		r.configs = slices.Clip(r.configs[:n]) // a clone may use the rest
-		out.Members(&r.config().Membership, r.config().index)
+		out.NoteMembers(&r.config().Membership, r.config().index)
 		r.fire(out, ruleConfig, configReverted, consensus.None, uint32(removed))
 	}
 }
 
-// seqOf returns the Entry.Seq of a configuration's entry.
-func seqOf(m *consensus.Membership) uint32 {
-	if m.Joint() {
+// configSeq returns the Entry.Seq of a configuration's entry.
+func configSeq(m *consensus.Membership) uint32 {
+	if m.IsJoint() {
 		return consensus.SeqJoint
 	}
 	return consensus.SeqMembership
@@ -70,16 +70,16 @@ func seqOf(m *consensus.Membership) uint32 {
 // appendConfig: the leader appends a configuration like any other entry, and uses it at once. It sends nothing
 // more to a server that the configuration leaves out (§6; thesis 4.1).
 func (r *Raft) appendConfig(m consensus.Membership, out *consensus.Effects) {
-	before := r.log.last()
-	r.appendOwn(out, &consensus.Entry{Term: r.term, Seq: seqOf(&m), Command: m.Append(nil)})
-	r.trackPeers(before, out)
+	previousLast := r.log.last()
+	r.appendAsLeader(out, &consensus.Entry{Term: r.term, Seq: configSeq(&m), Command: m.Append(nil)})
+	r.trackPeers(previousLast, out)
 	r.dropLease(out) // the quorum that confirmed the lease may no longer be one
 	r.replicateAll(out)
 	r.advanceCommit(out)
 }
 
 // trackPeers gives the leader a progress for each new member, and forgets those of other servers.
-func (r *Raft) trackPeers(last consensus.Index, out *consensus.Effects) {
+func (r *Raft) trackPeers(lastIndex consensus.Index, out *consensus.Effects) {
 	c := r.config()
 	for id := range r.progress {
 		if peer := consensus.NodeID(id); peer != r.id && !c.members.Has(peer) {
@@ -91,8 +91,8 @@ func (r *Raft) trackPeers(last consensus.Index, out *consensus.Effects) {
 			r.progress = append(r.progress, progress{})
 		}
 		if r.progress[peer].next == 0 {
-			r.progress[peer] = newProgress(last)
-			r.progress[peer].active = r.opt.checkQuorum // it has had no time to answer
+			r.progress[peer] = newProgress(lastIndex)
+			r.progress[peer].repliedSinceCheck = r.opt.checkQuorum // it has had no time to answer
 			r.noteProgress(out, peer)
 		}
 	}
@@ -108,11 +108,11 @@ func (r *Raft) beginChange(next consensus.Membership, out *consensus.Effects) {
 	if !r.hasCommittedInTerm() { // see checkChange
 		r.fire(out, ruleChangeAfterCommit, 0, consensus.None)
 	}
-	old, i := r.config().Voters, uint32(r.log.last()+1)
-	changes := old.Minus(next.Voters).Len() + next.Voters.Minus(old).Len()
-	if changes > 1 || changes == 1 && r.opt.joint {
-		next.Outgoing = old
-		r.fire(out, ruleJoint, jointEntered, consensus.None, i, uint32(old.Len()), uint32(next.Voters.Len()))
+	oldVoters, i := r.config().Voters, uint32(r.log.last()+1)
+	changes := oldVoters.Minus(next.Voters).Len() + next.Voters.Minus(oldVoters).Len()
+	if changes > 1 || changes == 1 && r.opt.alwaysJoint {
+		next.Outgoing = oldVoters
+		r.fire(out, ruleJoint, jointEntered, consensus.None, i, uint32(oldVoters.Len()), uint32(next.Voters.Len()))
 	} else {
 		r.fire(out, ruleConfig, configAppended, consensus.None, i, uint32(next.Voters.Len()), uint32(next.Voters.Len()/2+1))
 	}
@@ -129,15 +129,15 @@ func (r *Raft) finishChange(out *consensus.Effects) {
 // no server can be elected by the old voters alone (§6).
 func (r *Raft) leaveJointIfDue(out *consensus.Effects) {
 	switch c := r.config(); {
-	case !c.Joint() || !r.opt.autoLeave || r.log.last() >= LogMax:
+	case !c.IsJoint() || !r.opt.autoLeave || r.log.last() >= LogMax:
 	case r.commit >= c.index && r.hasCommittedInTerm():
 		r.leaveJoint(jointLeft, out)
-	case r.off.Has(ruleJointCommitted):
+	case r.rulesOff.Has(ruleJointCommitted):
 		r.leaveJoint(jointLeftEarly, out)
 	}
 }
 
-// leaveJoint appends the new half of the joint configuration.
+// leaveJoint appends the configuration that has only the new voters of the joint one.
 func (r *Raft) leaveJoint(outcome uint8, out *consensus.Effects) {
 	next := r.config().Membership
 	next.Outgoing = consensus.NodeSet{}
@@ -145,26 +145,26 @@ func (r *Raft) leaveJoint(outcome uint8, out *consensus.Effects) {
 	r.appendConfig(next, out)
 }
 
-// stepDownIfRemoved: a leader that has lost its vote keeps leading, without counting itself, until that configuration
-// is committed. Then it steps down (§6; thesis 4.2.2).
+// stepDownIfRemoved: a leader that is no longer a voter keeps leading, without counting itself, until that
+// configuration is committed. Then it steps down (§6; thesis 4.2.2).
 func (r *Raft) stepDownIfRemoved(out *consensus.Effects) {
-	if c := r.config(); !c.Votes(r.id) && r.commit >= c.index {
+	if c := r.config(); !c.HasVote(r.id) && r.commit >= c.index {
 		r.fire(out, ruleLeaderRemoved, 0, consensus.None, uint32(c.index))
 		r.broadcastHeartbeat(out) // so that the followers learn the commit index
 		r.stepDown(out)
 	}
 }
 
-// mayLead: only a voter with data starts an election. A server that has just lost its vote still does so while
-// that change may not be committed: it can be the only one with the latest entries (thesis 4.2.2).
+// mayLead: only a voter with data starts an election. A server that has just stopped being a voter also does, until it
+// knows that this change is committed: it can be the only one with the latest entries (thesis 4.2.2).
 func (r *Raft) mayLead(out *consensus.Effects) bool {
 	c, n := r.config(), len(r.configs)
-	isLosingVote := n > 1 && c.index > r.commit && r.configs[n-2].Votes(r.id)
+	isLosingVote := n > 1 && c.index > r.commit && r.configs[n-2].HasVote(r.id)
 	outcome := votersOnlyNonMember
 	switch {
 	case r.isWitness():
 		outcome = votersOnlyWitness
-	case c.Votes(r.id) || isLosingVote:
+	case c.HasVote(r.id) || isLosingVote:
 		return true
 	case c.Learners.Has(r.id):
 		outcome = votersOnlyLearner
@@ -173,7 +173,7 @@ func (r *Raft) mayLead(out *consensus.Effects) bool {
 	return false
 }
 
-// fireJoint fires the rule of joint consensus, with the number of votes in each half.
+// fireJoint fires the rule of joint consensus, with the votes among the old voters and among the new ones.
 func (r *Raft) fireJoint(out *consensus.Effects, outcome uint8, peer consensus.NodeID, votes consensus.NodeSet) {
 	c := r.config()
 	r.fire(out, ruleJoint, outcome, peer,
@@ -189,7 +189,7 @@ func (r *Raft) forceNewCluster(out *consensus.Effects) {
 	r.setVote(out, r.id)
 	alone := consensus.Membership{Voters: consensus.SetOf(r.id), Witnesses: r.config().Witnesses}
 	r.setRole(out, Candidate)
-	r.addEntry(out, &consensus.Entry{Term: r.term, Seq: seqOf(&alone), Command: alone.Append(nil)})
+	r.addEntry(out, &consensus.Entry{Term: r.term, Seq: configSeq(&alone), Command: alone.Append(nil)})
 	r.setVotes(out, alone.Voters)
 	r.winIfElected(out)
 }

@@ -80,10 +80,11 @@ type appendRequest struct {
 	round     uint32          // see appendRound
 }
 
-// Sizes in bytes.
+// Sizes and offsets in bytes.
 const (
 	appendRequestSize = 14 // without entries
 	entrySize         = 11 // without command
+	commandSizeOffset = 9  // within an entry
 )
 
 // appendHead writes the body up to the entries. Add them with appendEntry.
@@ -133,12 +134,12 @@ func decodeAppendRequest(b []byte, term consensus.Term) (body appendRequest, ok 
 	}
 	rest := body.entries
 	for range body.count {
-		if len(rest) < entrySize || len(rest) < entrySize+int(le.Uint16(rest[9:])) {
+		if len(rest) < entrySize || len(rest) < entrySize+int(le.Uint16(rest[commandSizeOffset:])) {
 			return body, false
 		}
 		var e consensus.Entry
 		rest = decodeEntry(rest, &e)
-		if !wellFormed(&e, term) {
+		if !isWellFormed(&e, term) {
 			return body, false
 		}
 	}
@@ -150,16 +151,16 @@ func decodeAppendRequest(b []byte, term consensus.Term) (body appendRequest, ok 
 // decodeEntry decodes the first entry of b into e. Its command points into b.
 func decodeEntry(b []byte, e *consensus.Entry) (rest []byte) {
 	le := binary.LittleEndian
-	n := entrySize + int(le.Uint16(b[9:]))
+	n := entrySize + int(le.Uint16(b[commandSizeOffset:]))
 	e.Term, e.Client = consensus.Term(le.Uint32(b)), consensus.NodeID(b[4])
 	e.Seq, e.Command = le.Uint32(b[5:]), b[entrySize:n:n]
 	return b[n:]
 }
 
-// wellFormed reports whether an entry is valid in the log of a server with the given
+// isWellFormed reports whether an entry is valid in the log of a server with the given
 // current term: it has that term or an older one, and is a client's command, a no-op, a configuration
 // or a stub.
-func wellFormed(e *consensus.Entry, term consensus.Term) bool {
+func isWellFormed(e *consensus.Entry, term consensus.Term) bool {
 	if e.Term == 0 || e.Term > term || len(e.Command) > consensus.CommandMax {
 		return false
 	}
@@ -172,13 +173,13 @@ func wellFormed(e *consensus.Entry, term consensus.Term) bool {
 		return len(e.Command) == stubSize
 	}
 	members, ok := consensus.DecodeMembership(e.Command)
-	return ok && e.Seq == seqOf(&members)
+	return ok && e.Seq == configSeq(&members)
 }
 
 // appendReply is the body of an AppendEntries' answer.
 type appendReply struct {
 	success bool
-	// prevIndex repeats the request's, so that the leader can detect a late rejection.
+	// prevIndex is copied from the request, so that the leader can detect a late rejection.
 	prevIndex consensus.Index
 	// match is the last index up to which the follower's log matches the leader's; only
 	// with success.
@@ -189,30 +190,35 @@ type appendReply struct {
 	conflictTerm  consensus.Term
 	conflictIndex consensus.Index
 	wiped         bool   // the follower's disk was erased at some time; only with a rejection
-	round         uint32 // repeats the request's; see appendRound
+	round         uint32 // copied from the request; see appendRound
 }
 
 // appendReplySize is the size of an appendReply in bytes, without the round.
 const appendReplySize = 13
 
-// append writes the body. Its first byte is 1 for a success, 2 for a rejection by a wiped follower, and 0 for other
-// rejections.
+// The bits of the first byte of an appendReply. At most one is set; other rejections have none.
+const (
+	replySuccessBit = 1
+	replyWipedBit   = 2 // a rejection by a wiped follower
+)
+
 func (q *appendReply) append(b []byte) []byte {
 	index, term := q.conflictIndex, q.conflictTerm
 	if q.success {
 		index, term = q.match, 0
 	}
-	b = append(b, flag(q.success)|flag(q.wiped)<<1)
+	b = append(b, flag(q.success)*replySuccessBit|flag(q.wiped)*replyWipedBit)
 	b = appendNumbers(b, uint32(q.prevIndex), uint32(index), uint32(term))
 	return appendRound(b, q.round)
 }
 
 func decodeAppendReply(b []byte) (reply appendReply, ok bool) {
-	if len(b) < appendReplySize || b[0] > 2 {
+	if len(b) < appendReplySize || b[0] > replyWipedBit {
 		return reply, false
 	}
 	le := binary.LittleEndian
-	reply.success, reply.wiped, reply.prevIndex = b[0] == 1, b[0] == 2, consensus.Index(le.Uint32(b[1:]))
+	reply.success, reply.wiped = b[0] == replySuccessBit, b[0] == replyWipedBit
+	reply.prevIndex = consensus.Index(le.Uint32(b[1:]))
 	index, term := consensus.Index(le.Uint32(b[5:])), consensus.Term(le.Uint32(b[9:]))
 	reply.round, ok = decodeRound(b[appendReplySize:])
 	if !ok || reply.prevIndex > LogMax || index > LogMax+1 {

@@ -29,7 +29,7 @@ func TestMessagesEncodeAndDecode(t *testing.T) {
 	if _, ok := decodeAppendRequest((&appendRequest{prevIndex: LogMax, prevTerm: 1, commit: LogMax}).appendHead(nil), 1); !ok {
 		t.Error("a heartbeat after the last index is refused")
 	}
-	if _, ok := decodeInstallRequest((&installRequest{last: position{LogMax, 1}, size: 1, data: []byte{0}}).append(nil), 1); !ok {
+	if _, ok := decodeInstallRequest((&installRequest{lastIncluded: position{LogMax, 1}, totalSize: 1, data: []byte{0}}).append(nil), 1); !ok {
 		t.Error("a snapshot up to the last index is refused")
 	}
 	for _, log := range [][]consensus.Entry{nil, {{Term: 3}}, logOf(1, 2, 3), {{Term: 2, Client: consensus.Client(32), Seq: 1<<32 - 1, Command: make([]byte, consensus.CommandMax)}}} {
@@ -61,7 +61,7 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 	}
 	head := func(q appendRequest) []byte { return q.appendHead(nil) }
 	piece := func(index consensus.Index, term consensus.Term, offset uint32, data string) []byte {
-		return (&installRequest{last: position{index, term}, offset: offset, size: 4, data: []byte(data)}).append(nil)
+		return (&installRequest{lastIncluded: position{index, term}, offset: offset, totalSize: 4, data: []byte(data)}).append(nil)
 	}
 	client, members := consensus.Client(1), consensus.Membership{Voters: consensus.SetOf(1)}
 	for name, m := range map[string]consensus.Message{

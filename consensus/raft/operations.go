@@ -28,33 +28,33 @@ type kinds = []consensus.MemberKind
 
 var operationTable = [...]consensus.OperationInfo{
 	opAddLearner: {
-		Name: "add-learner", Label: "Add as a learner", Source: thesis + "section 4.2.1", For: kinds{consensus.NonMember},
-		Changes: true, Makes: consensus.Learner,
+		Name: "add-learner", Label: "Add as a learner", Source: thesis + "section 4.2.1", AppliesTo: kinds{consensus.NonMember},
+		ChangesMembers: true, NewKind: consensus.Learner,
 		Description: "The server gets the log, but does not vote yet. This is the safe way to add a server.",
 	},
 	opAddVoter: {
-		Name: "add-voter", Label: "Add as a voter", Source: thesis + "section 4.1", For: kinds{consensus.NonMember},
-		Changes: true, Makes: consensus.Voter,
+		Name: "add-voter", Label: "Add as a voter", Source: thesis + "section 4.1", AppliesTo: kinds{consensus.NonMember},
+		ChangesMembers: true, NewKind: consensus.Voter,
 		Description: "The server counts in each majority at once, although its log is still empty.",
 	},
 	opAddWitness: {
-		Name: "add-witness", Label: "Add as a witness", Source: thesis + "section 11.7.2", For: kinds{consensus.NonMember},
-		Changes: true, Makes: consensus.Witness,
+		Name: "add-witness", Label: "Add as a witness", Source: thesis + "section 11.7.2", AppliesTo: kinds{consensus.NonMember},
+		ChangesMembers: true, NewKind: consensus.Witness,
 		Description: "The server votes, but stores no commands and never leads.",
 	},
 	opPromote: {
-		Name: "promote", Label: "Promote to a voter", Source: thesis + "section 4.2.1", For: kinds{consensus.Learner},
-		Changes: true, Makes: consensus.Voter,
+		Name: "promote", Label: "Promote to a voter", Source: thesis + "section 4.2.1", AppliesTo: kinds{consensus.Learner},
+		ChangesMembers: true, NewKind: consensus.Voter,
 		Description: "A learner that has caught up becomes a voter.",
 	},
 	opDemote: {
-		Name: "demote", Label: "Demote to a learner", Source: thesis + "section 4.1", For: kinds{consensus.Voter},
-		Changes: true, Makes: consensus.Learner,
+		Name: "demote", Label: "Demote to a learner", Source: thesis + "section 4.1", AppliesTo: kinds{consensus.Voter},
+		ChangesMembers: true, NewKind: consensus.Learner,
 		Description: "The server keeps getting the log, but no longer votes.",
 	},
 	opRemove: {
-		Name: "remove", Label: "Remove from the cluster", Source: thesis + "section 4.1", For: kinds{consensus.Learner, consensus.Witness, consensus.Voter},
-		Changes: true, Makes: consensus.NonMember,
+		Name: "remove", Label: "Remove from the cluster", Source: thesis + "section 4.1", AppliesTo: kinds{consensus.Learner, consensus.Witness, consensus.Voter},
+		ChangesMembers: true, NewKind: consensus.NonMember,
 		Description: "The server is no longer a member. Its machine runs on, and nobody tells it.",
 	},
 	opLeaveJoint: {
@@ -62,16 +62,16 @@ var operationTable = [...]consensus.OperationInfo{
 		Description: "From now on, only the new voters decide.",
 	},
 	opTransfer: {
-		Name: "transfer", Label: "Hand over the leadership", Source: thesis + "section 3.10", For: kinds{consensus.Voter}, Leads: true,
+		Name: "transfer", Label: "Hand over the leadership", Source: thesis + "section 3.10", AppliesTo: kinds{consensus.Voter}, MakesLeader: true,
 		Description: "The leader brings its successor up to date and tells it to start an election at once.",
 	},
 	opSnapshot: {
-		Name: "snapshot", Label: "Take a snapshot", Source: paper + "section 7", For: kinds{consensus.Learner, consensus.Witness, consensus.Voter}, Local: true,
+		Name: "snapshot", Label: "Take a snapshot", Source: paper + "section 7", AppliesTo: kinds{consensus.Learner, consensus.Witness, consensus.Voter}, RunsOnNode: true,
 		Description: "The server replaces the entries that it has applied by a snapshot of its state.",
 	},
 	opForce: {
 		Name: "force-new-cluster", Label: "Force a new cluster", Source: "etcd: --force-new-cluster; hashicorp/raft: RecoverCluster",
-		For: kinds{consensus.Learner, consensus.Voter}, Local: true, Unsafe: true,
+		AppliesTo: kinds{consensus.Learner, consensus.Voter}, RunsOnNode: true, Unsafe: true,
 		Description: "The last resort when a majority is gone for good: this server becomes the only voter. Committed entries that it lacks are lost.",
 	},
 }
@@ -84,8 +84,8 @@ func (r *Raft) LeaderTerm() consensus.Term {
 	return r.term
 }
 
-// operate carries out an operator's request. The host has checked it, but the server may have changed since.
-func (r *Raft) operate(operations []consensus.Operation, out *consensus.Effects) {
+// handleOperations carries out an operator's request. The host has checked it, but the server may have changed since.
+func (r *Raft) handleOperations(operations []consensus.Operation, out *consensus.Effects) {
 	if r.CheckOperations(operations) != nil {
 		r.fire(out, ruleConfig, configRefused, consensus.None)
 		return
@@ -100,7 +100,7 @@ func (r *Raft) operate(operations []consensus.Operation, out *consensus.Effects)
 	case opLeaveJoint:
 		r.leaveJoint(jointLeft, out)
 	default:
-		next, _ := r.changedMembers(operations)
+		next, _ := r.membershipAfter(operations)
 		r.beginChange(next, out)
 	}
 }
@@ -119,7 +119,7 @@ func (r *Raft) CheckOperations(operations []consensus.Operation) error {
 		return phrase.Errorf("{1} has applied nothing since its last snapshot", name)
 	case first.Kind == opForce && r.isWitness():
 		return witnessError(r.id)
-	case operationTable[first.Kind].Local:
+	case operationTable[first.Kind].RunsOnNode:
 		return nil
 	case r.role != Leader:
 		return phrase.Errorf("{1} is not the leader", name)
@@ -127,13 +127,12 @@ func (r *Raft) CheckOperations(operations []consensus.Operation) error {
 		return phrase.Errorf("{1} is handing over the leadership to {2}; wait until that is over", name, r.transferee.String())
 	case first.Kind == opTransfer:
 		return r.checkTransfer(first.Node)
-	case first.Kind == opLeaveJoint:
-		return r.checkChange(true)
 	}
-	if err := r.checkChange(false); err != nil {
+	leavesJoint := first.Kind == opLeaveJoint
+	if err := r.checkChange(leavesJoint); err != nil || leavesJoint {
 		return err
 	}
-	_, err := r.changedMembers(operations)
+	_, err := r.membershipAfter(operations)
 	return err
 }
 
@@ -163,18 +162,18 @@ func (r *Raft) checkChange(leavesJoint bool) error {
 	switch c := r.config(); {
 	case c.index > r.commit:
 		return phrase.Errorf("the change at index {1} is not committed yet, and only one change can be under way", int(c.index))
-	case !r.hasCommittedInTerm() && !r.off.Has(ruleChangeAfterCommit):
+	case !r.hasCommittedInTerm() && !r.rulesOff.Has(ruleChangeAfterCommit):
 		return phrase.Errorf("{1} has not committed an entry of its own term yet; try again in a moment", r.id.String())
-	case c.Joint() && !leavesJoint:
+	case c.IsJoint() && !leavesJoint:
 		return errors.New("the cluster is in a joint configuration; leave it first")
-	case !c.Joint() && leavesJoint:
+	case !c.IsJoint() && leavesJoint:
 		return errors.New("the cluster is not in a joint configuration")
 	}
 	return nil
 }
 
-// changedMembers returns the configuration after some changes, or an error if they are not possible.
-func (r *Raft) changedMembers(operations []consensus.Operation) (consensus.Membership, error) {
+// membershipAfter returns the configuration after some changes, or an error if they are not possible.
+func (r *Raft) membershipAfter(operations []consensus.Operation) (consensus.Membership, error) {
 	m := r.config().Membership
 	var named consensus.NodeSet
 	for _, o := range operations {
@@ -207,10 +206,11 @@ func (r *Raft) changedMembers(operations []consensus.Operation) (consensus.Membe
 // tenths of the committed entries, as in etcd.
 func (r *Raft) checkMember(o consensus.Operation) error {
 	c, name := r.config(), o.Node.String()
+	addsMember := o.Kind <= opAddWitness
 	switch kind := c.Kind(o.Node); {
-	case kind == consensus.NonMember && o.Kind > opAddWitness:
+	case kind == consensus.NonMember && !addsMember:
 		return phrase.Errorf("{1} is not a member", name)
-	case kind != consensus.NonMember && o.Kind <= opAddWitness:
+	case kind != consensus.NonMember && addsMember:
 		return phrase.Errorf("{1} is a member already", name)
 	case c.Witnesses.Has(o.Node) && o.Kind != opAddWitness && o.Kind != opRemove:
 		return witnessError(o.Node)

@@ -151,9 +151,9 @@ var optionTable = [optCount]consensus.OptionInfo{
 	},
 	optLeases: {
 		Name: "lease-reads", Label: "Lease reads", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4.1",
-		Description: "After a majority has answered its heartbeats, the leader answers reads alone for almost an election timeout. This includes ReadIndex and staying with the leader.",
-		Tradeoff:    "Cures: the round trip of ReadIndex. Costs: a read can be stale if a clock is wrong.",
-		Breaks:      linearizability, NeedsClocks: true,
+		Description:     "After a majority has answered its heartbeats, the leader answers reads alone for almost an election timeout. This includes ReadIndex and staying with the leader.",
+		Tradeoff:        "Cures: the round trip of ReadIndex. Costs: a read can be stale if a clock is wrong.",
+		BreaksInvariant: linearizability, NeedsClocks: true,
 		Purpose: consensus.ChoosesReads,
 	},
 	optLeaseDrift: {
@@ -170,10 +170,10 @@ var optionTable = [optCount]consensus.OptionInfo{
 	},
 	optLocalReads: {
 		Name: "local-reads", Label: "Local reads (unsafe)", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
-		Description: "Each server answers reads from its own state, without asking anybody.",
-		Tradeoff:    "Cures: all waiting, even without a majority. Costs: a read can be stale.",
-		Breaks:      linearizability,
-		Purpose:     consensus.ChoosesReads,
+		Description:     "Each server answers reads from its own state, without asking anybody.",
+		Tradeoff:        "Cures: all waiting, even without a majority. Costs: a read can be stale.",
+		BreaksInvariant: linearizability,
+		Purpose:         consensus.ChoosesReads,
 	},
 	optParallelWrite: {
 		Name: "parallel-write", Label: "Leader writes while it sends", Unit: "on", Max: 1, Group: groupReplication, Source: thesis + "section 10.2.1",
@@ -188,14 +188,14 @@ type options struct {
 	electionMin, electionMax, heartbeat        consensus.Duration
 	entriesMax, bytesMax, inflight, pendingMax int
 
-	preVote, sticky, checkQuorum bool
-	preferred                    consensus.NodeID
-	joint, autoLeave             bool
+	preVote, leaderStickiness, checkQuorum bool
+	preferredLeader                        consensus.NodeID
+	alwaysJoint, autoLeave                 bool
 
 	snapshotEvery, snapshotKeeps, pieceSize int
 
 	readIndex, leases, followerReads, localReads bool
-	leaseDrift                                   int // in percent
+	leaseDriftPercent                            int
 	parallelWrite                                bool
 }
 
@@ -212,21 +212,21 @@ func readOptions(given []int64) options {
 		inflight:    int(value(optInflight)),
 		pendingMax:  int(value(optPendingMax)),
 
-		preVote:       on(optPreVote),
-		sticky:        on(optStickiness) || on(optLeases),
-		checkQuorum:   on(optCheckQuorum),
-		preferred:     consensus.NodeID(value(optPreferred)),
-		joint:         on(optJoint),
-		autoLeave:     on(optAutoLeave),
-		snapshotEvery: int(value(optSnapshotEvery)),
-		snapshotKeeps: int(value(optSnapshotKeeps)),
-		pieceSize:     int(value(optPieceSize)),
-		readIndex:     on(optReadIndex) || on(optLeases) || on(optFollowerReads),
-		leases:        on(optLeases),
-		leaseDrift:    int(value(optLeaseDrift)),
-		followerReads: on(optFollowerReads),
-		localReads:    on(optLocalReads),
-		parallelWrite: on(optParallelWrite),
+		preVote:           on(optPreVote),
+		leaderStickiness:  on(optStickiness) || on(optLeases),
+		checkQuorum:       on(optCheckQuorum),
+		preferredLeader:   consensus.NodeID(value(optPreferred)),
+		alwaysJoint:       on(optJoint),
+		autoLeave:         on(optAutoLeave),
+		snapshotEvery:     int(value(optSnapshotEvery)),
+		snapshotKeeps:     int(value(optSnapshotKeeps)),
+		pieceSize:         int(value(optPieceSize)),
+		readIndex:         on(optReadIndex) || on(optLeases) || on(optFollowerReads),
+		leases:            on(optLeases),
+		leaseDriftPercent: int(value(optLeaseDrift)),
+		followerReads:     on(optFollowerReads),
+		localReads:        on(optLocalReads),
+		parallelWrite:     on(optParallelWrite),
 	}
 	o.electionMax = max(o.electionMax, o.electionMin)
 	return o

@@ -8,28 +8,28 @@ import (
 
 // writesInParallel reports whether the server is a leader that sends entries while it writes them.
 func (r *Raft) writesInParallel() bool {
-	return r.opt.parallelWrite && r.role == Leader && !r.off.Has(rulePersist)
+	return r.opt.parallelWrite && r.role == Leader && !r.rulesOff.Has(rulePersist)
 }
 
 // writeInParallel: a leader may send an entry before it is on its own disk, but must not count its own copy until then.
 // A majority of followers can even commit the entry without the leader (thesis 10.2.1). The result reports whether the
 // messages of this step leave at once. They do not after a new term, because term and vote must be durable first.
 func (r *Raft) writeInParallel(newTerm bool, out *consensus.Effects) bool {
-	r.unconfirmed = append(r.unconfirmed, position{r.log.last(), r.term})
-	out.Confirm, out.Loose = true, !newTerm
-	if out.Loose {
+	r.unsyncedWrites = append(r.unsyncedWrites, position{r.log.last(), r.term})
+	out.Confirm, out.AsyncWrite = true, !newTerm
+	if out.AsyncWrite {
 		r.fire(out, ruleParallelWrite, parallelSent, consensus.None, uint32(r.log.last()))
 	}
-	return out.Loose
+	return out.AsyncWrite
 }
 
 // countOwnCopy: the leader counts itself for the entries of a write when that write is durable.
 func (r *Raft) countOwnCopy(out *consensus.Effects) {
-	if len(r.unconfirmed) == 0 {
+	if len(r.unsyncedWrites) == 0 {
 		return
 	}
-	durable := r.unconfirmed[0]
-	r.unconfirmed = slices.Delete(r.unconfirmed, 0, 1)
+	durable := r.unsyncedWrites[0]
+	r.unsyncedWrites = slices.Delete(r.unsyncedWrites, 0, 1)
 	if r.role == Leader && durable.term == r.term && durable.index > r.progress[r.id].match {
 		r.progress[r.id].match = durable.index
 		r.fire(out, ruleParallelWrite, parallelDurable, consensus.None, uint32(durable.index))

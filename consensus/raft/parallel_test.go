@@ -56,7 +56,7 @@ func TestANewTermIsNeverWrittenInParallel(t *testing.T) {
 	c.change(values{optParallelWrite: 1})
 	c.timeout(1)
 	c.wantSaid(1, "becomes the leader", "before it sends anything", "not goes on while")
-	if c.node(1).out.Loose {
+	if c.node(1).out.AsyncWrite {
 		t.Error("the effects leave before the term is durable")
 	}
 	c.finishWrite(1)

@@ -17,14 +17,14 @@ import (
 // and no entry of Log has a later term.
 type Disk consensus.Disk
 
-// mark is on each record of a disk; see package record. The payloads:
+// diskMark identifies the records that Raft wrote; see package record. The kinds of records have these payloads:
 //
 //	recordState     term (4 bytes), vote (1): replaces the earlier term and vote
-//	recordEntry     index (4), term (4), client (1), number (4), command: the next entry
+//	recordEntry     index (4), term (4), client (1), sequence number (4), command: the next entry
 //	recordTruncate  index (4): the entries from this index on are gone
 //	recordSnapshot  the next bytes of a snapshot; all of them come before the first entry
 const (
-	mark record.Mark = 0xa5
+	diskMark record.Mark = 0xa5
 
 	recordState    = 1
 	recordEntry    = 2
@@ -32,9 +32,9 @@ const (
 	recordSnapshot = 5
 
 	// Sizes of payloads, in bytes.
-	stateSize         = 5
-	truncateSize      = 4
-	snapshotRecordMax = 32 << 10
+	stateSize              = 5
+	truncateSize           = 4
+	snapshotRecordBytesMax = 32 << 10
 )
 
 // Encode returns the bytes of a disk that holds d.
@@ -43,26 +43,26 @@ func (d Disk) Encode() []byte { return (&diskContents{Disk: d}).append(nil) }
 // diskContents is everything on a disk. The log follows the snapshot, if there is one.
 type diskContents struct {
 	Disk
-	snapshot []byte // its encoding
+	snapshot []byte // encoded as snapshot.data; empty if there is none
 }
 
-// base returns the index before the first entry of the log.
-func (d *diskContents) base() consensus.Index { return snapshotOf(d.snapshot).index }
+// baseIndex returns the index before the first entry of the log.
+func (d *diskContents) baseIndex() consensus.Index { return snapshotOf(d.snapshot).index }
 
 func (d *diskContents) append(b []byte) []byte {
 	b = appendState(b, d.Term, d.Vote)
-	for piece := range slices.Chunk(d.snapshot, snapshotRecordMax) {
-		b = record.Close(append(mark.Open(b, recordSnapshot, len(piece)), piece...), len(b))
+	for piece := range slices.Chunk(d.snapshot, snapshotRecordBytesMax) {
+		b = record.Close(append(diskMark.Open(b, recordSnapshot, len(piece)), piece...), len(b))
 	}
 	for i := range d.Log {
-		b = mark.AppendEntry(b, recordEntry, d.base()+consensus.Index(i+1), &d.Log[i])
+		b = diskMark.AppendEntry(b, recordEntry, d.baseIndex()+consensus.Index(i+1), &d.Log[i])
 	}
 	return b
 }
 
 func appendState(b []byte, term consensus.Term, vote consensus.NodeID) []byte {
 	start := len(b)
-	b = mark.Open(b, recordState, stateSize)
+	b = diskMark.Open(b, recordState, stateSize)
 	b = binary.LittleEndian.AppendUint32(b, uint32(term))
 	b = append(b, byte(vote))
 	return record.Close(b, start)
@@ -70,7 +70,7 @@ func appendState(b []byte, term consensus.Term, vote consensus.NodeID) []byte {
 
 func appendTruncate(b []byte, i consensus.Index) []byte {
 	start := len(b)
-	b = mark.Open(b, recordTruncate, truncateSize)
+	b = diskMark.Open(b, recordTruncate, truncateSize)
 	b = binary.LittleEndian.AppendUint32(b, uint32(i))
 	return record.Close(b, start)
 }
@@ -79,31 +79,33 @@ func appendTruncate(b []byte, i consensus.Index) []byte {
 // the state before the damage, and an error with the position. A write that a crash interrupted does not count as
 // damage; see record.Mark.Read.
 func readDisk(b []byte) (d diskContents, validBytes int, err error) {
-	validBytes, err = mark.Read("raft disk", b, d.replay)
+	validBytes, err = diskMark.Read("raft disk", b, d.applyRecord)
 	return d, validBytes, err
 }
 
-// replay applies one record to d, or says what is wrong with it.
-func (d *diskContents) replay(kind byte, payload []byte) (problem string) {
+// applyRecord applies one record to d, or returns what is wrong with the record.
+func (d *diskContents) applyRecord(kind byte, payload []byte) (problem string) {
 	le := binary.LittleEndian
 	switch {
 	case kind == recordState && len(payload) == stateSize:
 		term, vote := consensus.Term(le.Uint32(payload)), consensus.NodeID(payload[4])
-		if term < d.Term || term > TermMax || vote != consensus.None && !vote.IsNode() {
+		validTerm := term >= d.Term && term <= TermMax
+		validVote := vote == consensus.None || vote.IsNode()
+		if !validTerm || !validVote {
 			return "has an invalid term or vote"
 		}
 		d.Term, d.Vote = term, vote
 	case kind == recordEntry && len(payload) >= record.EntrySize:
-		i, e := record.Entry(payload)
-		if int(i) != int(d.base())+len(d.Log)+1 || i > LogMax {
+		i, e := record.DecodeEntry(payload)
+		if int(i) != int(d.baseIndex())+len(d.Log)+1 || i > LogMax {
 			return "has an entry with the wrong index"
 		}
-		if !wellFormed(&e, d.Term) {
+		if !isWellFormed(&e, d.Term) {
 			return "has an invalid entry"
 		}
 		d.Log = append(d.Log, e)
 	case kind == recordTruncate && len(payload) == truncateSize:
-		i := int64(le.Uint32(payload)) - int64(d.base())
+		i := int64(le.Uint32(payload)) - int64(d.baseIndex())
 		if i <= 0 || i > int64(len(d.Log)) {
 			return "removes missing entries"
 		}
@@ -118,12 +120,12 @@ func (d *diskContents) replay(kind byte, payload []byte) (problem string) {
 
 // start starts the server with the state on its disk (section 5.5).
 func (r *Raft) start(disk []byte, out *consensus.Effects) {
-	d, validBytes, err := readDisk(disk)
-	r.term, r.vote = d.Term, d.Vote
-	if s := snapshotOf(d.snapshot); len(d.snapshot) > 0 && (s.term > d.Term || !r.restore(s)) {
-		d.Log, validBytes, err = nil, 0, errors.New("raft disk: the snapshot is invalid")
+	contents, validBytes, err := readDisk(disk)
+	r.term, r.vote = contents.Term, contents.Vote
+	if s := snapshotOf(contents.snapshot); len(contents.snapshot) > 0 && (s.term > contents.Term || !r.restore(s)) {
+		contents.Log, validBytes, err = nil, 0, errors.New("raft disk: the snapshot is invalid")
 	}
-	for _, e := range d.Log {
+	for _, e := range contents.Log {
 		r.log.add(&e)
 		if e.Client == consensus.None {
 			r.trackEntry(&e, r.log.last())
@@ -138,48 +140,48 @@ func (r *Raft) start(disk []byte, out *consensus.Effects) {
 	case r.snapshot.index > 0:
 		r.fire(out, ruleRestart, restartSnapshot, consensus.None, uint32(r.log.last()), uint32(r.snapshot.index))
 	case len(disk) > 0:
-		r.fire(out, ruleRestart, restartWhole, consensus.None, uint32(r.log.last()))
+		r.fire(out, ruleRestart, restartIntact, consensus.None, uint32(r.log.last()))
 	default:
 		r.fire(out, ruleRestart, restartEmpty, consensus.None)
 	}
 	if validBytes < len(disk) { // nothing can be appended after a broken record
 		r.rewriteDisk(out)
 	}
-	if r.opt.leases && len(disk) > 0 { // it may have confirmed a lease just before its crash
-		r.noteContact()
+	if r.opt.leases && len(disk) > 0 { // the server may have confirmed a lease just before its crash
+		r.recordLeaderContact()
 	}
-	r.waitForLeader(out)
+	r.resetElectionTimer(out)
 }
 
 // rewriteDisk replaces the contents of the disk by the server's present state.
 func (r *Raft) rewriteDisk(out *consensus.Effects) {
 	d := diskContents{Disk{Term: r.term, Vote: r.vote, Log: r.log.entriesAfter(r.snapshot.index)}, r.snapshot.data}
-	out.Write, out.Replace, r.unsaved = d.append(out.Write[:0]), true, false
+	out.Write, out.Replace = d.append(out.Write[:0]), true
+	r.termOrVoteDirty = false
 }
 
 // saveTermAndVote writes the term and the vote if they changed. They go before the entries of the same
-// step, so that no disk ever holds an entry with a later term than its own.
+// step, so that no entry on the disk ever has a later term than the saved term.
 func (r *Raft) saveTermAndVote(out *consensus.Effects) {
-	if r.unsaved {
+	if r.termOrVoteDirty {
 		out.Write = appendState(out.Write, r.term, r.vote)
-		r.unsaved = false
+		r.termOrVoteDirty = false
 	}
 }
 
-// persistFirst ends each step: a server writes its state before it replies (Figure 2,
-// persistent state). The host holds the messages back until the write is durable, unless
-// the rule is off. The flag newTerm says that the term has changed in this step.
-func (r *Raft) persistFirst(newTerm bool, out *consensus.Effects) {
+// persistBeforeReply ends each step: a server writes its state before it replies (Figure 2, persistent state). The host
+// holds the messages back until the write is durable, unless the rule is off.
+func (r *Raft) persistBeforeReply(termChanged bool, out *consensus.Effects) {
 	r.saveTermAndVote(out)
 	if len(out.Write) == 0 {
 		return
 	}
-	if r.off.Has(rulePersist) {
-		out.Loose = true
+	if r.rulesOff.Has(rulePersist) {
+		out.AsyncWrite = true
 		r.fire(out, rulePersist, persistOff, consensus.None, uint32(len(out.Write)))
 		return
 	}
-	if r.writesInParallel() && r.writeInParallel(newTerm, out) {
+	if r.writesInParallel() && r.writeInParallel(termChanged, out) {
 		return
 	}
 	r.fire(out, rulePersist, persistDone, consensus.None, uint32(len(out.Write)))

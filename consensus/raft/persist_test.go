@@ -18,7 +18,7 @@ func TestFigure2_StateIsWrittenBeforeAnAnswer(t *testing.T) {
 	c.wantFired(1, rulePersist, persistDone)
 	c.deliver(1, 2)
 	n := c.node(2)
-	if len(n.out.Write) == 0 || n.out.Loose || n.out.Replace {
+	if len(n.out.Write) == 0 || n.out.AsyncWrite || n.out.Replace {
 		t.Errorf("the vote was not written: %+v", n.out)
 	}
 	if d, err := decodeDisk(n.disk); err != nil || d.Term != 1 || d.Vote != 1 {
@@ -51,7 +51,7 @@ func TestSection5_5_RestartFromDisk(t *testing.T) {
 	c.flush()
 	c.crash(1)
 	c.start(1)
-	c.wantFired(1, ruleRestart, restartWhole)
+	c.wantFired(1, ruleRestart, restartIntact)
 	if r := c.raft(1); r.term != 1 || r.vote != 1 || r.role != Follower || r.leader != consensus.None || r.commit != 0 || r.applied != 0 {
 		t.Errorf("it restarts as %+v", r)
 	}
@@ -137,7 +137,7 @@ func TestTornTailIsIgnored(t *testing.T) {
 	write := appendState(nil, 5, 2)
 	write = appendTruncate(write, 3)
 	entry := logOf(1, 2, 5)[2]
-	write = mark.AppendEntry(write, recordEntry, 3, &entry)
+	write = diskMark.AppendEntry(write, recordEntry, 3, &entry)
 	for cut := range len(write) {
 		torn := append(bytes.Clone(before), write[:cut]...)
 		d, err := decodeDisk(torn)
@@ -150,7 +150,7 @@ func TestTornTailIsIgnored(t *testing.T) {
 		c := newCluster(t, 3)
 		c.node(1).disk = torn
 		c.start(1)
-		whole := cut == 0 || cut == record.HeadSize+stateSize+record.SumSize || cut == 2*record.HeadSize+2*record.SumSize+stateSize+4
+		whole := cut == 0 || cut == record.HeadSize+stateSize+record.ChecksumSize || cut == 2*record.HeadSize+2*record.ChecksumSize+stateSize+4
 		if c.fired(1, ruleRestart, restartTorn) == whole || c.node(1).out.Replace == whole {
 			t.Errorf("cut after %d bytes of %d: fired %v, replace %v", cut, len(write), c.node(1).fired, c.node(1).out.Replace)
 		}
@@ -172,7 +172,7 @@ func TestUnwrittenLastRecordIsIgnored(t *testing.T) {
 func TestDamagedMiddleIsReported(t *testing.T) {
 	whole := Disk{Term: 4, Vote: 2, Log: logOf(1, 2, 3, 4)}
 	b := whole.Encode()
-	lastRecord := len(b) - (record.HeadSize + record.EntrySize + len(whole.Log[3].Command) + record.SumSize)
+	lastRecord := len(b) - (record.HeadSize + record.EntrySize + len(whole.Log[3].Command) + record.ChecksumSize)
 	for i := range lastRecord {
 		for _, flip := range []byte{0x01, 0x80, 0xff} {
 			bad := bytes.Clone(b)
@@ -205,16 +205,16 @@ func TestSenselessRecordsAreReported(t *testing.T) {
 		"term goes back":       appendState(appendState(nil, 5, 1), 4, 1),
 		"vote for a client":    appendState(nil, 5, consensus.ClientFirst),
 		"term beyond the end":  appendState(nil, TermMax+1, 0),
-		"entry at index 0":     mark.AppendEntry(appendState(nil, 1, 0), recordEntry, 0, &entry),
-		"gap":                  mark.AppendEntry(appendState(nil, 1, 0), recordEntry, 2, &entry),
-		"entry without a term": mark.AppendEntry(nil, recordEntry, 1, &entry),
+		"entry at index 0":     diskMark.AppendEntry(appendState(nil, 1, 0), recordEntry, 0, &entry),
+		"gap":                  diskMark.AppendEntry(appendState(nil, 1, 0), recordEntry, 2, &entry),
+		"entry without a term": diskMark.AppendEntry(nil, recordEntry, 1, &entry),
 		"truncate too much":    appendTruncate(appendState(nil, 1, 0), 1),
-		"truncate at 0":        appendTruncate(mark.AppendEntry(appendState(nil, 1, 0), recordEntry, 1, &entry), 0),
-		"entry too short":      record.Close(append(mark.Open(nil, recordEntry, 4), 1, 0, 0, 0), 0),
-		"truncate too short":   record.Close(append(mark.Open(nil, recordTruncate, 1), 1), 0),
-		"snapshot after a log": append(Disk{Term: 1, Log: logOf(1)}.Encode(), record.Close(append(mark.Open(nil, recordSnapshot, 1), 0), 0)...),
-		"unknown kind":         record.Close(append(mark.Open(nil, 9, 1), 0), 0),
-		"state too short":      record.Close(append(mark.Open(nil, recordState, 1), 0), 0),
+		"truncate at 0":        appendTruncate(diskMark.AppendEntry(appendState(nil, 1, 0), recordEntry, 1, &entry), 0),
+		"entry too short":      record.Close(append(diskMark.Open(nil, recordEntry, 4), 1, 0, 0, 0), 0),
+		"truncate too short":   record.Close(append(diskMark.Open(nil, recordTruncate, 1), 1), 0),
+		"snapshot after a log": append(Disk{Term: 1, Log: logOf(1)}.Encode(), record.Close(append(diskMark.Open(nil, recordSnapshot, 1), 0), 0)...),
+		"unknown kind":         record.Close(append(diskMark.Open(nil, 9, 1), 0), 0),
+		"state too short":      record.Close(append(diskMark.Open(nil, recordState, 1), 0), 0),
 	} {
 		if d, err := decodeDisk(b); err == nil {
 			t.Errorf("%s: decoded as %+v", name, d)

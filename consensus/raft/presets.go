@@ -5,7 +5,7 @@ import "parley/consensus"
 // ms is a millisecond as the value of an option.
 const ms = int64(consensus.Millisecond)
 
-// presets have the defaults of real systems. Each source is the name of the setting there.
+// presets have the defaults of real systems. Each Source names the setting in that system. A value of 1 turns a switch on.
 var presets = []consensus.Preset{
 	{Name: "paper", Title: "Paper", Description: "The algorithm of the paper, with its election timeouts of 150 to 300 ms."},
 	{

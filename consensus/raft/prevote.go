@@ -2,37 +2,37 @@ package raft
 
 import "parley/consensus"
 
-// leaderContact says when a follower last heard from a leader. It is kept only if an option needs it.
+// leaderContact records when a follower last received a message from a leader.
 type leaderContact struct {
-	recent bool // the election timer has not expired since
-	at     consensus.Time
+	isRecent   bool // the election timer has not expired since then; always false without PreVote and stickiness
+	receivedAt consensus.Time
 }
 
-// noteContact records that a leader was heard just now.
-func (r *Raft) noteContact() {
-	r.contact = leaderContact{recent: r.opt.preVote || r.opt.sticky, at: r.now}
+// recordLeaderContact records that a message from a leader has just arrived.
+func (r *Raft) recordLeaderContact() {
+	r.leaderContact = leaderContact{isRecent: r.opt.preVote || r.opt.leaderStickiness, receivedAt: r.now}
 }
 
-// hasLiveLeader reports whether the server leads, or has heard from a leader within the shortest election timeout. If
-// so, it fires the rule with the outcome heardLeader, heardItself or heardLease.
+// hasLiveLeader reports whether the server leads, or had contact with a leader within the shortest election timeout.
+// If so, it also fires the given rule, with the reason as the outcome.
 func (r *Raft) hasLiveLeader(rule consensus.RuleID, candidate consensus.NodeID, out *consensus.Effects) bool {
-	since, outcome := r.now-r.contact.at, heardLeader
+	sinceContact, outcome := r.now-r.leaderContact.receivedAt, heardLeader
 	switch {
 	case r.role == Leader:
 		outcome = heardItself
-	case !r.contact.recent || since >= r.opt.electionMin:
+	case !r.leaderContact.isRecent || sinceContact >= r.opt.electionMin:
 		return false
 	case r.leader == consensus.None:
 		outcome = heardLease
 	}
-	r.fire(out, rule, outcome, candidate, milliseconds(since))
+	r.fire(out, rule, outcome, candidate, milliseconds(sinceContact))
 	return true
 }
 
 // staysWithLeader: a server that has a live leader ignores a RequestVote and does not adopt its term. The exception is
 // an election that the leader itself has asked for (§6; thesis 4.2.3).
 func (r *Raft) staysWithLeader(m *consensus.Message, request voteRequest, out *consensus.Effects) bool {
-	return r.opt.sticky && m.Term >= r.term && !request.transfer && r.hasLiveLeader(ruleStickiness, m.From, out)
+	return r.opt.leaderStickiness && m.Term >= r.term && !request.transfer && r.hasLiveLeader(ruleStickiness, m.From, out)
 }
 
 // startPreVote: before a server starts a new term, it asks whether it could win. This changes no term and no vote, so a
@@ -43,12 +43,13 @@ func (r *Raft) startPreVote(out *consensus.Effects) {
 	r.setLeader(out, consensus.None)
 	r.fire(out, rulePreVote, preVoteAsks, consensus.None, uint32(r.term+1))
 	r.setVotes(out, consensus.SetOf(r.id))
-	r.waitForLeader(out)
+	r.resetElectionTimer(out)
 	if r.config().IsQuorum(r.votes) {
 		r.startElection(electionPreVoted, out)
 		return
 	}
-	r.askVoters(KindPreVote, r.term+1, false, out)
+	const isTransfer = false
+	r.askVoters(KindPreVote, r.term+1, isTransfer, out)
 }
 
 // handlePreVote replies to a PreVote. A server grants it if it has no live leader and would vote for the candidate. It
@@ -58,11 +59,11 @@ func (r *Raft) handlePreVote(m *consensus.Message, request voteRequest, out *con
 	granted := false
 	switch {
 	case m.Term <= r.term:
-		if !r.answersStalePreVote(m, out) {
+		if !r.shouldAnswerStalePreVote(m, out) {
 			return
 		}
-	case r.hasLiveLeader(rulePreVote, m.From, out):
-	case !request.isUpToDate(r.log.last(), r.log.lastTerm()) && !r.off.Has(ruleUpToDate):
+	case r.hasLiveLeader(rulePreVote, m.From, out): // refused
+	case !request.isUpToDate(r.log.last(), r.log.lastTerm()) && !r.rulesOff.Has(ruleUpToDate):
 		r.fire(out, rulePreVote, preVoteBehind, m.From)
 	default:
 		r.fire(out, rulePreVote, preVoteGranted, m.From, uint32(m.Term))
@@ -72,11 +73,11 @@ func (r *Raft) handlePreVote(m *consensus.Message, request voteRequest, out *con
 	out.Send(reply, voteReply{granted}.append(out.Buffer()))
 }
 
-// answersStalePreVote: a PreVote from an older term gets a refusal with the newer term. Otherwise its sender would
-// never learn that term, because it starts no election.
-func (r *Raft) answersStalePreVote(m *consensus.Message, out *consensus.Effects) bool {
+// shouldAnswerStalePreVote: a PreVote from an older term gets a refusal with the newer term. Otherwise its sender would
+// never learn that term, because the sender starts no election. The result is false only if this rule is off.
+func (r *Raft) shouldAnswerStalePreVote(m *consensus.Message, out *consensus.Effects) bool {
 	outcome := stalePreVoteAnswered
-	if r.off.Has(ruleStalePreVote) {
+	if r.rulesOff.Has(ruleStalePreVote) {
 		outcome = stalePreVoteOff
 	}
 	r.fire(out, ruleStalePreVote, outcome, m.From, uint32(m.Term-1))
@@ -86,9 +87,9 @@ func (r *Raft) answersStalePreVote(m *consensus.Message, out *consensus.Effects)
 // countPreVote handles the reply to a PreVote. The election starts when a majority has granted it.
 func (r *Raft) countPreVote(m *consensus.Message, reply voteReply, out *consensus.Effects) {
 	switch {
-	case !reply.granted && r.adoptNewerTerm(m, out):
+	case !reply.granted && r.adoptNewerTerm(m, out): // the server is a follower again
 	case r.role != PreCandidate || reply.granted && m.Term != r.term+1:
-		r.fire(out, ruleStaleAnswer, stalePreVote, m.From)
+		r.fire(out, ruleStaleReply, stalePreVote, m.From)
 	case !reply.granted:
 		r.fire(out, rulePreVote, preVoteRefused, m.From)
 	default:

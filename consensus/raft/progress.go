@@ -18,23 +18,22 @@ import (
 type progress struct {
 	next  consensus.Index // nextIndex: the first entry to send next
 	match consensus.Index // matchIndex: the last entry known to match; match < next
-	// ends holds the last index of each AppendEntries with entries that is in flight in the
-	// state replicate, ascending.
-	ends          [inflightMax]consensus.Index
-	inflightCount uint8 // how many of ends are in use
+	// inflightEnds holds the last index of each AppendEntries in flight, ascending. It is used only in the state
+	// Replicate, and does not include heartbeats.
+	inflightEnds  [inflightMax]consensus.Index
+	inflightCount uint8 // how many of inflightEnds are in use
 	probing       bool
 	awaitsReply   bool // a probe is in flight
 
-	snapshot *snapshot // the snapshot that is being sent; nil in the other states
-	offset   uint32    // how many of its bytes the follower has
+	snapshot       *snapshot // the snapshot that is being sent; nil in the other states
+	snapshotOffset uint32    // how many bytes of that snapshot the follower has
 
-	round      uint32 // the last round of heartbeats that the follower has answered; see read.go
-	active     bool   // it has answered since the last check of the quorum; see checkquorum.go
-	responsive bool   // it has answered since the last heartbeat; see transfer.go
+	ackedRound            uint32 // the last round of heartbeats that the follower has answered; see read.go
+	repliedSinceCheck     bool   // reset by each check of the quorum; see checkquorum.go
+	repliedSinceHeartbeat bool   // reset by each heartbeat; see transfer.go
 }
 
-// state returns the name of the follower's state.
-func (p *progress) state() string {
+func (p *progress) stateName() string {
 	switch {
 	case p.snapshot != nil:
 		return phrase.Format("snapshot")
@@ -45,17 +44,17 @@ func (p *progress) state() string {
 }
 
 // newProgress returns the progress at the start of a leader's term, when its log ends at
-// last (Figure 2, volatile state on leaders).
-func newProgress(last consensus.Index) progress {
-	return progress{next: last + 1, probing: true}
+// lastIndex (Figure 2, volatile state on leaders).
+func newProgress(lastIndex consensus.Index) progress {
+	return progress{next: lastIndex + 1, probing: true}
 }
 
 // maySend reports whether the leader may send another AppendEntries with entries.
-func (p *progress) maySend(inflight int) bool {
+func (p *progress) maySend(inflightLimit int) bool {
 	if p.probing {
 		return !p.awaitsReply
 	}
-	return int(p.inflightCount) < inflight
+	return int(p.inflightCount) < inflightLimit
 }
 
 // recordSent records that the leader sent entries up to index end.
@@ -64,19 +63,19 @@ func (p *progress) recordSent(end consensus.Index) {
 		p.awaitsReply = true
 		return
 	}
-	p.ends[p.inflightCount] = end
+	p.inflightEnds[p.inflightCount] = end
 	p.inflightCount++
 	p.next = end + 1
 }
 
 // recordMatch records that the follower's log matches the leader's up to match.
 func (p *progress) recordMatch(match consensus.Index) {
-	done := uint8(0)
-	for done < p.inflightCount && p.ends[done] <= match {
-		done++
+	ackedCount := uint8(0)
+	for ackedCount < p.inflightCount && p.inflightEnds[ackedCount] <= match {
+		ackedCount++
 	}
-	copy(p.ends[:], p.ends[done:p.inflightCount])
-	p.inflightCount -= done
+	copy(p.inflightEnds[:], p.inflightEnds[ackedCount:p.inflightCount])
+	p.inflightCount -= ackedCount
 	p.match = max(p.match, match)
 	p.next = max(p.next, p.match+1)
 	p.probing, p.awaitsReply = false, false
@@ -85,19 +84,21 @@ func (p *progress) recordMatch(match consensus.Index) {
 	}
 }
 
-// isStaleRejection reports whether a rejection of entries after prev is outdated.
-func (p *progress) isStaleRejection(prev consensus.Index) bool {
+// isStaleRejection reports whether a rejection of entries after prevIndex is outdated.
+func (p *progress) isStaleRejection(prevIndex consensus.Index) bool {
 	if p.snapshot != nil {
 		return true
 	}
 	if p.probing {
-		return prev != p.next-1
+		return prevIndex != p.next-1
 	}
-	return prev <= p.match || prev >= p.next
+	return prevIndex <= p.match || prevIndex >= p.next
 }
 
-// probe enters the state Probe and forgets the messages in flight. The leader tries again from next.
-func (p *progress) probe(next consensus.Index) {
-	p.next, p.probing, p.awaitsReply = max(next, p.match+1), true, false
-	p.ends, p.inflightCount, p.snapshot, p.offset = [inflightMax]consensus.Index{}, 0, nil, 0
+// becomeProbe enters the state Probe and forgets the messages in flight. The leader tries again from next.
+func (p *progress) becomeProbe(next consensus.Index) {
+	p.next = max(next, p.match+1)
+	p.probing, p.awaitsReply = true, false
+	p.inflightEnds, p.inflightCount = [inflightMax]consensus.Index{}, 0
+	p.snapshot, p.snapshotOffset = nil, 0
 }

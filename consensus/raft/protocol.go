@@ -2,10 +2,10 @@ package raft
 
 import "parley/consensus"
 
-// Algorithm returns Raft for a host.
+// Algorithm returns the description of Raft and the functions that a host needs to run it.
 func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, Contrary: contrary, Lie: lie,
-		Disk: func(d consensus.Disk) ([]byte, error) { return Disk(d).Encode(), nil }}
+	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, InvertReply: contrary, ApplyLie: lie,
+		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return Disk(d).Encode(), nil }}
 }
 
 var protocol = consensus.Protocol{
@@ -25,50 +25,50 @@ var protocol = consensus.Protocol{
 	Headlines:  headlines,
 }
 
-// invariantTable has the properties of Figure 3, and what clients see of them. In the
-// sentence of a violation {node} and {peer} are the two servers, {term} is the term, {a} the
-// index and {b} the term of the other entry.
+// invariantTable has the properties of Figure 3, linearizability, and the quorum rule for membership changes. In the
+// sentence of a violation, {node} and {peer} are the two servers, {term} is the term, {a} is the index, and {b} is the
+// term of the other entry.
 var invariantTable = []consensus.Invariant{
 	{
 		ID: electionSafety, Name: "Election Safety", Source: paper + "section 5.2 and Figure 3",
 		Description: "At most one leader can be elected in a given term.",
-		Broken:      "{node} and {peer} were both elected leader of term {term}.",
+		Violation:   "{node} and {peer} were both elected leader of term {term}.",
 	},
 	{
 		ID: leaderAppendOnly, Name: "Leader Append-Only", Source: paper + "section 5.3 and Figure 3",
 		Description: "A leader never changes or removes entries in its log. It only appends new entries.",
-		Broken:      "{node}, leader of term {term}, changed or removed its entry at index {a}.",
+		Violation:   "{node}, leader of term {term}, changed or removed its entry at index {a}.",
 	},
 	{
 		ID: logMatching, Name: "Log Matching", Source: paper + "section 5.3 and Figure 3",
 		Description: "If two logs contain an entry with the same index and term, the logs are identical up to that index.",
-		Broken:      "The logs of {node} and {peer} both have an entry of term {term} at index {a}, but they are not identical up to that index.",
+		Violation:   "The logs of {node} and {peer} both have an entry of term {term} at index {a}, but they are not identical up to that index.",
 	},
 	{
 		ID: leaderCompleteness, Name: "Leader Completeness", Source: paper + "section 5.4 and Figure 3",
 		Description: "If an entry is committed in a given term, the leaders of all later terms have it in their logs.",
-		Broken:      "{node} leads term {term} but lacks the entry of term {b} at index {a}, which {peer} has committed.",
+		Violation:   "{node} leads term {term} but lacks the entry of term {b} at index {a}, which {peer} has committed.",
 	},
 	{
 		ID: stateMachineSafety, Name: "State Machine Safety", Source: paper + "section 5.4.3 and Figure 3",
 		Description: "No two servers apply different entries at the same index.",
-		Broken:      "{node} applied an entry of term {term} at index {a}, but {peer} applied another one there, of term {b}.",
+		Violation:   "{node} applied an entry of term {term} at index {a}, but {peer} applied another one there, of term {b}.",
 	},
 	{
 		ID: linearizability, Name: "Linearizability", Source: paper + "section 8",
 		Description: "To its clients the cluster behaves like one machine that executes each request exactly once, at some moment between the request and its answer.",
-		Broken:      "No order of the clients' requests explains the answers that they got. {node} got the first answer that does not fit.",
+		Violation:   "No order of the clients' requests explains the answers that they got. {node} got the first answer that does not fit.",
 	},
 	{
 		ID: quorumInForce, Name: "Quorum in force", Source: paper + "section 6",
 		Description: "When the members have changed, each election and each commit has a quorum of the leader's configuration: in a joint configuration, a majority of each half.",
-		Broken:      "{node} made a decision in term {term} without a quorum of its configuration.",
+		Violation:   "{node} made a decision in term {term} without a quorum of its configuration.",
 	},
 }
 
 var messageTable = []consensus.MessageInfo{
 	{
-		Kind: KindRequestVote, Name: "RequestVote", Short: "RV", Reply: KindRequestVoteReply,
+		Kind: KindRequestVote, Name: "RequestVote", Short: "RV", ReplyKind: KindRequestVoteReply,
 		Description: "A candidate asks for a vote and tells where its own log ends.",
 	},
 	{
@@ -76,7 +76,7 @@ var messageTable = []consensus.MessageInfo{
 		Description: "A server grants or denies its vote.",
 	},
 	{
-		Kind: KindAppendEntries, Name: "AppendEntries", Short: "AE", Reply: KindAppendEntriesReply,
+		Kind: KindAppendEntries, Name: "AppendEntries", Short: "AE", ReplyKind: KindAppendEntriesReply,
 		Description: "A leader sends entries and its commitIndex. Without entries this is a heartbeat.",
 	},
 	{
@@ -84,7 +84,7 @@ var messageTable = []consensus.MessageInfo{
 		Description: "A follower accepts the entries, or rejects them and tells where its log differs.",
 	},
 	{
-		Kind: KindPreVote, Name: "PreVote", Short: "PV", Reply: KindPreVoteReply,
+		Kind: KindPreVote, Name: "PreVote", Short: "PV", ReplyKind: KindPreVoteReply,
 		Description: "A server asks whether it would get a vote in the next term. No term changes by this.",
 	},
 	{
@@ -92,7 +92,7 @@ var messageTable = []consensus.MessageInfo{
 		Description: "A server says whether it would vote. It promises nothing.",
 	},
 	{
-		Kind: KindInstallSnapshot, Name: "InstallSnapshot", Short: "IS", Reply: KindInstallSnapshotReply, Snapshot: true,
+		Kind: KindInstallSnapshot, Name: "InstallSnapshot", Short: "IS", ReplyKind: KindInstallSnapshotReply, CarriesSnapshot: true,
 		Description: "A leader sends a piece of its snapshot, because it no longer has the entries that the follower needs.",
 	},
 	{
@@ -100,7 +100,7 @@ var messageTable = []consensus.MessageInfo{
 		Description: "A follower says how much of the snapshot it has.",
 	},
 	{
-		Kind: KindReadIndex, Name: "ReadIndex", Short: "RI", Reply: KindReadIndexReply,
+		Kind: KindReadIndex, Name: "ReadIndex", Short: "RI", ReplyKind: KindReadIndexReply,
 		Description: "A follower asks the leader how far it must apply its log before it answers a read.",
 	},
 	{
@@ -116,27 +116,27 @@ var messageTable = []consensus.MessageInfo{
 var roleTable = [...]consensus.RoleInfo{
 	Follower: {
 		Name: "follower", Description: "Responds to requests from leaders and candidates, and sends none itself.",
-		Waits: "{node} will not start an election for another {left}.",
+		WaitSentence: "{node} will not start an election for another {left}.",
 	},
 	Candidate: {
-		Name: "candidate", Seeks: true, Description: "Asks all other servers for their votes to become the leader.",
-		Waits: "{node} cannot become the leader of term {term} yet: it has {have} of the {need} votes that it needs.",
+		Name: "candidate", CollectsVotes: true, Description: "Asks all other servers for their votes to become the leader.",
+		WaitSentence: "{node} cannot become the leader of term {term} yet: it has {have} of the {need} votes that it needs.",
 	},
 	Leader: {
-		Name: "leader", Leads: true, Description: "Serves the clients and replicates its log to the followers.",
-		Waits: "{node} cannot commit {command}: it is on {have} of {nodes} servers, {need} are needed.", Holds: "raft.commit-only-current-term",
+		Name: "leader", IsLeader: true, Description: "Serves the clients and replicates its log to the followers.",
+		WaitSentence: "{node} cannot commit {command}: it is on {have} of {nodes} servers, {need} are needed.", CommitDelayRule: "raft.commit-only-current-term",
 	},
 	PreCandidate: {
-		Name: "pre-candidate", Seeks: true, Polls: true, Description: "Asks the others whether it could win an election, before it starts one.",
-		Waits: "{node} cannot start an election yet: it has {have} of the {need} pre-votes that it needs.",
+		Name: "pre-candidate", CollectsVotes: true, IsPreVote: true, Description: "Asks the others whether it could win an election, before it starts one.",
+		WaitSentence: "{node} cannot start an election yet: it has {have} of the {need} pre-votes that it needs.",
 	},
 }
 
 var timerTable = [...]consensus.TimerInfo{
-	ElectionTimer:  {Name: "election timeout", Arc: true, Description: "When it expires, the server starts an election. Each message from the leader and each granted vote restarts it."},
+	ElectionTimer:  {Name: "election timeout", DrawnAsArc: true, Description: "When it expires, the server starts an election. Each message from the leader and each granted vote restarts it."},
 	HeartbeatTimer: {Name: "heartbeat", Description: "When it expires, the leader sends heartbeats to all others."},
 	DeadlineTimer:  consensus.DeadlineTimer,
 	QuorumTimer:    {Name: "quorum check", Description: "When it expires, the leader steps down unless a majority has answered it."},
 	TransferTimer:  {Name: "handover", Description: "When it expires, the leader gives up handing over and takes commands again."},
-	LeaseTimer:     {Name: "lease", Arc: true, Description: "Until it expires, the leader answers reads alone. Each round of heartbeats that a majority answers extends it."},
+	LeaseTimer:     {Name: "lease", DrawnAsArc: true, Description: "Until it expires, the leader answers reads alone. Each round of heartbeats that a majority answers extends it."},
 }

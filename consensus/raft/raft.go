@@ -8,20 +8,20 @@ import (
 
 // Raft is one server. Only Step changes its state.
 type Raft struct {
-	id       consensus.NodeID
-	founders consensus.NodeSet // the voters with which the cluster began
-	wiped    bool              // the disk was erased at some time
-	opt      options
-	off      consensus.RuleSet // rules that are switched off
-	rand     consensus.Rand    // draws the election timeouts
-	now      consensus.Time    // the server's clock during the present step
+	id            consensus.NodeID
+	initialVoters consensus.NodeSet
+	wiped         bool // the disk was erased at some time
+	opt           options
+	rulesOff      consensus.RuleSet
+	rand          consensus.Rand // draws the election timeouts
+	now           consensus.Time // the server's clock during the present step
 
 	// Persistent state on all servers (Figure 2), as on disk once the step is over.
-	term     consensus.Term   // currentTerm
-	vote     consensus.NodeID // votedFor, in term
-	log      log              // log[]
-	snapshot snapshot         // replaces the log up to its index (§7)
-	unsaved  bool             // term or vote changed and are not yet in Effects.Write
+	term            consensus.Term   // currentTerm
+	vote            consensus.NodeID // votedFor, in term
+	log             log              // log[]
+	snapshot        snapshot         // replaces the log up to its index (§7)
+	termOrVoteDirty bool             // a change is not yet in Effects.Write
 
 	// Volatile state on all servers (Figure 2).
 	// Invariant, while all rules are on: snapshot.index <= applied <= commit <= log.last().
@@ -30,33 +30,33 @@ type Raft struct {
 	role    uint8
 	leader  consensus.NodeID // the leader of the current term, or None
 
-	machine  consensus.Machine
-	info     *consensus.MachineInfo // may be nil
-	sessions consensus.Sessions
-	lessor   consensus.Lessor // waits for the machine's deadlines while this server leads
+	machine     consensus.Machine
+	machineInfo *consensus.MachineInfo // may be nil
+	sessions    consensus.Sessions
+	lessor      consensus.Lessor // waits for the machine's deadlines while this server leads
 
 	// State that is derived from the log and the snapshot.
-	configs []configuration // the snapshot's configuration, then those in the log; the last one is in force
-	stubs   bool            // the server has received entries or a snapshot without data; see witness.go
+	configs  []configuration // the snapshot's configuration, then those in the log; the last one is in force
+	hasStubs bool            // the server has received entries or a snapshot without data; see witness.go
 
-	keptBytes int // of the commands that stay in the log although the snapshot has replaced them on the disk
+	trailingLogBytes int // size of the commands that the snapshot covers, but that stay in the in-memory log
 
 	// Volatile state of a follower.
-	contact  leaderContact
-	incoming incomingSnapshot
+	leaderContact    leaderContact
+	incomingSnapshot incomingSnapshot
 
 	// Volatile state of a candidate.
-	votes consensus.NodeSet // the servers that voted for it in term, or would vote for it in the next one
+	votes consensus.NodeSet // the servers that granted their vote in this term, or their pre-vote for the next one
 
 	// Volatile state of a leader (Figure 2, reinitialized after election).
-	progress   []progress       // by NodeID, its own included; nil when not leading; nextIndex[] and matchIndex[]
-	pending    []pendingRequest // requests that wait for their entry to be applied, ascending by index
-	transferee consensus.NodeID // the server that the leader is handing over to, or None
-	round      uint32           // the number of the last round of heartbeats that confirms the leadership
-	lease      lease
+	progress        []progress       // nextIndex[] and matchIndex[] by NodeID, including the leader; nil when not leading
+	pendingRequests []pendingRequest // requests that wait for their entry to be applied, ascending by index
+	transferee      consensus.NodeID // the server that the leader is handing over to, or None
+	round           uint32           // the number of the last round of heartbeats that confirms the leadership
+	lease           lease
 
-	reads       []pendingRead // reads that wait at a leader or a follower
-	unconfirmed []position    // the end of the log at each write that is not durable yet, oldest first
+	pendingReads   []pendingRead // reads that wait at a leader or a follower
+	unsyncedWrites []position    // the end of the log at each write that is not durable yet, oldest first
 }
 
 // The roles, as positions in Protocol.Roles.
@@ -80,15 +80,15 @@ const (
 // New returns a server that waits for InputStart.
 func New(c consensus.Config) consensus.Engine {
 	r := &Raft{
-		id: c.ID, founders: c.Nodes, wiped: c.Wiped, rand: consensus.Rand(c.Seed),
-		opt: readOptions(c.Settings.Options), off: c.Settings.Off,
-		machine: c.Machine, info: c.Info, lessor: consensus.Lessor{Timer: DeadlineTimer, Rule: ruleTime},
+		id: c.ID, initialVoters: c.Nodes, wiped: c.Wiped, rand: consensus.Rand(c.Seed),
+		opt: readOptions(c.Settings.Options), rulesOff: c.Settings.Off,
+		machine: c.Machine, machineInfo: c.Info, lessor: consensus.Lessor{Timer: DeadlineTimer, Rule: ruleTime},
 	}
 	r.configs = []configuration{r.firstConfig()}
 	return r
 }
 
-// Step takes one input and adds what follows from it to out.
+// Step handles one input and adds its effects to out.
 func (r *Raft) Step(in *consensus.Input, out *consensus.Effects) {
 	r.now = in.Now
 	termBefore := r.term
@@ -106,10 +106,10 @@ func (r *Raft) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputDurable:
 		r.countOwnCopy(out)
 	case consensus.InputOperations:
-		r.operate(in.Operations, out)
+		r.handleOperations(in.Operations, out)
 	}
 	// Many kinds of inputs can complete a read or a change of members, or make a snapshot due.
-	if len(r.reads) > 0 {
+	if len(r.pendingReads) > 0 {
 		r.serveReads(out)
 	}
 	if r.role == Leader && r.config().index > 0 {
@@ -118,16 +118,16 @@ func (r *Raft) Step(in *consensus.Input, out *consensus.Effects) {
 	if r.opt.snapshotEvery > 0 {
 		r.compactIfDue(out)
 	}
-	r.persistFirst(r.term != termBefore, out)
+	r.persistBeforeReply(r.term != termBefore, out)
 	r.lessor.Update(r.machine, r.role == Leader, r.term, r.now, 0, out)
 }
 
-// receive passes a message to its handler. The sender need not be in the server's configuration,
-// because that may be out of date (thesis 4.1). It ignores invalid messages, because messages can come
-// from untrusted programs.
+// receive passes a message to its handler. It ignores invalid messages, because messages can come from untrusted
+// programs. The sender need not be a member, because the server's configuration may be out of date (thesis 4.1).
 func (r *Raft) receive(m *consensus.Message, out *consensus.Effects) {
-	valid := m.From.IsNode() && m.From != r.id && m.Term <= TermMax && (m.Term > 0 || m.Kind == KindPreVoteReply)
-	if !valid || !r.dispatch(m, out) {
+	validSender := m.From.IsNode() && m.From != r.id
+	validTerm := m.Term <= TermMax && (m.Term > 0 || m.Kind == KindPreVoteReply)
+	if !validSender || !validTerm || !r.dispatch(m, out) {
 		r.fire(out, ruleMalformed, 0, m.From)
 	}
 }
@@ -204,7 +204,7 @@ func (r *Raft) dispatch(m *consensus.Message, out *consensus.Effects) bool {
 	return false
 }
 
-// handleTimer handles a timer. It ignores one that no longer belongs to the role.
+// handleTimer handles a timer. It ignores a timer that belongs to the server's earlier role.
 func (r *Raft) handleTimer(t consensus.TimerID, out *consensus.Effects) {
 	if r.role != Leader {
 		if t == ElectionTimer {
@@ -229,18 +229,18 @@ func (r *Raft) handleTimer(t consensus.TimerID, out *consensus.Effects) {
 	}
 }
 
-// configure applies new settings. A timer restarts if its time changed.
+// configure applies new settings. A timer restarts if its duration changed.
 func (r *Raft) configure(s *consensus.Settings, out *consensus.Effects) {
 	old := r.opt
-	r.opt, r.off = readOptions(s.Options), s.Off
+	r.opt, r.rulesOff = readOptions(s.Options), s.Off
 	if r.role != Leader {
 		if r.opt.electionMin != old.electionMin || r.opt.electionMax != old.electionMax {
-			r.waitForLeader(out)
+			r.resetElectionTimer(out)
 		}
 		return
 	}
 	if r.opt.heartbeat != old.heartbeat {
-		out.Set(HeartbeatTimer, r.opt.heartbeat)
+		out.SetTimer(HeartbeatTimer, r.opt.heartbeat)
 	}
 	if r.opt.checkQuorum != old.checkQuorum {
 		r.beginQuorumCheck(out)
@@ -258,29 +258,29 @@ func (r *Raft) Clone() consensus.Engine {
 	c.machine = r.machine.Clone()
 	c.sessions = r.sessions.Clone()
 	c.lessor = r.lessor.Clone()
-	c.incoming.data = slices.Clip(r.incoming.data)
+	c.incomingSnapshot.data = slices.Clip(r.incomingSnapshot.data)
 	c.configs = slices.Clip(r.configs)
 	c.progress = slices.Clone(r.progress)
-	c.pending = slices.Clone(r.pending)
-	c.lease.rounds = slices.Clone(r.lease.rounds)
-	c.reads = slices.Clone(r.reads)
-	c.unconfirmed = slices.Clone(r.unconfirmed)
+	c.pendingRequests = slices.Clone(r.pendingRequests)
+	c.lease.pendingRounds = slices.Clone(r.lease.pendingRounds)
+	c.pendingReads = slices.Clone(r.pendingReads)
+	c.unsyncedWrites = slices.Clone(r.unsyncedWrites)
 	return &c
 }
 
-// send sends a message of the server's term. Its data was appended to out.Buffer.
+// send sends a message with the server's term. The caller builds data by appending to out.Buffer().
 func (r *Raft) send(out *consensus.Effects, to consensus.NodeID, kind consensus.MessageKind, flags consensus.MessageFlags, data []byte) {
 	out.Send(consensus.Message{From: r.id, To: to, Kind: kind, Flags: flags, Term: r.term}, data)
 }
 
 // replyFlags returns the flags of a reply that grants or refuses.
-func replyFlags(yes bool) consensus.MessageFlags {
-	if yes {
+func replyFlags(granted bool) consensus.MessageFlags {
+	if granted {
 		return consensus.FlagReply | consensus.FlagYes
 	}
 	return consensus.FlagReply | consensus.FlagNo
 }
 
-// milliseconds returns a duration as a number for a sentence. It returns 0 for a negative duration, which a clock that
+// milliseconds returns a duration as an argument for a rule's sentence. It returns 0 for a negative duration, which a clock that
 // was set back can cause.
 func milliseconds(d consensus.Duration) uint32 { return uint32(max(d, 0) / consensus.Millisecond) }

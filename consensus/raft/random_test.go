@@ -149,7 +149,7 @@ func (c *cluster) crashInAWrite(id consensus.NodeID, random *consensus.Rand) {
 	n := c.node(id)
 	var out consensus.Effects
 	n.engine.Step(&consensus.Input{Kind: consensus.InputTimer, Timer: ElectionTimer}, &out)
-	if !out.Loose && !out.Replace && len(n.unsynced) == 0 {
+	if !out.AsyncWrite && !out.Replace && len(n.unsynced) == 0 {
 		n.disk = append(n.disk, out.Write[:random.Below(int64(len(out.Write))+1)]...)
 	}
 	c.crash(id)

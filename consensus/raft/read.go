@@ -18,23 +18,24 @@ type pendingRead struct {
 	command string
 
 	// At the leader.
-	round    uint32           // the round that must be confirmed; 0: a lease has confirmed the leadership
-	follower consensus.NodeID // the follower that asks for the readIndex; None: the client has asked the leader
+	round    uint32           // the round that must be confirmed; 0 if a lease has confirmed the leadership
+	follower consensus.NodeID // the follower that asked for the readIndex; None if the client asked the leader
 
 	// At a follower.
-	index   consensus.Index // readIndex
-	indexed bool            // the leader has sent the readIndex
+	readIndex    consensus.Index
+	hasReadIndex bool // the leader's reply has arrived
 }
 
 // tryReadWithoutLog handles a request if it is a read that need not go through the log at this server. It reports
 // whether it handled the request.
 func (r *Raft) tryReadWithoutLog(request *consensus.Request, out *consensus.Effects) bool {
-	if !r.opt.readIndex && !r.opt.localReads || r.info == nil || r.isWitness() {
+	enabled := r.opt.readIndex || r.opt.localReads
+	if !enabled || r.machineInfo == nil || r.isWitness() {
 		return false
 	}
 	read := pendingRead{client: request.Client, seq: request.Seq, command: string(request.Command)}
-	switch c := r.info.Command(read.command); {
-	case c == nil || !c.Reads:
+	switch command := r.machineInfo.Command(read.command); {
+	case command == nil || !command.ReadOnly:
 		return false
 	case r.opt.localReads:
 		r.answerRead(&read, ruleLocalRead, 0, out)
@@ -43,20 +44,22 @@ func (r *Raft) tryReadWithoutLog(request *consensus.Request, out *consensus.Effe
 	case r.opt.followerReads && r.leader != consensus.None:
 		r.fire(out, ruleFollowerRead, followerAsks, read.client, read.seq, uint32(r.leader))
 		r.send(out, r.leader, KindReadIndex, 0, readMessage{client: read.client, seq: read.seq}.append(out.Buffer()))
-		r.keepRead(read)
+		r.addPendingRead(read)
 	default:
 		return false
 	}
 	return true
 }
 
-// keepRead adds a pending read. A client has one request at a time, so the new read replaces the client's earlier read.
-func (r *Raft) keepRead(read pendingRead) {
-	i := slices.IndexFunc(r.reads, func(other pendingRead) bool { return other.client == read.client && other.follower == read.follower })
+// addPendingRead stores a read. A client has one request at a time, so a new read replaces the client's earlier read.
+func (r *Raft) addPendingRead(read pendingRead) {
+	i := slices.IndexFunc(r.pendingReads, func(other pendingRead) bool {
+		return other.client == read.client && other.follower == read.follower
+	})
 	if i < 0 {
-		r.reads = append(r.reads, read)
-	} else if r.reads[i].seq < read.seq {
-		r.reads[i] = read
+		r.pendingReads = append(r.pendingReads, read)
+	} else if r.pendingReads[i].seq < read.seq {
+		r.pendingReads[i] = read
 	}
 }
 
@@ -68,35 +71,35 @@ func (r *Raft) confirmRead(read pendingRead, out *consensus.Effects) {
 		r.broadcastHeartbeat(out)
 		read.round = r.round
 	}
-	if !r.hasCommittedInTerm() && !r.off.Has(ruleReadAfterCommit) {
+	if !r.hasCommittedInTerm() && !r.rulesOff.Has(ruleReadAfterCommit) {
 		r.fire(out, ruleReadAfterCommit, readHeld, read.client, read.seq)
 	}
-	r.keepRead(read)
+	r.addPendingRead(read)
 }
 
-// beginRound gives the leader's next messages a new number.
+// beginRound starts a new round of heartbeats. The leader's next messages carry its number.
 func (r *Raft) beginRound(out *consensus.Effects) {
 	r.round++
-	r.progress[r.id].round = r.round
-	r.noteRoundStart()
+	r.progress[r.id].ackedRound = r.round
+	r.recordRoundStart()
 	r.extendLease(out) // the leader may be the only voter
 }
 
 // confirmedRound returns the last round that a quorum has answered.
 func (r *Raft) confirmedRound() uint32 {
-	return r.reachedByQuorum(func(p *progress) uint32 { return p.round })
+	return r.reachedByQuorum(func(p *progress) uint32 { return p.ackedRound })
 }
 
 // receiveRead handles a follower's request for a readIndex, or the leader's reply.
 func (r *Raft) receiveRead(m *consensus.Message, body readMessage, out *consensus.Effects) {
-	i := slices.IndexFunc(r.reads, func(read pendingRead) bool {
-		return read.client == body.client && read.seq == body.seq && !read.indexed
+	i := slices.IndexFunc(r.pendingReads, func(read pendingRead) bool {
+		return read.client == body.client && read.seq == body.seq && !read.hasReadIndex
 	})
 	switch {
 	case m.Kind == KindReadIndex && r.role == Leader:
 		r.confirmRead(pendingRead{client: body.client, seq: body.seq, follower: m.From}, out)
 	case m.Kind == KindReadIndexReply && r.role != Leader && i >= 0:
-		r.reads[i].index, r.reads[i].indexed = body.index, true
+		r.pendingReads[i].readIndex, r.pendingReads[i].hasReadIndex = body.index, true
 		if r.applied < body.index {
 			r.fire(out, ruleFollowerRead, followerWaits, body.client, body.seq, uint32(body.index), uint32(r.applied))
 		}
@@ -107,17 +110,18 @@ func (r *Raft) receiveRead(m *consensus.Message, body readMessage, out *consensu
 
 // serveReads answers the reads that need not wait any longer.
 func (r *Raft) serveReads(out *consensus.Effects) {
-	kept := r.reads[:0]
-	for _, read := range r.reads {
+	waiting := r.pendingReads[:0]
+	for _, read := range r.pendingReads {
+		reachedReadIndex := read.hasReadIndex && r.applied >= read.readIndex
 		switch {
-		case r.role == Leader && r.serveAsLeader(&read, out):
-		case r.role != Leader && read.indexed && r.applied >= read.index && !r.isWitness():
+		case r.role == Leader && r.serveAsLeader(&read, out): // answered
+		case r.role != Leader && reachedReadIndex && !r.isWitness():
 			r.answerRead(&read, ruleFollowerRead, followerAnswers, out)
 		default:
-			kept = append(kept, read)
+			waiting = append(waiting, read)
 		}
 	}
-	r.reads = kept
+	r.pendingReads = waiting
 }
 
 // serveAsLeader answers a read if the leadership is confirmed and the commit index is current. It reports whether it
@@ -129,7 +133,8 @@ func (r *Raft) serveAsLeader(read *pendingRead, out *consensus.Effects) bool {
 	switch {
 	case read.follower != consensus.None:
 		r.fire(out, ruleFollowerRead, followerIndexed, read.follower, uint32(r.commit))
-		r.send(out, read.follower, KindReadIndexReply, replyFlags(true), readMessage{read.client, read.seq, r.commit}.append(out.Buffer()))
+		reply := readMessage{client: read.client, seq: read.seq, index: r.commit}
+		r.send(out, read.follower, KindReadIndexReply, consensus.FlagReply|consensus.FlagYes, reply.append(out.Buffer()))
 	case read.round == 0:
 		r.answerRead(read, ruleLease, leaseAnswers, out)
 	default:
@@ -145,7 +150,7 @@ func (r *Raft) isCommitCurrent(read *pendingRead, out *consensus.Effects) bool {
 	if r.hasCommittedInTerm() {
 		return true
 	}
-	if r.off.Has(ruleReadAfterCommit) {
+	if r.rulesOff.Has(ruleReadAfterCommit) {
 		r.fire(out, ruleReadAfterCommit, readTooEarly, read.client, read.seq, uint32(r.commit))
 		return true
 	}
@@ -154,17 +159,18 @@ func (r *Raft) isCommitCurrent(read *pendingRead, out *consensus.Effects) bool {
 
 // answerRead answers a read from the state machine.
 func (r *Raft) answerRead(read *pendingRead, rule consensus.RuleID, outcome uint8, out *consensus.Effects) {
-	r.fire(out, rule, outcome, read.client, read.seq, uint32(r.applied), milliseconds(r.lease.end-r.now))
-	out.Answer(consensus.Reply{Client: read.client, Seq: read.seq, Status: consensus.StatusDone, Leader: r.leader}, r.machine.Apply([]byte(read.command)))
+	r.fire(out, rule, outcome, read.client, read.seq, uint32(r.applied), milliseconds(r.lease.expiresAt-r.now))
+	result := r.machine.Apply([]byte(read.command))
+	out.Answer(consensus.Reply{Client: read.client, Seq: read.seq, Status: consensus.StatusDone, Leader: r.leader}, result)
 }
 
-// rejectReads rejects the reads that wait, because their leader is gone.
+// rejectReads rejects the pending reads, because the leader that had to confirm them is gone.
 func (r *Raft) rejectReads(out *consensus.Effects) {
-	for _, read := range r.reads {
+	for _, read := range r.pendingReads {
 		if read.follower == consensus.None {
 			r.fire(out, ruleRedirect, redirectRead, read.client, read.seq)
 			out.Answer(consensus.Reply{Client: read.client, Seq: read.seq, Status: consensus.StatusNotLeader}, nil)
 		}
 	}
-	r.reads = r.reads[:0]
+	r.pendingReads = r.pendingReads[:0]
 }

@@ -2,16 +2,16 @@ package raft
 
 import "parley/consensus"
 
-// appendOwn appends a leader's own entry. The leader has it from now on, because the write is durable before
-// anything else leaves the server. For the exception, see parallel.go.
-func (r *Raft) appendOwn(out *consensus.Effects, e *consensus.Entry) {
+// appendAsLeader appends a new entry to the leader's log. The leader counts its own copy at once, because the write is
+// durable before any message leaves the server. For the exception, see parallel.go.
+func (r *Raft) appendAsLeader(out *consensus.Effects, e *consensus.Entry) {
 	r.addEntry(out, e)
 	if !r.writesInParallel() {
 		r.progress[r.id].match = r.log.last()
 	}
 }
 
-// replicateAll sends every follower the entries that it may get now (§5.3).
+// replicateAll sends each follower its missing entries, as far as the limit of messages in flight allows (§5.3).
 func (r *Raft) replicateAll(out *consensus.Effects) {
 	var lastSent batch
 	for _, peer := range r.config().peers {
@@ -22,26 +22,26 @@ func (r *Raft) replicateAll(out *consensus.Effects) {
 // batch is the range of entries in the last AppendEntries of a step. If the next message
 // has the same range, it is not encoded again.
 type batch struct {
-	from  consensus.Index // at least 1
-	count int
-	stubs bool // the entries are sent as stubs, to a witness
+	firstIndex consensus.Index // at least 1
+	entryCount int
+	asStubs    bool // the entries are sent as stubs, to a witness
 }
 
 // replicate: while the leader has entries from a follower's nextIndex on, it sends them (§5.3; Figure 2, leaders). The
-// number of messages in flight is limited. It returns how many it has sent.
+// number of messages in flight is limited. The result is the number of messages sent.
 func (r *Raft) replicate(peer consensus.NodeID, lastSent *batch, out *consensus.Effects) (messages int) {
 	p := &r.progress[peer]
-	if p.next <= r.log.base { // the entries are gone
+	if p.next <= r.log.base { // the entries are compacted
 		return r.beginSnapshot(peer, lastSent, out)
 	}
 	p.snapshot = nil // a late reply can show that the follower needs none
 	// Entries that exceed the budget of this step follow after the follower's next reply.
 	for p.next <= r.log.last() && p.maySend(r.opt.inflight) && !out.OverBudget() {
-		n := r.batchSize(p.next)
-		r.sendAppend(peer, batch{p.next, n, r.config().Witnesses.Has(peer)}, lastSent, out)
-		before := p.next
-		p.recordSent(p.next + consensus.Index(n) - 1)
-		if p.next != before {
+		entryCount := r.batchSize(p.next)
+		r.sendAppend(peer, batch{firstIndex: p.next, entryCount: entryCount, asStubs: r.config().Witnesses.Has(peer)}, lastSent, out)
+		oldNext := p.next
+		p.recordSent(p.next + consensus.Index(entryCount) - 1)
+		if p.next != oldNext {
 			r.noteProgress(out, peer)
 		}
 		messages++
@@ -66,7 +66,7 @@ func (r *Raft) batchSize(i consensus.Index) int {
 // sendAppend sends an AppendEntries with the entries of b, if any. It reuses the last encoding if b equals lastSent.
 func (r *Raft) sendAppend(peer consensus.NodeID, b batch, lastSent *batch, out *consensus.Effects) {
 	m := consensus.Message{From: r.id, To: peer, Kind: KindAppendEntries, Term: r.term}
-	if b.count > 0 {
+	if b.entryCount > 0 {
 		m.Flags = consensus.FlagPayload
 	}
 	if b == *lastSent {
@@ -74,13 +74,13 @@ func (r *Raft) sendAppend(peer consensus.NodeID, b batch, lastSent *batch, out *
 		return
 	}
 	*lastSent = b
-	prev := b.from - 1
-	request := appendRequest{prevIndex: prev, prevTerm: r.log.term(prev), commit: r.commit, count: b.count, round: r.round}
+	prev := b.firstIndex - 1
+	request := appendRequest{prevIndex: prev, prevTerm: r.log.term(prev), commit: r.commit, count: b.entryCount, round: r.round}
 	data := request.appendHead(out.Buffer())
-	for i := b.from; i < b.from+consensus.Index(b.count); i++ {
+	for i := b.firstIndex; i < b.firstIndex+consensus.Index(b.entryCount); i++ {
 		var e consensus.Entry
 		r.log.read(i, &e)
-		if b.stubs {
+		if b.asStubs {
 			e = stubOf(e)
 		}
 		data = appendEntry(data, &e)
@@ -92,7 +92,7 @@ func (r *Raft) sendAppend(peer consensus.NodeID, b batch, lastSent *batch, out *
 // 2, leaders).
 func (r *Raft) sendHeartbeats(out *consensus.Effects) {
 	r.fire(out, ruleHeartbeat, heartbeatSent, consensus.None)
-	out.Set(HeartbeatTimer, r.opt.heartbeat)
+	out.SetTimer(HeartbeatTimer, r.opt.heartbeat)
 	r.renewLease(out)
 	r.broadcastHeartbeat(out)
 }
@@ -106,7 +106,7 @@ func (r *Raft) broadcastHeartbeat(out *consensus.Effects) {
 		if p := &r.progress[peer]; p.next <= r.log.base {
 			r.sendPiece(peer, &lastSent, out)
 		} else {
-			r.sendAppend(peer, batch{from: p.next}, &lastSent, out)
+			r.sendAppend(peer, batch{firstIndex: p.next}, &lastSent, out)
 		}
 	}
 }
@@ -115,16 +115,17 @@ func (r *Raft) broadcastHeartbeat(out *consensus.Effects) {
 // it records that the follower is active. Even a rejection shows that the follower still accepts this leader.
 func (r *Raft) acceptReply(m *consensus.Message, round uint32, out *consensus.Effects) bool {
 	switch {
-	case r.adoptNewerTerm(m, out) || r.ignoreStale(m, out):
+	case r.adoptNewerTerm(m, out) || r.ignoreStale(m, out): // the reply is from another term
 	case r.role != Leader:
-		r.fire(out, ruleStaleAnswer, staleDeposed, m.From)
+		r.fire(out, ruleStaleReply, staleDeposed, m.From)
 	case !r.config().members.Has(m.From):
-		r.fire(out, ruleStaleAnswer, staleNonMember, m.From)
+		r.fire(out, ruleStaleReply, staleNonMember, m.From)
 	default:
 		p := &r.progress[m.From]
-		p.active, p.responsive = r.opt.checkQuorum, r.opt.preferred != consensus.None
-		if round > p.round && round <= r.round {
-			p.round = round
+		// Each flag is set only if the option that reads it is on.
+		p.repliedSinceCheck, p.repliedSinceHeartbeat = r.opt.checkQuorum, r.opt.preferredLeader != consensus.None
+		if round > p.ackedRound && round <= r.round {
+			p.ackedRound = round
 			r.extendLease(out)
 		}
 		return true
@@ -145,7 +146,7 @@ func (r *Raft) handleAppendReply(peer consensus.NodeID, reply *appendReply, out 
 		r.forgetMatch(peer, reply.conflictIndex, out)
 		r.replicate(peer, &lastSent, out)
 	case p.isStaleRejection(reply.prevIndex):
-		r.fire(out, ruleStaleAnswer, staleRefusal, peer, uint32(reply.prevIndex))
+		r.fire(out, ruleStaleReply, staleRejection, peer, uint32(reply.prevIndex))
 	default:
 		r.backtrack(peer, reply, out)
 		r.replicate(peer, &lastSent, out)
@@ -158,7 +159,7 @@ func (r *Raft) forgetMatch(peer consensus.NodeID, next consensus.Index, out *con
 	p := &r.progress[peer]
 	r.fire(out, ruleLostLog, 0, peer, uint32(p.match), uint32(next))
 	p.match = 0
-	p.probe(next)
+	p.becomeProbe(next)
 	r.noteProgress(out, peer)
 }
 
@@ -177,9 +178,9 @@ func (r *Raft) advanceMatch(peer consensus.NodeID, match consensus.Index, out *c
 		r.advanceCommit(out)
 	}
 	var lastSent batch
-	from := p.next
-	if sent := r.replicate(peer, &lastSent, out); sent > 0 && from > r.log.base {
-		r.fire(out, ruleReplicate, replicateMore, peer, uint32(from))
+	firstSent := p.next
+	if sent := r.replicate(peer, &lastSent, out); sent > 0 && firstSent > r.log.base {
+		r.fire(out, ruleReplicate, replicateMore, peer, uint32(firstSent))
 	} else if !advanced && sent == 0 {
 		r.fire(out, ruleHeartbeat, heartbeatAnswered, peer)
 	}
@@ -194,23 +195,23 @@ func (r *Raft) advanceMatch(peer consensus.NodeID, match consensus.Index, out *c
 // moves back by one.
 func (r *Raft) backtrack(peer consensus.NodeID, reply *appendReply, out *consensus.Effects) {
 	p := &r.progress[peer]
-	next, outcome := reply.conflictIndex, backtrackShort
-	if r.off.Has(ruleBacktrack) {
+	next, outcome := reply.conflictIndex, backtrackShortLog
+	if r.rulesOff.Has(ruleBacktrack) {
 		next, outcome = reply.prevIndex, backtrackOff
 	} else if reply.conflictTerm != 0 {
-		outcome = backtrackSkip
-		if own := r.lastOfTerm(reply.conflictTerm, reply.prevIndex); own != 0 {
-			next, outcome = own+1, backtrackShared
+		outcome = backtrackSkipTerm
+		if lastOfTerm := r.lastIndexOfTerm(reply.conflictTerm, reply.prevIndex); lastOfTerm != 0 {
+			next, outcome = lastOfTerm+1, backtrackSharedTerm
 		}
 	}
-	p.probe(min(next, reply.prevIndex)) // nextIndex must decrease, whatever the reply says
+	p.becomeProbe(min(next, reply.prevIndex)) // nextIndex must decrease, whatever the reply says
 	r.noteProgress(out, peer)
 	r.fire(out, ruleBacktrack, outcome, peer, uint32(p.next), uint32(reply.prevIndex), uint32(reply.conflictTerm))
 }
 
-// lastOfTerm returns the last index up to i with an entry of the given term, or 0. Terms
+// lastIndexOfTerm returns the last index up to i with an entry of the given term, or 0. Terms
 // never decrease along a log, so an older term ends the search.
-func (r *Raft) lastOfTerm(term consensus.Term, i consensus.Index) consensus.Index {
+func (r *Raft) lastIndexOfTerm(term consensus.Term, i consensus.Index) consensus.Index {
 	for i = min(i, r.log.last()); i > 0 && r.log.term(i) >= term; i-- {
 		if r.log.term(i) == term {
 			return i
@@ -219,7 +220,7 @@ func (r *Raft) lastOfTerm(term consensus.Term, i consensus.Index) consensus.Inde
 	return 0
 }
 
-// noteProgress notes nextIndex and matchIndex of a follower.
+// noteProgress adds a note with nextIndex and matchIndex of a follower.
 func (r *Raft) noteProgress(out *consensus.Effects, peer consensus.NodeID) {
 	p := &r.progress[peer]
 	out.Note(consensus.Note{Kind: consensus.NoteProgress, Peer: peer, A: uint32(p.next), B: uint32(p.match)})

@@ -64,10 +64,10 @@ func TestSection5_3_ConsistencyCheck(t *testing.T) {
 		{"at the beginning of any log", []int{1, 1}, 0, 0, true, 0, 0, 0},
 		{"behind an entry in common", []int{1, 2}, 2, 2, true, 0, 0, 0},
 		{"in the middle", []int{1, 2, 2}, 1, 1, true, 0, 0, 0},
-		{"log too short", []int{1, 1}, 4, 2, false, consistencyShort, 0, 3},
-		{"log empty", nil, 4, 2, false, consistencyShort, 0, 1},
-		{"other term there", []int{1, 2, 2, 2}, 4, 3, false, consistencyTerm, 2, 2},
-		{"other term there, a run of one", []int{1, 1, 2}, 3, 3, false, consistencyTerm, 2, 3},
+		{"log too short", []int{1, 1}, 4, 2, false, consistencyShortLog, 0, 3},
+		{"log empty", nil, 4, 2, false, consistencyShortLog, 0, 1},
+		{"other term there", []int{1, 2, 2, 2}, 4, 3, false, consistencyWrongTerm, 2, 2},
+		{"other term there, a run of one", []int{1, 1, 2}, 3, 3, false, consistencyWrongTerm, 2, 3},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c := newCluster(t, 3).with(2, Disk{Term: 3, Log: logOf(test.log...)})
@@ -123,7 +123,7 @@ func TestFigure2_OldMessageRemovesNothing(t *testing.T) {
 	c.request(1, 1, 2, "set x 2")
 	c.flush()
 	c.message(old)
-	c.wantFired(2, ruleAppendNew, appendNewHad)
+	c.wantFired(2, ruleAppendNew, appendNewDuplicate)
 	c.wantTerms(2, 1, 1, 1)
 	c.sound()
 }
@@ -228,9 +228,9 @@ func TestSection5_3_WhereTheLeaderBacksUpTo(t *testing.T) {
 		outcome          uint8
 		next             consensus.Index
 	}{
-		{"follower's log is short", []int{1, 1, 1, 1}, []int{1, 1}, backtrackShort, 3},
-		{"leader has entries of the term in conflict", []int{1, 2, 2, 4}, []int{1, 2, 2, 2, 2}, backtrackShared, 4},
-		{"leader has none of it", []int{1, 4, 4, 4}, []int{1, 2, 2, 2}, backtrackSkip, 2},
+		{"follower's log is short", []int{1, 1, 1, 1}, []int{1, 1}, backtrackShortLog, 3},
+		{"leader has entries of the term in conflict", []int{1, 2, 2, 4}, []int{1, 2, 2, 2, 2}, backtrackSharedTerm, 4},
+		{"leader has none of it", []int{1, 4, 4, 4}, []int{1, 2, 2, 2}, backtrackSkipTerm, 2},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c := newCluster(t, 3).with(1, Disk{Term: 4, Log: logOf(test.leader...)}).with(2, Disk{Term: 4, Log: logOf(test.follower...)})
@@ -350,7 +350,7 @@ func TestLateRefusalIsIgnored(t *testing.T) {
 	c.flush()
 	before := c.raft(1).progress[2]
 	c.message(refusal)
-	c.wantFired(1, ruleStaleAnswer, staleRefusal)
+	c.wantFired(1, ruleStaleReply, staleRejection)
 	if got := c.raft(1).progress[2]; got != before {
 		t.Errorf("it moved %+v to %+v", before, got)
 	}
@@ -371,7 +371,7 @@ func TestRepeatedRefusalMovesBackOnce(t *testing.T) {
 		t.Fatalf("nextIndex is %d", got)
 	}
 	c.message(refusal)
-	c.wantFired(1, ruleStaleAnswer, staleRefusal)
+	c.wantFired(1, ruleStaleReply, staleRejection)
 	if got := c.raft(1).progress[2].next; got != 4 {
 		t.Errorf("nextIndex moved to %d", got)
 	}
@@ -413,7 +413,7 @@ func TestSection5_1_StaleSuccessDoesNotCount(t *testing.T) {
 	c.raft(1).progress[2].match = 0
 	c.node(1).fold.match[2] = 0
 	c.message(late)
-	c.wantFired(1, ruleStaleAnswer, staleTerm)
+	c.wantFired(1, ruleStaleReply, staleTerm)
 	if p := c.raft(1).progress[2]; p.match != 0 {
 		t.Errorf("it moved matchIndex to %d", p.match)
 	}

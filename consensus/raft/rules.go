@@ -6,13 +6,13 @@ import (
 	"parley/consensus"
 )
 
-// The rules of the basic algorithm, as positions in ruleTable, counted from 1. Recordings name rules by
-// their ID string, traces by this number. So new rules go to the end of mechanism_rules.go.
+// The rules of the basic algorithm, as positions in ruleTable, counted from 1. Traces refer to a rule by this number, so
+// the numbers must not change: add new rules at the end of mechanism_rules.go. Recordings use the ID string instead.
 const (
 	ruleRestart consensus.RuleID = iota + 1
 	ruleTermNewer
 	ruleTermStale
-	ruleStaleAnswer
+	ruleStaleReply
 	ruleElectionTimeout
 	ruleRandomized
 	ruleVoteOnce
@@ -46,7 +46,7 @@ const (
 // earlier role of the server.
 const ( // of ruleRestart
 	restartEmpty uint8 = iota
-	restartWhole
+	restartIntact
 	restartTorn
 	restartDamaged
 	restartSnapshot
@@ -57,10 +57,10 @@ const ( // of ruleTermStale
 	staleAccepted
 	staleSnapshot
 )
-const ( // of ruleStaleAnswer
+const ( // of ruleStaleReply
 	staleTerm uint8 = iota
 	staleElection
-	staleRefusal
+	staleRejection
 	staleDeposed
 	staleNonMember
 	stalePreVote
@@ -94,9 +94,9 @@ const ( // of ruleMajorityWins
 )
 const ( // of ruleHeartbeat
 	heartbeatSent uint8 = iota
-	heartbeatHeard
+	heartbeatReceived
 	heartbeatAnswered
-	heartbeatFollow
+	heartbeatNewLeader
 )
 const ( // of ruleNoop
 	noopAdded uint8 = iota
@@ -106,10 +106,10 @@ const ( // of ruleLeaderAppendOnly
 	appendOnlyAdded uint8 = iota
 	appendOnlyRival
 )
-const replicateMore uint8 = 0
-const ( // of ruleConsistency
-	consistencyShort uint8 = iota
-	consistencyTerm
+const replicateMore uint8 = 0 // of ruleReplicate
+const (                       // of ruleConsistency
+	consistencyShortLog uint8 = iota
+	consistencyWrongTerm
 	consistencyOff
 )
 const ( // of ruleTruncate
@@ -120,7 +120,7 @@ const ( // of ruleTruncate
 const ( // of ruleAppendNew
 	appendNewOne uint8 = iota
 	appendNewMany
-	appendNewHad
+	appendNewDuplicate
 	appendNewOff
 )
 const ( // of rulePersist
@@ -128,9 +128,9 @@ const ( // of rulePersist
 	persistOff
 )
 const ( // of ruleBacktrack
-	backtrackShort uint8 = iota
-	backtrackShared
-	backtrackSkip
+	backtrackShortLog uint8 = iota
+	backtrackSharedTerm
+	backtrackSkipTerm
 	backtrackOff
 )
 const ( // of ruleCommitMajority
@@ -138,7 +138,7 @@ const ( // of ruleCommitMajority
 	commitMajorityOff
 )
 const ( // of ruleCommitCurrent
-	currentTermHeld uint8 = iota
+	currentTermWaits uint8 = iota
 	currentTermOff
 )
 const ( // of ruleApplyInOrder
@@ -147,14 +147,14 @@ const ( // of ruleApplyInOrder
 )
 const ( // of ruleApplyOnce
 	onceSkipped uint8 = iota
-	onceRemembered
+	onceRepeatsAnswer
 	onceWaits
 	onceLate
 	onceOff
 )
 const ( // of ruleRedirect
 	redirectLeader uint8 = iota
-	redirectNobody
+	redirectNoLeader
 	redirectDeposed
 	redirectRead
 )
@@ -170,14 +170,14 @@ const (
 	quorumInForce      = "raft.quorum-in-force"
 )
 
-// The documents that Rule.Source cites. A section follows.
+// The documents that Rule.Source cites. Each rule appends its section.
 const (
 	paper  = "Raft (extended version), "
 	thesis = "Ongaro's thesis, "
 )
 
 // ruleTable has all rules of Raft.
-var ruleTable = slices.Concat(basicRules[:], moreRules[:])
+var ruleTable = slices.Concat(basicRules[:], mechanismRules[:])
 
 var basicRules = [basicRulesEnd - 1]consensus.Rule{
 	ruleRestart - 1: {
@@ -185,7 +185,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Description: "A restarted server continues with the term, the vote and the log from its disk. All other state starts again from nothing.",
 		Sentences: []string{
 			restartEmpty:    "{node} starts as a follower, with an empty disk.",
-			restartWhole:    "{node} restarts as a follower with the state from its disk: term {term}, log up to index {a}.",
+			restartIntact:   "{node} restarts as a follower with the state from its disk: term {term}, log up to index {a}.",
 			restartTorn:     "{node} restarts as a follower with the state from its disk: term {term}, log up to index {a}. It ignores the last {b} bytes, because the crash interrupted that write.",
 			restartDamaged:  "{node} restarts from a damaged disk and cannot read {b} bytes. It continues with the state before them: term {term}, log up to index {a}.",
 			restartSnapshot: "{node} restarts as a follower with the state from its disk: term {term}, a snapshot up to index {b}, and the log up to index {a}.",
@@ -206,7 +206,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		ID: "raft.term-stale-reject", Title: "Reject old terms", Source: paper + "section 5.1; Figure 2, RequestVote 1 and AppendEntries 1",
 		Description: "A server rejects requests with an older term than its own and returns the newer term.",
 		Protects:    stateMachineSafety, Switchable: true,
-		Without: "A follower accepts entries from a deposed leader, and they replace committed entries.",
+		WhenOff: "A follower accepts entries from a deposed leader, and they replace committed entries.",
 		Sentences: []string{
 			staleVote:     "{node} does not vote for {peer}: the request is from term {a}, and the current term is {term}.",
 			staleAppend:   "{node} rejects the entries of {peer}: they are from term {a}, and the current term is {term}.",
@@ -214,13 +214,13 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleSnapshot: "{node} rejects the snapshot of {peer}: it is from term {a}, and the current term is {term}.",
 		},
 	},
-	ruleStaleAnswer - 1: {
+	ruleStaleReply - 1: {
 		ID: "raft.stale-answer-ignored", Title: "Ignore late replies", Source: paper + "sections 5.1 and 5.5",
 		Description: "A server ignores replies that arrive too late to matter.",
 		Sentences: []string{
 			staleTerm:      "{node} ignores a reply from {peer}: it is from term {a}, and the current term is {term}.",
 			staleElection:  "{node} ignores {peer}'s reply to its vote request: its election in term {term} is over.",
-			staleRefusal:   "{node} ignores a late rejection from {peer} about index {a}: a newer reply has arrived since.",
+			staleRejection: "{node} ignores a late rejection from {peer} about index {a}: a newer reply has arrived since.",
 			staleDeposed:   "{node} ignores a reply from {peer}: {node} is no longer the leader.",
 			staleNonMember: "{node} ignores a reply from {peer}, which is no longer a member.",
 			stalePreVote:   "{node} ignores a late reply from {peer} to its PreVote.",
@@ -239,52 +239,52 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 	},
 	ruleRandomized - 1: {
 		ID: "raft.randomized-timeout", Title: "Random election timeouts", Source: paper + "sections 5.2 and 9.3",
-		Description: "Each election timeout is chosen at random from a fixed range. Usually one server times out first and wins before the others start.",
-		Progress:    true, Switchable: true,
-		Without: "All servers time out together and split the vote again and again. Nothing wrong is decided, but nothing is decided at all.",
+		Description:       "Each election timeout is chosen at random from a fixed range. Usually one server times out first and wins before the others start.",
+		NeededForProgress: true, Switchable: true,
+		WhenOff: "All servers time out together and split the vote again and again. Nothing wrong is decided, but nothing is decided at all.",
 		Sentences: []string{
 			randomizedDrawn: "{node} chose an election timeout of {a} ms.",
 			randomizedOff:   "{node} waits {a} ms like all other servers: random timeouts are off.",
 		},
-		Quiet:   1 << randomizedDrawn,
-		Missing: 1 << randomizedOff,
+		QuietOutcomes:    1 << randomizedDrawn,
+		DecisiveOutcomes: 1 << randomizedOff,
 	},
 	ruleVoteOnce - 1: {
 		ID: "raft.vote-once", Title: "One vote per term", Source: paper + "section 5.2; Figure 2, RequestVote 2",
 		Description: "A server votes for at most one candidate in each term: the first one that asks.",
 		Protects:    electionSafety, Switchable: true,
-		Without: "A server votes for every candidate that asks, so two candidates can win the same term.",
+		WhenOff: "A server votes for every candidate that asks, so two candidates can win the same term.",
 		Sentences: []string{
 			voteGranted:  "{node} votes for {peer} in term {term}.",
 			voteRefused:  "{node} does not vote for {peer} in term {term}: it has already voted for {a:node}.",
 			voteRepeated: "{node} confirms its vote for {peer} in term {term} again.",
 			voteOff:      "{node} votes for {peer} in term {term}, although it has already voted for {a:node}: the rule of one vote is off.",
 		},
-		Missing: 1 << voteOff,
+		DecisiveOutcomes: 1 << voteOff,
 	},
 	ruleUpToDate - 1: {
 		ID: "raft.vote-up-to-date", Title: "Vote only for up-to-date logs", Source: paper + "section 5.4.1; Figure 2, RequestVote 2",
 		Description: "A server votes only for a candidate whose log is at least as up-to-date as its own. The log with the later last term is more up-to-date; with equal last terms, the longer log is.",
 		Protects:    leaderCompleteness, Switchable: true,
-		Without: "A server that lacks committed entries can be elected, and its log then replaces the logs of the others.",
+		WhenOff: "A server that lacks committed entries can be elected, and its log then replaces the logs of the others.",
 		Sentences: []string{
 			upToDateRefused: "{node} does not vote for {peer} in term {term}: its own log ends with index {a} of term {b}, the log of {peer} with index {c} of term {d}.",
 			upToDateOff:     "{node} accepts the candidate {peer}, whose log is less up-to-date: it ends with index {c} of term {d}, and {node}'s log with index {a} of term {b}. The rule is off.",
 		},
-		Missing: 1 << upToDateOff,
+		DecisiveOutcomes: 1 << upToDateOff,
 	},
 	ruleMajorityWins - 1: {
 		ID: "raft.majority-wins", Title: "A majority elects the leader", Source: paper + "section 5.2; Figure 2, Candidates",
 		Description: "A candidate becomes leader when it has the votes of a majority of all servers, its own vote included.",
 		Protects:    electionSafety, Switchable: true,
-		Without: "One vote less than a majority is enough, so two candidates can win the same term.",
+		WhenOff: "One vote less than a majority is enough, so two candidates can win the same term.",
 		Sentences: []string{
 			majorityWon:     "{node} becomes the leader of term {term} with {a} of {b} votes.",
 			majorityCounted: "{node} counts the vote of {peer}: it has {a} votes and needs {b}.",
 			majorityRefused: "{node} does not get the vote of {peer}.",
 			majorityOff:     "{node} becomes the leader of term {term} with only {a} of {b} votes: the majority rule is off.",
 		},
-		Missing: 1 << majorityOff,
+		DecisiveOutcomes: 1 << majorityOff,
 	},
 	ruleCandidateStepDown - 1: {
 		ID: "raft.candidate-step-down", Title: "Follow an elected leader", Source: paper + "section 5.2; Figure 2, Candidates",
@@ -295,23 +295,23 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		ID: "raft.heartbeat", Title: "Heartbeats", Source: paper + "section 5.2; Figure 2, Leaders",
 		Description: "A leader sends AppendEntries to all others right after its election and then at regular intervals, even without entries. This prevents new elections.",
 		Sentences: []string{
-			heartbeatSent:     "{node} sends heartbeats as the leader of term {term}.",
-			heartbeatHeard:    "{node} hears from its leader {peer} and restarts its election timeout.",
-			heartbeatAnswered: "{node} gets a reply from its follower {peer}: nothing has changed.",
-			heartbeatFollow:   "{node} learns that {peer} leads term {term}.",
+			heartbeatSent:      "{node} sends heartbeats as the leader of term {term}.",
+			heartbeatReceived:  "{node} hears from its leader {peer} and restarts its election timeout.",
+			heartbeatAnswered:  "{node} gets a reply from its follower {peer}: nothing has changed.",
+			heartbeatNewLeader: "{node} learns that {peer} leads term {term}.",
 		},
-		Quiet: 1<<heartbeatSent | 1<<heartbeatHeard | 1<<heartbeatAnswered,
+		QuietOutcomes: 1<<heartbeatSent | 1<<heartbeatReceived | 1<<heartbeatAnswered,
 	},
 	ruleNoop - 1: {
 		ID: "raft.noop-at-start", Title: "Start each term with a no-op", Source: paper + "section 8",
 		Description: "A new leader appends an entry without a command at the start of its term. When this entry is committed, all entries before it are committed too.",
 		Switchable:  true,
-		Without:     "Entries of earlier terms stay uncommitted until a client sends a new command, or repeats its request.",
+		WhenOff:     "Entries of earlier terms stay uncommitted until a client sends a new command, or repeats its request.",
 		Sentences: []string{
 			noopAdded: "{node} starts its term {term} with a no-op at index {a}.",
 			noopOff:   "{node} starts its term {term} without a no-op.",
 		},
-		Missing: 1 << noopOff,
+		DecisiveOutcomes: 1 << noopOff,
 	},
 	ruleLeaderAppendOnly - 1: {
 		ID: "raft.leader-append-only", Title: "Leaders only append", Source: paper + "section 5.3; Figure 3",
@@ -324,99 +324,99 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 	},
 	ruleReplicate - 1: {
 		ID: "raft.replicate", Title: "Send missing entries", Source: paper + "section 5.3; Figure 2, Leaders",
-		Description: "While a leader has entries at a follower's nextIndex or after it, the leader sends them to that follower.",
-		Sentences:   []string{replicateMore: "{node} sends {peer} the next entries, from index {a} on."},
-		Quiet:       1 << replicateMore,
+		Description:   "While a leader has entries at a follower's nextIndex or after it, the leader sends them to that follower.",
+		Sentences:     []string{replicateMore: "{node} sends {peer} the next entries, from index {a} on."},
+		QuietOutcomes: 1 << replicateMore,
 	},
 	ruleConsistency - 1: {
 		ID: "raft.consistency-check", Title: "Consistency check", Source: paper + "section 5.3; Figure 2, AppendEntries 2",
 		Description: "A follower rejects new entries unless its log contains the entry just before them, with the same index and term as in the leader's log.",
 		Protects:    logMatching, Switchable: true,
-		Without: "A follower that missed a message puts the next entries in the wrong place.",
+		WhenOff: "A follower that missed a message puts the next entries in the wrong place.",
 		Sentences: []string{
-			consistencyShort: "{node} rejects the entries of {peer}: they follow index {a}, but its own log ends at index {b}.",
-			consistencyTerm:  "{node} rejects the entries of {peer}: they follow index {a} of term {c}, but its own entry there is of term {b}.",
-			consistencyOff:   "{node} accepts the entries of {peer} although it lacks the entry before them, index {a} of term {b}: the consistency check is off.",
+			consistencyShortLog:  "{node} rejects the entries of {peer}: they follow index {a}, but its own log ends at index {b}.",
+			consistencyWrongTerm: "{node} rejects the entries of {peer}: they follow index {a} of term {c}, but its own entry there is of term {b}.",
+			consistencyOff:       "{node} accepts the entries of {peer} although it lacks the entry before them, index {a} of term {b}: the consistency check is off.",
 		},
-		Missing: 1 << consistencyOff,
+		DecisiveOutcomes: 1 << consistencyOff,
 	},
 	ruleTruncate - 1: {
 		ID: "raft.truncate-conflict", Title: "Remove conflicting entries", Source: paper + "section 5.3; Figure 2, AppendEntries 3",
 		Description: "If an entry of a follower has another term than the leader's entry at the same index, the follower removes it and all entries after it.",
 		Protects:    logMatching, Switchable: true,
-		Without: "A follower keeps its conflicting entries and appends the leader's new entries after them.",
+		WhenOff: "A follower keeps its conflicting entries and appends the leader's new entries after them.",
 		Sentences: []string{
 			truncateOne:  "{node} removes its entry {a}: it is of term {b}, but the entry of the leader {peer} is of term {c}.",
 			truncateMany: "{node} removes its entries {a} to {d}: entry {a} is of term {b}, but the entry of the leader {peer} is of term {c}.",
 			truncateOff:  "{node} keeps its entry {a} of term {b}, although the entry of the leader {peer} is of term {c}: removing conflicts is off.",
 		},
-		Missing: 1 << truncateOff,
+		DecisiveOutcomes: 1 << truncateOff,
 	},
 	ruleAppendNew - 1: {
 		ID: "raft.append-new", Title: "Append only new entries", Source: paper + "Figure 2, AppendEntries 4; section 5.5",
 		Description: "A follower appends only the entries that it does not have yet, so a repeated message does no harm.",
 		Protects:    leaderCompleteness, Switchable: true,
-		Without: "A follower cuts its log behind every AppendEntries. A late message then removes entries that it has already confirmed.",
+		WhenOff: "A follower cuts its log behind every AppendEntries. A late message then removes entries that it has already confirmed.",
 		Sentences: []string{
-			appendNewOne:  "{node} appends entry {a} from {peer} to its log.",
-			appendNewMany: "{node} appends entries {a} to {b} from {peer} to its log.",
-			appendNewHad:  "{node} already has all entries that {peer} sent, up to index {b}.",
-			appendNewOff:  "{node} cuts its log behind the message of {peer} and loses entries {a} to {b}, although nothing conflicts: the rule against this is off.",
+			appendNewOne:       "{node} appends entry {a} from {peer} to its log.",
+			appendNewMany:      "{node} appends entries {a} to {b} from {peer} to its log.",
+			appendNewDuplicate: "{node} already has all entries that {peer} sent, up to index {b}.",
+			appendNewOff:       "{node} cuts its log behind the message of {peer} and loses entries {a} to {b}, although nothing conflicts: the rule against this is off.",
 		},
-		Missing: 1 << appendNewOff,
+		DecisiveOutcomes: 1 << appendNewOff,
 	},
 	rulePersist - 1: {
 		ID: "raft.persist-before-reply", Title: "Write to disk before replying", Source: paper + "Figure 2, State; section 5.5",
 		Description: "A server writes its term, its vote and its log to stable storage before it replies.",
 		Protects:    electionSafety, Switchable: true,
-		Without: "A server that crashes forgets its vote and its entries. It can vote twice in one term and lose committed entries.",
+		WhenOff: "A server that crashes forgets its vote and its entries. It can vote twice in one term and lose committed entries.",
 		Sentences: []string{
 			persistDone: "{node} writes {a} bytes to its disk before it sends anything.",
 			persistOff:  "{node} sends its messages before its term, vote and log are on disk: a crash now would lose the last {a} bytes.",
 		},
-		Quiet:   1 << persistDone,
-		Missing: 1 << persistOff,
+		QuietOutcomes:    1 << persistDone,
+		DecisiveOutcomes: 1 << persistOff,
 	},
 	ruleBacktrack - 1: {
 		ID: "raft.backtrack-fast", Title: "Skip a whole term after a rejection", Source: paper + "section 5.3",
 		Description: "After a rejection the leader moves nextIndex back past all entries of the conflicting term at once.",
 		Switchable:  true,
-		Without:     "The leader moves nextIndex back by one for each rejection. This is correct, but slow when a follower is far behind.",
+		WhenOff:     "The leader moves nextIndex back by one for each rejection. This is correct, but slow when a follower is far behind.",
 		Sentences: []string{
-			backtrackShort:  "{node} moves nextIndex for {peer} back to {a}, where {peer}'s log ends.",
-			backtrackShared: "{node} moves nextIndex for {peer} back to {a}, just after its own last entry of term {c}.",
-			backtrackSkip:   "{node} moves nextIndex for {peer} back to {a}: it has no entry of term {c} and skips that term.",
-			backtrackOff:    "{node} moves nextIndex for {peer} back by one, to {a}.",
+			backtrackShortLog:   "{node} moves nextIndex for {peer} back to {a}, where {peer}'s log ends.",
+			backtrackSharedTerm: "{node} moves nextIndex for {peer} back to {a}, just after its own last entry of term {c}.",
+			backtrackSkipTerm:   "{node} moves nextIndex for {peer} back to {a}: it has no entry of term {c} and skips that term.",
+			backtrackOff:        "{node} moves nextIndex for {peer} back by one, to {a}.",
 		},
-		Missing: 1 << backtrackOff,
+		DecisiveOutcomes: 1 << backtrackOff,
 	},
 	ruleMatchIndex - 1: {
 		ID: "raft.match-index", Title: "Track the log of each follower", Source: paper + "section 5.3; Figure 2, Leaders",
-		Description: "When a follower has accepted entries, the leader advances nextIndex and matchIndex for it.",
-		Sentences:   []string{"{node} learns that {peer}'s log matches its own up to index {a}."},
-		Quiet:       1,
+		Description:   "When a follower has accepted entries, the leader advances nextIndex and matchIndex for it.",
+		Sentences:     []string{"{node} learns that {peer}'s log matches its own up to index {a}."},
+		QuietOutcomes: 1,
 	},
 	ruleCommitMajority - 1: {
 		ID: "raft.commit-majority", Title: "Commit with a majority", Source: paper + "section 5.3; Figure 2, Leaders",
 		Description: "An entry is committed once the leader that created it has replicated it on a majority of the servers. All entries before it are then committed too.",
 		Protects:    leaderCompleteness, Switchable: true,
-		Without: "The leader commits an entry as soon as its own log contains it. If the leader is lost, the entry is lost.",
+		WhenOff: "The leader commits an entry as soon as its own log contains it. If the leader is lost, the entry is lost.",
 		Sentences: []string{
 			commitMajority:    "{node} commits everything up to index {a}: {b} of {c} servers have it.",
 			commitMajorityOff: "{node} commits everything up to index {a} with only {b} of {c} copies: the majority rule is off.",
 		},
-		Missing: 1 << commitMajorityOff,
+		DecisiveOutcomes: 1 << commitMajorityOff,
 	},
 	ruleCommitCurrent - 1: {
 		ID: "raft.commit-only-current-term", Title: "Count copies of the current term only", Source: paper + "section 5.4.2 and Figure 8",
 		Description: "A leader counts copies only for entries of its own term. Earlier entries are committed together with them.",
 		Protects:    leaderCompleteness, Switchable: true,
-		Without: "The leader commits an entry of an earlier term because a majority has it, but a later leader can still overwrite it.",
+		WhenOff: "The leader commits an entry of an earlier term because a majority has it, but a later leader can still overwrite it.",
 		Sentences: []string{
-			currentTermHeld: "{node} does not commit index {a} yet: a majority has it, but it is of term {b}, and {node} counts copies only for entries of term {term}.",
-			currentTermOff:  "{node} counts the copies of index {a}, which is of term {b} and not of its own term {term}: the rule against this is off.",
+			currentTermWaits: "{node} does not commit index {a} yet: a majority has it, but it is of term {b}, and {node} counts copies only for entries of term {term}.",
+			currentTermOff:   "{node} counts the copies of index {a}, which is of term {b} and not of its own term {term}: the rule against this is off.",
 		},
-		Missing: 1 << currentTermOff,
+		DecisiveOutcomes: 1 << currentTermOff,
 	},
 	ruleFollowerCommit - 1: {
 		ID: "raft.follower-commit", Title: "Followers learn what is committed", Source: paper + "section 5.3; Figure 2, AppendEntries 5",
@@ -431,21 +431,21 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			appliedOne:  "{node} applies index {a} to its state machine.",
 			appliedMany: "{node} applies indexes {a} to {b} to its state machine.",
 		},
-		Quiet: 1<<appliedOne | 1<<appliedMany,
+		QuietOutcomes: 1<<appliedOne | 1<<appliedMany,
 	},
 	ruleApplyOnce - 1: {
 		ID: "raft.apply-once", Title: "Apply each request once", Source: paper + "section 8",
 		Description: "A request that a client sends again is applied only once. The client gets the same answer each time.",
 		Protects:    linearizability, Switchable: true,
-		Without: "A request that a client sends again after a lost answer is applied again.",
+		WhenOff: "A request that a client sends again after a lost answer is applied again.",
 		Sentences: []string{
-			onceSkipped:    "{node} skips index {a}: it has already applied request {b} of {peer}.",
-			onceRemembered: "{node} has already applied request {a} of {peer} and repeats its answer.",
-			onceWaits:      "{node} already has request {a} of {peer} at index {b} and waits until it is committed.",
-			onceLate:       "{node} ignores request {a} of {peer}: {peer} has already sent a newer one.",
-			onceOff:        "{node} applies request {b} of {peer} again, at index {a}: the rule to apply a request once is off.",
+			onceSkipped:       "{node} skips index {a}: it has already applied request {b} of {peer}.",
+			onceRepeatsAnswer: "{node} has already applied request {a} of {peer} and repeats its answer.",
+			onceWaits:         "{node} already has request {a} of {peer} at index {b} and waits until it is committed.",
+			onceLate:          "{node} ignores request {a} of {peer}: {peer} has already sent a newer one.",
+			onceOff:           "{node} applies request {b} of {peer} again, at index {a}: the rule to apply a request once is off.",
 		},
-		Missing: 1 << onceOff,
+		DecisiveOutcomes: 1 << onceOff,
 	},
 	ruleAnswerApplied - 1: {
 		ID: "raft.answer-after-apply", Title: "Answer after applying", Source: paper + "section 5.3; Figure 2, Leaders",
@@ -457,10 +457,10 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		ID: "raft.redirect", Title: "Send clients to the leader", Source: paper + "sections 5.1 and 8",
 		Description: "Only the leader serves clients. Other servers send a client to the leader, if they know it.",
 		Sentences: []string{
-			redirectLeader:  "{node} sends {peer} with request {a} to the leader {b:node}.",
-			redirectNobody:  "{node} rejects request {a} of {peer}: it is not the leader and knows none.",
-			redirectDeposed: "{node} is no longer the leader and rejects request {a} of {peer}. It cannot know whether the request will be committed.",
-			redirectRead:    "{node} rejects read {a} of {peer}: the leader that was to confirm it is gone.",
+			redirectLeader:   "{node} sends {peer} with request {a} to the leader {b:node}.",
+			redirectNoLeader: "{node} rejects request {a} of {peer}: it is not the leader and knows none.",
+			redirectDeposed:  "{node} is no longer the leader and rejects request {a} of {peer}. It cannot know whether the request will be committed.",
+			redirectRead:     "{node} rejects read {a} of {peer}: the leader that was to confirm it is gone.",
 		},
 	},
 	ruleBusy - 1: {

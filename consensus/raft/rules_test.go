@@ -21,7 +21,7 @@ func TestTableOfRulesIsComplete(t *testing.T) {
 		if r.Source == "" || len(r.Sentences) == 0 || !strings.HasSuffix(r.Description, ".") {
 			t.Errorf("%s lacks its source, its sentence or what it tells", r.ID)
 		}
-		if r.Switchable != (r.Without != "") {
+		if r.Switchable != (r.WhenOff != "") {
 			t.Errorf("%s: what happens without it belongs to rules that can be switched off", r.ID)
 		}
 		if r.Protects != "" && !slices.ContainsFunc(invariantTable, func(v consensus.Invariant) bool { return v.ID == r.Protects }) {
@@ -36,7 +36,7 @@ func TestTableOfRulesIsComplete(t *testing.T) {
 		}
 	}
 	for _, v := range invariantTable {
-		checkSentence(t, v.ID, v.Broken)
+		checkSentence(t, v.ID, v.Violation)
 	}
 }
 
@@ -87,7 +87,7 @@ func TestProtocolIsWhole(t *testing.T) {
 	if p.Name != "raft" || p.Epoch == 0 || len(p.Timers) > consensus.TimersMax || len(p.Defaults()) != optCount {
 		t.Errorf("the protocol is %+v", p)
 	}
-	if !p.Roles[Leader].Leads || !p.Roles[Candidate].Seeks || p.Roles[Follower].Leads {
+	if !p.Roles[Leader].IsLeader || !p.Roles[Candidate].CollectsVotes || p.Roles[Follower].IsLeader {
 		t.Error("the roles do not say who leads")
 	}
 	names := map[string]bool{}
@@ -101,8 +101,8 @@ func TestProtocolIsWhole(t *testing.T) {
 		if m.Kind != consensus.KindEngine+consensus.MessageKind(i) || len(m.Short) > 3 || m.Description == "" {
 			t.Errorf("message %+v", m)
 		}
-		if m.Reply != 0 && m.Reply != m.Kind+1 {
-			t.Errorf("%s is answered by kind %d", m.Name, m.Reply)
+		if m.ReplyKind != 0 && m.ReplyKind != m.Kind+1 {
+			t.Errorf("%s is answered by kind %d", m.Name, m.ReplyKind)
 		}
 	}
 	e := a.New(consensus.Config{ID: 1, Nodes: consensus.SetOf(1), Machine: nil})

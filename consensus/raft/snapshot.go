@@ -22,14 +22,15 @@ func snapshotOf(data []byte) snapshot {
 	return s
 }
 
-// split returns the encodings of the configuration and of the state.
+// split returns the encodings of the configuration and of the state. ok is false if the header is invalid.
 func (s *snapshot) split() (members, state []byte, ok bool) {
-	var skipped, size uint32
-	rest, ok := decodeNumbers(s.data, &skipped, &skipped, &size)
-	if !ok || uint64(size) > uint64(len(rest)) || s.index == 0 || s.index > LogMax || s.term == 0 {
+	var skipped, membersSize uint32
+	rest, ok := decodeNumbers(s.data, &skipped, &skipped, &membersSize)
+	validPosition := s.index > 0 && s.index <= LogMax && s.term > 0
+	if !ok || uint64(membersSize) > uint64(len(rest)) || !validPosition {
 		return nil, nil, false
 	}
-	return rest[:size], rest[size:], true
+	return rest[:membersSize], rest[membersSize:], true
 }
 
 // withoutState returns the snapshot for a witness, which has no sessions and no state machine.
@@ -50,8 +51,8 @@ func (r *Raft) compactableIndex() consensus.Index {
 // canCompact reports whether a snapshot would replace any entries. A server has applied more than it has committed only
 // if a rule is off.
 func (r *Raft) canCompact() bool {
-	_, saves := r.machine.(consensus.Saver)
-	return saves && r.compactableIndex() > r.snapshot.index && r.applied <= r.commit
+	_, canSave := r.machine.(consensus.Saver)
+	return canSave && r.compactableIndex() > r.snapshot.index && r.applied <= r.commit
 }
 
 // compactIfDue: each server takes snapshots by itself, when it has applied enough entries (§7). It waits longer if the
@@ -60,8 +61,9 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 	if !r.canCompact() {
 		return
 	}
-	entries, rest := int(r.compactableIndex()-r.snapshot.index), int(r.log.last()-r.compactableIndex())
-	if entries >= max(r.opt.snapshotEvery, len(r.snapshot.data)/consensus.CommandMax, rest/4) {
+	removable, remaining := int(r.compactableIndex()-r.snapshot.index), int(r.log.last()-r.compactableIndex())
+	const rewrittenPerRemoved = 4 // a compaction rewrites about this many entries at most for each one that it removes
+	if removable >= max(r.opt.snapshotEvery, len(r.snapshot.data)/consensus.CommandMax, remaining/rewrittenPerRemoved) {
 		r.compact(out)
 	}
 }
@@ -69,30 +71,30 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 // compact takes a snapshot and removes the entries that it replaces (§7). Some of them can stay in memory, so that
 // a follower that is a little behind needs no snapshot.
 func (r *Raft) compact(out *consensus.Effects) {
-	i := r.compactableIndex()
-	r.configs = r.configs[r.configsUpTo(i)-1:]
+	lastIncluded := r.compactableIndex()
+	r.configs = r.configs[r.countConfigsUpTo(lastIncluded)-1:]
 	members := r.membersToSave(out)
-	data := append(appendNumbers(nil, uint32(i), uint32(r.log.term(i)), uint32(len(members))), members...)
-	r.stubs = r.isWitness()
-	if !r.stubs {
+	data := append(appendNumbers(nil, uint32(lastIncluded), uint32(r.log.term(lastIncluded)), uint32(len(members))), members...)
+	r.hasStubs = r.isWitness()
+	if !r.hasStubs {
 		data = r.machine.(consensus.Saver).Save(r.sessionsToSave(out).Save(data))
 	}
 	r.snapshot = snapshotOf(data)
 	r.rewriteDisk(out)
-	r.fire(out, ruleCompact, 0, consensus.None, uint32(i), uint32(len(data)))
-	if base := int(i) - r.opt.snapshotKeeps; base > int(r.log.base) {
+	r.fire(out, ruleCompact, 0, consensus.None, uint32(lastIncluded), uint32(len(data)))
+	if base := int(lastIncluded) - r.opt.snapshotKeeps; base > int(r.log.base) {
 		r.log.compact(consensus.Index(base))
 		r.noteCompacted(out)
 		r.probeCompacted(out)
 	}
-	r.keptBytes = r.log.bytesUpTo(i)
+	r.trailingLogBytes = r.log.bytesUpTo(lastIncluded)
 }
 
 // CachedBytes implements consensus.Caching.
 func (r *Raft) CachedBytes() int {
-	size := r.keptBytes + r.sessions.Bytes() + len(r.incoming.data) + r.oldSnapshotBytes()
-	for i := range r.reads {
-		size += len(r.reads[i].command)
+	size := r.trailingLogBytes + r.sessions.Bytes() + len(r.incomingSnapshot.data) + r.oldSnapshotBytes()
+	for i := range r.pendingReads {
+		size += len(r.pendingReads[i].command)
 	}
 	return size
 }
@@ -103,19 +105,19 @@ func (r *Raft) oldSnapshotBytes() (size int) {
 	if r.snapshot.index == 0 {
 		return 0
 	}
-	largest := map[consensus.Index]int{} // the copy for a witness is smaller
+	sizeByIndex := map[consensus.Index]int{} // the copy for a witness is smaller
 	for i := range r.progress {
 		if s := r.progress[i].snapshot; s != nil && s.index != r.snapshot.index {
-			largest[s.index] = max(largest[s.index], len(s.data))
+			sizeByIndex[s.index] = max(sizeByIndex[s.index], len(s.data))
 		}
 	}
-	for _, bytes := range largest { // any order: it is a sum
+	for _, bytes := range sizeByIndex { // any order: it is a sum
 		size += bytes
 	}
 	return size
 }
 
-// noteCompacted notes up to which index the log is compacted.
+// noteCompacted adds a note with the index up to which the log is compacted, and advances lastApplied to that index.
 func (r *Raft) noteCompacted(out *consensus.Effects) {
 	r.applied = max(r.applied, r.log.base) // a witness applies nothing
 	out.Note(consensus.Note{Kind: consensus.NoteCompact, A: uint32(r.log.base)})
@@ -127,7 +129,7 @@ func (r *Raft) membersToSave(out *consensus.Effects) []byte {
 	if c.index == 0 {
 		return nil
 	}
-	if r.off.Has(ruleSnapshotMembers) {
+	if r.rulesOff.Has(ruleSnapshotMembers) {
 		r.fire(out, ruleSnapshotMembers, 0, consensus.None)
 		return nil
 	}
@@ -136,7 +138,7 @@ func (r *Raft) membersToSave(out *consensus.Effects) []byte {
 
 // sessionsToSave: a snapshot has the sessions of the clients, because they are a part of the state (thesis 6.3).
 func (r *Raft) sessionsToSave(out *consensus.Effects) *consensus.Sessions {
-	if r.off.Has(ruleSnapshotSessions) {
+	if r.rulesOff.Has(ruleSnapshotSessions) {
 		r.fire(out, ruleSnapshotSessions, 0, consensus.None)
 		return new(consensus.Sessions)
 	}
@@ -155,8 +157,11 @@ func (r *Raft) restore(s snapshot) bool {
 	if !ok || len(state) > 0 && !r.loadState(state) {
 		return false
 	}
-	r.snapshot, r.log, r.configs, r.stubs = s, logAfter(&s), []configuration{config}, len(state) == 0
-	r.commit, r.applied, r.keptBytes = s.index, s.index, 0
+	r.snapshot, r.log = s, logAfter(&s)
+	r.configs = []configuration{config}
+	r.hasStubs = len(state) == 0
+	r.commit, r.applied = s.index, s.index
+	r.trailingLogBytes = 0
 	return true
 }
 
@@ -164,7 +169,7 @@ func (r *Raft) restore(s snapshot) bool {
 func (r *Raft) loadState(state []byte) bool {
 	var sessions consensus.Sessions
 	state, ok := sessions.Load(state)
-	if machine, saves := r.machine.(consensus.Saver); !ok || !saves || !machine.Load(state) {
+	if machine, canSave := r.machine.(consensus.Saver); !ok || !canSave || !machine.Load(state) {
 		return false
 	}
 	r.sessions = sessions

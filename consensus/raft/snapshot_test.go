@@ -19,7 +19,7 @@ func TestWhenSnapshotsAreTakenAndWhatStaysOfTheLog(t *testing.T) {
 	var snapshots, firsts []consensus.Index
 	for range 8 { // the entries 2 to 9
 		c.write(1)
-		snapshots, firsts = append(snapshots, c.raft(1).snapshot.index), append(firsts, c.raft(1).Inspect().First)
+		snapshots, firsts = append(snapshots, c.raft(1).snapshot.index), append(firsts, c.raft(1).Inspect().FirstIndex)
 	}
 	if !slices.Equal(snapshots, []consensus.Index{0, 3, 3, 3, 6, 6, 6, 9}) || !slices.Equal(firsts, []consensus.Index{1, 1, 1, 1, 3, 3, 3, 6}) {
 		t.Errorf("the snapshots end at %v, and the log begins at %v", snapshots, firsts)
@@ -121,7 +121,7 @@ func TestInvalidSnapshotsAreRefused(t *testing.T) {
 // sendSnapshot gives a server a snapshot in one piece, from N2 as the leader of the snapshot's term.
 func (c *cluster) sendSnapshot(to consensus.NodeID, last position, data []byte) {
 	c.t.Helper()
-	q := installRequest{last: last, size: uint32(len(data)), data: data}
+	q := installRequest{lastIncluded: last, totalSize: uint32(len(data)), data: data}
 	c.message(consensus.Message{From: 2, To: to, Kind: KindInstallSnapshot, Term: last.term, Data: q.append(nil)})
 }
 

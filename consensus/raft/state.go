@@ -2,10 +2,11 @@ package raft
 
 import "parley/consensus"
 
-// The functions of this file change the variables of a server. Each change adds a note, so that the notes of a run
-// describe the whole state.
+// The functions of this file change the variables of a server. Each change adds a consensus.Note to the effects,
+// so that the notes of a run describe the whole state.
 
-// fire notes that a rule fired in the current term.
+// fire records that a rule applied in the current term. The outcome selects one of the rule's sentences, and the numbers
+// fill its placeholders {a}, {b} and so on.
 func (r *Raft) fire(out *consensus.Effects, rule consensus.RuleID, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
 	out.Fire(rule, outcome, peer, r.term, numbers...)
 }
@@ -19,18 +20,18 @@ func (r *Raft) setRole(out *consensus.Effects, role uint8) {
 
 // setTerm starts a newer term, in which the server has not voted and knows no leader.
 func (r *Raft) setTerm(out *consensus.Effects, term consensus.Term) {
-	r.term, r.unsaved = term, true
+	r.term, r.termOrVoteDirty = term, true
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: term})
 	r.setVote(out, consensus.None)
 	r.setLeader(out, consensus.None)
 	r.rejectReads(out)
-	r.contact.recent = r.contact.recent && r.opt.leases // a lease does not end with its term
+	r.leaderContact.isRecent = r.leaderContact.isRecent && r.opt.leases // a lease does not end with its term
 }
 
-func (r *Raft) setVote(out *consensus.Effects, to consensus.NodeID) {
-	if r.vote != to {
-		r.vote, r.unsaved = to, true
-		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: to, Term: r.term})
+func (r *Raft) setVote(out *consensus.Effects, candidate consensus.NodeID) {
+	if r.vote != candidate {
+		r.vote, r.termOrVoteDirty = candidate, true
+		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: candidate, Term: r.term})
 	}
 }
 
@@ -44,7 +45,7 @@ func (r *Raft) setLeader(out *consensus.Effects, leader consensus.NodeID) {
 func (r *Raft) setVotes(out *consensus.Effects, votes consensus.NodeSet) {
 	if r.votes != votes {
 		r.votes = votes
-		out.Tally(votes)
+		out.NoteTally(votes)
 	}
 }
 
@@ -60,7 +61,7 @@ func (r *Raft) addEntry(out *consensus.Effects, e *consensus.Entry) {
 	r.saveTermAndVote(out)
 	r.log.add(e)
 	i := r.log.last()
-	out.Write = mark.AppendEntry(out.Write, recordEntry, i, e)
+	out.Write = diskMark.AppendEntry(out.Write, recordEntry, i, e)
 	noteEntry(out, e, i)
 	if e.Client == consensus.None && e.Seq != consensus.SeqNoOp && r.trackEntry(e, i) {
 		r.noteConfig(out)
@@ -71,7 +72,7 @@ func (r *Raft) addEntry(out *consensus.Effects, e *consensus.Entry) {
 // configuration.
 func (r *Raft) trackEntry(e *consensus.Entry, i consensus.Index) bool {
 	if e.Seq == seqStub {
-		r.stubs = true
+		r.hasStubs = true
 		return false
 	}
 	members, ok := consensus.DecodeMembership(e.Command)
@@ -81,8 +82,8 @@ func (r *Raft) trackEntry(e *consensus.Entry, i consensus.Index) bool {
 	return ok
 }
 
-// removeFrom removes the entries from index i on.
-func (r *Raft) removeFrom(out *consensus.Effects, i consensus.Index) {
+// truncateLog removes the entries from index i on, in memory and on the disk.
+func (r *Raft) truncateLog(out *consensus.Effects, i consensus.Index) {
 	r.saveTermAndVote(out)
 	r.log.truncate(i)
 	out.Write = appendTruncate(out.Write, i)
@@ -109,6 +110,6 @@ func (r *Raft) noteState(out *consensus.Effects) {
 		noteEntry(out, &e, i)
 	}
 	if c := r.config(); c.index > 0 {
-		out.Members(&c.Membership, c.index)
+		out.NoteMembers(&c.Membership, c.index)
 	}
 }

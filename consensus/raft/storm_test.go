@@ -50,7 +50,7 @@ func (s *storm) node() consensus.NodeID { return consensus.NodeID(1 + s.rand.Bel
 // drawOption returns a value for an option that keeps all promises, and false for an option that stays as it is.
 func (s *storm) drawOption(o *consensus.OptionInfo) (scenario.Option, bool) {
 	value := o.Min + s.rand.Below(min(o.Max-o.Min, 5)+1)
-	return scenario.Option{Name: o.Name, Value: value}, o.Unit != "ms" && o.Name != "lease-drift" && (o.Breaks == "" || o.NeedsClocks && s.exactClocks)
+	return scenario.Option{Name: o.Name, Value: value}, o.Unit != "ms" && o.Name != "lease-drift" && (o.BreaksInvariant == "" || o.NeedsClocks && s.exactClocks)
 }
 
 // addFaults adds faults of all kinds but wiped disks, and requests of an operator, until the calm begins.
@@ -79,7 +79,7 @@ func (s *storm) addFaults(changesOptions bool) {
 				add(scenario.Action{Kind: scenario.SetClock, Node: other, Value: s.upTo(s.unit), Drift: int32(s.rand.Below(100_000)) - 50_000})
 			}
 		case 5:
-			if s.nodes < scenario.MachinesMax {
+			if s.nodes < scenario.GrownNodesMax {
 				s.nodes++
 				add(scenario.Action{Kind: scenario.Add, Node: consensus.NodeID(s.nodes)})
 			}
@@ -93,7 +93,7 @@ func (s *storm) addFaults(changesOptions bool) {
 	}
 	s.Actions = append(s.Actions, scenario.Action{At: s.calm, Kind: scenario.Heal})
 	for _, dial := range []scenario.Dial{scenario.Jitter, scenario.LossRate, scenario.Copies, scenario.Reorder, scenario.DiskTime} {
-		s.Actions = append(s.Actions, scenario.Action{At: s.calm, Kind: scenario.Turn, Dial: dial})
+		s.Actions = append(s.Actions, scenario.Action{At: s.calm, Kind: scenario.SetDial, Dial: dial})
 	}
 	slices.SortStableFunc(s.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
 }
@@ -104,7 +104,7 @@ func (s *storm) drawOperations(p *consensus.Protocol) scenario.Action {
 	for n := 1 + int(s.rand.Below(3)/2); len(operations) < n; {
 		o := consensus.Operation{Kind: uint8(s.rand.Below(int64(len(p.Operations))))}
 		info := &p.Operations[o.Kind]
-		if len(info.For) > 0 {
+		if len(info.AppliesTo) > 0 {
 			o.Node = s.node()
 		}
 		if !info.Unsafe && (s.witnesses || info.Name != "add-witness") {
@@ -120,7 +120,7 @@ func (s *storm) run(t *testing.T, observe func(*trace.Event)) {
 	w := world(t, s.Script)
 	var clients linear.Collector
 	for there := false; !there && !w.Full(); {
-		there = w.RunUntil(s.For, 10_000)
+		there = w.RunUntil(s.Duration, 10_000)
 		_, events := w.Drain()
 		for i := range events {
 			e := &events[i]
@@ -130,7 +130,7 @@ func (s *storm) run(t *testing.T, observe func(*trace.Event)) {
 			}
 		}
 	}
-	if v := linear.Check(clients.Ops(), linear.Of(kv.Type())); v.Outcome == linear.Broken {
+	if v := linear.Check(clients.Ops(), linear.ModelOf(kv.Type())); v.Outcome == linear.Broken {
 		t.Fatalf("the history of %q is not linearizable\nThe script:\n%s", v.Key, s.String())
 	}
 }
@@ -145,7 +145,7 @@ func TestMechanismsInStorms(t *testing.T) {
 	fired := map[string]bool{"raft.malformed-ignored": true, "raft.time-through-log": true, "raft.lost-log": true, "raft.force-new-cluster": true, "raft.local-read": true}
 	for seed := range seeds {
 		s := newStorm(seed, 150*ms)
-		s.For, s.exactClocks, s.witnesses = s.calm+2*s.unit, seed%2 == 0, true
+		s.Duration, s.exactClocks, s.witnesses = s.calm+2*s.unit, seed%2 == 0, true
 		for i := range p.Options {
 			if o, ok := s.drawOption(&p.Options[i]); ok && s.rand.Below(3) > 0 {
 				s.Setup.Options = append(s.Setup.Options, o)
@@ -185,12 +185,12 @@ func TestPresetsRecover(t *testing.T) {
 		var timeouts []float64 // that each run needed
 		for seed := range seeds {
 			s := newStorm(seed, shortest)
-			s.Setup.Options, s.For = options, s.calm+(recoveryTimeouts+1)*2*shortest
+			s.Setup.Options, s.Duration = options, s.calm+(recoveryTimeouts+1)*2*shortest
 			s.addFaults(false)
-			recovered := s.For
+			recovered := s.Duration
 			s.run(t, func(e *trace.Event) {
 				if e.Kind == trace.Rule && e.T > s.calm && p.Rules[e.Rule-1].ID == "raft.answer-after-apply" && e.T < recovered {
-					recovered, s.For = e.T, e.T
+					recovered, s.Duration = e.T, e.T
 				}
 			})
 			timeouts = append(timeouts, float64(recovered-s.calm)/float64(2*shortest))

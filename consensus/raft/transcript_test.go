@@ -68,9 +68,9 @@ func firstDifference(got, want string) string {
 // play runs a script and returns its trace, a line for each event.
 func play(t *testing.T, text string) string {
 	a := raft.Algorithm()
-	s, err := scenario.ParseFor(text, scenario.Known{
+	s, err := scenario.ParseFor(text, scenario.Catalog{
 		Protocols: []*consensus.Protocol{a.Protocol}, Machines: []*consensus.MachineInfo{kv.Type().Info},
-		Disk: func(_ string, d consensus.Disk) ([]byte, error) { return a.Disk(d) },
+		EncodeDisk: func(_ string, d consensus.Disk) ([]byte, error) { return a.EncodeDisk(d) },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func printer(w *sim.World) *trace.Printer {
 	p := &trace.Printer{Protocol: w.Protocol(), Dial: func(d uint8, v int64) (name, text string) {
 		return scenario.Dial(d).String(), scenario.FormatDial(scenario.Dial(d), v)
 	}}
-	for i := range w.Texts() {
+	for i := range w.TextCount() {
 		p.Texts = append(p.Texts, w.Text(uint32(i)))
 	}
 	return p

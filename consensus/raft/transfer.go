@@ -2,13 +2,13 @@ package raft
 
 import "parley/consensus"
 
-// beginTransfer: a leader that hands over takes no more commands, and brings its successor's log up to date
+// beginTransfer: a leader that hands over accepts no more commands, and brings its successor's log up to date
 // (thesis 3.10).
-func (r *Raft) beginTransfer(to consensus.NodeID, out *consensus.Effects) {
-	r.transferee = to
-	out.Set(TransferTimer, r.opt.electionMax)
+func (r *Raft) beginTransfer(successor consensus.NodeID, out *consensus.Effects) {
+	r.transferee = successor
+	out.SetTimer(TransferTimer, r.opt.electionMax)
 	if !r.handOverIfCaughtUp(out) {
-		r.fire(out, ruleTransfer, transferWaits, to, uint32(r.progress[to].match), uint32(r.log.last()))
+		r.fire(out, ruleTransfer, transferWaits, successor, uint32(r.progress[successor].match), uint32(r.log.last()))
 	}
 }
 
@@ -41,40 +41,41 @@ func (r *Raft) handleTimeoutNow(m *consensus.Message, out *consensus.Effects) {
 	}
 }
 
-// rank returns how many voters have a higher priority than a server. The preferred server has the highest one. The
+// priorityRank returns how many voters have a higher priority than server id. The preferred server comes first. The
 // servers with higher IDs follow in order, and then those with lower IDs.
-func (r *Raft) rank(id consensus.NodeID) (higher int) {
+func (r *Raft) priorityRank(id consensus.NodeID) (higher int) {
 	for _, other := range r.config().voters {
-		if other-r.opt.preferred < id-r.opt.preferred { // numbers below the preferred one wrap around
+		if other-r.opt.preferredLeader < id-r.opt.preferredLeader { // the subtraction wraps around for lower IDs
 			higher++
 		}
 	}
 	return higher
 }
 
-// spreadByPriority moves the random part of an election timeout into the server's share of the range. So the
-// server with the highest priority usually times out first.
-func (r *Raft) spreadByPriority(spread consensus.Duration) consensus.Duration {
-	if r.opt.preferred == consensus.None {
-		return spread
+// spreadByPriority divides the range of election timeouts into one interval for each voter, and scales the random part of
+// a timeout into this server's interval. So the server with the highest priority usually times out first.
+func (r *Raft) spreadByPriority(randomPart consensus.Duration) consensus.Duration {
+	if r.opt.preferredLeader == consensus.None {
+		return randomPart
 	}
-	voters := len(r.config().voters)
-	rank := min(r.rank(r.id), voters-1)
-	return (consensus.Duration(rank)*(r.opt.electionMax-r.opt.electionMin) + spread) / consensus.Duration(voters)
+	voterCount := len(r.config().voters)
+	rank := min(r.priorityRank(r.id), voterCount-1)
+	return (consensus.Duration(rank)*(r.opt.electionMax-r.opt.electionMin) + randomPart) / consensus.Duration(voterCount)
 }
 
-// yieldToPriority: a leader hands over to a voter with a higher priority that answers and has all committed entries.
+// yieldToPriority: a leader hands over to a voter that has a higher priority, responds, and has all committed entries.
 func (r *Raft) yieldToPriority(out *consensus.Effects) {
-	if r.opt.preferred == consensus.None {
+	if r.opt.preferredLeader == consensus.None {
 		return
 	}
 	best := r.id
 	for _, id := range r.config().voters {
 		p := &r.progress[id]
-		if p.responsive && p.match >= r.commit && !r.config().Witnesses.Has(id) && r.rank(id) < r.rank(best) {
+		canTakeOver := p.repliedSinceHeartbeat && p.match >= r.commit && !r.config().Witnesses.Has(id)
+		if canTakeOver && r.priorityRank(id) < r.priorityRank(best) {
 			best = id
 		}
-		p.responsive = false
+		p.repliedSinceHeartbeat = false
 	}
 	if best != r.id && r.transferee == consensus.None && r.hasCommittedInTerm() {
 		r.fire(out, rulePriority, 0, best)

@@ -48,9 +48,9 @@ var words = []consensus.Word{
 }
 
 var headlines = consensus.Headlines{
-	Beginning: "There is no leader yet. The server whose timer expires first starts an election.",
-	Leads:     "{node} leads term {term}.",
-	SeeksOne:  "No leader: {names} asks for votes in term {term}.",
-	SeeksMany: "No leader: {names} ask for votes in term {term}.",
-	Idle:      "No leader in term {term}: the next server whose timer expires starts an election.",
+	Beginning:      "There is no leader yet. The server whose timer expires first starts an election.",
+	Leader:         "{node} leads term {term}.",
+	OneCandidate:   "No leader: {names} asks for votes in term {term}.",
+	ManyCandidates: "No leader: {names} ask for votes in term {term}.",
+	Idle:           "No leader in term {term}: the next server whose timer expires starts an election.",
 }

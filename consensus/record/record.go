@@ -21,10 +21,10 @@ type Mark byte
 
 // Sizes in bytes.
 const (
-	HeadSize  = 4  // before a payload
-	SumSize   = 4  // after a payload
-	PairSize  = 8  // the payload of AppendPair
-	EntrySize = 13 // the payload of AppendEntry, without the command
+	HeadSize     = 4  // before a payload
+	ChecksumSize = 4  // after a payload
+	PairSize     = 8  // the payload of AppendPair
+	EntrySize    = 13 // the payload of AppendEntry, without the command
 )
 
 // Open starts a record with a payload of the given size.
@@ -47,8 +47,8 @@ func (m Mark) AppendPair(b []byte, kind byte, first, second uint32) []byte {
 	return Close(b, start)
 }
 
-// AppendEntry appends a record of the entry at index i: index, term, client (1 byte), number
-// and command.
+// AppendEntry appends a record of the entry at index i: index, term, client (1 byte), sequence
+// number and command.
 func (m Mark) AppendEntry(b []byte, kind byte, i consensus.Index, e *consensus.Entry) []byte {
 	start := len(b)
 	b = m.Open(b, kind, EntrySize+len(e.Command))
@@ -60,9 +60,9 @@ func (m Mark) AppendEntry(b []byte, kind byte, i consensus.Index, e *consensus.E
 	return Close(b, start)
 }
 
-// Entry reads a payload that AppendEntry wrote, of at least EntrySize bytes. The command
-// is a part of the payload.
-func Entry(payload []byte) (consensus.Index, consensus.Entry) {
+// DecodeEntry reads a payload that AppendEntry wrote, of at least EntrySize bytes. The command
+// shares the payload's memory.
+func DecodeEntry(payload []byte) (consensus.Index, consensus.Entry) {
 	le := binary.LittleEndian
 	return consensus.Index(le.Uint32(payload)), consensus.Entry{
 		Term: consensus.Term(le.Uint32(payload[4:])), Client: consensus.NodeID(payload[8]),
@@ -70,16 +70,18 @@ func Entry(payload []byte) (consensus.Index, consensus.Entry) {
 	}
 }
 
-// Entries passes each entry on a disk to visit, whichever engine wrote the disk. This works because all engines use the
-// kinds 2 to 4 for entries, and their other records of these kinds are shorter than EntrySize.
-func Entries(disk []byte, visit func(e consensus.Entry)) {
+// All engines use the kinds in this range for entries. Their other records of these kinds are shorter than EntrySize.
+const firstEntryKind, lastEntryKind = 2, 4
+
+// VisitEntries passes each entry on a disk to visit, whichever engine wrote the disk.
+func VisitEntries(disk []byte, visit func(e consensus.Entry)) {
 	if len(disk) < HeadSize {
 		return
 	}
 	m := Mark(disk[0] ^ disk[1] ^ disk[2] ^ disk[3])
 	_, _ = m.Read("disk", disk, func(kind byte, payload []byte) string { // the engine reports damage
-		if kind >= 2 && kind <= 4 && len(payload) >= EntrySize {
-			_, e := Entry(payload)
+		if kind >= firstEntryKind && kind <= lastEntryKind && len(payload) >= EntrySize {
+			_, e := DecodeEntry(payload)
 			visit(e)
 		}
 		return ""
@@ -93,7 +95,7 @@ func (m Mark) Read(diskName string, b []byte, visit func(kind byte, payload []by
 	damaged := func(problem string) (int, error) {
 		return validBytes, errors.New(diskName + ": the record at byte " + strconv.Itoa(validBytes) + " " + problem)
 	}
-	b = append([]byte(nil), b...)
+	b = append([]byte(nil), b...) // a copy, because visit may keep payloads
 	for validBytes < len(b) {
 		rest := b[validBytes:]
 		if len(rest) < HeadSize {
@@ -102,20 +104,20 @@ func (m Mark) Read(diskName string, b []byte, visit func(kind byte, payload []by
 		if rest[0]^rest[1]^rest[2]^rest[3] != byte(m) {
 			return damaged("is not a record")
 		}
-		end := HeadSize + int(rest[1]) + int(rest[2])<<8
-		if len(rest) < end+SumSize {
+		payloadEnd := HeadSize + int(rest[1]) + int(rest[2])<<8
+		if len(rest) < payloadEnd+ChecksumSize {
 			return validBytes, nil
 		}
-		if binary.LittleEndian.Uint32(rest[end:]) != uint32(consensus.Hash(rest[:end])) {
-			if len(rest) == end+SumSize { // the last write was torn
+		if binary.LittleEndian.Uint32(rest[payloadEnd:]) != uint32(consensus.Hash(rest[:payloadEnd])) {
+			if len(rest) == payloadEnd+ChecksumSize { // the last write was torn
 				return validBytes, nil
 			}
 			return damaged("does not match its checksum")
 		}
-		if problem := visit(rest[0], rest[HeadSize:end:end]); problem != "" {
+		if problem := visit(rest[0], rest[HeadSize:payloadEnd:payloadEnd]); problem != "" {
 			return damaged(problem)
 		}
-		validBytes += end + SumSize
+		validBytes += payloadEnd + ChecksumSize
 	}
 	return validBytes, nil
 }

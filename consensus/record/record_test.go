@@ -22,7 +22,7 @@ func TestReadIgnoresOnlyAnInterruptedWrite(t *testing.T) {
 		good, err = mark.Read("test disk", b, func(kind byte, payload []byte) string {
 			kinds = append(kinds, kind)
 			if kind == 2 {
-				if i, got := record.Entry(payload); i != 6 || got.String() != e.String() || got.Term != e.Term {
+				if i, got := record.DecodeEntry(payload); i != 6 || got.String() != e.String() || got.Term != e.Term {
 					t.Errorf("entry %d is %v", i, got)
 				}
 			}

@@ -16,13 +16,13 @@ var Earlier = []Row{
 	{paxos.MultiPaxosEpoch1, WatchSlots},
 }
 
-// findEpoch returns the row of an algorithm with these epochs, or the present one if they are zero.
-func findEpoch(name string, epochs scenario.Epochs) (Row, error) {
-	present, err := find(name)
+// findRowAtEpochs returns the row of an algorithm with these epochs, or its current row if the epochs are zero.
+func findRowAtEpochs(name string, epochs scenario.Epochs) (Row, error) {
+	current, err := findRow(name)
 	if err != nil || epochs == (scenario.Epochs{}) {
-		return present, err
+		return current, err
 	}
-	for _, row := range slices.Concat(Earlier, []Row{present}) {
+	for _, row := range slices.Concat(Earlier, []Row{current}) {
 		if p := row.Algorithm().Protocol; p.Name == name && p.Epoch == epochs.Engine && epochs.World <= sim.Epoch {
 			return row, nil
 		}
@@ -30,19 +30,19 @@ func findEpoch(name string, epochs scenario.Epochs) (Row, error) {
 	return Row{}, phrase.Errorf("this recording needs a later version of Parley, with {1}", epochs.String())
 }
 
-// Pin makes a setup run as it did in the epochs of its recording. It returns false if this program does not have
-// these epochs. Then the setup keeps the present epochs, and its run may differ from the recorded one. Zero
-// epochs, as a plain script has them, change nothing.
-func Pin(setup *scenario.Setup, recorded scenario.Epochs) bool {
-	present, err := Algorithm(setup.Engine)
+// PinEpochs makes a setup run with the epochs of its recording. It returns false if this program does not have
+// these epochs. Then the setup keeps the current epochs, and its run may differ from the recorded one. A plain
+// script has zero epochs, which leave the setup unchanged.
+func PinEpochs(setup *scenario.Setup, recorded scenario.Epochs) bool {
+	current, err := Algorithm(setup.Engine)
 	if err != nil {
 		return false
 	}
-	if _, err := findEpoch(setup.Engine, recorded); err != nil {
+	if _, err := findRowAtEpochs(setup.Engine, recorded); err != nil {
 		return false
 	}
-	if recorded.Engine != 0 && recorded != (scenario.Epochs{Engine: present.Protocol.Epoch, World: sim.Epoch}) {
-		setup.Earlier = recorded
+	if recorded.Engine != 0 && recorded != (scenario.Epochs{Engine: current.Protocol.Epoch, World: sim.Epoch}) {
+		setup.EarlierEpochs = recorded
 	}
 	return true
 }

@@ -18,8 +18,8 @@ func TestAnEpochThatIsNotKept(t *testing.T) {
 		if _, err := registry.Start(s); err == nil {
 			t.Errorf("%q runs", line)
 		}
-		if setup := scenario.Defaults(); registry.Pin(&setup, s.Setup.Earlier) || setup.IsEarlier() {
-			t.Errorf("a setup was pinned to %s", s.Setup.Earlier)
+		if setup := scenario.Defaults(); registry.PinEpochs(&setup, s.Setup.EarlierEpochs) || setup.UsesEarlierEpochs() {
+			t.Errorf("a setup was pinned to %s", s.Setup.EarlierEpochs)
 		}
 	}
 }

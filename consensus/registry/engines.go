@@ -14,25 +14,33 @@ func Engines() []tab.Engine {
 	var list []tab.Engine
 	for _, algorithm := range append(Algorithms(), OwnAlgorithm()) {
 		list = append(list, tab.Engine{
-			Engine: hosting.Engine{Name: algorithm.Protocol.Name, Epoch: algorithm.Protocol.Epoch, World: sim.Epoch},
-			New: func(id consensus.NodeID, config hosting.Config, file uint64) (consensus.Engine, error) {
-				mayRun := config.Nodes.Has(id) || len(algorithm.Protocol.Operations) > 0 // An operator can add a node later.
-				if !mayRun || len(config.Settings.Options) != len(algorithm.Protocol.Options) {
-					return nil, phrase.Errorf("the settings do not belong to {1}", algorithm.Protocol.Name)
-				}
-				machine, err := Machine(config.Machine)
-				if err != nil {
-					return nil, err
-				}
-				runnable, err := withModule(algorithm, &scenario.Setup{Engine: algorithm.Protocol.Name, File: file})
-				if err != nil {
-					return nil, err
-				}
-				return runnable.New(consensus.Config{
-					ID: id, Nodes: config.Nodes, Wiped: config.Wiped, Seed: config.Seed, Settings: config.Settings, Machine: machine.New(), Info: machine.Info,
-				}), nil
+			Engine: hosting.Engine{Name: algorithm.Protocol.Name, Epoch: algorithm.Protocol.Epoch, WorldEpoch: sim.Epoch},
+			New: func(id consensus.NodeID, config hosting.Config, fileDigest uint64) (consensus.Engine, error) {
+				return newEngine(algorithm, id, config, fileDigest)
 			},
 		})
 	}
 	return list
+}
+
+// newEngine returns the engine of one node. fileDigest identifies the file of an own engine; other algorithms ignore it.
+func newEngine(
+	algorithm consensus.Algorithm, id consensus.NodeID, config hosting.Config, fileDigest uint64,
+) (consensus.Engine, error) {
+	mayRun := config.Nodes.Has(id) || len(algorithm.Protocol.Operations) > 0 // An operator can add a node later.
+	if !mayRun || len(config.Settings.Options) != len(algorithm.Protocol.Options) {
+		return nil, phrase.Errorf("the settings do not belong to {1}", algorithm.Protocol.Name)
+	}
+	machine, err := Machine(config.Machine)
+	if err != nil {
+		return nil, err
+	}
+	runnable, err := withModule(algorithm, &scenario.Setup{Engine: algorithm.Protocol.Name, File: fileDigest})
+	if err != nil {
+		return nil, err
+	}
+	return runnable.New(consensus.Config{
+		ID: id, Nodes: config.Nodes, Wiped: config.Wiped, Seed: config.Seed, Settings: config.Settings,
+		Machine: machine.New(), Info: machine.Info,
+	}), nil
 }

@@ -26,7 +26,7 @@ func TestLiesAreRecordedAndBreakPromises(t *testing.T) {
 					t.Fatal(err)
 				}
 				again.RunUntil(w.Now(), 0)
-				if again.Digest() != w.Digest() || again.Done() != w.Done() {
+				if again.Digest() != w.Digest() || again.ActionsDone() != w.ActionsDone() {
 					t.Fatalf("seed %d: the recording runs differently", seed)
 				}
 				_, events := again.Drain()

@@ -21,13 +21,13 @@ var machines = [...]func() consensus.MachineType{
 
 // Machine returns the state machine of that name. For an unknown name, the error lists the known ones.
 func Machine(name string) (consensus.MachineType, error) {
-	var known []string
+	var knownNames []string
 	for _, typeOf := range machines {
 		machine := typeOf()
 		if machine.Info.Name == name {
 			return machine, nil
 		}
-		known = append(known, machine.Info.Name)
+		knownNames = append(knownNames, machine.Info.Name)
 	}
-	return consensus.MachineType{}, phrase.Errorf("there is no machine {1}; the machines are {2}", strconv.Quote(name), strings.Join(known, ", "))
+	return consensus.MachineType{}, phrase.Errorf("there is no machine {1}; the machines are {2}", strconv.Quote(name), strings.Join(knownNames, ", "))
 }

@@ -30,23 +30,23 @@ func words(w ...string) []string { return w }
 func TestMachinesDescribeThemselves(t *testing.T) {
 	for _, m := range machines(t) {
 		i := m.Info
-		if i.Title == "" || i.Description == "" || len(i.Load) == 0 || len(i.Own) == 0 || len(i.Groups) == 0 {
+		if i.Title == "" || i.Description == "" || len(i.Load) == 0 || len(i.MemberWrites) == 0 || len(i.Groups) == 0 {
 			t.Fatalf("%s: its MachineInfo needs Title, Description, Load, Own and Groups", i.Name)
 		}
 		own := m.New()
 		for n := 1; n <= 4; n++ {
 			before := own.Inspect()
-			if own.Apply([]byte(i.OwnWrite(n, "ada"))); slices.Equal(before, own.Inspect()) && i.Name != "lock" {
-				t.Errorf("%s: %q changes nothing", i.Name, i.OwnWrite(n, "ada"))
+			if own.Apply([]byte(i.MemberWrite(n, "ada"))); slices.Equal(before, own.Inspect()) && i.Name != "lock" {
+				t.Errorf("%s: %q changes nothing", i.Name, i.MemberWrite(n, "ada"))
 			}
 		}
 		if s := &i.Service; s.Name != "" {
-			grant := i.Command(s.Grant)
-			if grant == nil || s.Description == "" || s.End != "" && i.Command(s.End) == nil {
+			grant := i.Command(s.GrantCommand)
+			if grant == nil || s.Description == "" || s.ReleaseCommand != "" && i.Command(s.ReleaseCommand) == nil {
 				t.Fatalf("%s: the %s lacks a sentence or a command", i.Name, s.Name)
 			}
-			x := consensus.ParseServiceWrite(strings.Join(words(i.Right(grant.Example(), s.Word+" 33")), " "))
-			if x.What == "" || x.Who == "" || x.Token != 33 {
+			x := consensus.ParseServiceWrite(strings.Join(words(i.ServiceWriteParts(grant.Example(), s.TokenWord+" 33")), " "))
+			if x.Resource == "" || x.Holder == "" || x.Token != 33 {
 				t.Errorf("%s: clients write %+v to the %s", i.Name, x, s.Name)
 			}
 		}
@@ -60,10 +60,10 @@ func TestMachinesDescribeThemselves(t *testing.T) {
 			}
 			optional := false
 			for _, p := range c.Params {
-				if p.Description == "" || p.Example == "" && p.Word == "" || p.Kind == consensus.ParamFlag && p.Word == "" || p.Kind == consensus.ParamNumber && p.Max == 0 || optional && p.Word == "" {
+				if p.Description == "" || p.Example == "" && p.Keyword == "" || p.Kind == consensus.ParamFlag && p.Keyword == "" || p.Kind == consensus.ParamNumber && p.Max == 0 || optional && p.Keyword == "" {
 					t.Errorf("%s: parameter %s of %q lacks something, or stands at the wrong place", i.Name, p.Name, c.Name)
 				}
-				optional = p.Word != ""
+				optional = p.Keyword != ""
 			}
 		}
 	}
@@ -98,7 +98,7 @@ func TestMachines(t *testing.T) {
 				}
 				if c := of.Info.Command(command); c == nil && mayChange {
 					t.Fatalf("there is no command for %q", command)
-				} else if c != nil && c.Reads {
+				} else if c != nil && c.ReadOnly {
 					mayChange = false
 				}
 				before := m.Clone().(consensus.Saver).Save(nil)

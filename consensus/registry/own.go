@@ -16,20 +16,20 @@ import (
 	"parley/consensus/sim"
 )
 
-// modules has the own engines that this program has loaded, by their digests.
+// modules has the own engines that this program has loaded. An own engine is a WebAssembly file that a user provides.
 var modules struct {
 	sync.Mutex
-	byDigest map[uint64]*guest.Module
-	found    []*guest.Module // the modules from FindFile, oldest first
+	byDigest  map[uint64]*guest.Module
+	evictable []*guest.Module // the modules from FindFile, oldest first
 }
 
-// Load compiles an own engine, unless that was done before. From then on, setups with its digest can run. The error
-// is that of guest.Load.
-func Load(r guest.Runtime, file []byte) (*guest.Module, error) {
+// LoadModule compiles an own engine, unless that was done before. From then on, setups with its digest can run. Errors
+// come from guest.Load.
+func LoadModule(runtime guest.Runtime, file []byte) (*guest.Module, error) {
 	if m := Module(consensus.FileDigest(file)); m != nil {
 		return m, nil
 	}
-	m, err := guest.Load(r, file)
+	m, err := guest.Load(runtime, file)
 	if err != nil {
 		return nil, err
 	}
@@ -53,48 +53,49 @@ func Module(digest uint64) *guest.Module {
 // that it should compile only when a run needs them.
 var FindFile = func(digest uint64) (guest.Runtime, []byte) { return nil, nil }
 
-// filesFoundMax is the number of files from FindFile that stay compiled. The limit matters because the author of an
+// evictableMax is the number of files from FindFile that stay compiled. The limit matters because the author of an
 // engine loads many builds, one after the other.
-const filesFoundMax = 2
+const evictableMax = 2
 
-// Find returns the own engine with a digest. The error is a MissingFileError, or that of guest.Load.
-func Find(digest uint64) (*guest.Module, error) {
+// FindModule returns the own engine with a digest, and loads it through FindFile if necessary. The error is a
+// *MissingFileError, or comes from guest.Load.
+func FindModule(digest uint64) (*guest.Module, error) {
 	if m := Module(digest); m != nil {
 		return m, nil
 	}
-	r, file := FindFile(digest)
+	runtime, file := FindFile(digest)
 	if file == nil {
 		return nil, &MissingFileError{digest}
 	}
-	m, err := Load(r, file)
+	m, err := LoadModule(runtime, file)
 	if err != nil {
 		return nil, err
 	}
 	modules.Lock()
 	defer modules.Unlock()
-	modules.found = append(modules.found, m)
-	if len(modules.found) > filesFoundMax {
-		modules.found[0].CloseIdle()
-		delete(modules.byDigest, modules.found[0].Digest)
-		modules.found = slices.Delete(modules.found, 0, 1)
+	modules.evictable = append(modules.evictable, m)
+	if len(modules.evictable) > evictableMax {
+		modules.evictable[0].CloseIdle()
+		delete(modules.byDigest, modules.evictable[0].Digest)
+		modules.evictable = slices.Delete(modules.evictable, 0, 1)
 	}
 	return m, nil
 }
 
-// MissingFileError says that a setup needs the file of an own engine, and that this program has not loaded it.
+// MissingFileError means that a setup needs the file of an own engine, and that this program has not loaded it.
 type MissingFileError struct {
 	Digest uint64
 }
 
-// Phrase returns the message with its marks.
+// Phrase returns the message in a form that can be translated; see package phrase.
 func (e *MissingFileError) Phrase() string {
-	return phrase.Format("this run needs the file of an own engine, with the digest {1}", scenario.FormatFile(e.Digest))
+	return phrase.Format("this run needs the file of an own engine, with the digest {1}", scenario.FormatFileDigest(e.Digest))
 }
 
 // Error returns the message in English.
 func (e *MissingFileError) Error() string { return phrase.English(e.Phrase()) }
 
-// ErrFilesInTabs says that a setup belongs to a live room in which each tab runs a file of its own.
+// ErrFilesInTabs means that a setup belongs to a live room in which each tab runs a file of its own.
 var ErrFilesInTabs = errors.New("the engines of this run are files in the tabs of a live room, so it cannot be repeated")
 
 // ConfigWithoutFile is like Config, but needs no file for own engines. Such a World has no engines, so the caller
@@ -105,7 +106,7 @@ func ConfigWithoutFile(setup scenario.Setup) (sim.Config, error) {
 	}
 	m, err := Machine(setup.Machine)
 	if err == nil && len(setup.Disks) > 0 {
-		_, err = OwnAlgorithm().Disk(consensus.Disk{}) // always refuses, and says why
+		_, err = OwnAlgorithm().EncodeDisk(consensus.Disk{}) // always fails, and the error gives the reason
 	}
 	c := sim.Config{Setup: setup, Algorithm: OwnAlgorithm(), Machine: m, Watch: ownRow.Watch(ownProtocol(), setup.Nodes)}
 	c.Host = sim.NewHost(&c) // this host runs no steps; it only handles crashes
@@ -117,12 +118,12 @@ var ownRow = Row{OwnAlgorithm, WatchLogs}
 
 // OwnAlgorithm returns what all own engines have in common. Its New is nil.
 func OwnAlgorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: ownProtocol(), Describe: guest.Describe, Disk: func(consensus.Disk) ([]byte, error) {
+	return consensus.Algorithm{Protocol: ownProtocol(), Describe: guest.Describe, EncodeDisk: func(consensus.Disk) ([]byte, error) {
 		return nil, errors.New("only an own engine knows the form of its disk, so its nodes begin with empty ones")
 	}}
 }
 
-// withModule returns the algorithm with the own engine that a setup names, if it names one.
+// withModule sets a.New to the own engine that the setup names. For other setups it returns a unchanged.
 func withModule(a consensus.Algorithm, setup *scenario.Setup) (consensus.Algorithm, error) {
 	if setup.Engine != scenario.OwnEngine {
 		return a, nil
@@ -130,7 +131,7 @@ func withModule(a consensus.Algorithm, setup *scenario.Setup) (consensus.Algorit
 	if setup.File == scenario.FilesInTabs {
 		return a, ErrFilesInTabs
 	}
-	m, err := Find(setup.File)
+	m, err := FindModule(setup.File)
 	if err != nil {
 		return a, err
 	}
@@ -138,40 +139,42 @@ func withModule(a consensus.Algorithm, setup *scenario.Setup) (consensus.Algorit
 	return a, nil
 }
 
-// FirstPaxosKind is the first kind of message that has a name from Multi-Paxos. Own engines count kinds from 1. Earlier
-// kinds have the names of Raft, and the last kinds have only numbers. Links depend on these numbers.
+// FirstPaxosKind is the first message kind of an own engine that is named after a Multi-Paxos message. Kinds count from 1.
+// Lower kinds are named after Raft messages, and the kinds above those of Multi-Paxos have only numbers. Links depend on
+// these numbers.
 const FirstPaxosKind = 12
 
-// ownProtocol describes own engines. They are drawn and checked in the words of Raft. An engine that notes no
-// log, as one for Paxos does, has no checks of logs.
+// ownProtocol describes own engines. They use the terms, roles and invariants of Raft. The invariants of logs are not
+// checked for an engine that reports no log entries, such as a Paxos engine.
 var ownProtocol = sync.OnceValue(func() *consensus.Protocol {
-	r := raft.Algorithm().Protocol
-	p := &consensus.Protocol{
-		Name: scenario.OwnEngine, Title: "Own engine", Epoch: 1, TermWord: r.TermWord, IndexWord: r.IndexWord,
-		Clocks: true, Roles: slices.Clone(r.Roles), Headlines: r.Headlines, Messages: ownMessages(),
+	raftProtocol := raft.Algorithm().Protocol
+	protocol := &consensus.Protocol{
+		Name: scenario.OwnEngine, Title: "Own engine", Epoch: 1,
+		TermWord: raftProtocol.TermWord, IndexWord: raftProtocol.IndexWord,
+		ComparesClocks: true, Roles: slices.Clone(raftProtocol.Roles), Headlines: raftProtocol.Headlines, Messages: ownMessages(),
 		Timers: []consensus.TimerInfo{
-			{Name: "election timeout", Arc: true, Description: "Timer 0 of the engine."},
+			{Name: "election timeout", DrawnAsArc: true, Description: "Timer 0 of the engine."},
 			{Name: "heartbeat", Description: "Timer 1 of the engine."},
 		},
 	}
-	p.Roles[guest.Leader].Holds = ""
-	for i := len(p.Timers); i < consensus.TimersMax; i++ {
-		p.Timers = append(p.Timers, consensus.TimerInfo{Name: "timer " + strconv.Itoa(i), Description: "The engine decides what it is for."})
+	protocol.Roles[guest.Leader].CommitDelayRule = ""
+	for i := len(protocol.Timers); i < consensus.TimersMax; i++ {
+		protocol.Timers = append(protocol.Timers, consensus.TimerInfo{Name: "timer " + strconv.Itoa(i), Description: "The engine decides what it is for."})
 	}
-	for _, invariant := range r.Invariants {
+	for _, invariant := range raftProtocol.Invariants {
 		if invariant.ID == check.StateMachineSafety {
-			invariant.Broken = "{node} and {peer} applied different entries at index {a}."
+			invariant.Violation = "{node} and {peer} applied different entries at index {a}."
 		}
 		if invariant.ID != check.QuorumInForce {
-			p.Invariants = append(p.Invariants, invariant)
+			protocol.Invariants = append(protocol.Invariants, invariant)
 		}
 	}
-	p.Invariants = append(p.Invariants, consensus.Invariant{
+	protocol.Invariants = append(protocol.Invariants, consensus.Invariant{
 		ID: check.NoTrap, Name: "No panic", Source: "docs/engines.md",
 		Description: "An engine handles each input without a panic, and calls Parley correctly.",
-		Broken:      "The engine of {node} has crashed with an error.",
+		Violation:   "The engine of {node} has crashed with an error.",
 	})
-	return p
+	return protocol
 })
 
 // ownMessages describes the kinds of messages of own engines; see FirstPaxosKind.
@@ -179,8 +182,8 @@ func ownMessages() []consensus.MessageInfo {
 	messages := slices.Clone(raft.Algorithm().Protocol.Messages[:FirstPaxosKind-1])
 	for _, m := range paxos.MultiPaxos().Protocol.Messages {
 		m.Kind += FirstPaxosKind - 1
-		if m.Reply != 0 {
-			m.Reply += FirstPaxosKind - 1
+		if m.ReplyKind != 0 {
+			m.ReplyKind += FirstPaxosKind - 1
 		}
 		messages = append(messages, m)
 	}

@@ -61,8 +61,8 @@ func TestTheLastTwoFilesThatWereFoundStayCompiled(t *testing.T) {
 }
 
 func TestAFileIsLoadedOnce(t *testing.T) {
-	first, err := registry.Load(new(countingRuntime), emptyEngine("once"))
-	if again, _ := registry.Load(new(countingRuntime), emptyEngine("once")); err != nil || again != first {
+	first, err := registry.LoadModule(new(countingRuntime), emptyEngine("once"))
+	if again, _ := registry.LoadModule(new(countingRuntime), emptyEngine("once")); err != nil || again != first {
 		t.Errorf("the second load gives another module; %v", err)
 	}
 }
@@ -94,10 +94,10 @@ func TestAllThatAnOwnEngineCanUseIsDescribed(t *testing.T) {
 		}
 	}
 	replyName := func(p *consensus.Protocol, m consensus.MessageInfo) string {
-		if m.Reply == 0 {
+		if m.ReplyKind == 0 {
 			return ""
 		}
-		return p.Messages[m.Reply-consensus.KindEngine].Name
+		return p.Messages[m.ReplyKind-consensus.KindEngine].Name
 	}
 	for i, want := range paxos.Protocol.Messages {
 		if m := p.Messages[registry.FirstPaxosKind-1+i]; m.Name != want.Name || replyName(p, m) != replyName(paxos.Protocol, want) {

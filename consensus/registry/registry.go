@@ -38,7 +38,7 @@ var rows = []Row{
 // WatchLogs checks an algorithm whose logs are copies of the leader's.
 func WatchLogs(p *consensus.Protocol, nodes int) trace.Watcher { return check.New(p, nodes) }
 
-// WatchSlots checks an algorithm that decides each slot independently (Protocol.Slots).
+// WatchSlots checks an algorithm that decides each slot independently (Protocol.HasSlots).
 func WatchSlots(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewSlots(p, nodes) }
 
 // WatchBlocks checks an algorithm that tolerates liars (Protocol.Byzantine).
@@ -59,38 +59,37 @@ func Algorithms() []consensus.Algorithm {
 // Algorithm returns the algorithm with the given name. For an unknown name, the error lists
 // the known ones. For scenario.OwnEngine it returns OwnAlgorithm, which cannot run; Config finds the file.
 func Algorithm(name string) (consensus.Algorithm, error) {
-	r, err := find(name)
+	r, err := findRow(name)
 	if err != nil {
 		return consensus.Algorithm{}, err
 	}
 	return r.Algorithm(), nil
 }
 
-// find returns the row of an algorithm.
-func find(name string) (Row, error) {
+func findRow(name string) (Row, error) {
 	if name == scenario.OwnEngine {
 		return ownRow, nil
 	}
-	var known []string
+	var knownNames []string
 	for _, r := range rows {
 		a := r.Algorithm()
 		if a.Protocol.Name == name {
 			return r, nil
 		}
-		known = append(known, a.Protocol.Name)
+		knownNames = append(knownNames, a.Protocol.Name)
 	}
-	return Row{}, phrase.Errorf("there is no engine {1}; the engines are {2}", strconv.Quote(name), strings.Join(known, ", "))
+	return Row{}, phrase.Errorf("there is no engine {1}; the engines are {2}", strconv.Quote(name), strings.Join(knownNames, ", "))
 }
 
 // Known returns the names that a scenario may use.
-func Known() scenario.Known {
-	known := scenario.Known{Disk: func(engine string, d consensus.Disk) ([]byte, error) {
+func Known() scenario.Catalog {
+	known := scenario.Catalog{EncodeDisk: func(engine string, d consensus.Disk) ([]byte, error) {
 		a, err := Algorithm(engine)
 		if err != nil {
 			return nil, err
 		}
-		return a.Disk(d)
-	}, OnDisk: inspectDisk, Own: ownProtocol()}
+		return a.EncodeDisk(d)
+	}, DecodeDisk: inspectDisk, OwnProtocol: ownProtocol()}
 	for _, m := range machines {
 		known.Machines = append(known.Machines, m().Info)
 	}
@@ -98,7 +97,7 @@ func Known() scenario.Known {
 		known.Protocols = append(known.Protocols, a.Protocol)
 	}
 	for _, r := range Earlier {
-		known.Earlier = append(known.Earlier, r.Algorithm().Protocol)
+		known.EarlierProtocols = append(known.EarlierProtocols, r.Algorithm().Protocol)
 	}
 	return known
 }
@@ -111,8 +110,8 @@ func inspectDisk(engine string, disk []byte) consensus.Disk {
 	if err != nil || checkDisk(a, m, disk) != nil {
 		return consensus.Disk{}
 	}
-	s := startAlone(a, m.New(), m.Info, disk, new(consensus.Effects)).Inspect()
-	return consensus.Disk{Term: s.Term, Vote: s.Vote, Log: s.Entries}
+	state := startAlone(a, m.New(), m.Info, disk, new(consensus.Effects)).Inspect()
+	return consensus.Disk{Term: state.Term, Vote: state.Vote, Log: state.Entries}
 }
 
 // startAlone starts a node from a disk, without a cluster.
@@ -122,29 +121,29 @@ func startAlone(a consensus.Algorithm, m consensus.Machine, info *consensus.Mach
 	return e
 }
 
-// storedIndexMax is the highest index on a disk of a setup. Such a disk is too small for more entries.
+// storedIndexMax is the highest log index on a disk in a setup. The size limit of such a disk allows no more entries.
 const storedIndexMax = 4096
 
 // checkDisk returns an error for a disk of a setup that would cost much more memory than its size. A program that shows
 // a run needs memory for each index, even in a snapshot or in a gap. checkDisk also refuses all disks for an algorithm
 // whose Disk function always fails, because such an engine trusts its disk.
 func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) error {
-	if _, err := a.Disk(consensus.Disk{}); err != nil {
+	if _, err := a.EncodeDisk(consensus.Disk{}); err != nil {
 		return err
 	}
 	if paxos.IsSparse(disk) {
 		return phrase.Errorf("a stored log has at most {1} empty slots", paxos.AheadMax)
 	}
 	var out consensus.Effects
-	machine := &firstStateOnly{Saver: m.New().(consensus.Saver)}
+	machine := &initialStateOnly{Saver: m.New().(consensus.Saver)}
 	startAlone(a, machine, m.Info, disk, &out)
-	if machine.refused {
+	if machine.refusedState {
 		return errors.New("a stored snapshot holds the first state of its machine, or none")
 	}
-	for _, n := range out.Notes {
-		switch n.Kind {
+	for _, note := range out.Notes {
+		switch note.Kind {
 		case consensus.NoteEntry, consensus.NoteCompact, consensus.NoteChosen, consensus.NoteTerm:
-			if n.A > storedIndexMax {
+			if note.A > storedIndexMax {
 				return phrase.Errorf("a stored log ends at index {1} at the latest", storedIndexMax)
 			}
 		}
@@ -152,23 +151,23 @@ func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) erro
 	return nil
 }
 
-// firstStateOnly is a state machine that loads only its initial state. An invented state could break the invariants on
+// initialStateOnly is a state machine that loads only its initial state. An invented state could break the invariants on
 // which the machine relies.
-type firstStateOnly struct {
+type initialStateOnly struct {
 	consensus.Saver
-	refused bool
+	refusedState bool
 }
 
-// Load reports whether the machine has this state already.
-func (m *firstStateOnly) Load(state []byte) bool {
-	m.refused = m.refused || string(state) != string(m.Save(nil))
-	return !m.refused
+// Load accepts only the state that the machine has already. After one refusal it accepts no state.
+func (m *initialStateOnly) Load(state []byte) bool {
+	m.refusedState = m.refusedState || string(state) != string(m.Save(nil))
+	return !m.refusedState
 }
 
 // Config returns the configuration of a World for the setup, with the checks of its algorithm. The error names an
 // unknown engine or machine, says why a disk is refused, or is a *MissingFileError.
 func Config(setup scenario.Setup) (sim.Config, error) {
-	row, err := findEpoch(setup.Engine, setup.Earlier)
+	row, err := findRowAtEpochs(setup.Engine, setup.EarlierEpochs)
 	if err != nil {
 		return sim.Config{}, err
 	}

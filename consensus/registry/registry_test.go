@@ -29,15 +29,15 @@ func TestEveryAlgorithmRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, slots := c.Watch.(*check.Slots); slots != p.Slots {
-				t.Errorf("%s is watched by a %T, and Protocol.Slots is %v", p.Name, c.Watch, p.Slots)
+			if _, slots := c.Watch.(*check.Slots); slots != p.HasSlots {
+				t.Errorf("%s is watched by a %T, and Protocol.Slots is %v", p.Name, c.Watch, p.HasSlots)
 			}
 			w, err := sim.New(c)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if w.RunUntil(consensus.Second, 0); w.Events() < 100 {
-				t.Errorf("%s with %s: %d events in a second", p.Name, m.Name, w.Events())
+			if w.RunUntil(consensus.Second, 0); w.EventCount() < 100 {
+				t.Errorf("%s with %s: %d events in a second", p.Name, m.Name, w.EventCount())
 			}
 		}
 	}

@@ -64,7 +64,7 @@ func TestMadeUpStatesAreRefused(t *testing.T) {
 			t.Errorf("the first state of %s: %v", m.Info.Name, err)
 		}
 		changed := m.New().(consensus.Saver)
-		changed.Apply([]byte(strings.NewReplacer("{name}", "ada", "{n}", "1").Replace(m.Info.Own[0])))
+		changed.Apply([]byte(strings.NewReplacer("{name}", "ada", "{n}", "1").Replace(m.Info.MemberWrites[0])))
 		if config(m.Info.Name, changed.Save(nil)) == nil {
 			t.Errorf("another state of %s is accepted", m.Info.Name)
 		}

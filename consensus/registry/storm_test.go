@@ -20,7 +20,7 @@ import (
 func storm(engine string, machine *consensus.MachineInfo, seed uint64) scenario.Script {
 	const ms = consensus.Millisecond
 	r := consensus.Rand(seed)
-	s := scenario.Script{Setup: scenario.Defaults(), For: 8 * consensus.Second}
+	s := scenario.Script{Setup: scenario.Defaults(), Duration: 8 * consensus.Second}
 	s.Setup.Engine, s.Setup.Machine, s.Setup.Seed = engine, machine.Name, r.Uint64()
 	s.Setup.Nodes, s.Setup.Clients = 3+int(r.Below(3)), 3
 	d := &s.Setup.Dials
@@ -43,11 +43,11 @@ func storm(engine string, machine *consensus.MachineInfo, seed uint64) scenario.
 	}
 	if machine.Service.Name != "" {
 		d[scenario.Service] = scenario.ServiceOpen + int64(seed%2)
-		for at := consensus.Time(0); at < s.For; at += consensus.Time(r.Below(int64(900 * ms))) {
+		for at := consensus.Time(0); at < s.Duration; at += consensus.Time(r.Below(int64(900 * ms))) {
 			s.Actions = append(s.Actions, scenario.Action{At: at, Kind: scenario.Pause, Node: consensus.Client(1 + int(r.Below(3))), Value: 1 + r.Below(int64(3*consensus.Second))})
 		}
 	}
-	s.Actions = append(s.Actions, scenario.Action{At: calm, Kind: scenario.Heal}, scenario.Action{At: calm, Kind: scenario.Turn, Dial: scenario.LossRate})
+	s.Actions = append(s.Actions, scenario.Action{At: calm, Kind: scenario.Heal}, scenario.Action{At: calm, Kind: scenario.SetDial, Dial: scenario.LossRate})
 	slices.SortStableFunc(s.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
 	return s
 }
@@ -88,7 +88,7 @@ func TestStormOfMachines(t *testing.T) {
 					if err := w.Schedule(s.Actions); err != nil {
 						t.Fatal(err)
 					}
-					w.RunUntil(s.For, 0)
+					w.RunUntil(s.Duration, 0)
 					var seen linear.Collector
 					fence := fences{fenced: s.Setup.Dials[scenario.Service] == scenario.ServiceFenced}
 					_, events := w.Drain()
@@ -101,14 +101,14 @@ func TestStormOfMachines(t *testing.T) {
 						}
 					}
 					for _, o := range seen.Ops() {
-						if o.Done {
+						if o.HasAnswer {
 							answers++
 						}
-						if o.Own && o.To > 0 {
+						if o.IsClockOp && o.ReturnPosition > 0 {
 							expired++
 						}
 					}
-					switch v := linear.Check(seen.Ops(), linear.Of(m)); v.Outcome {
+					switch v := linear.Check(seen.Ops(), linear.ModelOf(m)); v.Outcome {
 					case linear.Broken:
 						fail("no single machine answers like this about %q", v.Key)
 					case linear.Undecided:
@@ -149,16 +149,16 @@ func checkTokens(t *testing.T, m *consensus.MachineInfo, ops []linear.Op) {
 	}
 	var grants []grant
 	for _, o := range ops {
-		right, token := m.Right(o.Command, o.Result)
-		if token == "" || !o.Done {
+		right, token := m.ServiceWriteParts(o.Command, o.Result)
+		if token == "" || !o.HasAnswer {
 			continue
 		}
 		x := consensus.ParseServiceWrite(right + " " + token)
 		for _, g := range grants {
-			if g.Token == x.Token && g.Who != x.Who && (g.What == x.What || m.Name == "lock") {
+			if g.Token == x.Token && g.Holder != x.Holder && (g.Resource == x.Resource || m.Name == "lock") {
 				t.Fatalf("%q and %q both got %s", g.Command, o.Command, token)
 			}
-			if g.What == x.What && g.Who != x.Who && g.To < o.From && g.Token > x.Token {
+			if g.Resource == x.Resource && g.Holder != x.Holder && g.ReturnPosition < o.CallPosition && g.Token > x.Token {
 				t.Fatalf("%q got %s after %q had got %s", o.Command, token, g.Command, g.Result)
 			}
 		}
@@ -180,7 +180,7 @@ func (f *fences) check(t *testing.T, e *trace.Event) {
 	switch old := e.A < f.largest[e.ID]; {
 	case old != (e.Sub == trace.ServedRefused) && f.fenced:
 		t.Fatalf("a fenced service has seen token %d: %s", f.largest[e.ID], trace.Print(e, nil, nil))
-	case old && e.Sub == trace.ServedWell || e.Sub == trace.ServedRefused && !f.fenced:
+	case old && e.Sub == trace.ServedAccepted || e.Sub == trace.ServedRefused && !f.fenced:
 		t.Fatalf("an open service has seen token %d: %s", f.largest[e.ID], trace.Print(e, nil, nil))
 	}
 	if f.largest == nil {
@@ -190,7 +190,7 @@ func (f *fences) check(t *testing.T, e *trace.Event) {
 	switch e.Sub {
 	case trace.ServedRefused:
 		f.refused++
-	case trace.ServedLost:
+	case trace.ServedStale:
 		f.lost++
 	}
 }

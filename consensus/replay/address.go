@@ -17,12 +17,12 @@ import (
 //	#1eJx…&t=m3                 show the third marker first
 //	#1eJx…&view=ring,logs       show only these parts of the page
 //
-// Unknown words are ignored, because later versions may add some.
+// Unknown parameters are ignored, because later versions may add some.
 type Address struct {
-	Code     string // the code of a recording; "" for a scenario
-	Scenario string // name of a scenario of the library; "" for a recording
-	At       consensus.Time
-	Timed    bool           // the address has At
+	Code     string         // the code of a recording; "" for a scenario
+	Scenario string         // name of a scenario of the library; "" for a recording
+	At       consensus.Time // the moment that is shown first
+	HasAt    bool           // At is given; 0 is a valid time
 	Marker   int            // the marker that is shown first, from 1; 0: none
 	Until    consensus.Time // 0: not given
 	View     []string       // some of scenario.Views, each at most once; nil: not given
@@ -33,41 +33,41 @@ func ParseAddress(link string) (Address, error) {
 	if _, fragment, ok := strings.Cut(link, "#"); ok {
 		link = fragment
 	}
-	var a Address
+	var address Address
 	link = strings.TrimSpace(link)
 	if len(link) > CodeMax {
 		// ReadLink will return the right error for it.
 		return Address{Code: link}, nil
 	}
 	for i, more := 0, true; more; i++ {
-		var word string
-		word, link, more = strings.Cut(link, "&")
-		key, value, hasValue := strings.Cut(word, "=")
+		var param string
+		param, link, more = strings.Cut(link, "&")
+		key, value, hasValue := strings.Cut(param, "=")
 		switch {
-		case i == 0 && key == "s" && isName(value):
-			a.Scenario = value
-		case i == 0 && key == "s" && hasValue:
-			return Address{}, &Error{None, ""}
+		case i == 0 && key == "s" && isScenarioName(value):
+			address.Scenario = value
+		case i == 0 && key == "s" && hasValue: // not a valid name
+			return Address{}, &Error{Empty, ""}
 		case i == 0:
-			a.Code = word
+			address.Code = param
 		case key == "t":
 			if t, ok := parseMoment(value); ok {
-				a.At, a.Timed, a.Marker = t, true, 0
+				address.At, address.HasAt, address.Marker = t, true, 0
 			} else if n, ok := parseMarker(value); ok {
-				a.At, a.Timed, a.Marker = 0, false, n
+				address.At, address.HasAt, address.Marker = 0, false, n
 			}
 		case key == "until":
 			if t, ok := parseMoment(value); ok {
-				a.Until = t
+				address.Until = t
 			}
 		case key == "view":
-			a.View = parseView(value)
+			address.View = parseView(value)
 		}
 	}
-	if a.Code == "" && a.Scenario == "" {
-		return Address{}, &Error{None, ""}
+	if address.Code == "" && address.Scenario == "" {
+		return Address{}, &Error{Empty, ""}
 	}
-	return a, nil
+	return address, nil
 }
 
 // String returns the address with its #.
@@ -76,7 +76,7 @@ func (a Address) String() string {
 	if a.Scenario != "" {
 		s = "#s=" + a.Scenario
 	}
-	if a.Timed {
+	if a.HasAt {
 		s += "&t=" + scenario.FormatSpan(a.At)
 	}
 	if a.Marker > 0 {
@@ -91,7 +91,7 @@ func (a Address) String() string {
 	return s
 }
 
-// parseMoment reads a time, and reports whether a run can have it.
+// parseMoment reads a time, and reports whether it is valid and within the longest run.
 func parseMoment(s string) (consensus.Time, bool) {
 	t, err := scenario.ParseSpan(s)
 	return t, err == nil && t >= 0 && t <= scenario.RunMax
@@ -99,7 +99,7 @@ func parseMoment(s string) (consensus.Time, bool) {
 
 // parseMarker reads the number of a marker, such as "m3".
 func parseMarker(s string) (n int, ok bool) {
-	if len(s) < 2 || len(s) > len("m999") || s[0] != 'm' {
+	if len(s) < len("m1") || len(s) > len("m999") || s[0] != 'm' {
 		return 0, false
 	}
 	n, err := strconv.Atoi(s[1:])
@@ -117,7 +117,7 @@ func parseView(s string) (views []string) {
 	return views
 }
 
-// isName reports whether s can be the name of a scenario.
-func isName(s string) bool {
+// isScenarioName reports whether s has the form of a scenario name. The scenario need not exist.
+func isScenarioName(s string) bool {
 	return s != "" && len(s) <= scenario.NameMax && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }

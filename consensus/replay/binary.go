@@ -11,7 +11,7 @@ import (
 	"parley/consensus/wire"
 )
 
-// The binary form of a recording has three parts. The head says which engine is needed.
+// The binary form of a recording has three parts. The head names the engine that is needed.
 // The body compresses well, because similar values are together:
 // first all kinds of the actions, then all their times, and so on. The noise has the random bits,
 // which do not compress and would make the compressed body longer. Numbers are encoded by package
@@ -37,30 +37,30 @@ import (
 //	               kinds that have them; a text is how many bytes it has in common with
 //	               the last text of its kind, and the rest
 //	markers        list: the distance to the marker before, and the caption
-//	known          a byte: the number of hexadecimal digits of each check, at most 2, or
-//	               1 for more than checksLong actions
+//	known digits   a byte: the number of hexadecimal digits of each check, at most 2, or
+//	               1 for more than twoDigitActionsMax actions
 //
 // The noise has bits: those of the noisy numbers, the first digits of the digest at each action,
 // and the 64 bits of the last digest.
 //
 // A recording has exactly one valid binary form.
 
-// bodyMax is the largest size of a body, in bytes.
-const bodyMax = 2 << 20
+// bodyBytesMax limits the size of a body before compression.
+const bodyBytesMax = 2 << 20
 
-// checksLong is the number of actions up to which a link has two digits of each check. Above it,
-// there is one.
-const checksLong = 128
+// twoDigitActionsMax is the number of actions up to which a link has two digits of each check. A link with more
+// actions has one digit.
+const twoDigitActionsMax = 128
 
 // digitsPerCheck returns the largest number of digits of each check in a link with that many actions.
 func digitsPerCheck(actions int) int {
-	if actions > checksLong {
+	if actions > twoDigitActionsMax {
 		return 1
 	}
 	return 2
 }
 
-// The fields of a recording that can have their default value.
+// The bits for the fields of a recording. A bit is set if its field differs from the default.
 const (
 	fieldTitle = 1 << iota
 	fieldMachine
@@ -74,13 +74,13 @@ const (
 	fieldDials // the bit of dial 1; the other dials follow
 )
 
-// binary returns the binary form of a valid recording.
-func (r *Recording) binary() (head, body, noise []byte) {
-	short := r.Trim(digitsPerCheck(len(r.Checks)))
+// encodeBinary returns the binary form of a valid recording.
+func (r *Recording) encodeBinary() (head, body, noise []byte) {
+	trimmed := r.TrimChecks(digitsPerCheck(len(r.Checks)))
 	var h wire.Coder
-	short.codeHead(&h)
+	trimmed.codeHead(&h)
 	var c coder
-	short.codeBody(&c)
+	trimmed.codeBody(&c)
 	if c.Problem != "" {
 		panic("replay: " + c.Problem)
 	}
@@ -97,8 +97,8 @@ func decodeHead(b []byte) (r Recording, rest []byte, err error) {
 	return r, h.In, err
 }
 
-// decode reads body and noise. The head was read before. An error is an *Error.
-func (r *Recording) decode(body, noise []byte) error {
+// decodeBody reads body and noise into a recording from decodeHead. An error is an *Error.
+func (r *Recording) decodeBody(body, noise []byte) error {
 	c := coder{Coder: wire.Coder{In: body, Reading: true}, noise: bitString{bytes: noise}}
 	r.codeBody(&c)
 	c.End()
@@ -108,7 +108,7 @@ func (r *Recording) decode(body, noise []byte) error {
 	if err := r.Validate(); err != nil {
 		return &Error{Malformed, phrase.Of(err)}
 	}
-	if _, b, n := r.binary(); string(b) != string(body) || string(n) != string(noise) {
+	if _, canonicalBody, canonicalNoise := r.encodeBinary(); string(canonicalBody) != string(body) || string(canonicalNoise) != string(noise) {
 		return &Error{Malformed, "it is not in its canonical form"}
 	}
 	return nil
@@ -124,8 +124,8 @@ type coder struct {
 // codeLowBits encodes n bits in the noise.
 func (c *coder) codeLowBits(v *uint64, n uint) {
 	if !c.Reading {
-		c.noise.put(*v, n)
-	} else if u, ok := c.noise.take(n); ok {
+		c.noise.writeBits(*v, n)
+	} else if u, ok := c.noise.readBits(n); ok {
 		*v = u
 	} else {
 		c.Fail("it ends too early")
@@ -134,138 +134,154 @@ func (c *coder) codeLowBits(v *uint64, n uint) {
 
 // bitString is a sequence of bits. In each byte, the lowest bit comes first.
 type bitString struct {
-	bytes []byte
-	at    uint // index of the next bit
+	bytes   []byte
+	nextBit uint
 }
 
-// put appends the n low bits of v.
-func (b *bitString) put(v uint64, n uint) {
+// writeBits appends the n low bits of v.
+func (b *bitString) writeBits(v uint64, n uint) {
 	for i := range n {
-		if b.at%8 == 0 {
+		if b.nextBit%8 == 0 {
 			b.bytes = append(b.bytes, 0)
 		}
-		b.bytes[b.at/8] |= byte(v>>i&1) << (b.at % 8)
-		b.at++
+		b.bytes[b.nextBit/8] |= byte(v>>i&1) << (b.nextBit % 8)
+		b.nextBit++
 	}
 }
 
-// take reads the next n bits. It returns false if fewer are left.
-func (b *bitString) take(n uint) (v uint64, ok bool) {
-	if uint(len(b.bytes))*8-b.at < n {
+// readBits reads the next n bits. It returns false if fewer are left.
+func (b *bitString) readBits(n uint) (v uint64, ok bool) {
+	if uint(len(b.bytes))*8-b.nextBit < n {
 		return 0, false
 	}
 	for i := range n {
-		v |= uint64(b.bytes[b.at/8]>>(b.at%8)&1) << i
-		b.at++
+		v |= uint64(b.bytes[b.nextBit/8]>>(b.nextBit%8)&1) << i
+		b.nextBit++
 	}
 	return v, true
 }
 
-// codeHead encodes the head.
 func (r *Recording) codeHead(c *wire.Coder) {
 	c.Text(&r.Script.Setup.Engine, scenario.NameMax)
 	if r.Script.Setup.Engine == scenario.OwnEngine {
-		c.Fixed(&r.Script.Setup.File, 8)
+		const digestBytes = 8
+		c.Fixed(&r.Script.Setup.File, digestBytes)
 	}
-	c.Number(&r.Epochs.Engine)
-	c.Number(&r.Epochs.World)
+	c.Uint32(&r.Epochs.Engine)
+	c.Uint32(&r.Epochs.World)
 }
 
 // codeBody encodes body and noise.
 func (r *Recording) codeBody(c *coder) {
 	s := &r.Script
-	base, err := defaultsOf(r.Epochs)
+	defaults, err := defaultsOf(r.Epochs)
 	if err != nil {
 		c.Fail(phrase.Of(err))
 		return
 	}
-	r.codeFields(&c.Coder, base)
+	r.codeFields(&c.Coder, defaults)
 	codeMoment(&c.Coder, &r.End)
 	codeActions(c, &s.Actions, s.Setup.Nodes)
-	last := consensus.Time(0)
-	wire.List(&c.Coder, &s.Markers, scenario.MarkersMax, func(c *wire.Coder, m *scenario.Marker) {
-		t := m.At - last
-		codeMoment(c, &t)
-		m.At = last + t
-		last = m.At
+	codeMarkers(&c.Coder, &s.Markers)
+	r.codeDigests(c)
+}
+
+// codeMarkers encodes each marker as its distance from the marker before, and its caption.
+func codeMarkers(c *wire.Coder, markers *[]scenario.Marker) {
+	previous := consensus.Time(0)
+	wire.List(c, markers, scenario.MarkersMax, func(c *wire.Coder, m *scenario.Marker) {
+		distance := m.At - previous
+		codeMoment(c, &distance)
+		m.At = previous + distance
+		previous = m.At
 		c.Text(&m.Caption, scenario.CaptionMax)
 	})
-	known := byte(r.Known)
-	c.Byte(&known)
-	if known < 1 || known > KnownMax {
+}
+
+// codeDigests encodes the known digits of each check, and the whole digest of the run.
+func (r *Recording) codeDigests(c *coder) {
+	knownDigits := byte(r.KnownDigits)
+	c.Byte(&knownDigits)
+	if knownDigits < 1 || knownDigits > DigestDigits {
 		c.Fail("the number of digits of the checks is out of range")
 		return
 	}
 	if c.Reading {
-		r.Checks, r.Known = make([]trace.Digest, len(s.Actions)), int(known)
+		r.Checks, r.KnownDigits = make([]trace.Digest, len(r.Script.Actions)), int(knownDigits)
 	}
-	knownBits := 4 * uint(known)
+	knownBits := bitsPerDigit * uint(knownDigits)
 	for i := range r.Checks {
-		first := uint64(r.Checks[i]) >> (64 - knownBits)
-		c.codeLowBits(&first, knownBits)
-		r.Checks[i] = trace.Digest(first << (64 - knownBits))
+		prefix := uint64(r.Checks[i]) >> (digestBits - knownBits)
+		c.codeLowBits(&prefix, knownBits)
+		r.Checks[i] = trace.Digest(prefix << (digestBits - knownBits))
 	}
-	c.codeLowBits((*uint64)(&r.Digest), 64)
+	c.codeLowBits((*uint64)(&r.Digest), digestBits)
 }
 
-// codeFields encodes the fields that differ from the defaults.
-func (r *Recording) codeFields(c *wire.Coder, base *scenario.Setup) {
+// changedFields returns the bits of the fields that differ from the defaults.
+func (r *Recording) changedFields(defaults *scenario.Setup) (fields uint64) {
 	s := &r.Script.Setup
-	fields := uint64(0)
-	for i, differs := range [...]bool{
-		r.Script.Title != "", s.Machine != base.Machine, s.Nodes != base.Nodes, s.Clients != base.Clients, s.Seed != base.Seed,
-		r.Script.For != 0, len(s.Options) > 0, len(s.Off) > 0, diskCount(s) > 0,
+	for i, differs := range [...]bool{ // in the order of fieldTitle to fieldDisks
+		r.Script.Title != "", s.Machine != defaults.Machine, s.Nodes != defaults.Nodes, s.Clients != defaults.Clients, s.Seed != defaults.Seed,
+		r.Script.Duration != 0, len(s.Options) > 0, len(s.RulesOff) > 0, diskCount(s) > 0,
 	} {
 		if differs {
 			fields |= 1 << i
 		}
 	}
 	for d := 1; d < len(s.Dials); d++ {
-		if s.Dials[d] != base.Dials[d] {
+		if s.Dials[d] != defaults.Dials[d] {
 			fields |= fieldDials << (d - 1)
 		}
 	}
-	c.Wide(&fields)
-	if fields>>(len(s.Dials)-1) >= fieldDials {
+	return fields
+}
+
+// codeFields encodes the fields that differ from the defaults.
+func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
+	setup := &r.Script.Setup
+	fields := r.changedFields(defaults)
+	c.Uint64(&fields)
+	if fields>>(len(setup.Dials)-1) >= fieldDials {
 		c.Fail("it has an unknown field")
 	}
 	if c.Reading {
-		s.Machine, s.Nodes, s.Clients, s.Seed, s.Dials = base.Machine, base.Nodes, base.Clients, base.Seed, base.Dials
+		setup.Machine, setup.Nodes, setup.Clients, setup.Seed, setup.Dials = defaults.Machine, defaults.Nodes, defaults.Clients, defaults.Seed, defaults.Dials
 	}
 	has := func(bit uint64) bool { return fields&bit != 0 && c.Problem == "" }
 	if has(fieldTitle) {
 		c.Text(&r.Script.Title, scenario.TitleMax)
 	}
 	if has(fieldMachine) {
-		c.Text(&s.Machine, scenario.NameMax)
+		c.Text(&setup.Machine, scenario.NameMax)
 	}
 	if has(fieldNodes) {
-		codeCount(c, &s.Nodes)
+		codeCount(c, &setup.Nodes)
 	}
 	if has(fieldClients) {
-		codeCount(c, &s.Clients)
+		codeCount(c, &setup.Clients)
 	}
 	if has(fieldSeed) {
-		c.Wide(&s.Seed)
+		c.Uint64(&setup.Seed)
 	}
 	if has(fieldFor) {
-		codeMoment(c, &r.Script.For)
+		codeMoment(c, &r.Script.Duration)
 	}
 	if has(fieldOptions) {
-		wire.List(c, &s.Options, scenario.OptionsMax, func(c *wire.Coder, o *scenario.Option) {
+		wire.List(c, &setup.Options, scenario.OptionsMax, func(c *wire.Coder, o *scenario.Option) {
 			c.Text(&o.Name, scenario.NameMax)
 			codeValue(c, &o.Value)
 		})
 	}
 	if has(fieldOff) {
-		wire.List(c, &s.Off, scenario.RulesMax, func(c *wire.Coder, v *string) { c.Text(v, scenario.NameMax) })
+		wire.List(c, &setup.RulesOff, scenario.RulesOffMax, func(c *wire.Coder, v *string) { c.Text(v, scenario.NameMax) })
 	}
 	if has(fieldDisks) {
-		codeDisks(c, s)
+		codeDisks(c, setup)
 	}
-	for d := 1; d < len(s.Dials); d++ {
+	for d := 1; d < len(setup.Dials); d++ {
 		if has(fieldDials << (d - 1)) {
-			codeValue(c, &s.Dials[d])
+			codeValue(c, &setup.Dials[d])
 		}
 	}
 }
@@ -282,7 +298,8 @@ func diskCount(s *scenario.Setup) (n int) {
 
 // codeDisks encodes the disks that are not empty: the node and the bytes of each.
 func codeDisks(c *wire.Coder, s *scenario.Setup) {
-	n := c.Count(diskCount(s), consensus.NodesMax, 2)
+	const diskBytesMin = 2 // the node and the length
+	n := c.Length(diskCount(s), consensus.NodesMax, diskBytesMin)
 	if c.Reading {
 		s.Disks = make(map[consensus.NodeID][]byte, n)
 		for range n {
@@ -304,54 +321,61 @@ func codeDisks(c *wire.Coder, s *scenario.Setup) {
 
 // codeActions encodes the actions, column by column.
 func codeActions(c *coder, list *[]scenario.Action, nodes int) {
-	n := c.Count(len(*list), scenario.ActionsMax, 3)
+	const actionBytesMin = 3
+	n := c.Length(len(*list), scenario.ActionsMax, actionBytesMin)
 	if c.Reading && n > 0 {
 		*list = make([]scenario.Action, n)
 	}
-	all := *list
+	actions := *list
 	units := make([]byte, n)
 	for i := range units {
-		a := &all[i]
+		a := &actions[i]
 		units[i] = unitOf(int64(a.At))
 		b := byte(a.Kind)*byte(len(powersOfTen)) + units[i]
 		c.Byte(&b)
 		a.Kind, units[i] = scenario.ActionKind(b/byte(len(powersOfTen))), b%byte(len(powersOfTen))
 	}
-	codeTimes(c, all, units)
-	codeMessages(c, all)
-	var texts [1<<8/len(powersOfTen) + 1]string // by kind: the last text; a byte can name this many kinds
-	column := func(code func(a *scenario.Action), fields ...scenario.Field) {
-		for i := range all {
-			if c.Problem == "" && all[i].Kind.Has(fields...) {
-				code(&all[i])
+	codeTimes(c, actions, units)
+	codeMessages(c, actions)
+	codeActionFields(c, actions, nodes)
+}
+
+// codeActionFields encodes one column for each remaining field. A column has a value only for the actions whose kind has
+// that field.
+func codeActionFields(c *coder, actions []scenario.Action, nodes int) {
+	var lastTextByKind [1<<8/len(powersOfTen) + 1]string // one for each kind that fits into the byte of an action
+	codeColumn := func(code func(a *scenario.Action), fields ...scenario.Field) {
+		for i := range actions {
+			if c.Problem == "" && actions[i].Kind.Has(fields...) {
+				code(&actions[i])
 			}
 		}
 	}
-	column(func(a *scenario.Action) { c.Byte((*byte)(&a.Node)) },
+	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Node)) },
 		scenario.FieldNode, scenario.FieldClient, scenario.FieldEndpoint, scenario.FieldNewNode, scenario.FieldLink)
-	column(func(a *scenario.Action) { c.Byte((*byte)(&a.Peer)) }, scenario.FieldVia, scenario.FieldLink)
-	column(func(a *scenario.Action) { c.Byte((*byte)(&a.Timer)) }, scenario.FieldTimer)
-	column(func(a *scenario.Action) { c.Byte((*byte)(&a.Dial)) }, scenario.FieldDial)
-	column(func(a *scenario.Action) {
+	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Peer)) }, scenario.FieldVia, scenario.FieldLink)
+	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Timer)) }, scenario.FieldTimer)
+	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Dial)) }, scenario.FieldDial)
+	codeColumn(func(a *scenario.Action) {
 		drift := int64(a.Drift)
-		c.Signed(&drift)
+		c.Int64(&drift)
 		if a.Drift = int32(drift); int64(a.Drift) != drift {
 			c.Fail("a drift is out of range")
 		}
 	}, scenario.FieldDrift)
-	column(func(a *scenario.Action) { codeValue(&c.Coder, &a.Value) },
+	codeColumn(func(a *scenario.Action) { codeValue(&c.Coder, &a.Value) },
 		scenario.FieldOptionValue, scenario.FieldDialValue, scenario.FieldDelay, scenario.FieldPause, scenario.FieldOffset, scenario.FieldLie)
-	column(func(a *scenario.Action) { codeGroups(c, &a.Groups, nodes) }, scenario.FieldGroups, scenario.FieldAudience)
-	textBytes := 0 // a few bytes of the body can repeat a long text, so bodyMax does not bound this
-	column(func(a *scenario.Action) {
-		codeAfterPrefix(c, &a.Text, texts[a.Kind])
-		texts[a.Kind] = a.Text
+	codeColumn(func(a *scenario.Action) { codeGroups(c, &a.Groups, nodes) }, scenario.FieldGroups, scenario.FieldAudience)
+	textBytes := 0 // a few bytes of the body can repeat a long text, so bodyBytesMax does not bound this
+	codeColumn(func(a *scenario.Action) {
+		codeAfterPrefix(c, &a.Text, lastTextByKind[a.Kind])
+		lastTextByKind[a.Kind] = a.Text
 		if textBytes += len(a.Text); c.Reading && textBytes > scenario.TextMax {
 			c.Fail("its texts are too long")
 		}
 	}, scenario.FieldCommand, scenario.FieldRule, scenario.FieldOption)
-	column(func(a *scenario.Action) {
-		if a.ForNextMessage() {
+	codeColumn(func(a *scenario.Action) {
+		if a.NamesNextMessage() {
 			c.Byte((*byte)(&a.Node))
 			c.Byte((*byte)(&a.Peer))
 			c.Text(&a.Text, scenario.NameMax)
@@ -360,136 +384,136 @@ func codeActions(c *coder, list *[]scenario.Action, nodes int) {
 }
 
 // codeTimes encodes the times of actions. The times with the same unit are together.
-func codeTimes(c *coder, all []scenario.Action, units []byte) {
-	steps := make([]uint64, len(all))
-	last := int64(0)
+func codeTimes(c *coder, actions []scenario.Action, units []byte) {
+	distances := make([]uint64, len(actions))
+	previous := int64(0)
 	for i, u := range units {
-		steps[i] = uint64(int64(all[i].At)/powersOfTen[u] - last/powersOfTen[u])
-		last = int64(all[i].At)
+		distances[i] = uint64(int64(actions[i].At)/powersOfTen[u] - previous/powersOfTen[u])
+		previous = int64(actions[i].At)
 	}
 	for u := range powersOfTen {
 		var sameUnit []*uint64
 		for i := range units {
 			if int(units[i]) == u {
-				sameUnit = append(sameUnit, &steps[i])
+				sameUnit = append(sameUnit, &distances[i])
 			}
 		}
 		codeNoisy(c, sameUnit)
 	}
-	last = 0
+	previous = 0
 	for i, u := range units {
-		if steps[i] > uint64(int64(scenario.RunMax)/powersOfTen[u]-last/powersOfTen[u]) {
+		if distances[i] > uint64(int64(scenario.RunMax)/powersOfTen[u]-previous/powersOfTen[u]) {
 			c.Fail("an action is too late")
 			return
 		}
-		last = (last/powersOfTen[u] + int64(steps[i])) * powersOfTen[u]
-		all[i].At = consensus.Time(last)
+		previous = (previous/powersOfTen[u] + int64(distances[i])) * powersOfTen[u]
+		actions[i].At = consensus.Time(previous)
 	}
 }
 
-// codeMessages encodes each send number as its difference from the one before. The zigzag encoding maps small
+// codeMessages encodes the number of each message as its difference from the one before. The zigzag encoding maps small
 // differences of either sign to small numbers.
-func codeMessages(c *coder, all []scenario.Action) {
-	zigzag := make([]uint64, len(all))
+func codeMessages(c *coder, actions []scenario.Action) {
+	zigzag := make([]uint64, len(actions))
 	var differences []*uint64
-	last := uint32(0)
-	for i := range all {
-		if a := &all[i]; a.Kind.Has(scenario.FieldMessage) {
-			difference := int32(a.Message - last)
-			zigzag[i], last = uint64(uint32(difference)<<1^uint32(difference>>31)), a.Message
+	previous := uint32(0)
+	for i := range actions {
+		if a := &actions[i]; a.Kind.Has(scenario.FieldMessage) {
+			difference := int32(a.Message - previous)
+			zigzag[i], previous = uint64(uint32(difference)<<1^uint32(difference>>31)), a.Message
 			differences = append(differences, &zigzag[i])
 		}
 	}
 	codeNoisy(c, differences)
-	last = 0
-	for i := range all {
-		if a := &all[i]; a.Kind.Has(scenario.FieldMessage) {
+	previous = 0
+	for i := range actions {
+		if a := &actions[i]; a.Kind.Has(scenario.FieldMessage) {
 			if zigzag[i] > math.MaxUint32 {
 				c.Fail("a message's number is out of range")
 				return
 			}
-			last += uint32(zigzag[i])>>1 ^ -(uint32(zigzag[i]) & 1)
-			a.Message = last
+			previous += uint32(zigzag[i])>>1 ^ -(uint32(zigzag[i]) & 1)
+			a.Message = previous
 		}
 	}
 }
 
-// codeNoisy encodes numbers whose low bits are random. In the body it puts the number of those bits and
-// the rest of each number, and in the noise the low bits. It encodes nothing for an empty list.
+// codeNoisy encodes numbers whose low bits are random. The body gets the count of those bits and the high bits of
+// each number. The noise gets the low bits. It encodes nothing for an empty list.
 func codeNoisy(c *coder, numbers []*uint64) {
 	if len(numbers) == 0 {
 		return
 	}
-	low := lowBits(numbers)
-	c.Number(&low)
-	if low > lowBitsMax {
+	lowBitCount := randomBitCount(numbers)
+	c.Uint32(&lowBitCount)
+	if lowBitCount > lowBitsMax {
 		c.Fail("a number has too many low bits")
 	}
 	for _, v := range numbers {
-		high := *v >> low
-		c.Wide(&high)
-		rest := *v & (1<<low - 1)
-		c.codeLowBits(&rest, uint(low))
-		if high<<low>>low != high || c.Problem != "" {
+		highPart := *v >> lowBitCount
+		c.Uint64(&highPart)
+		lowPart := *v & (1<<lowBitCount - 1)
+		c.codeLowBits(&lowPart, uint(lowBitCount))
+		if highPart<<lowBitCount>>lowBitCount != highPart || c.Problem != "" {
 			c.Fail("a number is too large")
 			return
 		}
-		*v = high<<low | rest
+		*v = highPart<<lowBitCount | lowPart
 	}
 }
 
-// lowBitsMax is the largest number of low bits.
+// lowBitsMax is the largest number of bits that one number can put into the noise.
 const lowBitsMax = 24
 
-// lowBits returns how many low bits of the numbers are random: those below the highest bit of the
+// randomBitCount returns how many low bits of the numbers are random: those below the highest bit of the
 // median.
-func lowBits(numbers []*uint64) uint32 {
-	var lengths [65]int // by number of bits: how many numbers have that length
+func randomBitCount(numbers []*uint64) uint32 {
+	var countByLength [65]int // a number has 0 to 64 bits
 	for _, v := range numbers {
-		lengths[bits.Len64(*v)]++
+		countByLength[bits.Len64(*v)]++
 	}
-	middle, n := len(numbers)/2, 0
-	for middle >= lengths[n] {
-		middle -= lengths[n]
-		n++
+	middle, medianLength := len(numbers)/2, 0
+	for middle >= countByLength[medianLength] {
+		middle -= countByLength[medianLength]
+		medianLength++
 	}
-	return uint32(min(max(n-1, 0), lowBitsMax))
+	return uint32(min(max(medianLength-1, 0), lowBitsMax))
 }
 
-// codeGroups encodes the groups of a partition. Each group is the difference from all nodes that are in
-// no group before it. For the last group that is usually 0.
+// codeGroups encodes the groups of a partition. Each group is written as its XOR with the set of nodes that
+// are in no earlier group. For the last group the result is usually 0.
 func codeGroups(c *coder, list *[]consensus.NodeSet, nodes int) {
-	rest := consensus.FirstNodes(nodes)
+	ungrouped := consensus.FirstNodes(nodes)
 	wire.List(&c.Coder, list, scenario.GroupsMax, func(c *wire.Coder, s *consensus.NodeSet) {
 		for i := range s {
-			difference := s[i] ^ rest[i]
-			c.Wide(&difference)
-			s[i] = difference ^ rest[i]
-			rest[i] &^= s[i]
+			difference := s[i] ^ ungrouped[i]
+			c.Uint64(&difference)
+			s[i] = difference ^ ungrouped[i]
+			ungrouped[i] &^= s[i]
 		}
 	})
 }
 
 // codeAfterPrefix encodes a text as the number of bytes that it has in common with the text before, and the
 // rest.
-func codeAfterPrefix(c *coder, v *string, before string) {
-	n := 0
-	for n < len(before) && n < len(*v) && before[n] == (*v)[n] {
-		n++
+func codeAfterPrefix(c *coder, v *string, previous string) {
+	prefixLength := 0
+	for prefixLength < len(previous) && prefixLength < len(*v) && previous[prefixLength] == (*v)[prefixLength] {
+		prefixLength++
 	}
-	n = c.Count(n, len(before), 0)
+	prefixLength = c.Length(prefixLength, len(previous), 0)
 	rest := ""
 	if !c.Reading {
-		rest = (*v)[n:]
+		rest = (*v)[prefixLength:]
 	}
 	c.Text(&rest, consensus.CommandMax)
-	*v = before[:n] + rest
+	*v = previous[:prefixLength] + rest
 }
 
 // powersOfTen are the units of times and values.
 var powersOfTen = [...]int64{1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000, 1_000_000_000}
 
-// unitOf returns the largest unit of which v is a multiple.
+// unitOf returns the index in powersOfTen of the largest unit that divides v.
 func unitOf(v int64) (unit byte) {
 	if v == 0 {
 		return 0
@@ -505,7 +529,7 @@ func unitOf(v int64) (unit byte) {
 func codeMoment(c *wire.Coder, t *consensus.Time) {
 	unit := unitOf(int64(*t))
 	v := uint64(int64(*t)/powersOfTen[unit]*10 + int64(unit))
-	c.Wide(&v)
+	c.Uint64(&v)
 	if v/10 > uint64(int64(scenario.RunMax)/powersOfTen[v%10]) {
 		c.Fail("a time is too late")
 		return
@@ -518,7 +542,7 @@ func codeValue(c *wire.Coder, v *int64) {
 	unit := unitOf(*v)
 	n := *v / powersOfTen[unit]
 	c.Byte(&unit)
-	c.Signed(&n)
+	c.Int64(&n)
 	if int(unit) >= len(powersOfTen) {
 		c.Fail("a value has an unknown unit")
 		return
@@ -531,7 +555,7 @@ func codeValue(c *wire.Coder, v *int64) {
 // codeCount encodes a number of nodes or clients.
 func codeCount(c *wire.Coder, v *int) {
 	n := uint32(*v)
-	c.Number(&n)
+	c.Uint32(&n)
 	if n > consensus.NodesMax {
 		c.Fail("a number of nodes or clients is too large")
 		n = 0

@@ -21,9 +21,9 @@ func bodyOf(parts ...any) []byte {
 			c.Byte(&v)
 		case int:
 			wide := uint64(v)
-			c.Wide(&wide)
+			c.Uint64(&wide)
 		case int64:
-			c.Signed(&v)
+			c.Int64(&v)
 		}
 	}
 	return c.Out
@@ -46,8 +46,8 @@ func TestAMalformedBodyIsRefusedWithItsReason(t *testing.T) {
 		{bodyOf(0, 0, 0, 0, 2), digestSize - 1, "it ends too early"},
 		{bodyOf(0, 0, 0, 0, 2), digestSize + 1, "not in its canonical form"},
 		{bodyOf(fieldFor, 0, 0, 0, 0, 2), digestSize, "not in its canonical form"},
-		{bodyOf(0, 0, 0, 0, KnownMax), digestSize, "not in its canonical form"},
-		{bodyOf(0, 0, 0, 0, KnownMax+1), digestSize, "digits of the checks is out of range"},
+		{bodyOf(0, 0, 0, 0, DigestDigits), digestSize, "not in its canonical form"},
+		{bodyOf(0, 0, 0, 0, DigestDigits+1), digestSize, "digits of the checks is out of range"},
 		{bodyOf(0, 0, 0, 0, 0), digestSize, "digits of the checks is out of range"},
 		{bodyOf(fieldDials << (len(scenario.Dials{}) - 1)), 0, "an unknown field"},
 		{bodyOf(fieldNodes, 0, 0, 0, 0, 2), digestSize, "nodes, not 0"},
@@ -79,22 +79,22 @@ func hasProblem(err error, p Problem) bool {
 
 func TestALinkWithManyActionsHasShorterChecks(t *testing.T) {
 	for actions, want := range map[int]int{128: 2, 129: 1} {
-		r := Recording{Epochs: Epochs{Engine: 1, World: 1}, Checks: make([]trace.Digest, actions), Known: KnownMax}
+		r := Recording{Epochs: Epochs{Engine: 1, World: 1}, Checks: make([]trace.Digest, actions), KnownDigits: DigestDigits}
 		r.Script = scenario.Script{Setup: scenario.Defaults(), Actions: slices.Repeat([]scenario.Action{{Kind: scenario.Crash, Node: 1}}, actions)}
 		code, _ := r.Link()
-		if got, err := ReadLink(code); err != nil || got.Known != want || got.Trim(KnownMax).Known != want {
-			t.Errorf("%d actions: %d digits, %v", actions, got.Known, err)
+		if got, err := ReadLink(code); err != nil || got.KnownDigits != want || got.TrimChecks(DigestDigits).KnownDigits != want {
+			t.Errorf("%d actions: %d digits, %v", actions, got.KnownDigits, err)
 		}
 	}
 }
 
 func TestCodesAndTextsMayHaveTheirLargestSizeButNoMore(t *testing.T) {
 	for _, excess := range []int{0, 1} {
-		text := strings.Repeat("x", bodyMax+excess)
+		text := strings.Repeat("x", bodyBytesMax+excess)
 		if got, err := ReadTextCode(TextCode(text)); (got == text) != (excess == 0) || hasProblem(err, Malformed) != (excess == 1) {
 			t.Errorf("a text of %d bytes: %v", len(text), err)
 		}
-		if _, err := ReadLink(strings.Repeat("1", CodeMax+excess)); hasProblem(err, Long) != (excess == 1) {
+		if _, err := ReadLink(strings.Repeat("1", CodeMax+excess)); hasProblem(err, TooLong) != (excess == 1) {
 			t.Errorf("a code of %d characters: %v", CodeMax+excess, err)
 		}
 		const first, last = "epoch 1 world 1", "\nend 1s digest 0123456789abcdef"

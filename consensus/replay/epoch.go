@@ -10,12 +10,12 @@ import (
 // from it. Never change a row of a released version, because old links would change their meaning. A change of
 // scenario.Defaults needs no change here. A new epoch of the World gets a new row. A new dial is 0 in the older rows,
 // and 0 must then mean the old behaviour.
-//
-// Dials: latency, jitter, loss, copies, reorder, disk, torn, patience, pace, service, cpu, bandwidth.
 var epochDefaults = [...]scenario.Setup{
 	{
 		Machine: "kv", Nodes: 5, Clients: 1, Seed: 1,
-		Dials: scenario.Dials{0, 10_000_000, 10_000_000, 0, 0, 0, 200_000, 0, 500_000_000, 0, 0, 0, 0},
+		Dials: scenario.Dials{ // in nanoseconds; all other dials are 0
+			scenario.Latency: 10_000_000, scenario.Jitter: 10_000_000, scenario.DiskTime: 200_000, scenario.Patience: 500_000_000,
+		},
 	},
 }
 
@@ -25,7 +25,7 @@ const WorldEpochs = uint32(len(epochDefaults))
 // defaultsOf returns the default setup for the epoch of the World. For an unknown epoch, the error is an *Error.
 func defaultsOf(e Epochs) (*scenario.Setup, error) {
 	if e.World < 1 || e.World > WorldEpochs {
-		return nil, &Error{Newer, "epoch " + strconv.FormatUint(uint64(e.World), 10) + " of the World"}
+		return nil, &Error{TooNew, "epoch " + strconv.FormatUint(uint64(e.World), 10) + " of the World"}
 	}
 	return &epochDefaults[e.World-1], nil
 }

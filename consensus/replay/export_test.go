@@ -7,7 +7,7 @@ import (
 )
 
 // Binary is the binary form, for tests outside.
-func Binary(r *Recording) (head, body, noise []byte) { return r.binary() }
+func Binary(r *Recording) (head, body, noise []byte) { return r.encodeBinary() }
 
 // DecodeBinary reads it.
 func DecodeBinary(head, body, noise []byte) (Recording, error) {
@@ -16,7 +16,7 @@ func DecodeBinary(head, body, noise []byte) (Recording, error) {
 		err = &Error{Malformed, "the head goes on"}
 	}
 	if err == nil {
-		err = r.decode(body, noise)
+		err = r.decodeBody(body, noise)
 	}
 	return r, err
 }

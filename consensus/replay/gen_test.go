@@ -15,10 +15,10 @@ func anyRecording() *rapid.Generator[replay.Recording] {
 	return rapid.Custom(func(t *rapid.T) replay.Recording {
 		number := rapid.Uint32Min(1)
 		r := replay.Recording{
-			Epochs: replay.Epochs{Engine: number.Draw(t, "epoch"), World: rapid.Uint32Range(1, replay.WorldEpochs).Draw(t, "world")},
-			Script: scenariotest.Script().Draw(t, "script"),
-			Digest: trace.Digest(rapid.Uint64().Draw(t, "digest")),
-			Known:  16,
+			Epochs:      replay.Epochs{Engine: number.Draw(t, "epoch"), World: rapid.Uint32Range(1, replay.WorldEpochs).Draw(t, "world")},
+			Script:      scenariotest.Script().Draw(t, "script"),
+			Digest:      trace.Digest(rapid.Uint64().Draw(t, "digest")),
+			KnownDigits: 16,
 		}
 		if rapid.Bool().Draw(t, "plain") { // much as it is by default
 			s := scenario.Defaults()
@@ -34,7 +34,7 @@ func anyRecording() *rapid.Generator[replay.Recording] {
 			r.Checks = append(r.Checks, trace.Digest(rapid.Uint64().Draw(t, "check")))
 		}
 		if len(r.Checks) > 0 {
-			r = r.Trim(rapid.IntRange(1, 16).Draw(t, "known"))
+			r = r.TrimChecks(rapid.IntRange(1, 16).Draw(t, "known"))
 		}
 		return r
 	})

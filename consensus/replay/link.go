@@ -16,18 +16,21 @@ import (
 // rest is base64url without padding (RFC 4648, section 5). For '1', the only version so far, its
 // bytes are
 //
-//	length    3 bytes, little-endian: the number of bytes after the check. These are exactly
-//	          four characters, so an error in them does not change the check
-//	check     4 bytes, little-endian: the CRC-32 of the following bytes
+//	length    3 bytes, little-endian: the number of bytes after the checksum. The length fills
+//	          exactly four characters, so an error in them does not change the checksum
+//	checksum  4 bytes, little-endian: the CRC-32 of the following bytes
 //	head      of the binary form
 //	body      of the binary form, deflated (RFC 1951)
 //	noise     of the binary form
 //
 // With the length, a missing end can be distinguished from other damage.
-const codeVersion = '1'
+const encodingVersion = '1'
 
-// prefixSize is the number of bytes before the head.
-const prefixSize = 7
+// The number of bytes before the head.
+const (
+	lengthSize = 3
+	prefixSize = lengthSize + crc32.Size
+)
 
 // Bounds of codes, in characters.
 const (
@@ -39,14 +42,14 @@ const (
 )
 
 // Link returns the code of a valid recording. If it has more than LinkMax characters, the error is
-// an *Error with the problem Long. The code is returned too, unless it has more than CodeMax
+// an *Error with the problem TooLong. The code is returned too, unless it has more than CodeMax
 // characters.
 func (r *Recording) Link() (code string, err error) {
-	head, body, noise := r.binary()
+	head, body, noise := r.encodeBinary()
 	packed := slices.Concat(head, deflate(body), noise)
 	code = encodeCode(packed)
 	if len(code) > LinkMax {
-		err = &Error{Long, strconv.Itoa(len(code)) + " characters, a link has at most " + strconv.Itoa(LinkMax)}
+		err = &Error{TooLong, strconv.Itoa(len(code)) + " characters, a link has at most " + strconv.Itoa(LinkMax)}
 		if len(code) > CodeMax {
 			code = ""
 		}
@@ -68,7 +71,7 @@ func ReadLink(code string) (Recording, error) {
 	if err != nil {
 		return Recording{}, err
 	}
-	if err := r.decode(body, noise); err != nil {
+	if err := r.decodeBody(body, noise); err != nil {
 		return Recording{}, err
 	}
 	return r, nil
@@ -78,13 +81,13 @@ func ReadLink(code string) (Recording, error) {
 func decodeCode(code string) ([]byte, error) {
 	switch {
 	case code == "":
-		return nil, &Error{None, ""}
+		return nil, &Error{Empty, ""}
 	case len(code) > CodeMax:
-		return nil, &Error{Long, strconv.Itoa(len(code)) + " characters, at most " + strconv.Itoa(CodeMax) + " can be read"}
-	case code[0] != codeVersion:
-		return nil, &Error{Codec, strconv.Quote(code[:1])}
+		return nil, &Error{TooLong, strconv.Itoa(len(code)) + " characters, at most " + strconv.Itoa(CodeMax) + " can be read"}
+	case code[0] != encodingVersion:
+		return nil, &Error{UnknownEncoding, strconv.Quote(code[:1])}
 	}
-	return decodeCharacters(code[1:])
+	return decodeVersion1(code[1:])
 }
 
 // encodeCode returns bytes as a code.
@@ -93,11 +96,11 @@ func encodeCode(packed []byte) string {
 	b := make([]byte, 0, prefixSize+n)
 	b = append(b, byte(n), byte(n>>8), byte(n>>16))
 	b = binary.LittleEndian.AppendUint32(b, crc32.ChecksumIEEE(packed))
-	return string(codeVersion) + base64.RawURLEncoding.EncodeToString(append(b, packed...))
+	return string(encodingVersion) + base64.RawURLEncoding.EncodeToString(append(b, packed...))
 }
 
-// decodeCharacters returns the bytes in the characters of a code.
-func decodeCharacters(code string) ([]byte, error) {
+// decodeVersion1 decodes the characters after the version, and checks the length and the checksum.
+func decodeVersion1(code string) ([]byte, error) {
 	complete := code
 	if len(code)%4 == 1 { // a single character at the end has no whole byte: the code was cut there
 		complete = code[:len(code)-1]
@@ -107,15 +110,17 @@ func decodeCharacters(code string) ([]byte, error) {
 		return nil, &Error{Altered, ""}
 	}
 	if len(b) < prefixSize {
-		return nil, &Error{Cut, ""}
+		return nil, &Error{Truncated, ""}
 	}
-	n := int(b[0]) | int(b[1])<<8 | int(b[2])<<16
+	declaredLength := int(b[0]) | int(b[1])<<8 | int(b[2])<<16
 	packed := b[prefixSize:]
-	checksumFits := crc32.ChecksumIEEE(packed) == binary.LittleEndian.Uint32(b[3:]) // if so, only the length can be wrong
+	checksumMatches := crc32.ChecksumIEEE(packed) == binary.LittleEndian.Uint32(b[lengthSize:]) // if so, only the length can be wrong
 	switch {
-	case len(packed) < n && !checksumFits:
-		return nil, &Error{Cut, ""}
-	case len(packed) != n || !checksumFits || base64.RawURLEncoding.EncodeToString(b) != code: // the last character can have unused bits
+	case len(packed) < declaredLength && !checksumMatches:
+		return nil, &Error{Truncated, ""}
+	case len(packed) != declaredLength || !checksumMatches:
+		return nil, &Error{Altered, ""}
+	case base64.RawURLEncoding.EncodeToString(b) != code: // decoding ignores the unused bits of the last character
 		return nil, &Error{Altered, ""}
 	}
 	return packed, nil
@@ -133,8 +138,8 @@ func deflate(body []byte) []byte {
 // inflate expands the body at the beginning of b, and returns the bytes after it too.
 func inflate(b []byte) (body, rest []byte, err error) {
 	in := bytes.NewReader(b) // From an io.ByteReader, flate reads no byte after the end of its data.
-	body, err = io.ReadAll(io.LimitReader(flate.NewReader(in), bodyMax+1))
-	if err != nil || len(body) > bodyMax {
+	body, err = io.ReadAll(io.LimitReader(flate.NewReader(in), bodyBytesMax+1))
+	if err != nil || len(body) > bodyBytesMax {
 		return nil, nil, &Error{Malformed, "it cannot be expanded"}
 	}
 	return body, b[len(b)-in.Len():], nil

@@ -36,11 +36,11 @@ func TestCutLinks(t *testing.T) {
 			t.Fatal(err)
 		}
 		for n := 1; n < len(code); n++ {
-			if p := problem(t, code[:n]); p != replay.Cut {
+			if p := problem(t, code[:n]); p != replay.Truncated {
 				t.Errorf("%d of %d characters: problem %d", n, len(code), p)
 			}
 		}
-		if p := problem(t, ""); p != replay.None {
+		if p := problem(t, ""); p != replay.Empty {
 			t.Errorf("nothing: problem %d", p)
 		}
 	}
@@ -62,10 +62,10 @@ func TestAlteredLinks(t *testing.T) {
 				t.Fatalf("character %d as %q: problem %d", i, c, p)
 			}
 		}
-		if p := problem(t, code[:i]+code[i:i+1]+code[i:]); p != replay.Altered && p != replay.Cut {
+		if p := problem(t, code[:i]+code[i:i+1]+code[i:]); p != replay.Altered && p != replay.Truncated {
 			t.Errorf("character %d twice: problem %d", i, p)
 		}
-		if p := problem(t, code[:i]+code[i+1:]); p != replay.Altered && p != replay.Cut {
+		if p := problem(t, code[:i]+code[i+1:]); p != replay.Altered && p != replay.Truncated {
 			t.Errorf("without character %d: problem %d", i, p)
 		}
 	}
@@ -76,12 +76,12 @@ func TestForeignLinks(t *testing.T) {
 	code, _ := r.Link()
 	for _, c := range []byte(alphabet + "é<") {
 		if c != '1' {
-			if p := problem(t, string(rune(c))+code[1:]); p != replay.Codec {
+			if p := problem(t, string(rune(c))+code[1:]); p != replay.UnknownEncoding {
 				t.Errorf("codec %q: problem %d", c, p)
 			}
 		}
 	}
-	if p := problem(t, "1"+strings.Repeat("A", replay.CodeMax)); p != replay.Long {
+	if p := problem(t, "1"+strings.Repeat("A", replay.CodeMax)); p != replay.TooLong {
 		t.Errorf("a long one: problem %d", p)
 	}
 }
@@ -89,7 +89,7 @@ func TestForeignLinks(t *testing.T) {
 // Each problem has its own sentence.
 func TestSentencesDiffer(t *testing.T) {
 	seen := map[string]bool{}
-	for p := replay.Cut; p <= replay.None; p++ {
+	for p := replay.Truncated; p <= replay.Empty; p++ {
 		s := (&replay.Error{Problem: p}).Error()
 		if seen[s] || s == "" || strings.HasSuffix(s, ".") {
 			t.Errorf("problem %d says %q", p, s)
@@ -105,7 +105,7 @@ func TestALinkOfALaterVersion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p := problem(t, replay.Newest(code)); p != replay.Newer {
+	if p := problem(t, replay.Newest(code)); p != replay.TooNew {
 		t.Errorf("a recording of a later World: problem %d", p)
 	}
 }
@@ -120,9 +120,9 @@ func TestAddresses(t *testing.T) {
 		{"1abc", replay.Address{Code: "1abc"}, "#1abc"},
 		{" https://example.org/embed?mode=watch#1abc\n", replay.Address{Code: "1abc"}, "#1abc"},
 		{"#s=first-election", replay.Address{Scenario: "first-election"}, ""},
-		{"#1abc&t=1.84s&until=3s&view=ring,logs", replay.Address{Code: "1abc", At: 1_840_000_000, Timed: true, Until: 3 * consensus.Second, View: []string{"ring", "logs"}}, ""},
-		{"#s=x&t=0s", replay.Address{Scenario: "x", Timed: true}, ""},
-		{"#s=x&t=0", replay.Address{Scenario: "x", Timed: true}, "#s=x&t=0s"},
+		{"#1abc&t=1.84s&until=3s&view=ring,logs", replay.Address{Code: "1abc", At: 1_840_000_000, HasAt: true, Until: 3 * consensus.Second, View: []string{"ring", "logs"}}, ""},
+		{"#s=x&t=0s", replay.Address{Scenario: "x", HasAt: true}, ""},
+		{"#s=x&t=0", replay.Address{Scenario: "x", HasAt: true}, "#s=x&t=0s"},
 		{"#1abc&view=logs,ring,logs,moon&more=1&t=soon&until=-1s&&", replay.Address{Code: "1abc", View: []string{"ring", "logs"}}, "#1abc&view=ring,logs"},
 		{"#s=x&t=m3", replay.Address{Scenario: "x", Marker: 3}, ""},
 		{"#s=x&t=m0", replay.Address{Scenario: "x"}, "#s=x"},
@@ -141,7 +141,7 @@ func TestAddresses(t *testing.T) {
 	}
 	for _, link := range []string{"", "#", "#s=", "#s=A b", "#s=" + strings.Repeat("a", 65), "#&t=1s", "  "} {
 		var e *replay.Error
-		if a, err := replay.ParseAddress(link); !errors.As(err, &e) || e.Problem != replay.None {
+		if a, err := replay.ParseAddress(link); !errors.As(err, &e) || e.Problem != replay.Empty {
 			t.Errorf("%q: %+v, %v", link, a, err)
 		}
 	}
@@ -154,8 +154,8 @@ func TestAddresses(t *testing.T) {
 func TestAddressesReadBack(t *testing.T) {
 	moment := rapid.Int64Range(0, int64(scenario.RunMax))
 	rapid.Check(t, func(t *rapid.T) {
-		a := replay.Address{Timed: rapid.Bool().Draw(t, "timed"), Until: consensus.Time(moment.Draw(t, "until"))}
-		if a.Timed {
+		a := replay.Address{HasAt: rapid.Bool().Draw(t, "timed"), Until: consensus.Time(moment.Draw(t, "until"))}
+		if a.HasAt {
 			a.At = consensus.Time(moment.Draw(t, "at"))
 		}
 		if rapid.Bool().Draw(t, "scenario") {
@@ -248,7 +248,7 @@ func checkRead(t *testing.T, r replay.Recording) {
 func TestALinkCostsLittleMemory(t *testing.T) {
 	for _, c := range []struct{ actions, growth int }{{300, consensus.CommandMax}, {scenario.ActionsMax, 0}} {
 		r, zeros := short(), strings.Repeat("\x00", (c.actions+1)*consensus.CommandMax)
-		r.Script.Actions, r.Checks, r.Known = nil, make([]trace.Digest, c.actions), 1
+		r.Script.Actions, r.Checks, r.KnownDigits = nil, make([]trace.Digest, c.actions), 1
 		for i := range c.actions {
 			text := zeros[:consensus.CommandMax+i*c.growth]
 			r.Script.Actions = append(r.Script.Actions, scenario.Action{Kind: scenario.Request, Node: consensus.Client(1), Text: text})

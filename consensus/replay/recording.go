@@ -1,4 +1,4 @@
-// Package replay keeps and sends runs. A [Recording] does not have the trace of a run. It has
+// Package replay stores runs as links and as text. A [Recording] does not have the trace of a run. It has
 // everything that determines the run (the setup, the actions, and the behaviour epochs of engine
 // and World) and digests of what happened. Package rerun runs it again and compares the
 // digests.
@@ -44,29 +44,34 @@ import (
 	"parley/consensus/trace"
 )
 
-// KnownMax is the number of hexadecimal digits of a digest.
-const KnownMax = 16
+// DigestDigits is the number of hexadecimal digits of a digest.
+const DigestDigits = 16
+
+const (
+	bitsPerDigit = 4
+	digestBits   = DigestDigits * bitsPerDigit
+)
 
 // Recording is a run: everything that determines it, and digests of its events.
 type Recording struct {
 	Epochs Epochs
 	Script scenario.Script
 
-	// End is the end of the recording. No action is later.
+	// End is the virtual time at which the recording ends. No action is later.
 	End consensus.Time
 	// Digest is the digest of all events up to and including End.
 	Digest trace.Digest
-	// Checks has a digest for each action: that of all events up to and including its own.
+	// Checks has a digest for each action. It covers all events up to and including that action.
 	Checks []trace.Digest
-	// Known is the number of known hexadecimal digits of each check, 1 to 16. The other digits
+	// KnownDigits is the number of known hexadecimal digits of each check, 1 to 16. The other digits
 	// are zero.
-	Known int
+	KnownDigits int
 }
 
 // Epochs are the behaviour epochs of a run.
 type Epochs = scenario.Epochs
 
-// Validate returns an error, a sentence, if the recording is out of its bounds.
+// Validate returns an error if the recording is incomplete or exceeds a limit.
 func (r *Recording) Validate() error {
 	if r.Epochs.Engine == 0 || r.Epochs.World == 0 {
 		return errors.New("the epochs are missing")
@@ -86,34 +91,37 @@ func (r *Recording) Validate() error {
 	if len(r.Checks) != len(r.Script.Actions) {
 		return phrase.Errorf("there are {1} actions, but {2} digests", len(r.Script.Actions), len(r.Checks))
 	}
-	if r.Known < 1 || r.Known > KnownMax {
-		return phrase.Errorf("a digest has 1 to 16 known digits, not {1}", r.Known)
+	if r.KnownDigits < 1 || r.KnownDigits > DigestDigits {
+		return phrase.Errorf("a digest has 1 to 16 known digits, not {1}", r.KnownDigits)
 	}
 	for _, d := range r.Checks {
-		if d != firstDigits(d, r.Known) {
+		if d != firstDigits(d, r.KnownDigits) {
 			return errors.New("a digest has more digits than are known")
 		}
 	}
 	return nil
 }
 
-// Agrees reports whether d begins with the known digits of the check for action i, from 0.
-func (r *Recording) Agrees(i int, d trace.Digest) bool { return r.Checks[i] == firstDigits(d, r.Known) }
+// MatchesCheck reports whether d begins with the known digits of r.Checks[i].
+func (r *Recording) MatchesCheck(i int, d trace.Digest) bool {
+	return r.Checks[i] == firstDigits(d, r.KnownDigits)
+}
 
-// Trim returns the recording with at most that many known digits in its checks.
-func (r Recording) Trim(known int) Recording {
-	if known >= r.Known {
+// TrimChecks returns a copy of the recording whose checks have at most the given number of digits.
+func (r Recording) TrimChecks(digits int) Recording {
+	if digits >= r.KnownDigits {
 		return r
 	}
 	checks := make([]trace.Digest, len(r.Checks))
 	for i, d := range r.Checks {
-		checks[i] = firstDigits(d, known)
+		checks[i] = firstDigits(d, digits)
 	}
-	r.Checks, r.Known = checks, known
+	r.Checks, r.KnownDigits = checks, digits
 	return r
 }
 
-// firstDigits returns a digest with only its first digits.
-func firstDigits(d trace.Digest, known int) trace.Digest {
-	return d >> (64 - 4*known) << (64 - 4*known)
+// firstDigits keeps the given number of leading digits of d, and sets the others to zero.
+func firstDigits(d trace.Digest, digits int) trace.Digest {
+	droppedBits := digestBits - bitsPerDigit*digits
+	return d >> droppedBits << droppedBits
 }

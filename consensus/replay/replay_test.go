@@ -18,7 +18,7 @@ import (
 func same(a, b replay.Recording) bool {
 	for _, r := range []*replay.Recording{&a, &b} {
 		if len(r.Checks) == 0 {
-			r.Checks, r.Known = nil, 16
+			r.Checks, r.KnownDigits = nil, 16
 		}
 		if len(r.Script.Setup.Disks) == 0 {
 			r.Script.Setup.Disks = nil
@@ -40,14 +40,14 @@ func TestEveryFormReadsBack(t *testing.T) {
 		}
 		code, err := r.Link()
 		var long *replay.Error
-		if errors.As(err, &long) && long.Problem == replay.Long && len(code) > replay.LinkMax || err == nil && len(code) <= replay.LinkMax {
-			if got, err = replay.ReadLink(code); err != nil || !same(got, r.Trim(2)) {
+		if errors.As(err, &long) && long.Problem == replay.TooLong && len(code) > replay.LinkMax || err == nil && len(code) <= replay.LinkMax {
+			if got, err = replay.ReadLink(code); err != nil || !same(got, r.TrimChecks(2)) {
 				t.Fatalf("link: %v\n%s\n%s", err, r.Text(), got.Text())
 			}
 		} else {
 			t.Fatalf("link: %d characters, %v", len(code), err)
 		}
-		if r = r.Trim(2); r.Text() != got.Text() {
+		if r = r.TrimChecks(2); r.Text() != got.Text() {
 			t.Fatalf("the text of what the link holds is\n%s\nand not\n%s", got.Text(), r.Text())
 		}
 	})
@@ -58,12 +58,12 @@ func short() replay.Recording {
 	s := scenario.Defaults()
 	s.Seed, s.Nodes, s.Dials[scenario.LossRate] = 7, 3, 5000
 	s.Options = []scenario.Option{{Name: "heartbeat", Value: 50_000_000}}
-	s.Off = []string{"raft.vote-once"}
+	s.RulesOff = []string{"raft.vote-once"}
 	s.Disks = map[consensus.NodeID][]byte{2: {1, 2, 3}}
 	return replay.Recording{
 		Epochs: replay.Epochs{Engine: 1, World: 1},
 		Script: scenario.Script{
-			Title: "A short run", Setup: s, For: 4 * consensus.Second,
+			Title: "A short run", Setup: s, Duration: 4 * consensus.Second,
 			Actions: []scenario.Action{
 				{At: 300_000_000, Kind: scenario.Crash, Node: 3},
 				{At: 412_345_678, Kind: scenario.Request, Node: consensus.Client(1), Text: "set x 3"},
@@ -73,7 +73,7 @@ func short() replay.Recording {
 			},
 			Markers: []scenario.Marker{{At: 300_000_000, Caption: "N3 is gone"}, {At: 2_000_000_000, Caption: "The end"}},
 		},
-		End: 3_200_000_000, Digest: 0x0123456789abcdef, Known: 16,
+		End: 3_200_000_000, Digest: 0x0123456789abcdef, KnownDigits: 16,
 		Checks: []trace.Digest{0x1122334455667788, 0x2233445566778899, 0x33445566778899aa, 0x445566778899aabb, 0x5566778899aabbcc},
 	}
 }
@@ -120,7 +120,7 @@ func TestTheFormsDoNotChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, code := range []string{shortLink, code} {
-		if got, err := replay.ReadLink(code); err != nil || !same(got, r.Trim(2)) {
+		if got, err := replay.ReadLink(code); err != nil || !same(got, r.TrimChecks(2)) {
 			t.Errorf("%s: %v\n%s", code, err, got.Text())
 		}
 	}
@@ -186,7 +186,7 @@ func TestTextRefusals(t *testing.T) {
 			t.Errorf("%.300q:\n got %v\nwant %s", c.text, err, c.want)
 		}
 	}
-	_, _, err := replay.ReadTextFor(change("off raft.vote-once", "off raft.gravity"), scenario.Known{Machines: []*consensus.MachineInfo{{Name: "kv"}}, Protocols: []*consensus.Protocol{{Name: "raft", Options: []consensus.OptionInfo{{Name: "heartbeat", Max: 1 << 50}}}}})
+	_, _, err := replay.ReadTextFor(change("off raft.vote-once", "off raft.gravity"), scenario.Catalog{Machines: []*consensus.MachineInfo{{Name: "kv"}}, Protocols: []*consensus.Protocol{{Name: "raft", Options: []consensus.OptionInfo{{Name: "heartbeat", Max: 1 << 50}}}}})
 	if err == nil || !strings.Contains(err.Error(), `line 12: "off raft.gravity": `) {
 		t.Errorf("%v", err)
 	}
@@ -202,9 +202,9 @@ func TestRecordingsAreValidated(t *testing.T) {
 		func(r *replay.Recording) { r.End = scenario.RunMax + 1 },
 		func(r *replay.Recording) { r.End = 1 },
 		func(r *replay.Recording) { r.Checks = r.Checks[1:] },
-		func(r *replay.Recording) { r.Known = 0 },
-		func(r *replay.Recording) { r.Known = 17 },
-		func(r *replay.Recording) { r.Known = 15 },
+		func(r *replay.Recording) { r.KnownDigits = 0 },
+		func(r *replay.Recording) { r.KnownDigits = 17 },
+		func(r *replay.Recording) { r.KnownDigits = 15 },
 	} {
 		r := short()
 		change(&r)
@@ -213,7 +213,7 @@ func TestRecordingsAreValidated(t *testing.T) {
 		}
 	}
 	r := short()
-	if r = r.Trim(2); r.Validate() != nil || !r.Agrees(0, 0x11ff<<48) || r.Agrees(0, 0x12ff<<48) {
+	if r = r.TrimChecks(2); r.Validate() != nil || !r.MatchesCheck(0, 0x11ff<<48) || r.MatchesCheck(0, 0x12ff<<48) {
 		t.Errorf("%v %v", r.Validate(), r.Checks)
 	}
 }

@@ -18,7 +18,7 @@ func visit(seed uint64, actions int, unit consensus.Time) replay.Recording {
 	r := rand.New(rand.NewPCG(seed, 0))
 	s := scenario.Defaults()
 	s.Seed, s.Clients = r.Uint64(), 3
-	rec := replay.Recording{Epochs: replay.Epochs{Engine: 1, World: 1}, Known: 16, Digest: trace.Digest(r.Uint64())}
+	rec := replay.Recording{Epochs: replay.Epochs{Engine: 1, World: 1}, KnownDigits: 16, Digest: trace.Digest(r.Uint64())}
 	now := consensus.Time(0)
 	message := uint32(10)
 	node := func() consensus.NodeID { return consensus.NodeID(1 + r.IntN(5)) }
@@ -62,7 +62,7 @@ func visit(seed uint64, actions int, unit consensus.Time) replay.Recording {
 			a.Kind, a.Node = scenario.Cut, node()
 			a.Peer = a.Node%5 + 1
 		case k < 19:
-			a.Kind, a.Dial, a.Value = scenario.Turn, scenario.Latency, int64(5*consensus.Millisecond)*int64(1+r.IntN(10))
+			a.Kind, a.Dial, a.Value = scenario.SetDial, scenario.Latency, int64(5*consensus.Millisecond)*int64(1+r.IntN(10))
 		default:
 			a.Kind, a.Text = scenario.SwitchOff, "raft.vote-once"
 			if r.IntN(2) == 0 {
@@ -116,15 +116,15 @@ func TestLongRecordings(t *testing.T) {
 	r := visit(1, 3000, 1)
 	var long *replay.Error
 	code, err := r.Link()
-	if !errors.As(err, &long) || long.Problem != replay.Long || len(code) <= replay.LinkMax {
+	if !errors.As(err, &long) || long.Problem != replay.TooLong || len(code) <= replay.LinkMax {
 		t.Errorf("%v, %d characters", err, len(code))
 	}
-	if got, err := replay.ReadLink(code); err != nil || !same(got, r.Trim(1)) {
+	if got, err := replay.ReadLink(code); err != nil || !same(got, r.TrimChecks(1)) {
 		t.Errorf("%v", err)
 	}
 	r = visit(1, scenario.ActionsMax, 1)
 	code, err = r.Link()
-	if !errors.As(err, &long) || long.Problem != replay.Long || code != "" {
+	if !errors.As(err, &long) || long.Problem != replay.TooLong || code != "" {
 		t.Errorf("%v, %d characters", err, len(code))
 	}
 	if got, recorded, err := replay.ReadText(r.Text()); err != nil || !recorded || !same(got, r) {

@@ -22,67 +22,67 @@ const TextMax = 2 << 20
 //	                                  or its first digits if the others are not known
 //	end 3.2s digest 0123456789abcdef  last line: the end of the recording, and the digest
 //	                                  of all its events
-func (r *Recording) Text() string { return r.text(scenario.Script.String) }
+func (r *Recording) Text() string { return r.formatText(scenario.Script.String) }
 
 // TextFor returns the text form for people: it describes the disks in words; see
 // scenario.Script.StringFor. Only ReadTextFor reads it.
-func (r *Recording) TextFor(known scenario.Known) string {
-	return r.text(func(s scenario.Script) string { return s.StringFor(known) })
+func (r *Recording) TextFor(known scenario.Catalog) string {
+	return r.formatText(func(s scenario.Script) string { return s.StringFor(known) })
 }
 
-// text returns the text form. write returns the lines of a script without actions and markers.
-func (r *Recording) text(write func(scenario.Script) string) string {
+// formatText returns the text form. formatScript returns the lines of a script without actions and markers.
+func (r *Recording) formatText(formatScript func(scenario.Script) string) string {
 	s := r.Script
-	s.Actions, s.Markers, s.Setup.Earlier = nil, nil, Epochs{} // The first line has the epochs.
+	s.Actions, s.Markers, s.Setup.EarlierEpochs = nil, nil, Epochs{} // The first line has the epochs.
 	var b []byte
-	line := func(text string) { b = append(append(b, text...), '\n') }
-	line(r.Epochs.String())
-	b = append(b, write(s)...)
+	appendLine := func(text string) { b = append(append(b, text...), '\n') }
+	appendLine(r.Epochs.String())
+	b = append(b, formatScript(s)...)
 	markers := r.Script.Markers
 	for i := range r.Script.Actions {
 		a := &r.Script.Actions[i]
 		for len(markers) > 0 && markers[0].At <= a.At {
-			line(markers[0].String())
+			appendLine(markers[0].String())
 			markers = markers[1:]
 		}
-		line(a.String())
-		line("digest " + r.Checks[i].String()[:r.Known])
+		appendLine(a.String())
+		appendLine("digest " + r.Checks[i].String()[:r.KnownDigits])
 	}
 	for i := range markers {
-		line(markers[i].String())
+		appendLine(markers[i].String())
 	}
-	line("end " + scenario.FormatSpan(r.End) + " digest " + r.Digest.String())
+	appendLine("end " + scenario.FormatSpan(r.End) + " digest " + r.Digest.String())
 	return string(b)
 }
 
 // ReadText reads the text form of a recording. The text can also be a plain script; then the result
-// has only the script, and recorded is false. An error is a *scenario.Error with the line, or an
+// has only the script, and isRecording is false. An error is a *scenario.Error with the line, or an
 // *Error.
-func ReadText(text string) (r Recording, recorded bool, err error) { return readText(text, nil) }
+func ReadText(text string) (r Recording, isRecording bool, err error) { return readText(text, nil) }
 
 // ReadTextFor reads a text like ReadText. It also returns an error if the script uses an engine,
 // machine, option, rule or timer that does not exist.
-func ReadTextFor(text string, known scenario.Known) (r Recording, recorded bool, err error) {
+func ReadTextFor(text string, known scenario.Catalog) (r Recording, isRecording bool, err error) {
 	return readText(text, &known)
 }
 
-func readText(text string, known *scenario.Known) (r Recording, recorded bool, err error) {
+func readText(text string, known *scenario.Catalog) (r Recording, isRecording bool, err error) {
 	if len(text) > TextMax {
 		return r, false, &scenario.Error{Why: "the text has " + strconv.Itoa(len(text)) + " bytes, at most " + strconv.Itoa(TextMax) + " are allowed"}
 	}
 	text = scenario.TrimByteOrderMark(text)
-	t := textReader{}
-	// script gets the lines of the script. It has empty lines in place of the others, so that errors have the right
+	reader := textReader{}
+	// script collects the lines of the script. Empty lines replace all other lines, so that errors have the right
 	// line number.
 	script := make([]byte, 0, len(text))
-	n := 0
+	lineNumber := 0
 	for more := true; more; {
 		var line string
 		line, text, more = strings.Cut(text, "\n")
-		n++
-		consumed, err := t.readLine(firstWords(line))
+		lineNumber++
+		consumed, err := reader.readLine(firstWords(line))
 		if err != nil {
-			return Recording{}, true, &scenario.Error{Line: n, Text: beginning(line), Why: phrase.Of(err)}
+			return Recording{}, true, &scenario.Error{Line: lineNumber, Text: lineExcerpt(line), Why: phrase.Of(err)}
 		}
 		if !consumed {
 			script = append(script, line...)
@@ -90,37 +90,37 @@ func readText(text string, known *scenario.Known) (r Recording, recorded bool, e
 		script = append(script, '\n')
 	}
 	if known != nil {
-		t.r.Script, err = scenario.ParseFor(string(script), *known)
+		reader.recording.Script, err = scenario.ParseFor(string(script), *known)
 	} else {
-		t.r.Script, err = scenario.Parse(string(script))
+		reader.recording.Script, err = scenario.Parse(string(script))
 	}
-	if err != nil || !t.recorded {
-		return t.r, t.recorded, err
+	if err != nil || !reader.isRecording {
+		return reader.recording, reader.isRecording, err
 	}
-	if t.r.Known == 0 {
-		t.r.Known = KnownMax // there are no actions
+	if reader.recording.KnownDigits == 0 {
+		reader.recording.KnownDigits = DigestDigits // there are no actions
 	}
-	if t.r.Epochs.World > WorldEpochs {
-		_, err = defaultsOf(t.r.Epochs)
+	if reader.recording.Epochs.World > WorldEpochs {
+		_, err = defaultsOf(reader.recording.Epochs)
 		return Recording{}, true, err
 	}
-	if err := t.checkComplete(); err != nil {
+	if err := reader.checkComplete(); err != nil {
 		return Recording{}, true, &scenario.Error{Why: phrase.Of(err)}
 	}
-	return t.r, true, nil
+	return reader.recording, true, nil
 }
 
 // checkComplete returns an error if a line is missing at the end of the text, or if the recording is not valid.
 func (t *textReader) checkComplete() error {
 	switch {
-	case t.r.Epochs.Engine == 0:
+	case t.recording.Epochs.Engine == 0:
 		return errors.New("the line with the epochs is missing, for example: epoch 1 world 1")
-	case !t.ended:
+	case !t.hasEnded:
 		return errors.New("the last line is missing, for example: end 3.2s digest 0123456789abcdef")
-	case len(t.r.Checks) != len(t.r.Script.Actions):
+	case len(t.recording.Checks) != len(t.recording.Script.Actions):
 		return errors.New("each action needs its digest in the next line, for example: digest 0123456789abcdef")
 	}
-	return t.r.Validate()
+	return t.recording.Validate()
 }
 
 // wordsMax is one more than the largest number of words in a line that is not part of the script.
@@ -136,8 +136,8 @@ func firstWords(line string) (words []string) {
 	return words
 }
 
-// beginning returns the beginning of a line, for errors.
-func beginning(line string) string {
+// lineExcerpt returns the beginning of a line, for error messages.
+func lineExcerpt(line string) string {
 	const bytesMax = 60
 	n := min(len(line), bytesMax)
 	for n < len(line) && n > 0 && !utf8.RuneStart(line[n]) {
@@ -148,10 +148,10 @@ func beginning(line string) string {
 
 // textReader reads the lines that are not part of the script.
 type textReader struct {
-	r         Recording
-	recorded  bool // there was such a line
-	ended     bool // the last line was read
-	digestDue bool // the last action has no digest yet
+	recording   Recording
+	isRecording bool // an "epoch", "digest" or "end" line was read
+	hasEnded    bool // the "end" line was read
+	digestDue   bool // the last action has no digest yet
 }
 
 // readLine reads a line. It returns false if the line is part of the script.
@@ -167,27 +167,28 @@ func (t *textReader) readLine(words []string) (consumed bool, err error) {
 	case "end":
 		err = t.readEnd(words)
 	default:
-		if words[0] == "at" && (len(words) < 3 || words[2] != "mark") {
-			if t.digestDue && t.r.Known > 0 {
+		isMarker := len(words) >= 3 && words[2] == "mark"
+		if words[0] == "at" && !isMarker { // an action
+			if t.digestDue && t.recording.KnownDigits > 0 {
 				return false, errors.New("the action above needs its digest in the next line")
 			}
 			t.digestDue = true
 		}
-		if t.ended {
+		if t.hasEnded {
 			return false, errors.New("the recording has already ended in a line above")
 		}
 		return false, nil
 	}
-	t.recorded = true
+	t.isRecording = true
 	return true, err
 }
 
 // readEpochs reads the first line.
 func (t *textReader) readEpochs(words []string) (err error) {
-	if t.r.Epochs.Engine != 0 {
+	if t.recording.Epochs.Engine != 0 {
 		return errors.New("the epochs are already set in a line above")
 	}
-	t.r.Epochs, err = scenario.ParseEpochs(words)
+	t.recording.Epochs, err = scenario.ParseEpochs(words)
 	return err
 }
 
@@ -200,46 +201,46 @@ func (t *textReader) readDigest(words []string) error {
 	if len(words) != 2 {
 		return errors.New("write a digest as: digest 0123456789abcdef")
 	}
-	known := len(words[1])
-	if t.r.Known == 0 {
-		t.r.Known = known
+	digits := len(words[1])
+	if t.recording.KnownDigits == 0 {
+		t.recording.KnownDigits = digits
 	}
 	d, ok := parseDigest(words[1])
 	switch {
 	case !ok:
 		return errors.New("a digest has 1 to 16 hexadecimal digits")
-	case known != t.r.Known:
+	case digits != t.recording.KnownDigits:
 		return errors.New("all digests of actions need the same number of digits")
-	case len(t.r.Checks) >= scenario.ActionsMax:
+	case len(t.recording.Checks) >= scenario.ActionsMax:
 		return errors.New("there are too many actions")
 	}
-	t.r.Checks = append(t.r.Checks, d)
+	t.recording.Checks = append(t.recording.Checks, d)
 	return nil
 }
 
 // readEnd reads the last line.
 func (t *textReader) readEnd(words []string) (err error) {
-	if t.ended {
+	if t.hasEnded {
 		return errors.New("the recording has already ended in a line above")
 	}
-	t.ended = true
-	if len(words) != 4 || words[2] != "digest" || len(words[3]) != KnownMax {
+	t.hasEnded = true
+	if len(words) != 4 || words[2] != "digest" || len(words[3]) != DigestDigits {
 		return errors.New("write the last line as: end 3.2s digest 0123456789abcdef")
 	}
 	d, ok := parseDigest(words[3])
 	if !ok {
 		return errors.New("a digest has hexadecimal digits only")
 	}
-	t.r.Digest = d
-	t.r.End, err = scenario.ParseSpan(words[1])
+	t.recording.Digest = d
+	t.recording.End, err = scenario.ParseSpan(words[1])
 	return err
 }
 
 // parseDigest reads a digest or its first digits.
 func parseDigest(s string) (trace.Digest, bool) {
 	d, err := strconv.ParseUint(s, 16, 64)
-	if err != nil || len(s) > KnownMax || s != strings.ToLower(s) {
+	if err != nil || len(s) > DigestDigits || s != strings.ToLower(s) {
 		return 0, false
 	}
-	return trace.Digest(d) << (64 - 4*len(s)), true
+	return trace.Digest(d) << (digestBits - bitsPerDigit*len(s)), true
 }

@@ -12,10 +12,10 @@ import (
 	"parley/consensus/phrase"
 )
 
-// actionTable has the line of each kind of action: its first word after the time, and the fields that
-// follow. The parser, the printer, the validator and the binary form of recordings read it.
-var actionTable = [actionKinds]struct {
-	word   string // "" for Turn, whose line begins with the name of the dial
+// actionTable gives the syntax of each kind of action: the first word after the time, and the fields that
+// follow. The parser, the printer, the validator and the binary encoding of recordings all use this table.
+var actionTable = [actionKindsEnd]struct {
+	word   string // "" for SetDial, whose line begins with the name of the dial
 	fields []Field
 }{
 	Crash:     {"crash", []Field{FieldNode}},
@@ -28,7 +28,7 @@ var actionTable = [actionKinds]struct {
 	Drop:      {"drop", []Field{FieldMessage}},
 	Copy:      {"copy", []Field{FieldMessage}},
 	Hold:      {"hold", []Field{FieldMessage, FieldDelay}},
-	Turn:      {"", []Field{FieldDial, FieldLink, FieldDialValue}},
+	SetDial:   {"", []Field{FieldDial, FieldLink, FieldDialValue}},
 	SetClock:  {"clock", []Field{FieldNode, FieldOffset, FieldDrift}},
 	SetOption: {"option", []Field{FieldOption, FieldOptionValue}},
 	SwitchOff: {"off", []Field{FieldRule}},
@@ -43,7 +43,7 @@ var actionTable = [actionKinds]struct {
 	Liar:      {"lie", []Field{FieldNode, FieldLie, FieldAudience}},
 }
 
-// Field is a part of an action's line. The comment of each names the fields of Action that hold it.
+// Field is a part of an action's line. The comment of each constant says where an Action stores that part.
 type Field uint8
 
 // The parts of lines.
@@ -51,7 +51,7 @@ const (
 	FieldNode        Field = iota // Node, which is a node
 	FieldClient                   // Node, which is a client
 	FieldVia                      // Peer, a node or None
-	FieldLink                     // Node and Peer; for Heal and Turn, see Action.Everywhere and Action.ForNode
+	FieldLink                     // Node and Peer; for Heal and SetDial, see Action.AppliesEverywhere and Action.SetsNodeDial
 	FieldTimer                    // Timer
 	FieldMessage                  // Message; if that is 0, Text, Node and Peer
 	FieldGroups                   // Groups
@@ -73,7 +73,7 @@ const (
 
 // fields returns the fields of this kind in the order of the line, or nil if there is no such kind.
 func (k ActionKind) fields() []Field {
-	if k < actionKinds {
+	if k < actionKindsEnd {
 		return actionTable[k].fields
 	}
 	return nil
@@ -84,24 +84,29 @@ func (k ActionKind) Has(fields ...Field) bool {
 	return slices.ContainsFunc(k.fields(), func(f Field) bool { return slices.Contains(fields, f) })
 }
 
-// Everywhere reports whether a Heal or Turn names no link and no node, so that it is for all of them.
-func (a *Action) Everywhere() bool { return a.Node == consensus.None && a.Peer == consensus.None }
-
-// ForNode reports whether the action sets a dial of one node.
-func (a *Action) ForNode() bool {
-	return a.Kind == Turn && a.Node != consensus.None && a.Peer == consensus.None
+// AppliesEverywhere reports whether a Heal or SetDial names neither a link nor a node.
+func (a *Action) AppliesEverywhere() bool {
+	return a.Node == consensus.None && a.Peer == consensus.None
 }
 
-// ForNextMessage reports whether the action names a message by its kind and its link.
-func (a *Action) ForNextMessage() bool { return a.Message == 0 && a.Kind.Has(FieldMessage) }
+// SetsNodeDial reports whether the action sets a dial of one node.
+func (a *Action) SetsNodeDial() bool {
+	return a.Kind == SetDial && a.Node != consensus.None && a.Peer == consensus.None
+}
 
-// MessageKind returns the kind of message that an action names; see ForNextMessage. If the algorithm
+// NamesNextMessage reports whether the action names a message by its kind and its link, instead of its number.
+func (a *Action) NamesNextMessage() bool { return a.Message == 0 && a.Kind.Has(FieldMessage) }
+
+// MessageKind returns the kind of message that an action names; see NamesNextMessage. If the algorithm
 // has no such message, the error lists those that it has.
 func (a *Action) MessageKind(p *consensus.Protocol) (consensus.MessageKind, error) {
-	ofClients := []consensus.MessageInfo{{Kind: consensus.KindRequest, Name: "Request"}, {Kind: consensus.KindReply, Name: "Reply"}}
+	clientMessages := []consensus.MessageInfo{
+		{Kind: consensus.KindRequest, Name: "Request"},
+		{Kind: consensus.KindReply, Name: "Reply"},
+	}
 	var names []string
-	for _, m := range slices.Concat(p.Messages, ofClients) {
-		name, _, _ := strings.Cut(m.Name, " (") // "prepare (1a)"
+	for _, m := range slices.Concat(p.Messages, clientMessages) {
+		name, _, _ := strings.Cut(m.Name, " (") // "prepare (1a)" becomes "prepare"
 		if name = strings.ReplaceAll(name, " ", "-"); strings.EqualFold(name, a.Text) {
 			return m.Kind, nil
 		}
@@ -112,8 +117,8 @@ func (a *Action) MessageKind(p *consensus.Protocol) (consensus.MessageKind, erro
 
 // actionNamed returns the kind of action whose line begins with that word, or 0. Dials are not included.
 func actionNamed(word string) ActionKind {
-	for k := Crash; k < actionKinds; k++ {
-		if actionTable[k].word == word && k != Turn {
+	for k := Crash; k < actionKindsEnd; k++ {
+		if actionTable[k].word == word && k != SetDial {
 			return k
 		}
 	}
@@ -126,7 +131,7 @@ func ParseAction(line string, setup *Setup) (Action, error) {
 	if len(line) > TextMax {
 		return Action{}, &Error{Why: "the line is too long"}
 	}
-	line = trim(line)
+	line = trimBlanks(line)
 	if strings.ContainsAny(line, "\r\n") {
 		return Action{}, &Error{Text: clip(line), Why: "write the action on one line"}
 	}
@@ -177,7 +182,7 @@ func (a *Action) parseKind(word string) error {
 		return nil
 	}
 	if d, ok := DialNamed(word); ok {
-		a.Kind, a.Dial = Turn, d
+		a.Kind, a.Dial = SetDial, d
 		return nil
 	}
 	if slices.Contains(settingWords, word) {
@@ -186,11 +191,11 @@ func (a *Action) parseKind(word string) error {
 	return phrase.Errorf("unknown action {1}; the actions are {2} and the dials ({3})", quote(word), actionNames(), dialNames())
 }
 
-// actionNames lists the first words of all actions but dials, for an error.
+// actionNames lists the first words of all actions except dials, for an error message.
 func actionNames() string {
 	var names []string
-	for k := Crash; k < actionKinds; k++ {
-		if k != Turn && k != Liar {
+	for k := Crash; k < actionKindsEnd; k++ {
+		if k != SetDial && k != Liar { // Liar has the same word as Lie
 			names = append(names, actionTable[k].word)
 		}
 	}
@@ -204,13 +209,13 @@ func (a *Action) parseFields(s *scanner) error {
 			return err
 		}
 	}
-	return s.end()
+	return s.expectEnd()
 }
 
 // parseField reads one field of the line into the action.
-func (a *Action) parseField(f Field, s *scanner) (err error) {
+func (a *Action) parseField(field Field, s *scanner) (err error) {
 	var number uint64
-	switch f {
+	switch field {
 	case FieldNode, FieldClient, FieldEndpoint, FieldNewNode:
 		a.Node, err = parseEndpoint(s.next())
 	case FieldLink:
@@ -238,31 +243,31 @@ func (a *Action) parseField(f Field, s *scanner) (err error) {
 		a.Text = s.next()
 		return checkName(a.Text, "option")
 	case FieldOptionValue:
-		a.Value, err = parseValue(s.next())
+		a.Value, err = parseOptionValue(s.next())
 	case FieldDialValue:
 		a.Value, err = a.Dial.Info().parse(s.next())
 	case FieldDelay, FieldPause:
 		a.Value, err = parseNanoseconds(s.next())
 	case FieldOffset:
 		if s.next() != "offset" {
-			return errClock
+			return errClockSyntax
 		}
 		a.Value, err = parseNanoseconds(s.next())
 	case FieldDrift:
 		if s.next() != "drift" {
-			return errClock
+			return errClockSyntax
 		}
 		var drift int64
-		drift, err = parseUnit(s.next(), "ppm", 1, "{1} is not a drift; write it as 200ppm")
+		drift, err = parseScaled(s.next(), "ppm", 1, "{1} is not a drift; write it as 200ppm")
 		if drift < -DriftMax || drift > DriftMax {
-			return errDrift
+			return errDriftRange
 		}
 		a.Drift = int32(drift)
 	}
 	return err
 }
 
-var errClock = errors.New("write a clock as clock n2 offset 5ms drift 200ppm")
+var errClockSyntax = errors.New("write a clock as clock n2 offset 5ms drift 200ppm")
 
 // parseNextMessage reads a message that is named by its kind and its link.
 func (a *Action) parseNextMessage(s *scanner) error {
@@ -273,19 +278,19 @@ func (a *Action) parseNextMessage(s *scanner) error {
 	return a.parseLink(s)
 }
 
-// parseLink reads a link. Instead of a link, a Heal may have "all", and a Turn may have a node or nothing.
+// parseLink reads a link. Instead of a link, a Heal may have "all", and a SetDial may have a node or nothing.
 func (a *Action) parseLink(s *scanner) (err error) {
 	if a.Kind == Heal && s.peek() == "all" {
 		s.next()
 		return nil
 	}
-	if a.Kind == Turn && !s.nextIsEndpoint() {
+	if a.Kind == SetDial && !s.nextIsEndpoint() {
 		return nil
 	}
 	if a.Node, err = parseEndpoint(s.next()); err != nil {
 		return err
 	}
-	if a.Kind == Turn && !s.nextIsEndpoint() && s.peek() != ">" {
+	if a.Kind == SetDial && !s.nextIsEndpoint() && s.peek() != ">" {
 		return nil
 	}
 	if s.next() != ">" {
@@ -297,17 +302,17 @@ func (a *Action) parseLink(s *scanner) (err error) {
 
 // parseCommand reads the rest of the line of a client's request or of an operator.
 func (a *Action) parseCommand(text string) (err error) {
-	noColon := errors.New("there is no colon before the command; write request c1: set x 3")
-	noVia := errors.New("write a request as request c1: set x 3, or request c1 via n2: set x 3")
+	errNoColon := errors.New("there is no colon before the command; write request c1: set x 3")
+	errNoVia := errors.New("write a request as request c1: set x 3, or request c1 via n2: set x 3")
 	if a.Kind == Operate {
-		noVia = errors.New("write an operation as operator: transfer n2, or operator via n1: transfer n2")
-		noColon = noVia
+		errNoVia = errors.New("write an operation as operator: transfer n2, or operator via n1: transfer n2")
+		errNoColon = errNoVia
 	}
-	who, command, ok := cutAt(text, ":")
+	sender, command, ok := cutAndTrim(text, ":")
 	if !ok {
-		return noColon
+		return errNoColon
 	}
-	s := scanner{rest: who}
+	s := scanner{rest: sender}
 	if a.Kind == Request {
 		if a.Node, err = parseEndpoint(s.next()); err != nil {
 			return err
@@ -315,14 +320,14 @@ func (a *Action) parseCommand(text string) (err error) {
 	}
 	if s.rest != "" {
 		if s.next() != "via" {
-			return noVia
+			return errNoVia
 		}
 		if a.Peer, err = parseEndpoint(s.next()); err != nil {
 			return err
 		}
 	}
 	a.Text, err = parseText(command, "command")
-	return cmp.Or(s.end(), err)
+	return cmp.Or(s.expectEnd(), err)
 }
 
 // parseGroups reads groups of nodes up to the end of the line: "n1 n2 | n3".
@@ -368,9 +373,9 @@ func (a Action) String() string {
 	return line
 }
 
-// formatField returns a field as the action's line has it, with the space or colon before it.
-func (a *Action) formatField(f Field) string {
-	switch f {
+// formatField returns the text of a field, with the space or colon before it.
+func (a *Action) formatField(field Field) string {
+	switch field {
 	case FieldNode, FieldClient, FieldEndpoint, FieldNewNode:
 		return " " + endpointName(a.Node)
 	case FieldVia:
@@ -379,19 +384,19 @@ func (a *Action) formatField(f Field) string {
 		}
 	case FieldLink:
 		switch {
-		case a.ForNode():
+		case a.SetsNodeDial():
 			return " " + endpointName(a.Node)
-		case !a.Everywhere():
+		case !a.AppliesEverywhere():
 			return " " + endpointName(a.Node) + " > " + endpointName(a.Peer)
 		case a.Kind == Heal:
 			return " all"
 		}
 	case FieldTimer:
-		if a.Timer > 0 { // the first one needs no number
+		if a.Timer > 0 { // the first timer needs no number
 			return " " + strconv.Itoa(int(a.Timer)+1)
 		}
 	case FieldMessage:
-		if a.ForNextMessage() {
+		if a.NamesNextMessage() {
 			return " next " + a.Text + a.formatField(FieldLink)
 		}
 		return " " + strconv.FormatUint(uint64(a.Message), 10)
@@ -415,7 +420,7 @@ func (a *Action) formatField(f Field) string {
 	case FieldRule, FieldOption:
 		return " " + a.Text
 	case FieldOptionValue:
-		return " " + formatValue(a.Value)
+		return " " + formatOptionValue(a.Value)
 	case FieldDial:
 		return a.Dial.String()
 	case FieldDialValue:

@@ -15,12 +15,15 @@ type Unit uint8
 
 // Units of dials.
 const (
-	Span   Unit = iota + 1 // nanoseconds, written "10ms"
-	Share                  // parts per million, written "0.5%"
-	Rate                   // thousandths per second, written "2.5/s"
-	Choice                 // one of a few words; see ChoiceWords
-	Speed                  // kilobits per second, written "2.5Mbit/s"
+	UnitDuration  Unit = iota + 1 // nanoseconds, written "10ms"
+	UnitShare                     // parts per million, written "0.5%"
+	UnitRate                      // thousandths per second, written "2.5/s"
+	UnitChoice                    // one of a few words; see ChoiceWords
+	UnitBandwidth                 // kilobits per second, written "2.5Mbit/s"
 )
+
+// thousandths is the scale of UnitRate and UnitBandwidth: a stored 2500 is written as 2.5.
+const thousandths = 1000
 
 // Scope is the smallest part of a run that can have its own value of a dial.
 type Scope uint8
@@ -43,39 +46,39 @@ type DialInfo struct {
 }
 
 // DialTable describes each dial, at the index of the dial. Index 0 is unused. Do not change it.
-var DialTable = [dials]DialInfo{
-	Latency: {Latency, "latency", Span, 0, int64(LatencyMax), int64(10 * consensus.Millisecond), PerLink,
+var DialTable = [dialsEnd]DialInfo{
+	Latency: {Latency, "latency", UnitDuration, 0, int64(LatencyMax), int64(10 * consensus.Millisecond), PerLink,
 		"The shortest time that a message needs, one way."},
-	Jitter: {Jitter, "jitter", Span, 0, int64(LatencyMax), int64(10 * consensus.Millisecond), PerLink,
+	Jitter: {Jitter, "jitter", UnitDuration, 0, int64(LatencyMax), int64(10 * consensus.Millisecond), PerLink,
 		"The largest random delay that is added to the latency."},
-	LossRate: {LossRate, "loss", Share, 0, Million, 0, PerLink,
+	LossRate: {LossRate, "loss", UnitShare, 0, Million, 0, PerLink,
 		"The share of messages that the network loses."},
-	Copies: {Copies, "copies", Share, 0, Million, 0, PerLink,
+	Copies: {Copies, "copies", UnitShare, 0, Million, 0, PerLink,
 		"The share of messages that arrive twice."},
-	Reorder: {Reorder, "reorder", Share, 0, Million, 0, PerLink,
+	Reorder: {Reorder, "reorder", UnitShare, 0, Million, 0, PerLink,
 		"The share of messages that later messages may overtake. All others arrive in order."},
-	DiskTime: {DiskTime, "disk", Span, 0, int64(LatencyMax), int64(200 * consensus.Microsecond), PerNode,
+	DiskTime: {DiskTime, "disk", UnitDuration, 0, int64(LatencyMax), int64(200 * consensus.Microsecond), PerNode,
 		"How long the disk needs for a write."},
-	TornTail: {TornTail, "torn", Share, 0, Million, 0, PerNode,
+	TornTail: {TornTail, "torn", UnitShare, 0, Million, 0, PerNode,
 		"How often a crash during a write leaves a part of that write on the disk."},
-	Patience: {Patience, "patience", Span, int64(PatienceMin), int64(PatienceMax), int64(500 * consensus.Millisecond), PerRun,
+	Patience: {Patience, "patience", UnitDuration, int64(PatienceMin), int64(PatienceMax), int64(500 * consensus.Millisecond), PerRun,
 		"How long a client waits for an answer before it tries again."},
-	Pace: {Pace, "pace", Rate, 0, PaceMax, 0, PerRun,
+	Pace: {Pace, "pace", UnitRate, 0, PaceMax, 0, PerRun,
 		"How many commands per second the built-in load sends."},
-	Service: {Service, "service", Choice, ServiceNone, ServiceFenced, ServiceNone, PerRun,
+	Service: {Service, "service", UnitChoice, ServiceNone, ServiceFenced, ServiceNone, PerRun,
 		"What clients write to while they hold a lock or lease. An open service takes every write. A fenced one refuses an old fencing token."},
-	Processor: {Processor, "cpu", Span, 0, int64(consensus.Second), 0, PerNode,
+	Processor: {Processor, "cpu", UnitDuration, 0, int64(consensus.Second), 0, PerNode,
 		"How long a node needs for each message that it receives or sends."},
-	Bandwidth: {Bandwidth, "bandwidth", Speed, 0, BandwidthMax, 0, PerNode,
+	Bandwidth: {Bandwidth, "bandwidth", UnitBandwidth, 0, BandwidthMax, 0, PerNode,
 		"How fast a node can send, to all receivers together. 0 means no limit."},
 }
 
-// ChoiceWords are the values of a dial with the unit Choice, from 0.
+// ChoiceWords are the values of a dial with UnitChoice, indexed by the stored number.
 var ChoiceWords = [...]string{ServiceNone: "none", ServiceOpen: "open", ServiceFenced: "fenced"}
 
 // Info returns the description of the dial, nil when there is no such dial.
 func (d Dial) Info() *DialInfo {
-	if d == 0 || d >= dials {
+	if d == 0 || d >= dialsEnd {
 		return nil
 	}
 	return &DialTable[d]
@@ -91,7 +94,7 @@ func (d Dial) String() string {
 
 // DialNamed returns the dial with that name in scripts, and whether there is one.
 func DialNamed(name string) (Dial, bool) {
-	for d := Latency; d < dials; d++ {
+	for d := Latency; d < dialsEnd; d++ {
 		if DialTable[d].Name == name {
 			return d, true
 		}
@@ -99,17 +102,17 @@ func DialNamed(name string) (Dial, bool) {
 	return 0, false
 }
 
-// FormatDial returns a dial's value as a script has it: "10ms", "0.5%", "2.5/s".
+// FormatDial returns a dial's value as it is written in a script: "10ms", "0.5%", "2.5/s".
 func FormatDial(d Dial, v int64) string {
 	if info := d.Info(); info != nil {
 		switch info.Unit {
-		case Share:
+		case UnitShare:
 			return consensus.FormatDecimal(v, Million/100) + "%"
-		case Rate:
-			return consensus.FormatDecimal(v, 1000) + "/s"
-		case Speed:
-			return consensus.FormatDecimal(v, 1000) + "Mbit/s"
-		case Choice:
+		case UnitRate:
+			return consensus.FormatDecimal(v, thousandths) + "/s"
+		case UnitBandwidth:
+			return consensus.FormatDecimal(v, thousandths) + "Mbit/s"
+		case UnitChoice:
 			if v >= 0 && v < int64(len(ChoiceWords)) {
 				return ChoiceWords[v]
 			}
@@ -119,8 +122,8 @@ func FormatDial(d Dial, v int64) string {
 	return FormatSpan(consensus.Duration(v))
 }
 
-// formUnits are the units that a plain number has in a form.
-var formUnits = [...]string{Span: "ms", Share: "%", Rate: "/s", Choice: "", Speed: "Mbit/s"}
+// defaultUnitSuffixes are appended to a number that the user enters in a form without a unit.
+var defaultUnitSuffixes = [...]string{UnitDuration: "ms", UnitShare: "%", UnitRate: "/s", UnitChoice: "", UnitBandwidth: "Mbit/s"}
 
 // ParseDial reads a dial's value from a form. A number without a unit means milliseconds, percent,
 // commands per second, or Mbit/s. The error is a sentence for the person who wrote the value.
@@ -129,8 +132,8 @@ func ParseDial(d Dial, text string) (int64, error) {
 	if info == nil {
 		return 0, errors.New("this dial does not exist")
 	}
-	if text = trim(text); isDecimal(text) {
-		text += formUnits[info.Unit]
+	if text = trimBlanks(text); isDecimal(text) {
+		text += defaultUnitSuffixes[info.Unit]
 	}
 	return info.parse(text)
 }
@@ -138,28 +141,28 @@ func ParseDial(d Dial, text string) (int64, error) {
 // parse reads a value of the dial, with its unit.
 func (info *DialInfo) parse(text string) (v int64, err error) {
 	switch info.Unit {
-	case Span:
+	case UnitDuration:
 		v, err = parseNanoseconds(text)
-	case Share:
-		v, err = parseUnit(text, "%", Million/100, "{1} is not a percentage; write it as 0.5%")
-	case Rate:
-		v, err = parseUnit(text, "/s", 1000, "{1} is not a rate; write it as 20/s")
-	case Speed:
-		v, err = parseUnit(text, "Mbit/s", 1000, "{1} is not a bandwidth; write it as 100Mbit/s")
-	case Choice:
+	case UnitShare:
+		v, err = parseScaled(text, "%", Million/100, "{1} is not a percentage; write it as 0.5%")
+	case UnitRate:
+		v, err = parseScaled(text, "/s", thousandths, "{1} is not a rate; write it as 20/s")
+	case UnitBandwidth:
+		v, err = parseScaled(text, "Mbit/s", thousandths, "{1} is not a bandwidth; write it as 100Mbit/s")
+	case UnitChoice:
 		if v = int64(slices.Index(ChoiceWords[:], text)); v < 0 {
 			err = phrase.Errorf("{1} can be none, open or fenced, not {2}", info.Name, quote(text))
 		}
 	}
-	return v, cmp.Or(err, info.check(v))
+	return v, cmp.Or(err, info.checkRange(v))
 }
 
-// check returns an error if the value is out of range.
-func (info *DialInfo) check(v int64) error {
+func (info *DialInfo) checkRange(v int64) error {
 	if v >= info.Min && v <= info.Max {
 		return nil
 	}
-	return phrase.Errorf("{1} can be {2} to {3}, not {4}", info.Name, FormatDial(info.Dial, info.Min), FormatDial(info.Dial, info.Max), FormatDial(info.Dial, v))
+	return phrase.Errorf("{1} can be {2} to {3}, not {4}",
+		info.Name, FormatDial(info.Dial, info.Min), FormatDial(info.Dial, info.Max), FormatDial(info.Dial, v))
 }
 
 // FormatOption returns an option's value as a form shows it: a time for the unit "ms", on or
@@ -180,23 +183,24 @@ func FormatOption(o *consensus.OptionInfo, v int64) string {
 // means milliseconds), on, off, 1 or 0 for the unit "on", and otherwise a plain number. The
 // error is a sentence for the person who wrote the value.
 func ParseOption(o *consensus.OptionInfo, text string) (int64, error) {
-	parse := parseValue
-	if text = trim(text); o.Unit == "ms" {
+	parse := parseOptionValue
+	if text = trimBlanks(text); o.Unit == "ms" {
 		parse = parseNanoseconds
 		if isDecimal(text) {
 			text += "ms"
 		}
 	}
 	v, err := parse(text)
-	return v, cmp.Or(err, checkOption(o, v))
+	return v, cmp.Or(err, checkOptionRange(o, v))
 }
 
-func checkOption(o *consensus.OptionInfo, v int64) error {
+func checkOptionRange(o *consensus.OptionInfo, v int64) error {
 	if v >= o.Min && v <= o.Max {
 		return nil
 	}
 	if o.Unit == "on" {
 		return phrase.Errorf("{1} can be on or off, not {2}", o.Name, strconv.FormatInt(v, 10))
 	}
-	return phrase.Errorf("{1} can be {2} to {3}, not {4}", o.Name, FormatOption(o, o.Min), FormatOption(o, o.Max), FormatOption(o, v))
+	return phrase.Errorf("{1} can be {2} to {3}, not {4}",
+		o.Name, FormatOption(o, o.Min), FormatOption(o, o.Max), FormatOption(o, v))
 }

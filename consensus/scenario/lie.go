@@ -9,7 +9,7 @@ import (
 	"parley/consensus/phrase"
 )
 
-// NewLiar returns the action that makes a node tell a lie to an audience. See Liar for the meaning of an empty
+// NewLiar returns the action that makes a node lie to the nodes in audience. See Action for the meaning of an empty
 // audience.
 func NewLiar(node consensus.NodeID, lie consensus.Lie, audience consensus.NodeSet) Action {
 	a := Action{Kind: Liar, Node: node, Value: int64(lie)}
@@ -19,7 +19,7 @@ func NewLiar(node consensus.NodeID, lie consensus.Lie, audience consensus.NodeSe
 	return a
 }
 
-// ParseLie returns the lie with a name. The error lists all names.
+// ParseLie returns the lie with the given name. The error lists all names.
 func ParseLie(name string) (consensus.Lie, error) {
 	i := slices.Index(consensus.LieNames[:], name)
 	if i < 0 {
@@ -34,15 +34,15 @@ func (a *Action) parseLie(name string) error {
 	return err
 }
 
-var errAudience = errors.New("write a lie as lie n1 silent, or name other nodes that it is told to: lie n1 silent to n2 n3")
+var errAudienceSyntax = errors.New("write a lie as lie n1 silent, or name other nodes that it is told to: lie n1 silent to n2 n3")
 
-// parseAudience reads the nodes to which a lie is told, if the line names any.
+// parseAudience reads the nodes that receive the lie, if the line names any.
 func (a *Action) parseAudience(s *scanner) error {
 	if s.rest == "" {
 		return nil
 	}
 	if s.next() != "to" || a.parseGroups(s) != nil {
-		return errAudience
+		return errAudienceSyntax
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func (a *Action) checkAudience(setup *Setup) error {
 	case consensus.Lie(a.Value) == consensus.Invent:
 		return errors.New("invented answers go to clients; leave the nodes out")
 	case len(a.Groups) > 1 || a.Groups[0].Has(a.Node):
-		return errAudience
+		return errAudienceSyntax
 	}
 	return a.checkGroups(setup)
 }

@@ -22,7 +22,7 @@ func TestEachFieldOfAnActionIsValidExactlyWithinItsLimits(t *testing.T) {
 		"pause":    {FieldPause, value, 1, int64(RunMax)},
 		"offset":   {FieldOffset, value, -int64(OffsetMax), int64(OffsetMax)},
 		"lie":      {FieldLie, value, 0, int64(len(consensus.LieNames)) - 1},
-		"value":    {FieldOptionValue, value, -ValueMax, ValueMax},
+		"value":    {FieldOptionValue, value, -OptionValueMax, OptionValueMax},
 		"name":     {FieldRule, text, 1, NameMax},
 		"drift":    {FieldDrift, func(v int64) Action { return Action{Drift: int32(v)} }, -DriftMax, DriftMax},
 		"new node": {FieldNewNode, func(v int64) Action { return Action{Node: consensus.NodeID(v)} }, 1, 4},
@@ -56,7 +56,7 @@ func TestTextsAndDisksMayHaveTheirLargestSizeButNoMore(t *testing.T) {
 
 func TestOnlyWholeMicrosecondsFromAMillisecondOnAreWrittenAsTimes(t *testing.T) {
 	for v, want := range map[int64]string{999_000: "999000", 1_000_000: "1ms", -1_000_000: "-1ms", 1_000_001: "1000001"} {
-		if got := formatValue(v); got != want {
+		if got := formatOptionValue(v); got != want {
 			t.Errorf("%d is written %s, want %s", v, got, want)
 		}
 	}
@@ -120,7 +120,7 @@ func TestEachListOfAScriptMayHaveItsLargestLengthButNoMore(t *testing.T) {
 		add  func(s *Script, name string)
 	}{
 		"options": {OptionsMax, func(s *Script, name string) { s.Setup.Options = append(s.Setup.Options, Option{Name: name}) }},
-		"rules":   {RulesMax, func(s *Script, name string) { s.Setup.Off = append(s.Setup.Off, name) }},
+		"rules":   {RulesOffMax, func(s *Script, name string) { s.Setup.RulesOff = append(s.Setup.RulesOff, name) }},
 		"markers": {MarkersMax, func(s *Script, _ string) { s.Markers = append(s.Markers, Marker{}) }},
 		"actions": {ActionsMax, func(s *Script, _ string) { s.Actions = append(s.Actions, Action{Kind: Crash, Node: 1}) }},
 	} {
@@ -149,11 +149,11 @@ func TestWhatAnOperatorCanAskFor(t *testing.T) {
 		"rest, spin":      `Loom has no operation "spin"; it has rest, weave`,
 		"rest n1":         `the line should end before "n1"`,
 	} {
-		if err := (&Action{Kind: Operate, Text: text}).Fits(operable); err == nil || !strings.Contains(err.Error(), want) {
+		if err := (&Action{Kind: Operate, Text: text}).ValidateFor(operable); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}
-	if (&Action{Kind: Add, Node: 6}).Fits(&consensus.Protocol{}) == nil {
+	if (&Action{Kind: Add, Node: 6}).ValidateFor(&consensus.Protocol{}) == nil {
 		t.Error("a machine is added to an algorithm whose members never change")
 	}
 }
@@ -162,7 +162,7 @@ func TestAnOptionHasItsDefaultUnlessTheSetupNamesIt(t *testing.T) {
 	p := &consensus.Protocol{Options: []consensus.OptionInfo{{Name: "a", Default: 1}, {Name: "b", Default: 2}}}
 	s := Setup{Options: []Option{{"a", 7}}}
 	for name, want := range map[string]int64{"a": 7, "b": 2, "c": 0} {
-		if got := s.Option(p, name); got != want {
+		if got := s.OptionValue(p, name); got != want {
 			t.Errorf("%s is %d, want %d", name, got, want)
 		}
 	}

@@ -12,124 +12,127 @@ import (
 	"parley/consensus/record"
 )
 
-// logLine is a line that describes what a node has stored. It can be read when the engine and the
-// number of clients are known, at the end of the setup.
+// logLine is a line that describes what a node has stored: "log n1 term 3 vote n2: 1 set x 1 | 3". It is parsed at the
+// end of the setup, when the engine and the number of clients are known.
 type logLine struct {
-	id            consensus.NodeID
+	node          consensus.NodeID
 	head, entries string // before and after the colon
 }
 
 const (
-	// logMax is the largest number of entries in a log line, so that each has its own number.
-	logMax = 99
+	// logEntriesMax bounds the entries of a log line, so that parseEntry can give each a unique sequence number.
+	logEntriesMax = 99
 	// roundMax is the largest term, and the largest round of a ballot.
 	roundMax = 100_000
-	// logClient is the number of the client that has sent the commands of log lines. If the run has that client, the
-	// first unused number replaces it. Recordings depend on this value.
-	logClient = 9
+	// logClientNumber is the client that counts as the sender of the commands in log lines. If the run has that
+	// client, the first unused number is taken instead. Recordings depend on this value.
+	logClientNumber = 9
 )
 
-// parseLog keeps a log line until the setup is complete. writeLog then reads its head and entries.
-func (p *parser) parseLog(s *scanner) error {
-	head, entries, _ := cutAt(s.all(), ":")
-	h := scanner{rest: head}
-	id, err := parseEndpoint(h.next())
+// collectLogLine saves a log line until the setup is complete. buildDisk then parses its head and entries.
+func (p *parser) collectLogLine(s *scanner) error {
+	head, entries, _ := cutAndTrim(s.takeRest(), ":")
+	headScanner := scanner{rest: head}
+	id, err := parseEndpoint(headScanner.next())
 	if err != nil {
 		return err
 	}
 	if !id.IsNode() {
 		return errors.New("clients have no log")
 	}
-	p.logLines = append(p.logLines, logLine{id, h.rest, entries})
-	return p.checkOnce("log " + endpointName(id))
+	p.logLines = append(p.logLines, logLine{id, headScanner.rest, entries})
+	return p.recordSetting("log " + endpointName(id))
 }
 
-// writeLog writes the disk that a line describes.
-func (p *parser) writeLog(l logLine) error {
+// buildDisk encodes the disk that a log line describes, and stores it in the setup.
+func (p *parser) buildDisk(line logLine) error {
 	setup := &p.script.Setup
-	if int(l.id) > setup.Nodes {
-		return phrase.Error(nodesText(setup.Nodes))
+	if int(line.node) > setup.Nodes {
+		return phrase.Error(existingNodesText(setup.Nodes))
 	}
-	if len(setup.Disks[l.id]) > 0 {
-		return phrase.Errorf("the disk of {1} is already set by a stored line", endpointName(l.id))
+	if len(setup.Disks[line.node]) > 0 {
+		return phrase.Errorf("the disk of {1} is already set by a stored line", endpointName(line.node))
 	}
-	client := max(logClient, setup.Clients+1)
+	client := max(logClientNumber, setup.Clients+1)
 	if client > consensus.ClientsMax {
-		return phrase.Errorf("with a log line, a run has at most {1} clients: the commands in the log come from another one", consensus.ClientsMax-1)
+		return phrase.Errorf("with a log line, a run has at most {1} clients: the commands in the log come from another one",
+			consensus.ClientsMax-1)
 	}
-	var d consensus.Disk
-	for more := l.entries != ""; more; {
+	var contents consensus.Disk
+	for more := line.entries != ""; more; {
 		var text string
-		text, l.entries, more = cutAt(l.entries, "|")
+		text, line.entries, more = cutAndTrim(line.entries, "|")
 		s := scanner{rest: text}
-		e, err := p.parseEntry(&s, consensus.Index(len(d.Log)+1))
+		entry, err := p.parseEntry(&s, consensus.Index(len(contents.Log)+1))
 		if err != nil {
 			return err
 		}
-		n := len(d.Log)
-		if n == logMax {
-			return phrase.Errorf("a log line has at most {1} entries", logMax)
+		n := len(contents.Log)
+		if n == logEntriesMax {
+			return phrase.Errorf("a log line has at most {1} entries", logEntriesMax)
 		}
-		if n > 0 && e.Term < d.Log[n-1].Term && !p.protocol.Slots {
-			return phrase.Errorf("the {1}s of a log never fall, but entry {2} has a lower one than the entry before it", p.protocol.TermWord, n+1)
+		if n > 0 && entry.Term < contents.Log[n-1].Term && !p.protocol.HasSlots {
+			return phrase.Errorf("the {1}s of a log never fall, but entry {2} has a lower one than the entry before it",
+				p.protocol.TermWord, n+1)
 		}
-		if e.Seq > 0 {
-			e.Client = consensus.Client(client)
+		if entry.Seq > 0 {
+			entry.Client = consensus.Client(client)
 		}
-		d.Term = max(d.Term, e.Term)
-		d.Log = append(d.Log, e)
+		contents.Term = max(contents.Term, entry.Term)
+		contents.Log = append(contents.Log, entry)
 	}
-	if err := p.parseHead(l.head, &d); err != nil {
+	if err := p.parseTermAndVote(line.head, &contents); err != nil {
 		return err
 	}
-	disk, err := p.known.Disk(setup.Engine, d)
+	disk, err := p.catalog.EncodeDisk(setup.Engine, contents)
 	if err != nil {
 		return err
 	}
-	setup.setDisk(l.id, disk)
+	setup.setDisk(line.node, disk)
 	return setup.checkDisks()
 }
 
-// parseEntry reads the entry at index i: its term, and its command if it has one. Equal entries in different logs must
-// be the same request. So the number of the request is computed from the index and the term. In an algorithm with
+// parseEntry reads one entry: its term, and its command if it has one. Equal entries in different logs must
+// be the same request. So the sequence number is computed from the index and the term. In an algorithm with
 // slots, a later ballot can propose a value again, so there the hash of the command replaces the term.
-func (p *parser) parseEntry(s *scanner, i consensus.Index) (e consensus.Entry, err error) {
+func (p *parser) parseEntry(s *scanner, index consensus.Index) (e consensus.Entry, err error) {
 	if e.Term, err = p.parseTerm(s.next()); err != nil || s.rest == "" {
 		return e, err
 	}
-	command, err := parseText(s.all(), "command")
-	e.Command, e.Seq = []byte(command), uint32(e.Term)*(logMax+1)+uint32(i)
-	if p.protocol.Slots {
+	command, err := parseText(s.takeRest(), "command")
+	e.Command, e.Seq = []byte(command), uint32(e.Term)*(logEntriesMax+1)+uint32(index)
+	if p.protocol.HasSlots {
 		const hashBits = 20
-		e.Seq = uint32(i)<<hashBits | uint32(consensus.Hash(e.Command))&(1<<hashBits-1)
+		e.Seq = uint32(index)<<hashBits | uint32(consensus.Hash(e.Command))&(1<<hashBits-1)
 	}
 	return e, cmp.Or(err, checkCommand(command))
 }
 
-// parseHead reads the term and the vote of the node.
-func (p *parser) parseHead(text string, d *consensus.Disk) (err error) {
+// parseTermAndVote reads the part of a log line before the colon.
+func (p *parser) parseTermAndVote(text string, disk *consensus.Disk) (err error) {
 	s := scanner{rest: text}
 	if s.peek() == p.protocol.TermWord {
 		s.next()
-		latest := d.Term
-		if d.Term, err = p.parseTerm(s.next()); err != nil {
+		highestEntryTerm := disk.Term
+		if disk.Term, err = p.parseTerm(s.next()); err != nil {
 			return err
 		}
-		if d.Term < latest {
-			return phrase.Errorf("an entry of the log has a later {1} than the node, {2}", p.protocol.TermWord, p.protocol.TermText(latest))
+		if disk.Term < highestEntryTerm {
+			return phrase.Errorf("an entry of the log has a later {1} than the node, {2}",
+				p.protocol.TermWord, p.protocol.TermText(highestEntryTerm))
 		}
 	}
 	if s.peek() == "vote" {
 		s.next()
-		if d.Vote, err = parseEndpoint(s.next()); err != nil {
+		if disk.Vote, err = parseEndpoint(s.next()); err != nil {
 			return err
 		}
-		if err = p.script.Setup.checkNode(d.Vote); err != nil {
+		if err = p.script.Setup.checkNode(disk.Vote); err != nil {
 			return err
 		}
-		if d.Term == 0 {
+		if disk.Term == 0 {
 			return phrase.Errorf("a vote belongs to a {1}; write for example: log n1 {2} {3} vote {4}",
-				p.protocol.TermWord, p.protocol.TermWord, p.exampleTerm(), endpointName(d.Vote))
+				p.protocol.TermWord, p.protocol.TermWord, p.exampleTerm(), endpointName(disk.Vote))
 		}
 	}
 	if s.rest != "" {
@@ -139,16 +142,16 @@ func (p *parser) parseHead(text string, d *consensus.Disk) (err error) {
 	return nil
 }
 
-// parseTerm reads a term as people see it: 3, or 3.n1 if terms name their proposer.
+// parseTerm reads a term as the page shows it: 3, or 3.n1 if terms name their proposer.
 func (p *parser) parseTerm(word string) (consensus.Term, error) {
 	if word == "" {
 		return 0, phrase.Errorf("a {1} is missing, for example {2}", p.protocol.TermWord, p.exampleTerm())
 	}
-	round, owner, _ := cutAt(word, ".")
-	proposer, named := endpointNamed(owner)
+	round, proposerName, _ := cutAndTrim(word, ".")
+	proposer, isEndpoint := endpointNamed(proposerName)
 	valid := round == word
 	if p.protocol.TermBase > 0 {
-		valid = named && proposer.IsNode()
+		valid = isEndpoint && proposer.IsNode()
 	}
 	if !valid {
 		return 0, phrase.Errorf("{1} is not a {2}; write for example {3}", quote(word), p.protocol.TermWord, p.exampleTerm())
@@ -167,23 +170,22 @@ func (p *parser) exampleTerm() string {
 	return "3"
 }
 
-// describeDisk returns the log line for a node's disk. It returns "" if that line would not give the
-// same bytes.
-func (s *Setup) describeDisk(id consensus.NodeID, known *Known) string {
-	i := slices.IndexFunc(known.Protocols, func(p *consensus.Protocol) bool { return p.Name == s.Engine })
-	if known.OnDisk == nil || i < 0 {
+// logLineFor returns the log line for a node's disk, or "" if parsing that line would not give the same bytes.
+func (s *Setup) logLineFor(id consensus.NodeID, catalog *Catalog) string {
+	i := slices.IndexFunc(catalog.Protocols, func(p *consensus.Protocol) bool { return p.Name == s.Engine })
+	if catalog.DecodeDisk == nil || i < 0 {
 		return ""
 	}
-	protocol, d := known.Protocols[i], known.OnDisk(s.Engine, s.Disks[id])
-	if len(d.Log) > logMax {
+	protocol, d := catalog.Protocols[i], catalog.DecodeDisk(s.Engine, s.Disks[id])
+	if len(d.Log) > logEntriesMax {
 		return ""
 	}
 	text := formatLog(protocol, id, &d)
 
-	// Read the line again, in a setup without disks.
-	p := parser{known: known, protocol: protocol, statements: map[string]statement{}}
+	// Parse the line into a setup without disks, and compare the result.
+	p := parser{catalog: catalog, protocol: protocol, settingLines: map[string]sourceLine{}}
 	p.script.Setup = Setup{Engine: s.Engine, Machine: s.Machine, Nodes: s.Nodes, Clients: s.Clients}
-	if p.parseLog(&scanner{rest: text}) != nil || p.writeLog(p.logLines[0]) != nil {
+	if p.collectLogLine(&scanner{rest: text}) != nil || p.buildDisk(p.logLines[0]) != nil {
 		return ""
 	}
 	if !slices.Equal(p.script.Setup.Disks[id], s.Disks[id]) {
@@ -202,7 +204,7 @@ func formatLog(protocol *consensus.Protocol, id consensus.NodeID, d *consensus.D
 	for _, e := range d.Log {
 		line += separator + formatTerm(protocol, e.Term)
 		if e.Client != consensus.None {
-			line += " " + formatEntry(string(e.Command))
+			line += " " + formatLogCommand(string(e.Command))
 		}
 		separator = " | "
 	}
@@ -214,11 +216,12 @@ func formatTerm(protocol *consensus.Protocol, t consensus.Term) string {
 	if protocol.TermBase == 0 {
 		return strconv.Itoa(int(t))
 	}
-	return strconv.Itoa(int(t)/int(protocol.TermBase)) + "." + endpointName(consensus.NodeID(int(t)%int(protocol.TermBase)))
+	round, proposer := int(t)/int(protocol.TermBase), int(t)%int(protocol.TermBase)
+	return strconv.Itoa(round) + "." + endpointName(consensus.NodeID(proposer))
 }
 
-// formatEntry returns a command as a log line has it, where | separates entries.
-func formatEntry(command string) string {
+// formatLogCommand is like formatText, but also escapes "|", which separates the entries of a log line.
+func formatLogCommand(command string) string {
 	text := formatText(command)
 	if !strings.Contains(text, "|") {
 		return text
@@ -226,10 +229,10 @@ func formatEntry(command string) string {
 	return strings.ReplaceAll(strconv.Quote(command), "|", `\x7c`)
 }
 
-// Commands calls visit with each client's command that a disk holds at the beginning. No client
-// sends them during the run, so the trace does not have their texts.
-func (s *Setup) Commands(visit func(client consensus.NodeID, seq uint32, command string)) {
+// VisitStoredCommands calls visit for each client command on the initial disks. No client
+// sends these commands during the run, so the trace does not contain their texts.
+func (s *Setup) VisitStoredCommands(visit func(client consensus.NodeID, seq uint32, command string)) {
 	for id := consensus.NodeID(1); int(id) <= s.Nodes; id++ {
-		record.Entries(s.Disks[id], func(e consensus.Entry) { visit(e.Client, e.Seq, string(e.Command)) })
+		record.VisitEntries(s.Disks[id], func(e consensus.Entry) { visit(e.Client, e.Seq, string(e.Command)) })
 	}
 }

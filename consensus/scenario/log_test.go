@@ -77,7 +77,7 @@ func TestEveryEngineStartsFromALogLine(t *testing.T) {
 			continue
 		}
 		told := map[string]bool{}
-		s.Setup.Commands(func(_ consensus.NodeID, _ uint32, command string) { told[command] = true })
+		s.Setup.VisitStoredCommands(func(_ consensus.NodeID, _ uint32, command string) { told[command] = true })
 		if len(told) != 2 || !told["set x 1"] || !told["set x 2"] {
 			t.Errorf("%s: the disks hold the commands %v", engine, told)
 		}
@@ -148,7 +148,7 @@ func TestInALogOfSlotsARequestIsKnownByItsSlotAndCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	var seqs []uint32
-	s.Setup.Commands(func(_ consensus.NodeID, seq uint32, _ string) { seqs = append(seqs, seq) })
+	s.Setup.VisitStoredCommands(func(_ consensus.NodeID, seq uint32, _ string) { seqs = append(seqs, seq) })
 	if len(seqs) != 4 || seqs[0] == seqs[1] || seqs[0] != seqs[2] || seqs[0] == seqs[3] {
 		t.Errorf("the requests have the numbers %v", seqs)
 	}

@@ -21,15 +21,15 @@ const (
 	CaptionMax = 400
 )
 
-// Validate returns an error, a sentence, if the marker is out of its bounds.
+// Validate returns an error for the user if the marker is out of its bounds.
 func (m *Marker) Validate() error {
-	if err := checkMoment(m.At); err != nil {
+	if err := checkTime(m.At); err != nil {
 		return err
 	}
 	if len(m.Caption) > CaptionMax {
 		return phrase.Errorf("a caption has at most {1} bytes, not {2}", CaptionMax, len(m.Caption))
 	}
-	if !isPlain(m.Caption) {
+	if !isPrintableLine(m.Caption) {
 		return errors.New("a caption must be printable text on one line")
 	}
 	return nil
@@ -41,16 +41,16 @@ func (m Marker) String() string {
 }
 
 // parseMarker reads the line of a marker. It returns false if the line is an action.
-func parseMarker(line string) (m Marker, ok bool, err error) {
+func parseMarker(line string) (m Marker, isMarker bool, err error) {
 	s := scanner{rest: line}
-	s.next()
-	moment := s.next()
+	s.next() // "at"
+	timeText := s.next()
 	if s.peek() != "mark" {
 		return m, false, nil
 	}
 	s.next()
-	if m.At, err = ParseSpan(moment); err == nil {
-		m.Caption, err = parseText(s.all(), "caption")
+	if m.At, err = ParseSpan(timeText); err == nil {
+		m.Caption, err = parseText(s.takeRest(), "caption")
 	}
 	if err == nil {
 		err = m.Validate()

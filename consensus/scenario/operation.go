@@ -11,7 +11,7 @@ import (
 // operationsMax is the largest number of operations in one action.
 const operationsMax = 16
 
-// NewOperate returns the action in which an operator asks the leader for some operations together.
+// NewOperate returns the action in which an operator asks the leader for one or more operations in one request.
 func NewOperate(p *consensus.Protocol, operations ...consensus.Operation) Action {
 	var parts []string
 	for _, o := range operations {
@@ -27,20 +27,21 @@ func NewOperate(p *consensus.Protocol, operations ...consensus.Operation) Action
 // Operations returns the operations in the text of an Operate, such as "add-voter n4, remove n1". If the algorithm
 // has no such operation, the error lists those that it has. Only the World knows whether the nodes exist.
 func (a *Action) Operations(p *consensus.Protocol) ([]consensus.Operation, error) {
-	if err := checkOperable(p); err != nil {
+	if err := checkMembersCanChange(p); err != nil {
 		return nil, err
 	}
-	var list []consensus.Operation
+	var operations []consensus.Operation
 	for text := range strings.SplitSeq(a.Text, ",") {
 		o, err := parseOperation(p, scanner{rest: text})
 		if err != nil {
 			return nil, err
 		}
-		if list = append(list, o); len(list) > operationsMax {
+		operations = append(operations, o)
+		if len(operations) > operationsMax {
 			return nil, phrase.Errorf("an operator can ask for at most {1} operations together", operationsMax)
 		}
 	}
-	return list, nil
+	return operations, nil
 }
 
 func parseOperation(p *consensus.Protocol, s scanner) (o consensus.Operation, err error) {
@@ -53,16 +54,16 @@ func parseOperation(p *consensus.Protocol, s scanner) (o consensus.Operation, er
 	if kind < 0 {
 		return o, phrase.Errorf("{1} has no operation {2}; it has {3}", p.Title, quote(word), strings.Join(names, ", "))
 	}
-	if o.Kind = uint8(kind); len(p.Operations[kind].For) > 0 {
+	o.Kind = uint8(kind)
+	if takesNode := len(p.Operations[kind].AppliesTo) > 0; takesNode {
 		if o.Node, err = parseEndpoint(s.next()); err != nil {
 			return o, err
 		}
 	}
-	return o, s.end()
+	return o, s.expectEnd()
 }
 
-// checkOperable returns an error if the members of the algorithm's clusters never change.
-func checkOperable(p *consensus.Protocol) error {
+func checkMembersCanChange(p *consensus.Protocol) error {
 	if len(p.Operations) == 0 {
 		return phrase.Errorf("the members of a cluster cannot change with {1} here; try Raft", p.Title)
 	}

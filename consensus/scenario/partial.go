@@ -9,36 +9,36 @@ type PartialFault uint8
 // The faults.
 const (
 	QuorumLoss          PartialFault = iota // all other nodes reach only the hub
-	ConstrainedElection                     // the same, but the leader is cut off, and the hub's log is behind the others
+	ConstrainedElection                     // like QuorumLoss, but the leader is cut off, and the hub's log is behind the others
 	Chained                                 // the leader and one other node do not reach each other
 )
 
-// PartialFaults has the names of the faults.
-var PartialFaults = [...]string{"quorum-loss", "constrained-election", "chained"}
+// PartialFaultNames has the name of each fault in scripts, indexed by PartialFault.
+var PartialFaultNames = [...]string{"quorum-loss", "constrained-election", "chained"}
 
 // Cuts returns the actions that cause the fault. It needs at least three nodes. The hub is the next node after the
 // leader. In a constrained election, the link between the hub and the leader is cut first, and the other links after
 // lag. A client must write in between, so that the hub's log falls behind.
-func (f PartialFault) Cuts(nodes consensus.NodeSet, leader consensus.NodeID, at consensus.Time, lag consensus.Duration) (all []Action) {
-	cut := func(a, b consensus.NodeID) {
-		all = append(all, Action{At: at, Kind: Cut, Node: a, Peer: b}, Action{At: at, Kind: Cut, Node: b, Peer: a})
+func (f PartialFault) Cuts(nodes consensus.NodeSet, leader consensus.NodeID, at consensus.Time, lag consensus.Duration) (actions []Action) {
+	cutBothWays := func(a, b consensus.NodeID) {
+		actions = append(actions, Action{At: at, Kind: Cut, Node: a, Peer: b}, Action{At: at, Kind: Cut, Node: b, Peer: a})
 	}
 	// The order begins after the leader and wraps around, so the leader is last.
-	order := nodes.Minus(consensus.FirstNodes(int(leader))).Members()
-	order = append(order, nodes.Intersect(consensus.FirstNodes(int(leader))).Members()...)
+	upToLeader := consensus.FirstNodes(int(leader))
+	order := append(nodes.Minus(upToLeader).Members(), nodes.Intersect(upToLeader).Members()...)
 	hub, others := order[0], order[1:]
 	switch f {
 	case Chained:
-		cut(leader, others[0])
-		return all
+		cutBothWays(leader, others[0])
+		return actions
 	case ConstrainedElection:
-		cut(leader, hub)
+		cutBothWays(leader, hub)
 		at += lag
 	}
 	for i, a := range others {
 		for _, b := range others[:i] {
-			cut(a, b)
+			cutBothWays(a, b)
 		}
 	}
-	return all
+	return actions
 }

@@ -5,7 +5,7 @@
 // Where to look:
 //
 //	scenario.go  Setup, Action, and the bounds of both
-//	dial.go      the table of dials, the numbers of the World that a visitor can change
+//	dial.go      the dials: parameters of the simulation, such as latency, that a user can change
 //	text.go      scripts and their parser; docs/scripts.md describes them
 //	setup.go     the lines before the first action
 //	print.go     scripts in their canonical form
@@ -14,11 +14,11 @@
 //	operation.go the operations in the line of an operator
 //	lie.go       the line that makes a node a liar
 //	partial.go   the cuts of partial connectivity
-//	own.go       how scripts name the file of an own engine
+//	own.go       how scripts name the file of an engine that a user supplies
 //	shown.go     what the page can show
 //	marker.go    captions
 //	epoch.go     the epochs of a run, as scripts name them
-//	validate.go  what is allowed: in general (Validate), and for one algorithm (Fits)
+//	validate.go  what is allowed: in general (Validate), and for one algorithm (ValidateFor)
 //	value.go     times, shares, rates and numbers as text
 //	words.go     words, quoted texts, and names of nodes
 package scenario
@@ -27,17 +27,17 @@ import "parley/consensus"
 
 // Setup is what a run starts from. Defaults gives a Setup that works.
 type Setup struct {
-	Engine  string // name of a registered algorithm: "raft"
-	File    uint64 // the digest of the file of an OwnEngine; 0 for all others
-	Earlier Epochs // the epochs of an old link, which plays as it did then; zero: the present epochs
-	Machine string // name of a replicated state machine: "kv"
-	Nodes   int    // 1 to NodesMax; the page offers 1 to 10
-	Clients int    // 0 to ClientsMax
-	Seed    uint64
-	Dials   Dials                       // the first values for all links and nodes
-	Options []Option                    // engine options that differ from their defaults
-	Off     []string                    // IDs of the rules that are off from the beginning
-	Disks   map[consensus.NodeID][]byte // the first contents of disks, in the engine's encoding; other disks are empty
+	Engine        string // name of a registered algorithm: "raft"
+	File          uint64 // the digest of the file of an OwnEngine; 0 for all others
+	EarlierEpochs Epochs // the epochs with which an old recording was made; zero: the current epochs
+	Machine       string // name of a replicated state machine: "kv"
+	Nodes         int    // 1 to NodesMax; the page offers 1 to 10
+	Clients       int    // 0 to ClientsMax
+	Seed          uint64
+	Dials         Dials                       // the initial values for all links and nodes
+	Options       []Option                    // engine options that differ from their defaults
+	RulesOff      []string                    // IDs of the rules that are off from the beginning
+	Disks         map[consensus.NodeID][]byte // the initial contents of disks, in the engine's encoding; other disks are empty
 }
 
 // Option is an engine's option by name.
@@ -46,8 +46,8 @@ type Option struct {
 	Value int64
 }
 
-// Option returns the value of an option of the algorithm, or 0 if it has none with that name.
-func (s *Setup) Option(p *consensus.Protocol, name string) int64 {
+// OptionValue returns the value that the setup gives an option, or else its default. It returns 0 for an unknown option.
+func (s *Setup) OptionValue(p *consensus.Protocol, name string) int64 {
 	for _, o := range s.Options {
 		if o.Name == name {
 			return o.Value
@@ -61,7 +61,7 @@ func (s *Setup) Option(p *consensus.Protocol, name string) int64 {
 	return 0
 }
 
-// Dial names a number of the World that a visitor can change during a run.
+// Dial names a parameter of the simulation that a user can change during a run.
 type Dial uint8
 
 // The dials. DialInfo.Scope says which of them can differ between links and nodes.
@@ -70,7 +70,7 @@ const (
 	Jitter                    // added at random, uniformly from 0 to this, 0 to LatencyMax
 	LossRate                  // share of messages lost, in parts per million
 	Copies                    // share of messages duplicated, in parts per million
-	Reorder                   // share of messages that later ones may overtake, in parts per million; all others keep their order on a link
+	Reorder                   // share of messages that later ones may overtake, in parts per million
 	DiskTime                  // how long a write takes, Duration, 0 to LatencyMax
 	TornTail                  // share of crashes during a write that leave a part of it, in parts per million
 	Patience                  // how long a client waits before it asks again, Duration, 1 ms to a minute
@@ -78,7 +78,7 @@ const (
 	Service                   // the service outside the cluster: ServiceNone, ServiceOpen or ServiceFenced
 	Processor                 // how long a node needs for each message that it receives or sends, Duration, 0 to a second
 	Bandwidth                 // how fast a node sends, to all receivers together, in kilobits per second; 0: no limit
-	dials
+	dialsEnd
 )
 
 // Million is 100% in parts per million.
@@ -100,19 +100,19 @@ const (
 const (
 	// AttemptsMax is how often a client sends one command before it gives up.
 	AttemptsMax = 20
-	// After a refusal, a client waits for its patience divided by PauseShare.
-	PauseShare = 5
+	// BackoffDivisor sets how long a client waits after a refusal: the dial Patience divided by this number.
+	BackoffDivisor = 5
 )
 
 // Values of the dial Service.
 const (
-	ServiceNone   = iota // there is none
+	ServiceNone   = iota // there is no service
 	ServiceOpen          // it accepts every write
 	ServiceFenced        // it refuses a write with an older fencing token than the largest that it has seen
 )
 
 // Dials holds a value for each dial, at its index.
-type Dials [dials]int64
+type Dials [dialsEnd]int64
 
 // Defaults returns the setup that the page opens with: five nodes, one client, 10 to 20 ms for
 // a message, 0.2 ms for a write.
@@ -127,7 +127,7 @@ func Defaults() Setup {
 // ActionKind says what an Action does. The comment of each kind names the fields that it uses.
 type ActionKind uint8
 
-// What a person can do to a run.
+// The kinds of actions.
 const (
 	Crash     ActionKind = iota + 1 // Node stops at once and loses what is not durable
 	Restart                         // Node starts from its disk
@@ -139,20 +139,20 @@ const (
 	Drop                            // Message, which is in flight, is lost
 	Copy                            // Message, which is in flight, arrives a second time
 	Hold                            // Message, which is in flight, arrives later by Value
-	Turn                            // dial Dial is set to Value: on the link Node to Peer, for Node (Peer is None), or (both None) everywhere
+	SetDial                         // Dial is set to Value for the link Node to Peer; Peer None: for Node; both None: everywhere
 	SetClock                        // Node's clock: offset Value (a Duration), drift Drift ppm
 	SetOption                       // engine option Text is set to Value
 	SwitchOff                       // rule Text is switched off
 	SwitchOn                        // rule Text is switched on again
 	Pause                           // Node, a client or a node, does nothing for Value, a Duration; then it continues
 	Wake                            // Node ends its pause now
-	Lie                             // Message, which is in flight and says yes or no, says the opposite
+	Lie                             // the yes or no in Message, which is in flight, is inverted
 	Wipe                            // Node's disk is erased; if the node runs, it crashes first and then starts again
-	Add                             // Node, the next number, is a new machine; it is no member until an operator adds it
-	Remove                          // the machine Node is gone for good; it stays a member until an operator removes it
+	Add                             // Node, the next unused number, is created; it is not a member until an operator adds it
+	Remove                          // Node is shut down permanently; it stays a member until an operator removes it
 	Operate                         // an operator asks node Peer (None: the leader) for the operations in Text
-	Liar                            // from now on Node tells the consensus.Lie Value to Groups[0]
-	actionKinds
+	Liar                            // from now on Node lies to Groups[0]; Value is the consensus.Lie
+	actionKindsEnd
 )
 
 // Action is one thing that a person does to a run at a moment of virtual time. It happens
@@ -179,22 +179,22 @@ type Action struct {
 const (
 	// ActionsMax is the largest number of actions of a run.
 	ActionsMax = 10_000
-	// MachinesMax is the largest number of nodes that a cluster can reach by adding machines.
-	MachinesMax = 9
+	// GrownNodesMax is the largest number of nodes that a cluster can reach through Add actions.
+	GrownNodesMax = 9
 	// GroupsMax is the largest number of groups of a partition.
 	GroupsMax = 8
 	// OptionsMax is the largest number of options of a Setup.
 	OptionsMax = 64
-	// RulesMax is the largest number of rules that a Setup switches off.
-	RulesMax = 64
+	// RulesOffMax is the largest number of rules that a Setup switches off.
+	RulesOffMax = 64
 	// NameMax is the largest length of the name of an engine, machine, option or rule, in bytes.
 	NameMax = 64
 	// TitleMax is the largest length of a title, in bytes.
 	TitleMax = 120
 	// DiskMax is the largest size of a disk at the beginning, in bytes.
 	DiskMax = 64 << 10
-	// ValueMax bounds the absolute value of an option.
-	ValueMax = 1 << 60
+	// OptionValueMax bounds the absolute value of an option.
+	OptionValueMax = 1 << 60
 	// TextMax is the largest size of a scenario's text form, in bytes.
 	TextMax = 1 << 20
 	// OffsetMax bounds the absolute offset of a clock.

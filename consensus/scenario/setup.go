@@ -11,16 +11,16 @@ import (
 	"parley/consensus/phrase"
 )
 
-// checkOnce returns an error if an earlier line has set the same thing.
-func (p *parser) checkOnce(what string) error {
-	if earlier, ok := p.statements[what]; ok {
-		return phrase.Errorf("{1} is already set in line {2}", what, earlier.line)
+// recordSetting notes that the current line defines a setting. It returns an error if an earlier line has defined it.
+func (p *parser) recordSetting(setting string) error {
+	if earlier, ok := p.settingLines[setting]; ok {
+		return phrase.Errorf("{1} is already set in line {2}", setting, earlier.number)
 	}
-	p.statements[what] = statement{p.line, clip(p.text)}
+	p.settingLines[setting] = sourceLine{p.lineNumber, clip(p.lineText)}
 	return nil
 }
 
-// settingWords are the first words of the lines of a setup, without those of dials.
+// settingWords are the words with which a line of the setup can begin, apart from the names of dials.
 var settingWords = []string{"title", "engine", "machine", "nodes", "clients", "seed", "option", "off", "stored", "log", "for"}
 
 // parseSetting reads the rest of a line that begins with one of settingWords.
@@ -31,16 +31,16 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 	case "stored":
 		return p.parseStored(s)
 	case "log":
-		return p.parseLog(s)
+		return p.collectLogLine(s)
 	case "title":
-		script.Title, err = parseText(s.all(), word)
+		script.Title, err = parseText(s.takeRest(), word)
 		err = cmp.Or(err, checkTitle(script.Title))
 	case "engine":
 		if setup.Engine = s.next(); setup.Engine == OwnEngine {
-			setup.File, err = parseFile(s.next())
+			setup.File, err = parseFileDigest(s.next())
 		}
 		if err == nil && s.peek() == "epoch" {
-			setup.Earlier, err = ParseEpochs(strings.Fields(s.all()))
+			setup.EarlierEpochs, err = ParseEpochs(strings.Fields(s.takeRest()))
 		}
 		err = cmp.Or(checkName(setup.Engine, word), err)
 	case "machine":
@@ -55,24 +55,24 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 	case "seed":
 		setup.Seed, err = parseCount(s.next(), word, 0, math.MaxUint64)
 	case "for":
-		if script.For, err = ParseSpan(s.next()); err == nil && script.For == 0 {
+		if script.Duration, err = ParseSpan(s.next()); err == nil && script.Duration == 0 {
 			return errors.New("the time must be longer than 0s; leave the line out if it does not matter")
 		}
-		err = cmp.Or(err, checkMoment(script.For))
+		err = cmp.Or(err, checkTime(script.Duration))
 	case "option":
 		o := Option{Name: s.next()}
-		o.Value, err = parseValue(s.next())
+		o.Value, err = parseOptionValue(s.next())
 		setup.Options = append(setup.Options, o)
-		return cmp.Or(checkName(o.Name, word), err, checkValue(o), s.end(), p.checkOnce("option "+o.Name))
+		return cmp.Or(checkName(o.Name, word), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
 	case "off":
 		rule := s.next()
-		setup.Off = append(setup.Off, rule)
-		return cmp.Or(checkName(rule, "rule"), s.end(), p.checkOnce("off "+rule))
+		setup.RulesOff = append(setup.RulesOff, rule)
+		return cmp.Or(checkName(rule, "rule"), s.expectEnd(), p.recordSetting("off "+rule))
 	}
-	return cmp.Or(p.checkOnce(word), err, s.end())
+	return cmp.Or(p.recordSetting(word), err, s.expectEnd())
 }
 
-// parseStored reads bytes of a disk. Further lines for the same node add to them.
+// parseStored reads a "stored" line, and appends its bytes to the disk of the node.
 func (p *parser) parseStored(s *scanner) error {
 	id, err := parseEndpoint(s.next())
 	if err != nil {
@@ -100,7 +100,7 @@ func (p *parser) parseStored(s *scanner) error {
 		return phrase.Errorf("a disk has at most {1} bytes at the beginning", DiskMax)
 	}
 	setup.setDisk(id, disk)
-	p.statements["stored "+endpointName(id)] = statement{p.line, clip(p.text)}
+	p.settingLines["stored "+endpointName(id)] = sourceLine{p.lineNumber, clip(p.lineText)}
 	return nil
 }
 
@@ -111,17 +111,17 @@ func (s *Setup) setDisk(id consensus.NodeID, disk []byte) {
 	s.Disks[id] = disk
 }
 
-// dialName returns the dial that a Turn sets, with its node or link: "disk n3".
-func (a *Action) dialName() string { return a.formatField(FieldDial) + a.formatField(FieldLink) }
+// dialSetting returns the dial that a SetDial sets, with its node or link: "disk n3".
+func (a *Action) dialSetting() string { return a.formatField(FieldDial) + a.formatField(FieldLink) }
 
 // parseDials reads a line of dials. A dial of one node or link becomes an action at time 0.
 func (p *parser) parseDials(d Dial, s *scanner) error {
 	for {
-		a := Action{Kind: Turn, Dial: d}
-		if err := cmp.Or(a.parseLink(s), a.parseField(FieldDialValue, s), p.checkOnce(a.dialName())); err != nil {
+		a := Action{Kind: SetDial, Dial: d}
+		if err := cmp.Or(a.parseLink(s), a.parseField(FieldDialValue, s), p.recordSetting(a.dialSetting())); err != nil {
 			return err
 		}
-		if a.Everywhere() {
+		if a.AppliesEverywhere() {
 			p.script.Setup.Dials[d] = a.Value
 		} else if err := p.addAction(a); err != nil {
 			return err
@@ -129,15 +129,17 @@ func (p *parser) parseDials(d Dial, s *scanner) error {
 		if s.rest == "" {
 			return nil
 		}
-		word, ok := s.next(), false
-		if d, ok = DialNamed(word); !ok {
+		word := s.next()
+		nextDial, ok := DialNamed(word)
+		if !ok {
 			return phrase.Errorf("there is no dial {1}; the dials are {2}", quote(word), dialNames())
 		}
+		d = nextDial
 	}
 }
 
-// endSetup does the checks that need the complete setup. Later calls do nothing.
-func (p *parser) endSetup() error {
+// finishSetup does the checks that need the complete setup. Later calls do nothing.
+func (p *parser) finishSetup() error {
 	if p.setupDone {
 		return nil
 	}
@@ -145,7 +147,7 @@ func (p *parser) endSetup() error {
 	setup := &p.script.Setup
 	for id := consensus.NodeID(setup.Nodes + 1); id <= consensus.NodesMax; id++ {
 		if len(setup.Disks[id]) > 0 {
-			return p.errorAt("stored "+endpointName(id), nodesText(setup.Nodes))
+			return p.errorAtSetting("stored "+endpointName(id), existingNodesText(setup.Nodes))
 		}
 	}
 	if err := setup.Validate(); err != nil {
@@ -153,61 +155,63 @@ func (p *parser) endSetup() error {
 	}
 	for _, a := range p.script.Actions {
 		if err := a.Validate(setup); err != nil {
-			return p.errorAt(a.dialName(), phrase.Of(err))
+			return p.errorAtSetting(a.dialSetting(), phrase.Of(err))
 		}
 	}
-	if len(p.logLines) > 0 && (p.known == nil || p.known.Disk == nil) {
-		return p.errorAt("log "+endpointName(p.logLines[0].id), "a log line can be read only by the engine that the script names; for any other, write the bytes of the disk: stored n1 0a1b2c3d")
+	if len(p.logLines) > 0 && (p.catalog == nil || p.catalog.EncodeDisk == nil) {
+		return p.errorAtSetting("log "+endpointName(p.logLines[0].node),
+			"a log line can be read only by the engine that the script names; for any other, write the bytes of the disk: stored n1 0a1b2c3d")
 	}
-	if p.known == nil {
+	if p.catalog == nil {
 		return nil
 	}
-	return p.checkKnown()
+	return p.checkAgainstCatalog()
 }
 
-// checkKnown checks the setup against the algorithms and machines of the program. Then it can read the log lines.
-func (p *parser) checkKnown() error {
-	if err := cmp.Or(p.findProtocol(), p.checkMachine()); err != nil {
+// checkAgainstCatalog checks the setup against the algorithms and state machines of the program. It then builds the
+// disks of the log lines, which needs the algorithm.
+func (p *parser) checkAgainstCatalog() error {
+	if err := cmp.Or(p.resolveProtocol(), p.checkMachine()); err != nil {
 		return err
 	}
 	setup := &p.script.Setup
 	for _, o := range setup.Options {
-		if err := checkOptionOf(p.protocol, o.Name, o.Value); err != nil {
-			return p.errorAt("option "+o.Name, phrase.Of(err))
+		if err := checkProtocolOption(p.protocol, o.Name, o.Value); err != nil {
+			return p.errorAtSetting("option "+o.Name, phrase.Of(err))
 		}
 	}
-	for _, r := range setup.Off {
-		if err := checkRuleOf(p.protocol, r); err != nil {
-			return p.errorAt("off "+r, phrase.Of(err))
+	for _, r := range setup.RulesOff {
+		if err := checkSwitchableRule(p.protocol, r); err != nil {
+			return p.errorAtSetting("off "+r, phrase.Of(err))
 		}
 	}
 	for _, l := range p.logLines {
-		if err := p.writeLog(l); err != nil {
-			return p.errorAt("log "+endpointName(l.id), phrase.Of(err))
+		if err := p.buildDisk(l); err != nil {
+			return p.errorAtSetting("log "+endpointName(l.node), phrase.Of(err))
 		}
 	}
 	return nil
 }
 
-// findProtocol sets p.protocol to the algorithm of the setup. If the program does not have it, the error lists the others.
-func (p *parser) findProtocol() error {
+// resolveProtocol sets p.protocol to the algorithm of the setup. If there is none, the error lists the available ones.
+func (p *parser) resolveProtocol() error {
 	setup, names := &p.script.Setup, ""
-	for _, protocol := range p.known.Protocols {
+	for _, protocol := range p.catalog.Protocols {
 		names += " " + protocol.Name
 		if protocol.Name == setup.Engine {
 			p.protocol = protocol
 		}
 	}
-	for _, protocol := range p.known.Earlier {
-		if protocol.Name == setup.Engine && protocol.Epoch == setup.Earlier.Engine {
+	for _, protocol := range p.catalog.EarlierProtocols {
+		if protocol.Name == setup.Engine && protocol.Epoch == setup.EarlierEpochs.Engine {
 			p.protocol = protocol
 		}
 	}
 	if setup.Engine == OwnEngine {
-		p.protocol = p.known.Own
+		p.protocol = p.catalog.OwnProtocol
 	}
 	if p.protocol == nil {
-		return p.errorAt("engine", phrase.Format("there is no engine {1}; the engines are{2}", quote(setup.Engine), names))
+		return p.errorAtSetting("engine", phrase.Format("there is no engine {1}; the engines are{2}", quote(setup.Engine), names))
 	}
 	return nil
 }
@@ -216,20 +220,21 @@ func (p *parser) findProtocol() error {
 // this machine does not use.
 func (p *parser) checkMachine() error {
 	setup, names := &p.script.Setup, ""
-	for _, m := range p.known.Machines {
+	for _, m := range p.catalog.Machines {
 		if m.Name != setup.Machine {
 			names += " " + m.Name
 			continue
 		}
 		if setup.Dials[Service] != ServiceNone && m.Service.Name == "" {
-			return p.errorAt("service", phrase.Format("clients of the machine {1} write to no service", setup.Machine))
+			return p.errorAtSetting("service", phrase.Format("clients of the machine {1} write to no service", setup.Machine))
 		}
 		return nil
 	}
-	return p.errorAt("machine", phrase.Format("there is no machine {1}; the machines are{2}", quote(setup.Machine), names))
+	return p.errorAtSetting("machine", phrase.Format("there is no machine {1}; the machines are{2}", quote(setup.Machine), names))
 }
 
-// errorAt returns an error for the line that has set something, such as "nodes".
-func (p *parser) errorAt(what, why string) error {
-	return &Error{p.statements[what].line, p.statements[what].text, why}
+// errorAtSetting returns an error that points to the line that defined a setting, such as "nodes".
+func (p *parser) errorAtSetting(setting, why string) error {
+	source := p.settingLines[setting]
+	return &Error{Line: source.number, Text: source.text, Why: why}
 }

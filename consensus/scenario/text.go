@@ -12,34 +12,34 @@ import (
 // Script is a whole scenario: a Setup, the actions, the captions, and how long to watch. docs/scripts.md
 // describes its text form, which `parley help script` prints.
 //
-// A log line describes a disk in words. Only ParseFor reads it. It keeps the bytes, and so String writes
-// them as stored lines; StringFor writes log lines again.
+// A script gives the initial disk of a node either as hexadecimal "stored" lines or as a readable "log" line. A Script
+// keeps only the bytes. Converting a log line needs the engine, so only ParseFor and StringFor handle log lines.
 type Script struct {
-	Title   string
-	Setup   Setup
-	For     consensus.Duration // 0: not given
-	Actions []Action           // in the order of time
-	Markers []Marker           // in the order of time
+	Title    string
+	Setup    Setup
+	Duration consensus.Duration // 0: not given
+	Actions  []Action           // in the order of time
+	Markers  []Marker           // in the order of time
 }
 
-// End returns the time until which the script runs: For, or its last action or marker if that is later.
-// Without For, it runs for 10 s, and at least until a second after its last line.
+// End returns the time until which the script runs: Duration, or its last action or marker if that is later.
+// Without a Duration, it runs for 10 s, and at least until a second after its last line.
 func (s *Script) End() consensus.Time {
-	var last consensus.Time
+	var lastTime consensus.Time
 	if n := len(s.Actions); n > 0 {
-		last = s.Actions[n-1].At
+		lastTime = s.Actions[n-1].At
 	}
 	if n := len(s.Markers); n > 0 {
-		last = max(last, s.Markers[n-1].At)
+		lastTime = max(lastTime, s.Markers[n-1].At)
 	}
-	if s.For == 0 {
-		return min(max(ForDefault, last+consensus.Second), RunMax)
+	if s.Duration == 0 {
+		return min(max(DurationDefault, lastTime+consensus.Second), RunMax)
 	}
-	return max(s.For, last)
+	return max(s.Duration, lastTime)
 }
 
-// ForDefault is how long a script runs if it has no line "for".
-const ForDefault = 10 * consensus.Second
+// DurationDefault is how long a script runs if it has no "for" line.
+const DurationDefault = 10 * consensus.Second
 
 // Error says what is wrong in a script, and what to write instead.
 type Error struct {
@@ -51,7 +51,7 @@ type Error struct {
 // Error returns, for example, `line 4: "at 1s crash n9": there are 5 nodes, n1 to n5`.
 func (e *Error) Error() string { return phrase.English(e.Phrase()) }
 
-// Phrase returns the message for a translation.
+// Phrase returns the message in a form that can be translated.
 func (e *Error) Phrase() string {
 	switch {
 	case e.Line > 0 && e.Text != "":
@@ -67,45 +67,46 @@ func (e *Error) Phrase() string {
 // Parse reads a script. An error is an *Error.
 func Parse(text string) (Script, error) { return parse(text, nil) }
 
-// Known lists the algorithms and machines that a program has.
-type Known struct {
-	Protocols []*consensus.Protocol
-	Earlier   []*consensus.Protocol // the algorithms of earlier epochs
-	Own       *consensus.Protocol   // the description that all own engines share; may be nil
-	Machines  []*consensus.MachineInfo
-	// Disk encodes the disk that a log line describes, see Algorithm.Disk. If it is nil, log lines are refused. OnDisk
-	// decodes a disk for StringFor.
-	Disk   func(engine string, d consensus.Disk) ([]byte, error)
-	OnDisk func(engine string, disk []byte) consensus.Disk
+// Catalog lists the algorithms and state machines that a program has.
+type Catalog struct {
+	Protocols        []*consensus.Protocol
+	EarlierProtocols []*consensus.Protocol // the algorithms as they were in earlier epochs
+	OwnProtocol      *consensus.Protocol   // the description that all own engines share; may be nil
+	Machines         []*consensus.MachineInfo
+	// EncodeDisk encodes the disk that a log line describes. If it is nil, log lines are refused. DecodeDisk is its
+	// inverse, for StringFor.
+	EncodeDisk func(engine string, d consensus.Disk) ([]byte, error)
+	DecodeDisk func(engine string, disk []byte) consensus.Disk
 }
 
 // ParseFor reads a script like Parse. It also returns an error if the script uses an engine,
 // machine, option, rule or timer that does not exist.
-func ParseFor(text string, known Known) (Script, error) { return parse(text, &known) }
+func ParseFor(text string, catalog Catalog) (Script, error) { return parse(text, &catalog) }
 
-func parse(text string, known *Known) (Script, error) {
+func parse(text string, catalog *Catalog) (Script, error) {
 	if len(text) > TextMax {
 		return Script{}, &Error{Why: phrase.Format("the script has {1} bytes, at most {2} are allowed", len(text), TextMax)}
 	}
-	p := parser{script: Script{Setup: Defaults()}, known: known, statements: map[string]statement{}}
+	p := parser{script: Script{Setup: Defaults()}, catalog: catalog, settingLines: map[string]sourceLine{}}
 	for line := range strings.Lines(TrimByteOrderMark(text)) {
-		p.line++
+		p.lineNumber++
 		line = trimLine(line)
 		if line == "" || line[0] == '#' {
 			continue
 		}
 		if err := p.parseLine(line); err != nil {
-			if e, ok := err.(*Error); ok { // it is about an earlier line
+			if e, ok := err.(*Error); ok { // the error already names its line
 				return Script{}, e
 			}
-			return Script{}, &Error{Line: p.line, Text: clip(line), Why: phrase.Of(err)}
+			return Script{}, &Error{Line: p.lineNumber, Text: clip(line), Why: phrase.Of(err)}
 		}
 	}
-	if err := p.endSetup(); err != nil {
+	if err := p.finishSetup(); err != nil {
 		return Script{}, err
 	}
 	if n := len(p.script.String()); n > TextMax {
-		return Script{}, &Error{Why: phrase.Format("the script is too long: in its canonical form it has {1} bytes, at most {2} are allowed", n, TextMax)}
+		return Script{}, &Error{Why: phrase.Format("the script is too long: in its canonical form it has {1} bytes, at most {2} are allowed",
+			n, TextMax)}
 	}
 	return p.script, nil
 }
@@ -115,32 +116,31 @@ func TrimByteOrderMark(text string) string { return strings.TrimPrefix(text, "\u
 
 // parser reads a script line by line.
 type parser struct {
-	script     Script
-	line       int                  // the number of the current line, from 1
-	text       string               // the current line
-	setupDone  bool                 // the setup has ended
-	lastTime   consensus.Time       // the time of the last action or marker
-	statements map[string]statement // by what they set: "nodes", "option heartbeat"
-	logLines   []logLine
-	added      int                 // the number of the last machine that an action has added
-	known      *Known              // nil: any names are allowed
-	protocol   *consensus.Protocol // the algorithm of the setup; nil before the setup is complete, or without known
+	script        Script
+	lineNumber    int // of the current line, from 1
+	lineText      string
+	setupDone     bool
+	lastTime      consensus.Time        // the time of the last action or marker
+	settingLines  map[string]sourceLine // by setting: "nodes", "option heartbeat"
+	logLines      []logLine
+	lastAddedNode int                 // the highest node that an Add has created; 0: none
+	catalog       *Catalog            // nil: any names are allowed
+	protocol      *consensus.Protocol // the algorithm of the setup; nil before the setup is complete, or without a catalog
 }
 
-// statement remembers where the setup says something. An error that is found later can then
-// name that line.
-type statement struct {
-	line int
-	text string
+// sourceLine is a line of the script. The parser keeps it so that an error that is found later can point to it.
+type sourceLine struct {
+	number int
+	text   string
 }
 
 // parseLine reads a line that is neither empty nor a comment.
 func (p *parser) parseLine(line string) error {
-	p.text = line
+	p.lineText = line
 	s := scanner{rest: line}
 	word := s.next()
 	if word == "at" {
-		if err := p.endSetup(); err != nil {
+		if err := p.finishSetup(); err != nil {
 			return err
 		}
 		m, isMarker, err := parseMarker(line)
@@ -150,7 +150,7 @@ func (p *parser) parseLine(line string) error {
 		case isMarker:
 			return p.addMarker(m)
 		}
-		return p.parseAction(line)
+		return p.parseAndAddAction(line)
 	}
 	isSetting := slices.Contains(settingWords, word)
 	dial, isDial := DialNamed(word)
@@ -166,22 +166,23 @@ func (p *parser) parseLine(line string) error {
 	case actionNamed(word) != 0 || word == "mark":
 		return phrase.Errorf("an action needs a time: at 1s {1}", clip(line))
 	}
-	return phrase.Errorf("unknown word {1}; a line begins with at, a setting ({2}) or a dial ({3})", quote(word), strings.Join(settingWords, ", "), dialNames())
+	return phrase.Errorf("unknown word {1}; a line begins with at, a setting ({2}) or a dial ({3})",
+		quote(word), strings.Join(settingWords, ", "), dialNames())
 }
 
-// parseAction reads an action and adds it. The action may name machines that earlier actions have added.
-func (p *parser) parseAction(line string) error {
-	present := p.script.Setup
-	present.Nodes = max(present.Nodes, p.added)
-	a, err := parseAction(line, &present)
+// parseAndAddAction reads an action line. The action may name nodes that earlier actions have added.
+func (p *parser) parseAndAddAction(line string) error {
+	grownSetup := p.script.Setup
+	grownSetup.Nodes = max(grownSetup.Nodes, p.lastAddedNode)
+	a, err := parseAction(line, &grownSetup)
 	if err != nil {
 		return err
 	}
 	if a.Kind == Add {
-		p.added = max(p.added, int(a.Node))
+		p.lastAddedNode = max(p.lastAddedNode, int(a.Node))
 	}
 	if p.protocol != nil {
-		if err := a.Fits(p.protocol); err != nil {
+		if err := a.ValidateFor(p.protocol); err != nil {
 			return err
 		}
 	}
@@ -194,7 +195,7 @@ func (p *parser) addAction(a Action) error {
 		return phrase.Errorf("a script has at most {1} actions", ActionsMax)
 	}
 	p.script.Actions = append(p.script.Actions, a)
-	return p.checkOrder(a.At)
+	return p.advanceTime(a.At)
 }
 
 // addMarker adds a marker, unless there are too many.
@@ -203,11 +204,11 @@ func (p *parser) addMarker(m Marker) error {
 		return phrase.Errorf("a script has at most {1} markers", MarkersMax)
 	}
 	p.script.Markers = append(p.script.Markers, m)
-	return p.checkOrder(m.At)
+	return p.advanceTime(m.At)
 }
 
-// checkOrder returns an error if a line is earlier than the line above it.
-func (p *parser) checkOrder(t consensus.Time) error {
+// advanceTime records the time of the current line. It returns an error if the line above has a later time.
+func (p *parser) advanceTime(t consensus.Time) error {
 	if t < p.lastTime {
 		return phrase.Errorf("the line above is later, at {1}; put lines in the order of time", FormatSpan(p.lastTime))
 	}

@@ -109,13 +109,13 @@ func TestManual(t *testing.T) {
 // usual writes the default value of a dial.
 func usual(d *scenario.DialInfo) string {
 	switch d.Unit {
-	case scenario.Span:
+	case scenario.UnitDuration:
 		return scenario.FormatSpan(consensus.Duration(d.Default))
-	case scenario.Share:
+	case scenario.UnitShare:
 		return strconv.FormatInt(d.Default/(scenario.Million/100), 10) + "%"
-	case scenario.Speed:
+	case scenario.UnitBandwidth:
 		return strconv.FormatInt(d.Default/1000, 10) + "Mbit/s"
-	case scenario.Rate:
+	case scenario.UnitRate:
 		return strconv.FormatInt(d.Default/1000, 10) + "/s"
 	}
 	return scenario.ChoiceWords[d.Default]
@@ -342,7 +342,7 @@ var protocol = consensus.Protocol{
 }
 
 func TestParseForKnowsTheEngine(t *testing.T) {
-	known := scenario.Known{Protocols: []*consensus.Protocol{&protocol}, Machines: []*consensus.MachineInfo{{Name: "kv"}, {Name: "lock"}}}
+	known := scenario.Catalog{Protocols: []*consensus.Protocol{&protocol}, Machines: []*consensus.MachineInfo{{Name: "kv"}, {Name: "lock"}}}
 	for _, c := range []struct{ text, want string }{
 		{"engine raft\nmachine lock\noption heartbeat 20ms\noption prevote on\noff raft.vote-once\nat 1s timeout n1 2\nat 1s option batch 7\nat 2s on raft.vote-once", ""},
 		{"\nengine paxos", `line 2: "engine paxos": there is no engine "paxos"; the engines are raft`},
@@ -362,7 +362,7 @@ func TestParseForKnowsTheEngine(t *testing.T) {
 		if c.want == "" {
 			if err != nil {
 				t.Errorf("%q: %v", c.text, err)
-			} else if err := s.Fits(&protocol); err != nil {
+			} else if err := s.ValidateFor(&protocol); err != nil {
 				t.Errorf("%q: %v", c.text, err)
 			}
 			continue
@@ -370,10 +370,10 @@ func TestParseForKnowsTheEngine(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: got %v, want %s", c.text, err, c.want)
 		}
-		// Where the text is well formed, Fits on the script says the same.
+		// Where the text is well formed, ValidateFor on the script says the same.
 		if s, err := scenario.Parse(c.text); err != nil {
 			t.Errorf("%q: %v", c.text, err)
-		} else if s.Setup.Machine == "kv" && s.Fits(&protocol) == nil {
+		} else if s.Setup.Machine == "kv" && s.ValidateFor(&protocol) == nil {
 			t.Errorf("%q fits", c.text)
 		}
 	}
@@ -401,11 +401,11 @@ func TestValidateRefusesWhatHasNoText(t *testing.T) {
 		{Kind: scenario.Partition, Groups: []consensus.NodeSet{{1, 0}}},
 		{Kind: scenario.Drop},
 		{Kind: scenario.Hold, Message: 1, Value: -1},
-		{Kind: scenario.Turn},
-		{Kind: scenario.Turn, Dial: 200},
-		{Kind: scenario.Turn, Dial: scenario.Latency, Value: -1},
-		{Kind: scenario.Turn, Dial: scenario.Latency, Node: 6},
-		{Kind: scenario.Turn, Dial: scenario.Latency, Peer: 1},
+		{Kind: scenario.SetDial},
+		{Kind: scenario.SetDial, Dial: 200},
+		{Kind: scenario.SetDial, Dial: scenario.Latency, Value: -1},
+		{Kind: scenario.SetDial, Dial: scenario.Latency, Node: 6},
+		{Kind: scenario.SetDial, Dial: scenario.Latency, Peer: 1},
 		{Kind: scenario.SetClock, Node: 1, Drift: scenario.DriftMax + 1},
 		{Kind: scenario.SetOption, Text: "a b"},
 		{Kind: scenario.SetOption, Text: "a", Value: 1 << 62},
@@ -425,8 +425,8 @@ func TestValidateRefusesWhatHasNoText(t *testing.T) {
 		func(s *scenario.Setup) { s.Dials[scenario.Pace] = -1 },
 		func(s *scenario.Setup) { s.Options = make([]scenario.Option, scenario.OptionsMax+1) },
 		func(s *scenario.Setup) { s.Options = []scenario.Option{{Name: "a"}, {Name: "a"}} },
-		func(s *scenario.Setup) { s.Off = make([]string, scenario.RulesMax+1) },
-		func(s *scenario.Setup) { s.Off = []string{"a", "a"} },
+		func(s *scenario.Setup) { s.RulesOff = make([]string, scenario.RulesOffMax+1) },
+		func(s *scenario.Setup) { s.RulesOff = []string{"a", "a"} },
 		func(s *scenario.Setup) { s.Disks = map[consensus.NodeID][]byte{6: {1}} },
 		func(s *scenario.Setup) { s.Disks = map[consensus.NodeID][]byte{0: {1}} },
 		func(s *scenario.Setup) {

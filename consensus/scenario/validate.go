@@ -11,10 +11,10 @@ import (
 	"parley/consensus/phrase"
 )
 
-// Validate returns an error, a sentence, if the setup is out of its bounds. It does not know
-// the engine; see Fits for its options and rules.
+// Validate returns an error for the user if the setup is out of its bounds. It does not know
+// the engine; see ValidateFor for its options and rules.
 func (s *Setup) Validate() error {
-	if err := cmp.Or(checkName(s.Engine, "engine"), checkName(s.Machine, "machine"), s.checkFile()); err != nil {
+	if err := cmp.Or(checkName(s.Engine, "engine"), checkName(s.Machine, "machine"), s.checkFileDigest()); err != nil {
 		return err
 	}
 	if s.Nodes < 1 || s.Nodes > consensus.NodesMax {
@@ -23,8 +23,8 @@ func (s *Setup) Validate() error {
 	if s.Clients < 0 || s.Clients > consensus.ClientsMax {
 		return phrase.Errorf("a run has {1} clients, not {2}", rangeText(0, consensus.ClientsMax), s.Clients)
 	}
-	for d := Latency; d < dials; d++ {
-		if err := DialTable[d].check(s.Dials[d]); err != nil {
+	for d := Latency; d < dialsEnd; d++ {
+		if err := DialTable[d].checkRange(s.Dials[d]); err != nil {
 			return err
 		}
 	}
@@ -35,21 +35,21 @@ func (s *Setup) Validate() error {
 		return phrase.Errorf("a setup has at most {1} options", OptionsMax)
 	}
 	for i, o := range s.Options {
-		if err := cmp.Or(checkName(o.Name, "option"), checkValue(o)); err != nil {
+		if err := cmp.Or(checkName(o.Name, "option"), checkOptionMagnitude(o)); err != nil {
 			return err
 		}
 		if slices.ContainsFunc(s.Options[:i], func(other Option) bool { return other.Name == o.Name }) {
 			return phrase.Errorf("option {1} is set twice", o.Name)
 		}
 	}
-	if len(s.Off) > RulesMax {
-		return phrase.Errorf("at most {1} rules can be off", RulesMax)
+	if len(s.RulesOff) > RulesOffMax {
+		return phrase.Errorf("at most {1} rules can be off", RulesOffMax)
 	}
-	for i, r := range s.Off {
+	for i, r := range s.RulesOff {
 		if err := checkName(r, "rule"); err != nil {
 			return err
 		}
-		if slices.Contains(s.Off[:i], r) {
+		if slices.Contains(s.RulesOff[:i], r) {
 			return phrase.Errorf("rule {1} is switched off twice", r)
 		}
 	}
@@ -58,46 +58,46 @@ func (s *Setup) Validate() error {
 
 // checkDisks returns an error if a disk is too large or belongs to no node.
 func (s *Setup) checkDisks() error {
-	known := 0
+	disksOfNodes := 0
 	for id := consensus.NodeID(1); int(id) <= s.Nodes; id++ {
 		disk, ok := s.Disks[id]
 		if !ok {
 			continue
 		}
-		known++
+		disksOfNodes++
 		if len(disk) > DiskMax {
 			return phrase.Errorf("the disk of {1} holds {2} bytes, at most {3} are allowed", endpointName(id), len(disk), DiskMax)
 		}
 	}
-	if known != len(s.Disks) {
-		return phrase.Errorf("a disk belongs to a node that does not exist; {1}", nodesText(s.Nodes))
+	if disksOfNodes != len(s.Disks) {
+		return phrase.Errorf("a disk belongs to a node that does not exist; {1}", existingNodesText(s.Nodes))
 	}
 	return nil
 }
 
-// Fits returns an error if the algorithm does not have an option or a rule of the setup. The
+// ValidateFor returns an error if the algorithm does not have an option or a rule of the setup. The
 // error lists what it has.
-func (s *Setup) Fits(p *consensus.Protocol) error {
+func (s *Setup) ValidateFor(p *consensus.Protocol) error {
 	if s.Engine != p.Name {
 		return phrase.Errorf("the setup is for the engine {1}, not for {2}", quote(s.Engine), p.Name)
 	}
 	for _, o := range s.Options {
-		if err := checkOptionOf(p, o.Name, o.Value); err != nil {
+		if err := checkProtocolOption(p, o.Name, o.Value); err != nil {
 			return err
 		}
 	}
-	for _, r := range s.Off {
-		if err := checkRuleOf(p, r); err != nil {
+	for _, r := range s.RulesOff {
+		if err := checkSwitchableRule(p, r); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Validate returns an error, a sentence, if no run of that setup can do the action. See Fits for
+// Validate returns an error for the user if no run of that setup can do the action. See ValidateFor for
 // options, rules and timers. Only the World knows whether a message is in flight at that moment.
 func (a *Action) Validate(setup *Setup) error {
-	if err := checkMoment(a.At); err != nil {
+	if err := checkTime(a.At); err != nil {
 		return err
 	}
 	if a.Kind.fields() == nil {
@@ -112,20 +112,20 @@ func (a *Action) Validate(setup *Setup) error {
 }
 
 // checkField returns an error if one field of the action is out of its bounds.
-func (a *Action) checkField(f Field, setup *Setup) error {
-	t := consensus.Duration(a.Value)
-	switch f {
+func (a *Action) checkField(field Field, setup *Setup) error {
+	duration := consensus.Duration(a.Value)
+	switch field {
 	case FieldNode:
 		return setup.checkNode(a.Node)
 	case FieldClient:
 		if !a.Node.IsClient() {
-			return phrase.Errorf("only clients send requests; {1}", clientsText(setup.Clients))
+			return phrase.Errorf("only clients send requests; {1}", existingClientsText(setup.Clients))
 		}
 		return setup.checkEndpoint(a.Node)
 	case FieldEndpoint:
 		return setup.checkEndpoint(a.Node)
 	case FieldNewNode:
-		if !a.Node.IsNode() || int(a.Node) > min(setup.Nodes+1, MachinesMax) {
+		if !a.Node.IsNode() || int(a.Node) > min(setup.Nodes+1, GrownNodesMax) {
 			return setup.CheckNewNode(a.Node)
 		}
 	case FieldVia:
@@ -133,23 +133,13 @@ func (a *Action) checkField(f Field, setup *Setup) error {
 			return setup.checkNode(a.Peer)
 		}
 	case FieldLink:
-		switch {
-		case a.Kind != Cut && a.Everywhere():
-			return nil
-		case a.ForNode() && a.Dial.Info().Scope == PerRun:
-			return phrase.Errorf("{1} cannot differ between nodes; leave the node out", a.Dial.String())
-		case a.ForNode():
-			return setup.checkNode(a.Node)
-		case a.Kind == Turn && a.Dial.Info().Scope != PerLink:
-			return phrase.Errorf("{1} cannot differ between links; leave the link out", a.Dial.String())
-		}
-		return setup.checkLink(a.Node, a.Peer)
+		return a.checkLinkField(setup)
 	case FieldTimer:
 		if a.Timer >= consensus.TimersMax {
 			return phrase.Errorf("timers have the numbers {1}", rangeText(1, consensus.TimersMax))
 		}
 	case FieldMessage:
-		if a.ForNextMessage() {
+		if a.NamesNextMessage() {
 			return cmp.Or(checkName(strings.ToLower(a.Text), "message"), setup.checkLink(a.Node, a.Peer))
 		}
 	case FieldGroups:
@@ -167,31 +157,47 @@ func (a *Action) checkField(f Field, setup *Setup) error {
 	case FieldOption:
 		return checkName(a.Text, "option")
 	case FieldOptionValue:
-		return checkValue(Option{a.Text, a.Value})
+		return checkOptionMagnitude(Option{a.Text, a.Value})
 	case FieldDial:
 		if a.Dial.Info() == nil {
 			return errors.New("this dial does not exist")
 		}
 	case FieldDialValue:
-		return a.Dial.Info().check(a.Value)
+		return a.Dial.Info().checkRange(a.Value)
 	case FieldDelay:
-		if t <= 0 || t > LatencyMax {
-			return phrase.Errorf("a message can be held for 1ns to {1}, not {2}", FormatSpan(LatencyMax), FormatSpan(t))
+		if duration <= 0 || duration > LatencyMax {
+			return phrase.Errorf("a message can be held for 1ns to {1}, not {2}", FormatSpan(LatencyMax), FormatSpan(duration))
 		}
 	case FieldPause:
-		if t <= 0 || t > RunMax {
-			return phrase.Errorf("a pause can last 1ns to {1}, not {2}", FormatSpan(RunMax), FormatSpan(t))
+		if duration <= 0 || duration > RunMax {
+			return phrase.Errorf("a pause can last 1ns to {1}, not {2}", FormatSpan(RunMax), FormatSpan(duration))
 		}
 	case FieldOffset:
-		if t < -OffsetMax || t > OffsetMax {
-			return phrase.Errorf("the offset of a clock can be {1} to {2}, not {3}", FormatSpan(-OffsetMax), FormatSpan(OffsetMax), FormatSpan(t))
+		if duration < -OffsetMax || duration > OffsetMax {
+			return phrase.Errorf("the offset of a clock can be {1} to {2}, not {3}",
+				FormatSpan(-OffsetMax), FormatSpan(OffsetMax), FormatSpan(duration))
 		}
 	case FieldDrift:
 		if a.Drift < -DriftMax || a.Drift > DriftMax {
-			return errDrift
+			return errDriftRange
 		}
 	}
 	return nil
+}
+
+// checkLinkField checks the target of a Cut, Heal or SetDial: a link, a node, or the whole network.
+func (a *Action) checkLinkField(setup *Setup) error {
+	switch {
+	case a.Kind != Cut && a.AppliesEverywhere():
+		return nil
+	case a.SetsNodeDial() && a.Dial.Info().Scope == PerRun:
+		return phrase.Errorf("{1} cannot differ between nodes; leave the node out", a.Dial.String())
+	case a.SetsNodeDial():
+		return setup.checkNode(a.Node)
+	case a.Kind == SetDial && a.Dial.Info().Scope != PerLink:
+		return phrase.Errorf("{1} cannot differ between links; leave the link out", a.Dial.String())
+	}
+	return setup.checkLink(a.Node, a.Peer)
 }
 
 // checkGroups returns an error unless the groups are disjoint, not empty, and made of nodes that exist.
@@ -205,7 +211,7 @@ func (a *Action) checkGroups(setup *Setup) error {
 			return errors.New("a group of the partition is empty")
 		}
 		if g.Minus(consensus.FirstNodes(setup.Nodes)).Len() > 0 {
-			return phrase.Errorf("a group contains a node that does not exist; {1}", nodesText(setup.Nodes))
+			return phrase.Errorf("a group contains a node that does not exist; {1}", existingNodesText(setup.Nodes))
 		}
 		if g.Intersect(grouped).Len() > 0 {
 			return errors.New("a node is in two groups")
@@ -215,20 +221,20 @@ func (a *Action) checkGroups(setup *Setup) error {
 	return nil
 }
 
-// Fits returns an error if the algorithm does not have the option, rule, timer or message of the action.
+// ValidateFor returns an error if the algorithm does not have the option, rule, timer or message of the action.
 // The error lists what it has.
-func (a *Action) Fits(p *consensus.Protocol) error {
-	if a.ForNextMessage() {
+func (a *Action) ValidateFor(p *consensus.Protocol) error {
+	if a.NamesNextMessage() {
 		_, err := a.MessageKind(p)
 		return err
 	}
 	switch a.Kind {
 	case SetOption:
-		return checkOptionOf(p, a.Text, a.Value)
+		return checkProtocolOption(p, a.Text, a.Value)
 	case SwitchOff, SwitchOn:
-		return checkRuleOf(p, a.Text)
+		return checkSwitchableRule(p, a.Text)
 	case Add:
-		return checkOperable(p)
+		return checkMembersCanChange(p)
 	case Operate:
 		_, err := a.Operations(p)
 		return err
@@ -247,18 +253,18 @@ func (a *Action) Fits(p *consensus.Protocol) error {
 // Validate returns an error if the script is out of its bounds. Scripts from Parse are valid, and
 // Parse reads the String of a valid script.
 func (s *Script) Validate() error {
-	if err := cmp.Or(checkTitle(s.Title), s.Setup.Validate(), checkMoment(s.For)); err != nil {
+	if err := cmp.Or(checkTitle(s.Title), s.Setup.Validate(), checkTime(s.Duration)); err != nil {
 		return err
 	}
 	if len(s.Actions) > ActionsMax {
 		return phrase.Errorf("a script has at most {1} actions, not {2}", ActionsMax, len(s.Actions))
 	}
-	present := s.Setup
+	grownSetup := s.Setup
 	for i := range s.Actions {
-		if err := s.Actions[i].Validate(&present); err != nil {
+		if err := s.Actions[i].Validate(&grownSetup); err != nil {
 			return phrase.Errorf("action {1}: {2}", i+1, err)
 		}
-		present.Grow(s.Actions[i : i+1])
+		grownSetup.IncludeAddedNodes(s.Actions[i : i+1])
 		if i > 0 && s.Actions[i].At < s.Actions[i-1].At {
 			return phrase.Errorf("action {1} comes after a later one; put actions in the order of time", i+1)
 		}
@@ -272,33 +278,33 @@ func (s *Script) Validate() error {
 	return nil
 }
 
-// Fits returns an error if the script uses something that the algorithm does not have.
-func (s *Script) Fits(p *consensus.Protocol) error {
-	if err := s.Setup.Fits(p); err != nil {
+// ValidateFor returns an error if the script uses something that the algorithm does not have.
+func (s *Script) ValidateFor(p *consensus.Protocol) error {
+	if err := s.Setup.ValidateFor(p); err != nil {
 		return err
 	}
 	for i := range s.Actions {
-		if err := s.Actions[i].Fits(p); err != nil {
+		if err := s.Actions[i].ValidateFor(p); err != nil {
 			return &Error{Text: clip(s.Actions[i].String()), Why: phrase.Of(err)}
 		}
 	}
 	return nil
 }
 
-// checkOptionOf returns an error if the algorithm has no such option, or if the value is out of its range.
-func checkOptionOf(p *consensus.Protocol, option string, v int64) error {
+// checkProtocolOption returns an error if the algorithm has no such option, or if the value is out of its range.
+func checkProtocolOption(p *consensus.Protocol, option string, v int64) error {
 	var names []string
 	for i := range p.Options {
 		if p.Options[i].Name == option {
-			return checkOption(&p.Options[i], v)
+			return checkOptionRange(&p.Options[i], v)
 		}
 		names = append(names, p.Options[i].Name)
 	}
 	return phrase.Errorf("{1} has no option {2}; it has {3}", p.Title, quote(option), cmp.Or(strings.Join(names, ", "), "none"))
 }
 
-// checkRuleOf returns an error unless the algorithm has the rule and can switch it off.
-func checkRuleOf(p *consensus.Protocol, rule string) error {
+// checkSwitchableRule returns an error unless the algorithm has the rule and can switch it off.
+func checkSwitchableRule(p *consensus.Protocol, rule string) error {
 	if r, ok := p.Rule(rule); ok {
 		if p.Rules[r-1].Switchable {
 			return nil
@@ -314,8 +320,8 @@ func checkRuleOf(p *consensus.Protocol, rule string) error {
 	return phrase.Errorf("{1} has no rule {2}; these can be switched off:{3}", p.Title, quote(rule), switchable)
 }
 
-// Grow increases s.Nodes by the machines that the actions add. Later actions are validated with the result.
-func (s *Setup) Grow(actions []Action) {
+// IncludeAddedNodes increases s.Nodes by the nodes that the actions add. Later actions are validated with the result.
+func (s *Setup) IncludeAddedNodes(actions []Action) {
 	for i := range actions {
 		if actions[i].Kind == Add {
 			s.Nodes = max(s.Nodes, int(actions[i].Node))
@@ -323,11 +329,11 @@ func (s *Setup) Grow(actions []Action) {
 	}
 }
 
-// CheckNewNode returns an error unless a machine with this number can be added.
+// CheckNewNode returns an error unless a node with this number can be added.
 func (s *Setup) CheckNewNode(id consensus.NodeID) error {
 	switch {
-	case s.Nodes >= MachinesMax:
-		return phrase.Errorf("a cluster can grow to {1} machines, including those that were removed", MachinesMax)
+	case s.Nodes >= GrownNodesMax:
+		return phrase.Errorf("a cluster can grow to {1} machines, including those that were removed", GrownNodesMax)
 	case int(id) != s.Nodes+1:
 		return phrase.Errorf("the next machine is {1}", endpointName(consensus.NodeID(s.Nodes+1)))
 	}
@@ -339,7 +345,7 @@ func (s *Setup) checkNode(id consensus.NodeID) error {
 	if id >= 1 && int(id) <= s.Nodes {
 		return nil
 	}
-	return phrase.Error(nodesText(s.Nodes))
+	return phrase.Error(existingNodesText(s.Nodes))
 }
 
 // checkEndpoint returns an error if the run does not have this node or client.
@@ -348,7 +354,7 @@ func (s *Setup) checkEndpoint(id consensus.NodeID) error {
 		if int(id-consensus.ClientFirst) < s.Clients {
 			return nil
 		}
-		return phrase.Error(clientsText(s.Clients))
+		return phrase.Error(existingClientsText(s.Clients))
 	}
 	return s.checkNode(id)
 }
@@ -367,16 +373,14 @@ func (s *Setup) checkLink(from, to consensus.NodeID) error {
 	return nil
 }
 
-// nodesText returns a phrase that says which nodes exist.
-func nodesText(n int) string {
+func existingNodesText(n int) string {
 	if n == 1 {
 		return "there is 1 node, n1"
 	}
 	return phrase.Format("there are {1} nodes, n1 to n{2}", n, n)
 }
 
-// clientsText returns a phrase that says which clients exist.
-func clientsText(n int) string {
+func existingClientsText(n int) string {
 	switch n {
 	case 0:
 		return "there are no clients"
@@ -386,17 +390,17 @@ func clientsText(n int) string {
 	return phrase.Format("there are {1} clients, c1 to c{2}", n, n)
 }
 
-var errDrift = phrase.Errorf("the drift of a clock can be -{1}ppm to {2}ppm", DriftMax, DriftMax)
+var errDriftRange = phrase.Errorf("the drift of a clock can be -{1}ppm to {2}ppm", DriftMax, DriftMax)
 
-func checkMoment(t consensus.Time) error {
+func checkTime(t consensus.Time) error {
 	if t >= 0 && t <= RunMax {
 		return nil
 	}
 	return phrase.Errorf("the time can be 0s to {1}, not {2}", FormatSpan(RunMax), FormatSpan(t))
 }
 
-func checkValue(o Option) error {
-	if o.Value >= -ValueMax && o.Value <= ValueMax {
+func checkOptionMagnitude(o Option) error {
+	if o.Value >= -OptionValueMax && o.Value <= OptionValueMax {
 		return nil
 	}
 	return phrase.Errorf("the value of {1} is too large", o.Name)
@@ -413,23 +417,23 @@ func checkTitle(s string) error {
 	if len(s) > TitleMax {
 		return phrase.Errorf("a title has at most {1} bytes, not {2}", TitleMax, len(s))
 	}
-	if !isPlain(s) {
+	if !isPrintableLine(s) {
 		return errors.New("a title must be printable text on one line")
 	}
 	return nil
 }
 
-// checkName returns an error if s is not a name. Names have lower-case letters, digits, hyphens
-// and dots.
-func checkName(s, what string) error {
+// checkName returns an error if s is not a valid name. The error calls the named thing kind, such as "rule".
+func checkName(s, kind string) error {
 	if s == "" {
-		return phrase.Errorf("the name of the {1} is missing", what)
+		return phrase.Errorf("the name of the {1} is missing", kind)
 	}
 	if len(s) > NameMax {
-		return phrase.Errorf("the name of the {1} is longer than {2} bytes", what, NameMax)
+		return phrase.Errorf("the name of the {1} is longer than {2} bytes", kind, NameMax)
 	}
-	if strings.Trim(s, "abcdefghijklmnopqrstuvwxyz-."+digits) != "" {
-		return phrase.Errorf("{1} cannot be the name of the {2}; names have lower-case letters, digits, hyphens and dots", quote(s), what)
+	if strings.Trim(s, "abcdefghijklmnopqrstuvwxyz-."+decimalDigits) != "" {
+		return phrase.Errorf("{1} cannot be the name of the {2}; names have lower-case letters, digits, hyphens and dots",
+			quote(s), kind)
 	}
 	return nil
 }

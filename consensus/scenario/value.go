@@ -8,12 +8,12 @@ import (
 	"parley/consensus/phrase"
 )
 
-// FormatSpan returns a time without rounding, in the largest unit that fits: "1.2034567s",
+// FormatSpan returns a duration without rounding, in the largest unit that fits: "1.2034567s",
 // "10ms", "0s". ParseSpan reads it.
 func FormatSpan(t consensus.Duration) string { return t.String() }
 
-// ParseSpan reads a time: a number, which may have decimals, with the unit s, ms, us or ns. 0
-// needs no unit. Fractions of a nanosecond are an error. Errors are sentences.
+// ParseSpan reads a duration: a number, which may have decimals, with the unit s, ms, us or ns. 0
+// needs no unit. Fractions of a nanosecond are an error. Errors are written for the user.
 func ParseSpan(text string) (consensus.Duration, error) {
 	t, err := parseNanoseconds(text)
 	return consensus.Duration(t), err
@@ -33,21 +33,22 @@ func parseNanoseconds(text string) (int64, error) {
 	default:
 		unit = "ns"
 	}
-	return parseUnit(text, unit, int64(scale), "{1} is not a time; write it as 1.5s, 10ms, 200us or 50ns")
+	return parseScaled(text, unit, int64(scale), "{1} is not a time; write it as 1.5s, 10ms, 200us or 50ns")
 }
 
-// parseUnit reads a decimal number with that unit, and returns it times scale, a power of ten. It never rounds. 0 needs
-// no unit. If the text is not such a number, the error has the given format.
-func parseUnit(text, unit string, scale int64, format string) (int64, error) {
+// parseScaled reads a decimal number with the given unit, and multiplies it by scale, a power of ten. It never rounds.
+// 0 needs no unit. If the text is not such a number, the error is made from errorFormat and the text.
+func parseScaled(text, unit string, scale int64, errorFormat string) (int64, error) {
 	if text == "0" {
 		return 0, nil
 	}
-	number, given := splitUnit(text)
+	number, givenUnit := splitUnit(text)
 	whole, fraction, hasPoint := strings.Cut(number, ".")
-	if given != unit || !isDigits(strings.TrimPrefix(whole, "-")) || hasPoint && !isDigits(fraction) {
-		return 0, phrase.Errorf(format, quote(text))
+	isNumber := isDigits(strings.TrimPrefix(whole, "-")) && (!hasPoint || isDigits(fraction))
+	if givenUnit != unit || !isNumber {
+		return 0, phrase.Errorf(errorFormat, quote(text))
 	}
-	zeros := strconv.FormatInt(scale, 10)[1:] // as many as the number may have decimals
+	zeros := strconv.FormatInt(scale, 10)[1:] // one zero for each decimal place that is allowed
 	if fraction = strings.TrimRight(fraction, "0"); len(fraction) > len(zeros) {
 		return 0, phrase.Errorf("{1} is finer than {2}", quote(text), consensus.FormatDecimal(1, scale)+unit)
 	}
@@ -58,19 +59,19 @@ func parseUnit(text, unit string, scale int64, format string) (int64, error) {
 	return v, nil
 }
 
-// formatValue returns an option's value. The unit is not known here. Nearly all options with
+// formatOptionValue returns an option's value. The unit is not known here. Nearly all options with
 // values above a million are times, so such values are written as times if they are whole
 // microseconds.
-func formatValue(v int64) string {
+func formatOptionValue(v int64) string {
 	if consensus.Magnitude(v) >= uint64(consensus.Millisecond) && v%int64(consensus.Microsecond) == 0 {
 		return FormatSpan(consensus.Duration(v))
 	}
 	return strconv.FormatInt(v, 10)
 }
 
-// parseValue reads an option's value: a plain number, a time in nanoseconds, on (1) or
+// parseOptionValue reads an option's value: a plain number, a time in nanoseconds, on (1) or
 // off (0).
-func parseValue(text string) (int64, error) {
+func parseOptionValue(text string) (int64, error) {
 	switch text {
 	case "on":
 		return 1, nil
@@ -82,7 +83,7 @@ func parseValue(text string) (int64, error) {
 		if strings.Contains(text, ".") {
 			return 0, phrase.Errorf(notWhole, quote(text))
 		}
-		return parseUnit(text, "", 1, notWhole)
+		return parseScaled(text, "", 1, notWhole)
 	}
 	if t, err := parseNanoseconds(text); err == nil {
 		return t, nil
@@ -90,25 +91,25 @@ func parseValue(text string) (int64, error) {
 	return 0, phrase.Errorf("{1} is not a value; write a number, a time such as 50ms, on or off", quote(text))
 }
 
-// parseCount reads a whole number from least to most; what names the number in errors.
-func parseCount(text, what string, least, most uint64) (uint64, error) {
+// parseCount reads a whole number from lowest to highest. Errors refer to the number by label.
+func parseCount(text, label string, lowest, highest uint64) (uint64, error) {
 	if !isDigits(text) {
-		return 0, phrase.Errorf("{1} is not a whole number; {2} can be {3}", quote(text), what, rangeText(least, most))
+		return 0, phrase.Errorf("{1} is not a whole number; {2} can be {3}", quote(text), label, rangeText(lowest, highest))
 	}
 	v, err := strconv.ParseUint(text, 10, 64)
-	if err != nil || v < least || v > most {
-		return 0, phrase.Errorf("{1} can be {2}, not {3}", what, rangeText(least, most), clip(text))
+	if err != nil || v < lowest || v > highest {
+		return 0, phrase.Errorf("{1} can be {2}, not {3}", label, rangeText(lowest, highest), clip(text))
 	}
 	return v, nil
 }
 
-func rangeText(least, most uint64) string {
-	return phrase.Format("{1} to {2}", strconv.FormatUint(least, 10), strconv.FormatUint(most, 10))
+func rangeText(lowest, highest uint64) string {
+	return phrase.Format("{1} to {2}", strconv.FormatUint(lowest, 10), strconv.FormatUint(highest, 10))
 }
 
 // splitUnit divides a value into its number and its unit.
 func splitUnit(text string) (number, unit string) {
-	unit = strings.TrimLeft(strings.TrimPrefix(text, "-"), digits+".")
+	unit = strings.TrimLeft(strings.TrimPrefix(text, "-"), decimalDigits+".")
 	return text[:len(text)-len(unit)], unit
 }
 
@@ -118,6 +119,6 @@ func isDecimal(text string) bool {
 	return unit == "" && number != "" && number != "-" && number != "."
 }
 
-const digits = "0123456789"
+const decimalDigits = "0123456789"
 
-func isDigits(text string) bool { return text != "" && strings.Trim(text, digits) == "" }
+func isDigits(text string) bool { return text != "" && strings.Trim(text, decimalDigits) == "" }

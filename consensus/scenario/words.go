@@ -13,16 +13,16 @@ import (
 // scanner splits a line into words.
 type scanner struct{ rest string }
 
-// next returns the next word and moves on; "" at the end.
+// next consumes and returns the next word. It returns "" at the end of the line.
 func (s *scanner) next() string {
 	word := s.peek()
-	s.rest = trim(trim(s.rest)[len(word):])
+	s.rest = trimBlanks(trimBlanks(s.rest)[len(word):])
 	return word
 }
 
-// peek returns the next word without moving on.
+// peek returns the next word without consuming it.
 func (s *scanner) peek() string {
-	rest := trim(s.rest)
+	rest := trimBlanks(s.rest)
 	if end := strings.IndexAny(rest, blanks); end >= 0 {
 		return rest[:end]
 	}
@@ -35,15 +35,15 @@ func (s *scanner) nextIsEndpoint() bool {
 	return ok
 }
 
-// all returns the rest of the line and moves to its end.
-func (s *scanner) all() string {
+// takeRest consumes and returns the rest of the line.
+func (s *scanner) takeRest() string {
 	rest := s.rest
 	s.rest = ""
 	return rest
 }
 
-// end returns an error if something is left.
-func (s *scanner) end() error {
+// expectEnd returns an error if the line has more words.
+func (s *scanner) expectEnd() error {
 	if s.rest == "" {
 		return nil
 	}
@@ -53,42 +53,44 @@ func (s *scanner) end() error {
 // blanks separate words.
 const blanks = " \t"
 
-func trim(s string) string { return strings.Trim(s, blanks) }
+func trimBlanks(s string) string { return strings.Trim(s, blanks) }
 
-// trimLine returns a line without its end and the blanks around it.
+// trimLine returns a line without its line break and the blanks around it.
 func trimLine(s string) string {
-	return trim(strings.TrimSuffix(strings.TrimSuffix(s, "\n"), "\r"))
+	return trimBlanks(strings.TrimSuffix(strings.TrimSuffix(s, "\n"), "\r"))
 }
 
-// cutAt is strings.Cut without the blanks around both parts.
-func cutAt(s, separator string) (before, after string, found bool) {
+// cutAndTrim is like strings.Cut, but removes the blanks around both parts.
+func cutAndTrim(s, separator string) (before, after string, found bool) {
 	before, after, found = strings.Cut(s, separator)
-	return trim(before), trim(after), found
+	return trimBlanks(before), trimBlanks(after), found
 }
 
-// clipMax is the most bytes of a text in an error. Longer texts are cut after 60 bytes.
-const clipMax = 60 + len("…")
+// clipBytesMax bounds the length of the input that an error message repeats.
+const clipBytesMax = 60 + len("…")
 
-// clip cuts a text for an error.
-func clip(s string) string { return phrase.Clip(s, clipMax) }
+// clip shortens a text for an error message.
+func clip(s string) string { return phrase.Clip(s, clipBytesMax) }
 
-// quote returns a text for an error: cut, in quotation marks and on one line.
+// quote returns a text for an error message: shortened, in quotation marks and on one line.
 func quote(s string) string {
 	s = clip(s)
-	if isPlain(s) {
+	if isPrintableLine(s) {
 		return `"` + s + `"`
 	}
 	return strconv.Quote(s)
 }
 
-// isPlain reports whether s is printable text on one line, in valid UTF-8.
-func isPlain(s string) bool {
+// isPrintableLine reports whether s is printable text on one line, in valid UTF-8.
+func isPrintableLine(s string) bool {
 	for i, r := range s {
 		switch {
-		case r < ' ', r >= 0x7f && r < 0xa0, r == 0x2028, r == 0x2029: // control characters, and the separators of lines and paragraphs
+		case r < ' ', r >= 0x7f && r < 0xa0: // control characters
+			return false
+		case r == 0x2028, r == 0x2029: // Unicode's line separator and paragraph separator
 			return false
 		case r == utf8.RuneError:
-			if _, n := utf8.DecodeRuneInString(s[i:]); n == 1 {
+			if _, n := utf8.DecodeRuneInString(s[i:]); n == 1 { // an invalid byte, not a real U+FFFD
 				return false
 			}
 		}
@@ -96,28 +98,28 @@ func isPlain(s string) bool {
 	return true
 }
 
-// formatText returns a command, title or caption as a script has it: without quotes if possible.
+// formatText returns a command, title or caption as it is written in a script: without quotes if possible.
 func formatText(s string) string {
-	if s == "" || s[0] == '"' || trim(s) != s || !isPlain(s) {
+	if s == "" || s[0] == '"' || trimBlanks(s) != s || !isPrintableLine(s) {
 		return strconv.Quote(s)
 	}
 	return s
 }
 
-// parseText reads a text that formatText wrote; what names it in errors.
-func parseText(s, what string) (string, error) {
+// parseText reads a text that formatText wrote. Errors refer to the text by label.
+func parseText(s, label string) (string, error) {
 	if s == "" {
-		return "", phrase.Errorf(`the {1} is missing; write "" for an empty one`, what)
+		return "", phrase.Errorf(`the {1} is missing; write "" for an empty one`, label)
 	}
 	if s[0] != '"' {
-		if !isPlain(s) {
-			return "", phrase.Errorf("the {1} contains bytes that are not printable text; write it in double quotes, with escapes such as \\x00", what)
+		if !isPrintableLine(s) {
+			return "", phrase.Errorf("the {1} contains bytes that are not printable text; write it in double quotes, with escapes such as \\x00", label)
 		}
 		return s, nil
 	}
 	t, err := strconv.Unquote(s)
 	if err != nil {
-		return "", phrase.Errorf(`the {1} begins with a quotation mark but is not one string in double quotes; write \" for a quotation mark inside`, what)
+		return "", phrase.Errorf(`the {1} begins with a quotation mark but is not one string in double quotes; write \" for a quotation mark inside`, label)
 	}
 	return t, nil
 }
@@ -128,7 +130,8 @@ func endpointNamed(word string) (consensus.NodeID, bool) {
 		return consensus.None, false
 	}
 	i, _ := strconv.Atoi(word[1:])
-	switch c := word[0] | 0x20; { // in lower case
+	const lowerCaseBit = 0x20
+	switch c := word[0] | lowerCaseBit; {
 	case c == 'n' && i >= 1 && i <= consensus.NodesMax:
 		return consensus.NodeID(i), true
 	case c == 'c' && i >= 1 && i <= consensus.ClientsMax:
@@ -158,21 +161,21 @@ func endpointName(id consensus.NodeID) string {
 
 // formatHex returns bytes as hexadecimal digits, in groups of four bytes.
 func formatHex(b []byte) string {
-	const hexDigits = digits + "abcdef"
+	const hexDigits = decimalDigits + "abcdef"
 	out := make([]byte, 0, len(b)*2+len(b)/4)
 	for i, c := range b {
 		if i > 0 && i%4 == 0 {
 			out = append(out, ' ')
 		}
-		out = append(out, hexDigits[c>>4], hexDigits[c&15])
+		out = append(out, hexDigits[c>>4], hexDigits[c&0xf])
 	}
 	return string(out)
 }
 
-// dialNames lists the dials for an error.
+// dialNames lists the dials for an error message.
 func dialNames() string {
 	var names []string
-	for d := Latency; d < dials; d++ {
+	for d := Latency; d < dialsEnd; d++ {
 		names = append(names, d.String())
 	}
 	return strings.Join(names, ", ")

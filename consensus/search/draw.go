@@ -11,24 +11,29 @@ import (
 
 const ms = consensus.Millisecond
 
-// The probabilities and times in this file are heuristics. They change how soon a fault is found, not what counts as one.
+// The probabilities and times in this file are heuristics. They change how soon a bug is found, not what counts as one.
+
+// oneIn returns true with a probability of 1/n.
+func (s *Search) oneIn(n int64) bool { return s.rand.Below(n) == 0 }
+
+// drawElement returns a random element of a list, which must not be empty.
+func drawElement[T any](s *Search, list []T) T { return list[s.rand.Below(int64(len(list)))] }
 
 // drawNode returns a random node of the setup.
-func (s *Search) drawNode(x *scenario.Script) consensus.NodeID {
-	return consensus.NodeID(1 + s.rand.Below(int64(x.Setup.Nodes)))
+func (s *Search) drawNode(run *scenario.Script) consensus.NodeID {
+	return consensus.NodeID(1 + s.rand.Below(int64(run.Setup.Nodes)))
 }
 
 // seedMax is the largest seed of a run, so that people can read and type it.
 const seedMax = 999_999
 
-// drawSeed returns a random seed.
 func (s *Search) drawSeed() uint64 { return uint64(1 + s.rand.Below(seedMax)) }
 
 // drawLink returns two different nodes.
-func (s *Search) drawLink(x *scenario.Script) (from, to consensus.NodeID) {
-	from, to = s.drawNode(x), s.drawNode(x)
+func (s *Search) drawLink(run *scenario.Script) (from, to consensus.NodeID) {
+	from, to = s.drawNode(run), s.drawNode(run)
 	if from == to {
-		to = from%consensus.NodeID(x.Setup.Nodes) + 1
+		to = from%consensus.NodeID(run.Setup.Nodes) + 1
 	}
 	return from, to
 }
@@ -39,22 +44,25 @@ func (s *Search) drawTime(bound consensus.Time) consensus.Time {
 }
 
 // drawSpan returns a length of time up to a bound. Each order of magnitude is about equally frequent.
-func (s *Search) drawSpan(most consensus.Duration) consensus.Duration {
-	return consensus.Duration(s.rand.Below(int64(most) >> s.rand.Below(8)))
+func (s *Search) drawSpan(longest consensus.Duration) consensus.Duration {
+	return consensus.Duration(s.rand.Below(int64(longest) >> s.rand.Below(8)))
 }
 
-// draw returns the next run to try.
-func (s *Search) draw() (x scenario.Script) {
-	if list := [...][]keptRun{nil, s.novel, s.nearMisses, s.nearMisses}[s.rand.Below(4)]; len(list) > 0 && !s.stalls {
-		x = s.mutate(list[s.rand.Below(int64(len(list)))])
+// drawScript returns the next run to try.
+func (s *Search) drawScript() (run scenario.Script) {
+	sources := [][]keptRun{nil, s.novelRuns, s.nearMisses, s.nearMisses} // nil: a new run instead of a mutation
+	if list := drawElement(s, sources); len(list) > 0 && !s.seeksStalls {
+		run = s.mutate(drawElement(s, list))
 	} else {
-		x = s.drawNew()
+		run = s.drawNewScript()
 	}
 	if s.needsRightClocks() {
-		x.Actions = slices.DeleteFunc(x.Actions, func(a scenario.Action) bool { return a.Kind == scenario.SetClock || a.Kind == scenario.Timeout })
+		run.Actions = slices.DeleteFunc(run.Actions, func(a scenario.Action) bool {
+			return a.Kind == scenario.SetClock || a.Kind == scenario.Timeout
+		})
 	}
-	normalizeActions(&x)
-	return x
+	normalizeActions(&run)
+	return run
 }
 
 // Storm returns a run with random faults and a load. It keeps the options and the members of the setup, and sets no clock.
@@ -63,230 +71,231 @@ func Storm(setup scenario.Setup, seed uint64) (scenario.Script, error) {
 	if err != nil {
 		return scenario.Script{}, err
 	}
-	s.faults, s.operations = faultsWithRightClocks, nil
-	x := s.draw()
-	x.Setup.Options = setup.Options
-	return x, nil
+	s.faults, s.operationKinds = faultsWithRightClocks, nil
+	run := s.drawScript()
+	run.Setup.Options = setup.Options
+	return run, nil
 }
 
-// drawNew returns a run that is not a mutation of an earlier one.
-func (s *Search) drawNew() scenario.Script {
-	x := scenario.Script{Setup: s.setup, For: consensus.Time(1+s.rand.Below(4)) * consensus.Second}
-	x.Setup.Seed = s.drawSeed()
-	x.Setup.Nodes = s.drawNodes()
-	x.Setup.Clients = 1 + int(s.rand.Below(4))
-	d := &x.Setup.Dials
-	d[scenario.Pace], d[scenario.Patience] = 5_000+s.rand.Below(100_000), int64(5*ms+s.drawSpan(400*ms))
+// drawNewScript returns a run that is not a mutation of an earlier one.
+func (s *Search) drawNewScript() scenario.Script {
+	run := scenario.Script{Setup: s.setup, Duration: consensus.Time(1+s.rand.Below(4)) * consensus.Second}
+	run.Setup.Seed = s.drawSeed()
+	run.Setup.Nodes = s.drawNodeCount()
+	run.Setup.Clients = 1 + int(s.rand.Below(4))
+	dials := &run.Setup.Dials
+	dials[scenario.Pace], dials[scenario.Patience] = 5_000+s.rand.Below(100_000), int64(5*ms+s.drawSpan(400*ms))
 	for i := range swarmDials {
-		if s.rand.Below(3) == 0 {
-			s.drawDial(d, i)
+		if s.oneIn(3) {
+			s.drawDial(dials, i)
 		}
 	}
-	s.drawOptions(&x.Setup)
-	if s.rand.Below(2) == 0 {
-		s.addStages(&x)
+	s.drawOptions(&run.Setup)
+	if s.oneIn(2) {
+		s.addStages(&run)
 	} else {
-		kinds := 1 + s.rand.Below(1<<len(s.faults)-1) // the faults of this run, as bits
-		for at := s.drawTime(400 * ms); at < x.For; at += s.drawTime(500 * ms) {
-			if i := s.rand.Below(int64(len(s.faults))); kinds>>i&1 != 0 {
-				s.faults[i](s, at, &x)
+		faultMask := 1 + s.rand.Below(1<<len(s.faults)-1) // bit i: this run has faults of kind i
+		for at := s.drawTime(400 * ms); at < run.Duration; at += s.drawTime(500 * ms) {
+			if i := s.rand.Below(int64(len(s.faults))); faultMask>>i&1 != 0 {
+				s.faults[i](s, at, &run)
 			}
 		}
 	}
 	switch {
-	case s.stalls:
-		s.drawFaultsThenCalm(&x)
-	case s.protocol.IsByzantine() && s.rand.Below(3) == 0:
-		s.hideDecision(&x)
-	case s.needsClients && s.rand.Below(4) > 0:
-		s.addRequests(&x)
+	case s.seeksStalls:
+		s.drawFaultsThenCalm(&run)
+	case s.protocol.IsByzantine() && s.oneIn(3):
+		s.hideDecision(&run)
+	case s.needsClients && !s.oneIn(4):
+		s.addRequests(&run)
 	}
-	s.addLiars(&x)
-	if len(s.operations) > 0 && !s.stalls && s.rand.Below(3) > 0 {
-		x.Setup.Nodes = s.addOperator(&x)
+	s.addLiars(&run)
+	if len(s.operationKinds) > 0 && !s.seeksStalls && !s.oneIn(3) {
+		run.Setup.Nodes = s.addOperator(&run)
 	}
-	return x
+	return run
 }
 
-// addRequests replaces the built-in load. All clients use the same part of the state, and repeat a request soon if it
-// has no answer. So their answers show a request that is carried out twice.
-func (s *Search) addRequests(x *scenario.Script) {
-	m, err := registry.Machine(x.Setup.Machine)
+// addRequests replaces the built-in load. All clients use the same part of the state, and soon repeat a request that
+// has no answer. If a request is carried out twice, later answers then reveal it.
+func (s *Search) addRequests(run *scenario.Script) {
+	machine, err := registry.Machine(run.Setup.Machine)
 	if err != nil {
 		return
 	}
-	x.Setup.Clients = 2 + int(s.rand.Below(3))
-	x.Setup.Dials[scenario.Pace], x.Setup.Dials[scenario.Patience] = 0, int64(10*ms+s.drawSpan(80*ms))
-	if s.rand.Below(2) == 0 { // copies of requests arrive late
-		x.Setup.Dials[scenario.Copies], x.Setup.Dials[scenario.Jitter] = scenario.Million/4, int64(10*ms+s.drawSpan(100*ms))
-		x.Setup.Dials[scenario.Reorder] = scenario.Million / 2
+	run.Setup.Clients = 2 + int(s.rand.Below(3))
+	run.Setup.Dials[scenario.Pace], run.Setup.Dials[scenario.Patience] = 0, int64(10*ms+s.drawSpan(80*ms))
+	if s.oneIn(2) { // copies of requests arrive late
+		run.Setup.Dials[scenario.Copies], run.Setup.Dials[scenario.Jitter] = scenario.Million/4, int64(10*ms+s.drawSpan(100*ms))
+		run.Setup.Dials[scenario.Reorder] = scenario.Million / 2
 	}
-	if s.rand.Below(2) == 0 {
-		s.loseAnswers(x)
+	if s.oneIn(2) {
+		s.loseAnswers(run)
 	}
-	part, every := "", int64(5*ms)<<s.rand.Below(4)
-	for at, n := consensus.Time(200*ms), uint32(0); at < x.For; n++ {
-		c := consensus.Client(1 + int(s.rand.Below(int64(x.Setup.Clients))))
-		command := string(m.Info.AppendLoadCommand(nil, n, c, s.rand.Uint64()))
+	part, gapMax := "", int64(5*ms)<<s.rand.Below(4)
+	for at, commandNumber := consensus.Time(200*ms), uint32(0); at < run.Duration; commandNumber++ {
+		client := consensus.Client(1 + int(s.rand.Below(int64(run.Setup.Clients))))
+		command := string(machine.Info.AppendLoadCommand(nil, commandNumber, client, s.rand.Uint64()))
 		if part == "" {
-			part = m.Info.Part(command)
+			part = machine.Info.Part(command)
 		}
-		if m.Info.Part(command) == part {
-			x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Request, Node: c, Text: command})
-			at += consensus.Time(s.rand.Below(every))
+		if machine.Info.Part(command) == part {
+			run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Request, Node: client, Text: command})
+			at += consensus.Time(s.rand.Below(gapMax))
 		}
 	}
 }
 
-// hideDecision replaces the faults of a run by some that hide a decision from most nodes. Gossip is slow. The second or
-// third proposer does not hear the proposer before it. One node reaches no other while the first requests are decided.
-// Where nodes forward all messages, a decision stays hidden only if all of this happens together.
-func (s *Search) hideDecision(x *scenario.Script) {
-	x.Setup.Dials, x.Setup.Options = scenario.Defaults().Dials, slices.Clone(s.setup.Options)
-	x.Setup.Clients, x.For = 2, consensus.Second
+// hideDecision replaces the faults of a run with faults that hide a decision from most nodes. Gossip is slow. The second or
+// third proposer gets no messages from the proposer before it. One node cannot send to any other while the first requests
+// are decided. If nodes forward all messages, a decision stays hidden only when all of this happens together.
+func (s *Search) hideDecision(run *scenario.Script) {
+	run.Setup.Dials, run.Setup.Options = scenario.Defaults().Dials, slices.Clone(s.setup.Options)
+	run.Setup.Clients, run.Duration = 2, consensus.Second
 	for _, o := range s.protocol.Options {
-		if strings.HasSuffix(o.Name, "-interval") && !hasOption(&x.Setup, o.Name) {
-			x.Setup.Options = append(x.Setup.Options, scenario.Option{Name: o.Name, Value: int64(consensus.Second)})
+		if strings.HasSuffix(o.Name, "-interval") && !hasOption(&run.Setup, o.Name) {
+			run.Setup.Options = append(run.Setup.Options, scenario.Option{Name: o.Name, Value: int64(consensus.Second)})
 		}
 	}
-	x.Setup.Dials[scenario.Pace] = 100_000
-	unheard, mute, at := consensus.NodeID(1+s.rand.Below(2)), s.drawNode(x), s.drawTime(100*ms)
-	x.Actions = []scenario.Action{{Kind: scenario.Cut, Node: unheard, Peer: unheard%consensus.NodeID(x.Setup.Nodes) + 1}}
-	for to := consensus.NodeID(1); int(to) <= x.Setup.Nodes; to++ {
-		if to != mute {
-			x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Cut, Node: mute, Peer: to})
+	run.Setup.Dials[scenario.Pace] = 100_000 // 100 commands a second
+	earlierProposer, isolated, at := consensus.NodeID(1+s.rand.Below(2)), s.drawNode(run), s.drawTime(100*ms)
+	run.Actions = []scenario.Action{{Kind: scenario.Cut, Node: earlierProposer, Peer: earlierProposer%consensus.NodeID(run.Setup.Nodes) + 1}}
+	for to := consensus.NodeID(1); int(to) <= run.Setup.Nodes; to++ {
+		if to != isolated {
+			run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Cut, Node: isolated, Peer: to})
 		}
 	}
-	x.Actions = append(x.Actions, scenario.Action{At: at + 20*ms, Kind: scenario.Heal, Node: unheard, Peer: x.Actions[0].Peer})
+	run.Actions = append(run.Actions, scenario.Action{At: at + 20*ms, Kind: scenario.Heal, Node: earlierProposer, Peer: run.Actions[0].Peer})
 }
 
-// hasOption reports whether a setup sets an option.
-func hasOption(x *scenario.Setup, name string) bool {
-	return slices.ContainsFunc(x.Options, func(o scenario.Option) bool { return o.Name == name })
+func hasOption(setup *scenario.Setup, name string) bool {
+	return slices.ContainsFunc(setup.Options, func(o scenario.Option) bool { return o.Name == name })
 }
 
 // loseAnswers replaces the faults of a run. Again and again, no answer reaches the first client for a while, so it repeats
-// its request. Meanwhile all nodes restart, and only their disks know that the request was carried out.
-func (s *Search) loseAnswers(x *scenario.Script) {
-	x.Actions = x.Actions[:0]
-	x.Setup.Dials[scenario.Patience] = int64(100*ms) << s.rand.Below(2) // it must not give up before there is a new leader
-	for from := consensus.Time(300 * ms); from < x.For; from += 700 * ms {
+// its request. Meanwhile all nodes restart, and only their disks record that the request was carried out.
+func (s *Search) loseAnswers(run *scenario.Script) {
+	run.Actions = run.Actions[:0]
+	// The client must not give up before there is a new leader.
+	run.Setup.Dials[scenario.Patience] = int64(100*ms) << s.rand.Below(2)
+	for from := consensus.Time(300 * ms); from < run.Duration; from += 700 * ms {
 		restart := from + s.drawTime(300*ms)
-		for id := consensus.NodeID(1); int(id) <= x.Setup.Nodes; id++ {
-			x.Actions = append(x.Actions,
+		for id := consensus.NodeID(1); int(id) <= run.Setup.Nodes; id++ {
+			run.Actions = append(run.Actions,
 				scenario.Action{At: from, Kind: scenario.Cut, Node: id, Peer: consensus.Client(1)},
 				scenario.Action{At: restart, Kind: scenario.Crash, Node: id},
 				scenario.Action{At: restart, Kind: scenario.Restart, Node: id})
 		}
-		x.Actions = append(x.Actions, scenario.Action{At: restart, Kind: scenario.Heal})
+		run.Actions = append(run.Actions, scenario.Action{At: restart, Kind: scenario.Heal})
 	}
 }
 
 // addStages divides a run into short stages. In each stage, another group of nodes can reach each other, and one of
 // them tries to lead. So leaders change before they have finished their work.
-func (s *Search) addStages(x *scenario.Script) {
-	longest := int64(20*ms) << s.rand.Below(5)
+func (s *Search) addStages(run *scenario.Script) {
+	stageSpanMax := int64(20*ms) << s.rand.Below(5)
 	kind := s.rand.Below(int64(len(s.faults))) // The run also has faults of this one kind.
-	for at := s.drawTime(100 * ms); at < x.For; at += 5*ms + consensus.Time(s.rand.Below(longest)) {
+	for at := s.drawTime(100 * ms); at < run.Duration; at += 5*ms + consensus.Time(s.rand.Below(stageSpanMax)) {
 		var group []consensus.NodeID
-		for n := consensus.NodeID(1); int(n) <= x.Setup.Nodes; n++ {
-			if s.rand.Below(3) > 0 {
+		for n := consensus.NodeID(1); int(n) <= run.Setup.Nodes; n++ {
+			if !s.oneIn(3) {
 				group = append(group, n)
 			}
 		}
 		if len(group) == 0 {
 			continue
 		}
-		x.Actions = append(x.Actions,
+		run.Actions = append(run.Actions,
 			scenario.Action{At: at, Kind: scenario.Heal},
 			scenario.Action{At: at, Kind: scenario.Partition, Groups: []consensus.NodeSet{consensus.SetOf(group...)}},
-			scenario.Action{At: at, Kind: scenario.Timeout, Node: group[s.rand.Below(int64(len(group)))]})
-		if s.rand.Below(3) == 0 { // two nodes try at the same time
-			x.Actions = append(x.Actions, scenario.Action{At: at, Kind: scenario.Timeout, Node: group[s.rand.Below(int64(len(group)))]})
+			scenario.Action{At: at, Kind: scenario.Timeout, Node: drawElement(s, group)})
+		if s.oneIn(3) { // two nodes try at the same time
+			run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Timeout, Node: drawElement(s, group)})
 		}
-		if s.rand.Below(3) == 0 {
-			s.faults[kind](s, at+s.drawSpan(80*ms), x)
+		if s.oneIn(3) {
+			s.faults[kind](s, at+s.drawSpan(80*ms), run)
 		}
 	}
 }
 
-// drawOptions gives some options another value. It prefers small values, which reveal more faults.
-func (s *Search) drawOptions(x *scenario.Setup) {
+// drawOptions gives some options another value. It prefers small values, which reveal more bugs.
+func (s *Search) drawOptions(setup *scenario.Setup) {
 	p := s.protocol
-	varyOthers, varyQuorums := s.rand.Below(2) == 0, s.rand.Below(2) == 0
-	noOverlap := slices.Contains(x.Off, p.Quorum.Meet)
-	lead := 1 + s.rand.Below(1+s.rand.Below(int64(x.Nodes)))
-	x.Options = slices.Clone(x.Options)
-	for _, o := range p.Options {
-		quorum := o.Name == p.Quorum.Lead || o.Name == p.Quorum.Decide
+	varyOthers, varyQuorums := s.oneIn(2), s.oneIn(2)
+	overlapRuleOff := slices.Contains(setup.RulesOff, p.Quorum.OverlapRule)
+	leadQuorum := 1 + s.rand.Below(1+s.rand.Below(int64(setup.Nodes)))
+	setup.Options = slices.Clone(setup.Options)
+	for _, option := range p.Options {
+		isQuorumSize := option.Name == p.Quorum.ElectionOption || option.Name == p.Quorum.DecisionOption
 		// Gossip repairs most faults before they matter, unless it is much slower than the timeouts.
-		fixedTime := o.Unit == "ms" && (!p.IsByzantine() || s.stalls)
+		isFixedTime := option.Unit == "ms" && (!p.IsByzantine() || s.seeksStalls)
 		varies := varyOthers
-		if quorum {
-			varies = noOverlap || varyQuorums
+		if isQuorumSize {
+			varies = overlapRuleOff || varyQuorums
 		}
-		if !varies || fixedTime || hasOption(x, o.Name) || o.Name == p.Quorum.Among || !s.mayDraw(&o) {
+		isFixed := isFixedTime || hasOption(setup, option.Name) || option.Name == p.Quorum.AcceptorsOption
+		if !varies || isFixed || !s.mayDrawOption(&option) {
 			continue
 		}
-		v := o.Min + s.rand.Below(min(o.Max-o.Min, 3)+1)
+		value := option.Min + s.rand.Below(min(option.Max-option.Min, 3)+1)
 		switch {
-		case o.Unit == "ms":
-			v = max(o.Min, min(o.Default/5<<s.rand.Below(8), o.Max))
-		case quorum && noOverlap:
-			v = 1 + s.rand.Below(int64(x.Nodes))
-		case o.Name == p.Quorum.Lead:
-			v = lead
-		case quorum: // these quorums overlap in one node
-			v = int64(x.Nodes) + 1 - lead
+		case option.Unit == "ms": // from a fifth of the default to about 25 times the default
+			value = max(option.Min, min(option.Default/5<<s.rand.Below(8), option.Max))
+		case isQuorumSize && overlapRuleOff:
+			value = 1 + s.rand.Below(int64(setup.Nodes))
+		case option.Name == p.Quorum.ElectionOption:
+			value = leadQuorum
+		case isQuorumSize: // these quorums overlap in one node
+			value = int64(setup.Nodes) + 1 - leadQuorum
 		}
-		x.Options = append(x.Options, scenario.Option{Name: o.Name, Value: v})
+		setup.Options = append(setup.Options, scenario.Option{Name: option.Name, Value: value})
 	}
 }
 
 // swarmDials are the dials that some runs change, each with its largest value.
 var swarmDials = [...]struct {
-	dial scenario.Dial
-	most int64
+	dial     scenario.Dial
+	maxValue int64
 }{
 	{scenario.Jitter, int64(600 * ms)}, {scenario.LossRate, scenario.Million / 2}, {scenario.Copies, scenario.Million / 4},
 	{scenario.Reorder, scenario.Million}, {scenario.DiskTime, int64(40 * ms)}, {scenario.TornTail, scenario.Million},
 }
 
-// drawDial gives one of swarmDials another value.
-func (s *Search) drawDial(d *scenario.Dials, i int) {
-	o := &swarmDials[i]
-	d[o.dial] = s.rand.Below(o.most >> s.rand.Below(4))
-	if o.dial == scenario.Reorder && s.rand.Below(2) == 0 {
-		d[o.dial] = o.most // then every message can be late without holding up others
+// drawDial gives the dial swarmDials[i] a random value.
+func (s *Search) drawDial(dials *scenario.Dials, i int) {
+	swarm := &swarmDials[i]
+	dials[swarm.dial] = s.rand.Below(swarm.maxValue >> s.rand.Below(4))
+	if swarm.dial == scenario.Reorder && s.oneIn(2) {
+		dials[swarm.dial] = swarm.maxValue // then every message can be late without holding up others
 	}
 }
 
 // mutate returns a copy of a run with another seed, or with faults that were moved, added or left out.
-func (s *Search) mutate(k keptRun) scenario.Script {
-	x := k.Script
-	x.Actions = slices.Clone(x.Actions)
-	x.Setup.Grow(x.Actions) // faults can hit the machines that are added
-	if s.rand.Below(2) == 0 {
-		x.Setup.Seed = s.drawSeed()
+func (s *Search) mutate(original keptRun) scenario.Script {
+	run := original.Script
+	run.Actions = slices.Clone(run.Actions)
+	run.Setup.IncludeAddedNodes(run.Actions) // faults can hit the machines that are added
+	if s.oneIn(2) {
+		run.Setup.Seed = s.drawSeed()
 	}
-	if s.rand.Below(3) == 0 {
-		s.drawDial(&x.Setup.Dials, int(s.rand.Below(int64(len(swarmDials)))))
+	if s.oneIn(3) {
+		s.drawDial(&run.Setup.Dials, int(s.rand.Below(int64(len(swarmDials)))))
 	}
 	for range 1 + s.rand.Below(3) {
-		n := int64(len(x.Actions))
+		n := int64(len(run.Actions))
 		switch i := s.rand.Below(n); {
-		case n == 0 || s.rand.Below(3) == 0:
-			at := s.drawTime(x.For)
-			if s.rand.Below(4) > 0 {
-				at = max(0, k.moments[s.rand.Below(int64(len(k.moments)))]+s.drawSpan(80*ms)-s.drawSpan(40*ms))
+		case n == 0 || s.oneIn(3):
+			at := s.drawTime(run.Duration)
+			if !s.oneIn(4) {
+				at = max(0, drawElement(s, original.moments)+s.drawSpan(80*ms)-s.drawSpan(40*ms))
 			}
-			s.faults[s.rand.Below(int64(len(s.faults)))](s, at, &x)
-		case s.rand.Below(2) == 0:
-			x.Actions = slices.Delete(x.Actions, int(i), int(i)+1)
+			s.faults[s.rand.Below(int64(len(s.faults)))](s, at, &run)
+		case s.oneIn(2):
+			run.Actions = slices.Delete(run.Actions, int(i), int(i)+1)
 		default:
-			x.Actions[i].At = max(0, x.Actions[i].At+s.drawTime(100*ms)-50*ms)
+			run.Actions[i].At = max(0, run.Actions[i].At+s.drawTime(100*ms)-50*ms)
 		}
 	}
-	x.Setup.Nodes = k.Setup.Nodes
-	return x
+	run.Setup.Nodes = original.Setup.Nodes
+	return run
 }

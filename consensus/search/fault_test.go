@@ -28,14 +28,14 @@ func TestAStormKeepsItsSetup(t *testing.T) {
 
 // A search for stalls needs runs whose faults end in time, and leave a majority.
 func TestFaultsEndBeforeTheCalm(t *testing.T) {
-	h, err := newStalls(scenario.Defaults(), 1)
+	h, err := newStallHunt(scenario.Defaults(), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for range 200 {
-		x := h.draw()
+		x := h.drawScript()
 		var down, removed consensus.NodeSet
-		calm, blocked, dials := x.For-faultFreeTime, false, map[dialPlace]int64{}
+		calm, blocked, dials := x.Duration-faultFreeTime, false, map[dialPlace]int64{}
 		for _, a := range x.Actions {
 			switch a.Kind {
 			case scenario.Crash:
@@ -45,8 +45,8 @@ func TestFaultsEndBeforeTheCalm(t *testing.T) {
 			case scenario.Remove:
 				removed.Add(a.Node)
 			case scenario.Cut, scenario.Partition, scenario.Heal:
-				blocked = a.Kind != scenario.Heal || blocked && !a.Everywhere()
-			case scenario.Turn:
+				blocked = a.Kind != scenario.Heal || blocked && !a.AppliesEverywhere()
+			case scenario.SetDial:
 				dials[dialPlace{a.Dial, a.Node, a.Peer}] = a.Value
 			case scenario.Pause:
 				a.At += consensus.Time(a.Value)

@@ -13,23 +13,23 @@ import (
 // Judge judges the answers that the clients of a World get: whether a single machine could have given them.
 type Judge struct {
 	*answers.Judge
-	world   *sim.World
-	applied [consensus.ClientsMax]uint32 // by client: its last request that a node applied
-	times   map[uint32]consensus.Time    // by event: the time of each answer
+	world          *sim.World
+	lastAppliedSeq [consensus.ClientsMax]uint32 // by client index
+	answerTimes    map[uint32]consensus.Time    // by the number of the Answer event
 }
 
 // NewJudge returns a judge for a World that has just begun.
 func NewJudge(w *sim.World) *Judge {
-	return &Judge{Judge: answers.New(w.MachineType()), world: w, times: map[uint32]consensus.Time{}}
+	return &Judge{Judge: answers.New(w.MachineType()), world: w, answerTimes: map[uint32]consensus.Time{}}
 }
 
-// Broken returns the promise that the answers so far break, and the event of the first wrong answer with its
-// time. It returns nil if they break none, or if the algorithm promises nothing about answers.
-func (j *Judge) Broken() (promise *consensus.Invariant, event uint32, at consensus.Time) {
+// BrokenPromise returns the promise that the answers so far break, and the event and time of the first wrong
+// answer. It returns nil if the answers break no promise, or if the algorithm promises nothing about answers.
+func (j *Judge) BrokenPromise() (promise *consensus.Invariant, event uint32, at consensus.Time) {
 	j.Run()
 	if i := linearizabilityIndex(j.world.Protocol()); i >= 0 && len(j.Anomalies) > 0 {
-		event = j.Anomalies[0].Answer
-		return &j.world.Protocol().Invariants[i], event, j.times[event]
+		event = j.Anomalies[0].AnswerEvent
+		return &j.world.Protocol().Invariants[i], event, j.answerTimes[event]
 	}
 	return nil, 0, 0
 }
@@ -37,29 +37,31 @@ func (j *Judge) Broken() (promise *consensus.Invariant, event uint32, at consens
 // Observe takes the next event, with its number in the trace.
 func (j *Judge) Observe(e *trace.Event, number uint32) {
 	if e.Peer == consensus.Service {
-		return // The service is outside the cluster, so the machine does not know its writes.
+		return // The service is outside the cluster, so its writes never reach the state machine.
 	}
 	switch e.Kind {
 	case trace.Invoke:
 		// The state machine does not know the command "propose", which names a slot.
 		if command := j.world.Text(e.D); !j.world.Protocol().Leaderless || !strings.HasPrefix(command, "propose ") {
-			j.Ask(e.Node, e.B, command)
+			j.Invoke(e.Node, e.B, command)
 		}
 	case trace.Answer:
 		result := j.world.Text(e.D)
 		if j.world.Protocol().Leaderless && strings.HasPrefix(result, "chosen in slot ") {
-			j.Leave(e.Node, e.B) // This answer comes from a node without a state machine.
+			j.Abandon(e.Node, e.B) // This answer comes from a node without a state machine.
 			return
 		}
-		j.times[number] = e.T
+		j.answerTimes[number] = e.T
 		j.Answer(e.Node, e.B, result, number)
 	case trace.GiveUp:
-		j.Leave(e.Node, e.B)
+		j.Abandon(e.Node, e.B)
 	case trace.Apply:
+		client := int(e.Peer) - int(consensus.ClientFirst)
+		isFromClient := client >= 0 && client < consensus.ClientsMax
 		if e.Peer == consensus.Clock {
 			j.Apply(e.Peer, e.B)
-		} else if c := int(e.Peer) - int(consensus.ClientFirst); c >= 0 && c < consensus.ClientsMax && e.B > j.applied[c] {
-			j.applied[c] = e.B
+		} else if isFromClient && e.B > j.lastAppliedSeq[client] { // Only the first node that applies a request counts.
+			j.lastAppliedSeq[client] = e.B
 			j.Apply(e.Peer, e.B)
 		}
 	}
@@ -71,5 +73,4 @@ func linearizabilityIndex(p *consensus.Protocol) int {
 	return slices.IndexFunc(p.Invariants, func(i consensus.Invariant) bool { return isAboutAnswers(i.ID) })
 }
 
-// isAboutAnswers reports whether an invariant is about the answers of clients.
 func isAboutAnswers(invariant string) bool { return strings.HasSuffix(invariant, ".linearizability") }

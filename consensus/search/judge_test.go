@@ -17,7 +17,7 @@ func TestWritesToTheServiceAreNotJudged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.RunUntil(x.For, 0)
+	w.RunUntil(x.Duration, 0)
 	if _, events := w.Drain(); !slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Served }) {
 		t.Fatal("the client has not written to the service")
 	}

@@ -31,7 +31,7 @@ func wanted() map[string]scenario.Setup {
 				continue
 			}
 			s := scenario.Defaults()
-			s.Engine, s.Off = a.Protocol.Name, []string{r.ID}
+			s.Engine, s.RulesOff = a.Protocol.Name, []string{r.ID}
 			name := strings.Replace(r.ID, ".", "-without-", 1)
 			if !isAboutAnswers(r.Protects) {
 				list[name] = s
@@ -55,7 +55,7 @@ func TestKnown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			x := shortest(t, name, setup, Liars{})
-			x.Setup.Off = nil
+			x.Setup.RulesOff = nil
 			if with, err := runTrial(x, false); err != nil || with.found != nil {
 				t.Errorf("with the rule: %+v, %v", with.found, err)
 			}
@@ -70,7 +70,7 @@ func TestKnownLies(t *testing.T) {
 	for _, a := range registry.Algorithms() {
 		p := a.Protocol
 		for _, info := range p.Lies {
-			if !p.BreaksBy(info.Lie) {
+			if !p.IsBrokenBy(info.Lie) {
 				continue
 			}
 			name := p.Name + "-lie-" + info.Lie.String()
@@ -82,7 +82,7 @@ func TestKnownLies(t *testing.T) {
 				honest, tolerant := x, x
 				honest.Actions = slices.DeleteFunc(slices.Clone(x.Actions), func(a scenario.Action) bool { return a.Kind == scenario.Liar })
 				tolerant.Setup.Engine, tolerant.Setup.Options, tolerant.Setup.Nodes = "tendermint", nil, max(4, x.Setup.Nodes)
-				tolerant.For += consensus.Second
+				tolerant.Duration += consensus.Second
 				for _, other := range []scenario.Script{honest, tolerant} {
 					if r, err := runTrial(other, false); err != nil || r.found != nil {
 						t.Errorf("%+v, %v", r.found, err)
@@ -112,7 +112,7 @@ func shortest(t *testing.T, name string, setup scenario.Setup, liars Liars) scen
 		if err == nil {
 			err = h.SetLiars(liars)
 		}
-		for err == nil && (!h.Done && runs+h.Runs < *find || h.Shortening()) {
+		for err == nil && (!h.Done && runs+h.Runs < *find || h.IsShortening()) {
 			err = h.Next()
 		}
 		if err != nil {
@@ -121,7 +121,7 @@ func shortest(t *testing.T, name string, setup scenario.Setup, liars Liars) scen
 		runs += h.Runs
 		if h.Best != nil && (best == nil || h.Best.Size() < best.Size()) {
 			best = h.Best
-			t.Logf("%s with %d actions after %d events, in %d runs", best.Broke, len(best.Script.Actions), best.Events, runs)
+			t.Logf("%s with %d actions after %d events, in %d runs", best.Failure, len(best.Script.Actions), best.Events, runs)
 			if err := os.WriteFile(file, written(best.Script, liars), 0o644); err != nil {
 				t.Error(err)
 			}
@@ -144,9 +144,9 @@ func written(x scenario.Script, liars Liars) []byte {
 		lie := a.Protocol.LieInfo(liars.Lies[0])
 		x.Title, about = lie.Title, lie.Description
 	} else {
-		r, _ := a.Protocol.Rule(x.Setup.Off[0])
-		x.Title, about = a.Protocol.Rules[r-1].Title, a.Protocol.Rules[r-1].Without
+		r, _ := a.Protocol.Rule(x.Setup.RulesOff[0])
+		x.Title, about = a.Protocol.Rules[r-1].Title, a.Protocol.Rules[r-1].WhenOff
 	}
-	x.For = (x.For/1e6 + 1) * 1e6
+	x.Duration = (x.Duration/1e6 + 1) * 1e6
 	return []byte("# " + about + "\n" + x.String())
 }

@@ -9,17 +9,17 @@ import (
 	"parley/consensus/scenario"
 )
 
-// Liars says how many nodes lie in the runs of a search, and which lies they may tell. With the zero value, only an
-// algorithm that tolerates liars gets any, and at most as many as it tolerates.
+// Liars sets how many nodes lie in the runs of a search, and which lies they may use. With the zero value, nodes lie
+// only if the algorithm tolerates liars, and never more of them than it tolerates.
 type Liars struct {
 	Count int
 	Lies  []consensus.Lie // none: all lies of the algorithm
 }
 
 // LiarsOf returns the liars of a script, and the lies that they tell.
-func LiarsOf(x *scenario.Script) (l Liars) {
+func LiarsOf(run *scenario.Script) (l Liars) {
 	var nodes consensus.NodeSet
-	for _, a := range x.Actions {
+	for _, a := range run.Actions {
 		if lie := consensus.Lie(a.Value); a.Kind == scenario.Liar && lie != consensus.Honest {
 			nodes.Add(a.Node)
 			if !slices.Contains(l.Lies, lie) {
@@ -31,7 +31,8 @@ func LiarsOf(x *scenario.Script) (l Liars) {
 	return l
 }
 
-// SetLiars lets nodes lie in all runs. Call it before the first run. The error says why they cannot.
+// SetLiars lets nodes lie in all runs. Call it before the first run. It returns an error if the number of liars
+// or one of the lies does not fit the setup.
 func (s *Search) SetLiars(l Liars) error {
 	if l.Count == 0 {
 		return nil
@@ -44,14 +45,14 @@ func (s *Search) SetLiars(l Liars) error {
 			return phrase.Errorf("the lie {1} has no meaning in {2}", lie.String(), s.protocol.Title)
 		}
 	}
-	s.liars, s.walks = l, false             // A way cannot express lies.
-	s.faults, s.operations = faults[:], nil // An operator would only distract from the lies.
+	s.liars, s.usesWalker = l, false                  // The walker has no liars.
+	s.faults, s.operationKinds = commonFaults[:], nil // An operator would only distract from the lies.
 	return nil
 }
 
-// drawNodes returns the number of nodes of a run. Small clusters show most faults, and are easier to understand.
-func (s *Search) drawNodes() int {
-	switch small := s.rand.Below(2) == 0; {
+// drawNodeCount returns the number of nodes of a run. Small clusters show most bugs, and are easier to understand.
+func (s *Search) drawNodeCount() int {
+	switch small := s.oneIn(2); {
 	case s.protocol.IsByzantine() && s.liars.Count == 0 && small:
 		return 4 + int(s.rand.Below(2)) // Among four nodes, a majority is also more than two thirds.
 	case !s.protocol.IsByzantine() && small:
@@ -60,14 +61,14 @@ func (s *Search) drawNodes() int {
 	return s.setup.Nodes
 }
 
-// addLiars makes some nodes lie. They often have the same audience, as if they had agreed on it. Now and then one
-// of them changes its lie.
-func (s *Search) addLiars(x *scenario.Script) {
-	count, lies := s.liars.Count, s.liars.Lies
-	if count == 0 && s.protocol.IsByzantine() && s.rand.Below(4) > 0 {
-		count = consensus.LiarsMax(x.Setup.Nodes)
+// addLiars makes some nodes lie. They often have the same audience (the nodes that they lie to), as if they had agreed
+// on it. Now and then a liar changes its lie.
+func (s *Search) addLiars(run *scenario.Script) {
+	liarCount, lies := s.liars.Count, s.liars.Lies
+	if liarCount == 0 && s.protocol.IsByzantine() && !s.oneIn(4) {
+		liarCount = consensus.LiarsMax(run.Setup.Nodes)
 	}
-	if count == 0 {
+	if liarCount == 0 {
 		return
 	}
 	if len(lies) == 0 {
@@ -76,44 +77,44 @@ func (s *Search) addLiars(x *scenario.Script) {
 		}
 	}
 	var liars consensus.NodeSet
-	for liars.Len() < count {
-		liars.Add(s.drawNode(x))
+	for liars.Len() < liarCount {
+		liars.Add(s.drawNode(run))
 	}
-	lie, audience := lies[s.rand.Below(int64(len(lies)))], s.drawAudience(x, liars)
+	lie, audience := drawElement(s, lies), s.drawAudience(run, liars)
 	for _, id := range liars.Members() {
-		for at := consensus.Time(0); at < x.For; at += 1 + s.drawTime(4*consensus.Second) {
-			if at > 0 || s.rand.Below(4) == 0 {
-				lie, audience = lies[s.rand.Below(int64(len(lies)))], s.drawAudience(x, liars)
+		for at := consensus.Time(0); at < run.Duration; at += 1 + s.drawTime(4*consensus.Second) {
+			if at > 0 || s.oneIn(4) {
+				lie, audience = drawElement(s, lies), s.drawAudience(run, liars)
 			}
 			a := scenario.NewLiar(id, lie, audience)
 			a.At = at
 			if lie == consensus.Invent {
 				a.Groups = nil
 			}
-			x.Actions = append(x.Actions, a)
+			run.Actions = append(run.Actions, a)
 		}
 	}
 }
 
 // drawAudience returns a random set of honest nodes. An empty set means the usual audience of a lie.
-func (s *Search) drawAudience(x *scenario.Script, liars consensus.NodeSet) (audience consensus.NodeSet) {
-	if s.rand.Below(3) == 0 {
+func (s *Search) drawAudience(run *scenario.Script, liars consensus.NodeSet) (audience consensus.NodeSet) {
+	if s.oneIn(3) {
 		return audience
 	}
-	for id := consensus.NodeID(1); int(id) <= x.Setup.Nodes; id++ {
-		if !liars.Has(id) && s.rand.Below(2) == 0 {
+	for id := consensus.NodeID(1); int(id) <= run.Setup.Nodes; id++ {
+		if !liars.Has(id) && s.oneIn(2) {
 			audience.Add(id)
 		}
 	}
 	return audience
 }
 
-// fewestNodes returns the smallest number of nodes to which a run may shrink. Among fewer nodes, no algorithm of that
-// kind could tolerate the liars, so the run would prove nothing.
-func fewestNodes(x *scenario.Script) int {
-	liars := LiarsOf(x).Count
-	if a, err := registry.Algorithm(x.Setup.Engine); err == nil && a.Protocol.IsByzantine() {
-		return max(4, min(x.Setup.Nodes, 3*liars+1))
+// fewestNodes returns the smallest number of nodes to which a run may shrink. Among fewer nodes, the liars would be too
+// many (f liars need 3f+1 nodes in a Byzantine algorithm, and 2f+1 to be a minority), so the run would prove nothing.
+func fewestNodes(run *scenario.Script) int {
+	liars := LiarsOf(run).Count
+	if a, err := registry.Algorithm(run.Setup.Engine); err == nil && a.Protocol.IsByzantine() {
+		return max(4, min(run.Setup.Nodes, 3*liars+1))
 	}
 	return max(2, 2*liars+1)
 }

@@ -47,7 +47,7 @@ func TestEachRunHasTheLiarsThatWereAskedFor(t *testing.T) {
 			t.Errorf("%d liars among 5 nodes: %v", count, err)
 		}
 		for i := 0; allowed && i < 30; i++ {
-			if x := s.draw(); !reflect.DeepEqual(LiarsOf(&x), want) {
+			if x := s.drawScript(); !reflect.DeepEqual(LiarsOf(&x), want) {
 				t.Fatalf("a run for %+v is\n%s", want, x.String())
 			}
 		}

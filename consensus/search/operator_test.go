@@ -22,11 +22,11 @@ func drawn(t *testing.T, setup scenario.Setup) string {
 	}
 	var all strings.Builder
 	for range 300 {
-		x := s.draw()
+		x := s.drawScript()
 		if err := x.Validate(); err != nil {
 			t.Fatalf("%v:\n%s", err, x.String())
 		}
-		s.keep(&s.novel, keptRun{x, []consensus.Time{0}})
+		s.keepRun(&s.novelRuns, keptRun{x, []consensus.Time{0}})
 		all.WriteString(x.String())
 	}
 	return all.String()
@@ -48,7 +48,7 @@ func TestWhatIsDrawn(t *testing.T) {
 			[]string{"option lease-reads 1", " pause n"}, []string{" clock n", " timeout n"},
 		},
 		"a rule is off": {
-			func(s *scenario.Setup) { s.Off = []string{"raft.snapshot-configuration"} },
+			func(s *scenario.Setup) { s.RulesOff = []string{"raft.snapshot-configuration"} },
 			[]string{"option snapshot-every 1", "operator: remove n"}, []string{"snapshot-every 0", "transfer", "pre-vote"},
 		},
 		"paxos": {func(s *scenario.Setup) { s.Engine = "multipaxos" }, []string{" pause n"}, []string{"operator", " add n"}},
@@ -184,10 +184,10 @@ func searchAllOfRaft(t *testing.T, n int) *Search {
 		return new(Search)
 	}
 	runs := 1000
-	if h.walks = h.walks && n%9 == 0; h.walks {
+	if h.usesWalker = h.usesWalker && n%9 == 0; h.usesWalker {
 		runs = 200
 	}
-	for err == nil && (h.Runs < runs && h.Best == nil || h.Shortening()) {
+	for err == nil && (h.Runs < runs && h.Best == nil || h.IsShortening()) {
 		err = h.Next()
 	}
 	if err != nil || h.Best != nil {

@@ -4,6 +4,8 @@
 // the run that it finds, as long as the same promise breaks. Both do a little at a time, so they can run beside other
 // work. Both are deterministic for a given seed.
 //
+// A promise is an invariant of the algorithm. A way ([explore.Way]) is an order of events without times.
+//
 //	search.go    the search
 //	draw.go      which runs are tried
 //	liars.go     nodes that lie in them
@@ -32,55 +34,55 @@ type Search struct {
 	// Runs and Events count what was tried so far.
 	Runs, Events int
 
-	setup      scenario.Setup
-	protocol   *consensus.Protocol
-	rand       consensus.Rand
-	faults     []fault
-	operations []uint8 // the kinds of operations that an operator may ask for
-	liars      Liars
-	// novel has the runs in which two rules followed each other for the first time. A quarter of the new runs are
+	setup          scenario.Setup
+	protocol       *consensus.Protocol
+	rand           consensus.Rand
+	faults         []fault
+	operationKinds []uint8 // what an operator may ask for
+	liars          Liars
+	// novelRuns has the runs in which two rules followed each other for the first time. A quarter of the new runs are
 	// mutations of them.
-	novel []keptRun
-	seen  map[rulePair]struct{} // the pairs of all runs so far
+	novelRuns []keptRun
+	seenPairs map[rulePair]struct{}
 	// nearMisses are runs in which a rule that is off would have made a difference.
-	nearMisses []keptRun
-	walker     *explore.Walker
-	walks      bool // most runs come from the walker; it has neither time nor liars
-	stalls     bool // it looks for runs without progress, see NewStalls
-	// needsClients says that a rule is off whose absence only clients can notice.
+	nearMisses  []keptRun
+	walker      *explore.Walker
+	usesWalker  bool // most runs come from the walker, which has neither time nor liars
+	seeksStalls bool // see NewStallHunt
+	// needsClients is true if a rule is off, and only the answers to clients can show the effect.
 	needsClients bool
 }
 
-// keptRun is a run that was kept, and the moments when something new happened in it. A fault at such a
+// keptRun is a run that is kept for later mutation, and the moments when something new happened in it. A fault at such a
 // moment often leads to something else that is new.
 type keptRun struct {
 	scenario.Script
 	moments []consensus.Time
 }
 
-// keptMax bounds each list of kept runs.
-const keptMax = 256
+// keptRunsMax bounds novelRuns and nearMisses.
+const keptRunsMax = 256
 
-// New returns a search for runs with the algorithm, machine, options and switched-off rules of a setup. The error says
-// why such a search cannot find anything.
+// New returns a search for runs with the algorithm, machine, options and switched-off rules of a setup. It returns an
+// error if the setup is invalid, or if such a search cannot find anything.
 func New(setup scenario.Setup, seed uint64) (*Search, error) {
 	s, err := newSearch(setup, seed)
 	if err != nil {
 		return nil, err
 	}
-	s.walks = s.protocol.Explorable() && !s.needsRightClocks()
-	needed, progress := len(setup.Off) == 0, false
-	for _, id := range setup.Off {
+	s.usesWalker = s.protocol.IsExplorable() && !s.needsRightClocks()
+	canBreakPromise, canStall := len(setup.RulesOff) == 0, false
+	for _, id := range setup.RulesOff {
 		if i, ok := s.protocol.Rule(id); ok {
 			r := &s.protocol.Rules[i-1]
-			needed, progress = needed || r.Protects != "", progress || r.Progress
+			canBreakPromise, canStall = canBreakPromise || r.Protects != "", canStall || r.NeededForProgress
 			s.needsClients = s.needsClients || isAboutAnswers(r.Protects)
 		}
 	}
 	switch {
-	case needed:
+	case canBreakPromise:
 		return s, nil
-	case progress:
+	case canStall:
 		return nil, errors.New("no promise needs what is switched off, but progress does: look for runs that get stuck instead")
 	}
 	return nil, errors.New("no promise needs what is switched off: the cluster becomes slower without it, not wrong")
@@ -99,72 +101,72 @@ func newSearch(setup scenario.Setup, seed uint64) (*Search, error) {
 	}
 	s := &Search{
 		setup: explore.WithNeededOptions(setup, a.Protocol), protocol: a.Protocol, rand: consensus.Rand(seed),
-		faults: faults[:], operations: explore.OperationKinds(&setup, a.Protocol),
-		seen: map[rulePair]struct{}{}, walker: explore.NewWalker(seed),
+		faults: commonFaults[:], operationKinds: explore.OperationKinds(&setup, a.Protocol),
+		seenPairs: map[rulePair]struct{}{}, walker: explore.NewWalker(seed),
 	}
-	if len(s.operations) > 0 {
-		s.faults = append(s.faults, askOperator)
+	if len(s.operationKinds) > 0 {
+		s.faults = append(s.faults, addOperatorRequests)
 	}
-	if len(s.operations) > 0 && len(setup.Off) == 0 {
+	if len(s.operationKinds) > 0 && len(setup.RulesOff) == 0 {
 		s.faults = append(s.faults, switchMechanism)
 	}
 	return s, nil
 }
 
-// Covered returns how many pairs of rules have followed each other on a node.
-func (s *Search) Covered() int { return len(s.seen) }
+// CoveredPairs returns how many pairs of rules have followed each other on a node.
+func (s *Search) CoveredPairs() int { return len(s.seenPairs) }
 
-// Next tries another run. If a promise breaks in it, it returns the run, the way that it takes, or both.
+// Next tries another run. If a promise breaks in it, it returns the run, its order of events, or both.
 func (s *Search) Next() (*Found, *explore.Way, error) {
-	if s.walks && !s.needsClients && s.rand.Below(4) > 0 { // a way has no clients that wait for answers
-		way, err := s.walk()
+	if s.usesWalker && !s.needsClients && !s.oneIn(4) { // a way has no clients that wait for answers
+		way, err := s.tryWalk()
 		return nil, way, err
 	}
-	script := s.draw()
-	t, err := runTrial(script, s.stalls)
+	script := s.drawScript()
+	result, err := runTrial(script, s.seeksStalls)
 	if err != nil {
 		return nil, nil, err
 	}
 	s.Runs++
-	s.Events += t.events
-	k := keptRun{Script: script}
-	for p, at := range t.pairs { // any order: the moments are sorted
-		if _, ok := s.seen[p]; !ok {
-			s.seen[p] = struct{}{}
-			k.moments = append(k.moments, at)
+	s.Events += result.eventCount
+	novel := keptRun{Script: script}
+	for pair, at := range result.pairTimes { // any order: the moments are sorted
+		if _, ok := s.seenPairs[pair]; !ok {
+			s.seenPairs[pair] = struct{}{}
+			novel.moments = append(novel.moments, at)
 		}
 	}
-	slices.Sort(k.moments)
-	if k.moments != nil {
-		s.keep(&s.novel, k)
+	slices.Sort(novel.moments)
+	if novel.moments != nil {
+		s.keepRun(&s.novelRuns, novel)
 	}
-	if t.missed != nil {
-		s.keep(&s.nearMisses, keptRun{script, t.missed})
+	if result.nearMissTimes != nil {
+		s.keepRun(&s.nearMisses, keptRun{script, result.nearMissTimes})
 	}
-	if t.found == nil || !s.walks {
-		return t.found, nil, nil
+	if result.found == nil || !s.usesWalker {
+		return result.found, nil, nil
 	}
-	way, err := explore.Follow(t.found.Script)
-	return t.found, way, err
+	way, err := explore.Follow(result.found.Script)
+	return result.found, way, err
 }
 
-// walk tries random orders of events, without time. That finds orders which a run with random times rarely has.
-func (s *Search) walk() (*explore.Way, error) {
+// tryWalk tries random orders of events, without time. That finds orders which a run with random times rarely has.
+func (s *Search) tryWalk() (*explore.Way, error) {
 	setup := s.setup
 	setup.Nodes = min(setup.Nodes, 3+int(s.rand.Below(3)))
 	s.drawOptions(&setup)
-	before := s.walker.Moves
+	movesBefore := s.walker.MoveCount
 	way, err := s.walker.Next(setup)
 	s.Runs++
-	s.Events += s.walker.Moves - before
+	s.Events += s.walker.MoveCount - movesBefore
 	return way, err
 }
 
-// keep adds a run to a list. If the list has keptMax runs, the new one replaces a random one.
-func (s *Search) keep(list *[]keptRun, k keptRun) {
-	if len(*list) < keptMax {
-		*list = append(*list, k)
+// keepRun adds a run to a list. If the list has keptRunsMax runs, the new one replaces a random one.
+func (s *Search) keepRun(list *[]keptRun, run keptRun) {
+	if len(*list) < keptRunsMax {
+		*list = append(*list, run)
 	} else {
-		(*list)[s.rand.Below(keptMax)] = k
+		(*list)[s.rand.Below(keptRunsMax)] = run
 	}
 }

@@ -32,7 +32,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 			// A run that is short enough will do. The algorithm copying breaks promises with all its rules, too:
 			// only its shortest run breaks none with the rule.
 			shortest := setup.Engine == "copying"
-			for h.Runs < runs && (h.Best == nil || shortest && h.Shortening() || len(h.Best.Script.Actions) > actionsMax) {
+			for h.Runs < runs && (h.Best == nil || shortest && h.IsShortening() || len(h.Best.Script.Actions) > actionsMax) {
 				if err := h.Next(); err != nil {
 					t.Fatal(err)
 				}
@@ -40,12 +40,12 @@ func TestEachRuleIsNeeded(t *testing.T) {
 			if h.Best == nil {
 				t.Fatalf("nothing was found in %d runs with %d events", h.Runs, h.Events)
 			}
-			t.Logf("%d runs, %d to shorten: %s with %d actions after %d events", h.Runs, h.Tries, h.Best.Broke, len(h.Best.Script.Actions), h.Best.Events)
+			t.Logf("%d runs, %d to shorten: %s with %d actions after %d events", h.Runs, h.ShrinkAttempts, h.Best.Failure, len(h.Best.Script.Actions), h.Best.Events)
 			if n := len(h.Best.Script.Actions); n > actionsMax {
 				t.Errorf("the shortest run has %d actions", n)
 			}
 			with := h.Best.Script
-			with.Setup.Off = nil
+			with.Setup.RulesOff = nil
 			if held, err := runTrial(with, false); err != nil || held.found != nil {
 				t.Errorf("with the rule: %+v, %v", held.found, err)
 			}
@@ -74,12 +74,12 @@ func TestRulesSuffice(t *testing.T) {
 				}
 			}
 			if h.Best != nil {
-				t.Errorf("%s broke:\n%s", h.Best.Broke, h.Best.Script.String())
+				t.Errorf("%s broke:\n%s", h.Best.Failure, h.Best.Script.String())
 			}
-			if h.Covered() < 150 {
-				t.Errorf("only %d pairs of rules followed each other", h.Covered())
+			if h.CoveredPairs() < 150 {
+				t.Errorf("only %d pairs of rules followed each other", h.CoveredPairs())
 			}
-			t.Logf("%d runs with %d events, %d pairs of rules", h.Runs, h.Events, h.Covered())
+			t.Logf("%d runs with %d events, %d pairs of rules", h.Runs, h.Events, h.CoveredPairs())
 		})
 	}
 }
@@ -105,16 +105,16 @@ func TestAHuntEndsWithItsShortestRun(t *testing.T) {
 	hunt := func(rule string) *Hunt {
 		h, err := NewHunt(parse(t, "nodes 3\noff "+rule+"\n").Setup, 1)
 		for size := math.MaxInt; err == nil && !h.Done && h.Runs < 1000; {
-			runs, tries, events, shortening := h.Runs, h.Tries, h.Events, h.Shortening()
+			runs, tries, events, shortening := h.Runs, h.ShrinkAttempts, h.Events, h.IsShortening()
 			err = h.Next()
-			if h.Runs+h.Tries != runs+tries+1 || (h.Tries > tries) != shortening || h.Events < events || h.Best != nil && h.Best.Size() > size {
-				t.Fatalf("after %d runs, %d tries and %d events: %d, %d and %d; the best is %+v", runs, tries, events, h.Runs, h.Tries, h.Events, h.Best)
+			if h.Runs+h.ShrinkAttempts != runs+tries+1 || (h.ShrinkAttempts > tries) != shortening || h.Events < events || h.Best != nil && h.Best.Size() > size {
+				t.Fatalf("after %d runs, %d tries and %d events: %d, %d and %d; the best is %+v", runs, tries, events, h.Runs, h.ShrinkAttempts, h.Events, h.Best)
 			}
 			if h.Best != nil {
 				size = h.Best.Size()
 			}
 		}
-		if err != nil || !h.Done || h.Shortening() {
+		if err != nil || !h.Done || h.IsShortening() {
 			t.Fatalf("%s: the hunt has not ended: %v", rule, err)
 		}
 		return h
@@ -122,8 +122,8 @@ func TestAHuntEndsWithItsShortestRun(t *testing.T) {
 	for _, rule := range []string{"raft.majority-wins", "raft.vote-once"} {
 		h := hunt(rule)
 		wantFoundAt(t, h.Best)
-		if h.Best.Broke != "raft.election-safety" || len(h.Best.Script.Actions) > 3 || h.finds != 1 {
-			t.Errorf("%s: after %d finds, %s breaks in\n%s", rule, h.finds, h.Best.Broke, h.Best.Script.String())
+		if h.Best.Failure != "raft.election-safety" || len(h.Best.Script.Actions) > 3 || h.findCount != 1 {
+			t.Errorf("%s: after %d finds, %s breaks in\n%s", rule, h.findCount, h.Best.Failure, h.Best.Script.String())
 		}
 		again := hunt(rule)
 		if err := again.Next(); err != nil || again.Best.Script.String() != h.Best.Script.String() || again.Events != h.Events {

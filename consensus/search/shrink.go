@@ -13,32 +13,33 @@ type Shrinker struct {
 	Best   Found // the shortest run so far
 	Events int   // the number of events in all runs that it has tried
 
-	protocol *consensus.Protocol
-	try      Try
-	steps    []step
-	next     int  // the next step
-	improved bool // a step of this round has shortened the run
-	rand     consensus.Rand
+	protocol      *consensus.Protocol
+	tryScript     Try
+	steps         []shrinkStep
+	nextStep      int  // an index in steps
+	roundImproved bool // a step of this round has shortened the run
+	rand          consensus.Rand
 }
 
-// step changes a run a little. It returns false if there is nothing to change.
-type step func(x *scenario.Script) bool
+// shrinkStep changes a run a little. It returns false if there is nothing to change.
+type shrinkStep func(run *scenario.Script) bool
 
 // Try runs a script. It returns what went wrong, or nil, and the number of events.
 type Try func(scenario.Script) (found *Found, events int, err error)
 
 // NewShrinker returns a Shrinker for a run that a search has found.
 func NewShrinker(f Found) *Shrinker {
-	return NewShrinkerWith(f, func(x scenario.Script) (*Found, int, error) {
-		t, err := runTrial(x, f.Number == 0)
-		return t.found, t.events, err
+	return NewShrinkerWith(f, func(run scenario.Script) (*Found, int, error) {
+		isStall := f.InvariantNumber == 0
+		t, err := runTrial(run, isStall)
+		return t.found, t.eventCount, err
 	})
 }
 
-// NewShrinkerWith returns a Shrinker for a run in which try has found a fault. It keeps only runs in which try finds
-// the same fault.
+// NewShrinkerWith returns a Shrinker for a run in which try has found a failure. It keeps only runs in which try finds
+// the same failure.
 func NewShrinkerWith(f Found, try Try) *Shrinker {
-	s := &Shrinker{Best: f, try: try}
+	s := &Shrinker{Best: f, tryScript: try}
 	if a, err := registry.Algorithm(f.Script.Setup.Engine); err == nil { // otherwise there is no run to shrink
 		s.protocol = a.Protocol
 		s.planRound()
@@ -48,27 +49,27 @@ func NewShrinkerWith(f Found, try Try) *Shrinker {
 
 // Next tries a simpler run. It returns false when nothing can be left out any more.
 func (s *Shrinker) Next() bool {
-	for s.next < len(s.steps) {
-		x := s.Best.Script
-		x.Actions, x.Setup.Options = slices.Clone(x.Actions), slices.Clone(x.Setup.Options)
-		change := s.steps[s.next]
-		s.next++
-		if !change(&x) {
+	for s.nextStep < len(s.steps) {
+		run := s.Best.Script
+		run.Actions, run.Setup.Options = slices.Clone(run.Actions), slices.Clone(run.Setup.Options)
+		change := s.steps[s.nextStep]
+		s.nextStep++
+		if !change(&run) {
 			continue
 		}
-		normalizeActions(&x)
-		found, events, err := s.try(x)
+		normalizeActions(&run)
+		found, events, err := s.tryScript(run)
 		s.Events += events
 		if err != nil {
 			continue // such a run is not possible
 		}
-		if found != nil && found.Broke == s.Best.Broke && found.Size() <= s.Best.Size() {
-			s.Best, s.improved = *found, true
-			s.next-- // try the same step again
+		if found != nil && found.Failure == s.Best.Failure && found.Size() <= s.Best.Size() {
+			s.Best, s.roundImproved = *found, true
+			s.nextStep-- // try the same step again
 		}
 		return true
 	}
-	if !s.improved {
+	if !s.roundImproved {
 		return false
 	}
 	s.planRound()
@@ -78,49 +79,48 @@ func (s *Shrinker) Next() bool {
 // planRound lists the steps of a round, with the large changes first.
 func (s *Shrinker) planRound() {
 	best := &s.Best.Script
-	s.steps, s.next, s.improved = nil, 0, false
-	s.add(s.dropEnd)
+	s.steps, s.nextStep, s.roundImproved = nil, 0, false
+	s.addStep(s.dropEnd)
 	s.planFewerNodes()
-	s.add(dropClient)
-	s.add(halvePace)
+	s.addStep(dropClient)
+	s.addStep(halvePace)
 	s.planFewerActions()
 	for i := range best.Actions {
-		s.addForAction(i, func(x *scenario.Script) bool { return halveGap(x, i) })
+		s.addActionStep(i, func(run *scenario.Script) bool { return halveGap(run, i) })
 	}
 	for i := range best.Actions {
-		s.addForAction(i, func(x *scenario.Script) bool { return dropOperation(&x.Actions[i], s.protocol, 0) })
-		s.addForAction(i, func(x *scenario.Script) bool { return dropOperation(&x.Actions[i], s.protocol, 1) })
+		s.addActionStep(i, func(run *scenario.Script) bool { return dropOperation(&run.Actions[i], s.protocol, 0) })
+		s.addActionStep(i, func(run *scenario.Script) bool { return dropOperation(&run.Actions[i], s.protocol, 1) })
 	}
 	for i := range best.Setup.Options {
-		s.add(func(x *scenario.Script) bool { return dropOption(x, i) })
+		s.addStep(func(run *scenario.Script) bool { return dropOption(run, i) })
 	}
 	for d := range best.Setup.Dials {
-		s.add(func(x *scenario.Script) bool { return resetDial(x, scenario.Dial(d)) })
-		s.add(func(x *scenario.Script) bool { return roundDown(&x.Setup.Dials[d]) })
+		s.addStep(func(run *scenario.Script) bool { return resetDial(run, scenario.Dial(d)) })
+		s.addStep(func(run *scenario.Script) bool { return roundDown(&run.Setup.Dials[d]) })
 	}
 	for i := range best.Actions {
-		s.addForAction(i, func(x *scenario.Script) bool { return roundDown((*int64)(&x.Actions[i].At)) })
+		s.addActionStep(i, func(run *scenario.Script) bool { return roundDown((*int64)(&run.Actions[i].At)) })
 	}
 }
 
-// add adds a step to the round.
-func (s *Shrinker) add(change step) { s.steps = append(s.steps, change) }
+func (s *Shrinker) addStep(change shrinkStep) { s.steps = append(s.steps, change) }
 
-// addForAction adds a step that changes action i. It is skipped if the run has become too short by then.
-func (s *Shrinker) addForAction(i int, change step) {
-	s.add(func(x *scenario.Script) bool { return i < len(x.Actions) && change(x) })
+// addActionStep adds a step that changes action i. It is skipped if the run has become too short by then.
+func (s *Shrinker) addActionStep(i int, change shrinkStep) {
+	s.addStep(func(run *scenario.Script) bool { return i < len(run.Actions) && change(run) })
 }
 
-// planFewerNodes adds steps that drop one node: each machine that is added, and then the last of the first nodes.
+// planFewerNodes adds steps that drop one node: each node that an action adds, and then the last initial node.
 func (s *Shrinker) planFewerNodes() {
 	grown := s.Best.Script.Setup
-	grown.Grow(s.Best.Script.Actions)
+	grown.IncludeAddedNodes(s.Best.Script.Actions)
 	for added := grown.Nodes - s.Best.Script.Setup.Nodes; added >= 0; added-- {
-		s.add(func(x *scenario.Script) bool {
-			gone, all, fewest := x.Setup.Nodes+added, x.Setup, fewestNodes(x)
-			all.Grow(x.Actions)
-			dropNode(x, s.protocol, consensus.NodeID(gone))
-			return gone <= all.Nodes && all.Nodes > fewest
+		s.addStep(func(run *scenario.Script) bool {
+			dropped, all, fewest := run.Setup.Nodes+added, run.Setup, fewestNodes(run)
+			all.IncludeAddedNodes(run.Actions)
+			dropNode(run, s.protocol, consensus.NodeID(dropped))
+			return dropped <= all.Nodes && all.Nodes > fewest
 		})
 	}
 }
@@ -128,80 +128,80 @@ func (s *Shrinker) planFewerNodes() {
 // planFewerActions adds steps that drop actions, many at a time first. Then it tries other seeds, with which fewer
 // actions are often enough.
 func (s *Shrinker) planFewerActions() {
-	n := len(s.Best.Script.Actions)
-	for size := n; size > 0; size /= 2 {
-		for from := n - size; from > -size; from -= max(size/4, 1) {
-			s.add(func(x *scenario.Script) bool { return leaveOut(x, from, from+size) })
+	actionCount := len(s.Best.Script.Actions)
+	for size := actionCount; size > 0; size /= 2 {
+		for from := actionCount - size; from > -size; from -= max(size/4, 1) {
+			s.addStep(func(run *scenario.Script) bool { return dropActions(run, from, from+size) })
 		}
 	}
 	const seedsPerAction, seedsMax = 20, 400
-	for range min(seedsPerAction*n, seedsMax) {
-		s.add(func(x *scenario.Script) bool {
-			x.Setup.Seed = uint64(1 + s.rand.Below(seedMax))
-			from := int(s.rand.Below(int64(len(x.Actions))))
-			return leaveOut(x, from, from+1+int(s.rand.Below(int64(len(x.Actions)/2))))
+	for range min(seedsPerAction*actionCount, seedsMax) {
+		s.addStep(func(run *scenario.Script) bool {
+			run.Setup.Seed = uint64(1 + s.rand.Below(seedMax))
+			from := int(s.rand.Below(int64(len(run.Actions))))
+			return dropActions(run, from, from+1+int(s.rand.Below(int64(len(run.Actions)/2))))
 		})
 	}
 }
 
 // dropEnd drops the part of the run after the broken promise.
-func (s *Shrinker) dropEnd(x *scenario.Script) bool {
-	end, actions := x.For, len(x.Actions)
-	x.For = min(x.For, s.Best.At+1)
-	x.Actions = slices.DeleteFunc(x.Actions, func(a scenario.Action) bool { return a.At > s.Best.At })
-	return x.For != end || len(x.Actions) != actions
+func (s *Shrinker) dropEnd(run *scenario.Script) bool {
+	end, actions := run.Duration, len(run.Actions)
+	run.Duration = min(run.Duration, s.Best.At+1)
+	run.Actions = slices.DeleteFunc(run.Actions, func(a scenario.Action) bool { return a.At > s.Best.At })
+	return run.Duration != end || len(run.Actions) != actions
 }
 
 // dropClient removes the last client, unless it is the only one.
-func dropClient(x *scenario.Script) bool {
-	x.Setup.Clients--
-	return x.Setup.Clients > 0
+func dropClient(run *scenario.Script) bool {
+	run.Setup.Clients--
+	return run.Setup.Clients > 0
 }
 
 // halvePace halves the load, as long as more than one command a second remains.
-func halvePace(x *scenario.Script) bool {
-	x.Setup.Dials[scenario.Pace] /= 2
-	return x.Setup.Dials[scenario.Pace] > 1000
+func halvePace(run *scenario.Script) bool {
+	run.Setup.Dials[scenario.Pace] /= 2
+	return run.Setup.Dials[scenario.Pace] > 1000 // Pace counts the commands in 1000 seconds.
 }
 
 // halveGap halves the time before action i. The later actions move with it.
-func halveGap(x *scenario.Script, i int) bool {
-	gap := x.Actions[i].At
+func halveGap(run *scenario.Script, i int) bool {
+	gap := run.Actions[i].At
 	if i > 0 {
-		gap -= x.Actions[i-1].At
+		gap -= run.Actions[i-1].At
 	}
-	for j := i; j < len(x.Actions); j++ {
-		x.Actions[j].At -= gap / 2
+	for j := i; j < len(run.Actions); j++ {
+		run.Actions[j].At -= gap / 2
 	}
 	return gap/2 > ms
 }
 
 // dropOption gives option i of the setup its default value.
-func dropOption(x *scenario.Script, i int) bool {
-	if i >= len(x.Setup.Options) {
+func dropOption(run *scenario.Script, i int) bool {
+	if i >= len(run.Setup.Options) {
 		return false
 	}
-	x.Setup.Options = slices.Delete(x.Setup.Options, i, i+1)
+	run.Setup.Options = slices.Delete(run.Setup.Options, i, i+1)
 	return true
 }
 
 // resetDial gives a dial its default value. The dials of the clients stay, because the run needs their requests.
-func resetDial(x *scenario.Script, d scenario.Dial) bool {
+func resetDial(run *scenario.Script, d scenario.Dial) bool {
 	usual := scenario.DialTable[d].Default
-	if x.Setup.Dials[d] == usual || d == scenario.Pace || d == scenario.Patience {
+	if run.Setup.Dials[d] == usual || d == scenario.Pace || d == scenario.Patience {
 		return false
 	}
-	x.Setup.Dials[d] = usual
+	run.Setup.Dials[d] = usual
 	return true
 }
 
-// leaveOut removes x.Actions[from:to], as far as they exist. It reports whether there were any.
-func leaveOut(x *scenario.Script, from, to int) bool {
-	from, to = min(max(from, 0), len(x.Actions)), min(to, len(x.Actions))
+// dropActions removes run.Actions[from:to], as far as they exist. It reports whether there were any.
+func dropActions(run *scenario.Script, from, to int) bool {
+	from, to = min(max(from, 0), len(run.Actions)), min(to, len(run.Actions))
 	if from >= to {
 		return false
 	}
-	x.Actions = slices.Delete(x.Actions, from, to)
+	run.Actions = slices.Delete(run.Actions, from, to)
 	return true
 }
 
@@ -210,7 +210,7 @@ func dropOperation(a *scenario.Action, p *consensus.Protocol, i int) bool {
 	if a.Kind != scenario.Operate {
 		return false
 	}
-	operations, _ := a.Operations(p) // the script has been played
+	operations, _ := a.Operations(p) // no error: the script has already run
 	if len(operations) < 2 {
 		return false
 	}

@@ -15,7 +15,7 @@ import (
 // break the one that was found.
 func TestShorteningKeepsTheBrokenPromise(t *testing.T) {
 	setup := scenario.Defaults()
-	setup.Off = []string{"raft.vote-once", "raft.vote-up-to-date", "raft.consistency-check", "raft.commit-majority"}
+	setup.RulesOff = []string{"raft.vote-once", "raft.vote-up-to-date", "raft.consistency-check", "raft.commit-majority"}
 	s, err := New(setup, 1)
 	if err != nil {
 		t.Fatal(err)
@@ -33,8 +33,8 @@ func TestShorteningKeepsTheBrokenPromise(t *testing.T) {
 		for tries := 0; tries < 100 && shrinker.Next(); tries++ {
 		}
 		again, err := runTrial(shrinker.Best.Script, false)
-		if err != nil || again.found == nil || again.found.Broke != found.Broke || again.found.Size() >= found.Size() {
-			t.Errorf("a run of size %d broke %s, and the shortened one gives %+v, %v", found.Size(), found.Broke, again.found, err)
+		if err != nil || again.found == nil || again.found.Failure != found.Failure || again.found.Size() >= found.Size() {
+			t.Errorf("a run of size %d broke %s, and the shortened one gives %+v, %v", found.Size(), found.Failure, again.found, err)
 		}
 	}
 }
@@ -48,11 +48,11 @@ func TestAShrinkerKeepsOnlyWhatTheFaultNeeds(t *testing.T) {
 		case x.Validate() != nil:
 			return nil, 0, x.Validate()
 		case i < 0:
-			return &Found{Script: x, Broke: "another promise"}, 1, nil
+			return &Found{Script: x, Failure: "another promise"}, 1, nil
 		case !hasOption(&x.Setup, "pre-vote") || x.Setup.Dials[scenario.LossRate] == 0:
 			return nil, 1, nil
 		}
-		return &Found{Script: x, Broke: "made up", At: x.Actions[i].At, Events: 1}, 1, nil
+		return &Found{Script: x, Failure: "made up", At: x.Actions[i].At, Events: 1}, 1, nil
 	}
 	const long = `nodes 5
 clients 3
@@ -118,7 +118,7 @@ func TestFutures(t *testing.T) {
 	for i := range liar.Actions {
 		liar.Actions[i].At += ms
 	}
-	for at, want := range map[consensus.Time]int{0: 0, liar.For + ms: 4} {
+	for at, want := range map[consensus.Time]int{0: 0, liar.Duration + ms: 4} {
 		if broken, err := Futures(liar, at, 4); err != nil || broken != want {
 			t.Errorf("at %d, %d futures of a run with a liar break a promise, %v", at, broken, err)
 		}

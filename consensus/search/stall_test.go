@@ -23,8 +23,8 @@ func TestStalls(t *testing.T) {
 			if r := &a.Protocol.Rules[i]; r.Switchable && r.Protects == "" {
 				t.Run(r.ID, func(t *testing.T) {
 					t.Parallel()
-					if r.Progress != (why[r.ID] != "") {
-						t.Errorf("the table says that progress needs it: %v", r.Progress)
+					if r.NeededForProgress != (why[r.ID] != "") {
+						t.Errorf("the table says that progress needs it: %v", r.NeededForProgress)
 					}
 					stalls(t, a.Protocol.Name, r, why[r.ID])
 				})
@@ -36,8 +36,8 @@ func TestStalls(t *testing.T) {
 // stalls looks for a run that gets stuck for a reason without a rule. It expects none if there is no reason.
 func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 	setup := scenario.Defaults()
-	setup.Engine, setup.Off = engine, []string{r.ID}
-	h, err := newStalls(setup, 1)
+	setup.Engine, setup.RulesOff = engine, []string{r.ID}
+	h, err := newStallHunt(setup, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 	if why != "" {
 		runs = 5000
 	}
-	for h.Runs < runs && (h.Best == nil || h.Shortening() && !testing.Short()) {
+	for h.Runs < runs && (h.Best == nil || h.IsShortening() && !testing.Short()) {
 		if err := h.Next(); err != nil {
 			t.Fatal(err)
 		}
@@ -58,12 +58,12 @@ func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 		return
 	case h.Best == nil:
 		t.Fatalf("nothing in %d runs", h.Runs)
-	case h.Best.Broke != why:
-		t.Errorf("%s:\n%s", h.Best.Broke, h.Best.Script.String())
+	case h.Best.Failure != why:
+		t.Errorf("%s:\n%s", h.Best.Failure, h.Best.Script.String())
 	}
-	t.Logf("%s after %d runs, with %d actions", h.Best.Broke, h.Runs, len(h.Best.Script.Actions))
+	t.Logf("%s after %d runs, with %d actions", h.Best.Failure, h.Runs, len(h.Best.Script.Actions))
 	with := h.Best.Script
-	with.Setup.Off = nil
+	with.Setup.RulesOff = nil
 	if held, err := runTrial(with, true); err != nil || held.found != nil {
 		t.Errorf("with the rule: %+v, %v", held.found, err)
 	}
@@ -72,12 +72,12 @@ func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 // A search for runs that get stuck keeps only the rules off that progress needs.
 func TestStallsNeedARule(t *testing.T) {
 	setup := scenario.Defaults()
-	setup.Off = []string{"raft.vote-once"}
-	if _, err := NewStalls(setup, 1); err == nil {
+	setup.RulesOff = []string{"raft.vote-once"}
+	if _, err := NewStallHunt(setup, 1); err == nil {
 		t.Error("it looks for a run that gets stuck without a rule for elections")
 	}
-	setup.Off = append(setup.Off, "raft.randomized-timeout")
-	if h, err := NewStalls(setup, 1); err != nil || len(h.setup.Off) != 1 || len(setup.Off) != 2 {
+	setup.RulesOff = append(setup.RulesOff, "raft.randomized-timeout")
+	if h, err := NewStallHunt(setup, 1); err != nil || len(h.setup.RulesOff) != 1 || len(setup.RulesOff) != 2 {
 		t.Errorf("with both off: %v", err)
 	}
 }
@@ -95,7 +95,7 @@ func TestWhenARunCountsAsStuck(t *testing.T) {
 		return trace.Event{Kind: trace.Role, Node: node, Sub: role}
 	}
 	tick := later(trace.TimerFire, 3)
-	tries := slices.Repeat(events{role(1, candidate)}, duelTries)
+	tries := slices.Repeat(events{role(1, candidate)}, duelAttemptsMin)
 	loss := func(node consensus.NodeID, value uint32) trace.Event {
 		return trace.Event{Kind: trace.Dial, Sub: uint8(scenario.LossRate), Node: node, A: value}
 	}
@@ -106,8 +106,8 @@ func TestWhenARunCountsAsStuck(t *testing.T) {
 	}{
 		"nobody asks":              {events{tick}, false, ""},
 		"the clock asks":           {events{{Kind: trace.Invoke, Node: consensus.Clock}}, false, ""},
-		"four seconds":             {events{at(end-stalledFor, ask), at(end, ask)}, false, NoLeader},
-		"less":                     {events{at(end-stalledFor+1, ask)}, false, ""},
+		"four seconds":             {events{at(end-stallWaitMin, ask), at(end, ask)}, false, NoLeader},
+		"less":                     {events{at(end-stallWaitMin+1, ask)}, false, ""},
 		"an answer":                {events{ask, {Kind: trace.Answer}}, false, ""},
 		"a leader":                 {events{ask, role(1, leader), role(2, follower)}, false, Unanswered},
 		"it has stepped down":      {events{ask, role(1, leader), role(1, follower)}, false, NoLeader},
@@ -128,9 +128,9 @@ func TestWhenARunCountsAsStuck(t *testing.T) {
 		"too few tries":            {slices.Concat(events{ask}, tries[1:]), true, Unanswered},
 		"an earlier duel":          {slices.Concat(tries, events{{Kind: trace.Answer}, ask}), true, Unanswered},
 	} {
-		p := progress{nodes: 4, leads: map[consensus.NodeID]bool{}, changedDials: map[dialPlace]bool{}}
+		p := progressTracker{initialNodes: 4, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialPlace]bool{}}
 		for i := range c.events {
-			p.observe(&c.events[i], []consensus.RoleInfo{{}, {Seeks: true}, {Leads: true}})
+			p.observe(&c.events[i], []consensus.RoleInfo{{}, {CollectsVotes: true}, {IsLeader: true}})
 		}
 		if got := p.stallReason(end, &consensus.Protocol{Leaderless: c.leaderless}); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)

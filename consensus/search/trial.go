@@ -9,22 +9,22 @@ import (
 	"parley/consensus/trace"
 )
 
-// Found is a run that breaks a promise.
+// Found is a run that breaks a promise, or that stalls.
 type Found struct {
-	Script scenario.Script
-	Broke  string // ID of the invariant, or why nobody makes progress
-	Number uint8  // the number of the invariant in the protocol's list, from 1; 0: nobody makes progress
-	At     consensus.Time
-	Events int // the number of events until then
-	// Other says that none of the rules that are off protects the broken promise.
-	Other bool
+	Script          scenario.Script
+	Failure         string // ID of the invariant, or the reason of a stall, such as NoLeader
+	InvariantNumber uint8  // in the protocol's list, from 1; 0 for a stall
+	At              consensus.Time
+	Events          int // the number of events before the failure
+	// UnrelatedPromise is true if none of the rules that are off protects the broken promise.
+	UnrelatedPromise bool
 }
 
 // Size estimates how hard the run is to understand, in events. A smaller run is easier.
 func (f *Found) Size() int {
 	const actionSize, otherPromiseSize = 20, 500
 	n := f.Events + actionSize*len(f.Script.Actions)
-	if f.Other {
+	if f.UnrelatedPromise {
 		n += otherPromiseSize
 	}
 	return n
@@ -32,13 +32,13 @@ func (f *Found) Size() int {
 
 // newFound describes a broken invariant of a script. It returns nil if the violation does not count: rules are off,
 // none of them protects the invariant, and the algorithm does not promise it.
-func newFound(s scenario.Script, p *consensus.Protocol, invariant int, at consensus.Time, events int) *Found {
+func newFound(script scenario.Script, p *consensus.Protocol, invariant int, at consensus.Time, events int) *Found {
 	i := &p.Invariants[invariant]
-	f := &Found{Script: s, Broke: i.ID, Number: uint8(invariant + 1), At: at, Events: events}
-	f.Other = len(s.Setup.Off) > 0 && !slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool {
-		return r.Protects == f.Broke && slices.Contains(s.Setup.Off, r.ID)
+	f := &Found{Script: script, Failure: i.ID, InvariantNumber: uint8(invariant + 1), At: at, Events: events}
+	f.UnrelatedPromise = len(script.Setup.RulesOff) > 0 && !slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool {
+		return r.Protects == f.Failure && slices.Contains(script.Setup.RulesOff, r.ID)
 	})
-	if f.Other && i.Unpromised {
+	if f.UnrelatedPromise && i.Unpromised {
 		return nil
 	}
 	return f
@@ -47,93 +47,100 @@ func newFound(s scenario.Script, p *consensus.Protocol, invariant int, at consen
 // rulePair is two rules that followed each other on a node.
 type rulePair [2]consensus.RuleID
 
-// trial is what a run has shown.
+// trial is the result of one run.
 type trial struct {
-	found  *Found
-	events int
-	pairs  map[rulePair]consensus.Time // when they followed each other first
-	missed []consensus.Time            // when a rule that is off would have made a difference
+	found         *Found
+	eventCount    int
+	pairTimes     map[rulePair]consensus.Time // when each pair first occurred
+	nearMissTimes []consensus.Time            // when a rule that is off would have made a difference
 
-	off      consensus.RuleSet
+	rulesOff consensus.RuleSet
 	lastRule [consensus.NodesMax + 1]consensus.RuleID // by node
 }
 
-// observeRule records the rule of an event in pairs and missed. The cause of a Loss and the lie of a Send are in the
-// same field, and count like rules. That only steers which runs are tried next.
+// observeRule records the rule of an event in pairTimes and nearMissTimes. Event.Rule also holds the cause of a Loss
+// and the lie of a Send, so these count as rules. That is harmless: it only affects which runs are tried next.
 func (t *trial) observeRule(e *trace.Event) {
 	pair := rulePair{t.lastRule[e.Node], e.Rule}
-	if _, ok := t.pairs[pair]; !ok {
-		t.pairs[pair] = e.T
+	if _, ok := t.pairTimes[pair]; !ok {
+		t.pairTimes[pair] = e.T
 	}
 	t.lastRule[e.Node] = e.Rule
-	if t.off.Has(e.Rule) && len(t.missed) < missedMax {
-		t.missed = append(t.missed, e.T)
+	if t.rulesOff.Has(e.Rule) && len(t.nearMissTimes) < nearMissesMax {
+		t.nearMissTimes = append(t.nearMissTimes, e.T)
 	}
 }
 
-// missedMax bounds trial.missed.
-const missedMax = 32
+// nearMissesMax bounds trial.nearMissTimes.
+const nearMissesMax = 32
 
 const (
-	// eventsMax is the number of events after which a trial stops.
-	eventsMax = 200_000
-	// judgeEvery is the number of events after which the answers of clients are judged.
-	judgeEvery = 4096
+	// trialEventsMax is the number of events after which a trial stops.
+	trialEventsMax = 200_000
+	// eventsPerJudging is the number of events after which the answers of clients are judged.
+	eventsPerJudging = 4096
 )
 
-// runTrial runs a script until a promise is broken. If stalls is set, it ignores promises, and looks only for a lack of
-// progress at the end.
-func runTrial(s scenario.Script, stalls bool) (t trial, err error) {
-	w, err := registry.Start(s)
+// seekViolations is the value of seeksStalls for a trial that looks for broken promises.
+const seekViolations = false
+
+// runTrial runs a script until a promise is broken. If seeksStalls is set, it ignores promises, and looks only for a lack
+// of progress at the end.
+func runTrial(script scenario.Script, seeksStalls bool) (result trial, err error) {
+	world, err := registry.Start(script)
 	if err != nil {
-		return t, err
+		return result, err
 	}
-	t.pairs = map[rulePair]consensus.Time{}
-	p := w.Protocol()
-	j := NewJudge(w)
-	for _, id := range s.Setup.Off {
-		if r, ok := p.Rule(id); ok {
-			t.off = t.off.With(r)
+	result.pairTimes = map[rulePair]consensus.Time{}
+	protocol := world.Protocol()
+	judge := NewJudge(world)
+	for _, id := range script.Setup.RulesOff {
+		if r, ok := protocol.Rule(id); ok {
+			result.rulesOff = result.rulesOff.With(r)
 		}
 	}
-	liveness := progress{nodes: s.Setup.Nodes, leads: map[consensus.NodeID]bool{}, changedDials: map[dialPlace]bool{}}
+	liveness := progressTracker{
+		initialNodes: script.Setup.Nodes, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialPlace]bool{},
+	}
 	for {
-		w.RunUntil(s.For, judgeEvery)
-		first, events := w.Drain()
+		world.RunUntil(script.Duration, eventsPerJudging)
+		first, events := world.Drain()
 		for i := range events {
 			e := &events[i]
 			switch {
-			case e.Kind == trace.Violation && !stalls:
-				t.found = newFound(s, p, int(e.Sub), e.T, first+i)
+			case e.Kind == trace.Violation && !seeksStalls:
+				result.found = newFound(script, protocol, int(e.Sub), e.T, first+i)
 			case e.Rule != 0 && e.Node.IsNode():
-				t.observeRule(e)
+				result.observeRule(e)
 			}
-			if t.found != nil {
-				t.events = first + i + 1
-				return t, nil
+			if result.found != nil {
+				result.eventCount = first + i + 1
+				return result, nil
 			}
-			if stalls {
-				liveness.observe(e, p.Roles)
+			if seeksStalls {
+				liveness.observe(e, protocol.Roles)
 			} else {
-				j.Observe(e, uint32(first+i))
+				judge.Observe(e, uint32(first+i))
 			}
 		}
-		t.events = first + len(events)
-		j.Run()
-		if len(j.Anomalies) > 0 {
-			if i := linearizabilityIndex(p); i >= 0 {
-				t.found = newFound(s, p, i, j.times[j.Anomalies[0].Answer], int(j.Anomalies[0].Answer))
+		result.eventCount = first + len(events)
+		judge.Run()
+		if len(judge.Anomalies) > 0 {
+			if i := linearizabilityIndex(protocol); i >= 0 {
+				wrongAnswer := judge.Anomalies[0].AnswerEvent
+				result.found = newFound(script, protocol, i, judge.answerTimes[wrongAnswer], int(wrongAnswer))
 			}
-			return t, nil
+			return result, nil
 		}
-		if stalls && w.Done() == len(w.Actions()) && liveness.recovered() {
-			return t, nil
+		if seeksStalls && world.ActionsDone() == len(world.Actions()) && liveness.hasRecovered() {
+			return result, nil
 		}
-		if why := liveness.stallReason(w.Now(), p); stalls && w.Now() >= s.For && why != "" {
-			t.found = &Found{Script: s, Broke: why, At: w.Now(), Events: t.events}
+		why := liveness.stallReason(world.Now(), protocol)
+		if seeksStalls && world.Now() >= script.Duration && why != "" {
+			result.found = &Found{Script: script, Failure: why, At: world.Now(), Events: result.eventCount}
 		}
-		if w.Now() >= s.For || t.events > eventsMax || len(events) == 0 {
-			return t, nil
+		if world.Now() >= script.Duration || result.eventCount > trialEventsMax || len(events) == 0 {
+			return result, nil
 		}
 	}
 }

@@ -14,7 +14,7 @@ func TestWhatATrialFinds(t *testing.T) {
 	const twoLeaders = "nodes 3\njitter 0s\ndisk 0s\nfor 100ms\nat 1ms timeout n1\nat 2ms timeout n2\n"
 	known := func(name string, off ...string) scenario.Script {
 		x, _ := library.Script(name, registry.Known())
-		x.Setup.Off = append(x.Setup.Off, off...)
+		x.Setup.RulesOff = append(x.Setup.RulesOff, off...)
 		return x
 	}
 	for name, c := range map[string]struct {
@@ -32,7 +32,7 @@ func TestWhatATrialFinds(t *testing.T) {
 	} {
 		run, err := runTrial(c.script, false)
 		f := run.found
-		if err != nil || (f == nil) != (c.broke == "") || f != nil && (f.Broke != c.broke || f.Other != c.other) {
+		if err != nil || (f == nil) != (c.broke == "") || f != nil && (f.Failure != c.broke || f.UnrelatedPromise != c.other) {
 			t.Errorf("%s: %+v, %v", name, f, err)
 		} else if f != nil {
 			wantFoundAt(t, f)
@@ -48,17 +48,17 @@ func wantFoundAt(t *testing.T, f *Found) {
 		t.Fatal(err)
 	}
 	j := NewJudge(w)
-	w.RunUntil(f.Script.For, 0)
+	w.RunUntil(f.Script.Duration, 0)
 	_, events := w.Drain()
 	for i := range events {
 		j.Observe(&events[i], uint32(i))
 	}
 	e := events[f.Events]
-	shown := e.Kind == trace.Violation && e.Sub == f.Number-1
-	if promise, event, at := j.Broken(); isAboutAnswers(f.Broke) {
-		shown = promise != nil && promise.ID == f.Broke && int(event) == f.Events && at == f.At
+	shown := e.Kind == trace.Violation && e.Sub == f.InvariantNumber-1
+	if promise, event, at := j.BrokenPromise(); isAboutAnswers(f.Failure) {
+		shown = promise != nil && promise.ID == f.Failure && int(event) == f.Events && at == f.At
 	}
-	if !shown || e.T != f.At || w.Protocol().Invariants[f.Number-1].ID != f.Broke {
-		t.Errorf("%s, number %d, is said to break at %d, but event %d is %+v", f.Broke, f.Number, f.At, f.Events, e)
+	if !shown || e.T != f.At || w.Protocol().Invariants[f.InvariantNumber-1].ID != f.Failure {
+		t.Errorf("%s, number %d, is said to break at %d, but event %d is %+v", f.Failure, f.InvariantNumber, f.At, f.Events, e)
 	}
 }

@@ -11,14 +11,14 @@ import (
 	"parley/consensus/trace"
 )
 
-// performer carries out a prepared action. cause is the number of that action, from 1.
+// performer carries out a prepared action. cause is the number of that action, from 1. Events store it in their ID.
 type performer func(cause uint32)
 
 // Act does an action now and records it. It ignores Action.At. First it does all remaining steps of this moment with
-// the World's Host, so a caller that uses Next must take those steps before. If the action is impossible, the error
-// says why, and nothing changes.
+// the World's Host, so a caller that uses NextWork must take those steps before. If the action is impossible, Act
+// returns the reason, and nothing changes.
 func (w *World) Act(a scenario.Action) error {
-	if w.busy {
+	if w.workInProgress {
 		panic("sim: Act between Next and Complete")
 	}
 	for w.StepUntil(w.now) {
@@ -30,7 +30,7 @@ func (w *World) Act(a scenario.Action) error {
 		return phrase.Errorf("a run has at most {1} actions", scenario.ActionsMax)
 	}
 	a.At = w.now
-	perform, err := w.prepare(&a)
+	perform, err := w.prepareAction(&a)
 	if err != nil {
 		return err
 	}
@@ -50,15 +50,15 @@ func (w *World) Schedule(actions []scenario.Action) error {
 	if len(w.plan)+len(actions) > scenario.ActionsMax {
 		return phrase.Errorf("a run has at most {1} actions", scenario.ActionsMax)
 	}
-	last := w.now
+	previousAt := w.now
 	if len(w.plan) > w.actionsDone {
-		last = w.plan[len(w.plan)-1].At
+		previousAt = w.plan[len(w.plan)-1].At
 	}
 	for i := range actions {
-		if actions[i].At < last {
+		if actions[i].At < previousAt {
 			return phrase.Errorf("action {1} at {2} comes after a later one", len(w.plan)+i+1, formatTime(actions[i].At))
 		}
-		last = actions[i].At
+		previousAt = actions[i].At
 	}
 	w.plan = append(slices.Clip(w.plan), actions...)
 	return nil
@@ -71,10 +71,10 @@ func (w *World) dropFutureActions() {
 	}
 }
 
-// doAction does the recorded action with that number, from 1. If it is impossible, the trace says why.
+// doAction does the recorded action with that number, from 1. If it is impossible, it adds a Refused event.
 func (w *World) doAction(number uint32) {
 	a := &w.plan[number-1]
-	perform, err := w.prepare(a)
+	perform, err := w.prepareAction(a)
 	if err != nil {
 		w.emit(trace.Event{Kind: trace.Refused, Node: a.Node, Peer: a.Peer, ID: number, D: w.addText([]byte(phrase.Of(err)))})
 		return
@@ -82,18 +82,18 @@ func (w *World) doAction(number uint32) {
 	perform(number)
 }
 
-// prepare returns the function that carries out an action, or an error if the action is impossible now. It changes
+// prepareAction returns the function that carries out an action, or an error if the action is impossible now. It changes
 // nothing.
-func (w *World) prepare(a *scenario.Action) (performer, error) {
+func (w *World) prepareAction(a *scenario.Action) (performer, error) {
 	if err := a.Validate(w.PresentSetup()); err != nil {
 		return nil, err
 	}
-	if err := a.Fits(w.protocol); err != nil {
+	if err := a.ValidateFor(w.protocol); err != nil {
 		return nil, err
 	}
 	switch a.Kind {
 	case scenario.Crash, scenario.Restart, scenario.Timeout, scenario.SetClock:
-		return w.prepareNode(a)
+		return w.prepareNodeAction(a)
 	case scenario.Liar:
 		return w.prepareLiar(a)
 	case scenario.Request:
@@ -110,12 +110,12 @@ func (w *World) prepare(a *scenario.Action) (performer, error) {
 	case scenario.Operate:
 		return w.prepareOperations(a)
 	case scenario.Cut, scenario.Heal:
-		return w.prepareLink(a)
+		return w.prepareCutOrHeal(a)
 	case scenario.Partition:
 		return func(cause uint32) { w.setPartition(a.Groups, cause) }, nil
 	case scenario.Drop, scenario.Copy, scenario.Hold, scenario.Lie:
-		return w.prepareMessage(a)
-	case scenario.Turn:
+		return w.prepareMessageAction(a)
+	case scenario.SetDial:
 		if a.Dial == scenario.Service && a.Value != scenario.ServiceNone && w.service() == nil {
 			return nil, errors.New("clients of this machine write to no service")
 		}
@@ -123,24 +123,24 @@ func (w *World) prepare(a *scenario.Action) (performer, error) {
 	case scenario.SetOption:
 		return func(cause uint32) { w.setOption(a, cause) }, nil
 	}
-	return w.prepareSwitch(a)
+	return w.prepareRuleSwitch(a)
 }
 
-// prepareNode prepares a Crash, Restart, SetClock or Timeout.
-func (w *World) prepareNode(a *scenario.Action) (performer, error) {
+// prepareNodeAction prepares a Crash, Restart, SetClock or Timeout.
+func (w *World) prepareNodeAction(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
 	name := a.Node.String()
 	switch {
 	case n.removed:
-		return nil, goneError(n.id)
+		return nil, removedError(n.id)
 	case a.Kind == scenario.Restart && n.up:
 		return nil, phrase.Errorf("{1} is already up", name)
 	case a.Kind == scenario.Crash && !n.up:
 		return nil, phrase.Errorf("{1} is already down", name)
 	case a.Kind == scenario.Restart:
-		return func(cause uint32) { w.start(n, cause) }, nil
+		return func(cause uint32) { w.startNode(n, cause) }, nil
 	case a.Kind == scenario.Crash:
-		return func(cause uint32) { w.crash(n, cause) }, nil
+		return func(cause uint32) { w.crashNode(n, cause) }, nil
 	case a.Kind == scenario.SetClock:
 		return func(cause uint32) { w.setClock(n, a, cause) }, nil
 	}
@@ -150,59 +150,59 @@ func (w *World) prepareNode(a *scenario.Action) (performer, error) {
 // prepareTimeout prepares to let a running timer expire early.
 func (w *World) prepareTimeout(n *node, id consensus.TimerID) (performer, error) {
 	name := n.id.String()
-	what := "the " + w.protocol.Timers[id].Name + " of " + name
+	timerName := "the " + w.protocol.Timers[id].Name + " of " + name
 	switch t := &n.timers[id]; {
 	case !n.up:
 		return nil, phrase.Errorf("{1} is down", name)
-	case t.at == never:
-		return nil, phrase.Errorf("{1} is not running at {2}", what, formatTime(w.now))
-	case n.wakeKey != 0:
+	case t.expiresAt == never:
+		return nil, phrase.Errorf("{1} is not running at {2}", timerName, formatTime(w.now))
+	case n.wakeKeySeq != 0:
 		return nil, phrase.Errorf("{1} is paused", name)
-	case t.pending:
-		return nil, phrase.Errorf("{1} has already expired; {2} handles it when its disk is ready", what, name)
+	case t.inInbox:
+		return nil, phrase.Errorf("{1} has already expired; {2} handles it when its disk is ready", timerName, name)
 	}
 	// The timer goes into the inbox, and the engine handles it in a later step. So an action never needs an engine.
 	return func(cause uint32) { w.queueTimer(n, id, cause) }, nil
 }
 
-// crash stops a node. Everything that is not durable is lost, and so is the inbox.
-func (w *World) crash(n *node, cause uint32) {
+// crashNode stops a node. Everything that is not durable is lost, and so is the inbox.
+func (w *World) crashNode(n *node, cause uint32) {
 	w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, ID: cause})
 }
 
 // stopNode stops a node, and adds the given Crash event to the trace.
 func (w *World) stopNode(n *node, crash trace.Event) {
-	n.up, n.wakeKey, n.processorKey, n.sendingUntil = false, 0, 0, 0
-	n.crashes++
+	n.up, n.wakeKeySeq, n.processorKeySeq, n.sendingUntil = false, 0, 0, 0
+	n.crashCount++
 	w.host.Crash(n.id)
 	w.countCache(n)
 	w.emit(crash)
 	w.loseWrites(n)
 	for _, waiting := range n.inbox {
 		if waiting.kind() == itemMessage {
-			w.lose(waiting.index(), trace.CauseDown)
+			w.loseFlight(waiting.index(), trace.CauseDown)
 		}
 	}
 	n.inbox = n.inbox[:0]
 	for i := range n.timers {
-		n.timers[i].at, n.timers[i].pending = never, false
+		n.timers[i].expiresAt, n.timers[i].inInbox = never, false
 	}
 }
 
 // setClock sets a node's clock. The rest of each running timer runs at the new speed.
 func (w *World) setClock(n *node, a *scenario.Action, cause uint32) {
 	old := n.clock
-	n.clock = clock{base: w.now, local: w.now + consensus.Time(a.Value), drift: int64(a.Drift)}
+	n.clock = clock{setAt: w.now, setTo: w.now + consensus.Time(a.Value), driftPPM: int64(a.Drift)}
 	e := trace.Event{Kind: trace.Clock, Node: n.id, ID: cause, C: uint32(a.Drift)}
 	e.A, e.B = trace.Halves(a.Value)
 	w.emit(e)
-	if old.drift == n.clock.drift {
+	if old.driftPPM == n.clock.driftPPM {
 		return
 	}
 	for i := range n.timers {
-		if t := &n.timers[i]; t.at != never && !t.pending {
-			left := n.clock.toWorld(old.fromWorld(t.at - w.now))
-			w.setTimer(n, consensus.TimerID(i), w.now+left, left)
+		if t := &n.timers[i]; t.expiresAt != never && !t.inInbox {
+			remaining := n.clock.toWorld(old.fromWorld(t.expiresAt - w.now))
+			w.setTimer(n, consensus.TimerID(i), w.now+remaining, remaining)
 		}
 	}
 }
@@ -213,17 +213,17 @@ func (w *World) prepareRequest(a *scenario.Action) (performer, error) {
 	switch {
 	case a.Text == "":
 		return nil, errors.New("the command is empty")
-	case len(c.pending) >= PendingMax:
+	case len(c.pendingCommands) >= PendingMax:
 		return nil, phrase.Errorf("{1} commands already wait at {2}", PendingMax, a.Node.String())
 	}
 	return func(cause uint32) {
-		w.giveCommand(c, pendingCommand{command: w.addText([]byte(a.Text)), peer: a.Peer, cause: cause})
+		w.giveCommand(c, pendingCommand{textID: w.addText([]byte(a.Text)), target: a.Peer, cause: cause})
 	}, nil
 }
 
-// prepareLink prepares to cut or heal links.
-func (w *World) prepareLink(a *scenario.Action) (performer, error) {
-	if a.Everywhere() {
+// prepareCutOrHeal prepares to cut or heal links.
+func (w *World) prepareCutOrHeal(a *scenario.Action) (performer, error) {
+	if a.AppliesEverywhere() {
 		return w.prepareHealAll()
 	}
 	l := w.link(a.Node, a.Peer)
@@ -257,9 +257,10 @@ func (w *World) prepareHealAll() (performer, error) {
 		return nil, errors.New("nothing is cut")
 	}
 	return func(cause uint32) {
+		const cut = false
 		for i := range w.links {
 			if w.links[i].cut {
-				w.setCut(&w.links[i], w.endpoint(i/w.endpoints), w.endpoint(i%w.endpoints), false, cause)
+				w.setCut(&w.links[i], w.endpointID(i/w.endpointCount), w.endpointID(i%w.endpointCount), cut, cause)
 			}
 		}
 		if w.partitioned {
@@ -275,11 +276,11 @@ func (w *World) setPartition(groups []consensus.NodeSet, cause uint32) {
 		w.emit(trace.Event{Kind: trace.Partition, ID: cause})
 		return
 	}
-	for i := range w.group {
-		w.group[i] = 0
+	for i := range w.partitionGroups {
+		w.partitionGroups[i] = 0
 		for k, g := range groups {
 			if g.Has(consensus.NodeID(i + 1)) {
-				w.group[i] = uint8(k + 1)
+				w.partitionGroups[i] = uint8(k + 1)
 			}
 		}
 	}
@@ -291,11 +292,11 @@ func (w *World) setPartition(groups []consensus.NodeSet, cause uint32) {
 	w.blockFlights()
 }
 
-// prepareMessage prepares actions on a message in flight.
-func (w *World) prepareMessage(a *scenario.Action) (performer, error) {
+// prepareMessageAction prepares actions on a message in flight.
+func (w *World) prepareMessageAction(a *scenario.Action) (performer, error) {
 	slot, ok := w.findFlight(a.Message)
-	if a.ForNextMessage() {
-		kind, _ := a.MessageKind(w.protocol) // prepare has checked it
+	if a.NamesNextMessage() {
+		kind, _ := a.MessageKind(w.protocol) // prepareAction has checked it
 		wanted := messageOnLink{kind, a.Node, a.Peer}
 		if slot, ok = w.firstInFlight(wanted); !ok {
 			return w.prepareWait(wanted)
@@ -308,25 +309,25 @@ func (w *World) prepareMessage(a *scenario.Action) (performer, error) {
 	f := &w.flights[slot]
 	if f.arrived {
 		when := " reads it when its disk is ready"
-		if f.to.IsClient() || w.node(f.to).wakeKey != 0 {
+		if f.to.IsClient() || w.node(f.to).wakeKeySeq != 0 {
 			when = " reads it when it wakes up"
 		}
 		return nil, phrase.Errorf("{1} has already arrived; {2}{3}", name, f.to.String(), when)
 	}
 	if a.Kind == scenario.Lie {
-		return w.prepareLie(f)
+		return w.prepareContraryAnswer(f)
 	}
 	return func(cause uint32) {
 		switch a.Kind {
 		case scenario.Drop:
-			w.lose(slot, trace.CauseDropped)
+			w.loseFlight(slot, trace.CauseDropped)
 		case scenario.Copy:
-			w.duplicate(slot, consensus.Mix(w.seeds.copy^uint64(cause)))
+			w.duplicateFlight(slot, consensus.Mix(w.seeds.copy^uint64(cause)))
 		case scenario.Hold:
-			f.due += consensus.Duration(a.Value)
+			f.dueAt += consensus.Duration(a.Value)
 			e := w.events.add(w.now, trace.Delay)
 			e.Node, e.Peer = f.from, f.to
-			e.A, e.B = trace.Halves(int64(f.due))
+			e.A, e.B = trace.Halves(int64(f.dueAt))
 			w.observeMessage(f, e)
 			w.scheduleArrival(slot)
 		}
@@ -341,11 +342,11 @@ func (w *World) setOption(a *scenario.Action, cause uint32) {
 	e := trace.Event{Kind: trace.Option, ID: cause, Sub: uint8(i)}
 	e.A, e.B = trace.Halves(a.Value)
 	w.emit(e)
-	w.configure(cause)
+	w.broadcastSettings(cause)
 }
 
-// prepareSwitch prepares to switch a rule off or on.
-func (w *World) prepareSwitch(a *scenario.Action) (performer, error) {
+// prepareRuleSwitch prepares to switch a rule off or on.
+func (w *World) prepareRuleSwitch(a *scenario.Action) (performer, error) {
 	r, _ := w.protocol.Rule(a.Text)
 	off := a.Kind == scenario.SwitchOff
 	if w.settings.Off.Has(r) == off {
@@ -364,15 +365,15 @@ func (w *World) prepareSwitch(a *scenario.Action) (performer, error) {
 			w.settings.Off = w.settings.Off.Without(r)
 		}
 		w.emit(e)
-		w.configure(cause)
+		w.broadcastSettings(cause)
 	}, nil
 }
 
-// configure sends the new settings to every node that runs.
-func (w *World) configure(cause uint32) {
+// broadcastSettings sends the new settings to every node that runs.
+func (w *World) broadcastSettings(cause uint32) {
 	for i := range w.nodes {
 		if n := &w.nodes[i]; n.up {
-			n.inbox = append(n.inbox, item{itemConfigure, cause})
+			n.inbox = append(n.inbox, inboxItem{itemConfigure, cause})
 			w.makeReady(n)
 		}
 	}
@@ -380,14 +381,14 @@ func (w *World) configure(cause uint32) {
 
 // setDial sets a dial: everywhere, on one link, or for one node.
 func (w *World) setDial(a *scenario.Action, cause uint32) {
-	setOnLink := func(from, to consensus.NodeID) { w.ownDials(&w.link(from, to).dialSet)[a.Dial] = a.Value }
+	setOnLink := func(from, to consensus.NodeID) { w.unshareDials(&w.link(from, to).dialSetIndex)[a.Dial] = a.Value }
 	switch {
-	case a.Everywhere():
+	case a.AppliesEverywhere():
 		w.setDialEverywhere(a.Dial, a.Value)
-	case !a.ForNode():
+	case !a.SetsNodeDial():
 		setOnLink(a.Node, a.Peer)
 	case a.Dial.Info().Scope == scenario.PerNode:
-		w.ownDials(&w.node(a.Node).dialSet)[a.Dial] = a.Value
+		w.unshareDials(&w.node(a.Node).dialSetIndex)[a.Dial] = a.Value
 	default:
 		for i := range w.nodes {
 			setOnLink(a.Node, w.nodes[i].id)
@@ -408,24 +409,24 @@ func (w *World) setDialEverywhere(d scenario.Dial, v int64) {
 	for i := range w.dialSets {
 		s := &w.dialSets[i]
 		s.dials[d] = v
-		if s.client && (d == scenario.LossRate || d == scenario.Copies) {
+		if s.forClients && (d == scenario.LossRate || d == scenario.Copies) {
 			s.dials[d] = 0
 		}
 	}
 }
 
-// ownDials returns the dials of one link or node for a change. index is its position in dialSets. If it has shared its
-// dials with others, it gets its own copy.
-func (w *World) ownDials(index *uint16) *scenario.Dials {
-	if *index <= clientLinks {
+// unshareDials returns the dials of one link or node, so that the caller can change them. index points to the
+// dialSetIndex of that link or node. If it refers to a shared set, it is changed to refer to a new copy.
+func (w *World) unshareDials(index *uint16) *scenario.Dials {
+	if *index <= clientDialSet {
 		w.dialSets = append(w.dialSets, w.dialSets[*index])
 		*index = uint16(len(w.dialSets) - 1)
 	}
 	return &w.dialSets[*index].dials
 }
 
-// endpoint returns the node or client with an index in the network. It is the inverse of endpointIndex.
-func (w *World) endpoint(index int) consensus.NodeID {
+// endpointID returns the node or client with that index in the network. It is the inverse of endpointIndex.
+func (w *World) endpointID(index int) consensus.NodeID {
 	if index < len(w.nodes) {
 		return consensus.NodeID(index + 1)
 	}

@@ -68,10 +68,10 @@ func TestImpossibleActions(t *testing.T) {
 		{scenario.Action{Kind: scenario.Partition, Groups: []consensus.NodeSet{set(1, 7)}}, "a group contains a node that does not exist; there are 3 nodes, n1 to n3"},
 		{scenario.Action{Kind: scenario.Partition, Groups: make([]consensus.NodeSet, 9)}, "a partition has 1 to 8 groups, not 9"},
 		{scenario.Action{Kind: scenario.Drop, Message: 17}, "message 17 is not in flight at 0.000 s"},
-		{scenario.Action{Kind: scenario.Turn, Dial: 77}, "this dial does not exist"},
-		{scenario.Action{Kind: scenario.Turn, Dial: scenario.LossRate, Value: -1}, "loss can be 0% to 100%, not -0.0001%"},
-		{scenario.Action{Kind: scenario.Turn, Dial: scenario.DiskTime, Node: 1, Peer: 2}, "disk cannot differ between links; leave the link out"},
-		{scenario.Action{Kind: scenario.Turn, Dial: scenario.Latency, Node: 4}, "there are 3 nodes, n1 to n3"},
+		{scenario.Action{Kind: scenario.SetDial, Dial: 77}, "this dial does not exist"},
+		{scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: -1}, "loss can be 0% to 100%, not -0.0001%"},
+		{scenario.Action{Kind: scenario.SetDial, Dial: scenario.DiskTime, Node: 1, Peer: 2}, "disk cannot differ between links; leave the link out"},
+		{scenario.Action{Kind: scenario.SetDial, Dial: scenario.Latency, Node: 4}, "there are 3 nodes, n1 to n3"},
 		{scenario.Action{Kind: scenario.SetClock, Node: 1, Value: int64(61 * consensus.Second)}, "the offset of a clock can be -60s to 60s, not 61s"},
 		{scenario.Action{Kind: scenario.SetClock, Node: 1, Drift: 100_001}, "the drift of a clock can be -100000ppm to 100000ppm"},
 		{scenario.Action{Kind: scenario.SetOption, Text: "nothing"}, `Echo has no option "nothing"; it has period, spread, write, loose, answer, size, resets`},
@@ -166,7 +166,7 @@ func TestSettingsReachTheNodes(t *testing.T) {
 // Rules that are off from the beginning are in the first events.
 func TestRulesOffFromTheBeginning(t *testing.T) {
 	s := quietSetup(1, 0)
-	s.Off = []string{"echo.answer"}
+	s.RulesOff = []string{"echo.answer"}
 	h := handPlayed(t, s)
 	var off consensus.RuleSet
 	h.play = func(k *sim.Work, out *consensus.Effects) { off = k.Config.Settings.Off }
@@ -191,8 +191,8 @@ func TestBadSetups(t *testing.T) {
 		{func(c *sim.Config) { c.Setup.Dials[scenario.Patience] = 0 }, "patience can be 1ms to 60s, not 0s"},
 		{func(c *sim.Config) { c.Setup.Options = []scenario.Option{option("none", 1)} }, `Echo has no option "none"; it has period, spread, write, loose, answer, size, resets`},
 		{func(c *sim.Config) { c.Setup.Options = []scenario.Option{option("write", 2)} }, "write can be on or off, not 2"},
-		{func(c *sim.Config) { c.Setup.Off = []string{"echo.none"} }, `Echo has no rule "echo.none"; these can be switched off: echo.answer`},
-		{func(c *sim.Config) { c.Setup.Off = []string{"echo.fixed"} }, "rule echo.fixed cannot be switched off"},
+		{func(c *sim.Config) { c.Setup.RulesOff = []string{"echo.none"} }, `Echo has no rule "echo.none"; these can be switched off: echo.answer`},
+		{func(c *sim.Config) { c.Setup.RulesOff = []string{"echo.fixed"} }, "rule echo.fixed cannot be switched off"},
 		{func(c *sim.Config) { c.Setup.Disks = map[consensus.NodeID][]byte{9: nil} }, "a disk belongs to a node that does not exist; there are 3 nodes, n1 to n3"},
 	} {
 		config := sim.Config{Setup: quietSetup(3, 1), Algorithm: echoes, Machine: asked}
@@ -252,8 +252,8 @@ func TestARunIsBounded(t *testing.T) {
 	if n := w.Kept(); n > 1000 {
 		t.Errorf("a World that keeps no events has memory for %d", n)
 	}
-	if w.Events() < sim.EventsMax || w.Events() > sim.EventsMax+1000 {
-		t.Errorf("full after %d events", w.Events())
+	if w.EventCount() < sim.EventsMax || w.EventCount() > sim.EventsMax+1000 {
+		t.Errorf("full after %d events", w.EventCount())
 	}
 }
 
@@ -286,7 +286,7 @@ func TestDisksTextsAndActionsAreBounded(t *testing.T) {
 		}
 	}
 	h.w.RunUntil(10*consensus.Second, 0)
-	if n := h.w.Texts(); !h.w.Full() || n < 2*63 || n > 2*65 {
+	if n := h.w.TextCount(); !h.w.Full() || n < 2*63 || n > 2*65 {
 		t.Errorf("%d texts of a MiB, half of them small, and the run is full: %v", n, h.w.Full())
 	}
 }
@@ -298,7 +298,7 @@ func TestTimeGoesOn(t *testing.T) {
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		out.Write = append(out.Write, 1)
-		out.Set(0, 0)
+		out.SetTimer(0, 0)
 		if k.Input.Kind != consensus.InputTimer {
 			ping(3-k.Node, "x")(out)
 		}
@@ -366,7 +366,7 @@ func TestWhenAWorldIsIdle(t *testing.T) {
 	h := handPlayed(t, quietSetup(1, 0))
 	is := func(idle bool, next consensus.Time, when string) {
 		t.Helper()
-		if at, more := h.w.Upcoming(); h.w.Idle() != idle || more == idle || more && at != next {
+		if at, more := h.w.NextStepTime(); h.w.Idle() != idle || more == idle || more && at != next {
 			t.Errorf("%s: idle %v, next step %v at %d", when, h.w.Idle(), more, at)
 		}
 	}
@@ -374,7 +374,7 @@ func TestWhenAWorldIsIdle(t *testing.T) {
 	k, _ := h.w.NextWork(0)
 	is(false, 0, "while the engine works")
 	var out consensus.Effects
-	out.Set(0, 20*ms)
+	out.SetTimer(0, 20*ms)
 	if err := h.w.Complete(k, &out); err != nil {
 		t.Fatal(err)
 	}

@@ -105,8 +105,8 @@ func (a *audit) read(w *sim.World) error {
 }
 
 func (a *audit) agree(w *sim.World) error {
-	if a.digest != w.Digest() || a.events != w.Events() {
-		return fmt.Errorf("digest %v of %d events, the World says %v of %d", a.digest, a.events, w.Digest(), w.Events())
+	if a.digest != w.Digest() || a.events != w.EventCount() {
+		return fmt.Errorf("digest %v of %d events, the World says %v of %d", a.digest, a.events, w.Digest(), w.EventCount())
 	}
 	if w.Now() < a.now {
 		return fmt.Errorf("Now is %d, the last event was at %d", w.Now(), a.now)

@@ -122,7 +122,7 @@ func benchSeek(b *testing.B, load int64) {
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)
-	events := h.Head().Events()
+	events := h.Head().EventCount()
 	r := consensus.Rand(1)
 	var sum, worst float64
 	n := 0

@@ -14,67 +14,67 @@ const PendingMax = 64
 
 // client is a simulated client of the cluster. It sends one command at a time and numbers them from 1.
 type client struct {
-	id         consensus.NodeID
-	busy       bool
-	backingOff bool             // it waits after a refusal that named no other leader
-	redirected bool             // its last attempt went to the leader that a refusal named
-	asked      consensus.NodeID // the node that it asked last
-	roundRobin consensus.NodeID // its position in its round through all nodes
-	leader     consensus.NodeID // the node that answered last
-	seq        uint32           // the number of the current or last command
-	command    uint32           // the number of the text of that command
-	attempts   uint32           // how often it has sent that command
-	pending    []pendingCommand // the commands that wait until it is free
-	answers    []receivedAnswer // the answers to the current command, see countAnswer
+	id              consensus.NodeID
+	busy            bool
+	backingOff      bool             // it waits after a refusal that named no other leader
+	redirected      bool             // its last attempt went to the leader that a refusal named
+	lastTarget      consensus.NodeID // the receiver of its last request
+	roundRobinNode  consensus.NodeID // after a wait, it tries the next node after this one
+	leader          consensus.NodeID // the node that answered last
+	seq             uint32           // the number of the current or last command
+	commandTextID   uint32           // the text of that command, see World.Text
+	attempts        uint32           // how often it has sent that command
+	pendingCommands []pendingCommand
+	answers         []receivedAnswer // the answers to the current command, see countAnswer
 
-	wake   consensus.Time // when its wait ends; never: it does not wait
-	queued consensus.Time // the time of its key in the queue; never: it has no key
-	key    uint32         // the seq of that key
+	waitEnd consensus.Time // never: it does not wait
+	keyTime consensus.Time // the time of its key in the queue; never: it has no key
+	keySeq  uint32         // the seq of that key
 
-	paused     bool
-	resumeWake consensus.Time // while it is paused: the value of wake before the pause
-	inbox      []uint32       // while it is paused: slots of the messages that have arrived
-	rights     []right        // the writes to the service that it believes to be allowed
+	paused       bool
+	savedWaitEnd consensus.Time // while it is paused: the value of waitEnd before the pause
+	inbox        []uint32       // while it is paused: slots of the messages that have arrived
+	writeRights  []writeRight
 }
 
 // pendingCommand is a command that waits until the client is free.
 type pendingCommand struct {
-	command uint32 // number of its text
-	peer    consensus.NodeID
-	cause   uint32 // number of the action
+	textID uint32
+	target consensus.NodeID // None: the client chooses a node
+	cause  uint32           // number of the action
 }
 
-// wakeAt sets when the wait of the client ends.
-func (w *World) wakeAt(c *client, at consensus.Time) {
-	c.wake = at
-	if at != never && (c.queued == never || at < c.queued) {
-		c.queued = at
-		c.key = w.queue.push(at, refClient|uint32(c.id-consensus.ClientFirst))
+// setWaitEnd sets when the wait of the client ends. It pushes a new key only if the old one would come too late.
+func (w *World) setWaitEnd(c *client, at consensus.Time) {
+	c.waitEnd = at
+	if at != never && (c.keyTime == never || at < c.keyTime) {
+		c.keyTime = at
+		c.keySeq = w.queue.push(at, refClient|uint32(c.id-consensus.ClientFirst))
 	}
 }
 
 // giveCommand gives a client a command. A client that is busy or paused sends it later.
 func (w *World) giveCommand(c *client, next pendingCommand) {
 	if c.busy || c.paused {
-		c.pending = append(c.pending, next)
+		c.pendingCommands = append(c.pendingCommands, next)
 		return
 	}
-	c.busy, c.attempts, c.command, c.answers = true, 0, next.command, nil
+	c.busy, c.attempts, c.commandTextID, c.answers = true, 0, next.textID, nil
 	c.seq++
-	e := trace.Event{Kind: trace.Invoke, Node: c.id, ID: next.cause, B: c.seq, D: next.command}
-	if next.peer == consensus.Service {
-		e.Peer = next.peer
+	e := trace.Event{Kind: trace.Invoke, Node: c.id, ID: next.cause, B: c.seq, D: next.textID}
+	if next.target == consensus.Service {
+		e.Peer = next.target
 	}
 	w.emit(e)
-	to := next.peer
+	to := next.target
 	if to == consensus.None {
 		to = c.leader
 	}
 	if to == consensus.None {
 		draw := consensus.Mix(w.seeds.client ^ uint64(c.id)<<32 ^ uint64(c.seq))
-		to = consensus.NodeID(1 + below(draw, int64(len(w.nodes))))
+		to = consensus.NodeID(1 + scaleBelow(draw, int64(len(w.nodes))))
 	}
-	c.roundRobin = to
+	c.roundRobinNode = to
 	w.sendCommand(c, to)
 }
 
@@ -84,37 +84,37 @@ func (w *World) sendCommand(c *client, to consensus.NodeID) {
 		w.emit(trace.Event{Kind: trace.Retry, Node: c.id, Peer: to, A: c.attempts, B: c.seq})
 	}
 	c.attempts++
-	c.asked, c.backingOff = to, false
-	w.wakeAt(c, w.now+w.patience())
+	c.lastTarget, c.backingOff = to, false
+	w.setWaitEnd(c, w.now+w.patience())
 	slot := w.newFlight(c.id, to, consensus.KindRequest, consensus.FlagPayload, 0)
 	f := &w.flights[slot]
-	f.data = appendRequest(f.data, c.seq, w.texts.at(c.command))
+	f.data = appendRequest(f.data, c.seq, w.texts.at(c.commandTextID))
 	w.sendFlight(slot, uint32(consensus.Hash(f.data)))
 }
 
 // patience returns how long a client waits for an answer.
 func (w *World) patience() consensus.Duration {
-	return consensus.Duration(w.dialSets[nodeLinks].dials[scenario.Patience])
+	return consensus.Duration(w.dialSets[nodeDialSet].dials[scenario.Patience])
 }
 
 // endClientWait ends the wait of a client. Either no answer came in time, or its wait after a refusal is over. The
-// client then asks the next node of its round. It cannot rely on the leaders that refusals name, because the nodes of a
+// client then asks the next node in round robin. It cannot rely on the leaders that refusals name, because the nodes of a
 // minority would send it back to their old leader for ever.
 func (w *World) endClientWait(c *client) {
-	c.wake, c.queued = never, never
+	c.waitEnd, c.keyTime = never, never
 	if c.paused {
 		w.resumeClient(c, 0)
 		return
 	}
 	c.redirected = false
-	if c.asked != consensus.Service {
-		c.roundRobin = w.nextInRound(c.roundRobin)
+	if c.lastTarget != consensus.Service {
+		c.roundRobinNode = w.nextRoundRobinNode(c.roundRobinNode)
 	}
-	w.retry(c, c.roundRobin)
+	w.retryCommand(c, c.roundRobinNode)
 }
 
-// nextInRound returns the next node in the round of a client. Clients know which machines are gone for good.
-func (w *World) nextInRound(id consensus.NodeID) consensus.NodeID {
+// nextRoundRobinNode returns the node after id. It skips the nodes that were removed.
+func (w *World) nextRoundRobinNode(id consensus.NodeID) consensus.NodeID {
 	for range w.nodes {
 		if id = consensus.NodeID(int(id)%len(w.nodes) + 1); !w.node(id).removed {
 			break
@@ -123,36 +123,36 @@ func (w *World) nextInRound(id consensus.NodeID) consensus.NodeID {
 	return id
 }
 
-// retry sends the command again, or gives up after scenario.AttemptsMax attempts.
-func (w *World) retry(c *client, to consensus.NodeID) {
+// retryCommand sends the command again, or gives up after scenario.AttemptsMax attempts.
+func (w *World) retryCommand(c *client, to consensus.NodeID) {
 	if c.attempts < scenario.AttemptsMax {
 		w.sendCommand(c, to)
 		return
 	}
 	w.emit(trace.Event{Kind: trace.GiveUp, Node: c.id, A: c.attempts, B: c.seq})
 	c.leader = consensus.None
-	w.endOperation(c)
+	w.endCommand(c)
 }
 
-// endOperation ends the client's operation and begins the next one.
-func (w *World) endOperation(c *client) {
+// endCommand ends the client's command and begins the next one.
+func (w *World) endCommand(c *client) {
 	c.busy, c.redirected = false, false
-	w.wakeAt(c, never)
+	w.setWaitEnd(c, never)
 	w.startNextCommand(c)
 }
 
 // startNextCommand gives a free client its next command, if there is one.
 func (w *World) startNextCommand(c *client) {
-	for i := range c.rights {
-		if r := &c.rights[i]; r.due {
-			r.due = false
-			w.giveCommand(c, pendingCommand{command: r.write, peer: consensus.Service})
+	for i := range c.writeRights {
+		if r := &c.writeRights[i]; r.sendWhenFree {
+			r.sendWhenFree = false
+			w.giveCommand(c, pendingCommand{textID: r.textID, target: consensus.Service})
 			return
 		}
 	}
-	if len(c.pending) > 0 {
-		next := c.pending[0]
-		c.pending = append(c.pending[:0], c.pending[1:]...)
+	if len(c.pendingCommands) > 0 {
+		next := c.pendingCommands[0]
+		c.pendingCommands = append(c.pendingCommands[:0], c.pendingCommands[1:]...)
 		w.giveCommand(c, next)
 		return
 	}
@@ -169,12 +169,12 @@ func (w *World) handleReply(m consensus.Message) {
 	}
 	if status == consensus.StatusDone {
 		w.handleAnswer(c, m.From, result)
-	} else if m.From == c.asked && !c.backingOff {
+	} else if m.From == c.lastTarget && !c.backingOff {
 		w.handleRefusal(c, status, leader)
 	}
 }
 
-// handleAnswer ends the operation of a client, if it has got enough equal answers.
+// handleAnswer ends the command of a client, if it has got enough equal answers.
 func (w *World) handleAnswer(c *client, from consensus.NodeID, result []byte) {
 	if !w.countAnswer(c, from, result) {
 		return
@@ -184,24 +184,24 @@ func (w *World) handleAnswer(c *client, from consensus.NodeID, result []byte) {
 	if from != consensus.Service {
 		c.leader = from
 	}
-	w.endOperation(c)
+	w.endCommand(c)
 }
 
 // handleRefusal sends the command to the leader that a refusal names, or lets the client wait before its next attempt.
 func (w *World) handleRefusal(c *client, status consensus.Status, leader consensus.NodeID) {
-	w.emit(trace.Event{Kind: trace.Refuse, Node: c.id, Peer: c.asked, Sub: uint8(status), A: uint32(leader), B: c.seq})
-	if status == consensus.StatusNotLeader && w.isNode(leader) && leader != c.asked && !c.redirected {
+	w.emit(trace.Event{Kind: trace.Refuse, Node: c.id, Peer: c.lastTarget, Sub: uint8(status), A: uint32(leader), B: c.seq})
+	if status == consensus.StatusNotLeader && w.isNode(leader) && leader != c.lastTarget && !c.redirected {
 		c.redirected = true
-		w.retry(c, leader)
+		w.retryCommand(c, leader)
 		return
 	}
 	// No leader is known, or two nodes name one another: wait a little.
 	c.backingOff, c.redirected = true, false
 	if status == consensus.StatusBusy {
-		// The round goes back to the node before the busy one, so the client asks the busy node again.
-		c.roundRobin = consensus.NodeID((int(c.asked)+len(w.nodes)-2)%len(w.nodes) + 1)
+		// Go back to the node before the busy one, so that the client asks the busy node again.
+		c.roundRobinNode = consensus.NodeID((int(c.lastTarget)+len(w.nodes)-2)%len(w.nodes) + 1)
 	}
-	w.wakeAt(c, w.now+w.patience()/scenario.PauseShare)
+	w.setWaitEnd(c, w.now+w.patience()/scenario.BackoffDivisor)
 }
 
 // addText adds a text to the table. The empty text is always text 0.
@@ -213,8 +213,8 @@ func (w *World) addText(b []byte) uint32 {
 	return w.texts.add(b)
 }
 
-// reply sends an answer to a client.
-func (w *World) reply(from consensus.NodeID, r *consensus.Reply) {
+// sendReply sends an answer to a client.
+func (w *World) sendReply(from consensus.NodeID, r *consensus.Reply) {
 	if !w.isClient(r.Client) {
 		return // A disk of the setup can hold a request of a client that this run does not have.
 	}
@@ -233,13 +233,19 @@ func (w *World) reply(from consensus.NodeID, r *consensus.Reply) {
 	w.sendFlight(slot, uint32(consensus.Hash(f.data)))
 }
 
+// The sizes of the encoded fields before the command of a request, and before the result of a reply, in bytes.
+const (
+	requestHeaderSize = 4
+	replyHeaderSize   = 6
+)
+
 // appendRequest encodes a request: its number in four bytes, little-endian, and then the command.
 func appendRequest(b []byte, seq uint32, command []byte) []byte {
 	return append(binary.LittleEndian.AppendUint32(b, seq), command...)
 }
 
 func decodeRequest(b []byte) (seq uint32, command []byte) {
-	return binary.LittleEndian.Uint32(b), b[4:]
+	return binary.LittleEndian.Uint32(b), b[requestHeaderSize:]
 }
 
 // appendReply encodes a reply: the number of the request, a byte each for the status and the leader, and then the
@@ -250,7 +256,7 @@ func appendReply(b []byte, r *consensus.Reply) []byte {
 }
 
 func decodeReply(b []byte) (seq uint32, status consensus.Status, leader consensus.NodeID, result []byte) {
-	return binary.LittleEndian.Uint32(b), consensus.Status(b[4]), consensus.NodeID(b[5]), b[6:]
+	return binary.LittleEndian.Uint32(b), consensus.Status(b[4]), consensus.NodeID(b[5]), b[replyHeaderSize:]
 }
 
 // DescribeClient returns the fields of a message of the kind KindRequest or KindReply. For the
@@ -258,22 +264,22 @@ func decodeReply(b []byte) (seq uint32, status consensus.Status, leader consensu
 func DescribeClient(m consensus.Message) []consensus.Field {
 	number := func(seq uint32) string { return strconv.FormatUint(uint64(seq), 10) }
 	switch {
-	case m.Kind == consensus.KindRequest && len(m.Data) >= 4:
+	case m.Kind == consensus.KindRequest && len(m.Data) >= requestHeaderSize:
 		seq, command := decodeRequest(m.Data)
 		return []consensus.Field{
 			{Name: "client", Value: m.From.String()}, {Name: "number", Value: number(seq)},
 			{Name: "command", Value: string(command)},
 		}
-	case m.Kind == consensus.KindReply && len(m.Data) >= 6:
+	case m.Kind == consensus.KindReply && len(m.Data) >= replyHeaderSize:
 		seq, status, leader, result := decodeReply(m.Data)
-		f := []consensus.Field{
+		fields := []consensus.Field{
 			{Name: "client", Value: m.To.String()}, {Name: "number", Value: number(seq)},
 			{Name: "status", Value: status.String()},
 		}
 		if status == consensus.StatusDone {
-			return append(f, consensus.Field{Name: "result", Value: string(result)})
+			return append(fields, consensus.Field{Name: "result", Value: string(result)})
 		}
-		return append(f, consensus.Field{Name: "leader", Value: leader.String()})
+		return append(fields, consensus.Field{Name: "leader", Value: leader.String()})
 	}
 	return []consensus.Field{{Name: "data", Value: "not a message of a client"}}
 }

@@ -170,7 +170,7 @@ func TestAClientForgetsTheLeaderThatDidNotAnswer(t *testing.T) {
 func TestAnswersAreTakenOnce(t *testing.T) {
 	s := quietSetup(1, 1)
 	h := handPlayed(t, s)
-	h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.Copies, Value: scenario.Million, Node: 1, Peer: c1})
+	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Copies, Value: scenario.Million, Node: 1, Peer: c1})
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest && k.At < 50*ms {
 			answer(out, k.Input.Request, consensus.StatusDone, 0, "ok")
@@ -231,13 +231,13 @@ func TestTheLoad(t *testing.T) {
 	if n := len(only(h.events, trace.Invoke)); n != 49 {
 		t.Errorf("%d commands in a second at 50/s", n)
 	}
-	h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.Pace, Value: 1_000_000})
+	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Pace, Value: 1_000_000})
 	at := len(h.events)
 	h.until(2 * consensus.Second)
 	if n := len(only(h.events[at:], trace.Invoke)); n != 100 {
 		t.Errorf("%d commands in a second of two clients that need 20 ms each", n)
 	}
-	h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.Pace, Value: 0})
+	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Pace, Value: 0})
 	at = len(h.events)
 	h.until(3 * consensus.Second)
 	if n := len(only(h.events[at:], trace.Invoke)); n != 0 {

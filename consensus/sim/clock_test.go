@@ -16,7 +16,7 @@ func TestTimersRunOnTheNodesClock(t *testing.T) {
 	var read []consensus.Time
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		read = append(read, k.Input.Now)
-		out.Set(0, 100*ms)
+		out.SetTimer(0, 100*ms)
 	}
 	want(t, only(h.until(150*ms), trace.TimerFire), "timer-fire N1 100ms")
 	// half of the second run is left: 50 ms of its own at a tenth more speed
@@ -44,7 +44,7 @@ func TestAnOffsetDoesNotMoveTimers(t *testing.T) {
 			t.Errorf("the clock reads %d", k.Input.Now)
 		}
 		if k.Input.Kind == consensus.InputStart {
-			out.Set(0, 30*ms)
+			out.SetTimer(0, 30*ms)
 		}
 	}
 	h.until(10 * ms)
@@ -59,20 +59,20 @@ func TestTimersAreReset(t *testing.T) {
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		switch {
 		case k.Input.Kind == consensus.InputStart:
-			out.Cancel(0)
-			out.Set(0, 10*ms)
-			out.Set(1, 50*ms)
+			out.CancelTimer(0)
+			out.SetTimer(0, 10*ms)
+			out.SetTimer(1, 50*ms)
 		case k.At == 10*ms:
-			out.Set(1, 90*ms) // later: until 100 ms
-			out.Set(0, 10*ms)
+			out.SetTimer(1, 90*ms) // later: until 100 ms
+			out.SetTimer(0, 10*ms)
 		case k.At == 20*ms:
-			out.Set(1, 30*ms) // sooner: until 50 ms
+			out.SetTimer(1, 30*ms) // sooner: until 50 ms
 		case k.At == 50*ms:
-			out.Set(0, 10*ms)
-			out.Set(1, 5*ms)
+			out.SetTimer(0, 10*ms)
+			out.SetTimer(1, 5*ms)
 		case k.At == 55*ms:
-			out.Cancel(0)
-			out.Set(0, 30*ms)
+			out.CancelTimer(0)
+			out.SetTimer(0, 30*ms)
 		}
 	}
 	want(t, h.until(consensus.Second)[1:],
@@ -95,8 +95,8 @@ func TestTimeoutNow(t *testing.T) {
 	h := handPlayed(t, quietSetup(1, 0))
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputStart {
-			out.Set(0, consensus.Second)
-			out.Set(1, consensus.Second)
+			out.SetTimer(0, consensus.Second)
+			out.SetTimer(1, consensus.Second)
 			return
 		}
 		if k.Input.Timer == 0 {

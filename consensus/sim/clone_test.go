@@ -95,13 +95,13 @@ func TestAClonedWorldSharesNothingThatChanges(t *testing.T) {
 
 // difference names something in which two Worlds differ, or returns "".
 func difference(a, b *sim.World) string {
-	if a.Digest() != b.Digest() || a.Events() != b.Events() {
+	if a.Digest() != b.Digest() || a.EventCount() != b.EventCount() {
 		return "events"
 	}
-	if a.Held() != b.Held() || !reflect.DeepEqual(a.Waiting(), b.Waiting()) {
+	if a.HeldBytes() != b.HeldBytes() || !reflect.DeepEqual(a.Waiting(), b.Waiting()) {
 		return "bytes or waiting actions"
 	}
-	for i := range uint32(a.Texts()) {
+	for i := range uint32(a.TextCount()) {
 		if a.Text(i) != b.Text(i) {
 			return "texts"
 		}
@@ -127,8 +127,8 @@ func TestTheTraceTellsWhatTheWorldHas(t *testing.T) {
 				state.Apply(&e)
 				seen[e.Kind] = true
 			}
-			if w.Held() != w.Recount() || w.InFlight() > len(state.Messages) {
-				t.Fatalf("seed %d at %d: it holds %d bytes and counts %d; %d of %d messages are in flight", seed, w.Now(), w.Recount(), w.Held(), w.InFlight(), len(state.Messages))
+			if w.HeldBytes() != w.Recount() || w.InFlight() > len(state.Messages) {
+				t.Fatalf("seed %d at %d: it holds %d bytes and counts %d; %d of %d messages are in flight", seed, w.Now(), w.Recount(), w.HeldBytes(), w.InFlight(), len(state.Messages))
 			}
 			for _, f := range state.Messages {
 				if m, ok := w.Message(f.ID); !ok || m.From != f.From || m.To != f.To || m.Term != f.Term || len(m.Data) != int(f.Size) {

@@ -8,48 +8,48 @@ import (
 	"parley/consensus/trace"
 )
 
-// write is a write that is not durable yet. Its bytes are in node.unsynced.
-type write struct {
-	at      consensus.Time // when it is durable
-	key     uint32         // the seq of its key in the queue
-	bytes   int            // its size
-	replace bool           // it replaces the whole disk, completely or not at all
-	confirm bool           // the node gets an input when it is durable
+// pendingWrite is a write that is not durable yet. Its bytes are in node.unsynced.
+type pendingWrite struct {
+	durableAt         consensus.Time
+	keySeq            uint32 // the seq of its key in the queue
+	size              int    // in bytes
+	replacesDisk      bool   // such a write is atomic
+	needsConfirmation bool   // the node gets an input when it is durable
 }
 
 // startWrite starts the write of the node's last step. It returns true if the node has to wait for it.
 // Writes become durable in the order in which they started.
 func (w *World) startWrite(n *node, fx *consensus.Effects) bool {
-	at := w.now + consensus.Duration(w.dialSets[n.dialSet].dials[scenario.DiskTime])
+	durableAt := w.now + consensus.Duration(w.dialSets[n.dialSetIndex].dials[scenario.DiskTime])
 	if k := len(n.writes); k > 0 {
-		at = max(at, n.writes[k-1].at)
+		durableAt = max(durableAt, n.writes[k-1].durableAt)
 	}
 	e := w.events.add(w.now, trace.Write)
 	e.Node, e.A = n.id, uint32(len(fx.Write))
-	e.B, e.C = trace.Halves(int64(at))
+	e.B, e.C = trace.Halves(int64(durableAt))
 	w.observe(e)
-	if at == w.now && len(n.writes) == 0 {
-		w.store(n, fx.Write, fx.Replace, fx.Confirm)
+	if durableAt == w.now && len(n.writes) == 0 {
+		w.makeDurable(n, fx.Write, fx.Replace, fx.Confirm)
 		return false
 	}
-	n.writing = !fx.Loose || len(n.writes) >= WritesMax
-	if n.writing {
-		n.effectsSize = sizeOf(fx)
+	n.awaitsDisk = !fx.AsyncWrite || len(n.writes) >= WritesMax
+	if n.awaitsDisk {
+		n.effectsSize = sizeOfEffects(fx)
 		w.heldBytes += n.effectsSize
 	}
 	w.heldBytes += len(fx.Write)
 	n.unsynced = append(n.unsynced, fx.Write...)
-	n.writes = append(n.writes, write{
-		at: at, key: w.queue.push(at, refDisk|uint32(n.id)), bytes: len(fx.Write),
-		replace: fx.Replace, confirm: fx.Confirm,
+	n.writes = append(n.writes, pendingWrite{
+		durableAt: durableAt, keySeq: w.queue.push(durableAt, refDisk|uint32(n.id)), size: len(fx.Write),
+		replacesDisk: fx.Replace, needsConfirmation: fx.Confirm,
 	})
-	return n.writing
+	return n.awaitsDisk
 }
 
-// store makes bytes durable. The fields of write explain replace and confirm.
-func (w *World) store(n *node, b []byte, replace, confirm bool) {
+// makeDurable makes bytes durable. For replace and confirm, see the last two fields of pendingWrite.
+func (w *World) makeDurable(n *node, b []byte, replace, confirm bool) {
 	if confirm {
-		n.inbox = append(n.inbox, item{ref: itemDurable})
+		n.inbox = append(n.inbox, inboxItem{ref: itemDurable})
 	}
 	if replace {
 		w.heldBytes -= diskFactor * n.disk.size
@@ -65,21 +65,21 @@ func (w *World) store(n *node, b []byte, replace, confirm bool) {
 // finishWrite makes the first unfinished write durable and releases the effects that waited for it.
 func (w *World) finishWrite(n *node) {
 	first := n.writes[0]
-	w.store(n, n.unsynced[:first.bytes], first.replace, first.confirm)
-	w.heldBytes -= first.bytes
-	n.unsynced = slices.Delete(n.unsynced, 0, first.bytes)
+	w.makeDurable(n, n.unsynced[:first.size], first.replacesDisk, first.needsConfirmation)
+	w.heldBytes -= first.size
+	n.unsynced = slices.Delete(n.unsynced, 0, first.size)
 	n.writes = slices.Delete(n.writes, 0, 1)
 	if len(n.writes) == 0 {
 		n.unsynced = resetBuffer(n.unsynced)
 	}
-	w.release(n)
+	w.unblockNode(n)
 }
 
-// release lets a node continue, unless it is paused. If the node has waited for a write that is durable now, release
-// applies the effects of that step.
-func (w *World) release(n *node) {
-	if n.writing && len(n.writes) == 0 && n.wakeKey == 0 {
-		n.writing = false
+// unblockNode lets a node continue, unless it is paused. If the node has waited for a write that is durable now,
+// it applies the effects of that step.
+func (w *World) unblockNode(n *node) {
+	if n.awaitsDisk && len(n.writes) == 0 && n.wakeKeySeq == 0 {
+		n.awaitsDisk = false
 		w.heldBytes -= n.effectsSize
 		w.applyEffects(n, &n.effects)
 	}
@@ -89,28 +89,28 @@ func (w *World) release(n *node) {
 // loseWrites ends all unfinished writes when the node crashes. A part of the appended bytes may
 // survive. A write that replaces the disk is atomic.
 func (w *World) loseWrites(n *node) {
-	if n.writing {
+	if n.awaitsDisk {
 		w.heldBytes -= n.effectsSize
 		n.effects.Reset()
-		n.writing = false
+		n.awaitsDisk = false
 	}
 	if len(n.writes) == 0 {
 		return
 	}
-	tail := int64(0) // the appended bytes before the first write that replaces the disk
-	for _, x := range n.writes {
-		if x.replace {
+	tailBytes := int64(0) // the appended bytes before the first write that replaces the disk
+	for _, pending := range n.writes {
+		if pending.replacesDisk {
 			break
 		}
-		tail += int64(x.bytes)
+		tailBytes += int64(pending.size)
 	}
-	kept := int64(0)
-	draw := consensus.Mix(w.seeds.disk ^ uint64(n.id)<<32 ^ uint64(n.crashes))
-	if tail > 1 && chance(drawFor(draw, drawLoss), w.dialSets[n.dialSet].dials[scenario.TornTail]) {
-		kept = 1 + below(drawFor(draw, drawSize), tail-1)
+	survivingBytes := int64(0)
+	draw := consensus.Mix(w.seeds.disk ^ uint64(n.id)<<32 ^ uint64(n.crashCount))
+	if tailBytes > 1 && hitsChance(drawFor(draw, purposeLoss), w.dialSets[n.dialSetIndex].dials[scenario.TornTail]) {
+		survivingBytes = 1 + scaleBelow(drawFor(draw, purposeTailSize), tailBytes-1)
 	}
-	n.disk.append(n.unsynced[:kept])
-	w.heldBytes += diskFactor*int(kept) - len(n.unsynced)
-	w.emit(trace.Event{Kind: trace.WriteLost, Node: n.id, A: uint32(len(n.unsynced)), B: uint32(kept)})
+	n.disk.append(n.unsynced[:survivingBytes])
+	w.heldBytes += diskFactor*int(survivingBytes) - len(n.unsynced)
+	w.emit(trace.Event{Kind: trace.WriteLost, Node: n.id, A: uint32(len(n.unsynced)), B: uint32(survivingBytes)})
 	n.unsynced, n.writes = resetBuffer(n.unsynced), n.writes[:0]
 }

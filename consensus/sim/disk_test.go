@@ -23,7 +23,7 @@ func TestANodeWaitsForItsDisk(t *testing.T) {
 			took = append(took, k.At)
 			out.Write = append(out.Write, k.Input.Message.Data...)
 			out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(len(took))})
-			out.Set(0, 5*ms)
+			out.SetTimer(0, 5*ms)
 			ping(1, "yes")(out)
 		}
 	}
@@ -66,7 +66,7 @@ func TestACrashLosesWhatIsNotDurable(t *testing.T) {
 				return
 			}
 			out.Write = append(out.Write, "kept"...)
-			out.Set(0, 5*ms)
+			out.SetTimer(0, 5*ms)
 			return
 		}
 		out.Write = append(out.Write, "lost"...)
@@ -138,9 +138,9 @@ func TestLooseWrites(t *testing.T) {
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Node == 1 && n < 3 {
 			out.Write = append(out.Write, "abc"[n])
-			out.Loose = true
+			out.AsyncWrite = true
 			n++
-			out.Set(0, ms/2)
+			out.SetTimer(0, ms/2)
 			ping(2, "out")(out)
 		}
 	}
@@ -172,15 +172,15 @@ func TestWritesKeepTheirOrder(t *testing.T) {
 		h := handPlayed(t, s)
 		n := 0
 		h.play = func(k *sim.Work, out *consensus.Effects) {
-			out.Write, out.Loose = append(out.Write, "abc"[n]), true
+			out.Write, out.AsyncWrite = append(out.Write, "abc"[n]), true
 			if n++; n < 3 {
-				out.Set(0, 2*ms)
+				out.SetTimer(0, 2*ms)
 			}
 		}
 		h.until(ms)
-		h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.DiskTime, Value: int64(c.diskTimes[1])})
+		h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.DiskTime, Value: int64(c.diskTimes[1])})
 		h.until(3 * ms)
-		h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.DiskTime, Value: int64(c.diskTimes[2])})
+		h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.DiskTime, Value: int64(c.diskTimes[2])})
 		want(t, only(h.until(consensus.Second), trace.Write, trace.Sync), append([]string{"write N1 4ms"}, c.durable...)...)
 		if got := h.w.Disk(1); string(got) != "abc" {
 			t.Errorf("the disk holds %q", got)
@@ -194,8 +194,8 @@ func TestLooseWritesAreBounded(t *testing.T) {
 	s.Dials[scenario.DiskTime] = int64(consensus.Second)
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
-		out.Write, out.Loose = append(out.Write, 1), true
-		out.Set(0, consensus.Microsecond)
+		out.Write, out.AsyncWrite = append(out.Write, 1), true
+		out.SetTimer(0, consensus.Microsecond)
 	}
 	h.until(consensus.Second - 1)
 	if n := len(only(h.events, trace.Write)); n != sim.WritesMax+1 {
@@ -225,16 +225,16 @@ func TestATimerThatExpiresWhileTheNodeWaits(t *testing.T) {
 		h.play = func(k *sim.Work, out *consensus.Effects) {
 			switch {
 			case k.Input.Kind == consensus.InputStart && k.Node == 1:
-				out.Set(0, 10*ms+ms/2)
+				out.SetTimer(0, 10*ms+ms/2)
 			case k.Input.Kind == consensus.InputStart:
 				ping(1, "write")(out)
 			case k.Input.Kind == consensus.InputMessage:
 				out.Write = append(out.Write, 1)
 				switch {
 				case c.after < 0:
-					out.Cancel(0)
+					out.CancelTimer(0)
 				case c.after > 0:
-					out.Set(0, c.after)
+					out.SetTimer(0, c.after)
 				}
 			}
 		}
@@ -250,8 +250,8 @@ func TestAnEmptyReplacementClearsTheDisk(t *testing.T) {
 	h := handPlayed(t, s)
 	h.atStart(1, func(out *consensus.Effects) { out.Replace = true })
 	want(t, h.until(ms), "boot N1 0s", "write N1 0s", "sync N1 1ms")
-	if disk := h.w.Disk(1); len(disk) > 0 || h.w.Held() != h.w.Recount() {
-		t.Errorf("the disk holds %q, and the World %d bytes instead of %d", disk, h.w.Held(), h.w.Recount())
+	if disk := h.w.Disk(1); len(disk) > 0 || h.w.HeldBytes() != h.w.Recount() {
+		t.Errorf("the disk holds %q, and the World %d bytes instead of %d", disk, h.w.HeldBytes(), h.w.Recount())
 	}
 }
 

@@ -6,8 +6,8 @@
 //
 // The World has a queue of future events, ordered by virtual time and then by the order in which
 // they were added. Each step takes the first one, or the next recorded action if that is earlier.
-// An action at time t happens after everything else at t. So the time alone says where an action
-// belongs. Every step adds events to the trace (package trace).
+// An action at time t happens after everything else at t. So the time alone determines where an
+// action belongs. Every step adds events to the trace (package trace).
 //
 // # Nodes
 //
@@ -24,9 +24,9 @@
 // A node that writes to its disk is busy. Messages that arrive wait in its inbox. What the node
 // sends leaves it when the write is durable. So everything that the trace shows about a node is
 // also on its disk, a crash during the write undoes the whole step, and no check has to consider
-// unwritten state. The exception is an engine that sets Effects.Loose: then the World does not wait.
-// A leader can do that safely if it lets the World confirm the write. Otherwise the engine's rule to persist
-// first is switched off, and a crash shows what that costs.
+// unwritten state. The exception is an engine that sets Effects.AsyncWrite: then the World does not wait.
+// A leader can do that safely if it lets the World confirm the write. Any other engine sets it only
+// when its rule to persist first is switched off, and a crash then shows why that rule is needed.
 //
 // A paused node is busy too. Its clock runs on, and its timers expire into its inbox.
 //
@@ -51,13 +51,13 @@
 //	step.go       one step: the next event, and the effects of an engine
 //	act.go        actions: how they are checked, recorded and carried out
 //	machine.go    pauses of nodes, wiped disks, added and removed machines, and operators
-//	lie.go        what liars say, and how many equal answers clients need
+//	lie.go        how liars change messages, and how many equal answers clients need
 //	await.go      actions that wait until their message is sent
-//	setup.go      the check of a Config
+//	setup.go      the validation of a Config
 //	node.go       starts, inboxes, timers, and how effects are applied
 //	held.go       how many bytes a World holds, and how many it may hold
 //	host.go       Work, Host, and the engines in memory
-//	disk.go       writes, and what a crash leaves of them
+//	disk.go       writes, and which of their bytes survive a crash
 //	storage.go    the bytes of a disk
 //	network.go    messages in flight, losses, copies, cuts and partitions
 //	capacity.go   processor time and bandwidth

@@ -39,12 +39,12 @@ const (
 var echoProtocol = consensus.Protocol{
 	Name: "echo", Title: "Echo", Epoch: 1, TermWord: "beat", IndexWord: "record",
 	Rules: []consensus.Rule{
-		{ID: "echo.answer", Description: "A ping is answered.", Switchable: true, Without: "Nobody answers.", Sentences: []string{"{node} answers {peer}"}},
+		{ID: "echo.answer", Description: "A ping is answered.", Switchable: true, WhenOff: "Nobody answers.", Sentences: []string{"{node} answers {peer}"}},
 		{ID: "echo.fixed", Description: "Always.", Sentences: []string{"x"}},
 	},
-	Messages: []consensus.MessageInfo{{Kind: echoPing, Name: "Ping", Reply: echoPong}, {Kind: echoPong, Name: "Pong"}},
+	Messages: []consensus.MessageInfo{{Kind: echoPing, Name: "Ping", ReplyKind: echoPong}, {Kind: echoPong, Name: "Pong"}},
 	Roles:    []consensus.RoleInfo{{Name: "echo"}},
-	Timers:   []consensus.TimerInfo{{Name: "beat"}, {Name: "watchdog", Arc: true}},
+	Timers:   []consensus.TimerInfo{{Name: "beat"}, {Name: "watchdog", DrawnAsArc: true}},
 	Options: []consensus.OptionInfo{
 		{Name: "period", Unit: "ms", Default: int64(20 * consensus.Millisecond), Min: 1, Max: int64(consensus.Second)},
 		{Name: "spread", Unit: "ms", Max: int64(consensus.Second)},
@@ -75,7 +75,7 @@ func (e *echo) Step(in *consensus.Input, out *consensus.Effects) {
 		e.records = uint32(len(in.Disk) / 4)
 		out.Note(consensus.Note{Kind: consensus.NoteCommit, A: e.records})
 		e.beatAgain(out)
-		out.Set(1, 3*consensus.Duration(e.set.Options[optPeriod]))
+		out.SetTimer(1, 3*consensus.Duration(e.set.Options[optPeriod]))
 	case consensus.InputTimer:
 		e.timer(in.Timer, out)
 	case consensus.InputMessage:
@@ -85,20 +85,20 @@ func (e *echo) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputConfigure:
 		e.set = in.Settings
 		if !e.on(optResets) {
-			out.Cancel(1)
+			out.CancelTimer(1)
 		}
 	}
 }
 
 func (e *echo) beatAgain(out *consensus.Effects) {
-	out.Set(0, consensus.Duration(e.set.Options[optPeriod]+e.rand.Below(e.set.Options[optSpread]+1)))
+	out.SetTimer(0, consensus.Duration(e.set.Options[optPeriod]+e.rand.Below(e.set.Options[optSpread]+1)))
 }
 
 func (e *echo) record(v uint32, out *consensus.Effects) {
 	if e.on(optWrite) {
 		e.records++
 		out.Write = binary.LittleEndian.AppendUint32(out.Write, v)
-		out.Loose = e.on(optLoose)
+		out.AsyncWrite = e.on(optLoose)
 	}
 }
 
@@ -142,7 +142,7 @@ func (e *echo) message(m consensus.Message, out *consensus.Effects) {
 		return
 	}
 	if e.on(optResets) {
-		out.Set(1, 3*consensus.Duration(e.set.Options[optPeriod]))
+		out.SetTimer(1, 3*consensus.Duration(e.set.Options[optPeriod]))
 	}
 	if e.on(optAnswer) && !e.set.Off.Has(1) {
 		out.Fire(1, 0, m.From, m.Term)

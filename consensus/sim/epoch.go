@@ -14,5 +14,5 @@ const Epoch = 1
 // Epochs returns the epochs whose behaviour a World with this Config has. When Epoch goes up, the World keeps
 // the old behaviour for a lower Epochs().World.
 func (c Config) Epochs() scenario.Epochs {
-	return scenario.Epochs{Engine: c.Algorithm.Protocol.Epoch, World: cmp.Or(c.Setup.Earlier.World, Epoch)}
+	return scenario.Epochs{Engine: c.Algorithm.Protocol.Epoch, World: cmp.Or(c.Setup.EarlierEpochs.World, Epoch)}
 }

@@ -5,15 +5,15 @@ import "parley/consensus"
 // Marks returns the numbers of events at the checkpoints of a History, for tests.
 func (h *History) Marks() (at []int) {
 	for _, m := range h.checkpoints {
-		at = append(at, m.Events())
+		at = append(at, m.EventCount())
 	}
 	return at
 }
 
 // Kept returns the number of events for which a World has memory, for tests.
-func (w *World) Kept() int { return cap(w.events.kept) }
+func (w *World) Kept() int { return cap(w.events.undrained) }
 
-// Recount returns what Held should return, counted anew from everything that the World holds.
+// Recount returns what HeldBytes should return, counted anew from everything that the World holds.
 func (w *World) Recount() int {
 	held := nodeSize*len(w.nodes) + linkSize*len(w.links) + textSize*(w.texts.len()-1) + len(w.texts.bytes)
 	for i := range w.nodes {
@@ -22,8 +22,8 @@ func (w *World) Recount() int {
 		if e, ok := w.host.Engine(n.id).(consensus.Caching); ok {
 			held += e.CachedBytes()
 		}
-		if n.writing {
-			held += sizeOf(&n.effects)
+		if n.awaitsDisk {
+			held += sizeOfEffects(&n.effects)
 		}
 	}
 	for i := range w.flights {

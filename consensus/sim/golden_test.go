@@ -60,7 +60,7 @@ func TestGoldenDigests(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		b.WriteString(name + " " + strconv.Itoa(w.Events()) + " " + w.Digest().String() + "\n")
+		b.WriteString(name + " " + strconv.Itoa(w.EventCount()) + " " + w.Digest().String() + "\n")
 	}
 	if *update {
 		if err := os.WriteFile(goldenFile, []byte(b.String()), 0o644); err != nil {

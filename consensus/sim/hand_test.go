@@ -102,7 +102,7 @@ func (h *hand) parse(line string) scenario.Action {
 // refuse does an action that must be impossible, for the reason given.
 func (h *hand) refuse(a scenario.Action, why string) {
 	h.t.Helper()
-	events := h.w.Events()
+	events := h.w.EventCount()
 	digest := h.w.Digest()
 	err := h.w.Act(a)
 	if err == nil {
@@ -111,7 +111,7 @@ func (h *hand) refuse(a scenario.Action, why string) {
 	if err.Error() != why {
 		h.t.Errorf("%+v was refused with %q, want %q", a, err, why)
 	}
-	if h.w.Events() != events || h.w.Digest() != digest {
+	if h.w.EventCount() != events || h.w.Digest() != digest {
 		h.t.Errorf("%+v was refused and left a mark", a)
 	}
 }

@@ -22,21 +22,21 @@ const (
 	flightSize = 256
 	// textSize is the size of a text without its bytes.
 	textSize = 8
-	// diskFactor says how often the bytes of a disk are counted. They are also in the log and in the state
+	// diskFactor is how many times each byte of a disk is counted. The data is also in the log and in the state
 	// machine of the node.
 	diskFactor = 3
 	// noteSize is the size of a note in effects that wait for a disk.
 	noteSize = 32
 )
 
-// Held returns the number of bytes that the World holds: messages, disks and their copies in the nodes, what engines
+// HeldBytes returns the number of bytes that the World holds: messages, disks and their copies in the nodes, what engines
 // cache, effects that wait for a disk, and texts.
-func (w *World) Held() int { return w.heldBytes }
+func (w *World) HeldBytes() int { return w.heldBytes }
 
-// Heavy reports whether the run is full because the World holds too much.
-func (w *World) Heavy() bool { return w.heldBytes > HeldMax }
+// HoldsTooMuch reports whether the run is full because the World holds too much.
+func (w *World) HoldsTooMuch() bool { return w.heldBytes > HeldMax }
 
-// countCache counts what the engine of a node keeps beside its disk, after it has taken a step or has crashed.
+// countCache updates the count of the bytes that a node's engine caches. Call it after a step or a crash of the node.
 func (w *World) countCache(n *node) {
 	size := 0
 	if e, ok := w.host.Engine(n.id).(consensus.Caching); ok {
@@ -46,8 +46,8 @@ func (w *World) countCache(n *node) {
 	n.cacheSize = size
 }
 
-// sizeOf returns the size of effects that wait for a disk.
-func sizeOf(fx *consensus.Effects) int {
+// sizeOfEffects returns the size of effects that wait for a disk.
+func sizeOfEffects(fx *consensus.Effects) int {
 	size := len(fx.Write) + noteSize*len(fx.Notes)
 	for i := range fx.Messages {
 		size += len(fx.Messages[i].Data)
@@ -62,16 +62,16 @@ func sizeOf(fx *consensus.Effects) int {
 func BytesOfStep(in *consensus.Input, out *consensus.Effects) int {
 	switch in.Kind {
 	case consensus.InputStart:
-		return len(in.Disk) + sizeOf(out)
+		return len(in.Disk) + sizeOfEffects(out)
 	case consensus.InputMessage:
-		return len(in.Message.Data) + sizeOf(out)
+		return len(in.Message.Data) + sizeOfEffects(out)
 	}
-	return sizeOf(out)
+	return sizeOfEffects(out)
 }
 
 // resetBuffer returns an empty buffer. It reuses the memory of b only if that is small.
 func resetBuffer(b []byte) []byte {
-	if cap(b) > chunkMax {
+	if cap(b) > chunkBytesMax {
 		return nil
 	}
 	return b[:0]

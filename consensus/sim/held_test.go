@@ -47,7 +47,7 @@ func gluttonous(t *testing.T, seed uint64) *glutton {
 	}
 	for _, r := range alg.Protocol.Rules {
 		if r.Switchable && g.r.Below(8) == 0 {
-			s.Off = append(s.Off, r.ID)
+			s.RulesOff = append(s.RulesOff, r.ID)
 		}
 	}
 	g.config = func() sim.Config {
@@ -88,7 +88,7 @@ func (g *glutton) eat() {
 	client := consensus.Client(int(1 + g.r.Below(int64(setup.Clients))))
 	kinds := []scenario.ActionKind{
 		scenario.Copy, scenario.Copy, scenario.Hold, scenario.Request, scenario.Request, scenario.Request, scenario.Request, scenario.Request, scenario.Pause, scenario.Wake,
-		scenario.Crash, scenario.Restart, scenario.Lie, scenario.Turn, scenario.Timeout,
+		scenario.Crash, scenario.Restart, scenario.Lie, scenario.SetDial, scenario.Timeout,
 	}
 	a := scenario.Action{Kind: kinds[g.r.Below(int64(len(kinds)))], Node: node}
 	times := 1
@@ -104,7 +104,7 @@ func (g *glutton) eat() {
 		a.Node, a.Value = client, int64(60*consensus.Second)
 	case scenario.Wake:
 		a.Node = client
-	case scenario.Turn:
+	case scenario.SetDial:
 		a.Node, a.Dial, a.Value = consensus.None, scenario.DiskTime, g.r.Below(2)*int64(consensus.Second)
 	}
 	for range times {
@@ -138,22 +138,22 @@ func TestMemoryFollowsTheCount(t *testing.T) {
 		before := heap()
 		g := gluttonous(t, seed)
 		w, top := g.h.Head(), 0
-		for round := 0; w.Events() < 60_000 && !w.Full() && round < 150; round++ {
+		for round := 0; w.EventCount() < 60_000 && !w.Full() && round < 150; round++ {
 			g.run(int(1 + g.r.Below(2000)))
 			g.eat()
-			top = max(top, w.Held())
+			top = max(top, w.HeldBytes())
 		}
 		g.h.RunUntil(w.Now(), 0) // to the end of the moment, where a recording ends
 		name := "seed " + strconv.FormatUint(seed, 10) + " of " + w.Protocol().Name
 		if all := heap() - before; all > 6*sim.HeldMax {
 			t.Errorf("%s: the history takes %d MB", name, all/1e6)
 		}
-		g.h, top = nil, max(top, w.Held())
+		g.h, top = nil, max(top, w.HeldBytes())
 		if alone := heap() - before; alone > top+top/2+5e6 {
 			t.Errorf("%s: the World takes %d kB, and counted at most %d kB", name, alone/1e3, top/1e3)
 		}
-		if w.Held() > sim.HeldMax+sim.HeldMax/4 || w.Heavy() && !w.Full() {
-			t.Errorf("%s: it holds %d MB, and the run is full: %v", name, w.Held()/1e6, w.Full())
+		if w.HeldBytes() > sim.HeldMax+sim.HeldMax/4 || w.HoldsTooMuch() && !w.Full() {
+			t.Errorf("%s: it holds %d MB, and the run is full: %v", name, w.HeldBytes()/1e6, w.Full())
 		}
 		again, err := sim.New(g.config())
 		if err != nil {
@@ -164,8 +164,8 @@ func TestMemoryFollowsTheCount(t *testing.T) {
 			t.Fatal(err)
 		}
 		again.RunUntil(w.Now(), 0)
-		if again.Digest() != w.Digest() || again.Events() != w.Events() || again.Held() != w.Held() || again.Heavy() != w.Heavy() {
-			t.Errorf("%s: its recording has %d events and holds %d bytes, not %d and %d", name, again.Events(), again.Held(), w.Events(), w.Held())
+		if again.Digest() != w.Digest() || again.EventCount() != w.EventCount() || again.HeldBytes() != w.HeldBytes() || again.HoldsTooMuch() != w.HoldsTooMuch() {
+			t.Errorf("%s: its recording has %d events and holds %d bytes, not %d and %d", name, again.EventCount(), again.HeldBytes(), w.EventCount(), w.HeldBytes())
 		}
 	}
 }
@@ -186,7 +186,7 @@ func TestCopiesEndTheRun(t *testing.T) {
 		err = h.w.Act(scenario.Action{Kind: scenario.Copy, Message: 1})
 		clones = append(clones, h.w.Clone())
 	}
-	if n := h.w.InFlight(); !h.w.Full() || !h.w.Heavy() || n != sim.HeldMax/consensus.MessageMax {
+	if n := h.w.InFlight(); !h.w.Full() || !h.w.HoldsTooMuch() || n != sim.HeldMax/consensus.MessageMax {
 		t.Errorf("%d messages of a MiB are in flight, and the run is full: %v", n, h.w.Full())
 	}
 	if used := heap() - before; used > 8e6 {
@@ -210,16 +210,16 @@ func TestSlowDisksEndTheRun(t *testing.T) {
 			ping(k.Node%consensus.NodesMax+1, string(large))(out)
 		},
 		"writes": func(_ *sim.Work, out *consensus.Effects) {
-			out.Write, out.Loose = append(out.Write, large...), true
-			out.Set(0, ms)
+			out.Write, out.AsyncWrite = append(out.Write, large...), true
+			out.SetTimer(0, ms)
 		},
 	} {
 		s := quietSetup(consensus.NodesMax, 0)
 		s.Dials[scenario.DiskTime] = int64(scenario.LatencyMax)
 		h := handPlayed(t, s)
 		h.play = play
-		if h.w.RunUntil(consensus.Second, 0); !h.w.Heavy() || h.w.Held() > sim.HeldMax+4*consensus.MessageMax {
-			t.Errorf("%s: it holds %d MB, and the run is full: %v", name, h.w.Held()/1e6, h.w.Full())
+		if h.w.RunUntil(consensus.Second, 0); !h.w.HoldsTooMuch() || h.w.HeldBytes() > sim.HeldMax+4*consensus.MessageMax {
+			t.Errorf("%s: it holds %d MB, and the run is full: %v", name, h.w.HeldBytes()/1e6, h.w.Full())
 		}
 	}
 }

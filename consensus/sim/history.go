@@ -12,14 +12,14 @@ import (
 
 // Bounds of a History.
 const (
-	// checkpointEvery is the number of events between two checkpoints of a short run.
-	checkpointEvery = 1024
+	// firstCheckpointDistance is the number of events between two checkpoints of a short run.
+	firstCheckpointDistance = 1024
 	// checkpointsMax is the largest number of checkpoints. After that, every second one is dropped
 	// and the distance between two of them doubles.
 	checkpointsMax = 256
-	// checkpointsHeldMax bounds the sum of World.Held over all checkpoints. They need much less memory than that,
+	// checkpointBytesMax bounds the sum of World.HeldBytes over all checkpoints. They need much less memory than that,
 	// because they share most of their data.
-	checkpointsHeldMax = 4 * HeldMax
+	checkpointBytesMax = 4 * HeldMax
 )
 
 // History is a run with all its moments. It keeps clones of the World at checkpoints. For any
@@ -28,7 +28,7 @@ const (
 type History struct {
 	head               *World
 	checkpoints        []*World       // in the order of time; the first is the World before the first event
-	held               int            // the sum of what the checkpoints hold
+	checkpointBytes    int            // the sum of their World.HeldBytes
 	checkpointDistance int            // events between two checkpoints
 	stepStarts         bitset         // the events that begin a step
 	checks             []trace.Digest // see Checks
@@ -38,7 +38,7 @@ type History struct {
 	cursor *World
 }
 
-// NewHistory begins a run with recorded actions. The error is a sentence.
+// NewHistory begins a run with recorded actions. The error can be shown to the user.
 func NewHistory(c Config, actions []scenario.Action) (*History, error) {
 	w, err := New(c)
 	if err != nil {
@@ -47,7 +47,7 @@ func NewHistory(c Config, actions []scenario.Action) (*History, error) {
 	if err := w.Schedule(actions); err != nil {
 		return nil, err
 	}
-	h := &History{head: w, checkpointDistance: checkpointEvery}
+	h := &History{head: w, checkpointDistance: firstCheckpointDistance}
 	h.stepStarts.set(0)
 	h.addCheckpoint()
 	return h, nil
@@ -60,48 +60,48 @@ func (h *History) Head() *World { return h.head }
 // Actions returns all actions of the run, past and future. The slice must not be changed.
 func (h *History) Actions() []scenario.Action { return h.head.plan }
 
-// Checks returns a digest for each action that has happened: that of all events up to and including
-// the action's own. The slice must not be changed, and is valid until the next action.
+// Checks returns a digest for each action that has happened: the digest of all events up to the end of
+// that action. The slice must not be changed, and is valid until the next action.
 func (h *History) Checks() []trace.Digest { return h.checks }
 
-// RunUntil moves the head on; see World.RunUntil.
+// RunUntil advances the head; see World.RunUntil.
 func (h *History) RunUntil(until consensus.Time, maxEvents int) bool {
 	w := h.head
-	bound := w.Events() + maxEvents
-	for maxEvents <= 0 || w.Events() < bound {
-		before := w.Events()
+	eventLimit := w.EventCount() + maxEvents
+	for maxEvents <= 0 || w.EventCount() < eventLimit {
+		eventsBefore := w.EventCount()
 		if !w.StepUntil(until) {
 			return w.advanceTime(until)
 		}
-		h.recordStep(before)
+		h.recordStep(eventsBefore)
 	}
 	return false
 }
 
-// recordStep records a step of the head. before is the number of events when the step began.
-func (h *History) recordStep(before int) {
+// recordStep records a step of the head. eventsBefore is the number of events when the step began.
+func (h *History) recordStep(eventsBefore int) {
 	if h.head.actionsDone > len(h.checks) {
 		h.checks = append(h.checks, h.head.Digest())
 	}
-	if h.head.Events() > before {
-		h.stepStarts.set(before)
+	if h.head.EventCount() > eventsBefore {
+		h.stepStarts.set(eventsBefore)
 	}
-	for h.checkpointDue() && h.checkpointsFull() {
+	for h.isCheckpointDue() && h.areCheckpointsFull() {
 		h.thinCheckpoints()
 	}
-	if h.checkpointDue() {
+	if h.isCheckpointDue() {
 		h.addCheckpoint()
 	}
 }
 
-// checkpointDue reports whether it is time for another checkpoint.
-func (h *History) checkpointDue() bool {
-	return h.head.Events() >= h.checkpoints[len(h.checkpoints)-1].Events()+h.checkpointDistance
+func (h *History) isCheckpointDue() bool {
+	return h.head.EventCount() >= h.checkpoints[len(h.checkpoints)-1].EventCount()+h.checkpointDistance
 }
 
-// checkpointsFull reports whether another checkpoint would exceed the bounds.
-func (h *History) checkpointsFull() bool {
-	return len(h.checkpoints) > checkpointsMax || len(h.checkpoints) > 1 && h.held+h.head.heldBytes > checkpointsHeldMax
+// areCheckpointsFull reports whether another checkpoint would exceed the bounds.
+func (h *History) areCheckpointsFull() bool {
+	tooLarge := len(h.checkpoints) > 1 && h.checkpointBytes+h.head.heldBytes > checkpointBytesMax
+	return len(h.checkpoints) > checkpointsMax || tooLarge
 }
 
 // thinCheckpoints drops every second checkpoint.
@@ -111,7 +111,7 @@ func (h *History) thinCheckpoints() {
 		if i%2 == 0 {
 			kept = append(kept, checkpoint)
 		} else {
-			h.held -= checkpoint.heldBytes
+			h.checkpointBytes -= checkpoint.heldBytes
 		}
 	}
 	clear(h.checkpoints[len(kept):])
@@ -123,31 +123,31 @@ func (h *History) addCheckpoint() {
 	checkpoint := h.head.Clone()
 	checkpoint.Mute(true)
 	h.checkpoints = append(h.checkpoints, checkpoint)
-	h.held += checkpoint.heldBytes
+	h.checkpointBytes += checkpoint.heldBytes
 }
 
 // Seek returns the World after the first n events. If event n-1 is in the middle of a step, it
 // returns the World before that step. The World belongs to the History: do not change it, and
 // clone it if you need it after the next call of a method.
 func (h *History) Seek(n int) *World {
-	if n >= h.head.Events() {
+	if n >= h.head.EventCount() {
 		return h.head
 	}
-	n = h.stepStarts.last(max(n, 0))
-	w := h.rewindCursor(func(w *World) bool { return w.Events() <= n })
-	for w.Events() < n {
+	n = h.stepStarts.largestUpTo(max(n, 0))
+	w := h.rewindCursor(func(w *World) bool { return w.EventCount() <= n })
+	for w.EventCount() < n {
 		if !w.Step() {
 			break
 		}
 	}
-	if w.Events() != n {
+	if w.EventCount() != n {
 		panic("sim: the same actions gave another run")
 	}
 	return w
 }
 
 // SeekTime returns the World at time t, after everything that happened then, including actions.
-// Like that of Seek, this World belongs to the History.
+// As with Seek, the World belongs to the History.
 func (h *History) SeekTime(t consensus.Time) *World {
 	if t >= h.head.now {
 		return h.head
@@ -157,11 +157,13 @@ func (h *History) SeekTime(t consensus.Time) *World {
 	return w
 }
 
-// rewindCursor sets the cursor to the latest known World for which before is true, and returns it.
-func (h *History) rewindCursor(before func(*World) bool) *World {
-	// before is always true for the first checkpoint.
-	checkpoint := h.checkpoints[sort.Search(len(h.checkpoints)-1, func(i int) bool { return !before(h.checkpoints[i+1]) })]
-	if c := h.cursor; c == nil || !before(c) || c.Events() < checkpoint.Events() || c.now < checkpoint.now {
+// rewindCursor sets the cursor to the latest known World for which isEarlyEnough is true, and returns it.
+func (h *History) rewindCursor(isEarlyEnough func(*World) bool) *World {
+	// isEarlyEnough is always true for the first checkpoint.
+	latest := sort.Search(len(h.checkpoints)-1, func(i int) bool { return !isEarlyEnough(h.checkpoints[i+1]) })
+	checkpoint, c := h.checkpoints[latest], h.cursor
+	cursorIsUsable := c != nil && isEarlyEnough(c) && c.EventCount() >= checkpoint.EventCount() && c.now >= checkpoint.now
+	if !cursorIsUsable {
 		h.cursor = checkpoint.Clone()
 		h.cursor.Mute(true)
 	}
@@ -173,58 +175,57 @@ func (h *History) rewindCursor(before func(*World) bool) *World {
 // which also drops all later events. If a.At is after the head, Act first runs to that time. That can take long, so
 // call RunUntil before to do it in pieces.
 //
-// Act returns how many events stay, and whether it has dropped anything. The error is a sentence. After an error the
-// run is the same, except that the head may be further ahead.
-func (h *History) Act(a scenario.Action) (kept int, forked bool, err error) {
+// Act returns how many events stay, and whether it has dropped anything. The error can be shown to the user.
+// After an error the run is the same, except that the head may be further ahead.
+func (h *History) Act(a scenario.Action) (keptEvents int, forked bool, err error) {
 	head := h.head
 	if a.At >= head.now {
 		h.RunUntil(a.At, 0)
 	} else {
 		head = h.SeekTime(max(a.At, 0)).Clone()
 	}
-	kept = head.Events()
-	forked = kept < h.head.Events() || head.actionsDone < len(h.head.plan)
+	keptEvents = head.EventCount()
+	forked = keptEvents < h.head.EventCount() || head.actionsDone < len(h.head.plan)
 	trial := head.Clone() // an impossible action must not change the run
 	trial.dropFutureActions()
 	if err := trial.Act(a); err != nil {
 		return 0, false, err
 	}
 	if head != h.head {
-		h.adopt(head)
+		h.replaceHead(head)
 	}
 	head.dropFutureActions()
 	if err := head.Act(a); err != nil {
 		panic("sim: the same actions gave another run: " + err.Error())
 	}
-	h.recordStep(kept)
-	return kept, forked, nil
+	h.recordStep(keptEvents)
+	return keptEvents, forked, nil
 }
 
 // Insert runs on to a.At and does an action there. Unlike Act, it keeps the later actions, and it
-// does not fork. The error is a sentence; then the run is the same, except that the head may have
-// moved on.
+// does not fork. Errors are handled as in Act.
 func (h *History) Insert(a scenario.Action) error {
 	if a.At < h.head.now {
 		return phrase.Errorf("the run is already at {1}, after {2}", formatTime(h.head.now), formatTime(a.At))
 	}
 	h.RunUntil(a.At, 0)
-	before := h.head.Events()
+	eventsBefore := h.head.EventCount()
 	if err := h.head.Act(a); err != nil {
 		return err
 	}
-	h.recordStep(before)
+	h.recordStep(eventsBefore)
 	return nil
 }
 
-// adopt replaces the head by a World of the past.
-func (h *History) adopt(past *World) {
+// replaceHead makes a World of the past the head, and drops all that was recorded after it.
+func (h *History) replaceHead(past *World) {
 	past.events.clear()
 	past.events.prepend(&h.head.events) // keep the events that were not drained yet
 	h.head, h.cursor = past, nil
 	h.checks = h.checks[:past.actionsDone]
-	h.stepStarts.cut(past.Events())
-	for k := len(h.checkpoints) - 1; h.checkpoints[k].Events() > past.Events(); k-- {
-		h.held -= h.checkpoints[k].heldBytes
+	h.stepStarts.removeFrom(past.EventCount())
+	for k := len(h.checkpoints) - 1; h.checkpoints[k].EventCount() > past.EventCount(); k-- {
+		h.checkpointBytes -= h.checkpoints[k].heldBytes
 		h.checkpoints[k] = nil
 		h.checkpoints = h.checkpoints[:k]
 	}
@@ -240,12 +241,12 @@ func (b *bitset) set(i int) {
 	(*b)[i/64] |= 1 << (i % 64)
 }
 
-// last returns the largest member up to i. 0 is always a member.
-func (b bitset) last(i int) int {
+// largestUpTo returns the largest member up to i. 0 is always a member.
+func (b bitset) largestUpTo(i int) int {
 	k := min(i/64, len(b)-1)
 	word := b[k]
 	if k == i/64 {
-		word &= 1<<(i%64)<<1 - 1
+		word &= 1<<(i%64)<<1 - 1 // keep the bits up to and including i
 	}
 	for word == 0 {
 		k--
@@ -254,8 +255,8 @@ func (b bitset) last(i int) int {
 	return k*64 + bits.Len64(word) - 1
 }
 
-// cut removes i and all larger members.
-func (b *bitset) cut(i int) {
+// removeFrom removes i and all larger members, but never 0.
+func (b *bitset) removeFrom(i int) {
 	if i/64 < len(*b) {
 		*b = (*b)[:i/64+1]
 		(*b)[i/64] &= 1<<(i%64) - 1

@@ -22,7 +22,7 @@ func slowChecks(t fataler, c sim.Config, actions []scenario.Action, until consen
 		t.Fatalf("%v", err)
 	}
 	for done := 0; w.StepUntil(until); {
-		if w.Done() > done {
+		if w.ActionsDone() > done {
 			done++
 			checks = append(checks, w.Digest())
 		}
@@ -50,7 +50,7 @@ func TestChecksAreThoseOfARerun(t *testing.T) {
 			} else {
 				h.RunUntil(at, rapid.IntRange(0, 500).Draw(t, "events"))
 			}
-			done := h.Head().Done()
+			done := h.Head().ActionsDone()
 			want := slowChecks(t, c, h.Actions()[:done], h.Head().Now())
 			if got := h.Checks(); !slices.Equal(got, want[:min(done, len(want))]) || len(got) != done {
 				t.Fatalf("%d done, checks are %v, want %v", done, got, want)

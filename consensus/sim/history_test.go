@@ -44,12 +44,12 @@ func slowSeek(t fataler, c sim.Config, actions []scenario.Action, n int) *sim.Wo
 	if err := w.Schedule(actions); err != nil {
 		t.Fatalf("%v", err)
 	}
-	for w.Events() < n {
+	for w.EventCount() < n {
 		before := w.Clone()
 		if !w.Step() {
 			break
 		}
-		if w.Events() > n {
+		if w.EventCount() > n {
 			return before
 		}
 	}
@@ -77,11 +77,11 @@ func TestSeekIsRunningFromTheBeginning(t *testing.T) {
 			if rapid.Bool().Draw(t, "now") {
 				a.At = h.Head().Now()
 			}
-			events, actions, digest := h.Head().Events(), len(h.Actions()), h.Head().Digest()
+			events, actions, digest := h.Head().EventCount(), len(h.Actions()), h.Head().Digest()
 			kept, forked, err := h.Act(a)
 			switch {
 			case err != nil:
-				if h.Head().Events() != events || h.Head().Digest() != digest || len(h.Actions()) != actions {
+				if h.Head().EventCount() != events || h.Head().Digest() != digest || len(h.Actions()) != actions {
 					if a.At < h.Head().Now() {
 						t.Fatalf("refused (%v) and left a mark", err)
 					}
@@ -103,15 +103,15 @@ func TestSeekIsRunningFromTheBeginning(t *testing.T) {
 		h.RunUntil(h.Head().Now()+5*ms, 2000)
 		c.drain(t, h)
 		head := h.Head()
-		if len(c.events) != head.Events() || c.digests[len(c.events)] != head.Digest() {
-			t.Fatalf("%d events were drained with digest %v, the head says %d and %v", len(c.events), c.digests[len(c.events)], head.Events(), head.Digest())
+		if len(c.events) != head.EventCount() || c.digests[len(c.events)] != head.Digest() {
+			t.Fatalf("%d events were drained with digest %v, the head says %d and %v", len(c.events), c.digests[len(c.events)], head.EventCount(), head.Digest())
 		}
 		for range 6 {
-			n := rapid.IntRange(0, head.Events()+2).Draw(t, "seek")
+			n := rapid.IntRange(0, head.EventCount()+2).Draw(t, "seek")
 			w := h.Seek(n)
-			slow := slowSeek(t, config, h.Actions(), min(n, head.Events()))
-			if w.Events() != slow.Events() || w.Digest() != slow.Digest() || w.Digest() != c.digests[w.Events()] {
-				t.Fatalf("Seek(%d) gives %d events and %v, the slow way %d and %v", n, w.Events(), w.Digest(), slow.Events(), slow.Digest())
+			slow := slowSeek(t, config, h.Actions(), min(n, head.EventCount()))
+			if w.EventCount() != slow.EventCount() || w.Digest() != slow.Digest() || w.Digest() != c.digests[w.EventCount()] {
+				t.Fatalf("Seek(%d) gives %d events and %v, the slow way %d and %v", n, w.EventCount(), w.Digest(), slow.EventCount(), slow.Digest())
 			}
 			sameNodes(t, w, slow)
 			at := consensus.Time(rapid.Int64Range(0, int64(head.Now())).Draw(t, "time"))
@@ -120,8 +120,8 @@ func TestSeekIsRunningFromTheBeginning(t *testing.T) {
 			for before < len(c.events) && c.events[before].T <= at {
 				before++
 			}
-			if w.Now() != at && w != head || w.Events() != before || w.Digest() != c.digests[before] {
-				t.Fatalf("SeekTime(%d) gives %d events at %d, there are %d until then", at, w.Events(), w.Now(), before)
+			if w.Now() != at && w != head || w.EventCount() != before || w.Digest() != c.digests[before] {
+				t.Fatalf("SeekTime(%d) gives %d events at %d, there are %d until then", at, w.EventCount(), w.Now(), before)
 			}
 		}
 	})
@@ -149,7 +149,7 @@ func TestALongRunCanBeSoughtEverywhere(t *testing.T) {
 		t.Fatal(err)
 	}
 	var c chain
-	for h.Head().Events() < 420_000 { // the checkpoints are thinned out once
+	for h.Head().EventCount() < 420_000 { // the checkpoints are thinned out once
 		h.RunUntil(scenario.RunMax, 10_000)
 		c.drain(t, h)
 	}
@@ -166,17 +166,17 @@ func TestALongRunCanBeSoughtEverywhere(t *testing.T) {
 	for range 60 {
 		n := int(r.Below(int64(len(c.events))))
 		w := h.Seek(n)
-		if w.Events() > n || n-w.Events() > 50 || w.Digest() != c.digests[w.Events()] {
-			t.Fatalf("Seek(%d) gives %d events and %v, the first time it was %v", n, w.Events(), w.Digest(), c.digests[w.Events()])
+		if w.EventCount() > n || n-w.EventCount() > 50 || w.Digest() != c.digests[w.EventCount()] {
+			t.Fatalf("Seek(%d) gives %d events and %v, the first time it was %v", n, w.EventCount(), w.Digest(), c.digests[w.EventCount()])
 		}
 	}
 	for n := 200_000; n < 200_100; n++ { // neighbours, as stepping does
-		if w := h.Seek(n); w.Digest() != c.digests[w.Events()] {
+		if w := h.Seek(n); w.Digest() != c.digests[w.EventCount()] {
 			t.Fatalf("Seek(%d) gives %v", n, w.Digest())
 		}
 	}
 	for n := 200_100; n > 200_000; n -= 7 {
-		if w := h.Seek(n); w.Digest() != c.digests[w.Events()] {
+		if w := h.Seek(n); w.Digest() != c.digests[w.EventCount()] {
 			t.Fatalf("Seek(%d) gives %v", n, w.Digest())
 		}
 	}
@@ -238,7 +238,7 @@ func TestSeekAfterAFork(t *testing.T) {
 	}
 	var c chain
 	to := func(events int) {
-		for h.Head().Events() < events {
+		for h.Head().EventCount() < events {
 			h.RunUntil(scenario.RunMax, 100)
 		}
 		c.drain(t, h)
@@ -250,7 +250,7 @@ func TestSeekAfterAFork(t *testing.T) {
 	}
 	to(9000)
 	for n := 0; n < 9000; n += 50 {
-		if w := h.Seek(n); w.Digest() != c.digests[w.Events()] {
+		if w := h.Seek(n); w.Digest() != c.digests[w.EventCount()] {
 			t.Fatalf("Seek(%d) finds what is no more", n)
 		}
 	}
@@ -271,8 +271,8 @@ func TestDrainingAcrossAFork(t *testing.T) {
 		t.Fatal(err)
 	}
 	first, events := h.Head().Drain()
-	if first != n || first+len(events) != h.Head().Events() || kept != h.Head().Events()-1 {
-		t.Errorf("%d events were drained; after the fork come %d from %d, kept %d of now %d", n, len(events), first, kept, h.Head().Events())
+	if first != n || first+len(events) != h.Head().EventCount() || kept != h.Head().EventCount()-1 {
+		t.Errorf("%d events were drained; after the fork come %d from %d, kept %d of now %d", n, len(events), first, kept, h.Head().EventCount())
 	}
 }
 

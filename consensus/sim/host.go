@@ -14,8 +14,8 @@ type Work struct {
 	// Machine.
 	Config consensus.Config
 
-	slot  uint32 // index of the message that is delivered
-	cause uint32 // number of the action that caused it; 0: none
+	flightSlot uint32 // of the message that is delivered
+	cause      uint32 // number of the action that caused the input; 0: none
 }
 
 // Host runs the engines of a World. The World calls it for one node at a time.
@@ -35,13 +35,13 @@ type Host interface {
 type memoryHost struct {
 	newEngine  func(consensus.Config) consensus.Engine
 	newMachine func() consensus.Machine
-	running    []consensus.Engine // by NodeID-1; nil while the node is down
+	engines    []consensus.Engine // by NodeID-1; nil while the node is down
 }
 
 // NewHost returns the Host that a World uses if its Config names none.
 func NewHost(c *Config) Host {
-	nodes := max(c.Setup.Nodes, scenario.MachinesMax) // Actions can add machines.
-	return &memoryHost{newEngine: c.Algorithm.New, newMachine: c.Machine.New, running: make([]consensus.Engine, nodes)}
+	nodes := max(c.Setup.Nodes, scenario.GrownNodesMax) // Actions can add machines.
+	return &memoryHost{newEngine: c.Algorithm.New, newMachine: c.Machine.New, engines: make([]consensus.Engine, nodes)}
 }
 
 func (h *memoryHost) Step(w *Work, out *consensus.Effects) {
@@ -50,20 +50,20 @@ func (h *memoryHost) Step(w *Work, out *consensus.Effects) {
 		if h.newMachine != nil {
 			c.Machine = h.newMachine()
 		}
-		h.running[w.Node-1] = h.newEngine(c)
+		h.engines[w.Node-1] = h.newEngine(c)
 	}
-	h.running[w.Node-1].Step(&w.Input, out)
+	h.engines[w.Node-1].Step(&w.Input, out)
 }
 
-func (h *memoryHost) Crash(id consensus.NodeID) { h.running[id-1] = nil }
+func (h *memoryHost) Crash(id consensus.NodeID) { h.engines[id-1] = nil }
 
-func (h *memoryHost) Engine(id consensus.NodeID) consensus.Engine { return h.running[id-1] }
+func (h *memoryHost) Engine(id consensus.NodeID) consensus.Engine { return h.engines[id-1] }
 
 func (h *memoryHost) Clone() Host {
-	c := &memoryHost{newEngine: h.newEngine, newMachine: h.newMachine, running: make([]consensus.Engine, len(h.running))}
-	for i, e := range h.running {
+	c := &memoryHost{newEngine: h.newEngine, newMachine: h.newMachine, engines: make([]consensus.Engine, len(h.engines))}
+	for i, e := range h.engines {
 		if e != nil {
-			c.running[i] = e.Clone()
+			c.engines[i] = e.Clone()
 		}
 	}
 	return c

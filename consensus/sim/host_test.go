@@ -62,12 +62,12 @@ func TestEnginesMayRunElsewhere(t *testing.T) {
 	for at := consensus.Time(0); at <= consensus.Second; at += 10 * ms {
 		here.RunUntil(at, 0)
 		far.carry(t, there, at)
-		if there.Now() != at || here.Digest() != there.Digest() || here.Events() != there.Events() {
-			t.Fatalf("at %d: %d events and %v here, %d and %v there", at, here.Events(), here.Digest(), there.Events(), there.Digest())
+		if there.Now() != at || here.Digest() != there.Digest() || here.EventCount() != there.EventCount() {
+			t.Fatalf("at %d: %d events and %v here, %d and %v there", at, here.EventCount(), here.Digest(), there.EventCount(), there.Digest())
 		}
 	}
-	if here.Events() < 3000 {
-		t.Errorf("only %d events", here.Events())
+	if here.EventCount() < 3000 {
+		t.Errorf("only %d events", here.EventCount())
 	}
 }
 
@@ -84,7 +84,7 @@ func TestBadEffectsAreRefused(t *testing.T) {
 		{func(e *consensus.Effects) {
 			e.Send(consensus.Message{To: 2, Kind: consensus.KindReply}, nil)
 		}, "N1 sends a message of a kind that belongs to the World"},
-		{func(e *consensus.Effects) { e.Set(2, ms) }, "N1 sets a timer that does not exist"},
+		{func(e *consensus.Effects) { e.SetTimer(2, ms) }, "N1 sets a timer that does not exist"},
 		{func(e *consensus.Effects) { e.Write = make([]byte, sim.HeldMax+1) }, "N1 writes more than a disk can hold"},
 		{func(e *consensus.Effects) { e.Note(consensus.Note{}) }, "N1 sends a note of an unknown kind"},
 		{func(e *consensus.Effects) { e.Note(consensus.Note{Kind: 200}) }, "N1 sends a note of an unknown kind"},
@@ -99,10 +99,10 @@ func TestBadEffectsAreRefused(t *testing.T) {
 		if err := w.Complete(k, &out); err == nil || err.Error() != c.why {
 			t.Errorf("got %v, want %q", err, c.why)
 		}
-		if w.Events() != 0 {
-			t.Errorf("%s: %d events", c.why, w.Events())
+		if w.EventCount() != 0 {
+			t.Errorf("%s: %d events", c.why, w.EventCount())
 		}
-		if err := w.Complete(k, &consensus.Effects{}); err != nil || w.Events() != 1 {
+		if err := w.Complete(k, &consensus.Effects{}); err != nil || w.EventCount() != 1 {
 			t.Errorf("the work was not out any more: %v", err)
 		}
 	}
@@ -158,8 +158,8 @@ func TestTheWatcher(t *testing.T) {
 	if w.Digest() != plain.Digest() || clone.Digest() != plain.Digest() {
 		t.Error("the digest depends on the watcher")
 	}
-	if want := plain.Events() + plain.Events()/10; w.Events() != want || clone.Events() != want {
-		t.Errorf("%d events, the clone has %d, want %d", w.Events(), clone.Events(), want)
+	if want := plain.EventCount() + plain.EventCount()/10; w.EventCount() != want || clone.EventCount() != want {
+		t.Errorf("%d events, the clone has %d, want %d", w.EventCount(), clone.EventCount(), want)
 	}
 	_, events := w.Drain()
 	seen := 0
@@ -172,7 +172,7 @@ func TestTheWatcher(t *testing.T) {
 			t.Fatalf("event %d is %+v after %+v", i, e, events[i-1])
 		}
 	}
-	if seen != plain.Events() {
+	if seen != plain.EventCount() {
 		t.Errorf("%d events were watched", seen)
 	}
 }
@@ -208,14 +208,14 @@ func TestFailuresOfOwnEngines(t *testing.T) {
 		if e := events[1]; own.w.Text(e.D) != text || (e.Sub == trace.CrashTrapped) != (kind == consensus.Trapped) {
 			t.Errorf("the crash is %+v", e)
 		}
-		if other.until(50 * ms); other.w.Digest() != own.w.Digest() || other.w.Held() != own.w.Held() {
+		if other.until(50 * ms); other.w.Digest() != own.w.Digest() || other.w.HeldBytes() != own.w.HeldBytes() {
 			t.Error("the run depends on the text of the failure, or on where the engine runs")
 		}
 	}
 	for text, why := range map[string]string{"too slow": "too slow", "": "an engine has stopped the run"} {
 		w := failing(consensus.Failure{Kind: consensus.Halted, Text: text}).w
-		if w.RunUntil(50*ms, 0) || !w.Full() || w.Halted() != why || w.Events() != 0 || len(w.Lookahead(nil, ms)) > 0 {
-			t.Errorf("halted with %q after %d events, full: %v", w.Halted(), w.Events(), w.Full())
+		if w.RunUntil(50*ms, 0) || !w.Full() || w.HaltReason() != why || w.EventCount() != 0 || len(w.Lookahead(nil, ms)) > 0 {
+			t.Errorf("halted with %q after %d events, full: %v", w.HaltReason(), w.EventCount(), w.Full())
 		}
 	}
 }
@@ -225,7 +225,7 @@ func TestOwnCommandsWaitForTheDisk(t *testing.T) {
 	h := handPlayed(t, quietSetup(1, 0))
 	h.atStart(1, func(out *consensus.Effects) {
 		out.Write = append(out.Write, 1)
-		out.Own = append(out.Own, consensus.Request{Client: consensus.Clock, Seq: 7, Command: []byte("expire")})
+		out.SelfProposed = append(out.SelfProposed, consensus.Request{Client: consensus.Clock, Seq: 7, Command: []byte("expire")})
 	})
 	wantStory(t, story(h.w, h.until(0)))
 	for _, w := range []*sim.World{h.w.Clone(), h.w} {

@@ -56,23 +56,24 @@ func (w *World) sendLie(n *node, truth consensus.Message) bool {
 		return false
 	}
 	truth.From = n.id
-	instead := w.config.Algorithm.Lie(lie, truth)
-	for _, m := range instead {
+	replacements := w.config.Algorithm.ApplyLie(lie, truth)
+	for _, m := range replacements {
 		slot := w.newFlight(n.id, truth.To, m.Kind, m.Flags, m.Term)
 		f := &w.flights[slot]
-		f.fill(m.Data)
-		if m.Kind != truth.Kind || m.Flags != truth.Flags || m.Term != truth.Term || !slices.Equal(m.Data, truth.Data) {
+		f.setData(m.Data)
+		sameHeader := m.Kind == truth.Kind && m.Flags == truth.Flags && m.Term == truth.Term
+		if !sameHeader || !slices.Equal(m.Data, truth.Data) {
 			f.lie = lie
 		}
 		w.sendFlight(slot, uint32(consensus.Hash(m.Data)))
 	}
-	return len(instead) > 0
+	return len(replacements) > 0
 }
 
-// receivedAnswer is an answer that a client has got to its present request.
+// receivedAnswer is an answer that a client has got to its current command.
 type receivedAnswer struct {
-	from consensus.NodeID
-	hash uint64 // of the result
+	from       consensus.NodeID
+	resultHash uint64
 }
 
 // countAnswer records an answer, and reports whether the client accepts it. If the algorithm tolerates liars, the
@@ -85,19 +86,19 @@ func (w *World) countAnswer(c *client, from consensus.NodeID, result []byte) boo
 	if !slices.Contains(c.answers, answer) {
 		c.answers = append(slices.Clip(c.answers), answer) // clones share the list
 	}
-	equal := 0
+	equalAnswers := 0
 	for _, other := range c.answers {
-		if other.hash == answer.hash {
-			equal++
+		if other.resultHash == answer.resultHash {
+			equalAnswers++
 		}
 	}
-	return equal > consensus.LiarsMax(len(w.nodes))
+	return equalAnswers > consensus.LiarsMax(len(w.nodes))
 }
 
-// prepareLie prepares to turn an answer in flight into its opposite. The engine that sent it does not notice.
-func (w *World) prepareLie(f *flight) (performer, error) {
+// prepareContraryAnswer prepares to turn an answer in flight into its opposite. The engine that sent it does not notice.
+func (w *World) prepareContraryAnswer(f *flight) (performer, error) {
 	m, ok := consensus.Message{}, false
-	if contrary := w.config.Algorithm.Contrary; contrary != nil && f.from.IsNode() && f.to.IsNode() {
+	if contrary := w.config.Algorithm.InvertReply; contrary != nil && f.from.IsNode() && f.to.IsNode() {
 		m, ok = contrary(f.message())
 	}
 	if !ok {

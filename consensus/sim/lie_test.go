@@ -19,7 +19,7 @@ func lyingEchoes(s scenario.Setup) sim.Config {
 		p.Lies = append(p.Lies, consensus.LieInfo{Lie: lie})
 	}
 	a := consensus.Algorithm{Protocol: &p}
-	a.Lie = func(lie consensus.Lie, m consensus.Message) []consensus.Message {
+	a.ApplyLie = func(lie consensus.Lie, m consensus.Message) []consensus.Message {
 		truth := m
 		switch lie {
 		case consensus.Forget:
@@ -36,7 +36,7 @@ func lyingEchoes(s scenario.Setup) sim.Config {
 		}
 		return []consensus.Message{m}
 	}
-	a.Contrary = func(m consensus.Message) (consensus.Message, bool) {
+	a.InvertReply = func(m consensus.Message) (consensus.Message, bool) {
 		return consensus.Message{Kind: echoPong, Flags: consensus.FlagNo, Term: 7, Data: []byte("no")}, len(m.Data) > 0
 	}
 	return sim.Config{Setup: s, Algorithm: a}
@@ -59,7 +59,7 @@ func TestWhatALiarSends(t *testing.T) {
 			h := handPlayedWith(t, lyingEchoes(quietSetup(3, 1)))
 			h.play = func(k *sim.Work, out *consensus.Effects) {
 				if k.Input.Kind == consensus.InputStart && k.Node == 1 {
-					out.Set(0, ms)
+					out.SetTimer(0, ms)
 				} else if k.Input.Kind == consensus.InputTimer {
 					for _, to := range []consensus.NodeID{2, 3, 4} {
 						ping(to, "x")(out)
@@ -92,7 +92,7 @@ func TestMessagesAfterALieAreHonest(t *testing.T) {
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Node == 1 && (k.Input.Kind == consensus.InputStart || k.Input.Kind == consensus.InputTimer) {
 			ping(2, "x")(out)
-			out.Set(0, 100*ms)
+			out.SetTimer(0, 100*ms)
 		}
 	}
 	h.act(h.parse("at 0s lie n1 vote-all"))
@@ -134,8 +134,8 @@ func TestAnAnswerIsTurnedOnItsWay(t *testing.T) {
 		h.refuse(scenario.Action{Kind: scenario.Lie, Message: id}, fmt.Sprintf("message %d does not say yes or no", id))
 	}
 	told := trace.Event{Kind: trace.Lie, ID: 2, Node: 1, Peer: 2, Sub: uint8(echoPong), Flags: consensus.FlagNo, Term: 7, D: uint32(consensus.Hash([]byte("no")))}
-	if e := h.act(scenario.Action{Kind: scenario.Lie, Message: 2})[0]; e != told || h.w.Held() != h.w.Recount() {
-		t.Errorf("told as %+v; the World holds %d bytes and counts %d", e, h.w.Recount(), h.w.Held())
+	if e := h.act(scenario.Action{Kind: scenario.Lie, Message: 2})[0]; e != told || h.w.HeldBytes() != h.w.Recount() {
+		t.Errorf("told as %+v; the World holds %d bytes and counts %d", e, h.w.Recount(), h.w.HeldBytes())
 	}
 	if h.until(10 * ms); got.Kind != echoPong || got.Flags != consensus.FlagNo || got.Term != 7 || string(got.Data) != "no" {
 		t.Errorf("N2 got %+v", got)
@@ -145,7 +145,7 @@ func TestAnAnswerIsTurnedOnItsWay(t *testing.T) {
 // Among four nodes one can lie. So a client needs the same answer to the same command from two nodes.
 func TestAClientCountsEqualAnswers(t *testing.T) {
 	c := lyingEchoes(quietSetup(4, 1))
-	c.Algorithm.Protocol.Byzantine.Holds = "echo.fixed"
+	c.Algorithm.Protocol.Byzantine.StatementRule = "echo.fixed"
 	h := handPlayedWith(t, c)
 	type reply struct {
 		seq    uint32
@@ -159,7 +159,7 @@ func TestAClientCountsEqualAnswers(t *testing.T) {
 	}
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputStart {
-			out.Set(0, consensus.Duration(k.Node)*10*ms)
+			out.SetTimer(0, consensus.Duration(k.Node)*10*ms)
 		} else if k.Input.Kind == consensus.InputTimer {
 			for _, r := range replies[k.Node] {
 				answer(out, consensus.Request{Client: c1, Seq: r.seq}, consensus.StatusDone, 0, r.result)

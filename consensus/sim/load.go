@@ -7,25 +7,25 @@ import (
 
 // load is the built-in load. It gives commands to idle clients at an even pace.
 type load struct {
-	next  consensus.Time // when the next command is due
-	key   uint32         // the seq of its key in the queue; 0: there is no load, or it waits
-	waits bool           // a command is due, but all clients are busy
-	count uint32         // commands so far
+	nextCommandAt consensus.Time
+	keySeq        uint32 // the seq of its key in the queue; 0: there is no load, or it is overdue
+	overdue       bool   // a command is due, but all clients are busy
+	commandCount  uint32
 }
 
 // restartLoad starts, changes or ends the load after the dial Pace was set.
 func (w *World) restartLoad() {
-	w.load.key, w.load.waits = 0, false
-	if every := w.loadInterval(); every > 0 && len(w.clients) > 0 && w.config.Machine.Info != nil {
-		w.load.next = w.now + every
-		w.load.key = w.queue.push(w.load.next, refLoad)
+	w.load.keySeq, w.load.overdue = 0, false
+	if interval := w.loadInterval(); interval > 0 && len(w.clients) > 0 && w.config.Machine.Info != nil {
+		w.load.nextCommandAt = w.now + interval
+		w.load.keySeq = w.queue.push(w.load.nextCommandAt, refLoad)
 	}
 }
 
 // loadInterval returns the time between two commands of the load, 0 if there is no load.
 func (w *World) loadInterval() consensus.Duration {
 	// Pace counts the commands in 1000 seconds.
-	if pace := w.dialSets[nodeLinks].dials[scenario.Pace]; pace > 0 {
+	if pace := w.dialSets[nodeDialSet].dials[scenario.Pace]; pace > 0 {
 		return max(1000*consensus.Second/consensus.Duration(pace), 1)
 	}
 	return 0
@@ -33,31 +33,31 @@ func (w *World) loadInterval() consensus.Duration {
 
 // handleLoadKey gives the command of the load that is due now to an idle client.
 func (w *World) handleLoadKey() {
-	w.load.key = 0
+	w.load.keySeq = 0
 	for i := range w.clients {
-		c := &w.clients[(i+int(w.load.count))%len(w.clients)]
+		c := &w.clients[(i+int(w.load.commandCount))%len(w.clients)]
 		if !c.busy && !c.paused {
 			w.sendLoad(c)
 			return
 		}
 	}
-	w.load.waits = true
+	w.load.overdue = true
 }
 
 // sendOverdueLoad gives an idle client the command that is overdue, if there is one.
 func (w *World) sendOverdueLoad(c *client) {
-	if w.load.waits {
-		w.load.waits = false
+	if w.load.overdue {
+		w.load.overdue = false
 		w.sendLoad(c)
 	}
 }
 
 // sendLoad gives an idle client the next command of the load.
 func (w *World) sendLoad(c *client) {
-	w.load.count++
-	w.load.next = max(w.load.next+w.loadInterval(), w.now)
-	w.load.key = w.queue.push(w.load.next, refLoad)
-	draw := consensus.Mix(w.seeds.load ^ uint64(w.load.count))
-	w.scratch = w.config.Machine.Info.AppendLoadCommand(w.scratch[:0], w.load.count, c.id, draw)
-	w.giveCommand(c, pendingCommand{command: w.addText(w.scratch)})
+	w.load.commandCount++
+	w.load.nextCommandAt = max(w.load.nextCommandAt+w.loadInterval(), w.now)
+	w.load.keySeq = w.queue.push(w.load.nextCommandAt, refLoad)
+	draw := consensus.Mix(w.seeds.load ^ uint64(w.load.commandCount))
+	w.commandBuffer = w.config.Machine.Info.AppendLoadCommand(w.commandBuffer[:0], w.load.commandCount, c.id, draw)
+	w.giveCommand(c, pendingCommand{textID: w.addText(w.commandBuffer)})
 }

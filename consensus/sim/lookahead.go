@@ -7,9 +7,9 @@ import (
 	"parley/consensus/scenario"
 )
 
-// Lookahead appends to list the work that Next will return later, up to time until. That is the next input of each idle
-// node, if the input is certain. So a node in a distant tab can begin early. Next will return the same Node, At, Input
-// and Config. The caller must not change the work, and its slices are valid until the World changes.
+// Lookahead appends to list the work that NextWork will return later, up to time until. That is the next input of each
+// idle node, if the input is certain. So a node in a distant tab can begin early. NextWork will return the same Node, At,
+// Input and Config. The caller must not change the work, and its slices are valid until the World changes.
 //
 // The next input of a node is certain if all of this is true:
 //
@@ -18,13 +18,13 @@ import (
 //   - No recorded action comes before it.
 //   - No new message can arrive before it: the next step of any node happens too late for that.
 //
-// Before you call Act, take all work that Lookahead returned with Next. If the run becomes full,
-// the rest of that work does not come.
+// Before you call Act, use NextWork to take all work that Lookahead has returned. If the run becomes full,
+// NextWork does not return the rest of that work.
 func (w *World) Lookahead(list []Work, until consensus.Time) []Work {
 	if w.Full() {
 		return list
 	}
-	from, more := w.Upcoming()
+	nextStepAt, more := w.NextStepTime()
 	if !more {
 		return list
 	}
@@ -32,45 +32,48 @@ func (w *World) Lookahead(list []Work, until consensus.Time) []Work {
 	if w.actionsDone < len(w.plan) {
 		until = min(until, w.plan[w.actionsDone].At)
 	}
-	for _, id := range w.ready { // these nodes come first
-		if n := w.node(id); from <= until && w.isIdle(n) && len(n.inbox) > 0 {
-			list = w.lookaheadItem(list, n)
+	for _, id := range w.readyNodes { // these nodes come first
+		if n := w.node(id); nextStepAt <= until && w.isIdle(n) && len(n.inbox) > 0 {
+			list = w.appendInboxWork(list, n)
 		}
 	}
-	var next [consensus.NodesMax]nextInput
-	w.findFirstInputs(next[:len(w.nodes)])
+	var firstInputs [consensus.NodesMax]firstInput
+	w.findFirstInputs(firstInputs[:len(w.nodes)])
 	for i := range w.nodes {
-		n, f := &w.nodes[i], &next[i]
-		if !w.isIdle(n) || len(n.inbox) > 0 || !f.found || f.tie || f.at > until {
+		n, input := &w.nodes[i], &firstInputs[i]
+		waitsForInput := w.isIdle(n) && len(n.inbox) == 0
+		isKnownFirst := input.found && !input.tied
+		if !waitsForInput || !isKnownFirst || input.at > until {
 			continue
 		}
-		if slices.ContainsFunc(n.writes, func(x write) bool { return x.confirm && x.at <= f.at }) {
+		if slices.ContainsFunc(n.writes, func(x pendingWrite) bool { return x.needsConfirmation && x.durableAt <= input.at }) {
 			continue
 		}
 		// Of two events at the same time, the one that is already in the queue comes first.
-		if newArrival := from + w.shortestLatency(i); f.at < newArrival || f.at == newArrival && !f.postponed {
-			list = w.lookaheadKey(list, n, f)
+		newArrival := nextStepAt + w.shortestLatency(i)
+		if input.at < newArrival || input.at == newArrival && !input.postponed {
+			list = w.appendQueueWork(list, n, input)
 		}
 	}
 	return list
 }
 
-// lookaheadItem adds the first input in the inbox of a node.
-func (w *World) lookaheadItem(list []Work, n *node) []Work {
+// appendInboxWork appends the work for the first input in the inbox of a node.
+func (w *World) appendInboxWork(list []Work, n *node) []Work {
 	work := Work{Node: n.id, At: w.now}
 	work.Input.Now = n.clock.read(w.now)
-	place := n.inbox[0].index()
+	index := n.inbox[0].index()
 	switch n.inbox[0].kind() {
 	case itemStart:
-		work.Config = w.configOf(n, n.boots+1)
+		work.Config = w.configOf(n, n.bootCount+1)
 		work.Input.Kind, work.Input.Disk = consensus.InputStart, n.disk.bytes()
 	case itemMessage:
-		w.flights[place].input(&work.Input)
+		w.flights[index].fillInput(&work.Input)
 	case itemTimer:
-		if !n.timers[place].pending {
+		if !n.timers[index].inInbox {
 			return list
 		}
-		work.Input.Kind, work.Input.Timer = consensus.InputTimer, consensus.TimerID(place)
+		work.Input.Kind, work.Input.Timer = consensus.InputTimer, consensus.TimerID(index)
 	case itemConfigure:
 		work.Input.Kind, work.Input.Settings = consensus.InputConfigure, w.settings
 	case itemDurable:
@@ -81,23 +84,23 @@ func (w *World) lookaheadItem(list []Work, n *node) []Work {
 	return append(list, work)
 }
 
-// lookaheadKey adds the input that a key of the queue stands for.
-func (w *World) lookaheadKey(list []Work, n *node, f *nextInput) []Work {
-	work := Work{Node: n.id, At: f.at}
-	work.Input.Now = n.clock.read(f.at)
-	if f.kind() == refMessage {
-		w.flights[f.index()].input(&work.Input)
+// appendQueueWork appends the work for a message or timer that is still in the queue.
+func (w *World) appendQueueWork(list []Work, n *node, input *firstInput) []Work {
+	work := Work{Node: n.id, At: input.at}
+	work.Input.Now = n.clock.read(input.at)
+	if input.kind() == refMessage {
+		w.flights[input.index()].fillInput(&work.Input)
 	} else {
 		work.Input.Kind = consensus.InputTimer
-		_, work.Input.Timer = f.timer()
+		_, work.Input.Timer = input.timer()
 	}
 	return append(list, work)
 }
 
-// Upcoming returns the time of the next step, and false if there is none. Between Next and Complete
+// NextStepTime returns the time of the next step, and false if there is none. Between NextWork and Complete
 // it returns Now.
-func (w *World) Upcoming() (consensus.Time, bool) {
-	if w.busy || len(w.ready) > 0 {
+func (w *World) NextStepTime() (consensus.Time, bool) {
+	if w.workInProgress || len(w.readyNodes) > 0 {
 		return w.now, true
 	}
 	k, more := w.nextKey()
@@ -112,74 +115,74 @@ func (w *World) Upcoming() (consensus.Time, bool) {
 // InFlight returns the number of messages in flight, including those that will be lost.
 func (w *World) InFlight() (count int) {
 	for i := range w.flights {
-		if f := &w.flights[i]; f.id != 0 && !f.arrived {
+		if w.flights[i].isUnderWay() {
 			count++
 		}
 	}
 	return count
 }
 
-// Backlog returns the number of keys in the queue plus the number of slots for messages, including void keys and free
+// Backlog returns the number of keys in the queue plus the number of slots for messages, including stale keys and free
 // slots. The time that Lookahead and InFlight need grows with it.
 func (w *World) Backlog() int { return len(w.queue.keys) + len(w.flights) }
 
 // isIdle reports whether the node can take an input: it is up, is not blocked, and has no work.
 func (w *World) isIdle(n *node) bool {
-	return n.up && !n.blocked() && !(w.busy && w.work.Node == n.id)
+	return n.up && !n.isBlocked() && !(w.workInProgress && w.currentWork.Node == n.id)
 }
 
-// nextInput is the first key in the queue with an input for a node.
-type nextInput struct {
+// firstInput is the first key in the queue with an input for a node.
+type firstInput struct {
 	found     bool
 	postponed bool // it is a timer that was reset to a later time, so its key will be pushed again
-	tie       bool // another key has the same time, and their order is not known yet
+	tied      bool // another key has the same time, and their order is not known yet
 	key
 }
 
 // findFirstInputs finds the first key for each node. A timer that was reset to a later time is still in the
 // queue under its old time. It counts with its new time, but its order among other events at
 // exactly that time is not known.
-func (w *World) findFirstInputs(next []nextInput) {
+func (w *World) findFirstInputs(byNode []firstInput) {
 	for _, k := range w.queue.keys {
 		postponed := false
 		var to consensus.NodeID
 		switch k.kind() {
 		case refMessage:
 			f := &w.flights[k.index()]
-			if f.key != k.seq() || f.cause != 0 || !f.to.IsNode() {
+			if f.keySeq != k.seq() || f.lossCause != 0 || !f.to.IsNode() {
 				continue
 			}
 			to = f.to
 		case refTimer:
 			id, timerID := k.timer()
 			t := &w.node(id).timers[timerID]
-			if t.key != k.seq() || t.at == never || t.pending {
+			if t.keySeq != k.seq() || t.expiresAt == never || t.inInbox {
 				continue
 			}
-			to, postponed = id, t.at != k.at
-			k.at = t.at
+			to, postponed = id, t.expiresAt != k.at
+			k.at = t.expiresAt
 		default:
 			continue
 		}
-		switch f := &next[to-1]; {
-		case !f.found || k.at < f.at:
-			*f = nextInput{found: true, postponed: postponed, key: k}
-		case k.at > f.at:
-		case postponed || f.postponed:
-			f.tie = true
-		case first(&k, &f.key) == 1:
-			f.key = k
+		switch earliest := &byNode[to-1]; {
+		case !earliest.found || k.at < earliest.at:
+			*earliest = firstInput{found: true, postponed: postponed, key: k}
+		case k.at > earliest.at:
+		case postponed || earliest.postponed:
+			earliest.tied = true
+		case oneIfBefore(&k, &earliest.key) == 1:
+			earliest.key = k
 		}
 	}
 }
 
 // shortestLatency returns the shortest time that any message needs to the node with that index, from 0.
-func (w *World) shortestLatency(node int) consensus.Duration {
+func (w *World) shortestLatency(nodeIndex int) consensus.Duration {
 	least := consensus.Duration(scenario.LatencyMax)
-	for from := range w.endpoints {
-		if from != node {
-			l := &w.links[from*w.endpoints+node]
-			least = min(least, consensus.Duration(w.dialSets[l.dialSet].dials[scenario.Latency]))
+	for from := range w.endpointCount {
+		if from != nodeIndex {
+			l := &w.links[from*w.endpointCount+nodeIndex]
+			least = min(least, consensus.Duration(w.dialSets[l.dialSetIndex].dials[scenario.Latency]))
 		}
 	}
 	return max(least, FlightMin)

@@ -61,9 +61,9 @@ func newSeer() *seer {
 // foresee calls Lookahead. It must not return other work than before for the same node.
 func (f *seer) foresee(t *testing.T, w *sim.World, out consensus.NodeID, until consensus.Time) {
 	t.Helper()
-	events, digest := w.Events(), w.Digest()
+	events, digest := w.EventCount(), w.Digest()
 	f.list = w.Lookahead(f.list[:0], until)
-	if w.Events() != events || w.Digest() != digest {
+	if w.EventCount() != events || w.Digest() != digest {
 		t.Fatal("foreseeing left a trace")
 	}
 	seen := map[consensus.NodeID]bool{}
@@ -166,7 +166,7 @@ func TestLookaheadAgreesWithNext(t *testing.T) {
 			if alone.RunUntil(at, 0); r.Below(20) == 0 {
 				alone = alone.Clone()
 			}
-			if w.Digest() != alone.Digest() || w.Events() != alone.Events() {
+			if w.Digest() != alone.Digest() || w.EventCount() != alone.EventCount() {
 				t.Fatalf("seed %d: at %d it is another run", seed, at)
 			}
 		}
@@ -217,8 +217,8 @@ func TestLookaheadWithLiveActions(t *testing.T) {
 			t.Fatal(err)
 		}
 		again.RunUntil(w.Now(), 0)
-		if again.Digest() != w.Digest() || w.Done() < 5 {
-			t.Fatalf("seed %d: %d actions, and run again it is another run", seed, w.Done())
+		if again.Digest() != w.Digest() || w.ActionsDone() < 5 {
+			t.Fatalf("seed %d: %d actions, and run again it is another run", seed, w.ActionsDone())
 		}
 	}
 }
@@ -232,13 +232,13 @@ func TestSeveralNodesWorkAtOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if at, more := w.Upcoming(); at != 0 || !more || len(w.Lookahead(nil, 0)) != s.Nodes {
+	if at, more := w.NextStepTime(); at != 0 || !more || len(w.Lookahead(nil, 0)) != s.Nodes {
 		t.Errorf("%d starts are foreseen", len(w.Lookahead(nil, 0)))
 	}
 	w.RunUntil(3*consensus.Second, 0)
 	rounds := [6]int{} // by how many were out
 	for w.Now() < 4*consensus.Second {
-		at, _ := w.Upcoming()
+		at, _ := w.NextStepTime()
 		known := w.Lookahead(nil, at+consensus.Second)
 		if len(known) == 0 {
 			w.Step()
@@ -266,13 +266,13 @@ func TestLookaheadWithATie(t *testing.T) {
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		switch {
 		case k.Input.Kind == consensus.InputStart && k.Node == 1:
-			out.Set(0, 15*ms)
-			out.Set(1, 12*ms)
+			out.SetTimer(0, 15*ms)
+			out.SetTimer(1, 12*ms)
 		case k.Input.Kind == consensus.InputTimer && k.Node == 1 && k.At == 12*ms:
-			out.Set(0, 8*ms) // expires at 20 ms, and stands at 15 ms
+			out.SetTimer(0, 8*ms) // expires at 20 ms, and stands at 15 ms
 		case k.Input.Kind == consensus.InputStart:
-			out.Set(0, 10*ms)
-			out.Set(1, 13*ms)
+			out.SetTimer(0, 10*ms)
+			out.SetTimer(1, 13*ms)
 		case k.At == 10*ms:
 			ping(1, "x")(out) // arrives at 20 ms
 		}
@@ -323,18 +323,18 @@ func TestLookaheadWithAllKindsOfActions(t *testing.T) {
 	}
 }
 
-// A page sleeps until the time of Upcoming, and stops if the World is idle. So nothing may happen before that time.
+// A page sleeps until the time of NextStepTime, and stops if the World is idle. So nothing may happen before that time.
 func TestNothingHappensBeforeTheUpcomingStep(t *testing.T) {
 	for seed := uint64(1); seed <= 6; seed++ {
 		actions, end := disturbed(t, seed)
 		w := newWorld(t, lockService(seed), actions)
 		for w.Now() < end {
-			at, more := w.Upcoming()
+			at, more := w.NextStepTime()
 			if !more || w.Idle() || at < w.Now() {
 				t.Fatalf("seed %d: at %d a busy World has its next step at %d (%v)", seed, w.Now(), at, more)
 			}
-			if events := w.Events(); at > w.Now() {
-				if w.RunUntil(at-1, 0); w.Events() != events {
+			if events := w.EventCount(); at > w.Now() {
+				if w.RunUntil(at-1, 0); w.EventCount() != events {
 					t.Fatalf("seed %d: something happens before %d", seed, at)
 				}
 			}

@@ -16,33 +16,33 @@ func (w *World) prepareNodePause(a *scenario.Action) (performer, error) {
 	if !n.up {
 		return nil, phrase.Errorf("{1} is down", n.id.String())
 	}
-	if err := checkPause(a, n.wakeKey != 0); err != nil {
+	if err := checkPause(a, n.wakeKeySeq != 0); err != nil {
 		return nil, err
 	}
 	if a.Kind == scenario.Wake {
 		return func(cause uint32) { w.resumeNode(n, cause) }, nil
 	}
-	return func(cause uint32) { n.wakeKey = w.queue.push(w.beginPause(a, cause), refWake|uint32(n.id)) }, nil
+	return func(cause uint32) { n.wakeKeySeq = w.queue.push(w.beginPause(a, cause), refWake|uint32(n.id)) }, nil
 }
 
 // resumeNode ends the pause of a node. The node then handles, in order, the messages that have arrived and the timers
 // that have expired.
 func (w *World) resumeNode(n *node, cause uint32) {
 	w.emit(trace.Event{Kind: trace.Wake, Node: n.id, ID: cause})
-	n.wakeKey = 0
-	w.release(n)
+	n.wakeKeySeq = 0
+	w.unblockNode(n)
 }
 
 // prepareWipeOrRemove prepares to wipe a machine's disk or to remove the machine.
 func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
 	if n.removed {
-		return nil, goneError(n.id)
+		return nil, removedError(n.id)
 	}
 	return func(cause uint32) {
 		wasUp := n.up
 		if wasUp {
-			w.crash(n, cause)
+			w.crashNode(n, cause)
 		}
 		if a.Kind == scenario.Remove {
 			n.removed = true
@@ -53,47 +53,47 @@ func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 		n.disk, n.wiped = storage{}, true
 		w.emit(trace.Event{Kind: trace.Wipe, Node: n.id, ID: cause})
 		if wasUp {
-			w.start(n, cause)
+			w.startNode(n, cause)
 		}
 	}, nil
 }
 
-func goneError(id consensus.NodeID) error {
+func removedError(id consensus.NodeID) error {
 	return phrase.Errorf("the machine {1} is gone for good", id.String())
 }
 
 // addMachine starts a new node with an empty disk. During a partition, the node belongs to the nodes that are in no
 // group.
 func (w *World) addMachine(cause uint32) {
-	old, oldEndpoints, place := w.links, w.endpoints, len(w.nodes)
-	id := consensus.NodeID(place + 1)
-	w.nodes, w.group = append(w.nodes, newNode(id, nil)), append(w.group, 0)
-	w.endpoints++
+	oldLinks, oldEndpoints, nodeIndex := w.links, w.endpointCount, len(w.nodes)
+	id := consensus.NodeID(nodeIndex + 1)
+	w.nodes, w.partitionGroups = append(w.nodes, newNode(id, nil)), append(w.partitionGroups, 0)
+	w.endpointCount++
 	w.links = w.newLinks()
-	moved := func(endpoint int) int { // The clients come after the nodes, so they move up by one.
-		if endpoint >= place {
+	newIndex := func(endpoint int) int { // The clients come after the nodes, so they move up by one.
+		if endpoint >= nodeIndex {
 			return endpoint + 1
 		}
 		return endpoint
 	}
-	for i, l := range old {
-		w.links[moved(i/oldEndpoints)*w.endpoints+moved(i%oldEndpoints)] = l
+	for i, l := range oldLinks {
+		w.links[newIndex(i/oldEndpoints)*w.endpointCount+newIndex(i%oldEndpoints)] = l
 	}
-	w.heldBytes += nodeSize + linkSize*(len(w.links)-len(old))
+	w.heldBytes += nodeSize + linkSize*(len(w.links)-len(oldLinks))
 	w.emit(trace.Event{Kind: trace.Added, Node: id, ID: cause})
-	w.start(w.node(id), cause)
+	w.startNode(w.node(id), cause)
 }
 
 // prepareOperations prepares to give an operator's request to a node. An operator does not use the network, and
 // learns at once if the node refuses.
 func (w *World) prepareOperations(a *scenario.Action) (performer, error) {
-	operations, _ := a.Operations(w.protocol) // prepare has checked them
+	operations, _ := a.Operations(w.protocol) // prepareAction has checked them
 	namesUnknownNode := func(o consensus.Operation) bool { return o.Node != consensus.None && !w.isNode(o.Node) }
 	if slices.ContainsFunc(operations, namesUnknownNode) {
 		return nil, errors.New("there is no such machine; add it first")
 	}
 	to := a.Peer
-	if first := operations[0]; w.protocol.Operations[first.Kind].Local {
+	if first := operations[0]; w.protocol.Operations[first.Kind].RunsOnNode {
 		to = first.Node
 	} else if to == consensus.None {
 		if to = w.newestLeader(); to == consensus.None {
@@ -110,7 +110,7 @@ func (w *World) prepareOperations(a *scenario.Action) (performer, error) {
 	return func(cause uint32) {
 		w.emit(trace.Event{Kind: trace.Operate, Node: to, ID: cause, Sub: operations[0].Kind, D: w.addText([]byte(a.Text))})
 		n := w.node(to)
-		n.inbox = append(n.inbox, item{itemOperate, cause})
+		n.inbox = append(n.inbox, inboxItem{itemOperate, cause})
 		w.makeReady(n)
 	}, nil
 }

@@ -16,7 +16,7 @@ func TestAPausedNodeCatchesUpInOrder(t *testing.T) {
 		h := handPlayed(t, quietSetup(2, 0))
 		h.play = func(k *sim.Work, out *consensus.Effects) {
 			if k.At == 0 && k.Node == 1 {
-				out.Set(0, 15*ms)
+				out.SetTimer(0, 15*ms)
 			} else if k.At == 0 {
 				ping(1, "x")(out)
 			}
@@ -56,9 +56,9 @@ func TestACancelledTimerDoesNotBlockTheInbox(t *testing.T) {
 		case k.Node == 2 && k.At == 0:
 			ping(1, "x")(out)
 		case k.At == 0:
-			out.Set(0, 12*ms)
+			out.SetTimer(0, 12*ms)
 		default:
-			out.Cancel(0)
+			out.CancelTimer(0)
 		}
 	}
 	h.schedule("at 0s pause n1 50ms", "at 5ms copy 1")

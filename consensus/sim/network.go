@@ -11,49 +11,49 @@ import (
 
 // link is one direction between two endpoints.
 type link struct {
-	last    consensus.Time // when the last message arrives that others may not overtake
-	count   uint32         // number of messages sent
-	dialSet uint16         // index of its dials in World.dialSets
-	cut     bool
+	lastOrderedArrival consensus.Time // later messages may not arrive before it, unless they are reordered
+	sentCount          uint32
+	dialSetIndex       uint16 // in World.dialSets
+	cut                bool
 }
 
 // dialSet has the values of all dials for some links and nodes. A link or node with a value of its own has its own set.
 type dialSet struct {
-	dials  scenario.Dials
-	client bool // for links of clients
+	dials      scenario.Dials
+	forClients bool
 }
 
-// The first places of World.dialSets.
+// The indexes of the shared sets in World.dialSets.
 const (
-	nodeLinks   = 0 // links between nodes, and disks; also the dials of the whole run
-	clientLinks = 1 // links of clients
+	nodeDialSet   = 0 // links between nodes, and disks; also the dials of the whole run
+	clientDialSet = 1 // links of clients
 )
 
 // flight is a message in flight. Its slot is its index in World.flights, which later messages use again.
 type flight struct {
-	id       uint32 // send number; 0: the slot is free
-	key      uint32 // the seq of its key in the queue
-	sent     consensus.Time
-	due      consensus.Time // when it arrives if nothing stops it
-	term     consensus.Term
-	from, to consensus.NodeID
-	kind     consensus.MessageKind
-	flags    consensus.MessageFlags
-	lie      consensus.Lie // the lie that produced the message, or Honest
-	cause    trace.Cause   // why it will be lost halfway; 0: it will arrive
-	arrived  bool          // it has arrived and is in the inbox
-	data     []byte        // see fill
+	id        uint32 // send number; 0: the slot is free
+	keySeq    uint32 // the seq of its key in the queue
+	sentAt    consensus.Time
+	dueAt     consensus.Time // when it arrives if nothing stops it
+	term      consensus.Term
+	from, to  consensus.NodeID
+	kind      consensus.MessageKind
+	flags     consensus.MessageFlags
+	lie       consensus.Lie // the lie that produced the message, or Honest
+	lossCause trace.Cause   // why it will be lost halfway; 0: it will arrive
+	arrived   bool          // it has arrived and is in the inbox
+	data      []byte        // see setData
 }
 
 // copiedDataMax is the largest size of data that is copied into the memory of a slot, in bytes. Larger data
 // never changes. So copies, broadcasts and clones of the World share it.
 const copiedDataMax = 1 << 10
 
-// keptSlots is the number of slots that keep their memory for the next message.
-const keptSlots = 4096
+// bufferedSlotsMax is the number of slots that keep their memory for the next message.
+const bufferedSlotsMax = 4096
 
-// fill sets the data of a new message. Data that is larger than copiedDataMax must not change any more.
-func (f *flight) fill(data []byte) {
+// setData sets the data of a new message. Data that is larger than copiedDataMax must not change any more.
+func (f *flight) setData(data []byte) {
 	if len(data) > copiedDataMax {
 		f.data = data
 		return
@@ -65,8 +65,11 @@ func (f *flight) message() consensus.Message {
 	return consensus.Message{From: f.from, To: f.to, Kind: f.kind, Flags: f.flags, Term: f.term, Data: f.data}
 }
 
-// halfway returns when the message has covered half of its way.
-func (f *flight) halfway() consensus.Time { return f.sent + (f.due-f.sent)/2 }
+// isUnderWay reports whether the slot holds a message that has not arrived yet.
+func (f *flight) isUnderWay() bool { return f.id != 0 && !f.arrived }
+
+// halfwayTime returns when the message has covered half of its way.
+func (f *flight) halfwayTime() consensus.Time { return f.sentAt + (f.dueAt-f.sentAt)/2 }
 
 // seeds has a seed for the random numbers of each part of the World.
 type seeds struct{ network, disk, client, load, node, copy uint64 }
@@ -76,18 +79,18 @@ func seedsOf(seed uint64) seeds {
 	return seeds{r.Uint64(), r.Uint64(), r.Uint64(), r.Uint64(), r.Uint64(), r.Uint64()}
 }
 
-// The purposes of random numbers for a message or a crash.
+// The purposes of random numbers for a message or a crash. Each purpose gets an independent number, see drawFor.
 const (
-	drawJitter = iota + 1
-	drawLoss
-	drawCopy
-	drawReorder
-	drawDelay
-	drawCopyJitter
-	drawCopyLoss
-	drawCopyReorder
-	drawCopyDelay
-	drawSize
+	purposeJitter = iota + 1
+	purposeLoss
+	purposeCopy
+	purposeReorder
+	purposeDelay
+	purposeCopyJitter
+	purposeCopyLoss
+	purposeCopyReorder
+	purposeCopyDelay
+	purposeTailSize
 )
 
 // drawFor returns the random number for a purpose. base identifies the message or crash.
@@ -96,30 +99,30 @@ func drawFor(base, purpose uint64) uint64 {
 	return consensus.Mix(base + purpose*goldenRatio)
 }
 
-// below scales a random number to the range from 0 to n-1.
-func below(draw uint64, n int64) int64 {
+// scaleBelow scales a random number to the range from 0 to n-1.
+func scaleBelow(draw uint64, n int64) int64 {
 	hi, _ := bits.Mul64(draw, uint64(n))
 	return int64(hi)
 }
 
-// chance returns true for share parts per million of all random numbers.
-func chance(draw uint64, share int64) bool {
-	return share > 0 && (draw>>32)*scenario.Million>>32 < uint64(share)
+// hitsChance turns a random number into a decision that is true with a probability of perMillion in a million.
+func hitsChance(draw uint64, perMillion int64) bool {
+	return perMillion > 0 && (draw>>32)*scenario.Million>>32 < uint64(perMillion)
 }
 
 func (w *World) initNetwork(d scenario.Dials) {
-	w.dialSets = []dialSet{{dials: d}, {dials: d, client: true}}
-	w.dialSets[clientLinks].dials[scenario.LossRate] = 0
-	w.dialSets[clientLinks].dials[scenario.Copies] = 0
+	w.dialSets = []dialSet{{dials: d}, {dials: d, forClients: true}}
+	w.dialSets[clientDialSet].dials[scenario.LossRate] = 0
+	w.dialSets[clientDialSet].dials[scenario.Copies] = 0
 	w.links = w.newLinks()
 }
 
 // newLinks returns the links between all endpoints, with the dials that links have unless they get their own.
 func (w *World) newLinks() []link {
-	links := make([]link, w.endpoints*w.endpoints)
+	links := make([]link, w.endpointCount*w.endpointCount)
 	for i := range links {
-		if i/w.endpoints >= len(w.nodes) || i%w.endpoints >= len(w.nodes) {
-			links[i].dialSet = clientLinks
+		if i/w.endpointCount >= len(w.nodes) || i%w.endpointCount >= len(w.nodes) {
+			links[i].dialSetIndex = clientDialSet
 		}
 	}
 	return links
@@ -127,13 +130,13 @@ func (w *World) newLinks() []link {
 
 // link returns the link from one endpoint to another. Both must exist.
 func (w *World) link(from, to consensus.NodeID) *link {
-	return &w.links[w.endpointIndex(from)*w.endpoints+w.endpointIndex(to)]
+	return &w.links[w.endpointIndex(from)*w.endpointCount+w.endpointIndex(to)]
 }
 
 // endpointIndex returns the index of an endpoint in the network: first the nodes, then the clients, then the service.
 func (w *World) endpointIndex(id consensus.NodeID) int {
 	if id == consensus.Service {
-		return w.endpoints - 1
+		return w.endpointCount - 1
 	}
 	if id >= consensus.ClientFirst {
 		return len(w.nodes) + int(id-consensus.ClientFirst)
@@ -141,35 +144,38 @@ func (w *World) endpointIndex(id consensus.NodeID) int {
 	return int(id) - 1
 }
 
-// send sends a message of a node. hash is the low half of the Hash of its data. Large data must not change afterwards,
-// see flight.fill.
-func (w *World) send(from consensus.NodeID, m *consensus.Message, hash uint32) {
-	if !m.To.IsNode() || m.To == from || m.Kind < consensus.KindEngine || len(m.Data) > consensus.MessageMax {
+// sendMessage sends a message of a node. hash is the low half of the Hash of its data. Large data must not change
+// afterwards, see flight.setData.
+func (w *World) sendMessage(from consensus.NodeID, m *consensus.Message, hash uint32) {
+	toOtherNode := m.To.IsNode() && m.To != from
+	if !toOtherNode || m.Kind < consensus.KindEngine || len(m.Data) > consensus.MessageMax {
 		panic("sim: " + w.checkEffects(from, &consensus.Effects{Messages: []consensus.Message{*m}}).Error())
 	}
 	if !w.isNode(m.To) {
 		return // a configuration on a disk of the setup can name a machine that does not exist
 	}
 	slot := w.newFlight(from, m.To, m.Kind, m.Flags, m.Term)
-	w.flights[slot].fill(m.Data)
+	w.flights[slot].setData(m.Data)
 	w.sendFlight(slot, hash)
 }
 
 // newFlight takes a slot for a new message and returns it. The caller adds the data and calls sendFlight.
-func (w *World) newFlight(from, to consensus.NodeID, kind consensus.MessageKind, flags consensus.MessageFlags, term consensus.Term) uint32 {
+func (w *World) newFlight(
+	from, to consensus.NodeID, kind consensus.MessageKind, flags consensus.MessageFlags, term consensus.Term,
+) uint32 {
 	var slot uint32
-	if k := len(w.free); k > 0 {
-		slot = w.free[k-1]
-		w.free = w.free[:k-1]
+	if k := len(w.freeSlots); k > 0 {
+		slot = w.freeSlots[k-1]
+		w.freeSlots = w.freeSlots[:k-1]
 	} else {
 		slot = uint32(len(w.flights))
 		w.flights = append(w.flights, flight{})
 	}
-	w.sent++
+	w.sentCount++
 	f := &w.flights[slot]
-	f.id, f.key, f.sent, f.due, f.data = w.sent, 0, w.now, 0, f.data[:0]
+	f.id, f.keySeq, f.sentAt, f.dueAt, f.data = w.sentCount, 0, w.now, 0, f.data[:0]
 	f.from, f.to, f.kind, f.flags, f.term = from, to, kind, flags, term
-	f.lie, f.cause, f.arrived = consensus.Honest, 0, false
+	f.lie, f.lossCause, f.arrived = consensus.Honest, 0, false
 	return slot
 }
 
@@ -179,26 +185,26 @@ func (w *World) sendFlight(slot, hash uint32) {
 	f := &w.flights[slot]
 	w.heldBytes += flightSize + len(f.data)
 	l := w.link(f.from, f.to)
-	dials := &w.dialSets[l.dialSet].dials
-	base := consensus.Mix(w.seeds.network ^ uint64(f.from)<<40 ^ uint64(f.to)<<32 ^ uint64(l.count))
-	l.count++
-	duration, reordered := transitTime(dials, base, drawJitter, drawReorder, drawDelay)
-	f.due = w.departure(f) + duration
+	dials := &w.dialSets[l.dialSetIndex].dials
+	base := consensus.Mix(w.seeds.network ^ uint64(f.from)<<40 ^ uint64(f.to)<<32 ^ uint64(l.sentCount))
+	l.sentCount++
+	duration, reordered := transitTime(dials, base, purposeJitter, purposeReorder, purposeDelay)
+	f.dueAt = w.reserveBandwidth(f) + duration
 	if !reordered {
-		f.due = max(f.due, l.last)
-		l.last = f.due
+		f.dueAt = max(f.dueAt, l.lastOrderedArrival)
+		l.lastOrderedArrival = f.dueAt
 	}
-	f.cause = w.lossCause(l, f, drawFor(base, drawLoss))
+	f.lossCause = w.drawLossCause(l, f, drawFor(base, purposeLoss))
 	e := w.events.add(w.now, trace.Send)
 	e.Node, e.Peer, e.Rule = f.from, f.to, consensus.RuleID(f.lie)
-	e.A, e.B = trace.Halves(int64(f.due))
+	e.A, e.B = trace.Halves(int64(f.dueAt))
 	e.C, e.D = uint32(len(f.data)), hash
 	w.observeMessage(f, e)
 	w.scheduleArrival(slot)
-	if chance(drawFor(base, drawCopy), dials[scenario.Copies]) {
-		w.duplicate(slot, base)
+	if hitsChance(drawFor(base, purposeCopy), dials[scenario.Copies]) {
+		w.duplicateFlight(slot, base)
 	}
-	if len(w.waiting) > 0 {
+	if len(w.waitingActions) > 0 {
 		w.doWaitingActions(w.flights[slot])
 	}
 }
@@ -208,35 +214,35 @@ func (w *World) sendFlight(slot, hash uint32) {
 func transitTime(dials *scenario.Dials, base, jitter, reorder, delay uint64) (consensus.Duration, bool) {
 	duration := dials[scenario.Latency]
 	if j := dials[scenario.Jitter]; j > 0 {
-		duration += below(drawFor(base, jitter), j+1)
+		duration += scaleBelow(drawFor(base, jitter), j+1)
 	}
-	reordered := chance(drawFor(base, reorder), dials[scenario.Reorder])
+	reordered := hitsChance(drawFor(base, reorder), dials[scenario.Reorder])
 	if reordered {
-		duration += 1 + below(drawFor(base, delay), reorderSpan*(dials[scenario.Latency]+dials[scenario.Jitter])+1)
+		duration += 1 + scaleBelow(drawFor(base, delay), reorderDelayFactor*(dials[scenario.Latency]+dials[scenario.Jitter])+1)
 	}
 	return max(consensus.Duration(duration), FlightMin), reordered
 }
 
-// reorderSpan bounds the additional delay of a message that may be overtaken, as a multiple of the
+// reorderDelayFactor bounds the additional delay of a message that may be overtaken, as a multiple of the
 // longest time of other messages.
-const reorderSpan = 3
+const reorderDelayFactor = 3
 
-// duplicate makes a copy of a message. The copy starts now and has its own delay. It may overtake
+// duplicateFlight makes a copy of a message. The copy starts now and has its own delay. It may overtake
 // others and may be lost.
-func (w *World) duplicate(slot uint32, base uint64) {
+func (w *World) duplicateFlight(slot uint32, base uint64) {
 	m := w.flights[slot].message()
 	l := w.link(m.From, m.To)
-	dials := &w.dialSets[l.dialSet].dials
-	duration, _ := transitTime(dials, base, drawCopyJitter, drawCopyReorder, drawCopyDelay)
+	dials := &w.dialSets[l.dialSetIndex].dials
+	duration, _ := transitTime(dials, base, purposeCopyJitter, purposeCopyReorder, purposeCopyDelay)
 	copySlot := w.newFlight(m.From, m.To, m.Kind, m.Flags, m.Term)
 	c := &w.flights[copySlot]
-	c.fill(m.Data)
+	c.setData(m.Data)
 	w.heldBytes += flightSize + len(c.data)
-	c.due = w.now + duration
-	c.cause = w.lossCause(l, c, drawFor(base, drawCopyLoss))
+	c.dueAt = w.now + duration
+	c.lossCause = w.drawLossCause(l, c, drawFor(base, purposeCopyLoss))
 	e := w.events.add(w.now, trace.Duplicate)
 	e.Node, e.Peer, e.A = c.from, c.to, w.flights[slot].id
-	e.B, e.C = trace.Halves(int64(c.due))
+	e.B, e.C = trace.Halves(int64(c.dueAt))
 	w.observeMessage(c, e)
 	w.scheduleArrival(copySlot)
 }
@@ -244,28 +250,29 @@ func (w *World) duplicate(slot uint32, base uint64) {
 // scheduleArrival puts the arrival of a message into the queue, or its loss halfway.
 func (w *World) scheduleArrival(slot uint32) {
 	f := &w.flights[slot]
-	at := f.due
-	if f.cause != 0 {
-		at = max(w.now, f.halfway())
+	at := f.dueAt
+	if f.lossCause != 0 {
+		at = max(w.now, f.halfwayTime())
 	}
-	f.key = w.queue.push(at, refMessage|slot)
+	f.keySeq = w.queue.push(at, refMessage|slot)
 }
 
-// lossCause returns why a new message will be lost on its link, or 0 if it will arrive.
-func (w *World) lossCause(l *link, f *flight, draw uint64) trace.Cause {
-	cause := w.blockedBy(l, f.from, f.to)
-	if cause == 0 && chance(draw, w.dialSets[l.dialSet].dials[scenario.LossRate]) {
+// drawLossCause returns why a new message will be lost on its link, or 0 if it will arrive.
+func (w *World) drawLossCause(l *link, f *flight, draw uint64) trace.Cause {
+	cause := w.blockingCause(l, f.from, f.to)
+	if cause == 0 && hitsChance(draw, w.dialSets[l.dialSetIndex].dials[scenario.LossRate]) {
 		return trace.CauseLoss
 	}
 	return cause
 }
 
-// blockedBy returns why a link is closed now, 0 if it is open.
-func (w *World) blockedBy(l *link, from, to consensus.NodeID) trace.Cause {
+// blockingCause returns why a link is closed now, 0 if it is open.
+func (w *World) blockingCause(l *link, from, to consensus.NodeID) trace.Cause {
+	betweenNodes := from.IsNode() && to.IsNode()
 	switch {
 	case l.cut:
 		return trace.CauseCut
-	case w.partitioned && from.IsNode() && to.IsNode() && w.group[from-1] != w.group[to-1]:
+	case w.partitioned && betweenNodes && w.partitionGroups[from-1] != w.partitionGroups[to-1]:
 		return trace.CausePartition
 	case from.IsNode() && w.node(from).lies.To(to) == consensus.Silent:
 		return trace.CauseSilent
@@ -278,10 +285,10 @@ func (w *World) blockedBy(l *link, from, to consensus.NodeID) trace.Cause {
 func (w *World) blockFlights() {
 	for i := range w.flights {
 		f := &w.flights[i]
-		if f.id == 0 || f.arrived || f.cause != 0 || f.halfway() <= w.now {
+		if !f.isUnderWay() || f.lossCause != 0 || f.halfwayTime() <= w.now {
 			continue
 		}
-		if f.cause = w.blockedBy(w.link(f.from, f.to), f.from, f.to); f.cause != 0 {
+		if f.lossCause = w.blockingCause(w.link(f.from, f.to), f.from, f.to); f.lossCause != 0 {
 			w.scheduleArrival(uint32(i))
 		}
 	}
@@ -291,29 +298,29 @@ func (w *World) blockFlights() {
 func (w *World) handleFlightKey(slot uint32) {
 	f := &w.flights[slot]
 	switch {
-	case f.cause != 0:
-		w.lose(slot, f.cause)
+	case f.lossCause != 0:
+		w.loseFlight(slot, f.lossCause)
 	case f.to.IsClient():
 		if c := &w.clients[f.to-consensus.ClientFirst]; c.paused {
-			f.arrived, f.key = true, 0
+			f.arrived, f.keySeq = true, 0
 			c.inbox = append(c.inbox, slot)
 			return
 		}
 		w.deliverToClient(slot)
 	case f.to == consensus.Service:
-		w.serve(slot)
+		w.serveWrite(slot)
 	default:
 		n := w.node(f.to)
 		switch {
 		case !n.up:
-			w.lose(slot, trace.CauseDown)
-		case !n.blocked(): // the inbox is empty, see takeReady
+			w.loseFlight(slot, trace.CauseDown)
+		case !n.isBlocked(): // the inbox is empty, see takeReadyInput
 			w.deliverToNode(n, slot)
 		case len(n.inbox) >= InboxMax:
-			w.lose(slot, trace.CauseFull)
+			w.loseFlight(slot, trace.CauseFull)
 		default:
-			f.arrived, f.key = true, 0
-			n.inbox = append(n.inbox, item{ref: itemMessage | slot})
+			f.arrived, f.keySeq = true, 0
+			n.inbox = append(n.inbox, inboxItem{ref: itemMessage | slot})
 			w.makeReady(n)
 		}
 	}
@@ -329,7 +336,7 @@ func (w *World) deliverToClient(slot uint32) {
 // deliverToNode gives a message to a node as its input.
 func (w *World) deliverToNode(n *node, slot uint32) {
 	f := &w.flights[slot]
-	f.input(w.beginWork(n, f.inputKind(), slot, 0))
+	f.fillInput(w.beginWork(n, f.inputKind(), slot, 0))
 }
 
 // inputKind returns the kind of input that the message is for its receiver.
@@ -340,8 +347,8 @@ func (f *flight) inputKind() consensus.InputKind {
 	return consensus.InputMessage
 }
 
-// input fills in the fields of an input for the message.
-func (f *flight) input(in *consensus.Input) {
+// fillInput fills in the fields of an input for the message.
+func (f *flight) fillInput(in *consensus.Input) {
 	in.Kind = f.inputKind()
 	if in.Kind == consensus.InputRequest {
 		r := &in.Request
@@ -361,8 +368,8 @@ func (w *World) addDeliverEvent(slot uint32) {
 	w.observeMessage(f, e)
 }
 
-// lose adds the Loss event of a message and frees its slot.
-func (w *World) lose(slot uint32, cause trace.Cause) {
+// loseFlight adds the Loss event of a message and frees its slot.
+func (w *World) loseFlight(slot uint32, cause trace.Cause) {
 	f := &w.flights[slot]
 	e := w.events.add(w.now, trace.Loss)
 	e.Node, e.Peer, e.Rule = f.to, f.from, consensus.RuleID(cause)
@@ -376,15 +383,14 @@ func (w *World) observeMessage(f *flight, e *trace.Event) {
 	w.observe(e)
 }
 
-// freeFlight frees the slot of a message.
 func (w *World) freeFlight(slot uint32) {
 	f := &w.flights[slot]
 	w.heldBytes -= flightSize + len(f.data)
-	f.id, f.key = 0, 0
-	if len(f.data) > copiedDataMax || slot >= keptSlots {
+	f.id, f.keySeq = 0, 0
+	if len(f.data) > copiedDataMax || slot >= bufferedSlotsMax {
 		f.data = nil
 	}
-	w.free = append(w.free, slot)
+	w.freeSlots = append(w.freeSlots, slot)
 }
 
 // findFlight returns the slot of the message with that send number.
@@ -398,17 +404,17 @@ func (w *World) findFlight(id uint32) (uint32, bool) {
 }
 
 // cloneFlights copies all flights. It shares large data, and copies the rest into one piece of memory.
-func cloneFlights(from []flight) []flight {
+func cloneFlights(flights []flight) []flight {
 	size := 0
-	for i := range from {
-		if n := len(from[i].data); from[i].id != 0 && n <= copiedDataMax {
+	for i := range flights {
+		if n := len(flights[i].data); flights[i].id != 0 && n <= copiedDataMax {
 			size += n
 		}
 	}
 	data := make([]byte, 0, size)
-	to := slices.Clone(from)
-	for i := range to {
-		f := &to[i]
+	clones := slices.Clone(flights)
+	for i := range clones {
+		f := &clones[i]
 		switch {
 		case f.id == 0:
 			f.data = nil
@@ -416,9 +422,9 @@ func cloneFlights(from []flight) []flight {
 		case len(f.data) > copiedDataMax:
 			continue
 		}
-		at := len(data)
+		start := len(data)
 		data = append(data, f.data...)
-		f.data = data[at:len(data):len(data)]
+		f.data = data[start:len(data):len(data)]
 	}
-	return to
+	return clones
 }

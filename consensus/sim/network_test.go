@@ -103,13 +103,13 @@ func TestClientsLinksAreTheirOwn(t *testing.T) {
 	answering := handPlayed(t, s)
 	answering.atStart(1, func(out *consensus.Effects) { out.Answer(consensus.Reply{Client: c1}, nil) })
 	want(t, only(answering.until(10*ms), trace.Duplicate, trace.Deliver, trace.Loss), "deliver C1 10ms")
-	h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.LossRate, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
-	h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.Copies, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
+	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
+	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Copies, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
 	// Its patience ends at 500 ms; the next it asks is N2, and that message and its copy are lost.
 	want(t, only(h.until(520*ms), trace.Retry, trace.Duplicate, trace.Deliver, trace.Loss),
 		"retry C1 500ms", "duplicate C1 500ms", "loss N2 505ms", "loss N2 505ms")
-	h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.LossRate, Value: scenario.Million}) // everywhere: not for clients
-	h.act(scenario.Action{Kind: scenario.Turn, Dial: scenario.Copies, Value: 0})
+	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million}) // everywhere: not for clients
+	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Copies, Value: 0})
 	h.act(scenario.Action{Kind: scenario.Cut, Node: consensus.Client(1), Peer: 1})
 	want(t, only(h.until(2*consensus.Second), trace.Retry, trace.Duplicate, trace.Deliver, trace.Loss),
 		"retry C1 1s", "loss N1 1.005s", "retry C1 1.5s", "deliver N2 1.51s", "retry C1 2s")
@@ -342,19 +342,19 @@ func TestADialOfOneLink(t *testing.T) {
 		}
 		return links
 	}
-	act(scenario.Action{Kind: scenario.Turn, Dial: scenario.LossRate, Value: scenario.Million, Node: 2, Peer: 3})
-	act(scenario.Action{Kind: scenario.Turn, Dial: scenario.Latency, Value: int64(ms), Node: 2, Peer: 3})
-	act(scenario.Action{Kind: scenario.Turn, Dial: scenario.LossRate, Value: scenario.Million, Node: 1, Peer: 4})
+	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million, Node: 2, Peer: 3})
+	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Latency, Value: int64(ms), Node: 2, Peer: 3})
+	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million, Node: 1, Peer: 4})
 	if got := lost(); len(got) != 2 || got[[2]consensus.NodeID{2, 3}] < 20 || got[[2]consensus.NodeID{1, 4}] < 20 {
 		t.Errorf("lost on %v", got)
 	}
-	act(scenario.Action{Kind: scenario.Turn, Dial: scenario.LossRate, Value: 0, Node: 1, Peer: 4})
+	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: 0, Node: 1, Peer: 4})
 	w.RunUntil(w.Now()+20*ms, 0)
 	a.must(t, w)
 	if got := lost(); len(got) != 1 || got[[2]consensus.NodeID{2, 3}] < 20 {
 		t.Errorf("lost on %v", got)
 	}
-	act(scenario.Action{Kind: scenario.Turn, Dial: scenario.LossRate, Value: 0})
+	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: 0})
 	w.RunUntil(w.Now()+20*ms, 0)
 	a.must(t, w)
 	if got := lost(); len(got) != 0 {

@@ -3,15 +3,15 @@ package sim
 import "parley/consensus"
 
 // key is one future event: its time, and a reference to what will happen (see refMessage and the
-// following). Keys are ordered by time and then by seq. Each key has another seq, so the order is
-// unique.
+// constants after it). Keys are ordered by time and then by seq, a sequence number that is different for
+// each key.
 type key struct {
-	at  consensus.Time
-	tag uint64 // seq in the upper half, ref in the lower
+	at        consensus.Time
+	seqAndRef uint64 // seq in the upper half, ref in the lower
 }
 
-func (k key) seq() uint32   { return uint32(k.tag >> 32) }
-func (k key) ref() uint32   { return uint32(k.tag) }
+func (k key) seq() uint32   { return uint32(k.seqAndRef >> 32) }
+func (k key) ref() uint32   { return uint32(k.seqAndRef) }
 func (k key) kind() uint32  { return k.ref() &^ refMask }
 func (k key) index() uint32 { return k.ref() & refMask }
 
@@ -27,30 +27,30 @@ func (k key) timer() (consensus.NodeID, consensus.TimerID) {
 // heap, and the four children are next to each other in memory.
 //
 // You cannot remove a key from the middle. To change the time of an event, push another key and
-// store its seq. A key is void if its seq is not the stored one.
+// store its seq. A key is stale if its seq is not the stored one.
 type queue struct {
-	keys []key
-	seq  uint32
+	keys    []key
+	lastSeq uint32
 }
 
-// first returns 1 if k comes before o, otherwise 0. It uses the sign of a difference instead of a
+// oneIfBefore returns 1 if k comes before other, otherwise 0. It uses the sign of a difference instead of a
 // branch: the processor cannot predict the order of two keys, and a wrong prediction is expensive.
 // Times are not negative, so the difference does not overflow.
-func first(k, o *key) int {
-	d := k.at - o.at
+func oneIfBefore(k, other *key) int {
+	d := k.at - other.at
 	if d == 0 {
-		d = consensus.Time(k.tag>>1) - consensus.Time(o.tag>>1)
+		d = consensus.Time(k.seqAndRef>>1) - consensus.Time(other.seqAndRef>>1)
 	}
 	return int(uint64(d) >> 63)
 }
 
 // push adds a key and returns its seq.
 func (q *queue) push(at consensus.Time, ref uint32) uint32 {
-	q.seq++
-	k := key{at, uint64(q.seq)<<32 | uint64(ref)}
+	q.lastSeq++
+	k := key{at, uint64(q.lastSeq)<<32 | uint64(ref)}
 	q.keys = append(q.keys, k)
 	q.siftUp(len(q.keys)-1, k)
-	return q.seq
+	return q.lastSeq
 }
 
 // siftUp puts k at position i, or further up where it belongs.
@@ -58,7 +58,7 @@ func (q *queue) siftUp(i int, k key) {
 	keys := q.keys
 	for i > 0 {
 		parent := (i - 1) >> 2
-		if first(&k, &keys[parent]) == 0 {
+		if oneIfBefore(&k, &keys[parent]) == 0 {
 			break
 		}
 		keys[i] = keys[parent]
@@ -75,26 +75,27 @@ func (q *queue) pop() key {
 	last := q.keys[end]
 	keys := q.keys[:end]
 	q.keys = keys
-	i, child := 0, 1
+	gap, child := 0, 1
 	for child+3 < len(keys) {
-		four := keys[child : child+4 : child+4]
-		a := first(&four[1], &four[0])
-		b := 2 + first(&four[3], &four[2])
-		least := a + (b-a)*first(&four[b&3], &four[a&3])
-		keys[i] = four[least&3]
-		i = child + least
-		child = i<<2 + 1
+		children := keys[child : child+4 : child+4]
+		// Find the earlier child of each pair, and then the earlier of these two. "&3" avoids bounds checks.
+		a := oneIfBefore(&children[1], &children[0])
+		b := 2 + oneIfBefore(&children[3], &children[2])
+		least := a + (b-a)*oneIfBefore(&children[b&3], &children[a&3])
+		keys[gap] = children[least&3]
+		gap = child + least
+		child = gap<<2 + 1
 	}
 	if child < len(keys) {
 		least := child
 		for c := child + 1; c < len(keys); c++ {
-			least += (c - least) * first(&keys[c], &keys[least])
+			least += (c - least) * oneIfBefore(&keys[c], &keys[least])
 		}
-		keys[i] = keys[least]
-		i = least
+		keys[gap] = keys[least]
+		gap = least
 	}
 	if end > 0 {
-		q.siftUp(i, last)
+		q.siftUp(gap, last)
 	}
 	return top
 }

@@ -43,7 +43,7 @@ func TestBitsetIsASet(t *testing.T) {
 			i := rapid.IntRange(0, 300).Draw(t, "i")
 			switch rapid.IntRange(0, 3).Draw(t, "act") {
 			case 0:
-				b.cut(i)
+				b.removeFrom(i)
 				for k := range slow {
 					if k >= i && k != 0 {
 						delete(slow, k)
@@ -57,7 +57,7 @@ func TestBitsetIsASet(t *testing.T) {
 				for !slow[want] {
 					want--
 				}
-				if got := b.last(i); got != want {
+				if got := b.largestUpTo(i); got != want {
 					t.Fatalf("last(%d) = %d, want %d", i, got, want)
 				}
 			}
@@ -68,16 +68,16 @@ func TestBitsetIsASet(t *testing.T) {
 func TestClock(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := clock{
-			base:  consensus.Time(rapid.Int64Range(0, int64(consensus.Second)).Draw(t, "base")),
-			local: consensus.Time(rapid.Int64Range(-1e12, 1e12).Draw(t, "local")),
-			drift: rapid.Int64Range(-100_000, 100_000).Draw(t, "drift"),
+			setAt:    consensus.Time(rapid.Int64Range(0, int64(consensus.Second)).Draw(t, "base")),
+			setTo:    consensus.Time(rapid.Int64Range(-1e12, 1e12).Draw(t, "local")),
+			driftPPM: rapid.Int64Range(-100_000, 100_000).Draw(t, "drift"),
 		}
-		d := consensus.Duration(rapid.Int64Range(0, int64(spanMax)).Draw(t, "d"))
+		d := consensus.Duration(rapid.Int64Range(0, int64(timerSpanMax)).Draw(t, "d"))
 		wait := c.toWorld(d)
 		if wait < 0 || c.fromWorld(wait) < d-1 || wait > 0 && c.fromWorld(wait-1) > d {
 			t.Fatalf("%+v: %d on the clock is %d of the World, which is %d on the clock", c, d, wait, c.fromWorld(wait))
 		}
-		from, to := c.read(c.base), c.read(c.base+wait)
+		from, to := c.read(c.setAt), c.read(c.setAt+wait)
 		if to-from < d-1 || to-from > d+2 {
 			t.Fatalf("%+v: read %d after %d", c, to-from, d)
 		}

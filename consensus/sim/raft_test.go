@@ -28,11 +28,11 @@ func storm(seed uint64, nodes int, until consensus.Time) []scenario.Action {
 			a.Groups = []consensus.NodeSet{g}
 		case scenario.Drop, scenario.Copy, scenario.Hold:
 			a.Message, a.Value = uint32(r.Below(int64(at/ms)+1)), r.Below(int64(100*ms))
-		case scenario.Turn:
+		case scenario.SetDial:
 			a.Node, a.Peer = 0, 0
 			a.Dial = scenario.Dial(1 + r.Below(int64(scenario.TornTail)))
 			switch a.Dial.Info().Unit {
-			case scenario.Share:
+			case scenario.UnitShare:
 				a.Value = r.Below(scenario.Million / 5)
 			default:
 				a.Value = r.Below(int64(20 * ms))
@@ -75,7 +75,7 @@ func TestRaftInAStorm(t *testing.T) {
 		}
 		first, a := run(true)
 		again, _ := run(false)
-		if first.Digest() != again.Digest() || first.Events() != again.Events() {
+		if first.Digest() != again.Digest() || first.EventCount() != again.EventCount() {
 			t.Fatalf("seed %d: the run does not repeat itself", seed)
 		}
 		answers += a.counts[trace.Answer]
@@ -115,7 +115,7 @@ func TestRaftWithoutFaults(t *testing.T) {
 		t.Errorf("%d leaders, %d commands done, %d not, %d entries committed", leaders, done, open, commit)
 	}
 	w := h.SeekTime(10 * consensus.Second)
-	slow := slowSeek(t, raftConfig(s, nil), nil, w.Events())
+	slow := slowSeek(t, raftConfig(s, nil), nil, w.EventCount())
 	if w.Digest() != slow.Digest() {
 		t.Error("a moment that was sought is not what it was")
 	}

@@ -21,8 +21,8 @@ func (w *World) prepareClientPause(a *scenario.Action) (performer, error) {
 		return func(cause uint32) { w.resumeClient(c, cause) }, nil
 	}
 	return func(cause uint32) {
-		c.paused, c.resumeWake = true, c.wake
-		w.wakeAt(c, w.beginPause(a, cause))
+		c.paused, c.savedWaitEnd = true, c.waitEnd
+		w.setWaitEnd(c, w.beginPause(a, cause))
 	}, nil
 }
 
@@ -51,12 +51,12 @@ func (w *World) beginPause(a *scenario.Action, cause uint32) consensus.Time {
 func (w *World) resumeClient(c *client, cause uint32) {
 	w.emit(trace.Event{Kind: trace.Wake, Node: c.id, ID: cause})
 	c.paused = false
-	if c.resumeWake != never {
-		c.resumeWake = max(c.resumeWake, w.now)
+	if c.savedWaitEnd != never {
+		c.savedWaitEnd = max(c.savedWaitEnd, w.now)
 	}
-	w.wakeAt(c, c.resumeWake)
-	for i := range c.rights {
-		c.rights[i].due = w.service() != nil
+	w.setWaitEnd(c, c.savedWaitEnd)
+	for i := range c.writeRights {
+		c.writeRights[i].sendWhenFree = w.service() != nil
 	}
 	inbox := c.inbox
 	c.inbox = nil
@@ -68,24 +68,24 @@ func (w *World) resumeClient(c *client, cause uint32) {
 	}
 }
 
-// right is a write to the service that a client believes to be allowed.
-type right struct {
-	write uint32 // the number of the text of the write
-	due   bool   // the client sends the write as soon as it is free
+// writeRight is a write to the service that a client believes to be allowed.
+type writeRight struct {
+	textID       uint32 // the text of the write, see World.Text
+	sendWhenFree bool
 }
 
 // resource is something at the service that clients write to: a chunk, or what a lock protects.
 type resource struct {
-	name          string
-	newestWritten uint32 // the largest fencing token that the service has seen
-	newestGiven   uint32 // the largest fencing token that a client has got
-	holder        string // the client that got it
+	name                string
+	highestWrittenToken uint32 // the largest fencing token that the service has seen
+	highestGrantedToken uint32 // the largest fencing token that a client has got
+	holder              string // the client that got highestGrantedToken
 }
 
 // service returns the description of the service that clients write to, nil if there is none now.
 func (w *World) service() *consensus.ServiceInfo {
 	m := w.config.Machine.Info
-	if m == nil || m.Service.Name == "" || w.dialSets[nodeLinks].dials[scenario.Service] == scenario.ServiceNone {
+	if m == nil || m.Service.Name == "" || w.dialSets[nodeDialSet].dials[scenario.Service] == scenario.ServiceNone {
 		return nil
 	}
 	return &m.Service
@@ -105,7 +105,7 @@ func (w *World) resourceIndex(name string) int {
 // updateRights changes the rights of a client after the answer to its current command. An answer of the cluster can
 // grant or end a right. A refusal of the service ends the right.
 func (w *World) updateRights(c *client, from consensus.NodeID, answer string) {
-	prefix, token := string(w.texts.at(c.command)), "" // The write of the right begins with prefix.
+	prefix, token := string(w.texts.at(c.commandTextID)), "" // prefix is the beginning of the write that the right allows.
 	switch {
 	case from == consensus.Service && answer == writeAccepted:
 		return
@@ -113,51 +113,55 @@ func (w *World) updateRights(c *client, from consensus.NodeID, answer string) {
 	case w.service() == nil:
 		return
 	default:
-		if prefix, token = w.config.Machine.Info.Right(prefix, answer); prefix == "" {
+		if prefix, token = w.config.Machine.Info.ServiceWriteParts(prefix, answer); prefix == "" {
 			return
 		}
 	}
-	c.rights = slices.DeleteFunc(c.rights, func(r right) bool {
-		return strings.HasPrefix(w.Text(r.write)+" ", prefix+" ")
+	c.writeRights = slices.DeleteFunc(c.writeRights, func(r writeRight) bool {
+		return strings.HasPrefix(w.Text(r.textID)+" ", prefix+" ")
 	})
 	if token == "" {
 		return
 	}
 	text := prefix + " " + token
-	c.rights = append(c.rights, right{write: w.addText([]byte(text)), due: true})
+	c.writeRights = append(c.writeRights, writeRight{textID: w.addText([]byte(text)), sendWhenFree: true})
 	granted := consensus.ParseServiceWrite(text)
-	if target := &w.resources[w.resourceIndex(granted.What)]; granted.Token > target.newestGiven {
-		target.newestGiven, target.holder = granted.Token, granted.Who
+	if target := &w.resources[w.resourceIndex(granted.Resource)]; granted.Token > target.highestGrantedToken {
+		target.highestGrantedToken, target.holder = granted.Token, granted.Holder
 	}
 }
 
-// writeAccepted is the answer of the service to a write that it takes.
+// writeAccepted is the answer of the service to a write that it accepts.
 const writeAccepted = "ok"
 
-// serve gives a write to the service outside the cluster. The service decides only by the writes that have reached it.
-// The Served event says more than the service can know: whether another client has the right to write by now.
-func (w *World) serve(slot uint32) {
+// serveWrite gives a write to the service outside the cluster. The service decides only by the writes that have reached it.
+// The Served event also records what the service cannot know: whether another client has the right to write by now.
+func (w *World) serveWrite(slot uint32) {
 	w.addDeliverEvent(slot)
 	f := &w.flights[slot]
 	client := f.from
 	seq, write := decodeRequest(f.data)
 	parsed := consensus.ParseServiceWrite(string(write))
-	i := w.resourceIndex(parsed.What)
+	i := w.resourceIndex(parsed.Resource)
 	target := &w.resources[i]
 	e := trace.Event{
 		Kind: trace.Served, Node: consensus.Service, Peer: client, ID: uint32(i + 1),
-		A: parsed.Token, B: seq, C: target.newestGiven, D: w.addText(write),
+		A: parsed.Token, B: seq, C: target.highestGrantedToken, D: w.addText(write),
 	}
+	isFenced := w.dialSets[nodeDialSet].dials[scenario.Service] == scenario.ServiceFenced
+	holdsRight := parsed.Token > target.highestGrantedToken ||
+		parsed.Token == target.highestGrantedToken && parsed.Holder == target.holder
 	answer := writeAccepted
 	switch {
-	case parsed.Token < target.newestWritten && w.dialSets[nodeLinks].dials[scenario.Service] == scenario.ServiceFenced:
+	case isFenced && parsed.Token < target.highestWrittenToken:
 		e.Sub = trace.ServedRefused
-		answer = "refused: " + strconv.FormatUint(uint64(parsed.Token), 10) + " is older than " + strconv.FormatUint(uint64(target.newestWritten), 10)
-	case parsed.Token < target.newestGiven || parsed.Token == target.newestGiven && parsed.Who != target.holder:
-		e.Sub = trace.ServedLost
+		answer = "refused: " + strconv.FormatUint(uint64(parsed.Token), 10) +
+			" is older than " + strconv.FormatUint(uint64(target.highestWrittenToken), 10)
+	case !holdsRight:
+		e.Sub = trace.ServedStale
 	}
-	target.newestWritten = max(target.newestWritten, parsed.Token)
+	target.highestWrittenToken = max(target.highestWrittenToken, parsed.Token)
 	w.freeFlight(slot)
 	w.emit(e)
-	w.reply(consensus.Service, &consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusDone, Result: []byte(answer)})
+	w.sendReply(consensus.Service, &consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusDone, Result: []byte(answer)})
 }

@@ -41,7 +41,7 @@ func TestAPausedClientGoesOnWhereItWas(t *testing.T) {
 	}
 	_, events := early.Drain()
 	wantStory(t, story(early, events), "300ms answer 1 N1 ok", "300ms invoke 2 y")
-	h.refuse(scenario.Action{Kind: scenario.Turn, Dial: scenario.Service, Value: scenario.ServiceOpen}, "clients of this machine write to no service")
+	h.refuse(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Service, Value: scenario.ServiceOpen}, "clients of this machine write to no service")
 }
 
 // If no answer has come when a client wakes up, its patience is over, and it asks the next node.
@@ -108,7 +108,7 @@ func TestWritesToTheService(t *testing.T) {
 			}
 			var writes []string
 			for _, e := range only(h.events, trace.Served) {
-				how := [...]string{trace.ServedWell: "accepted", trace.ServedLost: "lost", trace.ServedRefused: "refused"}[e.Sub]
+				how := [...]string{trace.ServedAccepted: "accepted", trace.ServedStale: "lost", trace.ServedRefused: "refused"}[e.Sub]
 				writes = append(writes, strings.TrimPrefix(h.w.Text(e.D), "write ")+": "+how)
 			}
 			wantStory(t, writes, c.writes...)
@@ -128,7 +128,7 @@ func TestAPausedClientGetsNoAnswerOfAClone(t *testing.T) {
 		switch k.Input.Kind {
 		case consensus.InputRequest:
 			answer(out, consensus.Request{Client: c1, Seq: 7}, consensus.StatusDone, 0, "for another request")
-			out.Set(0, 50*ms)
+			out.SetTimer(0, 50*ms)
 		case consensus.InputTimer:
 			result := "original"
 			if inClone {

@@ -16,14 +16,14 @@ func (c *Config) Settings() (settings consensus.Settings, err error) {
 	if err := s.Validate(); err != nil {
 		return settings, err
 	}
-	if err := s.Fits(p); err != nil {
+	if err := s.ValidateFor(p); err != nil {
 		return settings, err
 	}
 	settings.Options = p.Defaults()
 	for _, o := range s.Options {
 		settings.Options[optionIndex(p, o.Name)] = o.Value
 	}
-	for _, id := range s.Off {
+	for _, id := range s.RulesOff {
 		r, _ := p.Rule(id)
 		settings.Off = settings.Off.With(r)
 	}

@@ -27,9 +27,9 @@ func (w *World) StepUntil(until consensus.Time) bool {
 	if !w.beginStep(until) {
 		return false
 	}
-	if w.busy {
-		fx := &w.node(w.work.Node).effects
-		w.host.Step(&w.work, fx)
+	if w.workInProgress {
+		fx := &w.node(w.currentWork.Node).effects
+		w.host.Step(&w.currentWork, fx)
 		w.finishWork(fx)
 	}
 	return true
@@ -39,8 +39,8 @@ func (w *World) StepUntil(until consensus.Time) bool {
 // or after maxEvents more events (0: no limit); the last step is always complete. It returns true
 // if it has reached until, which is then Now.
 func (w *World) RunUntil(until consensus.Time, maxEvents int) bool {
-	bound := w.events.len() + maxEvents
-	for maxEvents <= 0 || w.events.len() < bound {
+	eventLimit := w.events.len() + maxEvents
+	for maxEvents <= 0 || w.events.len() < eventLimit {
 		if !w.StepUntil(until) {
 			return w.advanceTime(until)
 		}
@@ -51,7 +51,7 @@ func (w *World) RunUntil(until consensus.Time, maxEvents int) bool {
 // advanceTime sets the time to until, after everything before that time has happened. It reports whether the time
 // has reached until.
 func (w *World) advanceTime(until consensus.Time) bool {
-	if w.Full() || w.busy {
+	if w.Full() || w.workInProgress {
 		return false
 	}
 	w.now = max(w.now, min(until, scenario.RunMax))
@@ -75,8 +75,8 @@ func (w *World) StepOnce(until consensus.Time) (work *Work, more bool) {
 	case !w.beginStep(until):
 		w.advanceTime(until)
 		return nil, false
-	case w.busy:
-		return &w.work, true
+	case w.workInProgress:
+		return &w.currentWork, true
 	}
 	return nil, true
 }
@@ -85,29 +85,29 @@ func (w *World) StepOnce(until consensus.Time) (work *Work, more bool) {
 // effects are invalid, such as a message to a node that does not exist, an unknown timer or too many
 // bytes. Then nothing has changed, and Complete must be called again.
 func (w *World) Complete(work *Work, fx *consensus.Effects) error {
-	if !w.busy || work != &w.work {
+	if !w.workInProgress || work != &w.currentWork {
 		panic("sim: Complete without the work of NextWork")
 	}
 	if err := w.checkEffects(work.Node, fx); err != nil {
 		return err
 	}
-	own := &w.node(work.Node).effects
-	if fx != own {
-		own.CopyFrom(fx)
+	nodeEffects := &w.node(work.Node).effects
+	if fx != nodeEffects {
+		nodeEffects.CopyFrom(fx)
 	}
-	w.finishWork(own)
+	w.finishWork(nodeEffects)
 	return nil
 }
 
 // beginStep does the next step up to time until, except for the part of the engine: if the step
-// needs one, it sets work and busy. It returns false if there is no step.
+// needs an engine, it calls beginWork. It returns false if there is no step.
 func (w *World) beginStep(until consensus.Time) bool {
-	if w.busy || w.Full() {
+	if w.workInProgress || w.Full() {
 		return false
 	}
 	until = min(until, scenario.RunMax-1)
-	if len(w.ready) > 0 && w.now <= until {
-		w.takeReady()
+	if len(w.readyNodes) > 0 && w.now <= until {
+		w.takeReadyInput()
 		return true
 	}
 	k, more := w.nextKey()
@@ -127,12 +127,12 @@ func (w *World) beginStep(until consensus.Time) bool {
 	}
 	w.queue.pop()
 	w.now = k.at
-	w.dispatch(k)
+	w.dispatchKey(k)
 	return true
 }
 
-// dispatch handles a key of the queue that is due.
-func (w *World) dispatch(k key) {
+// dispatchKey handles a key of the queue that is due.
+func (w *World) dispatchKey(k key) {
 	switch k.kind() {
 	case refMessage:
 		w.handleFlightKey(k.index())
@@ -149,7 +149,7 @@ func (w *World) dispatch(k key) {
 		w.resumeNode(w.node(k.node()), 0)
 	case refProcessor:
 		n := w.node(k.node())
-		n.processorKey = 0
+		n.processorKeySeq = 0
 		w.makeReady(n)
 	}
 }
@@ -161,50 +161,50 @@ func (w *World) nextKey() (key, bool) {
 		k := w.queue.keys[0]
 		switch k.kind() {
 		case refMessage:
-			if w.flights[k.index()].key == k.seq() {
+			if w.flights[k.index()].keySeq == k.seq() {
 				return k, true
 			}
 		case refTimer:
 			id, timerID := k.timer()
 			t := &w.node(id).timers[timerID]
 			switch {
-			case t.key != k.seq(): // stale: a newer key has replaced it
-			case t.at == never || t.pending:
-				t.queued = never
-			case t.at == k.at:
+			case t.keySeq != k.seq(): // stale: a newer key has replaced it
+			case t.expiresAt == never || t.inInbox:
+				t.keyTime = never
+			case t.expiresAt == k.at:
 				return k, true
 			default:
 				w.queue.pop()
-				t.key, t.queued = w.queue.push(t.at, k.ref()), t.at
+				t.keySeq, t.keyTime = w.queue.push(t.expiresAt, k.ref()), t.expiresAt
 				continue
 			}
 		case refDisk:
-			if n := w.node(k.node()); len(n.writes) > 0 && n.writes[0].key == k.seq() {
+			if n := w.node(k.node()); len(n.writes) > 0 && n.writes[0].keySeq == k.seq() {
 				return k, true
 			}
 		case refClient:
 			c := &w.clients[k.index()]
 			switch {
-			case c.key != k.seq(): // stale, as above
-			case c.wake == never:
-				c.queued = never
-			case c.wake == k.at:
+			case c.keySeq != k.seq(): // stale, as above
+			case c.waitEnd == never:
+				c.keyTime = never
+			case c.waitEnd == k.at:
 				return k, true
 			default:
 				w.queue.pop()
-				c.key, c.queued = w.queue.push(c.wake, k.ref()), c.wake
+				c.keySeq, c.keyTime = w.queue.push(c.waitEnd, k.ref()), c.waitEnd
 				continue
 			}
 		case refLoad:
-			if w.load.key == k.seq() {
+			if w.load.keySeq == k.seq() {
 				return k, true
 			}
 		case refProcessor:
-			if w.node(k.node()).processorKey == k.seq() {
+			if w.node(k.node()).processorKeySeq == k.seq() {
 				return k, true
 			}
 		case refWake:
-			if w.node(k.node()).wakeKey == k.seq() {
+			if w.node(k.node()).wakeKeySeq == k.seq() {
 				return k, true
 			}
 		}
@@ -214,23 +214,24 @@ func (w *World) nextKey() (key, bool) {
 }
 
 // beginWork prepares work for a node. The caller fills in the fields of the input that belong to its
-// kind. Nothing else happens before that work is done.
+// kind. slot is that of the message, if the input is one. cause is the number of the action that caused the
+// input, or 0. Nothing else happens before that work is done.
 func (w *World) beginWork(n *node, kind consensus.InputKind, slot, cause uint32) *consensus.Input {
-	work := &w.work
-	work.Node, work.At, work.slot, work.cause = n.id, w.now, slot, cause
+	work := &w.currentWork
+	work.Node, work.At, work.flightSlot, work.cause = n.id, w.now, slot, cause
 	work.Input.Kind, work.Input.Now = kind, n.clock.read(w.now)
-	w.busy = true
+	w.workInProgress = true
 	return &work.Input
 }
 
 // finishWork takes the effects of the current work. fx must point to node.effects.
 func (w *World) finishWork(fx *consensus.Effects) {
-	w.busy = false
-	work := &w.work
+	w.workInProgress = false
+	work := &w.currentWork
 	n := w.node(work.Node)
 	w.countCache(n)
 	if fx.Failure.Kind == consensus.Halted {
-		w.halted = cmp.Or(fx.Failure.Text, "an engine has stopped the run")
+		w.haltReason = cmp.Or(fx.Failure.Text, "an engine has stopped the run")
 		fx.Reset()
 		return
 	}
@@ -244,17 +245,18 @@ func (w *World) finishWork(fx *consensus.Effects) {
 	case consensus.InputTimer:
 		w.emit(trace.Event{Kind: trace.TimerFire, Node: n.id, ID: work.cause, Sub: uint8(work.Input.Timer)})
 	case consensus.InputMessage, consensus.InputRequest:
-		w.addDeliverEvent(work.slot)
-		w.freeFlight(work.slot)
+		w.addDeliverEvent(work.flightSlot)
+		w.freeFlight(work.flightSlot)
 	}
 	if fx.Failure.Kind == consensus.Trapped {
 		w.heldBytes += consensus.FailureTextMax // The real length of the text differs between programs.
-		w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, Sub: trace.CrashTrapped, D: w.texts.add([]byte(fx.Failure.Text))})
+		reason := w.texts.add([]byte(fx.Failure.Text))
+		w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, Sub: trace.CrashTrapped, D: reason})
 		fx.Reset()
 		return
 	}
 	if fx.Failure.Kind == consensus.Absent {
-		w.crash(n, 0)
+		w.crashNode(n, 0)
 		fx.Reset()
 		return
 	}

@@ -46,9 +46,9 @@ func drawSetup(t *rapid.T) scenario.Setup {
 	share := rapid.OneOf(rapid.Just(int64(0)), rapid.Int64Range(0, scenario.Million))
 	for d := scenario.Latency; d.Info() != nil; d++ {
 		switch d.Info().Unit {
-		case scenario.Span:
+		case scenario.UnitDuration:
 			s.Dials[d] = span.Draw(t, d.String())
-		case scenario.Share:
+		case scenario.UnitShare:
 			s.Dials[d] = share.Draw(t, d.String())
 		}
 	}
@@ -99,12 +99,12 @@ func drawAction(t *rapid.T, w *sim.World) scenario.Action {
 			a.Message++
 		}
 		a.Value = rapid.Int64Range(0, int64(50*ms)).Draw(t, "value")
-	case scenario.Turn:
+	case scenario.SetDial:
 		a.Dial = scenario.Dial(rapid.IntRange(1, int(scenario.Pace)).Draw(t, "dial"))
 		switch a.Dial.Info().Unit {
-		case scenario.Share:
+		case scenario.UnitShare:
 			a.Value = share.Draw(t, "value")
-		case scenario.Span:
+		case scenario.UnitDuration:
 			a.Value = rapid.Int64Range(int64(ms), int64(30*ms)).Draw(t, "value")
 		default:
 			a.Value = 10_000
@@ -154,7 +154,7 @@ func TestAnyRunIsSoundAndRepeatsItself(t *testing.T) {
 			if err := a.read(w); err != nil {
 				t.Fatal(err)
 			}
-			before := w.Events()
+			before := w.EventCount()
 			if err := w.Act(drawAction(t, w)); err != nil {
 				refused++
 				if len(err.Error()) < 10 {
@@ -164,7 +164,7 @@ func TestAnyRunIsSoundAndRepeatsItself(t *testing.T) {
 			if err := a.read(w); err != nil {
 				t.Fatalf("after %d events: %v", before, err)
 			}
-			path = append(path, moment{w.Now(), w.Events(), w.Digest()})
+			path = append(path, moment{w.Now(), w.EventCount(), w.Digest()})
 			if past == nil && rapid.IntRange(0, 5).Draw(t, "clone") == 0 {
 				past = w.Clone()
 			}
@@ -177,21 +177,21 @@ func TestAnyRunIsSoundAndRepeatsItself(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i, m := range path {
-			for again.Events() < m.events && again.Step() {
+			for again.EventCount() < m.events && again.Step() {
 			}
-			if again.Events() != m.events || again.Digest() != m.digest {
+			if again.EventCount() != m.events || again.Digest() != m.digest {
 				t.Fatalf("at stop %d the repeated run has %d events and digest %v, the first had %d and %v",
-					i, again.Events(), again.Digest(), m.events, m.digest)
+					i, again.EventCount(), again.Digest(), m.events, m.digest)
 			}
 		}
 		if past != nil {
-			if err := past.Schedule(w.Actions()[past.Done():]); err != nil {
+			if err := past.Schedule(w.Actions()[past.ActionsDone():]); err != nil {
 				t.Fatal(err)
 			}
-			for past.Events() < w.Events() && past.Step() {
+			for past.EventCount() < w.EventCount() && past.Step() {
 			}
-			if past.Digest() != w.Digest() || past.Events() != w.Events() {
-				t.Fatalf("the clone has %d events and digest %v, the World %d and %v", past.Events(), past.Digest(), w.Events(), w.Digest())
+			if past.Digest() != w.Digest() || past.EventCount() != w.EventCount() {
+				t.Fatalf("the clone has %d events and digest %v, the World %d and %v", past.EventCount(), past.Digest(), w.EventCount(), w.Digest())
 			}
 		}
 	})
@@ -213,7 +213,7 @@ func TestACloneInTheMiddle(t *testing.T) {
 	}
 	clone := w.Clone()
 	w.RunUntil(40*ms+ms/2, 0)
-	if err := w.Act(scenario.Action{Kind: scenario.Turn, Dial: scenario.LossRate, Value: scenario.Million}); err != nil {
+	if err := w.Act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million}); err != nil {
 		t.Fatal(err)
 	}
 	w.RunUntil(consensus.Second, 0)
@@ -262,15 +262,15 @@ func TestClonesAreIndependent(t *testing.T) {
 			if err := alone.Schedule(w.Actions()); err != nil {
 				t.Fatal(err)
 			}
-			for alone.Events() < w.Events() && alone.Step() {
+			for alone.EventCount() < w.EventCount() && alone.Step() {
 			}
 			alone.RunUntil(w.Now(), 0)
 			w.RunUntil(w.Now(), 0)
-			if alone.Digest() != w.Digest() || alone.Events() != w.Events() || alone.Texts() != w.Texts() {
-				t.Fatalf("world %d: %d events and %v, alone %d and %v", i, w.Events(), w.Digest(), alone.Events(), alone.Digest())
+			if alone.Digest() != w.Digest() || alone.EventCount() != w.EventCount() || alone.TextCount() != w.TextCount() {
+				t.Fatalf("world %d: %d events and %v, alone %d and %v", i, w.EventCount(), w.Digest(), alone.EventCount(), alone.Digest())
 			}
 			sameNodes(t, w, alone)
-			for k := range w.Texts() {
+			for k := range w.TextCount() {
 				if a, b := w.Text(uint32(k)), alone.Text(uint32(k)); a != b {
 					t.Fatalf("world %d: text %d is %q, alone %q", i, k, a, b)
 				}

@@ -12,43 +12,43 @@ import (
 	"parley/consensus/scenario"
 )
 
-// statistics are what a paper can say about a measure.
+// statistics are the valid values of PaperValue.Statistic.
 var statistics = []string{"median", "mean", "max"}
 
 // plan is one run of a sweep before it is run: the lines of its script, and how it is measured.
 type plan struct {
-	sweep        *Sweep
-	seed         int
-	lines        []scriptLine
-	bytes        int      // the size of all lines
-	windows      []window // by measure: the part of the run that it looks at
-	paper        []PaperValue
-	skipped      bool // a line "skip" applies
-	untilElected bool // the run ends at the first election after the beginning of the first window
+	sweep          *Sweep
+	seed           int
+	lines          []scriptLine
+	scriptBytes    int
+	windows        []window // by measure: the part of the run that is measured
+	paperValues    []PaperValue
+	skipped        bool // a line "skip" applies
+	endsAtElection bool // the run ends at the first election after the beginning of the first window
 
-	values  map[string]string // by name: the values of the axes, inputs and let lines
-	random  consensus.Rand
-	nodes   int
-	regions int
+	variables   map[string]string // by name: the values of the axes, inputs and let lines
+	random      consensus.Rand
+	nodeCount   int
+	regionCount int
 }
 
-// scriptLine is a line of a script. It may still name the leader and its followers.
+// scriptLine is a line of a script. It may still contain the placeholders leader, follower1 and so on.
 type scriptLine struct {
-	text   string
-	number int // the number of the line of the sweep that it came from
+	text       string
+	sourceLine int // in the text of the sweep, from 1
 }
 
 // window is the part of a run that is measured. to is 0 for the end of the run.
 type window struct{ from, to consensus.Time }
 
 // expand returns the plan of the run with these values of the axes.
-func (s *Sweep) expand(values [2]string, seed int) (*plan, error) {
+func (s *Sweep) expand(axisValues [2]string, seed int) (*plan, error) {
 	p := &plan{
-		sweep: s, seed: seed, random: consensus.Rand(consensus.Mix(uint64(seed))), nodes: scenario.Defaults().Nodes, regions: 1,
-		values: map[string]string{s.Axes[0].Name: values[0], s.Axes[1].Name: values[1]},
+		sweep: s, seed: seed, random: consensus.Rand(consensus.Mix(uint64(seed))), nodeCount: scenario.Defaults().Nodes, regionCount: 1,
+		variables: map[string]string{s.Axes[0].Name: axisValues[0], s.Axes[1].Name: axisValues[1]},
 	}
 	for _, in := range s.Inputs {
-		p.values[in.Name] = in.Value.String()
+		p.variables[in.Name] = in.Value.String()
 	}
 	for i, line := range s.lines {
 		if err := p.expandLine(line, i+1); err != nil {
@@ -57,70 +57,71 @@ func (s *Sweep) expand(values [2]string, seed int) (*plan, error) {
 		if len(p.lines) > scenario.ActionsMax {
 			return nil, s.errorAt(i+1, phrase.Errorf("a script has at most {1} actions", scenario.ActionsMax))
 		}
-		if p.bytes > scenario.TextMax {
-			return nil, s.errorAt(i+1, phrase.Errorf("the script has {1} bytes, at most {2} are allowed", p.bytes, scenario.TextMax))
+		if p.scriptBytes > scenario.TextMax {
+			return nil, s.errorAt(i+1, phrase.Errorf("the script has {1} bytes, at most {2} are allowed", p.scriptBytes, scenario.TextMax))
 		}
 	}
 	return p, nil
 }
 
-// expandLine adds what a line of the sweep means for this run. number is that of the line, from 1.
-func (p *plan) expandLine(line string, number int) (err error) {
-	word, rest, _ := strings.Cut(line, " ")
+// expandLine applies one line of the sweep to the plan.
+func (p *plan) expandLine(line string, sourceLine int) (err error) {
+	keyword, rest, _ := strings.Cut(line, " ")
+	alreadyParsed := keyword != "measure" && slices.Contains(sharedKeywords, keyword) // The window of a measure can differ by run.
 	switch {
-	case line == "" || line[0] == '#' || word != "measure" && slices.Contains(fixedWords, word):
+	case line == "" || line[0] == '#' || alreadyParsed:
 		return nil
-	case word == "when":
-		return p.expandWhen(rest, number)
+	case keyword == "when":
+		return p.expandWhen(rest, sourceLine)
 	}
-	if rest, err = p.substitute(rest); err != nil {
+	if rest, err = p.substituteExpressions(rest); err != nil {
 		return err
 	}
-	line = strings.TrimSpace(word + " " + rest)
+	line = strings.TrimSpace(keyword + " " + rest)
 	switch {
-	case word == "let":
+	case keyword == "let":
 		name, _, expression, partErr := parseNamed(rest)
-		p.values[name], err = p.evaluate(expression)
+		p.variables[name], err = p.evaluate(expression)
 		return cmp.Or(partErr, err)
-	case word == "measure":
+	case keyword == "measure":
 		return p.addWindow(strings.Fields(rest)[1:])
-	case word == "paper":
+	case keyword == "paper":
 		return p.addPaperValue(strings.Fields(rest))
-	case word == "regions":
-		return p.addRegions(rest, number)
-	case word == "at" && strings.HasPrefix(rest[strings.Index(rest, " ")+1:], "partial "):
-		return p.addPartialFault(rest, number)
+	case keyword == "regions":
+		return p.addRegions(rest, sourceLine)
+	case keyword == "at" && strings.HasPrefix(rest[strings.Index(rest, " ")+1:], "partial "):
+		return p.addPartialFault(rest, sourceLine)
 	case line == "skip":
 		p.skipped = true
 	case line == "until elected":
-		p.untilElected = true
+		p.endsAtElection = true
 	default:
-		p.addScriptLine(line, number)
+		p.addScriptLine(line, sourceLine)
 	}
 	return nil
 }
 
 // expandWhen reads "size is 3, 5: LINE".
-func (p *plan) expandWhen(text string, number int) error {
+func (p *plan) expandWhen(text string, sourceLine int) error {
 	condition, line, _ := strings.Cut(text, ": ")
 	name, list, _ := strings.Cut(condition, " is ")
 	axis := slices.IndexFunc(p.sweep.Axes[:], func(a Axis) bool { return a.Name == name })
-	if word, _, _ := strings.Cut(line, " "); axis < 0 || line == "" || slices.Contains(fixedWords, word) {
+	if word, _, _ := strings.Cut(line, " "); axis < 0 || line == "" || slices.Contains(sharedKeywords, word) {
 		return errors.New("name a setting that varies, some of its values, and a line of a script: when size is 3, 5: loss 1%")
 	}
 	for _, value := range splitList(list) {
 		if !slices.Contains(p.sweep.Axes[axis].Values, value) {
 			return phrase.Errorf("{1} is not among the values of {2}", strconv.Quote(value), name)
 		}
-		if value == p.values[name] {
-			return p.expandLine(line, number)
+		if value == p.variables[name] {
+			return p.expandLine(line, sourceLine)
 		}
 	}
 	return nil
 }
 
-// substitute replaces each expression in braces by its value.
-func (p *plan) substitute(text string) (string, error) {
+// substituteExpressions replaces each expression in braces by its value.
+func (p *plan) substituteExpressions(text string) (string, error) {
 	before, rest, found := strings.Cut(text, "{")
 	if !found {
 		return text, nil
@@ -130,8 +131,8 @@ func (p *plan) substitute(text string) (string, error) {
 		return "", errors.New("a closing bracket is missing")
 	}
 	value, partErr := p.evaluate(expression)
-	after, err := p.substitute(after)
-	if len(after) > textMax {
+	after, err := p.substituteExpressions(after)
+	if len(after) > textBytesMax {
 		return "", errors.New("the line is too long")
 	}
 	return before + value + after, cmp.Or(partErr, err)
@@ -159,86 +160,88 @@ func (p *plan) addPaperValue(words []string) error {
 	if len(words) != 3 || !slices.Contains(statistics, words[1]) {
 		return errors.New("write a measure, then median, mean or max, and a value: paper leaderless median 287ms")
 	}
-	m, partErr := measureNamed(words[0])
+	m, partErr := findMeasure(words[0])
 	n, err := ParseNumber(words[2])
-	p.paper = append(p.paper, PaperValue{m, words[1], n.Value})
+	p.paperValues = append(p.paperValues, PaperValue{m, words[1], n.Value})
 	return cmp.Or(partErr, err)
 }
 
 // addRegions reads "3 latency 30ms". It assigns the nodes to the regions in turn, and gives the links between regions
 // that latency.
-func (p *plan) addRegions(text string, number int) (err error) {
+func (p *plan) addRegions(text string, sourceLine int) (err error) {
 	count, latency, found := strings.Cut(text, " latency ")
-	if p.regions, err = strconv.Atoi(count); !found || err != nil || p.regions < 1 {
+	if p.regionCount, err = strconv.Atoi(count); !found || err != nil || p.regionCount < 1 {
 		return errors.New("write regions as regions 3 latency 30ms, below the line for the nodes")
 	}
-	for from := range p.nodes {
-		for to := range p.nodes {
-			if from%p.regions != to%p.regions {
-				p.appendLine("latency "+nodeName(from+1)+" > "+nodeName(to+1)+" "+latency, number)
+	for from := range p.nodeCount {
+		for to := range p.nodeCount {
+			if from%p.regionCount != to%p.regionCount {
+				p.appendVerbatim("latency "+nodeName(from+1)+" > "+nodeName(to+1)+" "+latency, sourceLine)
 			}
 		}
 	}
 	return nil
 }
 
-// partialLag is how long the hub of a constrained election misses entries before the other links are cut.
-const partialLag = 80 * consensus.Millisecond
+// partialFaultLag applies to the fault "constrained election". The node that stays connected to the others misses entries
+// for this long, before the remaining links are cut.
+const partialFaultLag = 80 * consensus.Millisecond
 
 // addPartialFault reads "1s partial chained", and adds the cuts of that fault around the leader.
-func (p *plan) addPartialFault(text string, number int) error {
+func (p *plan) addPartialFault(text string, sourceLine int) error {
 	moment, name, _ := strings.Cut(text, " partial ")
 	at, err := scenario.ParseSpan(moment)
-	fault := slices.Index(scenario.PartialFaults[:], name)
-	if err != nil || fault < 0 || p.nodes < 3 {
-		return phrase.Errorf("write a partial fault as at 1s partial chained; the faults are {1}, and they need three nodes", strings.Join(scenario.PartialFaults[:], ", "))
+	fault := slices.Index(scenario.PartialFaultNames[:], name)
+	if err != nil || fault < 0 || p.nodeCount < 3 {
+		return phrase.Errorf("write a partial fault as at 1s partial chained; the faults are {1}, and they need three nodes", strings.Join(scenario.PartialFaultNames[:], ", "))
 	}
-	role := func(id consensus.NodeID) string {
-		if id == 1 {
+	const leader = 1 // withNodeNames puts in the real leader later.
+	placeholder := func(id consensus.NodeID) string {
+		if id == leader {
 			return "leader"
 		}
 		return "follower" + strconv.Itoa(int(id)-1)
 	}
-	for _, cut := range scenario.PartialFault(fault).Cuts(consensus.FirstNodes(p.nodes), 1, at, partialLag) {
-		p.addScriptLine("at "+cut.At.String()+" cut "+role(cut.Node)+" > "+role(cut.Peer), number)
+	for _, cut := range scenario.PartialFault(fault).Cuts(consensus.FirstNodes(p.nodeCount), leader, at, partialFaultLag) {
+		p.addScriptLine("at "+cut.At.String()+" cut "+placeholder(cut.Node)+" > "+placeholder(cut.Peer), sourceLine)
 	}
 	return nil
 }
 
 // addScriptLine adds a line of the script. A line that names a region is added once for each node of that region.
-func (p *plan) addScriptLine(line string, number int) {
+func (p *plan) addScriptLine(line string, sourceLine int) {
 	words := strings.Fields(line)
 	if count, err := strconv.Atoi(words[len(words)-1]); words[0] == "nodes" && err == nil {
-		p.nodes = min(count, consensus.NodesMax)
+		p.nodeCount = min(count, consensus.NodesMax)
 	}
 	for i, word := range words {
-		if region := numberAfter("region", word); region > 0 && region <= p.regions {
-			for id := region; id <= p.nodes; id += p.regions {
+		if region := numberAfter("region", word); region > 0 && region <= p.regionCount {
+			for id := region; id <= p.nodeCount; id += p.regionCount {
 				words[i] = nodeName(id)
-				p.appendLine(strings.Join(words, " "), number)
+				p.appendVerbatim(strings.Join(words, " "), sourceLine)
 			}
 			return
 		}
 	}
-	p.appendLine(line, number)
+	p.appendVerbatim(line, sourceLine)
 }
 
-// appendLine adds a line as it is. If the script is too long, the line is only counted.
-func (p *plan) appendLine(text string, number int) {
-	if p.bytes += len(text); p.bytes <= scenario.TextMax {
-		p.lines = append(p.lines, scriptLine{text, number})
+// appendVerbatim adds a line unchanged. If the script is too long, it only counts the bytes, and expand returns the error.
+func (p *plan) appendVerbatim(text string, sourceLine int) {
+	if p.scriptBytes += len(text); p.scriptBytes <= scenario.TextMax {
+		p.lines = append(p.lines, scriptLine{text, sourceLine})
 	}
 }
 
-// script returns the script of the first lines of the plan, for a run with that leader.
-func (p *plan) script(lines int, leader consensus.NodeID) (scenario.Script, error) {
+// parseScript parses the first lineCount lines of the plan, for a run with that leader.
+func (p *plan) parseScript(lineCount int, leader consensus.NodeID) (scenario.Script, error) {
 	var text strings.Builder
-	for _, l := range p.lines[:lines] {
+	for _, l := range p.lines[:lineCount] {
 		text.WriteString(withNodeNames(l.text, leader) + "\n")
 	}
-	script, err := scenario.ParseFor(text.String(), p.sweep.known)
+	script, err := scenario.ParseFor(text.String(), p.sweep.knownNames)
 	if e, ok := err.(*scenario.Error); ok && e.Line > 0 {
-		e.Line = p.lines[e.Line-1].number
+		e.Line = p.lines[e.Line-1].sourceLine
 	}
 	script.Setup.Seed = uint64(p.seed)
 	return script, err

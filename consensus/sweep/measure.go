@@ -20,26 +20,26 @@ const Never = 1 << 52
 // Measure is a quantity that can be measured in a run. Name is its word in the text of a sweep.
 type Measure struct {
 	Name, Label, Unit string
-	measure           func(*run, window) Point
+	compute           func(*run, window) Point
 }
 
 // Measures lists all measures. docs/experiments.md defines them.
 var Measures = []*Measure{
-	{"leaderless", "Time without a leader", "ms", (*run).leaderless},
-	{"elections", "Changes of leader", "", (*run).elections},
-	{"split-votes", "Split votes", "%", (*run).splitVote},
+	{"leaderless", "Time without a leader", "ms", (*run).leaderlessTime},
+	{"elections", "Changes of leader", "", (*run).electionCount},
+	{"split-votes", "Split votes", "%", (*run).splitVotePercent},
 	{"election-bytes", "Bytes in elections", "", (*run).electionBytes},
 	{"commit", "Time to commit", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Apply, 50) }},
 	{"latency", "Time to the answer", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Answer, 50) }},
 	{"tail", "Time to the answer, 99th percentile", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Answer, 99) }},
-	{"outage", "Longest time without an answer", "ms", (*run).outage},
-	{"progress", "Runs that go on", "%", (*run).progress},
-	{"answered", "Requests answered", "%", (*run).answered},
+	{"outage", "Longest time without an answer", "ms", (*run).longestOutage},
+	{"progress", "Runs that go on", "%", (*run).progressPercent},
+	{"answered", "Requests answered", "%", (*run).answeredPercent},
 	{"throughput", "Throughput", "/s", (*run).throughput},
-	{"messages", "Messages for an entry", "", (*run).messages},
+	{"messages", "Messages for an entry", "", (*run).messagesPerAnswer},
 }
 
-func measureNamed(name string) (*Measure, error) {
+func findMeasure(name string) (*Measure, error) {
 	if i := slices.IndexFunc(Measures, func(m *Measure) bool { return m.Name == name }); i >= 0 {
 		return Measures[i], nil
 	}
@@ -54,24 +54,23 @@ func measureNames() string {
 	return strings.Join(names, ", ")
 }
 
-// within returns the events of a window.
-func (r *run) within(w window) []trace.Event {
+func (r *run) eventsIn(w window) []trace.Event {
 	first := sort.Search(len(r.events), func(i int) bool { return r.events[i].T >= w.from })
 	end := sort.Search(len(r.events), func(i int) bool { return r.events[i].T > w.to })
 	return r.events[first:end]
 }
 
-// count returns how many events of a window match, and the time of the first match. Without a match, that time is the
-// beginning of the window.
-func (r *run) count(w window, matches func(*trace.Event) bool) (n int64, first consensus.Time) {
-	first = w.from
-	events := r.within(w)
+// countEvents returns how many events of a window match, and the time of the first match. Without a match, that time is
+// the beginning of the window.
+func (r *run) countEvents(w window, matches func(*trace.Event) bool) (count int64, firstAt consensus.Time) {
+	firstAt = w.from
+	events := r.eventsIn(w)
 	for i := len(events) - 1; i >= 0; i-- {
 		if matches(&events[i]) {
-			n, first = n+1, events[i].T
+			count, firstAt = count+1, events[i].T
 		}
 	}
-	return n, first
+	return count, firstAt
 }
 
 func isAnswer(e *trace.Event) bool { return e.Kind == trace.Answer }
@@ -80,78 +79,80 @@ func isSentBetweenNodes(e *trace.Event) bool {
 	return e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode()
 }
 
-// leaderless adds up the times in which no leader reaches a quorum. The point is at the beginning of the longest.
-func (r *run) leaderless(w window) Point {
+// leaderlessTime adds up the periods in which no leader reaches a quorum. Point.At is the beginning of the longest period.
+func (r *run) leaderlessTime(w window) Point {
 	setup, protocol := &r.script.Setup, r.world.Protocol()
-	quorums := protocol.Quorums(setup.Nodes, func(i int) int64 { return setup.Option(protocol, protocol.Options[i].Name) }, 0)
+	optionValue := func(i int) int64 { return setup.OptionValue(protocol, protocol.Options[i].Name) }
+	quorums := protocol.Quorums(setup.Nodes, optionValue, consensus.RuleSet(0))
 	state := trace.NewState(setup.Nodes, setup.Clients)
-	p, led := Point{At: w.from}, false
-	var since, longest consensus.Time
-	for _, e := range r.within(window{0, w.to}) {
+	total, hasLeader := Point{At: w.from}, false
+	var changedAt, longest consensus.Time
+	for _, e := range r.eventsIn(window{0, w.to}) {
 		switch e.Kind {
 		case trace.Role, trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Added, trace.Pause, trace.Wake:
 			state.Apply(&e)
 		default:
 			continue
 		}
-		if r.hasWorkingLeader(state, quorums.Decide) == led {
+		if r.hasWorkingLeader(state, quorums.DecisionSize) == hasLeader {
 			continue
 		}
-		led = !led
-		if led && e.T > w.from {
-			since = max(since, w.from)
-			p.Value += int64(e.T - since)
-			if e.T-since > longest {
-				longest, p.At = e.T-since, since
+		hasLeader = !hasLeader
+		if hasLeader && e.T > w.from {
+			changedAt = max(changedAt, w.from)
+			total.Value += int64(e.T - changedAt)
+			if e.T-changedAt > longest {
+				longest, total.At = e.T-changedAt, changedAt
 			}
 		}
-		since = e.T
+		changedAt = e.T
 	}
-	if !led {
-		return Point{Never, max(since, w.from)}
+	if !hasLeader {
+		return Point{Never, max(changedAt, w.from)}
 	}
-	return p
+	return total
 }
 
 // hasWorkingLeader reports whether some leader can exchange messages with a quorum, itself included.
 func (r *run) hasWorkingLeader(state *trace.State, quorum int) bool {
-	works := func(n *trace.Node) bool { return n.Up && !n.Pause.Running() }
+	isRunning := func(n *trace.Node) bool { return n.Up && !n.Pause.Running() }
 	for i := range state.Nodes {
-		leader, reached := &state.Nodes[i], 0
-		if !works(leader) || !r.world.Protocol().Roles[leader.Role].Leads {
+		leader, reachable := &state.Nodes[i], 0
+		if !isRunning(leader) || !r.world.Protocol().Roles[leader.Role].IsLeader {
 			continue
 		}
 		for k := range state.Nodes {
 			a, b := leader.ID, state.Nodes[k].ID
-			if works(&state.Nodes[k]) && !state.Partitioned(a, b) && !state.Cuts[a].Has(b) && !state.Cuts[b].Has(a) {
-				reached++
+			connected := !state.Partitioned(a, b) && !state.Cuts[a].Has(b) && !state.Cuts[b].Has(a)
+			if isRunning(&state.Nodes[k]) && connected {
+				reachable++
 			}
 		}
-		if reached >= quorum {
+		if reachable >= quorum {
 			return true
 		}
 	}
 	return false
 }
 
-// elections counts how often a node becomes the leader.
-func (r *run) elections(w window) Point {
-	n, first := r.count(w, r.isElection)
-	return Point{n * One, first}
+// electionCount counts how often a node becomes the leader.
+func (r *run) electionCount(w window) Point {
+	n, firstAt := r.countEvents(w, r.isElection)
+	return Point{n * One, firstAt}
 }
 
-// splitVote returns 100% if no node wins the first term that begins in the window, and otherwise 0%.
-func (r *run) splitVote(w window) Point {
+// splitVotePercent returns 100% if no node wins the first term that begins in the window, and otherwise 0%.
+func (r *run) splitVotePercent(w window) Point {
 	p := Point{At: w.from}
-	var first consensus.Term
+	var firstTerm consensus.Term
 	var terms [consensus.NodesMax + 1]consensus.Term
-	for _, e := range r.within(w) {
+	for _, e := range r.eventsIn(w) {
 		if e.Kind == trace.Term {
 			terms[e.Node] = e.Term
-			if first == 0 && e.Term > 0 {
-				first, p = e.Term, Point{100 * One, e.T}
+			if firstTerm == 0 && e.Term > 0 {
+				firstTerm, p = e.Term, Point{100 * One, e.T}
 			}
-		} else if r.isElection(&e) && terms[e.Node] == first {
+		} else if r.isElection(&e) && terms[e.Node] == firstTerm {
 			return Point{0, p.At}
 		}
 	}
@@ -161,14 +162,14 @@ func (r *run) splitVote(w window) Point {
 // electionBytes adds up the sizes of the messages from and to candidates.
 func (r *run) electionBytes(w window) Point {
 	p := Point{At: w.from}
-	var seeks [consensus.NodesMax + 1]bool
-	for _, e := range r.within(w) {
+	var isCandidate [consensus.NodesMax + 1]bool
+	for _, e := range r.eventsIn(w) {
 		switch {
 		case e.Kind == trace.Role:
-			seeks[e.Node] = r.world.Protocol().Roles[e.Sub].Seeks && !r.isElection(&e)
+			isCandidate[e.Node] = r.world.Protocol().Roles[e.Sub].CollectsVotes && !r.isElection(&e)
 		case e.Kind == trace.Crash:
-			seeks[e.Node] = false
-		case isSentBetweenNodes(&e) && (seeks[e.Node] || seeks[e.Peer]):
+			isCandidate[e.Node] = false
+		case isSentBetweenNodes(&e) && (isCandidate[e.Node] || isCandidate[e.Peer]):
 			p.Value += int64(e.C) * One
 		}
 	}
@@ -177,10 +178,10 @@ func (r *run) electionBytes(w window) Point {
 
 // waitPercentile returns a percentile of the times from a request until it is applied somewhere, or answered. It counts
 // the requests that were made in the window, and were applied or answered before the run ended.
-func (r *run) waitPercentile(w window, until trace.Kind, percent int) Point {
+func (r *run) waitPercentile(w window, endKind trace.Kind, percent int) Point {
 	var waits []Point
-	var open [consensus.ClientsMax]*trace.Event // by client: its Invoke
-	events := r.within(window{w.from, r.script.For})
+	var openRequests [consensus.ClientsMax]*trace.Event // by client: its Invoke
+	events := r.eventsIn(window{w.from, r.script.Duration})
 	for i := range events {
 		e, client := &events[i], events[i].Node
 		if e.Kind == trace.Apply {
@@ -189,10 +190,10 @@ func (r *run) waitPercentile(w window, until trace.Kind, percent int) Point {
 		if !client.IsClient() {
 			continue
 		}
-		switch request := &open[client-consensus.ClientFirst]; {
+		switch request := &openRequests[client-consensus.ClientFirst]; {
 		case e.Kind == trace.Invoke && e.T <= w.to:
 			*request = e
-		case e.Kind == until && *request != nil && (*request).B == e.B:
+		case e.Kind == endKind && *request != nil && (*request).B == e.B:
 			waits = append(waits, Point{int64(e.T - (*request).T), (*request).T})
 			*request = nil
 		}
@@ -207,57 +208,58 @@ func (r *run) waitPercentile(w window, until trace.Kind, percent int) Point {
 // Rank returns the index of a percentile among n sorted values, by the nearest-rank method. percent is from 0 to 100.
 func Rank(n, percent int) int { return max((n*percent+99)/100-1, 0) }
 
-// outage returns the longest time between two answers. It is Never if the second half of the window has no answer.
-func (r *run) outage(w window) Point {
-	p, last := Point{At: w.from}, w.from
+// longestOutage returns the longest time between two answers. It is Never if the second half of the window has no answer.
+func (r *run) longestOutage(w window) Point {
+	longest, gapStart := Point{At: w.from}, w.from
 	endGap := func(t consensus.Time) {
-		if int64(t-last) > p.Value {
-			p = Point{int64(t - last), last}
+		if int64(t-gapStart) > longest.Value {
+			longest = Point{int64(t - gapStart), gapStart}
 		}
-		last = t
+		gapStart = t
 	}
-	for _, e := range r.within(w) {
+	for _, e := range r.eventsIn(w) {
 		if isAnswer(&e) {
 			endGap(e.T)
 		}
 	}
-	if last < (w.from+w.to)/2 {
-		return Point{Never, last}
+	if gapStart < (w.from+w.to)/2 {
+		return Point{Never, gapStart}
 	}
 	endGap(w.to)
-	return p
+	return longest
 }
 
-// progress is 100% if the second half of the window has an answer, and otherwise 0%.
-func (r *run) progress(w window) Point {
-	p := r.outage(w)
+// progressPercent is 100% if the second half of the window has an answer, and otherwise 0%.
+func (r *run) progressPercent(w window) Point {
+	p := r.longestOutage(w)
 	if p.Value == Never {
 		return Point{0, p.At}
 	}
 	return Point{100 * One, p.At}
 }
 
-// answered compares the answers with the requests that were due. The load waits while all clients are busy, so
-// fewer requests may have been made.
-func (r *run) answered(w window) Point {
-	answers, _ := r.count(w, isAnswer)
-	made, _ := r.count(w, func(e *trace.Event) bool { return e.Kind == trace.Invoke && e.Node.IsClient() })
-	due := scale(r.script.Setup.Dials[scenario.Pace], int64(w.to-w.from), 1000*int64(consensus.Second))
-	return Point{min(scale(answers, 100*One, max(made, due, 1)), 100*One), r.outage(w).At}
+// answeredPercent compares the answers with the requests that the load should have made. It may have made fewer,
+// because it waits while all clients are busy.
+func (r *run) answeredPercent(w window) Point {
+	answers, _ := r.countEvents(w, isAnswer)
+	requestsMade, _ := r.countEvents(w, func(e *trace.Event) bool { return e.Kind == trace.Invoke && e.Node.IsClient() })
+	const pacePeriod = 1000 * int64(consensus.Second) // The dial counts thousandths of a request per second.
+	requestsDue := mulDiv(r.script.Setup.Dials[scenario.Pace], int64(w.to-w.from), pacePeriod)
+	return Point{min(mulDiv(answers, 100*One, max(requestsMade, requestsDue, 1)), 100*One), r.longestOutage(w).At}
 }
 
 // throughput returns the number of answers per second.
 func (r *run) throughput(w window) Point {
-	answers, first := r.count(w, isAnswer)
-	return Point{scale(answers*One, int64(consensus.Second), int64(w.to-w.from)), first}
+	answers, firstAt := r.countEvents(w, isAnswer)
+	return Point{mulDiv(answers*One, int64(consensus.Second), int64(w.to-w.from)), firstAt}
 }
 
-// messages divides the messages between nodes by the answered requests.
-func (r *run) messages(w window) Point {
-	answers, first := r.count(w, isAnswer)
+// messagesPerAnswer divides the messages between nodes by the answered requests.
+func (r *run) messagesPerAnswer(w window) Point {
+	answers, firstAt := r.countEvents(w, isAnswer)
 	if answers == 0 {
-		return Point{Never, first}
+		return Point{Never, firstAt}
 	}
-	sent, _ := r.count(w, isSentBetweenNodes)
-	return Point{sent * One / answers, first}
+	sent, _ := r.countEvents(w, isSentBetweenNodes)
+	return Point{sent * One / answers, firstAt}
 }

@@ -13,7 +13,7 @@ import (
 	"parley/consensus/scenario"
 )
 
-// One is the number 1. All values count millionths of their unit, so times count nanoseconds.
+// One is the number 1 in fixed-point form. All values count millionths of their unit, so times count nanoseconds.
 const One = 1_000_000
 
 // Number is a value with its unit. The unit of all times is "ms".
@@ -22,7 +22,7 @@ type Number struct {
 	Unit  string
 }
 
-// String returns the number as a script has it.
+// String returns the number as it is written in a script.
 func (n Number) String() string {
 	if n.Unit == "ms" {
 		return scenario.FormatSpan(consensus.Duration(n.Value))
@@ -30,8 +30,8 @@ func (n Number) String() string {
 	return consensus.FormatDecimal(n.Value, One) + n.Unit
 }
 
-// ParseNumber reads a number that is not negative. Its unit is one of time, "%", "/s", "Mbit/s" or none. The error is a
-// sentence.
+// ParseNumber reads a number that is not negative. Its unit is a unit of time, "%", "/s", "Mbit/s" or none. The error
+// is written for the user.
 func ParseNumber(text string) (Number, error) {
 	unit := strings.TrimLeft(text, "0123456789.")
 	digits := strings.TrimSuffix(text, unit)
@@ -45,88 +45,89 @@ func ParseNumber(text string) (Number, error) {
 	return Number{int64(millionths), unit}, nil
 }
 
-// evaluate returns the value of a name, which may be any text, or the result of a calculation.
+// evaluate computes an expression. If the expression is only the name of a variable, the result need not be a number.
 func (p *plan) evaluate(expression string) (string, error) {
-	if value, ok := p.values[expression]; ok {
+	if value, ok := p.variables[expression]; ok {
 		return value, nil
 	}
-	c := calculation{plan: p, words: strings.Fields(strings.NewReplacer("(", " ( ", ")", " ) ").Replace(expression))}
-	n := c.expression(0)
-	if len(c.words) > 0 {
-		c.fail(phrase.Errorf("the line should end before {1}", strconv.Quote(c.words[0])))
+	c := calculation{plan: p, unreadWords: strings.Fields(strings.NewReplacer("(", " ( ", ")", " ) ").Replace(expression))}
+	n := c.readExpression(0)
+	if len(c.unreadWords) > 0 {
+		c.fail(phrase.Errorf("the line should end before {1}", strconv.Quote(c.unreadWords[0])))
 	}
 	return n.String(), c.err
 }
 
 // calculation reads an expression and computes it. It keeps the first error.
 type calculation struct {
-	plan  *plan
-	words []string
-	err   error
+	plan        *plan
+	unreadWords []string
+	err         error
 }
 
-// operators has the levels of precedence, the lowest first.
-var operators = [][]string{{"+", "-"}, {"*", "/"}, {"^"}}
+// operatorsByPrecedence begins with the operators that bind least.
+var operatorsByPrecedence = [][]string{{"+", "-"}, {"*", "/"}, {"^"}}
 
 func (c *calculation) fail(err error) { c.err = cmp.Or(c.err, err) }
 
-func (c *calculation) next() (word string) {
-	if len(c.words) > 0 {
-		word, c.words = c.words[0], c.words[1:]
+func (c *calculation) nextWord() (word string) {
+	if len(c.unreadWords) > 0 {
+		word, c.unreadWords = c.unreadWords[0], c.unreadWords[1:]
 	}
 	return word
 }
 
-// expression reads operands that are joined by the operators of a level.
-func (c *calculation) expression(level int) Number {
-	if level == len(operators) {
-		return c.operand()
+// readExpression reads operands that are joined by operators of this level of precedence or a higher one.
+func (c *calculation) readExpression(level int) Number {
+	if level == len(operatorsByPrecedence) {
+		return c.readOperand()
 	}
-	n := c.expression(level + 1)
-	for len(c.words) > 0 && slices.Contains(operators[level], c.words[0]) {
-		operator := c.next()
-		n = c.apply(n, operator, c.expression(level+1))
+	n := c.readExpression(level + 1)
+	for len(c.unreadWords) > 0 && slices.Contains(operatorsByPrecedence[level], c.unreadWords[0]) {
+		operator := c.nextWord()
+		n = c.applyOperator(n, operator, c.readExpression(level+1))
 	}
 	return n
 }
 
-// operand reads a number, a name, "random" or an expression in brackets.
-func (c *calculation) operand() Number {
-	word := c.next()
+// readOperand reads a number, a name, "random" or an expression in brackets.
+func (c *calculation) readOperand() Number {
+	word := c.nextWord()
 	switch word {
 	case "random":
 		return Number{Value: c.plan.random.Below(One)}
 	case "(":
-		n := c.expression(0)
-		if c.next() != ")" {
+		n := c.readExpression(0)
+		if c.nextWord() != ")" {
 			c.fail(errors.New("a closing bracket is missing"))
 		}
 		return n
 	}
-	n, err := ParseNumber(cmp.Or(c.plan.values[word], word))
+	n, err := ParseNumber(cmp.Or(c.plan.variables[word], word))
 	c.fail(err)
 	return n
 }
 
-// apply computes one operation. Numbers are never negative, and have at most one unit.
-func (c *calculation) apply(a Number, operator string, b Number) Number {
-	same := a.Unit == b.Unit
+// applyOperator computes one operation. Numbers are never negative, and have at most one unit.
+func (c *calculation) applyOperator(a Number, operator string, b Number) Number {
+	sameUnit := a.Unit == b.Unit
+	isSmallExponent := b.Value%One == 0 && b.Value <= consensus.NodesMax*One
 	n := Number{-1, cmp.Or(a.Unit, b.Unit)} // It stays negative if no case applies.
 	switch {
-	case operator == "+" && same:
+	case operator == "+" && sameUnit:
 		n.Value = a.Value + b.Value
-	case operator == "-" && same:
+	case operator == "-" && sameUnit:
 		n.Value = a.Value - b.Value
 	case operator == "*" && (a.Unit == "" || b.Unit == ""):
-		n.Value = scale(a.Value, b.Value, One)
-	case operator == "/" && same:
-		n = Number{Value: scale(a.Value, One, b.Value)}
+		n.Value = mulDiv(a.Value, b.Value, One)
+	case operator == "/" && sameUnit:
+		n = Number{Value: mulDiv(a.Value, One, b.Value)}
 	case operator == "/" && b.Unit == "":
-		n.Value = scale(a.Value, One, b.Value)
-	case operator == "^" && n.Unit == "" && b.Value%One == 0 && b.Value <= consensus.NodesMax*One:
+		n.Value = mulDiv(a.Value, One, b.Value)
+	case operator == "^" && n.Unit == "" && isSmallExponent:
 		n.Value = One
 		for range b.Value / One {
-			n.Value = scale(n.Value, a.Value, One)
+			n.Value = mulDiv(n.Value, a.Value, One)
 		}
 	}
 	if n.Value < 0 {
@@ -135,9 +136,9 @@ func (c *calculation) apply(a Number, operator string, b Number) Number {
 	return n
 }
 
-// scale returns value*factor/divisor without overflow in between. The result is negative if it does not fit into an
+// mulDiv returns value*factor/divisor without overflow in between. The result is negative if it does not fit into an
 // int64, if value is negative, or if divisor is 0.
-func scale(value, factor, divisor int64) int64 {
+func mulDiv(value, factor, divisor int64) int64 {
 	high, low := bits.Mul64(uint64(value), uint64(factor))
 	if value < 0 || high >= uint64(divisor) {
 		return -1

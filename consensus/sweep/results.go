@@ -9,10 +9,10 @@ import (
 	"parley/consensus"
 )
 
-// Missing stands for the value of a run that has not been done.
+// Missing is the value of a run that has not been done.
 const Missing = -1
 
-// Results has the values of a sweep's runs.
+// Results holds the values of a sweep's runs.
 type Results struct {
 	*Sweep
 	Values []int64 // for each run, a value for each measure
@@ -20,11 +20,11 @@ type Results struct {
 
 // NewResults returns results in which all values are missing.
 func NewResults(s *Sweep) Results {
-	return Results{s, slices.Repeat([]int64{Missing}, s.Runs()*len(s.Measures))}
+	return Results{s, slices.Repeat([]int64{Missing}, s.RunCount()*len(s.Measures))}
 }
 
-// Do does one run and keeps its values. Goroutines may do different runs at the same time.
-func (r Results) Do(run int) error {
+// MeasureRun executes one run and stores its values. Goroutines may measure different runs at the same time.
+func (r Results) MeasureRun(run int) error {
 	points, err := r.Run(run)
 	for i, p := range points {
 		r.Values[run*len(r.Measures)+i] = p.Value
@@ -35,10 +35,10 @@ func (r Results) Do(run int) error {
 // Value returns the value of a measure in a run.
 func (r Results) Value(run, measure int) int64 { return r.Values[run*len(r.Measures)+measure] }
 
-// CSV returns a line with the names of the columns, and a line for each run that is done. A value of Never is empty.
+// CSV returns a line with the names of the columns, and a line for each run that is done. Never is an empty field.
 func (r Results) CSV() string {
 	var b strings.Builder
-	line := func(settings [2]string, seed string, value func(measure int) string) {
+	writeLine := func(settings [2]string, seed string, value func(measure int) string) {
 		for i, a := range r.Axes {
 			if a.Name != "" {
 				b.WriteString(csvField(settings[i]) + ",")
@@ -50,13 +50,13 @@ func (r Results) CSV() string {
 		}
 		b.WriteString("\n")
 	}
-	line([2]string{r.Axes[0].Name, r.Axes[1].Name}, "seed", func(m int) string {
+	writeLine([2]string{r.Axes[0].Name, r.Axes[1].Name}, "seed", func(m int) string {
 		return strings.TrimSuffix(r.Measures[m].Name+" ("+r.Measures[m].Unit+")", " ()")
 	})
 	for c, cell := range r.Cells {
 		for seed := 1; seed <= r.Seeds; seed++ {
-			if run := r.RunOf(c, seed); r.Value(run, 0) != Missing {
-				line(cell.Values, strconv.Itoa(seed), func(m int) string { return formatValue(r.Value(run, m), "") })
+			if run := r.RunNumber(c, seed); r.Value(run, 0) != Missing {
+				writeLine(cell.Values, strconv.Itoa(seed), func(m int) string { return formatValue(r.Value(run, m), "") })
 			}
 		}
 	}
@@ -75,10 +75,10 @@ func csvField(text string) string {
 	return text
 }
 
-// formatValue returns a value as a decimal number, or the text never if it is Never.
-func formatValue(v int64, never string) string {
+// formatValue returns a value as a decimal number, or neverText if it is Never.
+func formatValue(v int64, neverText string) string {
 	if v == Never {
-		return never
+		return neverText
 	}
 	return consensus.FormatDecimal(v, One)
 }
@@ -86,9 +86,9 @@ func formatValue(v int64, never string) string {
 // String returns the results in a short form, with a line for each seed. ReadResults reads it.
 func (r Results) String() string {
 	var b strings.Builder
-	for seed := range slices.Chunk(r.Values, len(r.Cells)*len(r.Measures)) {
+	for seedValues := range slices.Chunk(r.Values, len(r.Cells)*len(r.Measures)) {
 		var words []string
-		for _, v := range seed {
+		for _, v := range seedValues {
 			if v == Missing {
 				words = append(words, "-")
 			} else {
@@ -100,7 +100,7 @@ func (r Results) String() string {
 	return b.String()
 }
 
-// ReadResults reads what Results.String has written for this sweep.
+// ReadResults parses the output of Results.String for this sweep.
 func ReadResults(s *Sweep, text string) (Results, error) {
 	r, words := NewResults(s), strings.Fields(text)
 	if len(words) != len(r.Values) {

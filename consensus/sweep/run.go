@@ -15,36 +15,36 @@ import (
 	"parley/consensus/trace"
 )
 
-// Runs returns the number of runs. They are numbered from 0: first all cells with seed 1, then all with seed 2. So all
-// curves of a plot grow together.
-func (s *Sweep) Runs() int { return s.Seeds * len(s.Cells) }
+// RunCount returns the number of runs. They are numbered from 0: first all cells with seed 1, then all with seed 2. So
+// all curves of a plot grow together.
+func (s *Sweep) RunCount() int { return s.Seeds * len(s.Cells) }
 
-// RunOf returns the number of the run of a cell with a seed.
-func (s *Sweep) RunOf(cell, seed int) int { return (seed-1)*len(s.Cells) + cell }
+// RunNumber returns the number of the run of a cell with a seed.
+func (s *Sweep) RunNumber(cell, seed int) int { return (seed-1)*len(s.Cells) + cell }
 
-// Point is what a measure has found in a run.
+// Point is the result of one measure in one run.
 type Point struct {
 	Value int64          // in millionths of the measure's unit, rounded down to thousandths; or Never
 	At    consensus.Time // the moment that explains the value; the link of the point opens there
 }
 
-// run is a run of a sweep, as far as it has come.
+// run is a run in progress, with its events so far.
 type run struct {
 	script scenario.Script
 	world  *sim.World
 	events []trace.Event
 }
 
-// Run does one run and returns a point for each measure. It returns none for a skipped cell.
+// Run executes one run and returns a point for each measure. It returns none for a skipped cell.
 func (s *Sweep) Run(number int) ([]Point, error) {
-	_, points, err := s.run(number)
+	_, points, err := s.execute(number)
 	return points, err
 }
 
 // Link returns the address of a run in the playground, beginning with #. It opens at the moment that explains the value
 // of a measure.
 func (s *Sweep) Link(number, measure int) (string, error) {
-	script, points, err := s.run(number)
+	script, points, err := s.execute(number)
 	if err != nil || measure < 0 || measure >= len(points) {
 		return "", cmp.Or(err, errNoRun)
 	}
@@ -55,65 +55,72 @@ func (s *Sweep) Link(number, measure int) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	recording, err := rerun.Record(script, config, script.For, 0)
+	recording, err := rerun.Record(script, config, script.Duration, 0) // 0: the default limit of events
 	if err != nil {
 		return "", err
 	}
 	code, err := recording.Link()
-	return replay.Address{Code: code, At: points[measure].At, Timed: true}.String(), err
+	return replay.Address{Code: code, At: points[measure].At, HasAt: true}.String(), err
 }
 
 var errNoRun = errors.New("the sweep has no such run")
 
-// run returns the script of a run, with the time at which it has ended, and its points.
-func (s *Sweep) run(number int) (scenario.Script, []Point, error) {
-	if number < 0 || number >= s.Runs() {
+// execute simulates and measures one run. In the returned script, For is the time at which the run ended.
+func (s *Sweep) execute(number int) (scenario.Script, []Point, error) {
+	if number < 0 || number >= s.RunCount() {
 		return scenario.Script{}, nil, errNoRun
 	}
-	p, err := s.expand(s.Cells[number%len(s.Cells)].Values, number/len(s.Cells)+1)
-	if err != nil || p.skipped {
+	runPlan, err := s.expand(s.Cells[number%len(s.Cells)].Values, number/len(s.Cells)+1)
+	if err != nil || runPlan.skipped {
 		return scenario.Script{}, nil, err
 	}
-	r, err := p.start()
+	current, err := runPlan.startRun()
 	if err != nil {
 		return scenario.Script{}, nil, err
 	}
-	end := r.script.End()
-	for seen, reached := 0, false; !reached; seen = len(r.events) {
-		if reached = r.runUntil(end); !reached && r.world.Full() {
-			return r.script, nil, phrase.Errorf("a run is too large at {1}; let it end earlier", r.world.Now().String())
+	end := current.script.End()
+	for eventsChecked, reached := 0, false; !reached; eventsChecked = len(current.events) {
+		if reached = current.runBatch(end); !reached && current.world.Full() {
+			return current.script, nil, phrase.Errorf("a run is too large at {1}; let it end earlier", current.world.Now().String())
 		}
-		for i := seen; i < len(r.events) && p.untilElected; i++ {
-			if e := &r.events[i]; e.T > p.windows[0].from && r.isElection(e) {
+		for i := eventsChecked; i < len(current.events) && runPlan.endsAtElection; i++ {
+			if e := &current.events[i]; e.T > runPlan.windows[0].from && current.isElection(e) {
 				end, reached = min(end, e.T), true
 			}
 		}
 	}
-	r.script.For = end
-	points := make([]Point, len(s.Measures))
-	for i, m := range s.Measures {
-		w := p.windows[i]
-		if w.to = min(cmp.Or(w.to, end), end); w.from >= w.to {
-			return r.script, nil, phrase.Errorf("the measure {1} begins when the run has ended; add a line such as for 20s", m.Name)
-		}
-		points[i] = m.measure(r, w)
-		if points[i].Value != Never {
-			points[i].Value -= points[i].Value % (One / 1000)
-		}
-	}
-	return r.script, points, nil
+	current.script.Duration = end
+	points, err := runPlan.measureAll(current)
+	return current.script, points, err
 }
 
-// start returns the run with all its actions scheduled. If a line names the leader or a follower, start first runs to
-// the time of that line, because the leader is not known before.
-func (p *plan) start() (*run, error) {
+// measureAll returns a point for each measure of a run that has ended.
+func (p *plan) measureAll(r *run) ([]Point, error) {
+	end := r.script.Duration
+	points := make([]Point, len(p.sweep.Measures))
+	for i, m := range p.sweep.Measures {
+		w := p.windows[i]
+		if w.to = min(cmp.Or(w.to, end), end); w.from >= w.to {
+			return nil, phrase.Errorf("the measure {1} begins when the run has ended; add a line such as for 20s", m.Name)
+		}
+		points[i] = m.compute(r, w)
+		if points[i].Value != Never {
+			points[i].Value -= points[i].Value % (One / 1000) // round down to thousandths
+		}
+	}
+	return points, nil
+}
+
+// startRun returns the run with all its actions scheduled. If a line names the leader or a follower, startRun first runs
+// to the time of that line, because the leader is not known before.
+func (p *plan) startRun() (*run, error) {
 	dependsOnLeader := func(l scriptLine) bool { return withNodeNames(l.text, 1) != withNodeNames(l.text, consensus.NodesMax) }
 	firstDependent := slices.IndexFunc(p.lines, dependsOnLeader)
-	lines := firstDependent + 1
+	lineCount := firstDependent + 1
 	if firstDependent < 0 {
-		lines = len(p.lines)
+		lineCount = len(p.lines)
 	}
-	script, err := p.script(lines, 1)
+	script, err := p.parseScript(lineCount, 1) // Any leader will do: the action that depends on it is not scheduled from this script.
 	if err != nil {
 		return nil, err
 	}
@@ -129,22 +136,22 @@ func (p *plan) start() (*run, error) {
 	if firstDependent < 0 {
 		return r, r.world.Schedule(script.Actions)
 	}
-	known := len(script.Actions) - 1
-	if err := r.world.Schedule(script.Actions[:known]); err != nil {
+	independentActions := len(script.Actions) - 1
+	if err := r.world.Schedule(script.Actions[:independentActions]); err != nil {
 		return nil, err
 	}
-	for !r.runUntil(script.Actions[known].At) && !r.world.Full() {
+	for !r.runBatch(script.Actions[independentActions].At) && !r.world.Full() {
 	}
-	if r.script, err = p.script(len(p.lines), r.lastLeader()); err != nil {
+	if r.script, err = p.parseScript(len(p.lines), r.lastLeader()); err != nil {
 		return nil, err
 	}
-	return r, r.world.Schedule(r.script.Actions[known:])
+	return r, r.world.Schedule(r.script.Actions[independentActions:])
 }
 
-// runUntil runs for a few events, at most to time t, and reports whether it has reached t.
-func (r *run) runUntil(t consensus.Time) bool {
-	const batch = 64 // It is small, so that a run ends soon after the election that it waits for.
-	reached := r.world.RunUntil(t, batch)
+// runBatch runs for a few events, at most to time t, and reports whether it has reached t.
+func (r *run) runBatch(t consensus.Time) bool {
+	const batchEvents = 64 // A batch is small, so that a run ends soon after the election that it waits for.
+	reached := r.world.RunUntil(t, batchEvents)
 	_, events := r.world.Drain()
 	r.events = append(r.events, events...)
 	return reached
@@ -162,5 +169,5 @@ func (r *run) lastLeader() consensus.NodeID {
 
 // isElection reports whether a node becomes the leader with this event.
 func (r *run) isElection(e *trace.Event) bool {
-	return e.Kind == trace.Role && r.world.Protocol().Roles[e.Sub].Leads
+	return e.Kind == trace.Role && r.world.Protocol().Roles[e.Sub].IsLeader
 }

@@ -5,11 +5,11 @@
 //
 // Where to look:
 //
-//	sweep.go    Sweep, and the lines that hold for all its runs
+//	sweep.go    Sweep, and the lines that apply to all its runs
 //	expand.go   the lines that can differ between runs, and the script of one run
 //	number.go   numbers with units, and arithmetic
 //	run.go      one run, and its link
-//	measure.go  what can be measured
+//	measure.go  the quantities that can be measured
 //	results.go  the values of all runs
 package sweep
 
@@ -27,11 +27,14 @@ import (
 
 // Bounds of a sweep.
 const (
-	textMax     = 16 << 10 // bytes of its text
-	valuesMax   = 16       // values of one setting
-	measuresMax = 4
-	runsMax     = 2_000_000
+	textBytesMax  = 16 << 10
+	axisValuesMax = 16
+	measuresMax   = 4
+	runsMax       = 2_000_000
 )
+
+// defaultSeeds is the number of seeds of a sweep without a line "seeds".
+const defaultSeeds = 100
 
 // Plots are the kinds of plots. The first is the default.
 var Plots = []string{"distribution", "quantiles", "bars", "table"}
@@ -45,11 +48,11 @@ type Sweep struct {
 	Measures []*Measure
 	Inputs   []Input
 	Plot     string // one of Plots
-	Log      bool   // the axes of times and rates are logarithmic
+	LogScale bool   // the axes of times and rates are logarithmic
 	Advice   string // the name of the rule that turns the results into an answer; may be empty
 
-	lines []string
-	known scenario.Known
+	lines      []string
+	knownNames scenario.Catalog // the algorithms and machines that a script can name
 }
 
 // Axis is a setting that varies.
@@ -66,12 +69,12 @@ type Input struct {
 
 // Cell is one combination of values.
 type Cell struct {
-	Values  [2]string
-	Skipped bool // it has no runs, only values of a paper
-	Paper   []PaperValue
+	Values      [2]string
+	Skipped     bool // the cell has no runs, only values from a paper
+	PaperValues []PaperValue
 }
 
-// PaperValue is what a paper says about a measure.
+// PaperValue is a published value of a measure, for comparison with the runs.
 type PaperValue struct {
 	Measure   *Measure
 	Statistic string // one of statistics
@@ -80,14 +83,14 @@ type PaperValue struct {
 
 // Parse reads a sweep. An error is a *scenario.Error.
 func Parse(text string) (*Sweep, error) {
-	if len(text) > textMax {
-		return nil, &scenario.Error{Why: phrase.Format("the script has {1} bytes, at most {2} are allowed", len(text), textMax)}
+	if len(text) > textBytesMax {
+		return nil, &scenario.Error{Why: phrase.Format("the script has {1} bytes, at most {2} are allowed", len(text), textBytesMax)}
 	}
-	s := &Sweep{Seeds: 100, Plot: Plots[0], known: registry.Known()}
+	s := &Sweep{Seeds: defaultSeeds, Plot: Plots[0], knownNames: registry.Known()}
 	s.Axes[0].Values, s.Axes[1].Values = []string{""}, []string{""}
 	for line := range strings.Lines(scenario.TrimByteOrderMark(text)) {
 		s.lines = append(s.lines, strings.Join(strings.Fields(line), " "))
-		if err := s.parseLine(s.lines[len(s.lines)-1]); err != nil {
+		if err := s.parseSharedLine(s.lines[len(s.lines)-1]); err != nil {
 			return nil, s.errorAt(len(s.lines), err)
 		}
 	}
@@ -97,19 +100,20 @@ func Parse(text string) (*Sweep, error) {
 	for _, first := range s.Axes[0].Values {
 		for _, second := range s.Axes[1].Values {
 			cell := Cell{Values: [2]string{first, second}}
-			p, err := s.expand(cell.Values, 1)
+			const seed, leader = 1, 1 // One run is enough to check the lines of a cell.
+			p, err := s.expand(cell.Values, seed)
 			if err == nil && !p.skipped {
-				_, err = p.script(len(p.lines), 1)
+				_, err = p.parseScript(len(p.lines), leader)
 			}
 			if err != nil {
 				return nil, err
 			}
-			cell.Skipped, cell.Paper = p.skipped, p.paper
+			cell.Skipped, cell.PaperValues = p.skipped, p.paperValues
 			s.Cells = append(s.Cells, cell)
 		}
 	}
-	if s.Runs() > runsMax {
-		return nil, &scenario.Error{Why: phrase.Format("a sweep has at most {1} runs, not {2}", runsMax, s.Runs())}
+	if s.RunCount() > runsMax {
+		return nil, &scenario.Error{Why: phrase.Format("a sweep has at most {1} runs, not {2}", runsMax, s.RunCount())}
 	}
 	return s, nil
 }
@@ -119,13 +123,13 @@ func (s *Sweep) errorAt(line int, err error) error {
 	return &scenario.Error{Line: line, Text: s.lines[line-1], Why: phrase.Of(err)}
 }
 
-// fixedWords begin the lines that hold for all runs.
-var fixedWords = []string{"title", "seeds", "seed", "vary", "input", "measure", "plot", "advice"}
+// sharedKeywords begin the lines that apply to all runs.
+var sharedKeywords = []string{"title", "seeds", "seed", "vary", "input", "measure", "plot", "advice"}
 
-// parseLine reads a line if it begins with one of fixedWords.
-func (s *Sweep) parseLine(line string) (err error) {
-	word, rest, _ := strings.Cut(line, " ")
-	switch word {
+// parseSharedLine reads a line if it begins with one of sharedKeywords, and ignores other lines.
+func (s *Sweep) parseSharedLine(line string) (err error) {
+	keyword, rest, _ := strings.Cut(line, " ")
+	switch keyword {
 	case "title":
 		s.Title = rest
 	case "advice":
@@ -133,7 +137,7 @@ func (s *Sweep) parseLine(line string) (err error) {
 	case "seed", "seeds":
 		s.Seeds, err = strconv.Atoi(rest)
 		// "seed" is refused, because the sweep chooses the seed of each run.
-		if word == "seed" || err != nil || s.Seeds < 1 || s.Seeds > runsMax {
+		if keyword == "seed" || err != nil || s.Seeds < 1 || s.Seeds > runsMax {
 			return errors.New("say how many seeds each combination gets: seeds 1000")
 		}
 	case "vary":
@@ -142,14 +146,14 @@ func (s *Sweep) parseLine(line string) (err error) {
 		return s.parseInput(rest)
 	case "measure":
 		name, _, _ := strings.Cut(rest, " ")
-		m, err := measureNamed(name)
+		m, err := findMeasure(name)
 		s.Measures = append(s.Measures, m)
 		if len(s.Measures) > measuresMax {
 			return phrase.Errorf("a sweep has at most {1} measures", measuresMax)
 		}
 		return err
 	case "plot":
-		s.Plot, s.Log = strings.CutSuffix(rest, " log")
+		s.Plot, s.LogScale = strings.CutSuffix(rest, " log")
 		if !slices.Contains(Plots, s.Plot) {
 			return phrase.Errorf("the plots are {1}; log may follow", strings.Join(Plots, ", "))
 		}
@@ -161,11 +165,11 @@ func (s *Sweep) parseLine(line string) (err error) {
 func (s *Sweep) parseAxis(text string) error {
 	name, label, list, err := parseNamed(text)
 	values := splitList(list)
-	free := slices.IndexFunc(s.Axes[:], func(a Axis) bool { return a.Name == "" })
-	if free < 0 || len(values) > valuesMax || slices.Contains(values, "") {
-		return cmp.Or(err, phrase.Errorf("a sweep varies one or two settings, each with 1 to {1} values", valuesMax))
+	unusedAxis := slices.IndexFunc(s.Axes[:], func(a Axis) bool { return a.Name == "" })
+	if unusedAxis < 0 || len(values) > axisValuesMax || slices.Contains(values, "") {
+		return cmp.Or(err, phrase.Errorf("a sweep varies one or two settings, each with 1 to {1} values", axisValuesMax))
 	}
-	s.Axes[free] = Axis{name, label, values}
+	s.Axes[unusedAxis] = Axis{name, label, values}
 	return err
 }
 
@@ -183,7 +187,8 @@ func (s *Sweep) parseInput(text string) error {
 		err = cmp.Or(err, partErr)
 	}
 	s.Inputs = append(s.Inputs, in)
-	if err == nil && (in.Value.Unit != in.Max.Unit || in.Value.Value < in.Min.Value || in.Value.Value > in.Max.Value) {
+	inRange := in.Value.Unit == in.Max.Unit && in.Min.Value <= in.Value.Value && in.Value.Value <= in.Max.Value
+	if err == nil && !inRange {
 		return phrase.Errorf("{1} can be {2} to {3}, not {4}", label, words[2], words[4], words[0])
 	}
 	return err

@@ -55,10 +55,10 @@ func TestLinesBecomeScripts(t *testing.T) {
 		at 200ms cut leader > follower2
 		at 500ms crash region2
 		at {600ms + random * 100ms} restart leader`)
-	if s.Runs() != 16 || s.Cells[3].Values != [2]string{"5", "very lossy"} {
-		t.Fatalf("%d runs in the cells %v", s.Runs(), s.Cells)
+	if s.RunCount() != 16 || s.Cells[3].Values != [2]string{"5", "very lossy"} {
+		t.Fatalf("%d runs in the cells %v", s.RunCount(), s.Cells)
 	}
-	script := scriptOf(t, s, s.RunOf(3, 2))
+	script := scriptOf(t, s, s.RunNumber(3, 2))
 	for _, want := range []string{
 		"nodes 5", "seed 2", "latency 3ms jitter 250us loss 3%", "at 0s latency n1 > n2 9ms", "at 0s latency n4 > n5 9ms",
 		"c1: set leader follower1", "at 200ms cut n2 > n3", "at 500ms crash n2\nat 500ms crash n4\n", "restart n2",
@@ -67,7 +67,7 @@ func TestLinesBecomeScripts(t *testing.T) {
 			t.Errorf("there is no %q in\n%s", want, script)
 		}
 	}
-	other := scriptOf(t, s, s.RunOf(1, 3))
+	other := scriptOf(t, s, s.RunNumber(1, 3))
 	if strings.Contains(script.String(), "n1 > n3 9ms") || other.Setup.Dials[scenario.LossRate] != 0 {
 		t.Errorf("a line counts where it should not:\n%s\n%s", script, other)
 	}
@@ -176,8 +176,8 @@ func TestFiles(t *testing.T) {
 	s := parse(t, "vary crash: =\"late\", early, none\nseeds 2\nmeasure leaderless\nmeasure elections\njitter 0s disk 0s\nfor 100ms\n"+
 		"when crash is none: skip\nat 0s timeout n1\nwhen crash is early: at 50ms crash leader")
 	r := sweep.NewResults(s)
-	for run := range s.Runs() - 2 {
-		if err := r.Do(run); err != nil {
+	for run := range s.RunCount() - 2 {
+		if err := r.MeasureRun(run); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -205,7 +205,7 @@ func TestArithmetic(t *testing.T) {
 		"8 - 2 - 1": 5e6, "8 / 4 / 2": 1e6, "1 + 2 * 3 ^ 2": 19e6, "(1 + 2) * 3": 9e6, "5 ^ 0": 1e6,
 		"1 - 1": 0, "1s / 4ms": 250e6, "2 * 3ms": 6e6, "1s / 8": 125e6, "50% * 0.5": 25e6,
 	} {
-		if got := parse(t, "measure commit\npaper commit mean {"+expression+"}").Cells[0].Paper[0].Value; got != want {
+		if got := parse(t, "measure commit\npaper commit mean {"+expression+"}").Cells[0].PaperValues[0].Value; got != want {
 			t.Errorf("%s is %d millionths, want %d", expression, got, want)
 		}
 	}

@@ -8,7 +8,7 @@ import "parley/consensus"
 func (t *Tendermint) applyRules(out *consensus.Effects) {
 	for t.uponPrecommitsForBlock(out) ||
 		t.uponLaterRound(out) ||
-		t.uponWork(out) ||
+		t.uponRoundStart(out) ||
 		t.uponNewProposal(out) ||
 		t.uponRepeatedProposal(out) ||
 		t.uponPrevotesForBlock(out) ||
@@ -16,50 +16,55 @@ func (t *Tendermint) applyRules(out *consensus.Effects) {
 		t.uponAnyPrevotes(out) ||
 		t.uponAnyPrecommits(out) {
 	}
-	t.unchecked = noTerms
+	t.uncheckedTerms = noTerms
 }
 
 // uncheckedRounds returns the rounds of the present height in which a rule may have become enabled in this step. A height
 // can have thousands of rounds, so a step must not look at all of them.
 func (t *Tendermint) uncheckedRounds() rounds {
-	return t.held.ofHeight(t.height).within(t.unchecked)
+	return t.messageLog.ofHeight(t.height).within(t.uncheckedTerms)
 }
 
 // startRound begins a round of the present height (lines 11 to 13).
 func (t *Tendermint) startRound(round int, out *consensus.Effects) {
-	t.round, t.step, t.once = round, propose, onceFlags{}
-	out.Cancel(ProposeTimer)
-	out.Cancel(PrevoteTimer)
-	out.Cancel(PrecommitTimer)
+	t.round, t.step, t.appliedOnce = round, propose, onceFlags{}
+	out.CancelTimer(ProposeTimer)
+	out.CancelTimer(PrevoteTimer)
+	out.CancelTimer(PrecommitTimer)
 }
 
-// uponWork: the proposer of the round proposes, and the others wait for that (lines 14 to 21). Round 0 waits until
+// uponRoundStart: the proposer proposes, and the others wait for its proposal (lines 14 to 21). Round 0 waits until
 // there is a command, or until another node has begun. So an idle cluster decides no empty blocks.
-func (t *Tendermint) uponWork(out *consensus.Effects) bool {
-	if t.once.began || t.round == 0 && len(t.pool) == 0 && len(t.held.ofHeight(t.height)) == 0 {
+func (t *Tendermint) uponRoundStart(out *consensus.Effects) bool {
+	if t.appliedOnce.roundBegun || t.isIdle() {
 		return false
 	}
-	t.once.began = true
+	t.appliedOnce.roundBegun = true
 	if t.proposer(t.term()) != t.id {
-		t.fire(out, ruleStartRound, 0, nilValue, uint32(t.proposer(t.term())))
-		t.schedule(ProposeTimer, t.opt.propose, out) // line 21
+		t.fireRule(out, ruleStartRound, 0, nilValue, uint32(t.proposer(t.term())))
+		t.scheduleTimeout(ProposeTimer, t.options.proposeTimeout, out) // line 21
 		return true
 	}
-	p := statement{kind: KindProposal, validRound: never}
+	proposal := statement{kind: KindProposal, validRound: noRound}
 	switch {
-	case t.validRound == never:
-		p.setBlock(t.getValue()) // line 18
-		t.fire(out, rulePropose, 0, p.value, 0)
-	case t.off.Has(ruleValidValue):
-		p.setBlock(t.getValue())
-		t.fire(out, ruleValidValue, validIgnored, p.value, t.termAt(t.validRound))
+	case t.validRound == noRound:
+		proposal.setBlock(t.getValue()) // line 18
+		t.fireRule(out, rulePropose, 0, proposal.value, 0)
+	case t.rulesOff.Has(ruleValidValue):
+		proposal.setBlock(t.getValue())
+		t.fireRule(out, ruleValidValue, validValueIgnored, proposal.value, t.termOfRound(t.validRound))
 	default:
-		p.setBlock(t.validValue) // line 16
-		p.validRound = t.validRound
-		t.fire(out, ruleValidValue, validProposed, p.value, t.termAt(t.validRound))
+		proposal.setBlock(t.validValue) // line 16
+		proposal.validRound = t.validRound
+		t.fireRule(out, ruleValidValue, validValueProposed, proposal.value, t.termOfRound(t.validRound))
 	}
-	t.broadcast(p, out) // line 19
+	t.broadcast(proposal, out) // line 19
 	return true
+}
+
+// isIdle reports whether the node is in round 0, and has neither a command nor a statement of the present height.
+func (t *Tendermint) isIdle() bool {
+	return t.round == 0 && len(t.pool) == 0 && len(t.messageLog.ofHeight(t.height)) == 0
 }
 
 // uponNewProposal: a node prevotes for a new block, unless it is locked on another one (lines 22 to 27).
@@ -67,11 +72,11 @@ func (t *Tendermint) uponNewProposal(out *consensus.Effects) bool {
 	if t.step != propose {
 		return false
 	}
-	p := t.currentRound().proposal(func(p *statement) bool { return p.validRound == never })
+	p := t.currentRound().findProposal(func(p *statement) bool { return p.validRound == noRound })
 	if p == nil {
 		return false
 	}
-	t.prevoteOn(p, t.lockedRound == never, rulePrevote, out)
+	t.prevoteOn(p, t.lockedRound == noRound, rulePrevote, out)
 	return true
 }
 
@@ -81,9 +86,9 @@ func (t *Tendermint) uponRepeatedProposal(out *consensus.Effects) bool {
 	if t.step != propose {
 		return false
 	}
-	p := t.currentRound().proposal(func(p *statement) bool {
+	p := t.currentRound().findProposal(func(p *statement) bool {
 		return p.validRound >= 0 && p.validRound < t.round &&
-			t.isQuorum(t.held.at(termOf(t.height, p.validRound)).votesFor(KindPrevote, p.value))
+			t.isQuorum(t.messageLog.ofTerm(termOf(t.height, p.validRound)).votersFor(KindPrevote, p.value))
 	})
 	if p == nil {
 		return false
@@ -93,78 +98,78 @@ func (t *Tendermint) uponRepeatedProposal(out *consensus.Effects) bool {
 }
 
 // prevoteOn prevotes for a proposed block if it is valid and the node's lock allows it, and for nil otherwise (lines
-// 23 to 27, and 29 to 33). With free, the lock does not bind the node.
-func (t *Tendermint) prevoteOn(p *statement, free bool, rule consensus.RuleID, out *consensus.Effects) {
+// 23 to 27, and 29 to 33). unlocked means that the node has no lock, or that the proposal overrides it.
+func (t *Tendermint) prevoteOn(p *statement, unlocked bool, rule consensus.RuleID, out *consensus.Effects) {
 	v := p.value
 	switch {
 	case !isValid(p.block):
-		t.fire(out, ruleValid, 0, nilValue, uint32(p.signer))
+		t.fireRule(out, ruleValidBlock, 0, nilValue, uint32(p.signer))
 		v = nilValue
-	case free || t.lockedValue == v:
-		t.fire(out, rule, 0, v, uint32(p.signer))
-	case t.off.Has(ruleLock):
-		t.fire(out, ruleLock, lockIgnored, v, t.termAt(t.lockedRound))
+	case unlocked || t.lockedValue == v:
+		t.fireRule(out, rule, 0, v, uint32(p.signer))
+	case t.rulesOff.Has(ruleLock):
+		t.fireRule(out, ruleLock, lockIgnored, v, t.termOfRound(t.lockedRound))
 	default:
-		t.fire(out, ruleLock, lockKept, v, t.termAt(t.lockedRound))
+		t.fireRule(out, ruleLock, lockKept, v, t.termOfRound(t.lockedRound))
 		v = nilValue
 	}
-	t.vote(KindPrevote, v, out)
+	t.castVote(KindPrevote, v, out)
 }
 
 // uponAnyPrevotes: a quorum has prevoted, but not for the same value. The node waits a little for the other
 // prevotes (lines 34 and 35).
 func (t *Tendermint) uponAnyPrevotes(out *consensus.Effects) bool {
-	if t.step != prevote || t.once.anyPrevotes || !t.isQuorum(t.currentRound().voters(KindPrevote)) {
+	if t.step != prevote || t.appliedOnce.anyPrevotes || !t.isQuorum(t.currentRound().voters(KindPrevote)) {
 		return false
 	}
-	t.once.anyPrevotes = true
-	t.fire(out, ruleAwaitPrevotes, 0, nilValue, 0)
-	t.schedule(PrevoteTimer, t.opt.vote, out)
+	t.appliedOnce.anyPrevotes = true
+	t.fireRule(out, ruleAwaitPrevotes, 0, nilValue, 0)
+	t.scheduleTimeout(PrevoteTimer, t.options.voteTimeout, out)
 	return true
 }
 
 // uponPrevotesForBlock: a quorum has prevoted for the proposed block. The node locks it and precommits it, unless it
 // has precommitted already. In any case the block is now its valid value (lines 36 to 43).
 func (t *Tendermint) uponPrevotesForBlock(out *consensus.Effects) bool {
-	if t.step < prevote || t.once.prevotesForBlock {
+	if t.step < prevote || t.appliedOnce.prevotesForBlock {
 		return false
 	}
 	r := t.currentRound()
-	p := t.blockWithQuorum(r, KindPrevote)
+	p := t.proposalWithQuorum(r, KindPrevote)
 	if p == nil {
 		return false
 	}
-	t.once.prevotesForBlock = true
-	t.save(recordValid, r.certificate(p, KindPrevote), out)
+	t.appliedOnce.prevotesForBlock = true
+	t.writeRecord(recordValid, r.certificate(p, KindPrevote), out)
 	if t.step == prevote {
 		t.lockedValue, t.lockedRound = p.value, t.round
-		t.fire(out, rulePrecommit, 0, p.value, t.quorumSize(r.votesFor(KindPrevote, p.value), out))
-		t.vote(KindPrecommit, p.value, out)
+		t.fireRule(out, rulePrecommit, 0, p.value, t.noteQuorum(r.votersFor(KindPrevote, p.value), out))
+		t.castVote(KindPrecommit, p.value, out)
 	}
 	t.validValue, t.validRound = p.block, t.round
-	t.fire(out, ruleValidValue, validNoted, p.value, 0)
+	t.fireRule(out, ruleValidValue, validValueNoted, p.value, 0)
 	return true
 }
 
 // uponPrevotesForNil: a quorum has prevoted for nil, so the node precommits nil (lines 44 to 46).
 func (t *Tendermint) uponPrevotesForNil(out *consensus.Effects) bool {
-	if t.step != prevote || !t.isQuorum(t.currentRound().votesFor(KindPrevote, nilValue)) {
+	if t.step != prevote || !t.isQuorum(t.currentRound().votersFor(KindPrevote, nilValue)) {
 		return false
 	}
-	t.fire(out, rulePrecommitNil, 0, nilValue, 0)
-	t.vote(KindPrecommit, nilValue, out)
+	t.fireRule(out, rulePrecommitNil, 0, nilValue, 0)
+	t.castVote(KindPrecommit, nilValue, out)
 	return true
 }
 
 // uponAnyPrecommits: a quorum has precommitted, but not the same block. The node waits a little for the other
 // precommits (lines 47 and 48).
 func (t *Tendermint) uponAnyPrecommits(out *consensus.Effects) bool {
-	if t.once.anyPrecommits || !t.isQuorum(t.currentRound().voters(KindPrecommit)) {
+	if t.appliedOnce.anyPrecommits || !t.isQuorum(t.currentRound().voters(KindPrecommit)) {
 		return false
 	}
-	t.once.anyPrecommits = true
-	t.fire(out, ruleAwaitPrecommits, 0, nilValue, 0)
-	t.schedule(PrecommitTimer, t.opt.vote, out)
+	t.appliedOnce.anyPrecommits = true
+	t.fireRule(out, ruleAwaitPrecommits, 0, nilValue, 0)
+	t.scheduleTimeout(PrecommitTimer, t.options.voteTimeout, out)
 	return true
 }
 
@@ -172,15 +177,16 @@ func (t *Tendermint) uponAnyPrecommits(out *consensus.Effects) bool {
 // next height (lines 49 to 54).
 func (t *Tendermint) uponPrecommitsForBlock(out *consensus.Effects) bool {
 	for _, r := range t.uncheckedRounds() {
-		p := t.blockWithQuorum(r, KindPrecommit)
+		p := t.proposalWithQuorum(r, KindPrecommit)
 		if p == nil {
 			continue
 		}
-		v, votes := p.value, t.quorumSize(r.votesFor(KindPrecommit, p.value), out)
-		out.Fire(ruleDecide, 0, v.client, r.term, uint32(len(t.log)+1), v.seq, v.hash, votes)
+		v, votes := p.value, t.noteQuorum(r.votersFor(KindPrecommit, p.value), out)
+		out.Fire(ruleDecide, 0, v.client, r.term, uint32(len(t.commandLog)+1), v.seq, v.hash, votes)
 		certificate := r.certificate(p, KindPrecommit)
-		t.save(recordDecided, certificate, out)
-		t.decide(certificate, true, out)
+		t.writeRecord(recordDecided, certificate, out)
+		const answerClients = true
+		t.decide(certificate, answerClients, out)
 		return true
 	}
 	return false
@@ -190,12 +196,12 @@ func (t *Tendermint) uponPrecommitsForBlock(out *consensus.Effects) bool {
 // answers the clients only if answerClients is set.
 func (t *Tendermint) decide(certificate []statement, answerClients bool, out *consensus.Effects) {
 	t.decision = append(t.decision, certificate)
-	t.execute(&certificate[0], answerClients, out)
+	t.executeBlock(&certificate[0], answerClients, out)
 	t.height++
-	t.unchecked = allTerms
-	t.lockedValue, t.lockedRound = nilValue, never
-	t.validValue, t.validRound = nil, never
-	t.heldBytes -= t.held.dropBefore(t.height - heightsKept)
+	t.uncheckedTerms = allTerms
+	t.lockedValue, t.lockedRound = nilValue, noRound
+	t.validValue, t.validRound = nil, noRound
+	t.messageLogBytes -= t.messageLog.dropBefore(t.height - heightsKept)
 	t.startRound(0, out)
 }
 
@@ -205,7 +211,7 @@ func (t *Tendermint) uponLaterRound(out *consensus.Effects) bool {
 	for _, r := range t.uncheckedRounds() {
 		if r.term > t.term() && r.signers().Len() > consensus.LiarsMax(len(t.nodes)) {
 			t.startRound(roundOf(r.term), out)
-			t.fire(out, ruleSkipRounds, 0, nilValue, uint32(r.signers().Len()))
+			t.fireRule(out, ruleSkipRounds, 0, nilValue, uint32(r.signers().Len()))
 			return true
 		}
 	}
@@ -216,47 +222,46 @@ func (t *Tendermint) uponLaterRound(out *consensus.Effects) bool {
 // compares height and round. Here startRound cancels the timers instead.
 func (t *Tendermint) onTimeoutPropose(out *consensus.Effects) {
 	if t.step == propose {
-		t.fire(out, ruleTimeoutPropose, 0, nilValue, uint32(t.proposer(t.term())))
-		t.vote(KindPrevote, nilValue, out)
+		t.fireRule(out, ruleTimeoutPropose, 0, nilValue, uint32(t.proposer(t.term())))
+		t.castVote(KindPrevote, nilValue, out)
 	}
 }
 
 // onTimeoutPrevote: no block has received the prevotes of a quorum, so the node precommits nil (lines 61 to 64).
 func (t *Tendermint) onTimeoutPrevote(out *consensus.Effects) {
 	if t.step == prevote {
-		t.fire(out, ruleTimeoutPrevote, 0, nilValue, 0)
-		t.vote(KindPrecommit, nilValue, out)
+		t.fireRule(out, ruleTimeoutPrevote, 0, nilValue, 0)
+		t.castVote(KindPrecommit, nilValue, out)
 	}
 }
 
 // onTimeoutPrecommit: the round has decided nothing, so the next one begins (lines 65 to 67).
 func (t *Tendermint) onTimeoutPrecommit(out *consensus.Effects) {
 	if t.round+1 < consensus.RoundsPerHeight {
-		t.fire(out, ruleTimeoutPrecommit, 0, nilValue, t.termAt(t.round+1))
+		t.fireRule(out, ruleTimeoutPrecommit, 0, nilValue, t.termOfRound(t.round+1))
 		t.startRound(t.round+1, out)
 	}
 }
 
-// vote broadcasts a prevote or a precommit, and enters the step of that name.
-func (t *Tendermint) vote(kind consensus.MessageKind, v value, out *consensus.Effects) {
-	t.step, t.voted = stepAfter(kind), v
-	out.Cancel(ProposeTimer)
-	out.Cancel(PrevoteTimer)
+// castVote broadcasts a prevote or a precommit, and enters the step of that name.
+func (t *Tendermint) castVote(kind consensus.MessageKind, v value, out *consensus.Effects) {
+	t.step, t.lastVote = stepAfter(kind), v
+	out.CancelTimer(ProposeTimer)
+	out.CancelTimer(PrevoteTimer)
 	t.broadcast(statement{kind: kind, value: v}, out)
 }
 
-// schedule starts a timeout, whose length in round 0 is initial.
-// Timeouts grow with the round, so that some round is long enough for the network, however
-// slow that is (section III).
-func (t *Tendermint) schedule(timer consensus.TimerID, initial consensus.Duration, out *consensus.Effects) {
-	after, outcome := initial+consensus.Duration(t.round)*t.opt.delta, timeoutsGrown
-	if t.off.Has(ruleGrowingTimeouts) {
-		after, outcome = initial, timeoutsFixed
+// scheduleTimeout starts a timer. initial is its duration in round 0. Timeouts grow with the round, so that some round
+// is long enough even for a very slow network (section III).
+func (t *Tendermint) scheduleTimeout(timer consensus.TimerID, initial consensus.Duration, out *consensus.Effects) {
+	timeout, outcome := initial+consensus.Duration(t.round)*t.options.timeoutDelta, timeoutsGrown
+	if t.rulesOff.Has(ruleGrowingTimeouts) {
+		timeout, outcome = initial, timeoutsFixed
 	}
 	if t.round > 0 && timer == ProposeTimer {
-		t.fire(out, ruleGrowingTimeouts, outcome, nilValue, uint32(after/consensus.Millisecond))
+		t.fireRule(out, ruleGrowingTimeouts, outcome, nilValue, uint32(timeout/consensus.Millisecond))
 	}
-	out.Set(timer, after)
+	out.SetTimer(timer, timeout)
 }
 
 // proposer returns the proposer of a round. The nodes take turns, from round to round and from height to height.
@@ -267,22 +272,21 @@ func (t *Tendermint) proposer(term consensus.Term) consensus.NodeID {
 // isQuorum reports whether a set has more than two thirds of the nodes: the paper's 2f+1 of 3f+1. Two such sets share
 // more than a third, and so an honest node. If the rule is off, a majority is enough.
 func (t *Tendermint) isQuorum(set consensus.NodeSet) bool {
-	if t.off.Has(ruleTwoThirds) {
+	if t.rulesOff.Has(ruleTwoThirds) {
 		return set.Len() > len(t.nodes)/2
 	}
 	return set.Len() >= consensus.TwoThirds(len(t.nodes))
 }
 
-// quorumSize returns the size of a quorum that the node acts on. If the quorum is only a majority, it fires
-// ruleTwoThirds.
-func (t *Tendermint) quorumSize(quorum consensus.NodeSet, out *consensus.Effects) uint32 {
+// noteQuorum fires ruleTwoThirds if the node acts on a quorum that is only a majority. It returns the size of the quorum.
+func (t *Tendermint) noteQuorum(quorum consensus.NodeSet, out *consensus.Effects) (size uint32) {
 	if quorum.Len() < consensus.TwoThirds(len(t.nodes)) {
-		t.fire(out, ruleTwoThirds, 0, nilValue, uint32(quorum.Len()))
+		t.fireRule(out, ruleTwoThirds, 0, nilValue, uint32(quorum.Len()))
 	}
 	return uint32(quorum.Len())
 }
 
-// blockWithQuorum returns the proposal of a round whose block is valid and has the votes of a quorum, or nil.
-func (t *Tendermint) blockWithQuorum(r round, kind consensus.MessageKind) *statement {
-	return r.proposal(func(p *statement) bool { return t.isQuorum(r.votesFor(kind, p.value)) && isValid(p.block) })
+// proposalWithQuorum returns the proposal of a round whose block is valid and has the votes of a quorum, or nil.
+func (t *Tendermint) proposalWithQuorum(r round, kind consensus.MessageKind) *statement {
+	return r.findProposal(func(p *statement) bool { return t.isQuorum(r.votersFor(kind, p.value)) && isValid(p.block) })
 }

@@ -6,30 +6,30 @@ import (
 	"parley/consensus"
 )
 
-// handleRequest handles a client's request. Any node takes it. Reads are commands like all others.
+// handleRequest handles a client's request. Any node accepts requests. Reads are commands like all others.
 func (t *Tendermint) handleRequest(request *consensus.Request, out *consensus.Effects) {
 	if !request.Valid() {
 		out.Fire(ruleMalformed, 0, request.Client, t.term())
 		return
 	}
-	t.spread(consensus.Entry{Client: request.Client, Seq: request.Seq, Command: slices.Clone(request.Command)}, out)
+	t.broadcastCommand(consensus.Entry{Client: request.Client, Seq: request.Seq, Command: slices.Clone(request.Command)}, out)
 }
 
-// spread sends a command to all nodes, because any of them may be the next proposer.
-func (t *Tendermint) spread(e consensus.Entry, out *consensus.Effects) {
-	out.Fire(ruleSpread, 0, e.Client, t.term(), 0, e.Seq)
+// broadcastCommand sends a command to all nodes, because any of them may be the next proposer.
+func (t *Tendermint) broadcastCommand(e consensus.Entry, out *consensus.Effects) {
+	out.Fire(ruleSpreadCommand, 0, e.Client, t.term(), 0, e.Seq)
 	body := messageBody{commands: []consensus.Entry{e}}
 	t.sendToAll(consensus.Message{Kind: KindCommand, Flags: consensus.FlagPayload, Term: t.term(), Data: body.encode()}, out)
 	t.addToPool(e, out)
 }
 
-// addToPool adds a command to the pool. A client has one command there, its latest. If the command was executed
-// before, the node repeats its answer.
+// addToPool adds a command to the pool. The pool keeps only the latest command of each client. If the command was
+// executed before, the node repeats its answer.
 func (t *Tendermint) addToPool(e consensus.Entry, out *consensus.Effects) {
-	if last := t.sessions.Last(e.Client); e.Seq <= last {
-		if e.Seq == last {
+	if lastSeq := t.sessions.LastSeq(e.Client); e.Seq <= lastSeq {
+		if e.Seq == lastSeq {
 			result, _ := t.sessions.Apply(t.machine, consensus.Request{Client: e.Client, Seq: e.Seq})
-			t.answer(&e, result, out)
+			t.answerClient(&e, result, out)
 		}
 		return
 	}
@@ -39,12 +39,12 @@ func (t *Tendermint) addToPool(e consensus.Entry, out *consensus.Effects) {
 	}
 }
 
-// supersedes reports whether a command makes another one needless: it is the same, or a later one of the same client.
+// supersedes reports whether e replaces other: e is the same command, or a later one of the same client.
 func supersedes(e, other *consensus.Entry) bool {
 	return e.Client == other.Client && (e.Seq == other.Seq || e.Seq > other.Seq && e.Client.IsClient())
 }
 
-// dropSuperseded removes the commands from the pool that a command makes needless.
+// dropSuperseded removes the commands that e supersedes from the pool.
 func (t *Tendermint) dropSuperseded(e *consensus.Entry) {
 	t.pool = slices.DeleteFunc(t.pool, func(o consensus.Entry) bool { return supersedes(e, &o) })
 }
@@ -54,7 +54,7 @@ func (t *Tendermint) getValue() []consensus.Entry {
 	if len(t.pool) == 0 {
 		return []consensus.Entry{{}}
 	}
-	return slices.Clone(t.pool[:min(len(t.pool), t.opt.blockSize)])
+	return slices.Clone(t.pool[:min(len(t.pool), t.options.commandsPerBlock)])
 }
 
 // isValid is the paper's valid(v). A block has at most BlockMax commands, or else one entry without a client.
@@ -70,16 +70,16 @@ func isCommand(e *consensus.Entry) bool {
 	return (e.Client.IsClient() || e.Client == consensus.Clock) && e.Seq > 0
 }
 
-// execute appends a decided block to the log, and applies its commands. A request is applied once, even if it is in
-// several blocks. The node answers the clients only if answerClients is set.
-func (t *Tendermint) execute(p *statement, answerClients bool, out *consensus.Effects) {
-	t.noteBlock(p, out)
-	t.noted.block = nil
-	out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(len(t.log) + len(p.block))})
-	for _, e := range p.block {
+// executeBlock appends a decided block to the log, and applies its commands. A request is applied once, even if it is
+// in several blocks. The node answers the clients only if answerClients is set.
+func (t *Tendermint) executeBlock(proposal *statement, answerClients bool, out *consensus.Effects) {
+	t.noteBlock(proposal, out)
+	t.lastNoted.proposal = nil
+	out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(len(t.commandLog) + len(proposal.block))})
+	for _, e := range proposal.block {
 		e.Term = termOf(t.height, 0)
-		t.log = append(t.log, e)
-		note := e.Note(consensus.NoteApply, consensus.Index(len(t.log)))
+		t.commandLog = append(t.commandLog, e)
+		note := e.Note(consensus.NoteApply, consensus.Index(len(t.commandLog)))
 		if e.Client == consensus.None {
 			out.Note(note)
 			continue
@@ -87,17 +87,17 @@ func (t *Tendermint) execute(p *statement, answerClients bool, out *consensus.Ef
 		t.dropSuperseded(&e)
 		result, repeated := t.sessions.Apply(t.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
 		if repeated {
-			note.Sub = 1
+			note.Sub = 1 // marks a repeated request; see consensus.NoteApply
 		}
 		out.Note(note)
 		if answerClients && !repeated && e.Client.IsClient() {
-			t.answer(&e, result, out)
+			t.answerClient(&e, result, out)
 		}
 	}
 }
 
-// answer: every node answers the client, because one answer alone could be a lie.
-func (t *Tendermint) answer(e *consensus.Entry, result []byte, out *consensus.Effects) {
+// answerClient sends the result of a command. Every node does so, because one answer alone could be a lie.
+func (t *Tendermint) answerClient(e *consensus.Entry, result []byte, out *consensus.Effects) {
 	out.Fire(ruleAnswer, 0, e.Client, t.term(), 0, e.Seq)
 	out.Answer(consensus.Reply{Client: e.Client, Seq: e.Seq, Status: consensus.StatusDone, Leader: t.id}, result)
 }

@@ -16,7 +16,7 @@ func (n *node) request(client int, seq uint32) {
 
 // decideOn lets the other nodes decide a block in round 0.
 func (n *node) decideOn(block string) {
-	n.proposal(0, block, never)
+	n.proposal(0, block, noRound)
 	n.votes(KindPrecommit, 0, block, n.others()...)
 }
 
@@ -97,7 +97,7 @@ func TestACloneIsNotChangedByItsOriginal(t *testing.T) {
 	for _, each := range []*node{n, same} {
 		each.command("blue")
 		each.command("green")
-		each.proposal(0, "blue", never)
+		each.proposal(0, "blue", noRound)
 	}
 	clone := &node{Tendermint: n.Clone().(*Tendermint), t: t, seen: same.seen, timers: map[consensus.TimerID]consensus.Duration{}}
 	n.decideOn("blue")
@@ -108,7 +108,7 @@ func TestACloneIsNotChangedByItsOriginal(t *testing.T) {
 
 func TestARestartRestoresNoLockThatWasNotTaken(t *testing.T) {
 	n := newNode(t, 4)
-	n.proposal(0, "blue", never)
+	n.proposal(0, "blue", noRound)
 	n.restart()
 	n.shows("step = prevote", "lockedRound = -1")
 	n.votes(KindPrevote, 0, "nil", n.others()...)
@@ -128,7 +128,7 @@ func TestDecisionsAfterATornRecordSurviveARestart(t *testing.T) {
 
 func TestVotesFromOutsideTheClusterDoNotCount(t *testing.T) {
 	n := newNode(t, 4)
-	n.proposal(0, "blue", never)
+	n.proposal(0, "blue", noRound)
 	n.votes(KindPrecommit, 0, "blue", 1, 2, 5)
 	passedOn := messageBody{statements: []statement{{kind: KindPrecommit, signer: 6, term: n.term(), value: valueOf("blue")}}}
 	n.take(consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 1, Kind: KindGossip, Term: n.term(), Data: passedOn.encode()}})

@@ -2,9 +2,8 @@ package tendermint
 
 import "parley/consensus"
 
-// code is the pseudocode of a node. Each line begins with its numbers in Algorithm 1. The page highlights a line
-// when one of its rules fires.
-var code = []consensus.CodeLine{
+// pseudocode is the algorithm as the page shows it. The numbers at the beginning of a line refer to Algorithm 1.
+var pseudocode = []consensus.CodeLine{
 	line("State", "2–5 height, round, step, decision[]", 0, ruleRestart),
 	line("State", "6–9 lockedValue, lockedRound, validValue, validRound", 0, ruleRestart),
 	line("State", "quorum: more than two thirds of the nodes", 0, ruleTwoThirds),
@@ -17,7 +16,7 @@ var code = []consensus.CodeLine{
 
 	line("Prevote", "22–24 a new block, and I am not locked on another: prevote for it", 0, rulePrevote),
 	line("Prevote", "28–30 a block with a quorum of prevotes since my lock: prevote for it", 0, rulePrevoteAgain),
-	line("Prevote", "26, 32 locked on another block, or not valid: prevote for nil", 0, ruleLock, ruleValid),
+	line("Prevote", "26, 32 locked on another block, or not valid: prevote for nil", 0, ruleLock, ruleValidBlock),
 	line("Prevote", "57–60 the propose timeout expires: prevote for nil", 0, ruleTimeoutPropose),
 
 	line("Precommit", "34–35 a quorum of any prevotes: start the prevote timeout", 0, ruleAwaitPrevotes),
@@ -35,11 +34,12 @@ var code = []consensus.CodeLine{
 	line("Gossip", "regularly: get from another node what I lack", 0, ruleGossip),
 	line("Gossip", "two different votes of one node in one round: keep them as evidence", 0, ruleEvidence),
 
-	line("Clients", "a request, or a deadline that has passed: pass the command on to all", 0, ruleSpread, ruleTime),
+	line("Clients", "a request, or a deadline that has passed: pass the command on to all", 0, ruleSpreadCommand, ruleTimeThroughLog),
 	line("Clients", "a decided command: execute it once, answer the client", 0, ruleAnswer),
 }
 
-// line returns a line of the pseudocode that is highlighted when one of the rules fires.
+// line returns a line of the pseudocode. indent is its level of indentation, from 0. The page highlights the line when one
+// of the rules fires.
 func line(block, text string, indent uint8, rules ...consensus.RuleID) consensus.CodeLine {
 	l := consensus.CodeLine{Block: block, Text: text, Indent: indent}
 	for _, r := range rules {

@@ -1,6 +1,6 @@
 // Package tendermint is the Tendermint consensus algorithm, as described in Ethan Buchman, Jae Kwon and Zarko
 // Milosevic, "The latest gossip on BFT consensus", 2018, https://arxiv.org/abs/1807.04938. Comments name the lines of its
-// Algorithm 1. It keeps its promises as long as fewer than a third of the nodes lie.
+// Algorithm 1. Its guarantees hold as long as fewer than a third of the nodes lie.
 //
 // The nodes decide one block of commands at each height. A height takes one or more rounds. In a round, one node
 // proposes a block, and all nodes vote twice: a prevote, then a precommit. A consensus.Term holds both numbers, and
@@ -13,7 +13,7 @@
 //
 //	algorithm.go   Algorithm 1, one function for each of its rules
 //	tendermint.go  the node's state, and Step, which dispatches each input
-//	statement.go   proposals and votes, and those that a node holds
+//	statement.go   proposals and votes, and how a node stores them by round
 //	gossip.go      how statements reach all nodes, and the evidence against liars
 //	client.go      commands, blocks and answers
 //	persist.go     the contents of the disk
@@ -23,9 +23,9 @@
 //	rules.go       the table of rules
 //	protocol.go    the rest of the Protocol
 //	code.go        the pseudocode
-//	words.go       Tendermint's names for what other algorithms have too
+//	words.go       Tendermint's names for concepts that other algorithms have too
 //	inspect.go     the state that the page and the tests see
 //
-// The differences to the paper: all nodes have the same voting power, heights count from 1, a height begins only when
+// The differences from the paper: all nodes have the same voting power, heights count from 1, a height begins only when
 // there is something to decide, and a node can crash and start again from its disk.
 package tendermint

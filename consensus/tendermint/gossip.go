@@ -17,12 +17,13 @@ const (
 	heightsKept = 4
 	// heightsAhead is the number of later heights of which a node keeps statements.
 	heightsAhead = 16
-	// gossipBytes is the size in bytes at which no further round is added to a gossip message.
-	gossipBytes = 128 << 10
+	// gossipBytesLimit is the size at which no further round is added to a gossip message.
+	gossipBytesLimit = 128 << 10
 )
 
-// hold adds a statement to those that the node holds. A proposal counts only if the proposer of its round has signed it.
-func (t *Tendermint) hold(s statement, out *consensus.Effects) {
+// acceptStatement checks a statement and adds it to the message log. A proposal counts only if the proposer of its round
+// has signed it.
+func (t *Tendermint) acceptStatement(s statement, out *consensus.Effects) {
 	height := heightOf(s.term)
 	if height < t.height-heightsKept || height > t.height+heightsAhead {
 		return
@@ -31,20 +32,20 @@ func (t *Tendermint) hold(s statement, out *consensus.Effects) {
 		out.Fire(ruleMalformed, 0, s.signer, t.term())
 		return
 	}
-	if t.addHeld(s) {
-		t.unchecked = t.unchecked.with(s.term)
-		out.Fire(ruleHold, s.outcome(), s.value.client, s.term, uint32(s.signer), s.value.seq, s.value.hash)
+	if t.addToMessageLog(s) {
+		t.uncheckedTerms = t.uncheckedTerms.extendedTo(s.term)
+		out.Fire(ruleHold, s.holdOutcome(), s.value.client, s.term, uint32(s.signer), s.value.seq, s.value.hash)
 		t.collectEvidence(&s, out)
 	}
 }
 
-// collectEvidence: an honest node makes one statement of each kind in a round. Two different ones prove that their
-// signer lies. The node keeps the first such pair of each liar.
+// collectEvidence keeps the first pair of contradicting statements of each liar. An honest node makes one statement of
+// each kind in a round, so two different ones prove that their signer lies.
 func (t *Tendermint) collectEvidence(s *statement, out *consensus.Effects) {
 	if s.signer == t.id || slices.ContainsFunc(t.evidence, func(pair [2]statement) bool { return pair[0].signer == s.signer }) {
 		return
 	}
-	for _, other := range t.held.at(s.term).statements {
+	for _, other := range t.messageLog.ofTerm(s.term).statements {
 		if other.signer == s.signer && other.kind == s.kind && !other.equal(s) {
 			t.evidence = append(t.evidence, [2]statement{other, *s})
 			out.Fire(ruleEvidence, uint8(stepAfter(s.kind)), s.signer, s.term)
@@ -55,26 +56,27 @@ func (t *Tendermint) collectEvidence(s *statement, out *consensus.Effects) {
 
 // summary is a checksum of the statements that a node holds of one round.
 type summary struct {
-	term  consensus.Term
-	count uint32
-	sum   uint32 // the sum of their hashes, so their order does not matter
+	term           consensus.Term
+	statementCount uint32
+	hashSum        uint32 // a sum, so that the order of the statements does not matter
 }
 
 func (r round) summary() summary {
-	result := summary{term: r.term, count: uint32(len(r.statements))}
+	result := summary{term: r.term, statementCount: uint32(len(r.statements))}
 	for i := range r.statements {
 		s := &r.statements[i]
-		result.sum += uint32(consensus.Mix(uint64(s.value.hash)<<32 | uint64(uint16(s.validRound))<<16 | uint64(s.signer)<<8 | uint64(s.kind)))
+		packedFields := uint64(s.value.hash)<<32 | uint64(uint16(s.validRound))<<16 | uint64(s.signer)<<8 | uint64(s.kind)
+		result.hashSum += uint32(consensus.Mix(packedFields))
 	}
 	return result
 }
 
 // scheduleGossip sets the time of the next status.
 func (t *Tendermint) scheduleGossip(out *consensus.Effects) {
-	if t.off.Has(ruleGossip) || len(t.nodes) == 1 {
-		out.Cancel(GossipTimer)
+	if t.rulesOff.Has(ruleGossip) || len(t.nodes) == 1 {
+		out.CancelTimer(GossipTimer)
 	} else {
-		out.Set(GossipTimer, t.opt.gossip)
+		out.SetTimer(GossipTimer, t.options.gossipInterval)
 	}
 }
 
@@ -84,53 +86,53 @@ func (t *Tendermint) sendStatus(out *consensus.Effects) {
 	if n == 1 {
 		return
 	}
-	peer := t.nodes[(slices.Index(t.nodes, t.id)+1+t.statusesSent%(n-1))%n]
+	peer := t.nodes[(slices.Index(t.nodes, t.id)+1+t.statusesSent%(n-1))%n] // never the node itself
 	t.statusesSent++
 	var body messageBody
-	for _, r := range t.held.between(0, t.height) {
+	for _, r := range t.messageLog.ofHeights(0, t.height) {
 		body.summaries = append(body.summaries, r.summary())
 	}
-	out.Fire(ruleGossip, gossipAsked, peer, t.term())
+	out.Fire(ruleGossip, gossipStatusSent, peer, t.term())
 	out.Send(consensus.Message{From: t.id, To: peer, Kind: KindStatus, Term: t.term()}, body.encode())
 	t.scheduleGossip(out)
 }
 
 // answerStatus replies to a status. A peer that is behind gets the decisions that it lacks, each with its precommits.
 // It also gets each round whose summary differs, unless the peer holds more statements of that round. This node gets
-// those when it sends its own status.
-func (t *Tendermint) answerStatus(peer consensus.NodeID, height int, theirs []summary, out *consensus.Effects) {
+// those statements when it sends its own status.
+func (t *Tendermint) answerStatus(peer consensus.NodeID, peerHeight int, peerSummaries []summary, out *consensus.Effects) {
 	var body messageBody
-	size := 0
+	bodyBytes := 0
 	add := func(statements []statement) {
-		if size < gossipBytes {
+		if bodyBytes < gossipBytesLimit {
 			body.statements = append(body.statements, statements...)
-			size += len((&messageBody{statements: statements}).encode())
+			bodyBytes += len((&messageBody{statements: statements}).encode())
 		}
 	}
-	for h := height; h < min(t.height, height+heightsAhead); h++ {
+	for h := peerHeight; h < min(t.height, peerHeight+heightsAhead); h++ {
 		add(t.decision[h-1])
 	}
-	for _, r := range t.held.between(height-heightsKept, height) {
-		ours := r.summary()
-		i, found := slices.BinarySearchFunc(theirs, r.term, func(m summary, t consensus.Term) int { return cmp.Compare(m.term, t) })
-		if !found || theirs[i] != ours && theirs[i].count <= ours.count {
+	for _, r := range t.messageLog.ofHeights(peerHeight-heightsKept, peerHeight) {
+		ownSummary := r.summary()
+		i, found := slices.BinarySearchFunc(peerSummaries, r.term, func(m summary, t consensus.Term) int { return cmp.Compare(m.term, t) })
+		if !found || peerSummaries[i] != ownSummary && peerSummaries[i].statementCount <= ownSummary.statementCount {
 			add(r.statements)
 		}
 	}
 	if len(body.statements) > 0 {
-		out.Fire(ruleGossip, gossipPassed, peer, t.term(), uint32(len(body.statements)))
+		out.Fire(ruleGossip, gossipStatementsSent, peer, t.term(), uint32(len(body.statements)))
 		out.Send(consensus.Message{From: t.id, To: peer, Kind: KindGossip, Term: t.term()}, body.encode())
 	}
 }
 
-// addHeld adds a statement to those that the node holds, and reports whether it is new.
-func (t *Tendermint) addHeld(s statement) bool {
-	isNew := t.held.add(s)
+// addToMessageLog adds a statement without checking it, and reports whether it is new.
+func (t *Tendermint) addToMessageLog(s statement) bool {
+	isNew := t.messageLog.add(s)
 	if isNew {
-		t.heldBytes += s.blockSize()
+		t.messageLogBytes += s.blockBytes()
 	}
 	return isNew
 }
 
-// CachedBytes implements consensus.Caching. A node holds the proposals of all rounds, and stores only its own.
-func (t *Tendermint) CachedBytes() int { return t.heldBytes + t.sessions.Bytes() }
+// CachedBytes implements consensus.Caching. A node keeps all proposals in memory, but writes only some to its disk.
+func (t *Tendermint) CachedBytes() int { return t.messageLogBytes + t.sessions.Bytes() }

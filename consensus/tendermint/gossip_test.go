@@ -12,7 +12,7 @@ func (n *node) asks(peer *node) (passed []string) {
 	n.timeout(GossipTimer)
 	peer.take(consensus.Input{Kind: consensus.InputMessage, Message: n.last.Messages[0]})
 	for _, m := range peer.last.Messages {
-		body, _ := decode(&m)
+		body, _ := decodeMessage(&m)
 		for _, s := range body.statements {
 			passed = append(passed, describe(s))
 		}
@@ -23,7 +23,7 @@ func (n *node) asks(peer *node) (passed []string) {
 
 // learns lets a node decide a block, whoever is the proposer of round 0.
 func (n *node) learns(block []consensus.Entry) {
-	p := statement{kind: KindProposal, term: termOf(n.height, 0), validRound: never}
+	p := statement{kind: KindProposal, term: termOf(n.height, 0), validRound: noRound}
 	p.signer = n.proposer(p.term)
 	p.setBlock(block)
 	body := messageBody{statements: []statement{p}}
@@ -39,7 +39,7 @@ func TestAStatusGoesToEachOtherNodeInTurn(t *testing.T) {
 		n.timeout(GossipTimer)
 		n.check(len(n.last.Messages) == 1 && n.last.Messages[0].To == want, "it asks "+want.String())
 	}
-	n.take(consensus.Input{Kind: consensus.InputConfigure, Settings: consensus.Settings{Off: n.off.With(ruleGossip)}})
+	n.take(consensus.Input{Kind: consensus.InputConfigure, Settings: consensus.Settings{Off: n.rulesOff.With(ruleGossip)}})
 	n.check(!n.runs(GossipTimer), "gossip stops with its rule")
 	n.take(consensus.Input{Kind: consensus.InputConfigure})
 	n.check(n.runs(GossipTimer), "gossip starts again with its rule")
@@ -75,7 +75,7 @@ func TestANodeThatIsBehindGetsDecisionsWithTheirPrecommitsOnly(t *testing.T) {
 func TestTheLargestBlocksArePassedOnInPartsAndSurviveARestart(t *testing.T) {
 	n, peer := newNode(t, 3), newNode(t, 4)
 	largest := slices.Repeat([]consensus.Entry{{Client: consensus.Client(1), Seq: 1, Command: make([]byte, consensus.CommandMax)}}, BlockMax)
-	const fitting = (gossipBytes-1)/(BlockMax*consensus.CommandMax) + 1
+	const fitting = (gossipBytesLimit-1)/(BlockMax*consensus.CommandMax) + 1
 	for range fitting + 1 {
 		peer.learns(largest)
 	}
@@ -94,7 +94,7 @@ func TestStatementsAreKeptOnlyForNearbyHeights(t *testing.T) {
 	for distance, want := range map[int]bool{-heightsKept - 1: false, -heightsKept: true, heightsAhead: true, heightsAhead + 1: false} {
 		term := termOf(n.height+distance, 0)
 		n.gets(statement{kind: KindPrevote, signer: 1, term: term})
-		if kept := len(n.held.at(term).statements) > 0; kept != want || n.fired(ruleHold, uint8(consensus.PrevoteNil)) != want {
+		if kept := len(n.messageLog.ofTerm(term).statements) > 0; kept != want || n.fired(ruleHold, uint8(consensus.PrevoteNil)) != want {
 			t.Errorf("%d heights away, a vote is kept: %v", distance, kept)
 		}
 		n.gets(statement{kind: KindPrevote, signer: 1, term: term})
@@ -104,7 +104,7 @@ func TestStatementsAreKeptOnlyForNearbyHeights(t *testing.T) {
 
 func TestADecisionThatCameEarlyFollowsAtOnce(t *testing.T) {
 	n := newNode(t, 4)
-	p := statement{kind: KindProposal, signer: 3, term: termOf(2, 1), validRound: never}
+	p := statement{kind: KindProposal, signer: 3, term: termOf(2, 1), validRound: noRound}
 	p.setBlock(blocks["green"])
 	n.gets(p)
 	for _, id := range n.others() {
@@ -117,9 +117,9 @@ func TestADecisionThatCameEarlyFollowsAtOnce(t *testing.T) {
 func TestASmallerQuorumCountsTheVotesThatAreThere(t *testing.T) {
 	n := newNode(t, 4)
 	n.nodes = append(n.nodes, 5)
-	n.proposal(0, "blue", never)
+	n.proposal(0, "blue", noRound)
 	n.votes(KindPrecommit, 0, "blue", 1, 2, 3)
 	n.shows("height = 1")
-	n.take(consensus.Input{Kind: consensus.InputConfigure, Settings: consensus.Settings{Off: n.off.With(ruleTwoThirds)}})
+	n.take(consensus.Input{Kind: consensus.InputConfigure, Settings: consensus.Settings{Off: n.rulesOff.With(ruleTwoThirds)}})
 	n.check(n.height == 2 && n.fired(ruleTwoThirds, 0), "three of five decide, and the node says so")
 }

@@ -8,20 +8,20 @@ import (
 	"parley/consensus/phrase"
 )
 
-// notedState is the state that the notes of a node have reported so far. Notes use the words that all algorithms share.
-// The leader is the proposer of the round. The vote is the proposer of the block on which the node is locked. The log
-// ends with the undecided block that the node supports.
+// notedState is the state that the notes of a node have reported so far. Notes use the concepts that all algorithms
+// share. Here the leader is the proposer of the round. The vote is the proposer of the block on which the node is locked.
+// The log ends with the undecided block that the node supports.
 type notedState struct {
-	term  consensus.Term
-	role  uint8
-	lock  consensus.Term // 0: none
-	tally consensus.NodeSet
-	block *statement // the proposal of the undecided block; nil: none
+	term     consensus.Term
+	role     uint8
+	lockTerm consensus.Term // 0: none
+	tally    consensus.NodeSet
+	proposal *statement // of the undecided block; nil: none
 }
 
 // noteChanges ends each step. It adds a note for everything that has changed.
 func (t *Tendermint) noteChanges(out *consensus.Effects) {
-	noted := &t.noted
+	noted := &t.lastNoted
 	if role := t.role(); role != noted.role {
 		noted.role = role
 		if role == Validator {
@@ -34,13 +34,13 @@ func (t *Tendermint) noteChanges(out *consensus.Effects) {
 		out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: noted.term})
 		out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: t.proposer(noted.term)})
 	}
-	if lock, proposer := t.lock(); lock != noted.lock {
-		noted.lock = lock
+	if lock, proposer := t.currentLock(); lock != noted.lockTerm {
+		noted.lockTerm = lock
 		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: proposer, Term: lock})
 	}
 	if tally := t.tally(); tally != noted.tally {
 		noted.tally = tally
-		out.Tally(tally)
+		out.NoteTally(tally)
 	}
 	t.noteBlock(t.supportedProposal(), out)
 }
@@ -53,9 +53,9 @@ func (t *Tendermint) role() uint8 {
 	return uint8(t.step)
 }
 
-// lock returns the round of the node's lock and the proposer of that round, or zeros.
-func (t *Tendermint) lock() (consensus.Term, consensus.NodeID) {
-	if t.lockedRound == never {
+// currentLock returns the term of the node's lock and the proposer of that term, or zeros if there is no lock.
+func (t *Tendermint) currentLock() (consensus.Term, consensus.NodeID) {
+	if t.lockedRound == noRound {
 		return 0, consensus.None
 	}
 	term := termOf(t.height, t.lockedRound)
@@ -67,37 +67,38 @@ func (t *Tendermint) tally() consensus.NodeSet {
 	if t.step == propose {
 		return consensus.NodeSet{}
 	}
-	return t.currentRound().votesFor(KindProposal+consensus.MessageKind(t.step), t.voted)
+	lastVoteKind := KindProposal + consensus.MessageKind(t.step) // the inverse of stepAfter
+	return t.currentRound().votersFor(lastVoteKind, t.lastVote)
 }
 
 // supportedProposal returns the proposal on which the node is locked, or else the one for which it has just prevoted,
 // or nil.
 func (t *Tendermint) supportedProposal() *statement {
-	if lock, _ := t.lock(); lock != 0 {
-		return t.held.at(lock).proposal(func(p *statement) bool { return p.value == t.lockedValue })
+	if lock, _ := t.currentLock(); lock != 0 {
+		return t.messageLog.ofTerm(lock).findProposal(func(p *statement) bool { return p.value == t.lockedValue })
 	}
-	return t.currentRound().proposal(func(p *statement) bool { return t.step == prevote && p.value == t.voted })
+	return t.currentRound().findProposal(func(p *statement) bool { return t.step == prevote && p.value == t.lastVote })
 }
 
-// noteBlock notes that the log ends with the block of a proposal. p may be nil.
+// noteBlock notes that the log ends with the block of a proposal. If p is nil, the log ends with the decided entries.
 func (t *Tendermint) noteBlock(p *statement, out *consensus.Effects) {
-	old, next := t.noted.block, consensus.Index(len(t.log)+1)
+	old, nextIndex := t.lastNoted.proposal, consensus.Index(len(t.commandLog)+1)
 	if old != nil && p != nil && old.value == p.value {
 		return
 	}
-	t.noted.block = p
+	t.lastNoted.proposal = p
 	if old != nil {
-		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(next)})
+		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(nextIndex)})
 	}
-	for i, e := range t.undecided() {
-		out.Note(e.Note(consensus.NoteEntry, next+consensus.Index(i)))
+	for i, e := range t.undecidedEntries() {
+		out.Note(e.Note(consensus.NoteEntry, nextIndex+consensus.Index(i)))
 	}
 }
 
-// undecided returns the entries that are shown after the decided ones. The term of an entry is round 0 of its height.
-func (t *Tendermint) undecided() (entries []consensus.Entry) {
-	if t.noted.block != nil {
-		entries = slices.Clone(t.noted.block.block)
+// undecidedEntries returns the entries that follow the decided ones. The term of an entry is round 0 of its height.
+func (t *Tendermint) undecidedEntries() (entries []consensus.Entry) {
+	if t.lastNoted.proposal != nil {
+		entries = slices.Clone(t.lastNoted.proposal.block)
 	}
 	for i := range entries {
 		entries[i].Term = termOf(t.height, 0)
@@ -107,11 +108,11 @@ func (t *Tendermint) undecided() (entries []consensus.Entry) {
 
 // Inspect returns the state that the page and the tests see.
 func (t *Tendermint) Inspect() consensus.State {
-	_, lockedBy := t.lock()
-	decided := consensus.Index(len(t.log))
+	_, lockProposer := t.currentLock()
+	decided := consensus.Index(len(t.commandLog))
 	return consensus.State{
-		Role: t.role(), Term: t.term(), Vote: lockedBy, Leader: t.proposer(t.term()), Commit: decided, Applied: decided,
-		First: 1, Entries: append(slices.Clip(t.log), t.undecided()...), Fields: t.fields(), Machine: t.machine.Inspect(),
+		Role: t.role(), Term: t.term(), Vote: lockProposer, Leader: t.proposer(t.term()), Commit: decided, Applied: decided,
+		FirstIndex: 1, Entries: append(slices.Clip(t.commandLog), t.undecidedEntries()...), Fields: t.fields(), Machine: t.machine.Inspect(),
 	}
 }
 
@@ -123,20 +124,20 @@ func (t *Tendermint) fields() []consensus.Field {
 	f.AddText("step", [...]string{"propose", "prevote", "precommit"}[t.step])
 	f.AddText("lockedValue", t.lockedValue.String())
 	f.AddText("lockedRound", strconv.Itoa(t.lockedRound))
-	var v statement
-	if t.validRound != never {
-		v.setBlock(t.validValue)
+	var validProposal statement
+	if t.validRound != noRound {
+		validProposal.setBlock(t.validValue)
 	}
-	f.AddText("validValue", v.value.String())
+	f.AddText("validValue", validProposal.value.String())
 	f.AddText("validRound", strconv.Itoa(t.validRound))
 	f.AddNumber("requests waiting", uint32(len(t.pool)))
 
 	f.Group = "Evidence"
 	for _, pair := range t.evidence {
-		addStatements(&f, pair[:])
+		addStatementFields(&f, pair[:])
 	}
 	f.Group = "Statements of this round"
-	addStatements(&f, t.currentRound().statements)
+	addStatementFields(&f, t.currentRound().statements)
 	return f.Fields
 }
 
@@ -151,12 +152,12 @@ func (v value) String() string {
 	return "#" + strconv.FormatUint(uint64(v.hash>>16|1<<16), 16)[1:] // four digits, with leading zeros
 }
 
-// statementsShown bounds how many statements are listed one by one.
-const statementsShown = 64
+// listedStatementsMax bounds the fields of one list of statements or summaries.
+const listedStatementsMax = 64
 
-// addStatements adds a field for each statement, up to statementsShown.
-func addStatements(f *consensus.FieldList, statements []statement) {
-	for _, s := range statements[:min(len(statements), statementsShown)] {
+// addStatementFields adds a field for each statement, up to listedStatementsMax.
+func addStatementFields(f *consensus.FieldList, statements []statement) {
+	for _, s := range statements[:min(len(statements), listedStatementsMax)] {
 		signer, term := s.signer.String(), protocol.TermText(s.term)
 		name := [...]string{
 			phrase.Format("proposal of {1} in {2}", signer, term),
@@ -170,14 +171,14 @@ func addStatements(f *consensus.FieldList, statements []statement) {
 // Describe returns the fields of a message in the paper's terms.
 func Describe(m consensus.Message) []consensus.Field {
 	var f consensus.FieldList
-	body, ok := decode(&m)
+	body, ok := decodeMessage(&m)
 	if !ok {
 		f.AddText("data", phrase.Format("{1} bytes, not a valid message", len(m.Data)))
 		return f.Fields
 	}
 	f.AddNumber("height", uint32(heightOf(m.Term)))
 	f.AddNumber("round", uint32(roundOf(m.Term)))
-	addStatements(&f, body.statements)
+	addStatementFields(&f, body.statements)
 	if m.Kind == KindProposal {
 		f.AddText("validRound", strconv.Itoa(body.statements[0].validRound))
 		body.commands = body.statements[0].block
@@ -185,8 +186,8 @@ func Describe(m consensus.Message) []consensus.Field {
 	for i, e := range body.commands[:min(len(body.commands), BlockMax)] {
 		f.AddText(phrase.Format("command {1}", i+1), e.String())
 	}
-	for _, r := range body.summaries[:min(len(body.summaries), statementsShown)] {
-		f.AddNumber(phrase.Format("statements of round {1}", protocol.TermText(r.term)), r.count)
+	for _, r := range body.summaries[:min(len(body.summaries), listedStatementsMax)] {
+		f.AddNumber(phrase.Format("statements of round {1}", protocol.TermText(r.term)), r.statementCount)
 	}
 	return f.Fields
 }

@@ -67,7 +67,7 @@ func TestThePageCountsTheVotesThatEqualTheNodesOwn(t *testing.T) {
 	n.votes(KindPrevote, 0, "nil", 1)
 	n.looks(Validator, 0)
 	n.check(n.fired(ruleHold, uint8(consensus.PrevoteNil)) && n.fired(ruleStartRound, 0), "a prevote for nil begins the round")
-	n.proposal(0, "blue", never)
+	n.proposal(0, "blue", noRound)
 	n.looks(Prevoted, 1, 3)
 	n.votes(KindPrevote, 0, "blue", 2)
 	n.looks(Prevoted, 1, 2, 3)
@@ -79,7 +79,7 @@ func TestThePageCountsTheVotesThatEqualTheNodesOwn(t *testing.T) {
 	n.endRound()
 	n.looks(Validator, 0)
 
-	n.proposal(1, "green", never)
+	n.proposal(1, "green", noRound)
 	n.votes(KindPrevote, 1, "green", 1, 2)
 	n.looks(Precommitted, 1, 3)
 	n.check(n.seen.vote == 2 && n.seen.leader == 2, "it is locked on the block of N2")
@@ -100,19 +100,19 @@ func TestTheInspectorShowsTheFirstTwoFacesOfEachLiar(t *testing.T) {
 	n.check(len(n.evidence) == 2, "there is one pair for each liar")
 	blue := valueOf("blue").String()
 	n.shows("precommit of N2 in 1.0 = "+blue, "precommit of N2 in 1.0 = nil", "precommit of N3 in 1.0 = "+blue)
-	n.proposal(1, "blue", never)
+	n.proposal(1, "blue", noRound)
 	n.shows("proposal of N2 in 1.1 = "+blue, "prevote of N4 in 1.1 = "+blue)
 }
 
 func TestANodeSaysWhichRuleItBreaks(t *testing.T) {
 	n := newNode(t, 3)
-	n.off = n.off.With(ruleLock).With(ruleValidValue)
+	n.rulesOff = n.rulesOff.With(ruleLock).With(ruleValidValue)
 	n.lockOn("blue")
-	n.proposal(1, "green", never)
+	n.proposal(1, "green", noRound)
 	n.says("prevote 1.1 green")
 	n.check(n.fired(ruleLock, lockIgnored), "it ignores its lock")
 	n.command("green")
 	n.endRound()
 	n.says("proposal 1.2 green -1", "prevote 1.2 green")
-	n.check(n.fired(ruleValidValue, validIgnored), "it ignores its valid value")
+	n.check(n.fired(ruleValidValue, validValueIgnored), "it ignores its valid value")
 }

@@ -17,67 +17,69 @@ var lieTable = []consensus.LieInfo{
 	consensus.InventInfo,
 }
 
-// roundsClaimed is the number of rounds that the lie ClaimTerm adds.
-const roundsClaimed = 3
+// claimedRoundsAhead is the number of rounds that the lie ClaimTerm adds.
+const claimedRoundsAhead = 3
 
-// lie returns what a liar sends instead of a message; see consensus.Algorithm. It changes only statements that the
-// liar has signed itself.
-func lie(how consensus.Lie, m consensus.Message) (instead []consensus.Message) {
-	body, ok := decode(&m)
+// applyLie returns the messages that a liar sends instead of m, or nil if it sends m unchanged; see consensus.Algorithm.
+// It changes only statements that the liar has signed itself.
+func applyLie(lieKind consensus.Lie, m consensus.Message) (replacements []consensus.Message) {
+	body, ok := decodeMessage(&m)
 	if !ok || len(body.statements) == 0 {
 		return nil
 	}
 	if m.Kind == KindGossip { // The liar leaves out those of its own statements that it has falsified.
-		all := len(body.statements)
-		body.statements = slices.DeleteFunc(body.statements, func(s statement) bool { return s.signer == m.From && falsify(how, s) != nil })
-		if len(body.statements) == all {
+		countBefore := len(body.statements)
+		wasFalsified := func(s statement) bool { return s.signer == m.From && falsify(lieKind, s) != nil }
+		body.statements = slices.DeleteFunc(body.statements, wasFalsified)
+		if len(body.statements) == countBefore {
 			return nil
 		}
 		m.Data = body.encode()
 		return []consensus.Message{m}
 	}
-	for _, s := range falsify(how, body.statements[0]) {
-		instead = append(instead, s.message())
+	for _, s := range falsify(lieKind, body.statements[0]) {
+		replacements = append(replacements, s.message())
 	}
-	return instead
+	return replacements
 }
 
 // falsify returns the statements that a liar makes instead of s, or nil if it tells the truth.
-func falsify(how consensus.Lie, s statement) []statement {
-	red, isVote := s.red(), s.kind != KindProposal
+func falsify(lieKind consensus.Lie, s statement) []statement {
+	red, isVote := s.withRedBlock(), s.kind != KindProposal
 	switch {
-	case how == consensus.TwoFaced && s.value != red.value,
-		how == consensus.Forget && s.value != red.value && roundOf(s.term) > 0:
+	case lieKind == consensus.TwoFaced && s.value != red.value,
+		lieKind == consensus.Forget && s.value != red.value && roundOf(s.term) > 0:
 		return []statement{red}
-	case how == consensus.VoteTwice && isVote:
-		return []statement{s, s.opposite()}
-	case how == consensus.VoteAll && s.kind == KindPrevote:
-		all := []statement{red, red.withKind(KindPrecommit)}
+	case lieKind == consensus.VoteTwice && isVote:
+		return []statement{s, s.oppositeVote()}
+	case lieKind == consensus.VoteAll && s.kind == KindPrevote:
+		votes := []statement{red, red.withKind(KindPrecommit)}
 		if s.value != nilValue && s.value != red.value {
-			all = append(all, s, s.withKind(KindPrecommit))
+			votes = append(votes, s, s.withKind(KindPrecommit))
 		}
-		return all
-	case how == consensus.ClaimTerm && isVote && roundOf(s.term)+roundsClaimed < consensus.RoundsPerHeight:
-		s.term += roundsClaimed
+		return votes
+	case lieKind == consensus.ClaimTerm && isVote && roundOf(s.term)+claimedRoundsAhead < consensus.RoundsPerHeight:
+		s.term += claimedRoundsAhead
 		return []statement{s}
-	case how == consensus.Bluff && !isVote:
+	case lieKind == consensus.Bluff && !isVote:
 		red.validRound = max(roundOf(s.term)-1, 0)
 		return []statement{red}
 	}
 	return nil
 }
 
-// red returns the same kind of statement about the block that liars make up. That block is valid, and changes nothing.
-func (s statement) red() statement {
+// withRedBlock returns the same kind of statement about "red", the block that liars make up. That block is valid, and
+// executing it changes nothing.
+func (s statement) withRedBlock() statement {
 	s.setBlock([]consensus.Entry{{Seq: consensus.SeqRed, Command: []byte(consensus.Red)}})
-	s.validRound = never
+	s.validRound = noRound
 	return s
 }
 
-// opposite returns a vote for nil instead of one for a block, and a vote for red instead of one for nil.
-func (s statement) opposite() statement {
+// oppositeVote returns a vote for nil instead of one for a block, and a vote for red instead of one for nil.
+func (s statement) oppositeVote() statement {
 	if s.value == nilValue {
-		return s.red()
+		return s.withRedBlock()
 	}
 	s.value = nilValue
 	return s
@@ -89,12 +91,12 @@ func (s statement) withKind(kind consensus.MessageKind) statement {
 	return s
 }
 
-// contrary returns the opposite of a vote; see consensus.Algorithm.
-func contrary(m consensus.Message) (consensus.Message, bool) {
-	body, ok := decode(&m)
+// invertVote returns the opposite of a vote; see consensus.Algorithm.
+func invertVote(m consensus.Message) (consensus.Message, bool) {
+	body, ok := decodeMessage(&m)
 	if !ok || m.Kind != KindPrevote && m.Kind != KindPrecommit {
 		return m, false
 	}
-	opposite := body.statements[0].opposite()
+	opposite := body.statements[0].oppositeVote()
 	return opposite.message(), true
 }

@@ -12,7 +12,7 @@ const (
 	KindPrecommit                               // its second vote
 	KindCommand                                 // a node passes on the command of a client
 	KindStatus                                  // a node sends a summary of the statements that it holds
-	KindGossip                                  // statements of any nodes, which the receiver lacks
+	KindGossip                                  // a node passes on statements that the receiver lacks
 )
 
 // Limits of valid messages.
@@ -21,8 +21,8 @@ const (
 	BlockMax = 32
 	// heightMax is the last height. It leaves room for the heights ahead, so that no term overflows.
 	heightMax = 1<<32/consensus.RoundsPerHeight - 2*heightsAhead
-	// listMax bounds each list of a message.
-	listMax = 1 << 15
+	// listLengthMax bounds each list of a message.
+	listLengthMax = 1 << 15
 )
 
 // messageBody is the content of every message, and of every record of a disk. Unused lists are empty.
@@ -32,34 +32,35 @@ type messageBody struct {
 	commands   []consensus.Entry
 }
 
-func (q *messageBody) code(c *wire.Coder) {
-	wire.List(c, &q.statements, listMax, codeStatement)
-	wire.List(c, &q.summaries, listMax, func(c *wire.Coder, m *summary) {
-		c.Number((*uint32)(&m.term))
-		c.Number(&m.count)
-		c.Number(&m.sum)
+// code encodes or decodes the body, depending on the direction of c.
+func (body *messageBody) code(c *wire.Coder) {
+	wire.List(c, &body.statements, listLengthMax, codeStatement)
+	wire.List(c, &body.summaries, listLengthMax, func(c *wire.Coder, m *summary) {
+		c.Uint32((*uint32)(&m.term))
+		c.Uint32(&m.statementCount)
+		c.Uint32(&m.hashSum)
 	})
-	wire.List(c, &q.commands, listMax, codeEntry)
+	wire.List(c, &body.commands, listLengthMax, codeEntry)
 }
 
 // codeStatement encodes or decodes a statement. A proposal carries its block, and a vote only the value.
 func codeStatement(c *wire.Coder, s *statement) {
 	c.Byte((*byte)(&s.kind))
 	c.Byte((*byte)(&s.signer))
-	c.Number((*uint32)(&s.term))
-	if s.kind < KindProposal || s.kind > KindPrecommit || !isTerm(s.term) {
+	c.Uint32((*uint32)(&s.term))
+	if s.kind < KindProposal || s.kind > KindPrecommit || !isValidTerm(s.term) {
 		c.Fail("it holds an invalid statement")
 	}
 	if s.kind != KindProposal {
-		c.Number(&s.value.hash)
+		c.Uint32(&s.value.hash)
 		c.Byte((*byte)(&s.value.client))
-		c.Number(&s.value.seq)
+		c.Uint32(&s.value.seq)
 		return
 	}
 	validRound := int64(s.validRound)
-	c.Signed(&validRound)
-	wire.List(c, &s.block, listMax, codeEntry)
-	if len(s.block) == 0 || validRound < never || validRound >= consensus.RoundsPerHeight {
+	c.Int64(&validRound)
+	wire.List(c, &s.block, listLengthMax, codeEntry)
+	if len(s.block) == 0 || validRound < noRound || validRound >= consensus.RoundsPerHeight {
 		c.Fail("it holds an invalid proposal")
 	} else if c.Reading {
 		s.validRound = int(validRound)
@@ -69,16 +70,16 @@ func codeStatement(c *wire.Coder, s *statement) {
 
 func codeEntry(c *wire.Coder, e *consensus.Entry) {
 	c.Byte((*byte)(&e.Client))
-	c.Number(&e.Seq)
+	c.Uint32(&e.Seq)
 	c.Bytes(&e.Command, consensus.CommandMax)
 }
 
-// isTerm reports whether a term has a valid height.
-func isTerm(t consensus.Term) bool { return heightOf(t) >= 1 && heightOf(t) <= heightMax }
+// isValidTerm reports whether a term has a valid height.
+func isValidTerm(t consensus.Term) bool { return heightOf(t) >= 1 && heightOf(t) <= heightMax }
 
-func (q *messageBody) encode() []byte {
+func (body *messageBody) encode() []byte {
 	c := wire.Coder{Out: make([]byte, 0, 64)}
-	q.code(&c)
+	body.code(&c)
 	return c.Out
 }
 
@@ -89,18 +90,23 @@ func decodeBody(b []byte) (body messageBody, ok bool) {
 	return body, c.Problem == ""
 }
 
-// decode decodes a message, and checks that its content fits its kind.
-func decode(m *consensus.Message) (body messageBody, ok bool) {
-	if body, ok = decodeBody(m.Data); !ok || !isTerm(m.Term) {
+// decodeMessage decodes a message, and checks that its content fits its kind.
+func decodeMessage(m *consensus.Message) (body messageBody, ok bool) {
+	if body, ok = decodeBody(m.Data); !ok || !isValidTerm(m.Term) {
 		return body, false
 	}
 	switch m.Kind {
 	case KindProposal, KindPrevote, KindPrecommit:
-		return body, len(body.statements) == 1 && body.statements[0].kind == m.Kind && body.statements[0].signer == m.From && body.statements[0].term == m.Term
+		return body, len(body.statements) == 1 && body.statements[0].matchesHeader(m)
 	case KindCommand:
 		return body, len(body.commands) == 1 && isCommand(&body.commands[0])
 	}
 	return body, m.Kind == KindStatus || m.Kind == KindGossip
+}
+
+// matchesHeader reports whether a message has the statement's kind and term, and comes from its signer.
+func (s *statement) matchesHeader(m *consensus.Message) bool {
+	return s.kind == m.Kind && s.signer == m.From && s.term == m.Term
 }
 
 // message returns the message in which the signer of a statement sends it. The receiver is not set.
@@ -111,5 +117,6 @@ func (s *statement) message() consensus.Message {
 	} else if s.value == nilValue {
 		flags = consensus.FlagNo
 	}
-	return consensus.Message{From: s.signer, Kind: s.kind, Flags: flags, Term: s.term, Data: (&messageBody{statements: []statement{*s}}).encode()}
+	body := messageBody{statements: []statement{*s}}
+	return consensus.Message{From: s.signer, Kind: s.kind, Flags: flags, Term: s.term, Data: body.encode()}
 }

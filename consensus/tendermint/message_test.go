@@ -13,7 +13,7 @@ import (
 func signed(kind consensus.MessageKind, round int, block string) statement {
 	s := statement{kind: kind, signer: 1, term: termOf(1, round), value: valueOf(block)}
 	if kind == KindProposal {
-		s.block, s.validRound = blocks[block], never
+		s.block, s.validRound = blocks[block], noRound
 	}
 	return s
 }
@@ -34,14 +34,14 @@ func TestWhatEachLiarSaysInstead(t *testing.T) {
 		{consensus.VoteAll, signed(KindPrevote, 0, "nil"), "prevote 1.0 red, precommit 1.0 red"},
 		{consensus.VoteAll, signed(KindPrecommit, 0, "blue"), ""},
 		{consensus.ClaimTerm, signed(KindPrevote, 1, "blue"), "prevote 1.4 blue"},
-		{consensus.ClaimTerm, signed(KindPrevote, consensus.RoundsPerHeight-roundsClaimed, "blue"), ""},
+		{consensus.ClaimTerm, signed(KindPrevote, consensus.RoundsPerHeight-claimedRoundsAhead, "blue"), ""},
 		{consensus.ClaimTerm, signed(KindProposal, 0, "blue"), ""},
 		{consensus.Bluff, signed(KindProposal, 4, "blue"), "proposal 1.4 red 3"},
 		{consensus.Bluff, signed(KindPrevote, 4, "blue"), ""},
 	} {
 		var said []string
-		for _, m := range lie(c.how, c.honest.message()) {
-			body, _ := decode(&m)
+		for _, m := range applyLie(c.how, c.honest.message()) {
+			body, _ := decodeMessage(&m)
 			said = append(said, describe(body.statements[0]))
 		}
 		if got := strings.Join(said, ", "); got != c.want {
@@ -73,13 +73,13 @@ func TestAMessageMustFitItsContent(t *testing.T) {
 		"a statement of no kind": gossip(statement{term: vote.term}),
 		"a status as statement":  gossip(statement{kind: KindStatus, term: vote.term}),
 		"a height too large":     gossip(statement{kind: KindPrevote, term: termOf(heightMax+1, 0)}),
-		"an empty block":         gossip(proposal(never, "nil")),
-		"a validRound too small": gossip(proposal(never-1, "blue")),
+		"an empty block":         gossip(proposal(noRound, "nil")),
+		"a validRound too small": gossip(proposal(noRound-1, "blue")),
 		"a validRound too large": gossip(proposal(consensus.RoundsPerHeight, "blue")),
 	} {
 		m := vote.message()
 		spoil(&m)
-		if _, ok := decode(&m); ok {
+		if _, ok := decodeMessage(&m); ok {
 			t.Errorf("a message with %s is accepted", name)
 		}
 	}
@@ -88,7 +88,7 @@ func TestAMessageMustFitItsContent(t *testing.T) {
 func TestMessagesAreDescribedInThePapersTerms(t *testing.T) {
 	proposal := signed(KindProposal, 4, "blue")
 	proposal.validRound = 2
-	status := messageBody{summaries: []summary{{term: termOf(1, 3), count: 5}}}
+	status := messageBody{summaries: []summary{{term: termOf(1, 3), statementCount: 5}}}
 	for _, c := range []struct {
 		message consensus.Message
 		want    []string

@@ -30,7 +30,7 @@ func newNode(t *testing.T, id consensus.NodeID) *node {
 
 // restart crashes the node, and starts it from its disk.
 func (n *node) restart() {
-	config := consensus.Config{ID: n.id, Nodes: consensus.SetOf(1, 2, 3, 4), Machine: kv.Type().New(), Settings: consensus.Settings{Off: n.off}}
+	config := consensus.Config{ID: n.id, Nodes: consensus.SetOf(1, 2, 3, 4), Machine: kv.Type().New(), Settings: consensus.Settings{Off: n.rulesOff}}
 	n.Tendermint, n.timers = New(config).(*Tendermint), map[consensus.TimerID]consensus.Duration{}
 	n.seen = observer{}
 	n.take(consensus.Input{Kind: consensus.InputStart, Disk: n.disk})
@@ -50,7 +50,7 @@ func (n *node) take(in consensus.Input) {
 		}
 	}
 	for _, m := range n.last.Messages {
-		if q, _ := decode(&m); m.Kind <= KindPrecommit && m.To == n.id%4+1 {
+		if q, _ := decodeMessage(&m); m.Kind <= KindPrecommit && m.To == n.id%4+1 {
 			n.sent = append(n.sent, describe(q.statements[0]))
 		}
 	}
@@ -135,7 +135,7 @@ func (n *node) endRound() {
 
 // lockOn lets the node lock a new block in the present round, and ends the round.
 func (n *node) lockOn(block string) {
-	n.proposal(n.round, block, never)
+	n.proposal(n.round, block, noRound)
 	n.votes(KindPrevote, n.round, block, n.others()[:2]...)
 	n.endRound()
 }
@@ -195,32 +195,32 @@ var algorithm1 = []struct {
 		n.check(n.timers[ProposeTimer] == 200*milli, "it waits 200 ms")
 	}},
 	{22, 22, "only the proposer of the round can propose", 0, func(n *node) {
-		s := statement{kind: KindProposal, signer: 2, term: n.term(), validRound: never}
+		s := statement{kind: KindProposal, signer: 2, term: n.term(), validRound: noRound}
 		s.setBlock(blocks["blue"])
 		n.gets(s)
 		n.says()
 	}},
 	{23, 24, "a node without a lock prevotes for a valid proposal", 0, func(n *node) {
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.says("prevote 1.0 blue")
 	}},
 	{23, 24, "a locked node prevotes for its own block", 0, func(n *node) {
 		n.lockOn("blue")
-		n.proposal(1, "blue", never)
+		n.proposal(1, "blue", noRound)
 		n.says("prevote 1.1 blue")
 	}},
 	{25, 26, "a locked node prevotes nil for another block", 0, func(n *node) {
 		n.lockOn("blue")
-		n.proposal(1, "green", never)
+		n.proposal(1, "green", noRound)
 		n.says("prevote 1.1 nil")
 	}},
 	{25, 26, "a node prevotes nil for an invalid block", 0, func(n *node) {
-		n.proposal(0, "bad", never)
+		n.proposal(0, "bad", noRound)
 		n.says("prevote 1.0 nil")
 	}},
 	{27, 27, "a node prevotes once in a round", 0, func(n *node) {
-		n.proposal(0, "blue", never)
-		n.proposal(0, "green", never)
+		n.proposal(0, "blue", noRound)
+		n.proposal(0, "green", noRound)
 		n.says("prevote 1.0 blue")
 	}},
 	{28, 28, "a repeated proposal counts only with the prevotes of its round", 0, func(n *node) {
@@ -258,7 +258,7 @@ var algorithm1 = []struct {
 		n.check(n.step == prevote, "it has prevoted")
 	}},
 	{34, 35, "a quorum of any prevotes starts the timeout, once", 0, func(n *node) {
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.votes(KindPrevote, 0, "nil", 1)
 		n.check(!n.runs(PrevoteTimer), "two prevotes start nothing")
 		n.votes(KindPrevote, 0, "nil", 2)
@@ -267,7 +267,7 @@ var algorithm1 = []struct {
 		n.check(len(n.last.Timers) == 0, "the fourth prevote does not restart it")
 	}},
 	{36, 41, "a quorum of prevotes for the proposal locks it", 0, func(n *node) {
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.votes(KindPrevote, 0, "blue", 1, 1)
 		n.says("prevote 1.0 blue")
 		n.votes(KindPrevote, 0, "blue", 2)
@@ -275,24 +275,24 @@ var algorithm1 = []struct {
 		n.check(n.lockedValue == valueOf("blue") && n.lockedRound == 0 && n.step == precommit && n.validRound == 0, "it is locked")
 	}},
 	{36, 36, "an invalid block is never locked", 0, func(n *node) {
-		n.proposal(0, "bad", never)
+		n.proposal(0, "bad", noRound)
 		n.votes(KindPrevote, 0, "bad", 1, 2, 3)
 		n.says("prevote 1.0 nil")
 	}},
 	{42, 43, "a late quorum makes the block the valid value, without a lock", 0, func(n *node) {
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.votes(KindPrevote, 0, "blue", 1)
 		n.votes(KindPrevote, 0, "nil", 2)
 		n.timeout(PrevoteTimer)
 		n.votes(KindPrevote, 0, "blue", 3)
 		n.says("prevote 1.0 blue", "precommit 1.0 nil")
-		n.check(n.lockedRound == never && n.validRound == 0 && n.validValue[0].Client == consensus.Client(1), "blue is valid only")
+		n.check(n.lockedRound == noRound && n.validRound == 0 && n.validValue[0].Client == consensus.Client(1), "blue is valid only")
 	}},
 	{44, 46, "a quorum of prevotes for nil leads to a precommit for nil", 0, func(n *node) {
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.votes(KindPrevote, 0, "nil", 1, 2, 3)
 		n.says("prevote 1.0 blue", "precommit 1.0 nil")
-		n.check(n.step == precommit && n.lockedRound == never, "it has precommitted without a lock")
+		n.check(n.step == precommit && n.lockedRound == noRound, "it has precommitted without a lock")
 	}},
 	{47, 48, "a quorum of any precommits starts the timeout, in any step", 0, func(n *node) {
 		n.votes(KindPrecommit, 0, "nil", 1, 2)
@@ -307,7 +307,7 @@ var algorithm1 = []struct {
 		n.check(n.height == 1, "nothing is decided")
 	}},
 	{50, 50, "an invalid block is never decided", 0, func(n *node) {
-		n.proposal(0, "bad", never)
+		n.proposal(0, "bad", noRound)
 		n.votes(KindPrecommit, 0, "bad", 1, 2, 3)
 		n.check(n.height == 1, "nothing is decided")
 	}},
@@ -315,7 +315,7 @@ var algorithm1 = []struct {
 		n.lockOn("blue")
 		n.votes(KindPrecommit, 0, "blue", 1, 2)
 		n.check(len(n.decision) == 1 && n.decision[0][0].value == valueOf("blue"), "blue is decided")
-		n.check(n.height == 2 && n.round == 0 && n.lockedRound == never && n.validRound == never, "the next height begins afresh")
+		n.check(n.height == 2 && n.round == 0 && n.lockedRound == noRound && n.validRound == noRound, "the next height begins afresh")
 		n.check(len(n.last.Replies) == 1 && string(n.last.Replies[0].Result) == kv.OK, "the client is answered")
 	}},
 	{55, 56, "f+1 nodes in a later round draw a node there", 0, func(n *node) {
@@ -326,7 +326,7 @@ var algorithm1 = []struct {
 		n.check(n.round == 2, "it is in round 2")
 	}},
 	{55, 56, "the timeouts of the round that it leaves end", 0, func(n *node) {
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.votes(KindPrevote, 0, "nil", 1, 2)
 		n.votes(KindPrevote, 2, "nil", 1, 2)
 		n.check(n.round == 2 && !n.runs(PrevoteTimer), "it waits for no prevotes of round 0")
@@ -334,16 +334,16 @@ var algorithm1 = []struct {
 	{57, 60, "without a proposal, a node prevotes nil", 0, func(n *node) {
 		n.command("blue")
 		n.timeout(ProposeTimer)
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.says("prevote 1.0 nil")
 	}},
 	{58, 58, "the timeout means nothing after a prevote", 0, func(n *node) {
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.take(consensus.Input{Kind: consensus.InputTimer, Timer: ProposeTimer})
 		n.says("prevote 1.0 blue")
 	}},
 	{61, 64, "without a quorum for one value, a node precommits nil", 0, func(n *node) {
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.votes(KindPrevote, 0, "nil", 1, 2)
 		n.timeout(PrevoteTimer)
 		n.take(consensus.Input{Kind: consensus.InputTimer, Timer: PrevoteTimer})
@@ -356,7 +356,7 @@ var algorithm1 = []struct {
 	{66, 66, "no timeout outlasts its height", 0, func(n *node) {
 		n.votes(KindPrecommit, 0, "blue", 1, 2, 3)
 		n.check(n.runs(PrecommitTimer), "it waits for the proposal")
-		n.proposal(0, "blue", never)
+		n.proposal(0, "blue", noRound)
 		n.check(n.height == 2 && !n.runs(PrecommitTimer) && !n.runs(ProposeTimer), "it has decided, and waits for nothing")
 	}},
 }
@@ -376,14 +376,14 @@ func TestAlgorithm1(t *testing.T) {
 
 func TestARestartForgetsNeitherVotesNorLocks(t *testing.T) {
 	n := newNode(t, 3)
-	n.proposal(0, "blue", never)
+	n.proposal(0, "blue", noRound)
 	n.restart()
-	n.proposal(0, "green", never)
+	n.proposal(0, "green", noRound)
 	n.says("prevote 1.0 blue")
 	n.lockOn("blue")
 	n.restart()
 	n.endRound()
-	n.proposal(1, "green", never)
+	n.proposal(1, "green", noRound)
 	n.says("prevote 1.1 nil")
 	n.restart()
 	n.endRound()
@@ -418,8 +418,8 @@ func TestLiesLeaveTheStatementsOfOthersAlone(t *testing.T) {
 	other.signer = 2
 	gossip := consensus.Message{From: 1, Kind: KindGossip, Term: own.term, Data: (&messageBody{statements: []statement{own, other}}).encode()}
 	for _, info := range lieTable {
-		for _, m := range append(lie(info.Lie, gossip), lie(info.Lie, own.message())...) {
-			q, ok := decode(&m)
+		for _, m := range append(applyLie(info.Lie, gossip), applyLie(info.Lie, own.message())...) {
+			q, ok := decodeMessage(&m)
 			if !ok || m.From != 1 || slices.ContainsFunc(q.statements, func(s statement) bool { return s.signer != 1 && !s.equal(&other) }) {
 				t.Errorf("%s leads to %v", info.Lie, Describe(m))
 			}
@@ -429,7 +429,7 @@ func TestLiesLeaveTheStatementsOfOthersAlone(t *testing.T) {
 
 func TestThePseudocodeHasEveryRule(t *testing.T) {
 	for _, r := range ruleTable {
-		if !strings.HasPrefix(r.ID, "tendermint.") || !slices.ContainsFunc(code, func(l consensus.CodeLine) bool { return slices.Contains(l.Rules, r.ID) }) {
+		if !strings.HasPrefix(r.ID, "tendermint.") || !slices.ContainsFunc(pseudocode, func(l consensus.CodeLine) bool { return slices.Contains(l.Rules, r.ID) }) {
 			t.Errorf("%q lights up no line", r.ID)
 		}
 	}
@@ -437,7 +437,7 @@ func TestThePseudocodeHasEveryRule(t *testing.T) {
 
 // No bytes make a node panic.
 func FuzzMessages(f *testing.F) {
-	s := statement{kind: KindProposal, signer: 1, term: termOf(1, 0), validRound: never}
+	s := statement{kind: KindProposal, signer: 1, term: termOf(1, 0), validRound: noRound}
 	s.setBlock(blocks["blue"])
 	f.Add(uint8(KindProposal), uint32(s.term), s.message().Data)
 	f.Add(uint8(KindStatus), uint32(termOf(heightMax, 0)), (&messageBody{summaries: []summary{{s.term, 1, 2}}}).encode())

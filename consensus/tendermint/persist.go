@@ -10,70 +10,72 @@ import (
 // The paper has no restarts. A node that forgot its votes or its lock in a crash would act like a liar. So it writes
 // them to its disk before it sends anything.
 
-// mark is on each record of a disk; see package record. Each payload is a list of statements.
+// recordMark is in the header of each record; see package record. Each payload is a list of statements.
 const (
-	mark record.Mark = 0x7e
+	recordMark record.Mark = 0x7e
 
 	recordSigned  = 5 // a statement of the node itself
-	recordValid   = 6 // the proposal of its valid value, and the prevotes for it
-	recordDecided = 7 // the proposal that it has decided, and the precommits for it
+	recordValid   = 6 // the proposal of the node's valid value, and the prevotes for it
+	recordDecided = 7 // the proposal that the node has decided, and the precommits for it
 )
 
-// save writes a record.
-func (t *Tendermint) save(kind byte, statements []statement, out *consensus.Effects) {
+func (t *Tendermint) writeRecord(kind byte, statements []statement, out *consensus.Effects) {
 	payload, start := (&messageBody{statements: statements}).encode(), len(out.Write)
-	out.Write = record.Close(append(mark.Open(out.Write, kind, len(payload)), payload...), start)
+	out.Write = record.Close(append(recordMark.Open(out.Write, kind, len(payload)), payload...), start)
 }
 
 // start starts the node with the state on its disk. With an empty disk, it starts in round 0 of the first height (line
 // 10).
 func (t *Tendermint) start(disk []byte, out *consensus.Effects) {
+	// These notes clear the log and the vote that the node has reported before a crash.
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: 1})
 	out.Note(consensus.Note{Kind: consensus.NoteVote})
-	validBytes, _ := mark.Read("tendermint disk", disk, func(kind byte, payload []byte) string { // the node ignores everything after a damaged record
+	// The node ignores everything after a damaged record.
+	validBytes, _ := recordMark.Read("tendermint disk", disk, func(kind byte, payload []byte) (problem string) {
 		body, ok := decodeBody(payload)
-		if !ok || len(body.statements) == 0 || !t.replay(kind, body.statements, out) {
+		if !ok || len(body.statements) == 0 || !t.replayRecord(kind, body.statements, out) {
 			return "is invalid"
 		}
 		return ""
 	})
-	if validBytes < len(disk) { // nothing can be appended after a broken record
+	if validBytes < len(disk) { // nothing can be appended after a damaged record
 		out.Write, out.Replace = append(out.Write, disk[:validBytes]...), true
 	}
 	outcome := restartEmpty
 	if validBytes > 0 {
-		outcome = restartWhole
+		outcome = restartFromDisk
 	}
-	t.fire(out, ruleRestart, outcome, nilValue, 0)
+	t.fireRule(out, ruleRestart, outcome, nilValue, 0)
 	t.scheduleGossip(out)
 }
 
-// replay restores the state that a record describes. It returns false if the record does not fit the state so far.
-func (t *Tendermint) replay(kind byte, statements []statement, out *consensus.Effects) bool {
-	s := &statements[0]
-	if heightOf(s.term) != t.height {
+// replayRecord restores the state that a record describes. It returns false if the record does not fit the state so far.
+func (t *Tendermint) replayRecord(kind byte, statements []statement, out *consensus.Effects) bool {
+	first := &statements[0]
+	if heightOf(first.term) != t.height {
 		return false
 	}
-	for _, each := range statements {
-		t.addHeld(each)
+	for _, recorded := range statements {
+		t.addToMessageLog(recorded)
 	}
 	switch {
 	case kind == recordSigned:
-		t.round, t.step, t.voted, t.once.began = roundOf(s.term), stepAfter(s.kind), s.value, true
-		if s.kind == KindPrecommit && s.value != nilValue {
-			t.lockedValue, t.lockedRound = s.value, t.round
+		t.round, t.step, t.lastVote, t.appliedOnce.roundBegun = roundOf(first.term), stepAfter(first.kind), first.value, true
+		if first.kind == KindPrecommit && first.value != nilValue {
+			t.lockedValue, t.lockedRound = first.value, t.round
 		}
-	case kind == recordValid && s.kind == KindProposal:
-		t.validValue, t.validRound = s.block, roundOf(s.term)
-	case kind == recordDecided && s.kind == KindProposal:
-		t.decide(statements, false, out)
+	case kind == recordValid && first.kind == KindProposal:
+		t.validValue, t.validRound = first.block, roundOf(first.term)
+	case kind == recordDecided && first.kind == KindProposal:
+		const answerClients = false
+		t.decide(statements, answerClients, out)
 	default:
 		return false
 	}
 	return true
 }
 
-// encodeDisk is Algorithm.Disk. It always fails, because a script cannot describe the votes that a log needs.
+// encodeDisk is Algorithm.EncodeDisk. It always fails, because a script cannot describe the votes that a log needs.
 func encodeDisk(consensus.Disk) ([]byte, error) {
 	return nil, errors.New("a log of Tendermint needs the votes that decided it; let clients send the commands instead")
 }

@@ -2,17 +2,17 @@ package tendermint
 
 import "parley/consensus"
 
-// Algorithm returns Tendermint for a host.
+// Algorithm returns the description and the functions that a host needs to run Tendermint.
 func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, Contrary: contrary, Lie: lie, Disk: encodeDisk}
+	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, InvertReply: invertVote, ApplyLie: applyLie, EncodeDisk: encodeDisk}
 }
 
 var protocol = consensus.Protocol{
 	Name: "tendermint", Title: "Tendermint", Epoch: 1,
 	TermWord: "round", IndexWord: "index", TermBase: consensus.RoundsPerHeight,
 	Byzantine: consensus.ByzantineInfo{
-		Quorum: ruleTable[ruleTwoThirds-1].ID, Holds: ruleTable[ruleHold-1].ID,
-		Evidence: ruleTable[ruleEvidence-1].ID, Decides: ruleTable[ruleDecide-1].ID,
+		QuorumRule: ruleTable[ruleTwoThirds-1].ID, StatementRule: ruleTable[ruleHold-1].ID,
+		EvidenceRule: ruleTable[ruleEvidence-1].ID, DecisionRule: ruleTable[ruleDecide-1].ID,
 	},
 	Rules:      ruleTable[:],
 	Invariants: invariantTable,
@@ -21,43 +21,43 @@ var protocol = consensus.Protocol{
 	Timers:     timerTable[:],
 	Options:    optionTable[:],
 	Lies:       lieTable,
-	Code:       code,
+	Code:       pseudocode,
 	Words:      words,
 	Headlines:  headlines,
 }
 
-// invariantTable has the guarantees for honest nodes and clients. The last two invariants describe how an honest node
+// invariantTable lists the guarantees for honest nodes and clients. The last two invariants describe how an honest node
 // behaves. The checks use them only after agreement has broken, to identify the liar.
 var invariantTable = []consensus.Invariant{
 	{
-		ID: agreement, Name: "Agreement", Source: paper + "section II-C",
+		ID: agreement, Name: "Agreement", Source: paperSource + "section II-C",
 		Description: "No two honest nodes decide different blocks at the same height, as long as fewer than a third of the nodes lie.",
-		Broken:      "{node} and {peer} are honest, and have decided different blocks at height {b}, from index {a} on.",
+		Violation:   "{node} and {peer} are honest, and have decided different blocks at height {b}, from index {a} on.",
 	},
 	{
-		ID: validity, Name: "Validity", Source: paper + "section II-C",
+		ID: validity, Name: "Validity", Source: paperSource + "section II-C",
 		Description: "A decided block is valid: clients have sent its commands.",
-		Broken:      "{node} has executed a command at index {a} that no client has sent.",
+		Violation:   "{node} has executed a command at index {a} that no client has sent.",
 	},
 	{
-		ID: linearizability, Name: "Linearizability", Source: paper + "section II-B",
+		ID: linearizability, Name: "Linearizability", Source: paperSource + "section II-B",
 		Description: "To its clients the cluster behaves like one machine that executes each request exactly once, at some moment between the request and its answer.",
-		Broken:      "No order of the clients' requests explains the answers that they got. {node} got the first answer that does not fit.",
+		Violation:   "No order of the clients' requests explains the answers that they got. {node} got the first answer that does not fit.",
 	},
 	{
-		ID: oneVote, Name: "One vote a round", Source: accountability, Blames: true,
+		ID: oneVote, Name: "One vote a round", Source: accountabilitySource, IdentifiesLiar: true,
 		Description: "An honest node signs one prevote and one precommit in a round.",
-		Broken:      "{node} is guilty: two votes in round {term} contradict each other, and {node} has signed both.",
+		Violation:   "{node} is guilty: two votes in round {term} contradict each other, and {node} has signed both.",
 	},
 	{
-		ID: lockRespected, Name: "Lock respected", Source: accountability, Blames: true,
+		ID: lockRespected, Name: "Lock respected", Source: accountabilitySource, IdentifiesLiar: true,
 		Description: "An honest node that has precommitted a block prevotes for another one only after a quorum has done so.",
-		Broken:      "{node} is guilty: it precommitted one block in round {a:term}, and prevoted for another in round {term}. The messages of all nodes together show that no quorum had freed it from its lock.",
+		Violation:   "{node} is guilty: it precommitted one block in round {a:term}, and prevoted for another in round {term}. The messages of all nodes together show that no quorum had freed it from its lock.",
 	},
 }
 
-// accountability is the source of the rules and invariants that identify liars.
-const accountability = "Buchman, Tendermint: Byzantine Fault Tolerance in the Age of Blockchains, 2016"
+// accountabilitySource is the source of the rules and invariants that identify liars.
+const accountabilitySource = "Buchman, Tendermint: Byzantine Fault Tolerance in the Age of Blockchains, 2016"
 
 var messageTable = []consensus.MessageInfo{
 	{Kind: KindProposal, Name: "proposal", Short: "PRO", Description: "The proposer of a round proposes a block of commands."},
@@ -71,26 +71,26 @@ var messageTable = []consensus.MessageInfo{
 var roleTable = [...]consensus.RoleInfo{
 	Validator: {
 		Name: "validator", Description: "Waits for the proposal of the round.",
-		Waits: "{node} waits another {left} for the proposal of round {term}.",
+		WaitSentence: "{node} waits another {left} for the proposal of round {term}.",
 	},
 	Prevoted: {
-		Name: "prevoted", Seeks: true, Description: "Has prevoted, and collects the prevotes of the others.",
-		Waits: "{node} cannot precommit yet: it has {have} of the {need} equal prevotes that it needs.",
+		Name: "prevoted", CollectsVotes: true, Description: "Has prevoted, and collects the prevotes of the others.",
+		WaitSentence: "{node} cannot precommit yet: it has {have} of the {need} equal prevotes that it needs.",
 	},
 	Precommitted: {
-		Name: "precommitted", Seeks: true, Description: "Has precommitted, and collects the precommits of the others.",
-		Waits: "{node} cannot decide yet: it has {have} of the {need} equal precommits that it needs.",
+		Name: "precommitted", CollectsVotes: true, Description: "Has precommitted, and collects the precommits of the others.",
+		WaitSentence: "{node} cannot decide yet: it has {have} of the {need} equal precommits that it needs.",
 	},
 	Proposer: {
-		Name: "proposer", Leads: true, Description: "Proposes the block of this round, and votes like all others.",
-		Waits: "{node} cannot decide {command} yet: {have} of {nodes} nodes have this block, {need} must vote for it.",
+		Name: "proposer", IsLeader: true, Description: "Proposes the block of this round, and votes like all others.",
+		WaitSentence: "{node} cannot decide {command} yet: {have} of {nodes} nodes have this block, {need} must vote for it.",
 	},
 }
 
 var timerTable = [...]consensus.TimerInfo{
-	ProposeTimer:   {Name: "propose timeout", Arc: true, Description: "When it expires, the node prevotes for nil."},
-	PrevoteTimer:   {Name: "prevote timeout", Arc: true, Description: "When it expires, the node precommits nil."},
-	PrecommitTimer: {Name: "precommit timeout", Arc: true, Description: "When it expires, the node begins the next round."},
+	ProposeTimer:   {Name: "propose timeout", DrawnAsArc: true, Description: "When it expires, the node prevotes for nil."},
+	PrevoteTimer:   {Name: "prevote timeout", DrawnAsArc: true, Description: "When it expires, the node precommits nil."},
+	PrecommitTimer: {Name: "precommit timeout", DrawnAsArc: true, Description: "When it expires, the node begins the next round."},
 	GossipTimer:    {Name: "gossip timer", Description: "When it expires, the node tells the next node in turn what it holds."},
 	DeadlineTimer:  consensus.DeadlineTimer,
 }

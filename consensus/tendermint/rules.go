@@ -5,13 +5,13 @@ import "parley/consensus"
 // The rules, as positions in ruleTable, counted from 1. Add new rules at the end.
 const (
 	ruleRestart consensus.RuleID = iota + 1
-	ruleSpread
+	ruleSpreadCommand
 	ruleStartRound
 	rulePropose
 	ruleValidValue
 	rulePrevote
 	rulePrevoteAgain
-	ruleValid
+	ruleValidBlock
 	ruleLock
 	ruleAwaitPrevotes
 	rulePrecommit
@@ -29,20 +29,20 @@ const (
 	ruleEvidence
 	ruleAnswer
 	ruleMalformed
-	ruleTime
-	ruleEnd
+	ruleTimeThroughLog
+	ruleEnd // one more than the last rule
 )
 
-// The outcomes of the rules, as positions in Rule.Sentences. Those of ruleHold are consensus.Statement, and those of
-// ruleEvidence are the steps.
+// The outcomes of the rules, as positions in Rule.Sentences. The outcomes of ruleHold are the values of
+// consensus.Statement, and those of ruleEvidence are the values of step.
 const ( // of ruleRestart
 	restartEmpty uint8 = iota
-	restartWhole
+	restartFromDisk
 )
 const ( // of ruleValidValue
-	validNoted uint8 = iota
-	validProposed
-	validIgnored
+	validValueNoted uint8 = iota
+	validValueProposed
+	validValueIgnored
 )
 const ( // of ruleLock
 	lockKept uint8 = iota
@@ -53,8 +53,8 @@ const ( // of ruleGrowingTimeouts
 	timeoutsFixed
 )
 const ( // of ruleGossip
-	gossipAsked uint8 = iota
-	gossipPassed
+	gossipStatusSent uint8 = iota
+	gossipStatementsSent
 )
 
 // The IDs of the invariants.
@@ -68,143 +68,144 @@ const (
 
 // The beginnings of Rule.Source.
 const (
-	paper = "The latest gossip on BFT consensus, "
-	lines = "Tendermint, Algorithm 1, lines "
+	paperSource = "The latest gossip on BFT consensus, "
+	linesSource = "Tendermint, Algorithm 1, lines "
 )
 
+// ruleTable describes each rule. The sets of outcomes have bit i for Sentences[i], so 1 means the first or only sentence.
 var ruleTable = [ruleEnd - 1]consensus.Rule{
 	ruleRestart - 1: {
-		ID: "tendermint.restart", Title: "Start from the disk", Source: lines + "1 to 10",
+		ID: "tendermint.restart", Title: "Start from the disk", Source: linesSource + "1 to 10",
 		Description: "A node writes its votes, its lock and its decisions to its disk before it sends anything. After a crash it goes on from there, and so never contradicts itself.",
 		Protects:    agreement,
-		Sentences:   []string{restartEmpty: "{node} starts with an empty disk.", restartWhole: "{node} starts from its disk, in round {term}."},
+		Sentences:   []string{restartEmpty: "{node} starts with an empty disk.", restartFromDisk: "{node} starts from its disk, in round {term}."},
 	},
-	ruleSpread - 1: {
-		ID: "tendermint.spread", Title: "Pass on commands", Source: lines + "17 and 18",
+	ruleSpreadCommand - 1: {
+		ID: "tendermint.spread", Title: "Pass on commands", Source: linesSource + "17 and 18",
 		Description: "Any node takes a command and passes it on to all others, because any of them may be the next proposer.",
 		Sentences:   []string{"{node} passes {entry} on to all nodes."},
 	},
 	ruleStartRound - 1: {
-		ID: "tendermint.start-round", Title: "Proposers take turns", Source: lines + "11 to 14, 20 and 21",
-		Description: "Each round has one proposer, and the nodes take turns. So a liar cannot stay the proposer. The others wait a limited time for the proposal.",
-		Sentences:   []string{"{node} waits for the proposal of {a:node} in round {term}."},
-		Quiet:       1,
+		ID: "tendermint.start-round", Title: "Proposers take turns", Source: linesSource + "11 to 14, 20 and 21",
+		Description:   "Each round has one proposer, and the nodes take turns. So a liar cannot stay the proposer. The others wait a limited time for the proposal.",
+		Sentences:     []string{"{node} waits for the proposal of {a:node} in round {term}."},
+		QuietOutcomes: 1,
 	},
 	rulePropose - 1: {
-		ID: "tendermint.propose", Title: "Propose a block", Source: lines + "17 to 19",
+		ID: "tendermint.propose", Title: "Propose a block", Source: linesSource + "17 to 19",
 		Description: "A proposer without a valid value puts the commands that wait into a new block, and proposes it to all nodes.",
 		Sentences:   []string{"{node} proposes a block with {entry} in round {term}."},
 	},
 	ruleValidValue - 1: {
-		ID: "tendermint.valid-value", Title: "Propose the valid value again", Source: lines + "15, 16, 42 and 43",
-		Description: "A node remembers the last block for which a quorum has prevoted: its valid value. As the proposer, it proposes this block again, because nodes may be locked on it.",
-		Progress:    true, Switchable: true,
-		Without: "Proposers always propose new blocks. Locked nodes refuse them, and the height is never decided.",
+		ID: "tendermint.valid-value", Title: "Propose the valid value again", Source: linesSource + "15, 16, 42 and 43",
+		Description:       "A node remembers the last block for which a quorum has prevoted: its valid value. As the proposer, it proposes this block again, because nodes may be locked on it.",
+		NeededForProgress: true, Switchable: true,
+		WhenOff: "Proposers always propose new blocks. Locked nodes refuse them, and the height is never decided.",
 		Sentences: []string{
-			validNoted:    "{node} remembers {entry} as its valid value.",
-			validProposed: "{node} proposes {entry} again in round {term}: a quorum has prevoted for it in round {a:term}.",
-			validIgnored:  "{node} proposes a new block with {entry}, and not its valid value of round {a:term}: the rule is off.",
+			validValueNoted:    "{node} remembers {entry} as its valid value.",
+			validValueProposed: "{node} proposes {entry} again in round {term}: a quorum has prevoted for it in round {a:term}.",
+			validValueIgnored:  "{node} proposes a new block with {entry}, and not its valid value of round {a:term}: the rule is off.",
 		},
-		Quiet: 1 << validNoted, Missing: 1 << validIgnored,
+		QuietOutcomes: 1 << validValueNoted, DecisiveOutcomes: 1 << validValueIgnored,
 	},
 	rulePrevote - 1: {
-		ID: "tendermint.prevote", Title: "Prevote for the proposal", Source: lines + "22 to 27",
+		ID: "tendermint.prevote", Title: "Prevote for the proposal", Source: linesSource + "22 to 27",
 		Description: "A node prevotes once in a round, for the first proposal that it gets. It tells all nodes, so that they can compare.",
 		Protects:    agreement,
 		Sentences:   []string{"{node} prevotes for {entry}, which {a:node} has proposed in round {term}."},
 	},
 	rulePrevoteAgain - 1: {
-		ID: "tendermint.prevote-again", Title: "Prevote for a proven block", Source: lines + "28 to 33",
+		ID: "tendermint.prevote-again", Title: "Prevote for a proven block", Source: linesSource + "28 to 33",
 		Description: "A block of an earlier round needs proof: the prevotes of a quorum in that round. They free a node from a lock that is not younger.",
 		Protects:    agreement,
 		Sentences:   []string{"{node} prevotes for {entry} in round {term}: it holds the prevotes of a quorum that {a:node} refers to."},
 	},
-	ruleValid - 1: {
-		ID: "tendermint.valid-block", Title: "Vote for valid blocks only", Source: lines + "23, 29, 36 and 50",
+	ruleValidBlock - 1: {
+		ID: "tendermint.valid-block", Title: "Vote for valid blocks only", Source: linesSource + "23, 29, 36 and 50",
 		Description: "A node never votes for a block that is too large, or that has a command which no client can have sent.",
 		Protects:    validity,
 		Sentences:   []string{"{node} prevotes for nil in round {term}: the block of {a:node} is not valid."},
 	},
 	ruleLock - 1: {
-		ID: "tendermint.lock", Title: "Keep the lock", Source: lines + "23, 29, 38 and 39",
+		ID: "tendermint.lock", Title: "Keep the lock", Source: linesSource + "23, 29, 38 and 39",
 		Description: "A node that has precommitted a block is locked on it. It prevotes for no other block, because some node may have decided this one.",
 		Protects:    agreement, Switchable: true,
-		Without: "Nodes change their minds in the next round. One node has decided the first block, and the others decide a second one.",
+		WhenOff: "Nodes change their minds in the next round. One node has decided the first block, and the others decide a second one.",
 		Sentences: []string{
 			lockKept:    "{node} prevotes for nil, and not for {entry}: it is locked on another block since round {a:term}.",
 			lockIgnored: "{node} prevotes for {entry}, although it has precommitted another block in round {a:term}: the lock is off.",
 		},
-		Missing: 1 << lockIgnored,
+		DecisiveOutcomes: 1 << lockIgnored,
 	},
 	ruleAwaitPrevotes - 1: {
-		ID: "tendermint.await-prevotes", Title: "Wait for the last prevotes", Source: lines + "34 and 35",
-		Description: "When a quorum has prevoted, but not for the same block, a node waits a limited time for more prevotes.",
-		Sentences:   []string{"{node} has the prevotes of a quorum in round {term}, but cannot precommit yet. It waits for more."},
-		Quiet:       1,
+		ID: "tendermint.await-prevotes", Title: "Wait for the last prevotes", Source: linesSource + "34 and 35",
+		Description:   "When a quorum has prevoted, but not for the same block, a node waits a limited time for more prevotes.",
+		Sentences:     []string{"{node} has the prevotes of a quorum in round {term}, but cannot precommit yet. It waits for more."},
+		QuietOutcomes: 1,
 	},
 	rulePrecommit - 1: {
-		ID: "tendermint.precommit", Title: "Lock and precommit", Source: lines + "36 to 41",
+		ID: "tendermint.precommit", Title: "Lock and precommit", Source: linesSource + "36 to 41",
 		Description: "When a quorum has prevoted for the proposed block, a node locks it and precommits it. No other block can get a quorum in this round.",
 		Protects:    agreement,
 		Sentences:   []string{"{node} locks {entry} and precommits it: {a} nodes have prevoted for it in round {term}."},
 	},
 	rulePrecommitNil - 1: {
-		ID: "tendermint.precommit-nil", Title: "Precommit nil", Source: lines + "44 to 46",
+		ID: "tendermint.precommit-nil", Title: "Precommit nil", Source: linesSource + "44 to 46",
 		Description: "When a quorum has prevoted for nil, a node precommits nil.",
 		Sentences:   []string{"{node} precommits nil: a quorum has prevoted for nil in round {term}."},
 	},
 	ruleAwaitPrecommits - 1: {
-		ID: "tendermint.await-precommits", Title: "Wait for the last precommits", Source: lines + "47 and 48",
-		Description: "When a quorum has precommitted, but not the same block, a node waits a limited time for more precommits.",
-		Sentences:   []string{"{node} has the precommits of a quorum in round {term}, but cannot decide yet. It waits for more."},
-		Quiet:       1,
+		ID: "tendermint.await-precommits", Title: "Wait for the last precommits", Source: linesSource + "47 and 48",
+		Description:   "When a quorum has precommitted, but not the same block, a node waits a limited time for more precommits.",
+		Sentences:     []string{"{node} has the precommits of a quorum in round {term}, but cannot decide yet. It waits for more."},
+		QuietOutcomes: 1,
 	},
 	ruleDecide - 1: {
-		ID: "tendermint.decide", Title: "Decide with a quorum of precommits", Source: lines + "49 to 54",
+		ID: "tendermint.decide", Title: "Decide with a quorum of precommits", Source: linesSource + "49 to 54",
 		Description: "When a quorum has precommitted a block in the same round, a node decides it, executes its commands and goes on to the next height.",
 		Protects:    agreement,
 		Sentences:   []string{"{node} decides the block with {entry}: {d} nodes have precommitted it in round {term}."},
 	},
 	ruleTwoThirds - 1: {
-		ID: "tendermint.two-thirds", Title: "More than two thirds", Source: paper + "section IV, Lemma 1",
+		ID: "tendermint.two-thirds", Title: "More than two thirds", Source: paperSource + "section IV, Lemma 1",
 		Description: "A quorum is more than two thirds of the nodes. Two quorums share more than a third, so at least one honest node, which does not vote twice.",
 		Protects:    agreement, Switchable: true,
-		Without:   "A majority is enough. Among three or five nodes, two majorities can share only the liar, and decide different blocks.",
+		WhenOff:   "A majority is enough. Among three or five nodes, two majorities can share only the liar, and decide different blocks.",
 		Sentences: []string{"{node} is content with {a} votes, which are only a majority: the rule of two thirds is off."},
 	},
 	ruleSkipRounds - 1: {
-		ID: "tendermint.skip-rounds", Title: "Follow to a later round", Source: lines + "55 and 56",
+		ID: "tendermint.skip-rounds", Title: "Follow to a later round", Source: linesSource + "55 and 56",
 		Description: "A node goes to a later round when more nodes are there than can lie. Liars alone cannot lure it there.",
 		Sentences:   []string{"{node} goes to round {term}, because {a} nodes are there already."},
 	},
 	ruleTimeoutPropose - 1: {
-		ID: "tendermint.timeout-propose", Title: "No proposal: prevote for nil", Source: lines + "57 to 60",
+		ID: "tendermint.timeout-propose", Title: "No proposal: prevote for nil", Source: linesSource + "57 to 60",
 		Description: "A node that gets no usable proposal in time prevotes for nil, which means no block.",
 		Sentences:   []string{"{node} prevotes for nil: it has no usable proposal of {a:node} in round {term}."},
 	},
 	ruleTimeoutPrevote - 1: {
-		ID: "tendermint.timeout-prevote", Title: "No quorum: precommit nil", Source: lines + "61 to 64",
+		ID: "tendermint.timeout-prevote", Title: "No quorum: precommit nil", Source: linesSource + "61 to 64",
 		Description: "A node that sees no quorum of prevotes for a proposed block in time precommits nil.",
 		Sentences:   []string{"{node} precommits nil: it has no block with a quorum of prevotes in round {term}."},
 	},
 	ruleTimeoutPrecommit - 1: {
-		ID: "tendermint.timeout-precommit", Title: "No decision: the next round", Source: lines + "65 to 67",
+		ID: "tendermint.timeout-precommit", Title: "No decision: the next round", Source: linesSource + "65 to 67",
 		Description: "A node that cannot decide in time begins the next round, which has another proposer.",
 		Sentences:   []string{"{node} gives up round {term} and begins round {a:term}."},
 	},
 	ruleGrowingTimeouts - 1: {
-		ID: "tendermint.growing-timeouts", Title: "Timeouts grow with the round", Source: paper + "section III",
-		Description: "Each round of a height waits longer than the one before. So some round is long enough, however slow the network is.",
-		Progress:    true, Switchable: true,
-		Without: "If messages take longer than the timeouts, every round ends before its proposal arrives.",
+		ID: "tendermint.growing-timeouts", Title: "Timeouts grow with the round", Source: paperSource + "section III",
+		Description:       "Each round of a height waits longer than the one before. So some round is long enough, however slow the network is.",
+		NeededForProgress: true, Switchable: true,
+		WhenOff: "If messages take longer than the timeouts, every round ends before its proposal arrives.",
 		Sentences: []string{
 			timeoutsGrown: "{node} waits longer for the proposal in round {term}: {a} ms.",
 			timeoutsFixed: "{node} again waits only {a} ms for the proposal in round {term}: timeouts do not grow.",
 		},
-		Quiet: 1 << timeoutsGrown, Missing: 1 << timeoutsFixed,
+		QuietOutcomes: 1 << timeoutsGrown, DecisiveOutcomes: 1 << timeoutsFixed,
 	},
 	ruleHold - 1: {
-		ID: "tendermint.signatures", Title: "Proposals and votes are signed", Source: paper + "section II-A",
+		ID: "tendermint.signatures", Title: "Proposals and votes are signed", Source: paperSource + "section II-A",
 		Description: "Nobody can speak in another's name, or change a vote that they pass on. Real nodes use signatures for that. Parley computes none: its simulated network guarantees the same.",
 		Sentences: []string{
 			consensus.Proposal:     "{node} holds a proposal of {a:node} for {entry} in round {term}.",
@@ -213,21 +214,21 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			consensus.PrevoteNil:   "{node} holds a prevote of {a:node} for nil in round {term}.",
 			consensus.PrecommitNil: "{node} holds a precommit of {a:node} for nil in round {term}.",
 		},
-		Quiet: 1<<5 - 1, // all five
+		QuietOutcomes: 1<<5 - 1, // all five outcomes
 	},
 	ruleGossip - 1: {
-		ID: "tendermint.gossip", Title: "Pass on proposals and votes", Source: paper + "section II-A",
-		Description: "What one honest node receives, reaches all honest nodes. Nodes regularly compare what they hold, and pass on what the other lacks.",
-		Progress:    true, Switchable: true,
-		Without: "A lost vote stays lost. A liar who talks only to some nodes can stop the cluster, and nobody can prove that it lies.",
+		ID: "tendermint.gossip", Title: "Pass on proposals and votes", Source: paperSource + "section II-A",
+		Description:       "What one honest node receives, reaches all honest nodes. Nodes regularly compare what they hold, and pass on what the other lacks.",
+		NeededForProgress: true, Switchable: true,
+		WhenOff: "A lost vote stays lost. A liar who talks only to some nodes can stop the cluster, and nobody can prove that it lies.",
 		Sentences: []string{
-			gossipAsked:  "{node} tells {peer} which proposals and votes it holds.",
-			gossipPassed: "{node} passes {a} proposals and votes on to {peer}.",
+			gossipStatusSent:     "{node} tells {peer} which proposals and votes it holds.",
+			gossipStatementsSent: "{node} passes {a} proposals and votes on to {peer}.",
 		},
-		Quiet: 1<<gossipAsked | 1<<gossipPassed,
+		QuietOutcomes: 1<<gossipStatusSent | 1<<gossipStatementsSent,
 	},
 	ruleEvidence - 1: {
-		ID: "tendermint.evidence", Title: "Keep evidence of lies", Source: accountability,
+		ID: "tendermint.evidence", Title: "Keep evidence of lies", Source: accountabilitySource,
 		Description: "Two different votes or proposals of one node in one round prove that it lies. A node keeps them as evidence, which anybody can check.",
 		Sentences: []string{
 			propose:   "{node} holds two different proposals for round {term}. {peer} has signed both.",
@@ -237,15 +238,15 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	},
 	ruleAnswer - 1: {
 		ID: "tendermint.answer", Title: "All nodes answer the client", Source: "Castro and Liskov, Practical Byzantine Fault Tolerance, 1999",
-		Description: "Each node executes a request once, and answers the client. The client believes an answer when more nodes have given it than can lie.",
-		Protects:    linearizability,
-		Sentences:   []string{"{node} answers request {b} of {peer}."},
-		Quiet:       1,
+		Description:   "Each node executes a request once, and answers the client. The client believes an answer when more nodes have given it than can lie.",
+		Protects:      linearizability,
+		Sentences:     []string{"{node} answers request {b} of {peer}."},
+		QuietOutcomes: 1,
 	},
 	ruleMalformed - 1: {
 		ID: "tendermint.malformed-ignored", Title: "Ignore invalid messages", Source: "Parley: messages can come from untrusted programs",
 		Description: "A node ignores invalid messages, and proposals of a node whose turn it is not.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 	},
-	ruleTime - 1: consensus.TimeRule("tendermint.time-through-log"),
+	ruleTimeThroughLog - 1: consensus.TimeRule("tendermint.time-through-log"),
 }

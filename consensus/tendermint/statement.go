@@ -20,8 +20,8 @@ type statement struct {
 	validRound int
 }
 
-// value identifies a block; it is the paper's id(v). Besides the hash it names the first command, so that a sentence
-// can say what a vote is for.
+// value identifies a block; it is the paper's id(v). Besides the hash it names the first command, so that the sentence
+// of a rule can show which block a vote is for.
 type value struct {
 	hash   uint32 // never 0
 	client consensus.NodeID
@@ -38,12 +38,12 @@ func (s *statement) setBlock(block []consensus.Entry) {
 }
 
 // equal reports whether two statements of the same round are identical.
-func (s *statement) equal(o *statement) bool {
-	return s.kind == o.kind && s.signer == o.signer && s.value == o.value && s.validRound == o.validRound
+func (s *statement) equal(other *statement) bool {
+	return s.kind == other.kind && s.signer == other.signer && s.value == other.value && s.validRound == other.validRound
 }
 
-// outcome returns what the statement is, as an outcome of ruleHold.
-func (s *statement) outcome() consensus.Statement {
+// holdOutcome returns the outcome of ruleHold that describes the statement.
+func (s *statement) holdOutcome() consensus.Statement {
 	switch {
 	case s.kind == KindProposal:
 		return consensus.Proposal
@@ -57,27 +57,27 @@ func (s *statement) outcome() consensus.Statement {
 	return consensus.Precommit
 }
 
-// round has the statements of one round that a node holds. A liar can have several of the same kind among them. All of
+// round contains the statements of one round that a node holds. A liar can have several of the same kind among them. All of
 // them count, because another honest node may have acted on any of them.
 type round struct {
 	term       consensus.Term
 	statements []statement // in the order of their arrival; only grows
 }
 
-// proposal returns the first proposal that passes a test, or nil.
-func (r round) proposal(passes func(*statement) bool) *statement {
+// findProposal returns the first proposal that matches, or nil.
+func (r round) findProposal(matches func(*statement) bool) *statement {
 	for i := range r.statements {
-		if s := &r.statements[i]; s.kind == KindProposal && passes(s) {
+		if s := &r.statements[i]; s.kind == KindProposal && matches(s) {
 			return s
 		}
 	}
 	return nil
 }
 
-// signersOf returns the signers of the statements that pass a test.
-func (r round) signersOf(passes func(*statement) bool) (set consensus.NodeSet) {
+// signersOf returns the signers of the statements that match.
+func (r round) signersOf(matches func(*statement) bool) (set consensus.NodeSet) {
 	for i := range r.statements {
-		if s := &r.statements[i]; passes(s) {
+		if s := &r.statements[i]; matches(s) {
 			set.Add(s.signer)
 		}
 	}
@@ -94,8 +94,8 @@ func (r round) voters(kind consensus.MessageKind) consensus.NodeSet {
 	return r.signersOf(func(s *statement) bool { return s.kind == kind })
 }
 
-// votesFor returns the nodes that have cast a vote of this kind for a value.
-func (r round) votesFor(kind consensus.MessageKind, v value) consensus.NodeSet {
+// votersFor returns the nodes that have cast a vote of this kind for a value.
+func (r round) votersFor(kind consensus.MessageKind, v value) consensus.NodeSet {
 	return r.signersOf(func(s *statement) bool { return s.kind == kind && s.value == v })
 }
 
@@ -113,26 +113,26 @@ func (r round) certificate(p *statement, kind consensus.MessageKind) []statement
 // rounds are the rounds of which a node holds statements, ascending by term.
 type rounds []round
 
-// find returns the position of a round, or where it belongs.
-func (all rounds) find(term consensus.Term) (int, bool) {
+// find returns the position of a round, or the position at which to insert it.
+func (all rounds) find(term consensus.Term) (index int, found bool) {
 	return slices.BinarySearchFunc(all, term, func(r round, t consensus.Term) int { return cmp.Compare(r.term, t) })
 }
 
-// at returns a round. It may be empty.
-func (all rounds) at(term consensus.Term) round {
+// ofTerm returns the round of a term. It is empty if the node holds no statement of that term.
+func (all rounds) ofTerm(term consensus.Term) round {
 	if i, ok := all.find(term); ok {
 		return all[i]
 	}
 	return round{term: term}
 }
 
-// between returns the rounds of the heights from first to last.
-func (all rounds) between(first, last int) rounds {
+// ofHeights returns the rounds of the heights from first to last.
+func (all rounds) ofHeights(first, last int) rounds {
 	return all.within(termRange{termOf(max(first, 0), 0), termOf(last+1, 0) - 1})
 }
 
 // ofHeight returns the rounds of one height.
-func (all rounds) ofHeight(height int) rounds { return all.between(height, height) }
+func (all rounds) ofHeight(height int) rounds { return all.ofHeights(height, height) }
 
 // termRange is a range of terms, with both ends included.
 type termRange struct{ first, last consensus.Term }
@@ -140,8 +140,8 @@ type termRange struct{ first, last consensus.Term }
 // allTerms and noTerms are the largest range and the empty range.
 var allTerms, noTerms = termRange{0, math.MaxUint32 - 1}, termRange{math.MaxUint32, 0}
 
-// with returns the smallest range that includes both r and t.
-func (r termRange) with(t consensus.Term) termRange {
+// extendedTo returns the smallest range that includes both r and t.
+func (r termRange) extendedTo(t consensus.Term) termRange {
 	return termRange{min(r.first, t), max(r.last, t)}
 }
 
@@ -166,16 +166,16 @@ func (all *rounds) add(s statement) bool {
 	return true
 }
 
-// dropBefore forgets the heights below this one, and returns the size of their blocks.
-func (all *rounds) dropBefore(height int) (bytes int) {
-	dropped := all.between(0, max(height, 1)-1)
+// dropBefore removes the rounds of lower heights, and returns the size of their blocks.
+func (all *rounds) dropBefore(height int) (droppedBytes int) {
+	dropped := all.ofHeights(0, max(height, 1)-1)
 	for _, r := range dropped {
 		for i := range r.statements {
-			bytes += r.statements[i].blockSize()
+			droppedBytes += r.statements[i].blockBytes()
 		}
 	}
 	*all = slices.Delete(*all, 0, len(dropped))
-	return bytes
+	return droppedBytes
 }
 
 // clone returns an independent copy. The statements are shared, because their lists only grow.
@@ -187,13 +187,13 @@ func (all rounds) clone() rounds {
 	return c
 }
 
-// entrySize is the memory of an entry without its command, in bytes.
-const entrySize = 48
+// entryBytes is the memory of an entry without its command.
+const entryBytes = 48
 
-// blockSize returns the memory that the block of a proposal takes, in bytes.
-func (s *statement) blockSize() (bytes int) {
+// blockBytes returns the memory that the block of a proposal takes.
+func (s *statement) blockBytes() (total int) {
 	for i := range s.block {
-		bytes += entrySize + len(s.block[i].Command)
+		total += entryBytes + len(s.block[i].Command)
 	}
-	return bytes
+	return total
 }

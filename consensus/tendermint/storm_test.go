@@ -33,7 +33,7 @@ func storm(seed uint64, nodes, liars int) (scenario.Script, consensus.NodeSet) {
 	}
 	node := func() consensus.NodeID { return consensus.NodeID(1 + r.Below(int64(nodes))) }
 	machines := registry.Known().Machines
-	s := scenario.Script{Setup: scenario.Defaults(), For: calm + terminates + consensus.Second}
+	s := scenario.Script{Setup: scenario.Defaults(), Duration: calm + terminates + consensus.Second}
 	s.Setup.Engine, s.Setup.Machine, s.Setup.Seed = "tendermint", machines[r.Below(int64(len(machines)))].Name, seed
 	s.Setup.Nodes, s.Setup.Clients = nodes, 1+int(r.Below(4))
 	s.Setup.Options = []scenario.Option{{Name: "block-size", Value: 1 + r.Below(4)}}
@@ -45,7 +45,7 @@ func storm(seed uint64, nodes, liars int) (scenario.Script, consensus.NodeSet) {
 	}
 	for dial, most := range []int64{scenario.Jitter: int64(200 * ms), scenario.LossRate: 400_000, scenario.Copies: 200_000, scenario.Reorder: 900_000, scenario.DiskTime: int64(30 * ms)} {
 		if most > 0 && r.Below(2) == 0 {
-			add(calm, scenario.Action{Kind: scenario.Turn, Dial: scenario.Dial(dial), Value: d[dial]})
+			add(calm, scenario.Action{Kind: scenario.SetDial, Dial: scenario.Dial(dial), Value: d[dial]})
 			d[dial] = r.Below(most)
 		}
 	}
@@ -101,7 +101,7 @@ func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus
 	}
 	judge := search.NewJudge(w)
 	for done := false; !done; {
-		done = w.RunUntil(s.For, 4096) || w.Full()
+		done = w.RunUntil(s.Duration, 4096) || w.Full()
 		first, events := w.Drain()
 		for i := range events {
 			if judge.Observe(&events[i], uint32(first+i)); !observe(&events[i], w.Protocol()) {
@@ -126,7 +126,7 @@ func TestStorms(t *testing.T) {
 		s, liars := storm(seed, nodes, consensus.LiarsMax(nodes)-int(seed%7/6))
 		fail := func(why string) { t.Fatalf("seed %d: %s\n%s", seed, why, s.String()) }
 		decided := make([]consensus.Time, nodes+1) // by node: its last decision, or when a client began to wait
-		waiting, enough := 0, s.For
+		waiting, enough := 0, s.Duration
 		judge := play(t, s, func(e *trace.Event, p *consensus.Protocol) bool {
 			events++
 			switch {
@@ -134,7 +134,7 @@ func TestStorms(t *testing.T) {
 				fail(e.Sentence(p))
 			case e.Kind == trace.Send && e.Rule != 0:
 				lies++
-			case e.Kind == trace.Rule && p.Rules[e.Rule-1].ID == p.Byzantine.Evidence:
+			case e.Kind == trace.Rule && p.Rules[e.Rule-1].ID == p.Byzantine.EvidenceRule:
 				if proofs++; !liars.Has(e.Peer) {
 					fail(e.Sentence(p))
 				}
@@ -160,7 +160,7 @@ func TestStorms(t *testing.T) {
 			}
 			return e.T <= enough
 		})
-		if broken, _, _ := judge.Broken(); broken != nil {
+		if broken, _, _ := judge.BrokenPromise(); broken != nil {
 			fail("clients got answers that no single machine gives")
 		}
 		runs++
@@ -180,11 +180,11 @@ func TestMoreLiarsAreFoundOut(t *testing.T) {
 				t.Fatalf("%d nodes: agreement broke only %d times", nodes, broken)
 			}
 			s, liars := storm(seed, nodes, consensus.LiarsMax(nodes)+1)
-			s.For = calm
+			s.Duration = calm
 			var guilty consensus.NodeSet
 			disagree := false
 			play(t, s, func(e *trace.Event, p *consensus.Protocol) bool {
-				if e.Kind == trace.Violation && p.Invariants[e.Sub].Blames {
+				if e.Kind == trace.Violation && p.Invariants[e.Sub].IdentifiesLiar {
 					guilty.Add(e.Node)
 				}
 				disagree = disagree || e.Kind == trace.Violation

@@ -25,6 +25,6 @@ var words = []consensus.Word{
 }
 
 var headlines = consensus.Headlines{
-	Leads: "{node} is the proposer of round {term}.",
-	Idle:  "Round {term} waits for its proposer, {node}.",
+	Leader: "{node} is the proposer of round {term}.",
+	Idle:   "Round {term} waits for its proposer, {node}.",
 }

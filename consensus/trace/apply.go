@@ -17,9 +17,9 @@ func (s *State) Apply(e *Event) {
 	case Invoke, Retry, Answer, Refuse, GiveUp:
 		s.applyClient(e)
 	case Cut, Heal, Partition, Dial, Option, Switch:
-		s.applyWorld(e)
+		s.applyEnvironment(e)
 	case Violation:
-		s.Violated++
+		s.ViolationCount++
 	case Pause, Wake:
 		var pause Timer
 		if e.Kind == Pause {
@@ -37,7 +37,7 @@ func (s *State) Apply(e *Event) {
 		}
 	case Boot, Wipe, Removed, Compact:
 		if n := s.Node(e.Node); n != nil {
-			s.applyMachine(n, e)
+			s.applyNodeLifecycle(n, e)
 		}
 	case Served:
 		s.applyServed(e)
@@ -48,43 +48,43 @@ func (s *State) Apply(e *Event) {
 	}
 }
 
-// applyMachine applies the events of one node that also need the state of the cluster.
-func (s *State) applyMachine(n *Node, e *Event) {
+// applyNodeLifecycle applies the events of one node that also need the state of the cluster.
+func (s *State) applyNodeLifecycle(n *Node, e *Event) {
 	switch e.Kind {
-	case Boot: // The node will note its snapshot and its configuration again.
+	case Boot: // The node will report its snapshot and its configuration again.
 		n.clearVolatile()
-		n.Up, n.Since = true, e.T
-		n.Starts++
-		n.Base, n.Members, n.MembersIndex = 0, consensus.Membership{Voters: s.Founders}, 0
+		n.Up, n.UpOrDownSince = true, e.T
+		n.BootCount++
+		n.SnapshotIndex, n.Members, n.MembersIndex = 0, consensus.Membership{Voters: s.Founders}, 0
 	case Wipe:
-		n.Term, n.TermFor, n.Vote, n.Log, n.Base, n.Chosen = 0, 0, consensus.None, nil, 0, 0
+		n.Term, n.PromisedSlot, n.Vote, n.Log, n.SnapshotIndex, n.HighestChosen = 0, 0, consensus.None, nil, 0, 0
 		n.Members, n.MembersIndex = consensus.Membership{Voters: s.Founders}, 0
 		s.Wiped.Add(n.ID)
 	case Removed:
 		s.Removed.Add(n.ID)
 	case Compact:
 		i := consensus.Index(e.A)
-		nearSomeLog := slices.ContainsFunc(s.Nodes, func(other Node) bool { return i <= other.Last()+GapMax })
+		nearSomeLog := slices.ContainsFunc(s.Nodes, func(other Node) bool { return i <= other.LastIndex()+GapMax })
 		if i > LogMax || !nearSomeLog {
 			return
 		}
-		if i > n.Last() {
-			n.cell(i)
+		if i > n.LastIndex() {
+			n.writableCell(i)
 		}
-		n.Base, n.Applied = i, max(n.Applied, i)
+		n.SnapshotIndex, n.Applied = i, max(n.Applied, i)
 	}
 }
 
 // applyServed records a write that the service has accepted.
 func (s *State) applyServed(e *Event) {
 	i := int(e.ID) - 1
-	if e.Sub == ServedRefused || i < 0 || i > len(s.Served) || i >= ServedMax {
+	if e.Sub == ServedRefused || i < 0 || i > len(s.ServedWrites) || i >= ServedMax {
 		return
 	}
-	if i == len(s.Served) {
-		s.Served = append(s.Served, ServedWrite{})
+	if i == len(s.ServedWrites) {
+		s.ServedWrites = append(s.ServedWrites, ServedWrite{})
 	}
-	s.Served[i] = ServedWrite{Client: e.Peer, Text: e.D, Lost: e.Sub == ServedLost}
+	s.ServedWrites[i] = ServedWrite{Client: e.Peer, TextID: e.D, IsStale: e.Sub == ServedStale}
 }
 
 // applyNetwork applies an event of a message.
@@ -93,18 +93,18 @@ func (s *State) applyNetwork(e *Event) {
 	case Send:
 		s.addFlight(Flight{
 			ID: e.ID, From: e.Node, To: e.Peer, Kind: e.Sub, Flags: e.Flags, Lie: consensus.Lie(e.Rule), Term: e.Term,
-			Sent: e.T, Start: e.T, Due: consensus.Time(Wide(e.A, e.B)), Size: e.C,
+			SentAt: e.T, Start: e.T, Due: consensus.Time(Wide(e.A, e.B)), Size: e.C,
 		})
 		if c := s.Client(e.Node); c != nil {
-			c.Asked = e.Peer
+			c.AskedNode = e.Peer
 		}
 	case Duplicate:
-		f := Flight{Sent: e.T, Flags: e.Flags, Kind: e.Sub, Term: e.Term}
+		f := Flight{SentAt: e.T, Flags: e.Flags, Kind: e.Sub, Term: e.Term}
 		if original := s.Flight(e.A); original != nil {
 			f = *original
 			f.StartPlace = original.Place(e.T)
 		}
-		f.ID, f.From, f.To, f.Copy = e.ID, e.Node, e.Peer, e.A
+		f.ID, f.From, f.To, f.CopyOf = e.ID, e.Node, e.Peer, e.A
 		f.Start, f.Due = e.T, consensus.Time(Wide(e.B, e.C))
 		s.addFlight(f)
 	case Delay:
@@ -125,13 +125,13 @@ func (s *State) applyNetwork(e *Event) {
 		if !ok {
 			return
 		}
-		lost := LostFlight{Flight: s.Messages[i], At: e.T, Cause: Cause(e.Rule)}
-		lost.Where = lost.Place(e.T)
+		lost := LostFlight{Flight: s.Messages[i], LostAt: e.T, Cause: Cause(e.Rule)}
+		lost.LostPlace = lost.Place(e.T)
 		s.Messages = slices.Delete(s.Messages, i, i+1)
-		if len(s.Lost) == LostMax {
-			s.Lost = slices.Delete(s.Lost, 0, 1)
+		if len(s.LostMessages) == LostMax {
+			s.LostMessages = slices.Delete(s.LostMessages, 0, 1)
 		}
-		s.Lost = append(s.Lost, lost)
+		s.LostMessages = append(s.LostMessages, lost)
 	}
 }
 
@@ -164,16 +164,16 @@ func (s *State) applyClient(e *Event) {
 	}
 	switch e.Kind {
 	case Invoke:
-		*c = ClientState{Busy: true, Seq: e.B, Command: e.D, Since: e.T}
+		*c = ClientState{HasRequest: true, Seq: e.B, CommandTextID: e.D, InvokedAt: e.T}
 	case Retry:
-		c.Asked, c.Attempts = e.Peer, e.A
+		c.AskedNode, c.EarlierAttempts = e.Peer, e.A
 	case Answer, GiveUp:
-		c.Busy, c.Asked = false, consensus.None
+		c.HasRequest, c.AskedNode = false, consensus.None
 	}
 }
 
-// applyWorld applies a change of the network or of a setting.
-func (s *State) applyWorld(e *Event) {
+// applyEnvironment applies a change of the network or of a setting.
+func (s *State) applyEnvironment(e *Event) {
 	switch e.Kind {
 	case Cut:
 		if s.Node(e.Node) != nil {
@@ -184,39 +184,41 @@ func (s *State) applyWorld(e *Event) {
 			s.Cuts[e.Node].Remove(e.Peer)
 		}
 	case Partition:
-		if e.Sub == 0 {
+		if e.Sub == 0 { // the first group of a new partition
 			s.Groups = s.Groups[:0]
 		}
 		if g := e.NodeSet(); g.Len() > 0 && len(s.Groups) < consensus.NodesMax {
 			s.Groups = append(s.Groups, g)
 		}
 	case Dial:
-		s.Dials = addTurn(s.Dials, Turn{Which: e.Sub, From: e.Node, To: e.Peer, Value: Wide(e.A, e.B)})
+		s.Dials = addSettingChange(s.Dials, SettingChange{Setting: e.Sub, From: e.Node, To: e.Peer, Value: Wide(e.A, e.B)})
 	case Option:
-		s.Options = addTurn(s.Options, Turn{Which: e.Sub, Value: Wide(e.A, e.B)})
+		s.Options = addSettingChange(s.Options, SettingChange{Setting: e.Sub, Value: Wide(e.A, e.B)})
 	case Switch:
 		if e.Rule == 0 || e.Rule > 64 { // A RuleSet has 64 bits.
 			return
 		}
-		if e.Sub == 1 {
-			s.Off = s.Off.With(e.Rule)
+		if e.Sub == SwitchedOff {
+			s.RulesOff = s.RulesOff.With(e.Rule)
 		} else {
-			s.Off = s.Off.Without(e.Rule)
+			s.RulesOff = s.RulesOff.Without(e.Rule)
 		}
 	}
 }
 
-// addTurn adds t to the turns, and removes those that it replaces.
-func addTurn(turns []Turn, t Turn) []Turn {
-	turns = slices.DeleteFunc(turns, func(o Turn) bool { return o.Which == t.Which && t.Covers(o.From, o.To) })
-	if len(turns) == TurnsMax {
-		return turns
+// addSettingChange adds a change, and removes the earlier changes that it replaces.
+func addSettingChange(changes []SettingChange, change SettingChange) []SettingChange {
+	changes = slices.DeleteFunc(changes, func(earlier SettingChange) bool {
+		return earlier.Setting == change.Setting && change.Covers(earlier.From, earlier.To)
+	})
+	if len(changes) == SettingChangesMax {
+		return changes
 	}
-	return append(turns, t)
+	return append(changes, change)
 }
 
-// apply applies an event that changes only this node. nodes is the size of the cluster.
-func (n *Node) apply(e *Event, nodes int) {
+// apply applies an event that changes only this node.
+func (n *Node) apply(e *Event, nodeCount int) {
 	switch e.Kind {
 	case TimerSet:
 		if e.Sub < consensus.TimersMax {
@@ -227,21 +229,21 @@ func (n *Node) apply(e *Event, nodes int) {
 			n.Timers[e.Sub] = Timer{}
 		}
 	case Write:
-		n.Writing, n.Size, n.Durable = true, e.A, consensus.Time(Wide(e.B, e.C))
+		n.Writing, n.WriteBytes, n.DurableAt = true, e.A, consensus.Time(Wide(e.B, e.C))
 	case Sync:
-		n.Writing = e.T < n.Durable // there may be a later write in the background
+		n.Writing = e.T < n.DurableAt // there may be a later write in the background
 	case WriteLost:
 		n.Writing = false
 	case Crash:
 		n.clearVolatile()
-		n.Up, n.Since = false, e.T
+		n.Up, n.UpOrDownSince = false, e.T
 	case Role:
 		n.Role = e.Sub
-		if e.Sub == 0 {
+		if e.Sub == 0 { // the initial role, such as follower
 			n.Tally, n.Peers = consensus.NodeSet{}, n.Peers[:0]
 		}
 	case Term:
-		n.Term, n.TermFor = e.Term, consensus.Index(e.A)
+		n.Term, n.PromisedSlot = e.Term, consensus.Index(e.A)
 		n.applyLog(e)
 	case Vote:
 		n.Vote = e.Peer
@@ -254,18 +256,18 @@ func (n *Node) apply(e *Event, nodes int) {
 			*sets[e.Sub], n.MembersIndex = e.NodeSet(), consensus.Index(e.Term)
 		}
 	case Progress:
-		if e.Peer == 0 || int(e.Peer) > nodes {
+		if e.Peer == 0 || int(e.Peer) > nodeCount {
 			return
 		}
-		for len(n.Peers) < nodes {
-			n.Peers = append(n.Peers, Peer{})
+		for len(n.Peers) < nodeCount {
+			n.Peers = append(n.Peers, PeerProgress{})
 		}
-		n.Peers[e.Peer-1] = Peer{Next: consensus.Index(e.A), Match: consensus.Index(e.B)}
+		n.Peers[e.Peer-1] = PeerProgress{Next: consensus.Index(e.A), Match: consensus.Index(e.B)}
 	case Liar:
 		n.Lies = n.Lies.With(consensus.Lie(e.Sub), e.NodeSet())
-		n.Lied = n.Lied || n.Lies != nil
+		n.WasLiar = n.WasLiar || n.Lies != nil
 	case Clock:
-		n.Offset, n.Drift = consensus.Time(Wide(e.A, e.B)), int32(e.C)
+		n.ClockOffset, n.ClockDriftPPM = consensus.Time(Wide(e.A, e.B)), int32(e.C)
 	default:
 		n.applyLog(e)
 	}
@@ -277,7 +279,7 @@ func (n *Node) applyLog(e *Event) {
 	if i > LogMax {
 		return
 	}
-	if far := i > n.Last()+GapMax; far && (e.Kind == Entry || e.Kind == Chosen || e.Kind == Term) {
+	if beyondGapMax := i > n.LastIndex()+GapMax; beyondGapMax && (e.Kind == Entry || e.Kind == Chosen || e.Kind == Term) {
 		return
 	}
 	switch e.Kind {
@@ -286,13 +288,13 @@ func (n *Node) applyLog(e *Event) {
 			return
 		}
 		old := n.At(i)
-		c := Cell{Term: e.Term, Client: e.Peer, Seq: e.B, Hash: e.C, Set: true, Chosen: old.Chosen, Promised: old.Promised}
-		if c != old { // A node that starts notes its whole log again. That must not copy a shared log.
-			*n.cell(i) = c
+		c := Cell{Term: e.Term, Client: e.Peer, Seq: e.B, Hash: e.C, HasEntry: true, Chosen: old.Chosen, PromisedBallot: old.PromisedBallot}
+		if c != old { // A node that starts reports its whole log again. That must not copy a shared log.
+			*n.writableCell(i) = c
 		}
 	case Term:
 		if i > 0 {
-			n.cell(i).Promised = e.Term
+			n.writableCell(i).PromisedBallot = e.Term
 		}
 	case Truncate:
 		if i > 0 && int(i) <= len(n.Log) {
@@ -302,24 +304,24 @@ func (n *Node) applyLog(e *Event) {
 		n.Commit = i
 	case Chosen:
 		if i > 0 {
-			n.cell(i).Chosen = true
-			n.Chosen = max(n.Chosen, i)
+			n.writableCell(i).Chosen = true
+			n.HighestChosen = max(n.HighestChosen, i)
 		}
 	case Apply:
 		n.Applied = i
 	}
 }
 
-// cell returns the cell at index i for a change. It first copies the log if another State shares that cell, and extends
+// writableCell returns the cell at index i. It first copies the log if another State shares that cell, and extends
 // the log if it is too short.
-func (n *Node) cell(i consensus.Index) *Cell {
-	if int(i) <= n.shared {
+func (n *Node) writableCell(i consensus.Index) *Cell {
+	if int(i) <= n.sharedCells {
 		n.Log = append(make([]Cell, 0, len(n.Log)+len(n.Log)/4+16), n.Log...) // with spare capacity for new entries
-		n.shared = 0
+		n.sharedCells = 0
 	}
 	if missing := int(i) - len(n.Log); missing > 0 {
-		if len(n.Log) < n.shared { // another State uses the next cell
-			n.Log, n.shared = slices.Clip(n.Log), 0
+		if len(n.Log) < n.sharedCells { // another State uses the next cell
+			n.Log, n.sharedCells = slices.Clip(n.Log), 0
 		}
 		n.Log = append(n.Log, make([]Cell, missing)...)
 	}
@@ -332,5 +334,5 @@ func (n *Node) clearVolatile() {
 	n.Commit, n.Applied = 0, 0
 	n.Timers, n.Pause = [consensus.TimersMax]Timer{}, Timer{}
 	n.Peers = n.Peers[:0]
-	n.Writing, n.Size, n.Durable = false, 0, 0
+	n.Writing, n.WriteBytes, n.DurableAt = false, 0, 0
 }

@@ -29,7 +29,7 @@ func (e *Event) Append(b []byte) []byte {
 }
 
 // Decode reads the event at the beginning of b. It returns ErrEvent for an unknown kind, a time
-// before 0 or too few bytes.
+// before 0, a padding byte that is not 0, or too few bytes.
 func (e *Event) Decode(b []byte) error {
 	if len(b) < EventSize {
 		return ErrEvent
@@ -41,7 +41,8 @@ func (e *Event) Decode(b []byte) error {
 		Kind: Kind(b[32]), Node: consensus.NodeID(b[33]), Peer: consensus.NodeID(b[34]), Sub: b[35],
 		Rule: consensus.RuleID(le.Uint16(b[36:])), Flags: consensus.MessageFlags(b[38]),
 	}
-	if e.Kind == None || e.Kind >= kinds || e.T < 0 || b[39] != 0 {
+	isKnownKind, padding := e.Kind != None && e.Kind < kindCount, b[39]
+	if !isKnownKind || e.T < 0 || padding != 0 {
 		return ErrEvent
 	}
 	return nil

@@ -78,7 +78,7 @@ const (
 
 	// Faults and other actions. ID is the number of the action that caused the event, from 1,
 	// or 0 if none did.
-	Boot      // Node started with A bytes on its disk; Sub is 1 if the disk was not empty
+	Boot      // Node started with A bytes on its disk; Sub is 0 or BootFromDisk
 	Crash     // Sub is CrashTrapped if an own engine has failed; then text D says how
 	Cut       // messages from Node to Peer are lost from now on
 	Heal      // messages from Node to Peer arrive again
@@ -86,7 +86,7 @@ const (
 	Clock     // Node's clock was set: offset Wide(A,B), drift C ppm (signed)
 	Dial      // dial Sub (scenario.Dial) is now Wide(A,B), on the link Node to Peer; both None: everywhere
 	Option    // option Sub (index into Protocol.Options) is now Wide(A,B)
-	Switch    // rule Rule is switched off (Sub 1) or on (Sub 0)
+	Switch    // rule Rule is switched off (Sub is SwitchedOff) or on (Sub is 0)
 	Refused   // the action was impossible; text D says why
 
 	// The checks. These events are not part of the digest.
@@ -96,8 +96,8 @@ const (
 	Pause // Node does nothing until Wide(A,B), unless an action wakes it; ID is the action
 	Wake  // Node continues; ID is the action, or 0 if the pause has ended by itself
 
-	// Served says that consensus.Service, which is Node, accepted or refused a write of client Peer.
-	// Sub is a ServedHow, and ID the number of the resource, from 1. A is the fencing token of the write, and C the
+	// Served means that the outside service (Node is consensus.Service) accepted or refused a write of client Peer.
+	// Sub is a ServedOutcome, and ID the number of the resource, from 1. A is the fencing token of the write, and C the
 	// newest token that a client has got for the resource. B is the number of the request, and D the text of the write.
 	Served
 
@@ -110,13 +110,13 @@ const (
 	// More actions. ID is the number of the action.
 	Wipe    // the disk of Node, which is down, is empty now
 	Added   // Node is a new machine; its number is the next one. Sub is 0 or AddedService.
-	Removed // the machine Node, which is down, is gone for good
+	Removed // the machine Node, which is down, is removed permanently
 	Operate // an operator asks Node for the operations in text D; Sub is the first, an index into Protocol.Operations
-	Liar    // Node tells the consensus.Lie Sub from now on; A-D are the audience, as in consensus.Lies.With
+	Liar    // from now on, Node sends the consensus.Lie Sub to the nodes in A-D; see consensus.Lies.With
 
 	Remark // a real system has logged text D at Node
 
-	kinds
+	kindCount
 )
 
 // KindOfNote returns the kind of event that an engine's note becomes.
@@ -130,18 +130,22 @@ func KindOfNote(k consensus.NoteKind) Kind {
 // IsNote reports whether events of this kind are notes of an engine.
 func (k Kind) IsNote() bool { return k >= Rule && k <= Compact || k == Members }
 
-// CrashTrapped is the Sub of a Crash that a mistake of the engine has caused.
-const CrashTrapped = 1
+// Values of Event.Sub. Each name begins with the kind of event that has the value.
+const (
+	BootFromDisk  = 1 // the disk was not empty
+	CrashTrapped  = 1 // a bug in the engine has caused the crash
+	AddedService  = 1 // the machine is a service that the nodes of a real system use; it is never a member
+	SwitchedOff   = 1 // the rule is off now
+	EntryLearned  = 1 // the node has learned the entry or read it from disk, and not accepted it (Paxos)
+	ApplyRepeated = 1 // the request was applied before, so it has no effect
+)
 
-// AddedService is the Sub of an Added for a service that the nodes of a real system use. A service is never a member.
-const AddedService = 1
-
-// Cause says why a message was lost. The field Rule of a Loss has it.
+// Cause says why a message was lost. A Loss event stores it in the field Rule.
 type Cause uint16
 
 // Causes of a loss.
 const (
-	CauseLoss      Cause = iota + 1 // the network lost it (the dial loss)
+	CauseLoss      Cause = iota + 1 // the network lost it at random; the dial "loss" sets how often
 	CauseCut                        // the link is cut
 	CausePartition                  // a partition separates the nodes
 	CauseDown                       // the receiver is down
@@ -150,14 +154,14 @@ const (
 	CauseSilent                     // the sender is a liar that stays silent
 )
 
-// ServedHow says what a service did with a write. The field Sub of Served has it.
-type ServedHow = uint8
+// ServedOutcome is what a service did with a write. A Served event stores it in the field Sub.
+type ServedOutcome = uint8
 
-// What a service does with a write.
+// Outcomes of a write to a service.
 const (
-	ServedWell    ServedHow = iota // it accepted the write
-	ServedLost                     // it accepted the write although another client has the right to write by now, so exclusion is lost
-	ServedRefused                  // the fencing token is too old
+	ServedAccepted ServedOutcome = iota // the service accepted the write
+	ServedStale                         // it accepted the write although another client holds the lock by now
+	ServedRefused                       // it refused the write, because the fencing token is too old
 )
 
 // Event is one thing that happened. The comments of the kinds say what the fields mean.
@@ -176,7 +180,7 @@ type Event struct {
 // Wide joins two halves, the low one first, to a signed number: a time or a value.
 func Wide(lo, hi uint32) int64 { return int64(uint64(lo) | uint64(hi)<<32) }
 
-// Halves splits a number for Wide.
+// Halves splits a number into two fields of an event. Wide joins them again.
 func Halves(v int64) (lo, hi uint32) { return uint32(v), uint32(uint64(v) >> 32) }
 
 // NodeSet returns the set in A to D (Tally, Partition, Members).
@@ -191,18 +195,18 @@ func (e *Event) SetNodeSet(s consensus.NodeSet) {
 
 // SentenceValues returns the values of the event for the sentences of a protocol. p may be nil.
 func (e *Event) SentenceValues(p *consensus.Protocol) consensus.SentenceValues {
-	t := consensus.SentenceValues{Node: e.Node, Peer: e.Peer, Term: e.Term, A: e.A, B: e.B, C: e.C, D: e.D}
+	values := consensus.SentenceValues{Node: e.Node, Peer: e.Peer, Term: e.Term, A: e.A, B: e.B, C: e.C, D: e.D}
 	if p != nil {
-		t.TermBase = p.TermBase
+		values.TermBase = p.TermBase
 	}
-	return t
+	return values
 }
 
 // Sentence returns the English sentence of a Rule or a Violation, "" if the protocol has none.
 func (e *Event) Sentence(p *consensus.Protocol) string {
 	switch rule := int(e.Rule) - 1; {
 	case e.Kind == Violation && int(e.Sub) < len(p.Invariants):
-		return consensus.FillSentence(p.Invariants[e.Sub].Broken, e.SentenceValues(p))
+		return consensus.FillSentence(p.Invariants[e.Sub].Violation, e.SentenceValues(p))
 	case e.Kind == Rule && rule >= 0 && rule < len(p.Rules) && int(e.Sub) < len(p.Rules[rule].Sentences):
 		return consensus.FillSentence(p.Rules[rule].Sentences[e.Sub], e.SentenceValues(p))
 	}
@@ -218,10 +222,10 @@ func (d Digest) Add(e *Event) Digest {
 	if e.Kind == Violation {
 		return d
 	}
-	return d.mix(e.sum())
+	return d.mix(e.weightedSum())
 }
 
-// mix returns the digest with the sum of one more event.
+// mix returns the digest with the weighted sum of one more event.
 func (d Digest) mix(sum uint64) Digest {
 	h := (uint64(d) ^ sum) * 0x9fb21c651e98df25
 	return Digest(h ^ h>>32)
@@ -231,15 +235,15 @@ func (d Digest) mix(sum uint64) Digest {
 func (d Digest) AddAll(events []Event) Digest {
 	for i := range events {
 		if e := &events[i]; e.Kind != Violation {
-			d = d.mix(e.sum())
+			d = d.mix(e.weightedSum())
 		}
 	}
 	return d
 }
 
-// sum returns a number that changes when one word of the event changes, because each word has its
+// weightedSum returns a number that changes when one word of the event changes, because each word has its
 // own odd factor. The processor can compute the products in parallel.
-func (e *Event) sum() uint64 {
+func (e *Event) weightedSum() uint64 {
 	return uint64(e.T)*0x9e3779b97f4a7c15 +
 		(uint64(e.Term)|uint64(e.ID)<<32)*0xbf58476d1ce4e5b9 +
 		(uint64(e.A)|uint64(e.B)<<32)*0x94d049bb133111eb +

@@ -8,32 +8,32 @@ import (
 // Log is an append-only list of events, with the texts that they refer to. The events are in chunks
 // of fixed size, so a growing log never moves them. The zero value is an empty log.
 type Log struct {
-	chunks []*[chunkLen]Event
-	n      int // the number of events
-	texts  []string
+	chunks     []*[chunkLen]Event
+	eventCount int
+	texts      []string
 }
 
 // chunkLen is the number of events of a chunk: 160 KiB.
 const chunkLen = 4096
 
 // Len returns the number of events.
-func (l *Log) Len() int { return l.n }
+func (l *Log) Len() int { return l.eventCount }
 
 // Append adds events.
 func (l *Log) Append(events ...Event) {
 	for i := range events {
-		if l.n%chunkLen == 0 && l.n/chunkLen == len(l.chunks) {
+		if l.eventCount%chunkLen == 0 && l.eventCount/chunkLen == len(l.chunks) {
 			l.chunks = append(l.chunks, new([chunkLen]Event))
 		}
-		l.chunks[l.n/chunkLen][l.n%chunkLen] = events[i]
-		l.n++
+		l.chunks[l.eventCount/chunkLen][l.eventCount%chunkLen] = events[i]
+		l.eventCount++
 	}
 }
 
 // At returns event i, from 0. It must not be changed. It is valid until Truncate removes it.
 func (l *Log) At(i int) *Event {
-	if uint(i) >= uint(l.n) {
-		panic("trace: there is no event " + strconv.Itoa(i) + " of " + strconv.Itoa(l.n))
+	if uint(i) >= uint(l.eventCount) {
+		panic("trace: there is no event " + strconv.Itoa(i) + " of " + strconv.Itoa(l.eventCount))
 	}
 	return &l.chunks[uint(i)/chunkLen][uint(i)%chunkLen]
 }
@@ -55,19 +55,18 @@ func (l *Log) AddText(s string) uint32 {
 	return uint32(len(l.texts) - 1)
 }
 
-// Truncate shortens the log to n events and the given number of texts, for a fork. It panics if there are
-// fewer.
-func (l *Log) Truncate(n, texts int) {
-	if n < 0 || n > l.n || texts < 0 || texts > len(l.texts) {
-		panic("trace: cannot keep " + strconv.Itoa(n) + " events of " + strconv.Itoa(l.n) +
-			" and " + strconv.Itoa(texts) + " texts of " + strconv.Itoa(len(l.texts)))
+// Truncate shortens the log to the given numbers of events and texts, for a fork. It panics if the log has fewer.
+func (l *Log) Truncate(eventCount, textCount int) {
+	if eventCount < 0 || eventCount > l.eventCount || textCount < 0 || textCount > len(l.texts) {
+		panic("trace: cannot keep " + strconv.Itoa(eventCount) + " events of " + strconv.Itoa(l.eventCount) +
+			" and " + strconv.Itoa(textCount) + " texts of " + strconv.Itoa(len(l.texts)))
 	}
-	keep := (n + chunkLen - 1) / chunkLen
-	clear(l.chunks[keep:])
-	l.chunks = l.chunks[:keep]
-	l.n = n
-	clear(l.texts[texts:])
-	l.texts = l.texts[:texts]
+	chunkCount := (eventCount + chunkLen - 1) / chunkLen
+	clear(l.chunks[chunkCount:])
+	l.chunks = l.chunks[:chunkCount]
+	l.eventCount = eventCount
+	clear(l.texts[textCount:])
+	l.texts = l.texts[:textCount]
 }
 
 // Events returns a copy of the events from number from up to, but not including, number to.

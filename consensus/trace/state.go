@@ -15,8 +15,8 @@ const (
 	GapMax consensus.Index = 1 << 14
 	// LostMax is the number of lost messages that a State keeps.
 	LostMax = 64
-	// TurnsMax is the number of changed dials that a State keeps, and that of changed options.
-	TurnsMax = 512
+	// SettingChangesMax bounds the length of State.Dials and of State.Options.
+	SettingChangesMax = 512
 	// ServedMax is the number of resources of the service outside the cluster that a State keeps.
 	ServedMax = 256
 )
@@ -24,64 +24,64 @@ const (
 // State is the whole cluster at one moment. NewState returns the state before the first event, and
 // Apply changes it by one event.
 type State struct {
-	T        consensus.Time
-	Nodes    []Node                                    // by NodeID-1
-	Clients  []ClientState                             // by number-1
-	Messages []Flight                                  // in flight, by send number ascending
-	Lost     []LostFlight                              // the last LostMax lost messages, in order
-	Cuts     [consensus.NodesMax + 1]consensus.NodeSet // Cuts[from] has the nodes that from cannot reach
-	Groups   []consensus.NodeSet                       // the partition; empty if there is none
-	Off      consensus.RuleSet
-	Dials    []Turn            // changed dials, in the order of their last change
-	Options  []Turn            // changed options; Which is the index into Protocol.Options
-	Served   []ServedWrite     // what the service outside the cluster holds: the last write to each resource
-	Violated int               // number of Violation events so far
-	Founders consensus.NodeSet // the nodes with which the cluster began
-	Wiped    consensus.NodeSet // the nodes whose disks were erased at some time
-	Removed  consensus.NodeSet // the machines that are gone for good
+	T              consensus.Time
+	Nodes          []Node                                    // by NodeID-1
+	Clients        []ClientState                             // by number-1
+	Messages       []Flight                                  // in flight, by send number ascending
+	LostMessages   []LostFlight                              // the last LostMax lost messages, in order
+	Cuts           [consensus.NodesMax + 1]consensus.NodeSet // Cuts[from] has the nodes that from cannot reach
+	Groups         []consensus.NodeSet                       // the partition; empty if there is none
+	RulesOff       consensus.RuleSet
+	Dials          []SettingChange // changed dials, in the order of their last change
+	Options        []SettingChange // changed options; Setting is the index into Protocol.Options
+	ServedWrites   []ServedWrite   // the last write to each resource of the service outside the cluster
+	ViolationCount int
+	Founders       consensus.NodeSet // the nodes with which the cluster began
+	Wiped          consensus.NodeSet // the nodes whose disks were erased at some time
+	Removed        consensus.NodeSet // the machines that were removed permanently
 }
 
 // Node is one node at one moment. A crash clears what the node had in memory: role, leader, tally,
 // timers, peers, commit and applied index. Term, vote and log stay, because the trace shows them
 // only when they are on the disk.
 type Node struct {
-	ID      consensus.NodeID
-	Up      bool
-	Role    uint8 // an index into Protocol.Roles
-	Term    consensus.Term
-	TermFor consensus.Index // the slot that Term was promised for (Paxos); 0: all slots
-	Vote    consensus.NodeID
-	Leader  consensus.NodeID
-	Tally   consensus.NodeSet // the nodes that have voted for it, or have promised or accepted its ballot
-	Commit  consensus.Index
-	Applied consensus.Index
-	Base    consensus.Index // entries up to here are in a snapshot
-	Log     []Cell          // Log[i] is index i+1; read-only outside this package
-	Chosen  consensus.Index // the highest index known as chosen (Paxos), see Cell.Chosen
-	Timers  [consensus.TimersMax]Timer
-	Peers   []Peer         // a leader's next and match, by NodeID-1; empty for others
-	Writing bool           // a write is not durable yet
-	Durable consensus.Time // when the write will be durable
-	Size    uint32         // bytes of the current write
-	Since   consensus.Time // when it started, or when it crashed
-	Starts  int            // how often it started
-	Offset  consensus.Time // its clock's offset
-	Drift   int32          // its clock's drift in parts per million
-	Pause   Timer          // runs while the node is paused
+	ID            consensus.NodeID
+	Up            bool
+	Role          uint8 // an index into Protocol.Roles
+	Term          consensus.Term
+	PromisedSlot  consensus.Index // the slot that Term was promised for (Paxos); 0: all slots
+	Vote          consensus.NodeID
+	Leader        consensus.NodeID
+	Tally         consensus.NodeSet // the nodes that have voted for it, or have promised or accepted its ballot
+	Commit        consensus.Index
+	Applied       consensus.Index
+	SnapshotIndex consensus.Index // entries up to here are in a snapshot
+	Log           []Cell          // Log[i] is index i+1; read-only outside this package
+	HighestChosen consensus.Index // the highest index known as chosen (Paxos), see Cell.Chosen
+	Timers        [consensus.TimersMax]Timer
+	Peers         []PeerProgress // a leader's next and match, by NodeID-1; empty for others
+	Writing       bool           // a write is not durable yet
+	DurableAt     consensus.Time
+	WriteBytes    uint32
+	UpOrDownSince consensus.Time
+	BootCount     int
+	ClockOffset   consensus.Time
+	ClockDriftPPM int32
+	Pause         Timer // runs while the node is paused
 
 	Members      consensus.Membership // the configuration that is in force at this node
 	MembersIndex consensus.Index      // the index of the entry or snapshot that holds it; 0: the cluster began with it
 
-	Lies *consensus.Lies // how it lies now; nil: it does not
-	Lied bool            // it was made a liar at some time
+	Lies    *consensus.Lies // nil while the node is honest
+	WasLiar bool            // stays set after the node becomes honest again
 
-	shared int // another State may use Log[:shared] too
+	sharedCells int // another State may use Log[:sharedCells] too
 }
 
-// Last returns the last index of the node's log, 0 when it is empty.
-func (n *Node) Last() consensus.Index { return consensus.Index(len(n.Log)) }
+// LastIndex returns the last index of the node's log, 0 when it is empty.
+func (n *Node) LastIndex() consensus.Index { return consensus.Index(len(n.Log)) }
 
-// At returns the cell at index i. Set is false if there is none.
+// At returns the cell at index i. HasEntry is false if there is none.
 func (n *Node) At(i consensus.Index) Cell {
 	if i == 0 || int(i) > len(n.Log) {
 		return Cell{}
@@ -89,15 +89,15 @@ func (n *Node) At(i consensus.Index) Cell {
 	return n.Log[i-1]
 }
 
-// Cell is one place in a log. It can be promised or chosen even if Set is false.
+// Cell is one position in a log. It can be promised or chosen even if HasEntry is false.
 type Cell struct {
-	Term     consensus.Term
-	Hash     uint32
-	Seq      uint32
-	Promised consensus.Term // the ballot promised for this slot alone (Synod); 0: none
-	Client   consensus.NodeID
-	Set      bool
-	Chosen   bool
+	Term           consensus.Term
+	Hash           uint32
+	Seq            uint32
+	PromisedBallot consensus.Term // the ballot promised for this slot alone (Synod); 0: none
+	Client         consensus.NodeID
+	HasEntry       bool
+	Chosen         bool
 }
 
 // Timer is a running timer.
@@ -108,9 +108,9 @@ type Timer struct {
 // Running reports whether the timer runs.
 func (t Timer) Running() bool { return t.Due != 0 }
 
-// Left returns how much of the timer's span is left, in parts of Whole: Whole when it was just set,
-// 0 when it expires or does not run.
-func (t Timer) Left(now consensus.Time) uint16 {
+// FractionLeft returns how much of the timer's span is left, from Whole when it was just set
+// to 0 when it expires or does not run.
+func (t Timer) FractionLeft(now consensus.Time) uint16 {
 	switch {
 	case t.Due == 0 || t.Span <= 0 || now >= t.Due:
 		return 0
@@ -120,25 +120,25 @@ func (t Timer) Left(now consensus.Time) uint16 {
 	return fraction(t.Due-now, t.Span)
 }
 
-// Peer is what a leader knows about another node.
-type Peer struct{ Next, Match consensus.Index }
+// PeerProgress is what a leader knows about another node.
+type PeerProgress struct{ Next, Match consensus.Index }
 
 // ClientState is one client at a moment.
 type ClientState struct {
-	Busy     bool
-	Seq      uint32
-	Asked    consensus.NodeID
-	Command  uint32         // number of its text
-	Since    consensus.Time // when the command began
-	Attempts uint32         // the number of attempts before the current one
-	Pause    Timer          // runs while it is paused
+	HasRequest      bool
+	Seq             uint32
+	AskedNode       consensus.NodeID
+	CommandTextID   uint32 // see Log.Text
+	InvokedAt       consensus.Time
+	EarlierAttempts uint32
+	Pause           Timer // runs while the client is paused
 }
 
 // ServedWrite is a write that the service outside the cluster has accepted.
 type ServedWrite struct {
-	Client consensus.NodeID
-	Text   uint32 // the number of the text of the write
-	Lost   bool   // another client had got the right to write before; see ServedLost
+	Client  consensus.NodeID
+	TextID  uint32 // see Log.Text
+	IsStale bool   // another client held the lock already; see ServedStale
 }
 
 // Flight is a message in flight. It moves from StartPlace at time Start to its receiver at time
@@ -150,15 +150,14 @@ type Flight struct {
 	Flags      consensus.MessageFlags
 	Lie        consensus.Lie // the lie that produced the message, or Honest
 	Term       consensus.Term
-	Sent       consensus.Time // when it left
+	SentAt     consensus.Time
 	Start, Due consensus.Time
-	StartPlace uint16 // place at Start, in parts of Whole
+	StartPlace uint16 // from 0 to Whole
 	Size       uint32 // the size of its data in bytes
-	Copy       uint32 // the message that this is a copy of; 0: this is an original
+	CopyOf     uint32 // the send number of the original; 0: this is no copy
 }
 
-// Place returns where the message is at time t, in parts of Whole: 0 at the sender, Whole at the
-// receiver.
+// Place returns where the message is at time t, from 0 at the sender to Whole at the receiver.
 func (f *Flight) Place(t consensus.Time) uint16 {
 	switch {
 	case t >= f.Due:
@@ -166,44 +165,45 @@ func (f *Flight) Place(t consensus.Time) uint16 {
 	case t <= f.Start:
 		return f.StartPlace
 	}
-	rest := uint32(Whole - f.StartPlace)
-	return f.StartPlace + uint16((rest*uint32(fraction(t-f.Start, f.Due-f.Start))+Whole/2)/Whole)
+	remaining := uint32(Whole - f.StartPlace)
+	return f.StartPlace + uint16((remaining*uint32(fraction(t-f.Start, f.Due-f.Start))+Whole/2)/Whole)
 }
 
-// Whole is the unit of Place and Left: the whole way, or the whole span.
+// Whole represents 100% in the fixed-point results of Flight.Place and Timer.FractionLeft.
 const Whole = 65535
 
-// fraction returns part/all in parts of Whole, rounded. It requires 0 < part < all.
-func fraction(part, all consensus.Duration) uint16 {
-	for all > 1<<46 { // The product below must fit into 64 bits.
-		part, all = part>>1, all>>1
+// fraction returns part/total scaled to Whole, rounded. It requires 0 < part < total.
+func fraction(part, total consensus.Duration) uint16 {
+	for total > 1<<46 { // The product below must fit into 64 bits.
+		part, total = part>>1, total>>1
 	}
-	return uint16((part*Whole + all/2) / all)
+	return uint16((part*Whole + total/2) / total)
 }
 
 // LostFlight is a message that was lost.
 type LostFlight struct {
 	Flight
-	At    consensus.Time
-	Cause Cause
-	Where uint16 // its place when it was lost, in parts of Whole
+	LostAt    consensus.Time
+	Cause     Cause
+	LostPlace uint16 // from 0 to Whole; see Flight.Place
 }
 
-// Turn is a change of a dial or an option during the run. It applies to the link from From to To, to the node From (To
-// is None), or everywhere (both are None). Where turns overlap, the later one counts.
-type Turn struct {
-	Which    uint8 // a scenario.Dial, or an index into Protocol.Options
+// SettingChange is a change of a dial or an option during the run. It applies to the link from From to To, to the
+// node From (To is None), or everywhere (both are None). Where changes overlap, the later one counts.
+type SettingChange struct {
+	Setting  uint8 // a scenario.Dial, or an index into Protocol.Options
 	From, To consensus.NodeID
 	Value    int64
 }
 
-// Covers reports whether the turn applies to a link, a node or the whole run. from and to name it like the fields of a
-// Turn. A turn for a node also covers the links between that node and other nodes.
-func (t Turn) Covers(from, to consensus.NodeID) bool {
-	if t.To == consensus.None && from.IsNode() && to.IsNode() && (t.From == from || t.From == to) {
+// Covers reports whether the change applies to a link, a node or the whole run. from and to have the same meaning as
+// the fields From and To. A change for a node also covers the links between that node and other nodes.
+func (c SettingChange) Covers(from, to consensus.NodeID) bool {
+	isLink := from.IsNode() && to.IsNode()
+	if c.To == consensus.None && isLink && (c.From == from || c.From == to) {
 		return true
 	}
-	return t.From == consensus.None || t.From == from && t.To == to
+	return c.From == consensus.None || c.From == from && c.To == to
 }
 
 // NewState returns the state before the first event. All nodes are down and empty. Numbers that are
@@ -250,9 +250,9 @@ func (s *State) Flight(id uint32) *Flight {
 // LostFlight returns the lost message with that send number, or nil if it is not among the last
 // LostMax.
 func (s *State) LostFlight(id uint32) *LostFlight {
-	for i := len(s.Lost) - 1; i >= 0; i-- {
-		if s.Lost[i].ID == id {
-			return &s.Lost[i]
+	for i := len(s.LostMessages) - 1; i >= 0; i-- {
+		if s.LostMessages[i].ID == id {
+			return &s.LostMessages[i]
 		}
 	}
 	return nil
@@ -261,11 +261,11 @@ func (s *State) LostFlight(id uint32) *LostFlight {
 // Partitioned reports whether the partition separates two nodes. The nodes that are in no group
 // form a group of their own.
 func (s *State) Partitioned(a, b consensus.NodeID) bool {
-	return len(s.Groups) > 0 && a.IsNode() && b.IsNode() && s.group(a) != s.group(b)
+	return len(s.Groups) > 0 && a.IsNode() && b.IsNode() && s.groupIndex(a) != s.groupIndex(b)
 }
 
-// group returns the index of a node's group in the partition, or -1 if it is in none.
-func (s *State) group(id consensus.NodeID) int {
+// groupIndex returns the index of a node's group in the partition, or -1 if it is in none.
+func (s *State) groupIndex(id consensus.NodeID) int {
 	return slices.IndexFunc(s.Groups, func(g consensus.NodeSet) bool { return g.Has(id) })
 }
 
@@ -277,42 +277,43 @@ func (s *State) Clone() *State {
 	return c
 }
 
-// SizeBeside estimates how many bytes s takes in addition to an earlier clone of the same run. It counts what can be
+// ExtraBytes estimates how many bytes s takes in addition to an earlier clone of the same run. It counts what can be
 // large: the messages, and the logs that the two do not share.
-func (s *State) SizeBeside(earlier *State) int {
+func (s *State) ExtraBytes(earlier *State) int {
 	const flightSize, cellSize = 56, 20 // the sizes of a Flight and a Cell in bytes
 	size := len(s.Messages) * flightSize
 	for i := range s.Nodes {
 		log, other := s.Nodes[i].Log, earlier.Node(s.Nodes[i].ID)
 		size += len(log) * cellSize
-		if other != nil && len(log) > 0 && len(other.Log) > 0 && &log[0] == &other.Log[0] {
+		sharesLog := other != nil && len(log) > 0 && len(other.Log) > 0 && &log[0] == &other.Log[0]
+		if sharesLog {
 			size -= min(len(log), len(other.Log)) * cellSize
 		}
 	}
 	return size
 }
 
-// Restore makes s an independent copy of from. It uses the memory of s again.
+// Restore makes s an independent copy of from. It reuses the memory of s.
 func (s *State) Restore(from *State) {
 	if s == from {
 		return
 	}
-	s.T, s.Cuts, s.Off, s.Violated = from.T, from.Cuts, from.Off, from.Violated
+	s.T, s.Cuts, s.RulesOff, s.ViolationCount = from.T, from.Cuts, from.RulesOff, from.ViolationCount
 	s.Founders, s.Wiped, s.Removed = from.Founders, from.Wiped, from.Removed
 	s.Clients = append(s.Clients[:0], from.Clients...)
 	s.Messages = append(s.Messages[:0], from.Messages...)
-	s.Lost = append(s.Lost[:0], from.Lost...)
+	s.LostMessages = append(s.LostMessages[:0], from.LostMessages...)
 	s.Groups = append(s.Groups[:0], from.Groups...)
 	s.Dials = append(s.Dials[:0], from.Dials...)
 	s.Options = append(s.Options[:0], from.Options...)
-	s.Served = append(s.Served[:0], from.Served...)
+	s.ServedWrites = append(s.ServedWrites[:0], from.ServedWrites...)
 	s.Nodes = slices.Grow(s.Nodes[:0], len(from.Nodes))[:len(from.Nodes)]
 	for i := range from.Nodes {
-		n, m := &from.Nodes[i], &s.Nodes[i]
-		peers := m.Peers[:0]
-		*m = *n
-		m.Peers = append(peers, n.Peers...)
-		n.shared = max(n.shared, len(n.Log))
-		m.Log, m.shared = slices.Clip(n.Log), len(n.Log)
+		source, target := &from.Nodes[i], &s.Nodes[i]
+		peers := target.Peers[:0]
+		*target = *source
+		target.Peers = append(peers, source.Peers...)
+		source.sharedCells = max(source.sharedCells, len(source.Log))
+		target.Log, target.sharedCells = slices.Clip(source.Log), len(source.Log)
 	}
 }

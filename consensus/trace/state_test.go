@@ -20,7 +20,7 @@ func anyEvent(t *rapid.T, at consensus.Time) Event {
 	small := func(name string, n int) uint32 { return uint32(rapid.IntRange(0, n).Draw(t, name)) }
 	e := Event{
 		T:    at,
-		Kind: Kind(rapid.IntRange(1, int(kinds)-1).Draw(t, "kind")),
+		Kind: Kind(rapid.IntRange(1, int(kindCount)-1).Draw(t, "kind")),
 		Node: consensus.NodeID(small("node", testNodes+1)),
 		Peer: consensus.NodeID(small("peer", testNodes+1)),
 		Sub:  uint8(small("sub", 3)),
@@ -67,17 +67,17 @@ func visible(s *State) State {
 	v := *s
 	v.Nodes = nil
 	for _, n := range s.Nodes {
-		n.shared = 0
+		n.sharedCells = 0
 		n.Log = append([]Cell{}, n.Log...)
-		n.Peers = append([]Peer{}, n.Peers...)
+		n.Peers = append([]PeerProgress{}, n.Peers...)
 		v.Nodes = append(v.Nodes, n)
 	}
 	v.Messages = append([]Flight{}, s.Messages...)
-	v.Lost = append([]LostFlight{}, s.Lost...)
+	v.LostMessages = append([]LostFlight{}, s.LostMessages...)
 	v.Groups = append([]consensus.NodeSet{}, s.Groups...)
-	v.Dials = append([]Turn{}, s.Dials...)
-	v.Served = append([]ServedWrite{}, s.Served...)
-	v.Options = append([]Turn{}, s.Options...)
+	v.Dials = append([]SettingChange{}, s.Dials...)
+	v.ServedWrites = append([]ServedWrite{}, s.ServedWrites...)
+	v.Options = append([]SettingChange{}, s.Options...)
 	return v
 }
 
@@ -99,15 +99,15 @@ func (o slow) messages() map[uint32]Flight {
 		switch e.Kind {
 		case Send:
 			m[e.ID] = Flight{ID: e.ID, From: e.Node, To: e.Peer, Kind: e.Sub, Flags: e.Flags, Lie: consensus.Lie(e.Rule), Term: e.Term,
-				Sent: e.T, Start: e.T, Due: consensus.Time(Wide(e.A, e.B)), Size: e.C}
+				SentAt: e.T, Start: e.T, Due: consensus.Time(Wide(e.A, e.B)), Size: e.C}
 		case Duplicate:
 			f, ok := m[e.A]
 			if ok {
 				f.StartPlace = f.Place(e.T)
 			} else {
-				f = Flight{Kind: e.Sub, Flags: e.Flags, Term: e.Term, Sent: e.T}
+				f = Flight{Kind: e.Sub, Flags: e.Flags, Term: e.Term, SentAt: e.T}
 			}
-			f.ID, f.From, f.To, f.Copy, f.Start, f.Due = e.ID, e.Node, e.Peer, e.A, e.T, consensus.Time(Wide(e.B, e.C))
+			f.ID, f.From, f.To, f.CopyOf, f.Start, f.Due = e.ID, e.Node, e.Peer, e.A, e.T, consensus.Time(Wide(e.B, e.C))
 			m[e.ID] = f
 		case Delay:
 			if f, ok := m[e.ID]; ok {
@@ -175,9 +175,9 @@ func (o slow) log(node consensus.NodeID) []Cell {
 			case Chosen:
 				c.Chosen = true
 			case Term:
-				c.Promised = e.Term
+				c.PromisedBallot = e.Term
 			default:
-				*c = Cell{Term: e.Term, Hash: e.C, Seq: e.B, Client: e.Peer, Set: true, Chosen: c.Chosen, Promised: c.Promised}
+				*c = Cell{Term: e.Term, Hash: e.C, Seq: e.B, Client: e.Peer, HasEntry: true, Chosen: c.Chosen, PromisedBallot: c.PromisedBallot}
 			}
 		case Compact:
 			log = append(log, make([]Cell, max(0, i-len(log)))...)
@@ -219,8 +219,8 @@ func TestFoldAgreesWithSlowOracle(t *testing.T) {
 			var term consensus.Term
 			if e := o.last(n.ID, []Kind{Wipe}, Term); e != nil {
 				term = e.Term
-				if n.TermFor != consensus.Index(e.A) {
-					t.Fatalf("%v promised its ballot for slot %d, want %d", n.ID, n.TermFor, e.A)
+				if n.PromisedSlot != consensus.Index(e.A) {
+					t.Fatalf("%v promised its ballot for slot %d, want %d", n.ID, n.PromisedSlot, e.A)
 				}
 			}
 			var vote, leader consensus.NodeID
@@ -259,8 +259,8 @@ func TestFoldAgreesWithSlowOracle(t *testing.T) {
 				violated++
 			}
 		}
-		if s.Violated != violated || (len(events) > 0 && s.T != events[len(events)-1].T) {
-			t.Fatalf("%d violations at %d, want %d", s.Violated, s.T, violated)
+		if s.ViolationCount != violated || (len(events) > 0 && s.T != events[len(events)-1].T) {
+			t.Fatalf("%d violations at %d, want %d", s.ViolationCount, s.T, violated)
 		}
 	})
 }
@@ -342,8 +342,8 @@ func TestDelayedMessageContinuesFromItsPlace(t *testing.T) {
 	if got := f.Place(at(30)); got < Whole/4*3 || got > Whole/4*3+3 {
 		t.Errorf("half of the rest is %v, want three quarters", got)
 	}
-	if f.Place(at(50)) != Whole || f.Sent != 0 {
-		t.Errorf("it ends at %v, sent at %v", f.Place(at(50)), f.Sent)
+	if f.Place(at(50)) != Whole || f.SentAt != 0 {
+		t.Errorf("it ends at %v, sent at %v", f.Place(at(50)), f.SentAt)
 	}
 }
 
@@ -357,11 +357,11 @@ func TestLostMessageStopsWhereItIs(t *testing.T) {
 		e := Event{T: at(10), Kind: Loss, ID: id, Node: 2, Peer: 1, Rule: consensus.RuleID(CauseCut)}
 		s.Apply(&e)
 	}
-	if len(s.Messages) != 0 || len(s.Lost) != LostMax {
-		t.Fatalf("%d in flight, %d remembered", len(s.Messages), len(s.Lost))
+	if len(s.Messages) != 0 || len(s.LostMessages) != LostMax {
+		t.Fatalf("%d in flight, %d remembered", len(s.Messages), len(s.LostMessages))
 	}
 	d := s.LostFlight(LostMax + 5)
-	if d == nil || d.Cause != CauseCut || d.At != at(10) || d.Where != 32768 {
+	if d == nil || d.Cause != CauseCut || d.LostAt != at(10) || d.LostPlace != 32768 {
 		t.Errorf("death of the last is %+v", d)
 	}
 	if s.LostFlight(5) != nil || s.LostFlight(6) == nil {
@@ -381,7 +381,7 @@ func TestCrashKeepsTheDisk(t *testing.T) {
 		s.Apply(&e)
 	}
 	n := visible(s).Nodes[0]
-	want := Node{ID: 1, Term: 3, Vote: 2, Log: []Cell{{Term: 3, Set: true}}, Peers: []Peer{}, Since: 9, Starts: 1, Members: consensus.Membership{Voters: consensus.SetOf(1, 2)}}
+	want := Node{ID: 1, Term: 3, Vote: 2, Log: []Cell{{Term: 3, HasEntry: true}}, Peers: []PeerProgress{}, UpOrDownSince: 9, BootCount: 1, Members: consensus.Membership{Voters: consensus.SetOf(1, 2)}}
 	if !reflect.DeepEqual(n, want) {
 		t.Errorf("after the crash\n%+v, want\n%+v", n, want)
 	}
@@ -392,7 +392,7 @@ func TestWhatEventsChange(t *testing.T) {
 	c1, c2, set := consensus.Client(1), consensus.Client(2), consensus.SetOf
 	type events = []Event
 	asks := Event{T: 3, Kind: Invoke, Node: c2, B: 4, D: 5}
-	asking := ClientState{Busy: true, Seq: 4, Command: 5, Since: 3}
+	asking := ClientState{HasRequest: true, Seq: 4, CommandTextID: 5, InvokedAt: 3}
 	timer, write := Event{Kind: TimerSet, Node: 2, Sub: 1, A: 50, C: 40}, Event{Kind: Write, Node: 2, A: 9, B: 7}
 	progress, tally := Event{Kind: Progress, Node: 2, Peer: 2, A: 4, B: 3}, Event{Kind: Tally, Node: 2, A: uint32(set(1, 2)[0])}
 	members := Event{Kind: Members, Node: 2, Term: 6, Sub: 2, A: uint32(set(1)[0])}
@@ -406,13 +406,16 @@ func TestWhatEventsChange(t *testing.T) {
 		change func(s *State, n2 *Node)
 	}{
 		"a client asks": {events{asks, {Kind: Send, Node: c2, Peer: 1}, {Kind: Deliver}},
-			func(s *State, _ *Node) { s.Clients[1] = asking; s.Clients[1].Asked = 1 }},
+			func(s *State, _ *Node) { s.Clients[1] = asking; s.Clients[1].AskedNode = 1 }},
 		"it asks again": {events{asks, {Kind: Retry, Node: c2, Peer: 2, A: 1}},
-			func(s *State, _ *Node) { s.Clients[1] = asking; s.Clients[1].Asked, s.Clients[1].Attempts = 2, 1 }},
+			func(s *State, _ *Node) {
+				s.Clients[1] = asking
+				s.Clients[1].AskedNode, s.Clients[1].EarlierAttempts = 2, 1
+			}},
 		"its next command": {events{{Kind: Retry, Node: c2, Peer: 2, A: 1}, asks, {Kind: Refuse, Node: c2}, {Kind: Answer, Node: c1}},
 			func(s *State, _ *Node) { s.Clients[1] = asking }},
 		"it gives up": {events{asks, {Kind: Retry, Node: c2, Peer: 2}, {Kind: GiveUp, Node: c2}},
-			func(s *State, _ *Node) { s.Clients[1] = asking; s.Clients[1].Busy = false }},
+			func(s *State, _ *Node) { s.Clients[1] = asking; s.Clients[1].HasRequest = false }},
 		"pauses": {events{{T: 2, Kind: Pause, Node: c2, A: 9}, {T: 3, Kind: Pause, Node: 2, A: 8}},
 			func(s *State, n *Node) { s.Clients[1].Pause, n.Pause = Timer{9, 7}, Timer{8, 5} }},
 		"pauses end": {events{{Kind: Pause, Node: c2, A: 9}, {Kind: Pause, Node: 1, A: 9}, {Kind: Pause, Node: 2, A: 9}, {Kind: Wake, Node: c2, A: 1}, {Kind: Wake, Node: 1}, {Kind: Crash, Node: 2}}, nil},
@@ -420,20 +423,20 @@ func TestWhatEventsChange(t *testing.T) {
 		"a timer":         {events{timer, {Kind: TimerFire, Node: 2}, {Kind: TimerCancel, Node: 1, Sub: 1}}, func(_ *State, n *Node) { n.Timers[1] = Timer{50, 40} }},
 		"it fires":        {events{timer, {Kind: TimerFire, Node: 2, Sub: 1}}, nil},
 		"it is cancelled": {events{timer, {Kind: TimerCancel, Node: 2, Sub: 1}}, nil},
-		"a later write":   {events{write, {T: 6, Kind: Sync, Node: 2}}, func(_ *State, n *Node) { n.Writing, n.Size, n.Durable = true, 9, 7 }},
-		"the last write":  {events{write, {T: 7, Kind: Sync, Node: 2}}, func(_ *State, n *Node) { n.Size, n.Durable = 9, 7 }},
-		"a lost write":    {events{write, {Kind: WriteLost, Node: 2}}, func(_ *State, n *Node) { n.Size, n.Durable = 9, 7 }},
-		"a clock":         {events{{Kind: Clock, Node: 2, A: 5, C: 1<<32 - 3}}, func(_ *State, n *Node) { n.Offset, n.Drift = 5, -3 }},
+		"a later write":   {events{write, {T: 6, Kind: Sync, Node: 2}}, func(_ *State, n *Node) { n.Writing, n.WriteBytes, n.DurableAt = true, 9, 7 }},
+		"the last write":  {events{write, {T: 7, Kind: Sync, Node: 2}}, func(_ *State, n *Node) { n.WriteBytes, n.DurableAt = 9, 7 }},
+		"a lost write":    {events{write, {Kind: WriteLost, Node: 2}}, func(_ *State, n *Node) { n.WriteBytes, n.DurableAt = 9, 7 }},
+		"a clock":         {events{{Kind: Clock, Node: 2, A: 5, C: 1<<32 - 3}}, func(_ *State, n *Node) { n.ClockOffset, n.ClockDriftPPM = 5, -3 }},
 
 		"a leader": {events{tally, progress, {Kind: Role, Node: 2, Sub: 2}},
-			func(_ *State, n *Node) { n.Role, n.Tally, n.Peers = 2, set(1, 2), []Peer{{}, {4, 3}} }},
+			func(_ *State, n *Node) { n.Role, n.Tally, n.Peers = 2, set(1, 2), []PeerProgress{{}, {4, 3}} }},
 		"it steps down":   {events{tally, progress, {Kind: Role, Node: 2}}, nil},
 		"a configuration": {events{members}, func(_ *State, n *Node) { n.Members.Learners, n.MembersIndex = set(1), 6 }},
 		"chosen slots": {events{{Kind: Chosen, Node: 2, A: 2}, {Kind: Chosen, Node: 2, A: 1}},
-			func(_ *State, n *Node) { n.Chosen, n.Log = 2, []Cell{{Chosen: true}, {Chosen: true}} }},
-		"a snapshot": {events{snapshot}, func(_ *State, n *Node) { n.Base, n.Applied, n.Log = 2, 2, make([]Cell, 2) }},
+			func(_ *State, n *Node) { n.HighestChosen, n.Log = 2, []Cell{{Chosen: true}, {Chosen: true}} }},
+		"a snapshot": {events{snapshot}, func(_ *State, n *Node) { n.SnapshotIndex, n.Applied, n.Log = 2, 2, make([]Cell, 2) }},
 		"a start": {events{snapshot, members, timer, {T: 4, Kind: Boot, Node: 2}},
-			func(_ *State, n *Node) { n.Up, n.Since, n.Starts, n.Log = true, 4, 1, make([]Cell, 2) }},
+			func(_ *State, n *Node) { n.Up, n.UpOrDownSince, n.BootCount, n.Log = true, 4, 1, make([]Cell, 2) }},
 		"a wipe": {events{snapshot, members, {Kind: Term, Node: 2, Term: 3, A: 1}, {Kind: Chosen, Node: 2, A: 1}, {Kind: Vote, Node: 2, Peer: 1}, {Kind: Crash, Node: 2}, {Kind: Wipe, Node: 2}},
 			func(s *State, _ *Node) { s.Wiped = set(2) }},
 		"a machine goes": {events{{Kind: Removed, Node: 2}}, func(s *State, _ *Node) { s.Removed = set(2) }},
@@ -441,19 +444,19 @@ func TestWhatEventsChange(t *testing.T) {
 			func(s *State, _ *Node) {
 				s.Nodes = append(s.Nodes, Node{ID: 3, Members: consensus.Membership{Voters: set(1, 2)}})
 			}},
-		"a liar":        {events{silent}, func(_ *State, n *Node) { n.Lies, n.Lied = n.Lies.With(consensus.Silent, set()), true }},
-		"a former liar": {events{silent, {Kind: Liar, Node: 2}, {Kind: Liar, Node: 1}}, func(_ *State, n *Node) { n.Lied = true }},
+		"a liar":        {events{silent}, func(_ *State, n *Node) { n.Lies, n.WasLiar = n.Lies.With(consensus.Silent, set()), true }},
+		"a former liar": {events{silent, {Kind: Liar, Node: 2}, {Kind: Liar, Node: 1}}, func(_ *State, n *Node) { n.WasLiar = true }},
 
 		"cuts": {events{{Kind: Cut, Node: 1, Peer: 2}, {Kind: Cut, Node: 2, Peer: 1}, {Kind: Heal, Node: 1, Peer: 2}},
 			func(s *State, _ *Node) { s.Cuts[2] = set(1) }},
 		"rules": {events{{Kind: Switch, Rule: 64, Sub: 1}, {Kind: Switch, Rule: 1, Sub: 1}, {Kind: Switch, Rule: 1}},
-			func(s *State, _ *Node) { s.Off = s.Off.With(64) }},
+			func(s *State, _ *Node) { s.RulesOff = s.RulesOff.With(64) }},
 		"options": {events{{Kind: Option, Sub: 1, A: 5}, {Kind: Option, Sub: 2, A: 6}, {Kind: Option, Sub: 1, A: 7}},
-			func(s *State, _ *Node) { s.Options = []Turn{{Which: 2, Value: 6}, {Which: 1, Value: 7}} }},
+			func(s *State, _ *Node) { s.Options = []SettingChange{{Setting: 2, Value: 6}, {Setting: 1, Value: 7}} }},
 		"the service": {events{
 			{Kind: Served, ID: 1, Peer: c1, D: 3}, {Kind: Served, ID: 2, Peer: c1, D: 4},
-			{Kind: Served, ID: 1, Peer: c2, D: 5, Sub: ServedLost}, {Kind: Served, ID: 2, Peer: c2, D: 6, Sub: ServedRefused},
-		}, func(s *State, _ *Node) { s.Served = []ServedWrite{{c2, 5, true}, {c1, 4, false}} }},
+			{Kind: Served, ID: 1, Peer: c2, D: 5, Sub: ServedStale}, {Kind: Served, ID: 2, Peer: c2, D: 6, Sub: ServedRefused},
+		}, func(s *State, _ *Node) { s.ServedWrites = []ServedWrite{{c2, 5, true}, {c1, 4, false}} }},
 
 		"events that make no sense": {events{
 			{Kind: Added, Node: 4}, {Kind: Served}, {Kind: Served, ID: 2}, {Kind: Switch, Sub: 1}, {Kind: Switch, Rule: 65, Sub: 1},
@@ -493,13 +496,13 @@ func TestAStateIsBounded(t *testing.T) {
 		s.Apply(&Event{Kind: Dial, Node: consensus.NodeID(1 + i/100), Peer: consensus.NodeID(1 + i%100)})
 		s.Apply(&Event{Kind: Added, Node: consensus.NodeID(2 + i)})
 	}
-	if len(s.Served) != ServedMax || len(s.Groups) != consensus.NodesMax || len(s.Dials) != TurnsMax || len(s.Nodes) != consensus.NodesMax {
-		t.Errorf("%d resources, %d groups, %d dials, %d nodes", len(s.Served), len(s.Groups), len(s.Dials), len(s.Nodes))
+	if len(s.ServedWrites) != ServedMax || len(s.Groups) != consensus.NodesMax || len(s.Dials) != SettingChangesMax || len(s.Nodes) != consensus.NodesMax {
+		t.Errorf("%d resources, %d groups, %d dials, %d nodes", len(s.ServedWrites), len(s.Groups), len(s.Dials), len(s.Nodes))
 	}
 	s.Apply(&Event{Kind: Entry, Node: 1, A: uint32(GapMax)})
 	s.Apply(&Event{Kind: Compact, Node: 2, A: 2 * uint32(GapMax)})
-	if s.Node(1).Last() != GapMax || s.Node(2).Base != 2*GapMax {
-		t.Errorf("after the largest gaps, a log ends at %d and a snapshot at %d", s.Node(1).Last(), s.Node(2).Base)
+	if s.Node(1).LastIndex() != GapMax || s.Node(2).SnapshotIndex != 2*GapMax {
+		t.Errorf("after the largest gaps, a log ends at %d and a snapshot at %d", s.Node(1).LastIndex(), s.Node(2).SnapshotIndex)
 	}
 }
 
@@ -507,7 +510,7 @@ func TestAStateIsBounded(t *testing.T) {
 func TestWhatATurnCovers(t *testing.T) {
 	c1 := consensus.Client(1)
 	places := [][2]consensus.NodeID{{0, 0}, {1, 0}, {2, 0}, {1, 2}, {2, 1}, {1, 3}, {2, 3}, {1, c1}, {c1, 1}}
-	for turn, want := range map[Turn]string{{}: "xxxxxxxxx", {From: 1}: ".x.xxx...", {From: 1, To: 2}: "...x.....", {From: c1, To: 1}: "........x"} {
+	for turn, want := range map[SettingChange]string{{}: "xxxxxxxxx", {From: 1}: ".x.xxx...", {From: 1, To: 2}: "...x.....", {From: c1, To: 1}: "........x"} {
 		for i, p := range places {
 			if got := turn.Covers(p[0], p[1]); got != (want[i] == 'x') {
 				t.Errorf("%+v covers %v: %v", turn, p, got)
@@ -525,12 +528,12 @@ func TestClonesShareTheirLogs(t *testing.T) {
 		}
 	}
 	noteLog(1)
-	earlier, whole := s.Clone(), s.SizeBeside(NewState(0, 0))
-	if noteLog(1); whole < 2000 || s.SizeBeside(earlier) != 0 {
-		t.Errorf("the same log again takes %d of %d bytes", s.SizeBeside(earlier), whole)
+	earlier, whole := s.Clone(), s.ExtraBytes(NewState(0, 0))
+	if noteLog(1); whole < 2000 || s.ExtraBytes(earlier) != 0 {
+		t.Errorf("the same log again takes %d of %d bytes", s.ExtraBytes(earlier), whole)
 	}
-	if noteLog(2); s.SizeBeside(earlier) != whole {
-		t.Errorf("another log takes %d of %d bytes", s.SizeBeside(earlier), whole)
+	if noteLog(2); s.ExtraBytes(earlier) != whole {
+		t.Errorf("another log takes %d of %d bytes", s.ExtraBytes(earlier), whole)
 	}
 }
 
@@ -569,7 +572,7 @@ func TestDialEverywhereReplacesLinks(t *testing.T) {
 	}
 	e := Event{Kind: Dial, Sub: 1, A: 9}
 	s.Apply(&e)
-	if want := []Turn{{Which: 2, Value: 1}, {Which: 1, Value: 9}}; !reflect.DeepEqual(s.Dials, want) {
+	if want := []SettingChange{{Setting: 2, Value: 1}, {Setting: 1, Value: 9}}; !reflect.DeepEqual(s.Dials, want) {
 		t.Errorf("dials %+v, want %+v", s.Dials, want)
 	}
 }
@@ -580,11 +583,11 @@ func TestTimerLeft(t *testing.T) {
 		now  consensus.Time
 		want uint16
 	}{{50, Whole}, {20, Whole}, {75, Whole/2 + 1}, {100, 0}, {200, 0}} {
-		if got := timer.Left(c.now); got != c.want {
+		if got := timer.FractionLeft(c.now); got != c.want {
 			t.Errorf("at %d: %v, want %v", c.now, got, c.want)
 		}
 	}
-	if (Timer{}).Left(0) != 0 {
+	if (Timer{}).FractionLeft(0) != 0 {
 		t.Error("a timer that does not run has something left")
 	}
 }

@@ -36,98 +36,100 @@ func (p Printer) Append(b []byte, e *Event) []byte {
 	if p.Protocol == nil {
 		p.Protocol = new(consensus.Protocol)
 	}
-	where := "-"
+	nodeName := "-"
 	if e.Node != consensus.None {
-		where = e.Node.String()
+		nodeName = e.Node.String()
 	}
-	const whereColumn, kindColumn, whatColumn = 14, 20, 34
-	line := padRight(seconds(e.T), whereColumn) + where
+	const nodeColumn, kindColumn, detailsColumn = 14, 20, 34
+	line := padRight(formatSeconds(e.T), nodeColumn) + nodeName
 	line = padRight(line, kindColumn) + e.Kind.String()
-	line = padRight(line, whatColumn) + strings.TrimLeft(p.describe(e), " ")
+	line = padRight(line, detailsColumn) + strings.TrimLeft(p.describe(e), " ")
 	return append(b, strings.TrimRight(line, " ")...)
 }
 
-// describe says what happened.
+// describe returns the last column of a line: the details of the event.
 func (p *Printer) describe(e *Event) string {
 	switch e.Kind {
 	case Send, Deliver, Loss, Duplicate, Delay, Lie:
-		return p.message(e) + describeDelivery(e)
+		return p.describeMessage(e) + describeDelivery(e)
 	case TimerSet:
-		return p.timer(e.Sub) + ": expires " + wideSeconds(e.A, e.B) + ", after " + consensus.Duration(Wide(e.C, e.D)).String()
+		return p.timerName(e.Sub) + ": expires " + formatWideSeconds(e.A, e.B) + ", after " + consensus.Duration(Wide(e.C, e.D)).String()
 	case TimerCancel, TimerFire:
-		return p.timer(e.Sub)
+		return p.timerName(e.Sub)
 	case Write:
-		return number(e.A) + " bytes, durable " + wideSeconds(e.B, e.C)
+		return itoa(e.A) + " bytes, durable " + formatWideSeconds(e.B, e.C)
 	case Sync:
-		return number(e.A) + " bytes"
+		return itoa(e.A) + " bytes"
 	case WriteLost:
-		return number(e.A) + " bytes, of which " + number(e.B) + " survived"
+		return itoa(e.A) + " bytes, of which " + itoa(e.B) + " survived"
 	case Invoke, Retry, Answer, Refuse, GiveUp:
 		// The sentences of rules name a request by its number. So the line of an Invoke has both the number and the
 		// command.
-		if command := p.command(e.Node, e.B); command != "" && e.Kind != Invoke {
+		if command := p.commandText(e.Node, e.B); command != "" && e.Kind != Invoke {
 			return strconv.Quote(command) + p.describeRequest(e)
 		}
-		return "request " + number(e.B) + p.describeRequest(e)
+		return "request " + itoa(e.B) + p.describeRequest(e)
 	case Served:
-		return p.request(e.Peer, e.B) + ": " + p.text(e.D) +
-			textIf(e.Sub == ServedLost, ", without exclusion") + textIf(e.Sub == ServedRefused, ", refused")
+		return p.requestText(e.Peer, e.B) + ": " + p.text(e.D) +
+			textIf(e.Sub == ServedStale, ", without exclusion") + textIf(e.Sub == ServedRefused, ", refused")
 	case Boot, Crash, Cut, Heal, Partition, Clock, Dial, Option, Switch, Refused, Pause, Wake, Wipe, Added, Removed, Operate, Liar:
-		return p.describeAction(e) + textIf(e.ID != 0, " (action "+number(e.ID)+")")
+		return p.describeAction(e) + textIf(e.ID != 0, " (action "+itoa(e.ID)+")")
 	case Remark:
 		return p.text(e.D)
 	case Rule:
 		if sentence := e.Sentence(p.Protocol); sentence != "" {
-			return p.rule(e.Rule) + ": " + sentence
+			return p.ruleName(e.Rule) + ": " + sentence
 		}
-		return p.rule(e.Rule) + " outcome " + number(e.Sub)
+		return p.ruleName(e.Rule) + " outcome " + itoa(e.Sub)
 	case Violation:
 		if int(e.Sub) < len(p.Protocol.Invariants) {
 			return p.Protocol.Invariants[e.Sub].ID + ": " + e.Sentence(p.Protocol)
 		}
-		return "invariant " + number(e.Sub)
+		return "invariant " + itoa(e.Sub)
 	}
 	return p.describeNote(e)
 }
 
-// describeDelivery says what happened to a message.
+// describeDelivery returns the other end of a message, and when it arrives or why it was lost.
 func describeDelivery(e *Event) string {
 	to, from := " to "+e.Peer.String(), " from "+e.Peer.String()
 	switch e.Kind {
 	case Send:
-		return to + ", " + number(e.C) + " bytes, arrives " + wideSeconds(e.A, e.B) + textIf(e.Rule != 0, ", a lie: "+consensus.Lie(e.Rule).String())
+		return to + ", " + itoa(e.C) + " bytes, arrives " + formatWideSeconds(e.A, e.B) +
+			textIf(e.Rule != 0, ", a lie: "+consensus.Lie(e.Rule).String())
 	case Loss:
 		return from + ": " + Cause(e.Rule).Description()
 	case Duplicate:
-		return to + ", a copy of #" + number(e.A) + ", arrives " + wideSeconds(e.B, e.C)
+		return to + ", a copy of #" + itoa(e.A) + ", arrives " + formatWideSeconds(e.B, e.C)
 	case Lie:
 		return to + ", the opposite of what the rules say"
 	case Delay:
-		return to + ", now arrives " + wideSeconds(e.A, e.B)
+		return to + ", now arrives " + formatWideSeconds(e.A, e.B)
 	}
 	return from
 }
 
-// describeNote says which variable of an engine has changed.
+// describeNote returns the new value of the engine's variable that has changed.
 func (p *Printer) describeNote(e *Event) string {
-	index := cmp.Or(p.Protocol.IndexWord, "index") + " " + number(e.A)
+	index := cmp.Or(p.Protocol.IndexWord, "index") + " " + itoa(e.A)
 	switch e.Kind {
 	case Role:
 		if int(e.Sub) < len(p.Protocol.Roles) {
 			return p.Protocol.Roles[e.Sub].Name
 		}
-		return number(e.Sub)
+		return itoa(e.Sub)
 	case Term:
 		return p.Protocol.TermText(e.Term) + textIf(e.A != 0, ", "+index)
 	case Vote:
-		return e.Peer.String() + " in " + p.term(e.Term)
+		return e.Peer.String() + " in " + p.termText(e.Term)
 	case Tally:
 		return nodeList(e.NodeSet())
 	case Leader:
 		return e.Peer.String()
 	case Entry, Apply:
-		return index + ", " + p.term(e.Term) + ", " + p.describeEntry(e) +
-			textIf(e.Sub == 1 && e.Kind == Apply, ", repeated") + textIf(e.Sub == 1 && e.Kind == Entry, ", learned")
+		return index + ", " + p.termText(e.Term) + ", " + p.describeEntry(e) +
+			textIf(e.Sub == ApplyRepeated && e.Kind == Apply, ", repeated") +
+			textIf(e.Sub == EntryLearned && e.Kind == Entry, ", learned")
 	case Truncate:
 		return "from " + index
 	case Commit, Compact:
@@ -135,18 +137,18 @@ func (p *Printer) describeNote(e *Event) string {
 	case Chosen:
 		return index
 	case Members:
-		return consensus.MembershipSets[int(e.Sub)%len(consensus.MembershipSets)] + " " + cmp.Or(nodeList(e.NodeSet()), "none")
+		return consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)] + " " + cmp.Or(nodeList(e.NodeSet()), "none")
 	case Progress:
-		return e.Peer.String() + " next " + number(e.A) + ", match " + number(e.B)
+		return e.Peer.String() + " next " + itoa(e.A) + ", match " + itoa(e.B)
 	}
 	return ""
 }
 
-// describeEntry says what the entry of an Entry or Apply event holds.
+// describeEntry returns the contents of the entry in an Entry or Apply event.
 func (p *Printer) describeEntry(e *Event) string {
 	switch {
 	case e.Peer != consensus.None:
-		return p.request(e.Peer, e.B)
+		return p.requestText(e.Peer, e.B)
 	case e.B == consensus.SeqRed:
 		return consensus.Red
 	case e.B == consensus.SeqNoOp:
@@ -155,38 +157,39 @@ func (p *Printer) describeEntry(e *Event) string {
 	return textIf(e.B == consensus.SeqJoint, "joint ") + "configuration"
 }
 
-// command returns the command of a request, or "" if it is not known.
-func (p *Printer) command(client consensus.NodeID, seq uint32) string {
+// commandText returns the command of a request, or "" if it is not known.
+func (p *Printer) commandText(client consensus.NodeID, seq uint32) string {
 	if p.Command == nil {
 		return ""
 	}
 	return p.Command(client, seq)
 }
 
-// request returns a client with its command, "C1: set x 1", or else with the number of its request.
-func (p *Printer) request(client consensus.NodeID, seq uint32) string {
-	if command := p.command(client, seq); command != "" {
-		return client.String() + ": " + printable(command)
+// requestText returns a client with its command, "C1: set x 1", or else with the number of its request.
+func (p *Printer) requestText(client consensus.NodeID, seq uint32) string {
+	if command := p.commandText(client, seq); command != "" {
+		return client.String() + ": " + quoteIfUnprintable(command)
 	}
-	return client.String() + " request " + number(seq)
+	return client.String() + " request " + itoa(seq)
 }
 
-// describeRequest says what happened to the request of a client.
+// describeRequest returns the details of an event of a client's request.
 func (p *Printer) describeRequest(e *Event) string {
 	switch e.Kind {
 	case Retry:
-		return " to " + e.Peer.String() + ", attempt " + number(e.A+1)
+		return " to " + e.Peer.String() + ", attempt " + itoa(e.A+1)
 	case Answer:
 		return " by " + e.Peer.String() + ": " + p.text(e.D)
 	case Refuse:
-		return " by " + e.Peer.String() + ": " + consensus.Status(e.Sub).String() + textIf(e.A != 0, ", try "+consensus.NodeID(e.A).String())
+		return " by " + e.Peer.String() + ": " + consensus.Status(e.Sub).String() +
+			textIf(e.A != 0, ", try "+consensus.NodeID(e.A).String())
 	case GiveUp:
-		return " after " + number(e.A) + " attempt" + textIf(e.A != 1, "s")
+		return " after " + itoa(e.A) + " attempt" + textIf(e.A != 1, "s")
 	}
 	return ": " + p.text(e.D)
 }
 
-// describeAction says what an action has done.
+// describeAction returns the details of a fault, a repair or a changed setting.
 func (p *Printer) describeAction(e *Event) string {
 	value := Wide(e.A, e.B)
 	switch e.Kind {
@@ -194,7 +197,7 @@ func (p *Printer) describeAction(e *Event) string {
 		if e.Sub == 0 {
 			return "for the first time"
 		}
-		return "from " + number(e.A) + " bytes on disk"
+		return "from " + itoa(e.A) + " bytes on disk"
 	case Crash:
 		return textIf(e.Sub == CrashTrapped, "by an error of its engine: "+p.text(e.D))
 	case Liar:
@@ -205,80 +208,80 @@ func (p *Printer) describeAction(e *Event) string {
 		if e.NodeSet().Len() == 0 {
 			return "ends"
 		}
-		return "group " + number(int64(e.Sub)+1) + ": " + nodeList(e.NodeSet())
+		return "group " + itoa(int64(e.Sub)+1) + ": " + nodeList(e.NodeSet())
 	case Clock:
-		return "offset " + consensus.Duration(value).String() + ", drift " + number(int32(e.C)) + "ppm"
+		return "offset " + consensus.Duration(value).String() + ", drift " + itoa(int32(e.C)) + "ppm"
 	case Dial:
-		name, text := "dial "+number(e.Sub), number(value)
+		name, text := "dial "+itoa(e.Sub), itoa(value)
 		if p.Dial != nil {
 			name, text = p.Dial(e.Sub, value)
 		}
 		return name + textIf(e.Peer != consensus.None, " "+e.Node.String()+" > "+e.Peer.String()) + " " + text
 	case Option:
-		return p.option(e.Sub, value)
+		return p.describeOption(e.Sub, value)
 	case Switch:
-		return p.rule(e.Rule) + textIf(e.Sub == 1, " off") + textIf(e.Sub != 1, " on")
+		return p.ruleName(e.Rule) + textIf(e.Sub == SwitchedOff, " off") + textIf(e.Sub != SwitchedOff, " on")
 	case Refused, Operate:
 		return p.text(e.D)
 	case Pause:
-		return "until " + wideSeconds(e.A, e.B)
+		return "until " + formatWideSeconds(e.A, e.B)
 	}
 	return ""
 }
 
-// message returns the send number, the kind and the term of a message.
-func (p *Printer) message(e *Event) string {
-	name := "kind " + number(e.Sub)
-	ofClients := []consensus.MessageInfo{{Kind: consensus.KindRequest, Name: "Request"}, {Kind: consensus.KindReply, Name: "Reply"}}
-	for _, m := range append(ofClients, p.Protocol.Messages...) {
+// describeMessage returns the send number, the kind and the term of a message.
+func (p *Printer) describeMessage(e *Event) string {
+	name := "kind " + itoa(e.Sub)
+	clientMessages := []consensus.MessageInfo{{Kind: consensus.KindRequest, Name: "Request"}, {Kind: consensus.KindReply, Name: "Reply"}}
+	for _, m := range append(clientMessages, p.Protocol.Messages...) {
 		if uint8(m.Kind) == e.Sub {
 			name = m.Name
 		}
 	}
-	return "#" + number(e.ID) + " " + name + textIf(e.Flags&consensus.FlagYes != 0, "+") + textIf(e.Flags&consensus.FlagNo != 0, "-") +
-		textIf(e.Term != 0, " "+p.term(e.Term))
+	return "#" + itoa(e.ID) + " " + name + textIf(e.Flags&consensus.FlagYes != 0, "+") + textIf(e.Flags&consensus.FlagNo != 0, "-") +
+		textIf(e.Term != 0, " "+p.termText(e.Term))
 }
 
-func (p *Printer) option(i uint8, value int64) string {
+func (p *Printer) describeOption(i uint8, value int64) string {
 	if int(i) >= len(p.Protocol.Options) {
-		return "option " + number(i) + " " + number(value)
+		return "option " + itoa(i) + " " + itoa(value)
 	}
 	o := &p.Protocol.Options[i]
 	if o.Unit == "ms" {
 		return o.Name + " " + consensus.Duration(value).String()
 	}
-	return o.Name + " " + number(value)
+	return o.Name + " " + itoa(value)
 }
 
-func (p *Printer) timer(i uint8) string {
+func (p *Printer) timerName(i uint8) string {
 	if int(i) < len(p.Protocol.Timers) {
 		return p.Protocol.Timers[i].Name
 	}
-	return "timer " + number(i)
+	return "timer " + itoa(i)
 }
 
-func (p *Printer) rule(id consensus.RuleID) string {
+func (p *Printer) ruleName(id consensus.RuleID) string {
 	if id >= 1 && int(id) <= len(p.Protocol.Rules) {
 		return p.Protocol.Rules[id-1].ID
 	}
-	return "rule " + number(id)
+	return "rule " + itoa(id)
 }
 
-// term returns a term with the protocol's word for it: "term 7", "ballot 2.N3".
-func (p *Printer) term(t consensus.Term) string {
+// termText returns a term with the protocol's word for it: "term 7", "ballot 2.N3".
+func (p *Printer) termText(t consensus.Term) string {
 	return cmp.Or(p.Protocol.TermWord, "term") + " " + p.Protocol.TermText(t)
 }
 
 // text returns a text of the trace.
 func (p *Printer) text(i uint32) string {
 	if uint64(i) >= uint64(len(p.Texts)) {
-		return "text " + number(i)
+		return "text " + itoa(i)
 	}
-	return printable(phrase.English(p.Texts[i]))
+	return quoteIfUnprintable(phrase.English(p.Texts[i]))
 }
 
-// printable adds quotes to a text that is not printable on one line.
-func printable(s string) string {
+// quoteIfUnprintable quotes a text that cannot be printed on one line.
+func quoteIfUnprintable(s string) string {
 	if !utf8.ValidString(s) || strings.ContainsFunc(s, unicode.IsControl) || strings.ContainsAny(s, "\u2028\u2029") {
 		return strconv.Quote(s)
 	}
@@ -293,7 +296,7 @@ func textIf(condition bool, text string) string {
 	return ""
 }
 
-func number[T ~uint8 | ~uint16 | ~uint32 | ~int32 | ~int64](n T) string {
+func itoa[T ~uint8 | ~uint16 | ~uint32 | ~int32 | ~int64](n T) string {
 	return strconv.FormatInt(int64(n), 10)
 }
 
@@ -302,13 +305,14 @@ func nodeList(s consensus.NodeSet) string {
 	return textIf(s.Len() > 0, strings.ReplaceAll(s.String(), ",", ""))
 }
 
-// wideSeconds formats a time that an event holds in two halves.
-func wideSeconds(lo, hi uint32) string { return seconds(consensus.Time(Wide(lo, hi))) }
+// formatWideSeconds formats a time that an event holds in two halves.
+func formatWideSeconds(lo, hi uint32) string { return formatSeconds(consensus.Time(Wide(lo, hi))) }
 
-// seconds returns a time with nine decimals, so that times are aligned.
-func seconds(t consensus.Time) string {
-	size, second := consensus.Magnitude(int64(t)), uint64(consensus.Second)
-	return textIf(t < 0, "-") + strconv.FormatUint(size/second, 10) + "." + strconv.FormatUint(second+size%second, 10)[1:] + "s"
+// formatSeconds returns a time with nine decimals, so that times are aligned.
+func formatSeconds(t consensus.Time) string {
+	nanos, second := consensus.Magnitude(int64(t)), uint64(consensus.Second)
+	decimals := strconv.FormatUint(second+nanos%second, 10)[1:] // adding a second keeps the leading zeros
+	return textIf(t < 0, "-") + strconv.FormatUint(nanos/second, 10) + "." + decimals + "s"
 }
 
 // padRight adds spaces up to a width, and at least one.

@@ -18,7 +18,7 @@ var update = flag.Bool("update", false, "rewrite the files in testdata")
 var told = consensus.Protocol{
 	TermWord: "ballot", IndexWord: "slot",
 	Rules:      []consensus.Rule{{ID: "x.first", Sentences: []string{"{node} heard {peer} in {term}", "{a:node} beat {b}"}}},
-	Invariants: []consensus.Invariant{{ID: "x.safety", Broken: "{node} and {peer} both lead {term}"}},
+	Invariants: []consensus.Invariant{{ID: "x.safety", Violation: "{node} and {peer} both lead {term}"}},
 	Messages:   []consensus.MessageInfo{{Kind: consensus.KindEngine, Name: "Prepare"}},
 	Roles:      []consensus.RoleInfo{{Name: "acceptor"}, {Name: "proposer"}},
 	Timers:     []consensus.TimerInfo{{Name: "patience timeout"}},
@@ -101,7 +101,7 @@ func oneOfEach() []trace.Event {
 	add(trace.Event{Kind: trace.Wake, Node: c1})
 	add(trace.Event{Kind: trace.Wake, Node: c1, ID: 11})
 	add(trace.Event{Kind: trace.Served, Node: consensus.Service, Peer: c1, ID: 1, A: 33, B: 9})
-	add(trace.Event{Kind: trace.Served, Node: consensus.Service, Peer: c1, ID: 1, A: 33, B: 9, C: 34, Sub: trace.ServedLost})
+	add(trace.Event{Kind: trace.Served, Node: consensus.Service, Peer: c1, ID: 1, A: 33, B: 9, C: 34, Sub: trace.ServedStale})
 	add(trace.Event{Kind: trace.Served, Node: consensus.Service, Peer: c1, ID: 1, A: 33, B: 9, C: 34, Sub: trace.ServedRefused})
 	add(trace.Event{Kind: trace.Lie, Node: 1, Peer: 2, ID: 17, Sub: 18, Term: 5, Flags: consensus.FlagYes})
 	add(trace.Event{Kind: trace.Members, Node: 1, Sub: 1, Term: 4, A: 0b1110})

@@ -1,7 +1,7 @@
 package trace
 
-// Watcher looks at every event of a run and reports broken invariants. Package check has one. Give
-// it to a World in its Config.
+// Watcher looks at every event of a run and reports broken invariants. Package check implements it.
+// A World gets its Watcher from sim.Config.
 type Watcher interface {
 	// Observe takes the next event, which it must not keep. It calls report with a Violation for
 	// each invariant that this event breaks. The World sets the time.

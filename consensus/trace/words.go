@@ -2,8 +2,8 @@ package trace
 
 import "strconv"
 
-// kindWords has the names of the kinds for exports and transcripts.
-var kindWords = [kinds]string{
+// kindNames is for exports and transcripts.
+var kindNames = [kindCount]string{
 	None: "none", Send: "send", Deliver: "deliver", Loss: "loss", Duplicate: "duplicate", Delay: "delay",
 	TimerSet: "timer-set", TimerCancel: "timer-cancel", TimerFire: "timer-fire",
 	Write: "write", Sync: "sync", WriteLost: "write-lost",
@@ -17,28 +17,28 @@ var kindWords = [kinds]string{
 }
 
 // Kinds is the number of kinds, including the unused None. All kinds are below it.
-const Kinds = int(kinds)
+const Kinds = int(kindCount)
 
 // String returns the name of the kind: lower-case words with hyphens.
 func (k Kind) String() string {
-	if k < kinds {
-		return kindWords[k]
+	if k < kindCount {
+		return kindNames[k]
 	}
 	return "kind-" + strconv.Itoa(int(k))
 }
 
 // KindNamed returns the kind with that name, and false if there is none.
 func KindNamed(name string) (Kind, bool) {
-	for k := Send; k < kinds; k++ {
-		if kindWords[k] == name {
+	for k := Send; k < kindCount; k++ {
+		if kindNames[k] == name {
 			return k, true
 		}
 	}
 	return None, false
 }
 
-// causeWords has the name of each cause, and the end of a sentence that begins with "the message was lost:".
-var causeWords = [...]struct{ name, description string }{
+// causeTexts has the name of each cause, and the end of a sentence that begins with "the message was lost:".
+var causeTexts = [...]struct{ name, description string }{
 	CauseLoss:      {"loss", "the network lost it"},
 	CauseCut:       {"cut", "the link is cut"},
 	CausePartition: {"partition", "a partition stands between"},
@@ -50,16 +50,16 @@ var causeWords = [...]struct{ name, description string }{
 
 // String returns the name of the cause, one word.
 func (c Cause) String() string {
-	if c == 0 || int(c) >= len(causeWords) {
+	if c == 0 || int(c) >= len(causeTexts) {
 		return "cause-" + strconv.Itoa(int(c))
 	}
-	return causeWords[c].name
+	return causeTexts[c].name
 }
 
 // Description explains the cause.
 func (c Cause) Description() string {
-	if c == 0 || int(c) >= len(causeWords) {
+	if c == 0 || int(c) >= len(causeTexts) {
 		return "the cause is unknown"
 	}
-	return causeWords[c].description
+	return causeTexts[c].description
 }

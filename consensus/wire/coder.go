@@ -18,9 +18,9 @@ type Coder struct {
 }
 
 // Fail sets the error, unless there is one already.
-func (c *Coder) Fail(why string) {
+func (c *Coder) Fail(problem string) {
 	if c.Problem == "" {
-		c.Problem, c.In = why, nil
+		c.Problem, c.In = problem, nil
 	}
 }
 
@@ -31,7 +31,7 @@ func (c *Coder) End() {
 	}
 }
 
-// Byte encodes or decodes a byte. The other methods, too, work in both directions.
+// Byte encodes or decodes a byte. All methods whose comments say "encodes" also decode if Reading is set.
 func (c *Coder) Byte(v *byte) {
 	switch {
 	case !c.Reading:
@@ -58,8 +58,8 @@ func (c *Coder) Flag(v *bool) {
 	}
 }
 
-// Wide encodes a number of 64 bits as an unsigned LEB128 varint in its shortest form.
-func (c *Coder) Wide(v *uint64) {
+// Uint64 encodes a number as an unsigned LEB128 varint in its shortest form.
+func (c *Coder) Uint64(v *uint64) {
 	if !c.Reading {
 		c.Out = binary.AppendUvarint(c.Out, *v)
 		return
@@ -74,10 +74,10 @@ func (c *Coder) Wide(v *uint64) {
 	}
 }
 
-// Number encodes a number of 32 bits as a varint.
-func (c *Coder) Number(v *uint32) {
+// Uint32 encodes a number as a varint. Decoding fails if the number needs more than 32 bits.
+func (c *Coder) Uint32(v *uint32) {
 	u := uint64(*v)
-	c.Wide(&u)
+	c.Uint64(&u)
 	if u > math.MaxUint32 {
 		c.Fail("a number is too large")
 	}
@@ -86,19 +86,19 @@ func (c *Coder) Number(v *uint32) {
 	}
 }
 
-// Signed encodes a signed number as a zigzag varint.
-func (c *Coder) Signed(v *int64) {
+// Int64 encodes a signed number as a zigzag varint.
+func (c *Coder) Int64(v *int64) {
 	u := uint64(*v)<<1 ^ uint64(*v>>63)
-	c.Wide(&u)
+	c.Uint64(&u)
 	if c.Reading {
 		*v = int64(u>>1) ^ -int64(u&1)
 	}
 }
 
-// Fixed encodes a number as size bytes, at most 8, little-endian.
-func (c *Coder) Fixed(v *uint64, size int) {
+// Fixed encodes a number as byteCount bytes, at most 8, little-endian.
+func (c *Coder) Fixed(v *uint64, byteCount int) {
 	u := uint64(0)
-	for i := range size {
+	for i := range byteCount {
 		b := byte(*v >> (8 * i))
 		c.Byte(&b)
 		u |= uint64(b) << (8 * i)
@@ -108,28 +108,28 @@ func (c *Coder) Fixed(v *uint64, size int) {
 	}
 }
 
-// Count encodes the length n of a list or text, and returns the length that it wrote or read. The length is at most
-// max, and each element has at least size bytes. After an error it returns 0.
-func (c *Coder) Count(n, max, size int) int {
-	u := uint64(n)
-	c.Wide(&u)
-	if u > uint64(max) {
-		c.Fail("a list or text has " + strconv.FormatUint(u, 10) + " elements, at most " + strconv.Itoa(max) + " are allowed")
+// Length encodes the length n of a list or text, and returns the length that it wrote or read. The length is at most
+// maxLen, and each element has at least minElementBytes bytes. After an error it returns 0.
+func (c *Coder) Length(n, maxLen, minElementBytes int) int {
+	length := uint64(n)
+	c.Uint64(&length)
+	if length > uint64(maxLen) {
+		c.Fail("a list or text has " + strconv.FormatUint(length, 10) + " elements, at most " + strconv.Itoa(maxLen) + " are allowed")
 		return 0
 	}
 	if c.Problem != "" {
 		return 0
 	}
-	if c.Reading && u*uint64(size) > uint64(len(c.In)) {
+	if c.Reading && length*uint64(minElementBytes) > uint64(len(c.In)) {
 		c.Fail("it ends too early")
 		return 0
 	}
-	return int(u)
+	return int(length)
 }
 
-// Text encodes a string of at most max bytes.
-func (c *Coder) Text(v *string, max int) {
-	n := c.Count(len(*v), max, 1)
+// Text encodes a string of at most maxLen bytes.
+func (c *Coder) Text(v *string, maxLen int) {
+	n := c.Length(len(*v), maxLen, 1)
 	if !c.Reading {
 		c.Out = append(c.Out, *v...)
 		return
@@ -139,9 +139,9 @@ func (c *Coder) Text(v *string, max int) {
 	}
 }
 
-// Bytes encodes at most max bytes. Decoded bytes are a copy, or nil if there are none.
-func (c *Coder) Bytes(v *[]byte, max int) {
-	n := c.Count(len(*v), max, 1)
+// Bytes encodes at most maxLen bytes. Decoded bytes are a copy, or nil if there are none.
+func (c *Coder) Bytes(v *[]byte, maxLen int) {
+	n := c.Length(len(*v), maxLen, 1)
 	if !c.Reading {
 		c.Out = append(c.Out, *v...)
 		return
@@ -149,9 +149,9 @@ func (c *Coder) Bytes(v *[]byte, max int) {
 	*v, c.In = append([]byte(nil), c.In[:n]...), c.In[n:]
 }
 
-// List encodes a list of at most max elements.
-func List[T any](c *Coder, v *[]T, max int, code func(*Coder, *T)) {
-	n := c.Count(len(*v), max, 1)
+// List encodes a list of at most maxLen elements.
+func List[T any](c *Coder, v *[]T, maxLen int, codeElement func(*Coder, *T)) {
+	n := c.Length(len(*v), maxLen, 1)
 	if c.Reading && n > 0 {
 		*v = make([]T, n)
 	}
@@ -159,6 +159,6 @@ func List[T any](c *Coder, v *[]T, max int, code func(*Coder, *T)) {
 		if c.Problem != "" {
 			return
 		}
-		code(c, &(*v)[i])
+		codeElement(c, &(*v)[i])
 	}
 }

@@ -26,9 +26,9 @@ type thing struct {
 func (x *thing) code(c *wire.Coder) {
 	c.Byte(&x.b)
 	c.Flag(&x.flag)
-	c.Wide(&x.wide)
-	c.Number(&x.n)
-	c.Signed(&x.s)
+	c.Uint64(&x.wide)
+	c.Uint32(&x.n)
+	c.Int64(&x.s)
 	c.Fixed(&x.fixed, 8)
 	c.Text(&x.text, 30)
 	wire.List(c, &x.list, 3, func(c *wire.Coder, v *string) { c.Text(v, 5) })

@@ -7,64 +7,64 @@ import (
 	"slices"
 )
 
-// Coded is a slice type with an encoding of its own, which Value uses instead of the usual one.
-type Coded interface{ Code(*Coder) }
+// SelfCoder is a slice type with an encoding of its own, which Value uses instead of the usual one.
+type SelfCoder interface{ Code(*Coder) }
 
 // Value encodes or decodes everything that p points to, so a struct needs no code of its own. It is slower
 // than the other methods.
 //
-// A struct is its exported fields in order. An array is its elements. A string, slice or
+// A struct is encoded as its exported fields in order, and an array as its elements. A string, slice or
 // map begins with its length. The keys of a map are unsigned numbers, in ascending order. An empty slice or map is
 // decoded as nil.
 //
-// Only the size of the input bounds a length. Decoding allocates memory as it reads elements, so a false length costs
-// none.
-func (c *Coder) Value(p any) { c.value(reflect.ValueOf(p).Elem()) }
+// Only the size of the input bounds a length. Decoding allocates memory as it reads elements, so a forged length cannot
+// exhaust memory.
+func (c *Coder) Value(p any) { c.codeValue(reflect.ValueOf(p).Elem()) }
 
-// unbounded is the limit of a length that only the input bounds.
-const unbounded = math.MaxInt32
+// unboundedLen is the maximum for lengths that are limited only by the size of the input.
+const unboundedLen = math.MaxInt32
 
-// value encodes or decodes v by its kind. It panics for a kind that has no encoding.
-func (c *Coder) value(v reflect.Value) {
+// codeValue encodes or decodes v by its kind. It panics for a kind that has no encoding.
+func (c *Coder) codeValue(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Bool:
-		code(c, c.Flag, v.Bool(), v.SetBool)
+		codeScalar(c, c.Flag, v.Bool(), v.SetBool)
 	case reflect.String:
-		code(c, func(s *string) { c.Text(s, unbounded) }, v.String(), v.SetString)
+		codeScalar(c, func(s *string) { c.Text(s, unboundedLen) }, v.String(), v.SetString)
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
-		if n := code(c, c.Signed, v.Int(), v.SetInt); v.Int() != n {
+		if n := codeScalar(c, c.Int64, v.Int(), v.SetInt); v.Int() != n {
 			c.Fail("a number is too large")
 		}
 	case reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
-		if n := code(c, c.Wide, v.Uint(), v.SetUint); v.Uint() != n {
+		if n := codeScalar(c, c.Uint64, v.Uint(), v.SetUint); v.Uint() != n {
 			c.Fail("a number is too large")
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
 			if field := v.Field(i); field.CanSet() {
-				c.value(field)
+				c.codeValue(field)
 			}
 		}
 	case reflect.Array:
 		for i := range v.Len() {
-			c.value(v.Index(i))
+			c.codeValue(v.Index(i))
 		}
 	case reflect.Pointer:
 		if c.Reading {
 			v.Set(reflect.New(v.Type().Elem()))
 		}
-		c.value(v.Elem())
+		c.codeValue(v.Elem())
 	case reflect.Slice:
-		c.slice(v)
+		c.codeSlice(v)
 	case reflect.Map:
-		c.sortedMap(v)
+		c.codeMap(v)
 	default:
 		panic("wire: there is no encoding for " + v.Type().String())
 	}
 }
 
-// code encodes or decodes a value with a method of the Coder, and returns the value. It passes a decoded value to set.
-func code[T any](c *Coder, method func(*T), value T, set func(T)) T {
+// codeScalar encodes or decodes a value with a method of the Coder, and returns the value. It passes a decoded value to set.
+func codeScalar[T any](c *Coder, method func(*T), value T, set func(T)) T {
 	method(&value)
 	if c.Reading {
 		set(value)
@@ -72,45 +72,45 @@ func code[T any](c *Coder, method func(*T), value T, set func(T)) T {
 	return value
 }
 
-func (c *Coder) slice(v reflect.Value) {
+func (c *Coder) codeSlice(v reflect.Value) {
 	switch p := v.Addr().Interface().(type) {
-	case Coded:
+	case SelfCoder:
 		p.Code(c)
 	case *[]byte:
-		c.Bytes(p, unbounded)
+		c.Bytes(p, unboundedLen)
 	default:
-		n := c.Count(v.Len(), unbounded, 1)
+		n := c.Length(v.Len(), unboundedLen, 1)
 		for i := 0; i < n && c.Problem == ""; i++ {
 			if c.Reading {
 				v.Grow(1)
 				v.SetLen(i + 1)
 			}
-			c.value(v.Index(i))
+			c.codeValue(v.Index(i))
 		}
 	}
 }
 
-// sortedMap encodes or decodes a map whose keys are unsigned numbers.
-func (c *Coder) sortedMap(v reflect.Value) {
+// codeMap encodes or decodes a map whose keys are unsigned numbers.
+func (c *Coder) codeMap(v reflect.Value) {
 	keys := v.MapKeys()
 	slices.SortFunc(keys, func(a, b reflect.Value) int { return cmp.Compare(a.Uint(), b.Uint()) })
-	n := c.Count(len(keys), unbounded, 1)
+	n := c.Length(len(keys), unboundedLen, 1)
 	if c.Reading && n > 0 {
 		v.Set(reflect.MakeMap(v.Type()))
 	}
-	var last uint64
+	var previousKey uint64
 	for i := 0; i < n && c.Problem == ""; i++ {
 		key, element := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
 		if !c.Reading {
 			key.Set(keys[i])
 			element.Set(v.MapIndex(key))
 		}
-		c.value(key)
-		c.value(element)
-		if i > 0 && key.Uint() <= last {
+		c.codeValue(key)
+		c.codeValue(element)
+		if i > 0 && key.Uint() <= previousKey {
 			c.Fail("the keys of a map are not in rising order")
 		}
-		if last = key.Uint(); c.Reading {
+		if previousKey = key.Uint(); c.Reading {
 			v.SetMapIndex(key, element)
 		}
 	}
@@ -120,11 +120,11 @@ func (c *Coder) sortedMap(v reflect.Value) {
 // number.
 type Union []any
 
-// Bounded is a message with bounds that its type does not express.
+// Bounded is a message that checks the ranges of its own fields after it is decoded.
 type Bounded interface{ InBounds() bool }
 
-// Number returns the number of the message's type. It panics if the union does not have the type.
-func (u Union) Number(message any) byte {
+// TypeNumber returns the number of the message's type. It panics if the union does not have the type.
+func (u Union) TypeNumber(message any) byte {
 	for i := range u {
 		if reflect.TypeOf(u[i]) == reflect.TypeOf(message) {
 			return byte(i)
@@ -133,11 +133,11 @@ func (u Union) Number(message any) byte {
 	panic("wire: " + reflect.TypeOf(message).String() + " is not a message of this protocol")
 }
 
-// Append adds the encoding of a message to b, without the number of its type. It panics if a Coded fails.
+// Append adds the encoding of a message to b, without the number of its type. It panics if a SelfCoder fails.
 func (u Union) Append(b []byte, message any) []byte {
 	c, v := Coder{Out: b}, reflect.New(reflect.TypeOf(message)).Elem()
 	v.Set(reflect.ValueOf(message))
-	if c.value(v); c.Problem != "" {
+	if c.codeValue(v); c.Problem != "" {
 		panic("wire: " + c.Problem)
 	}
 	return c.Out
@@ -145,13 +145,13 @@ func (u Union) Append(b []byte, message any) []byte {
 
 // Decode reads the rest of the input as a message of the type with this number. A Bounded message must be in
 // its bounds. After an error the result is nil.
-func (u Union) Decode(c *Coder, number byte) any {
-	if int(number) >= len(u) {
+func (u Union) Decode(c *Coder, typeNumber byte) any {
+	if int(typeNumber) >= len(u) {
 		c.Fail("its type is unknown")
 		return nil
 	}
-	v := reflect.New(reflect.TypeOf(u[number])).Elem()
-	c.value(v)
+	v := reflect.New(reflect.TypeOf(u[typeNumber])).Elem()
+	c.codeValue(v)
 	c.End()
 	message := v.Interface()
 	if m, ok := message.(Bounded); ok && !m.InBounds() {

@@ -13,8 +13,8 @@ import (
 	"parley/examples/tracer"
 )
 
-// tick is the step of the cluster's clock. A message takes one tick.
-const tick = 10 * time.Millisecond
+// tickDuration is the step of the cluster's clock. A message takes one tick.
+const tickDuration = 10 * time.Millisecond
 
 // cluster runs nodes of etcd's raft in one goroutine, with a simulated clock and network.
 type cluster struct {
@@ -24,7 +24,7 @@ type cluster struct {
 
 	now      time.Time
 	nodes    []*node           // by ID-1
-	flying   []*raftpb.Message // they arrive at the next tick
+	inFlight []*raftpb.Message // these messages arrive at the next tick
 	minority []uint64          // these nodes reach only each other
 }
 
@@ -48,7 +48,7 @@ func newCluster(trace io.Writer) *cluster {
 func (c *cluster) bootstrap(size int) {
 	var peers []raft.Peer
 	for range size {
-		peers = append(peers, raft.Peer{ID: c.add().id})
+		peers = append(peers, raft.Peer{ID: c.addNode().id})
 	}
 	for _, n := range c.nodes {
 		must(n.Bootstrap(peers))
@@ -56,16 +56,16 @@ func (c *cluster) bootstrap(size int) {
 	}
 }
 
-// add starts a node with an empty disk.
-func (c *cluster) add() *node {
+// addNode starts a node with an empty disk.
+func (c *cluster) addNode() *node {
 	id := uint64(len(c.nodes) + 1)
-	n := &node{id: id, trace: c.trace.Node(name(id)), disk: raft.NewMemoryStorage()}
+	n := &node{id: id, trace: c.trace.Node(nodeName(id)), disk: raft.NewMemoryStorage()}
 	c.nodes = append(c.nodes, n)
 	c.start(n)
 	return n
 }
 
-// start starts a node from its disk. It applies the entries after its snapshot again.
+// start starts a node from its disk. The node applies the entries after its snapshot again.
 func (c *cluster) start(n *node) {
 	var err error
 	n.RawNode, err = raft.NewRawNode(&raft.Config{
@@ -75,12 +75,12 @@ func (c *cluster) start(n *node) {
 	must(err)
 	snapshot, err := n.disk.Snapshot()
 	must(err)
-	n.restore(snapshot)
+	n.restoreSnapshot(snapshot)
 	n.trace.Start()
 	traceHardState(n.trace, n.BasicStatus().HardState)
 }
 
-func (n *node) restore(snapshot *raftpb.Snapshot) {
+func (n *node) restoreSnapshot(snapshot *raftpb.Snapshot) {
 	n.members, n.applied = snapshot.GetMetadata().GetConfState(), snapshot.GetMetadata().GetIndex()
 }
 
@@ -96,23 +96,23 @@ func (c *cluster) partition(minority ...uint64) {
 		c.trace.Partition()
 		return
 	}
-	var few, others []string
+	var minorityNames, majorityNames []string
 	for _, n := range c.nodes {
 		if slices.Contains(minority, n.id) {
-			few = append(few, name(n.id))
+			minorityNames = append(minorityNames, nodeName(n.id))
 		} else {
-			others = append(others, name(n.id))
+			majorityNames = append(majorityNames, nodeName(n.id))
 		}
 	}
-	c.trace.Partition(few, others)
+	c.trace.Partition(minorityNames, majorityNames)
 }
 
-// run lets some ticks pass.
-func (c *cluster) run(ticks int) {
+// runTicks advances the clock. In each tick it delivers the messages in flight and ticks every running node.
+func (c *cluster) runTicks(ticks int) {
 	for range ticks {
-		c.now = c.now.Add(tick)
-		arriving := c.flying
-		c.flying = nil
+		c.now = c.now.Add(tickDuration)
+		arriving := c.inFlight
+		c.inFlight = nil
 		for _, m := range arriving {
 			c.deliver(m)
 		}
@@ -127,7 +127,8 @@ func (c *cluster) run(ticks int) {
 
 func (c *cluster) deliver(m *raftpb.Message) {
 	from, to := c.nodes[m.GetFrom()-1], c.nodes[m.GetTo()-1]
-	if to.RawNode != nil && slices.Contains(c.minority, from.id) == slices.Contains(c.minority, to.id) {
+	sameSide := slices.Contains(c.minority, from.id) == slices.Contains(c.minority, to.id)
+	if to.RawNode != nil && sameSide {
 		traceReceived(to.trace, m)
 		_ = to.Step(m) // Step refuses replies from nodes that are not members.
 		c.handleReady(to)
@@ -142,14 +143,14 @@ func (c *cluster) handleReady(n *node) {
 		ready := n.Ready()
 		if !raft.IsEmptySnap(ready.Snapshot) {
 			must(n.disk.ApplySnapshot(ready.Snapshot))
-			n.restore(ready.Snapshot)
+			n.restoreSnapshot(ready.Snapshot)
 		}
 		must(n.disk.Append(ready.Entries))
 		if !raft.IsEmptyHardState(ready.HardState) {
 			must(n.disk.SetHardState(ready.HardState))
 		}
 		traceReady(n.trace, ready, n.BasicStatus())
-		c.flying = append(c.flying, ready.Messages...)
+		c.inFlight = append(c.inFlight, ready.Messages...)
 		for _, e := range ready.CommittedEntries {
 			n.apply(e)
 		}
@@ -176,30 +177,33 @@ func (n *node) apply(e *raftpb.Entry) {
 	n.members = n.ApplyConfChange(change)
 	var voters []string
 	for _, id := range n.members.GetVoters() {
-		voters = append(voters, name(id))
+		voters = append(voters, nodeName(id))
 	}
 	n.trace.Voters(voters...)
 }
 
-// leader runs the cluster until a node outside the minority leads, and returns that node.
-func (c *cluster) leader() *node {
+// awaitLeader runs the cluster until a node outside the minority leads, and returns that node.
+func (c *cluster) awaitLeader() *node {
 	for {
 		for _, n := range c.nodes {
-			if n.leads() && !slices.Contains(c.minority, n.id) {
+			if n.isLeader() && !slices.Contains(c.minority, n.id) {
 				return n
 			}
 		}
-		c.run(1)
+		c.runTicks(1)
 	}
 }
 
-func (n *node) leads() bool { return n.RawNode != nil && n.BasicStatus().RaftState == raft.StateLeader }
+func (n *node) isLeader() bool {
+	return n.RawNode != nil && n.BasicStatus().RaftState == raft.StateLeader
+}
 
-// propose gives a leader commands, one after the other.
+// propose submits commands to a leader, one after the other.
 func (c *cluster) propose(leader *node, commands ...string) {
+	const ticksBetweenCommands = 5
 	for _, command := range commands {
 		must(leader.Propose([]byte(command)))
-		c.run(5)
+		c.runTicks(ticksBetweenCommands)
 	}
 }
 

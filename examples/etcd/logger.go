@@ -16,5 +16,6 @@ type logger struct {
 func newLogger(w io.Writer, c *cluster) logger { return logger{json.NewEncoder(w), c} }
 
 func (l logger) TraceEvent(event *raft.TracingEvent) {
-	must(l.out.Encode(map[string]any{"ts": float64(l.cluster.now.UnixMicro()) / 1e6, "event": event}))
+	unixSeconds := float64(l.cluster.now.UnixMicro()) / 1e6
+	must(l.out.Encode(map[string]any{"ts": unixSeconds, "event": event}))
 }

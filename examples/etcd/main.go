@@ -15,21 +15,23 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
+const clusterSize = 5
+
 func main() {
-	own := flag.Bool("own", false, "print etcd's own trace")
-	lose := flag.Bool("lose-vote", false, "let a node forget its vote at a restart")
+	useEtcdTrace := flag.Bool("own", false, "print etcd's own trace")
+	loseVote := flag.Bool("lose-vote", false, "let a node forget its vote at a restart")
 	flag.Parse()
 
 	c := newCluster(os.Stdout)
-	if *own {
+	if *useEtcdTrace {
 		if !raft.StateTraceDeployed {
 			log.Fatal("etcd's raft writes its own trace only if it is built with -tags with_tla")
 		}
 		c = newCluster(io.Discard)
 		c.logger = newLogger(os.Stdout, c)
 	}
-	c.bootstrap(5)
-	if *lose {
+	c.bootstrap(clusterSize)
+	if *loseVote {
 		restartBetweenVotes(c, forgetVote)
 	} else {
 		partitionAndHeal(c)
@@ -39,39 +41,40 @@ func main() {
 
 // partitionAndHeal cuts the leader and one follower off. They store entries that the next leader replaces.
 func partitionAndHeal(c *cluster) {
-	old := c.leader()
-	c.propose(old, "set a 1", "set b 2", "set c 3")
-	c.run(10)
+	oldLeader := c.awaitLeader()
+	c.propose(oldLeader, "set a 1", "set b 2", "set c 3")
+	c.runTicks(10)
 
-	c.partition(old.id, old.id%5+1)
-	c.propose(old, "set a 4", "set b 5")
-	c.propose(c.leader(), "set a 6", "set b 7", "set c 8")
-	c.run(10)
+	followerID := oldLeader.id%clusterSize + 1
+	c.partition(oldLeader.id, followerID)
+	c.propose(oldLeader, "set a 4", "set b 5")
+	c.propose(c.awaitLeader(), "set a 6", "set b 7", "set c 8")
+	c.runTicks(10)
 
 	c.partition()
-	c.run(30)
-	c.propose(c.leader(), "set a 9")
-	c.run(10)
+	c.runTicks(30)
+	c.propose(c.awaitLeader(), "set a 9")
+	c.runTicks(10)
 }
 
 // restartBetweenVotes lets nodes 1 and 5 campaign in the same term, on different sides of a partition. Node 3 votes for
 // node 1, restarts, and is asked by node 5. whileDown may change its disk.
 func restartBetweenVotes(c *cluster, whileDown func(*raft.MemoryStorage)) {
-	first, voter, second := c.nodes[0], c.nodes[2], c.nodes[4]
+	firstCandidate, voter, secondCandidate := c.nodes[0], c.nodes[2], c.nodes[4]
 	c.partition(4, 5)
-	must(first.Campaign())
-	c.run(2)
+	must(firstCandidate.Campaign())
+	c.runTicks(2)
 
 	voter.crash()
 	whileDown(voter.disk)
-	c.run(3)
+	c.runTicks(3)
 	c.partition(1, 2)
 	c.start(voter)
-	must(second.Campaign())
-	c.run(10)
+	must(secondCandidate.Campaign())
+	c.runTicks(10)
 }
 
-// forgetVote is the mistake of a program that stores the term and the commit index, but not the vote.
+// forgetVote simulates the bug of a program that stores the term and the commit index, but not the vote.
 func forgetVote(disk *raft.MemoryStorage) {
 	state, _, err := disk.InitialState()
 	must(err)

@@ -44,7 +44,7 @@ func eachTrace(t *testing.T, seed uint64, story func(*cluster), check func(*test
 
 func TestPartition(t *testing.T) {
 	eachTrace(t, 1, partitionAndHeal, func(t *testing.T, c *cluster, run *tracetest.Run) {
-		run.Healed(t, 7)
+		run.CheckHealed(t, 7)
 		compareWithDisks(t, c, run)
 	})
 }
@@ -52,9 +52,9 @@ func TestPartition(t *testing.T) {
 func TestLostVoteBreaksElectionSafety(t *testing.T) {
 	story := func(c *cluster) { restartBetweenVotes(c, forgetVote) }
 	eachTrace(t, 1, story, func(t *testing.T, _ *cluster, run *tracetest.Run) {
-		said := strings.Join(run.Broken["Election Safety"], " ")
+		said := strings.Join(run.Violations["Election Safety"], " ")
 		if !strings.HasPrefix(said, "N1 and N5 were both elected leader of term 2. N3 voted for N1 at ") || !strings.Contains(said, "and for N5 at ") {
-			t.Errorf("the verdict is %q", run.Broken)
+			t.Errorf("the verdict is %q", run.Violations)
 		}
 	})
 }
@@ -62,8 +62,8 @@ func TestLostVoteBreaksElectionSafety(t *testing.T) {
 func TestKeptVoteKeepsElectionSafety(t *testing.T) {
 	story := func(c *cluster) { restartBetweenVotes(c, func(*raft.MemoryStorage) {}) }
 	eachTrace(t, 1, story, func(t *testing.T, _ *cluster, run *tracetest.Run) {
-		if len(run.Broken) > 0 || len(run.Leaders) != 1 {
-			t.Errorf("%d leaders, and the verdict is %q", len(run.Leaders), run.Broken)
+		if len(run.Violations) > 0 || len(run.Elections) != 1 {
+			t.Errorf("%d leaders, and the verdict is %q", len(run.Elections), run.Violations)
 		}
 	})
 }
@@ -72,22 +72,22 @@ func TestKeptVoteKeepsElectionSafety(t *testing.T) {
 func TestSnapshotReplacesEntries(t *testing.T) {
 	var old, next *node
 	story := func(c *cluster) {
-		old = c.leader()
-		c.run(10)
+		old = c.awaitLeader()
+		c.runTicks(10)
 		c.partition(old.id)
 		c.propose(old, "a", "b", "c", "d")
-		next = c.leader()
+		next = c.awaitLeader()
 		c.propose(next, "e")
 		next.compact()
 		c.partition()
-		c.run(20)
+		c.runTicks(20)
 		c.propose(next, "f")
 	}
 	eachTrace(t, 1, story, func(t *testing.T, c *cluster, run *tracetest.Run) {
 		compareWithDisks(t, c, run)
-		n := run.End.Node(consensus.NodeID(old.id))
-		if len(run.Broken) > 0 || n.Base != 8 || n.At(7).Term == 2 {
-			t.Errorf("the verdict is %q, and the old leader has a snapshot up to %d and the log %v", run.Broken, n.Base, n.Log)
+		n := run.FinalState.Node(consensus.NodeID(old.id))
+		if len(run.Violations) > 0 || n.SnapshotIndex != 8 || n.At(7).Term == 2 {
+			t.Errorf("the verdict is %q, and the old leader has a snapshot up to %d and the log %v", run.Violations, n.SnapshotIndex, n.Log)
 		}
 	})
 }
@@ -113,11 +113,11 @@ func TestStorms(t *testing.T) {
 				lines := slices.Collect(bytes.Lines(run.File))
 				late := tracetest.Read(t, slices.Concat(lines[len(lines)/3:]...))
 				byNode := tracetest.Read(t, nodeByNode(lines))
-				if len(run.Broken)+len(late.Broken)+len(byNode.Broken) > 0 {
-					t.Errorf("false alarm: %q; without the beginning: %q; node by node: %q", run.Broken, late.Broken, byNode.Broken)
+				if len(run.Violations)+len(late.Violations)+len(byNode.Violations) > 0 {
+					t.Errorf("false alarm: %q; without the beginning: %q; node by node: %q", run.Violations, late.Violations, byNode.Violations)
 				}
 				installed = installed || bytes.Contains(run.File, []byte("MsgSnap"))
-				joined = joined || run.End.Nodes[0].Members.Voters.Has(6)
+				joined = joined || run.FinalState.Nodes[0].Members.Voters.Has(6)
 			})
 		})
 	}
@@ -161,15 +161,15 @@ func storm(c *cluster, seed uint64) {
 			gone := anyNode().id
 			_ = n.ProposeConfChange(&raftpb.ConfChangeV2{Changes: []*raftpb.ConfChangeSingle{
 				{Type: raftpb.ConfChangeRemoveNode.Enum(), NodeId: &gone},
-				{Type: raftpb.ConfChangeAddNode.Enum(), NodeId: &c.add().id},
+				{Type: raftpb.ConfChangeAddNode.Enum(), NodeId: &c.addNode().id},
 			}})
 		}
 		for _, n := range c.nodes {
-			if n.leads() {
+			if n.isLeader() {
 				_ = n.Propose([]byte(fmt.Sprint(random.Int()))) // a leader that was removed drops it
 			}
 		}
-		c.run(1 + random.IntN(6))
+		c.runTicks(1 + random.IntN(6))
 	}
 	for _, n := range c.nodes {
 		if n.RawNode == nil {
@@ -182,11 +182,11 @@ func storm(c *cluster, seed uint64) {
 func compareWithDisks(t *testing.T, c *cluster, run *tracetest.Run) {
 	t.Helper()
 	for _, n := range c.nodes {
-		got, want := run.End.Node(consensus.NodeID(n.id)), n.BasicStatus()
+		got, want := run.FinalState.Node(consensus.NodeID(n.id)), n.BasicStatus()
 		first, _ := n.disk.FirstIndex()
 		last, _ := n.disk.LastIndex()
-		if uint64(got.Term) != want.GetTerm() || uint64(got.Vote) != want.GetVote() || uint64(got.Commit) != want.GetCommit() || uint64(got.Last()) != last {
-			t.Errorf("N%d has term %d, vote %d, commit %d and %d entries, want %v and %d", n.id, got.Term, got.Vote, got.Commit, got.Last(), want.HardState, last)
+		if uint64(got.Term) != want.GetTerm() || uint64(got.Vote) != want.GetVote() || uint64(got.Commit) != want.GetCommit() || uint64(got.LastIndex()) != last {
+			t.Errorf("N%d has term %d, vote %d, commit %d and %d entries, want %v and %d", n.id, got.Term, got.Vote, got.Commit, got.LastIndex(), want.HardState, last)
 		}
 		for i := first; i <= last; i++ {
 			if term, _ := n.disk.Term(i); uint64(got.At(consensus.Index(i)).Term) != term {
@@ -203,10 +203,10 @@ func TestSampleOfEtcd(t *testing.T) {
 	file, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(folder)), "tla", "example.ndjson"))
 	must(err)
 	run := tracetest.Read(t, file)
-	if len(run.Broken) > 0 || len(run.Leaders) != 1 {
-		t.Fatalf("%d leaders, and the verdict is %q", len(run.Leaders), run.Broken)
+	if len(run.Violations) > 0 || len(run.Elections) != 1 {
+		t.Fatalf("%d leaders, and the verdict is %q", len(run.Elections), run.Violations)
 	}
-	if leader := run.End.Node(run.Leaders[0].Node); leader.ID != 2 || leader.Term != 2 || leader.Commit != 129 || leader.At(5).Term != 1 || leader.At(6).Term != 2 {
+	if leader := run.FinalState.Node(run.Elections[0].Node); leader.ID != 2 || leader.Term != 2 || leader.Commit != 129 || leader.At(5).Term != 1 || leader.At(6).Term != 2 {
 		t.Errorf("the leader is %v in term %d with commit index %d", leader.ID, leader.Term, leader.Commit)
 	}
 }

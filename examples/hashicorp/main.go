@@ -22,28 +22,28 @@ func main() {
 
 // partitionAndHeal cuts the leader and one follower off. They store an entry that the next leader replaces.
 func partitionAndHeal(c *cluster) {
-	old := c.commit(c.nodes, "set a 1", "set b 2", "set c 3")
+	oldLeader := c.commit(c.nodes, "set a 1", "set b 2", "set c 3")
 
-	others := slices.DeleteFunc(slices.Clone(c.nodes), func(n *node) bool { return n == old })
-	minority, majority := []*node{old, others[0]}, others[1:]
+	others := slices.DeleteFunc(slices.Clone(c.nodes), func(n *node) bool { return n == oldLeader })
+	minority, majority := []*node{oldLeader, others[0]}, others[1:]
 	c.partition(minority, majority)
-	old.Apply([]byte("set a 4"), 0)
+	oldLeader.Apply([]byte("set a 4"), 0)
 	c.commit(majority, "set a 5", "set b 6")
 
 	c.partition()
-	last := c.commit(c.nodes, "set c 7").LastIndex()
+	lastIndex := c.commit(c.nodes, "set c 7").LastIndex()
 	for _, n := range c.nodes {
-		for n.AppliedIndex() < last {
-			time.Sleep(pause)
+		for n.AppliedIndex() < lastIndex {
+			time.Sleep(pollInterval)
 		}
 	}
-	time.Sleep(pause) // the state machines run a little behind that index
+	time.Sleep(pollInterval) // the state machines run a little behind that index
 }
 
 const (
-	timeout = 200 * time.Millisecond // the election timeout
-	pause   = 20 * time.Millisecond  // between two commands, or two looks at the cluster
-	latency = 5 * time.Millisecond   // the delay of a message
+	electionTimeout = 200 * time.Millisecond
+	pollInterval    = 20 * time.Millisecond // also the pause between two commands
+	messageLatency  = 5 * time.Millisecond  // in each direction
 )
 
 type cluster struct {
@@ -54,7 +54,7 @@ type cluster struct {
 
 type node struct {
 	*raft.Raft
-	network *raft.InmemTransport
+	transport *raft.InmemTransport
 }
 
 func newCluster(trace io.Writer, names ...string) *cluster {
@@ -66,7 +66,7 @@ func newCluster(trace io.Writer, names ...string) *cluster {
 	for _, member := range members.Servers {
 		config := raft.DefaultConfig()
 		config.LocalID, config.LogOutput = member.ID, io.Discard
-		config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout
+		config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
 		disk := raft.NewInmemStore()
 		_, network := raft.NewInmemTransport(member.Address)
 		r, err := newTracedRaft(c.trace.Node(string(member.ID)), c.done, config,
@@ -75,7 +75,7 @@ func newCluster(trace io.Writer, names ...string) *cluster {
 		must(r.BootstrapCluster(members).Error())
 		c.nodes = append(c.nodes, &node{r, network})
 	}
-	connect(c.nodes)
+	connectAll(c.nodes)
 	return c
 }
 
@@ -84,14 +84,14 @@ func (c *cluster) partition(groups ...[]*node) {
 	names := make([][]string, len(groups))
 	for i, group := range groups {
 		for _, n := range group {
-			names[i] = append(names[i], string(n.network.LocalAddr()))
-			n.network.DisconnectAll()
+			names[i] = append(names[i], string(n.transport.LocalAddr()))
+			n.transport.DisconnectAll()
 		}
-		connect(group)
+		connectAll(group)
 	}
 	c.trace.Partition(names...)
 	if len(groups) == 0 {
-		connect(c.nodes)
+		connectAll(c.nodes)
 	}
 }
 
@@ -99,35 +99,35 @@ func (c *cluster) partition(groups ...[]*node) {
 type slowNetwork struct{ *raft.InmemTransport }
 
 func (n slowNetwork) AppendEntries(id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse) error {
-	return slowly(func() error { return n.InmemTransport.AppendEntries(id, to, request, reply) })
+	return withLatency(func() error { return n.InmemTransport.AppendEntries(id, to, request, reply) })
 }
 
 func (n slowNetwork) RequestVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, reply *raft.RequestVoteResponse) error {
-	return slowly(func() error { return n.InmemTransport.RequestVote(id, to, request, reply) })
+	return withLatency(func() error { return n.InmemTransport.RequestVote(id, to, request, reply) })
 }
 
 func (n slowNetwork) RequestPreVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestPreVoteRequest, reply *raft.RequestPreVoteResponse) error {
-	return slowly(func() error { return n.InmemTransport.RequestPreVote(id, to, request, reply) })
+	return withLatency(func() error { return n.InmemTransport.RequestPreVote(id, to, request, reply) })
 }
 
-func slowly(call func() error) error {
-	time.Sleep(latency)
-	defer time.Sleep(latency)
+func withLatency(call func() error) error {
+	time.Sleep(messageLatency)
+	defer time.Sleep(messageLatency)
 	return call()
 }
 
-func connect(nodes []*node) {
+func connectAll(nodes []*node) {
 	for _, from := range nodes {
 		for _, to := range nodes {
-			from.network.Connect(to.network.LocalAddr(), to.network)
+			from.transport.Connect(to.transport.LocalAddr(), to.transport)
 		}
 	}
 }
 
-// commit offers each command to some nodes until one of them has committed it. It returns the last leader.
+// commit submits each command to the nodes in turn, until one of them has committed it. It returns the last leader.
 func (c *cluster) commit(nodes []*node, commands ...string) (leader *node) {
 	for _, command := range commands {
-		for leader = nil; leader == nil; time.Sleep(pause) {
+		for leader = nil; leader == nil; time.Sleep(pollInterval) {
 			if i := slices.IndexFunc(nodes, func(n *node) bool { return n.Apply([]byte(command), 0).Error() == nil }); i >= 0 {
 				leader = nodes[i]
 			}

@@ -16,5 +16,5 @@ func TestPartition(t *testing.T) {
 		partitionAndHeal(c)
 		c.stop()
 	})
-	tracetest.Read(t, file.Bytes()).Healed(t, 6)
+	tracetest.Read(t, file.Bytes()).CheckHealed(t, 6)
 }

@@ -8,8 +8,8 @@ import (
 	"parley/examples/tracer"
 )
 
-// This file has what a program with hashicorp/raft needs for a trace. The library has no hook for it, so the parts
-// that a node is made of are wrapped. The address of each node must be its ID.
+// This file has what a program with hashicorp/raft needs for a trace. The library has no hook for it, so this file
+// wraps the state machine, the stores and the transport. The address of each node must be its ID.
 
 // newTracedRaft starts a node that writes a trace. Close done after the node has shut down.
 func newTracedRaft(
@@ -19,16 +19,18 @@ func newTracedRaft(
 	trace.Start()
 	transport := &tracedTransport{network, trace, make(chan raft.RPC)}
 	node, err := raft.NewRaft(config,
-		tracedMachine{machine, trace}, tracedLogs{logs, trace}, tracedStable{stable, trace, config.LocalID}, snapshots, transport)
+		tracedFSM{machine, trace}, tracedLogStore{logs, trace}, tracedStableStore{stable, trace, config.LocalID}, snapshots, transport)
 	if err != nil {
 		return nil, err
 	}
-	// The node calls the filter of an observer at once. A channel would report the role too late.
-	node.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
+	// The node calls the filter of an observer synchronously. A channel would report the role too late, so the observer
+	// has none, and its filter rejects every observation.
+	const blocking = false
+	node.RegisterObserver(raft.NewObserver(nil, blocking, func(o *raft.Observation) bool {
 		switch o.Data {
 		case raft.Follower:
 			trace.Role(tracer.Follower, node.CurrentTerm())
-		case raft.Candidate: // The library has no state for PreVote. tracedStable reports the candidate when it votes.
+		case raft.Candidate: // The library has no state for PreVote. tracedStableStore reports a real candidate.
 			trace.Role(tracer.PreCandidate, node.CurrentTerm())
 		case raft.Leader:
 			trace.Role(tracer.Leader, node.CurrentTerm())
@@ -37,30 +39,30 @@ func newTracedRaft(
 		}
 		return false
 	}))
-	go transport.receive(done)
+	go transport.forwardRequests(done)
 	return node, nil
 }
 
-// tracedMachine reports the index of each applied entry as the commit index.
-type tracedMachine struct {
+// tracedFSM reports the index of each applied entry as the commit index.
+type tracedFSM struct {
 	raft.FSM
 	trace tracer.Node
 }
 
-func (m tracedMachine) Apply(entry *raft.Log) any {
+func (m tracedFSM) Apply(entry *raft.Log) any {
 	m.trace.Commit(entry.Index)
 	return m.FSM.Apply(entry)
 }
 
-// tracedLogs reports entries. It need not report deletions, because a conflicting entry replaces those after it.
-type tracedLogs struct {
+// tracedLogStore reports entries. It need not report deletions, because a conflicting entry replaces those after it.
+type tracedLogStore struct {
 	raft.LogStore
 	trace tracer.Node
 }
 
-func (l tracedLogs) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
+func (l tracedLogStore) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
 
-func (l tracedLogs) StoreLogs(entries []*raft.Log) error {
+func (l tracedLogStore) StoreLogs(entries []*raft.Log) error {
 	if err := l.LogStore.StoreLogs(entries); err != nil {
 		return err
 	}
@@ -70,14 +72,14 @@ func (l tracedLogs) StoreLogs(entries []*raft.Log) error {
 	return nil
 }
 
-// tracedStable reports the term and the vote.
-type tracedStable struct {
+// tracedStableStore reports the term and the vote. It recognises them by the keys under which the library stores them.
+type tracedStableStore struct {
 	raft.StableStore
 	trace tracer.Node
 	self  raft.ServerID
 }
 
-func (s tracedStable) SetUint64(key []byte, value uint64) error {
+func (s tracedStableStore) SetUint64(key []byte, value uint64) error {
 	err := s.StableStore.SetUint64(key, value)
 	if err == nil && string(key) == "CurrentTerm" {
 		s.trace.Term(value)
@@ -85,7 +87,7 @@ func (s tracedStable) SetUint64(key []byte, value uint64) error {
 	return err
 }
 
-func (s tracedStable) Set(key, value []byte) error {
+func (s tracedStableStore) Set(key, value []byte) error {
 	if err := s.StableStore.Set(key, value); err != nil || string(key) != "LastVoteCand" {
 		return err
 	}
@@ -121,39 +123,39 @@ func (t *tracedTransport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddres
 }
 
 func (t *tracedTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse) error {
-	return t.call(id, request, reply, func() error { return t.fullTransport.AppendEntries(id, to, request, reply) })
+	return t.traceCall(id, request, reply, func() error { return t.fullTransport.AppendEntries(id, to, request, reply) })
 }
 
 func (t *tracedTransport) RequestVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, reply *raft.RequestVoteResponse) error {
-	return t.call(id, request, reply, func() error { return t.fullTransport.RequestVote(id, to, request, reply) })
+	return t.traceCall(id, request, reply, func() error { return t.fullTransport.RequestVote(id, to, request, reply) })
 }
 
 func (t *tracedTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestPreVoteRequest, reply *raft.RequestPreVoteResponse) error {
-	return t.call(id, request, reply, func() error { return t.fullTransport.RequestPreVote(id, to, request, reply) })
+	return t.traceCall(id, request, reply, func() error { return t.fullTransport.RequestPreVote(id, to, request, reply) })
 }
 
 func (t *tracedTransport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, request *raft.InstallSnapshotRequest, reply *raft.InstallSnapshotResponse, data io.Reader) error {
-	return t.call(id, request, reply, func() error { return t.fullTransport.InstallSnapshot(id, to, request, reply, data) })
+	return t.traceCall(id, request, reply, func() error { return t.fullTransport.InstallSnapshot(id, to, request, reply, data) })
 }
 
 func (t *tracedTransport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, request *raft.TimeoutNowRequest, reply *raft.TimeoutNowResponse) error {
-	return t.call(id, request, reply, func() error { return t.fullTransport.TimeoutNow(id, to, request, reply) })
+	return t.traceCall(id, request, reply, func() error { return t.fullTransport.TimeoutNow(id, to, request, reply) })
 }
 
-// call reports a request of this node, and the reply that send fills in.
-func (t *tracedTransport) call(to raft.ServerID, request, reply any, send func() error) error {
-	t.trace.Sent(string(to), describe(request))
+// traceCall reports a request of this node, and the reply that send fills in.
+func (t *tracedTransport) traceCall(to raft.ServerID, request, reply any, send func() error) error {
+	t.trace.Sent(string(to), describeMessage(request))
 	if err := send(); err != nil {
 		return err
 	}
-	t.trace.Received(string(to), describe(reply))
+	t.trace.Received(string(to), describeMessage(reply))
 	return nil
 }
 
 func (t *tracedTransport) Consumer() <-chan raft.RPC { return t.requests }
 
-// receive hands the requests of others to the node, one at a time, and reports them and the replies.
-func (t *tracedTransport) receive(done <-chan struct{}) {
+// forwardRequests passes incoming requests to the node, one at a time, and reports them and their replies.
+func (t *tracedTransport) forwardRequests(done <-chan struct{}) {
 	for {
 		var request raft.RPC
 		select {
@@ -162,7 +164,7 @@ func (t *tracedTransport) receive(done <-chan struct{}) {
 			return
 		}
 		from := string(request.Command.(raft.WithRPCHeader).GetRPCHeader().ID)
-		t.trace.Received(from, describe(request.Command))
+		t.trace.Received(from, describeMessage(request.Command))
 		replies := make(chan raft.RPCResponse, 1)
 		select {
 		case t.requests <- raft.RPC{Command: request.Command, Reader: request.Reader, RespChan: replies}:
@@ -174,13 +176,13 @@ func (t *tracedTransport) receive(done <-chan struct{}) {
 			t.trace.Snapshot(request.Command.(*raft.InstallSnapshotRequest).LastLogIndex)
 		}
 		if reply.Error == nil {
-			t.trace.Sent(from, describe(reply.Response))
+			t.trace.Sent(from, describeMessage(reply.Response))
 		}
 		request.RespChan <- reply
 	}
 }
 
-func describe(message any) tracer.Message {
+func describeMessage(message any) tracer.Message {
 	type fields = map[string]any
 	switch m := message.(type) {
 	case *raft.AppendEntriesRequest:

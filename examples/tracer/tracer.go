@@ -1,4 +1,4 @@
-// Package tracer writes what the nodes of a Raft do, in the format that `parley open` and Parley's page read.
+// Package tracer writes what the nodes of a Raft cluster do, in the format that `parley open` and Parley's page read.
 // Copy this file into your project. It needs only the standard library.
 //
 //	trace := tracer.New(file)
@@ -8,7 +8,7 @@
 //	node.Sent("b", tracer.Message{Kind: tracer.RequestVote, Term: 2})
 //
 // Every call is optional: Parley shows and checks what it gets. Call a method right after the change that it reports,
-// and before the node tells anybody about the change. All methods are safe for concurrent use.
+// and before the node sends a message about the change. All methods are safe for concurrent use.
 package tracer
 
 import (
@@ -41,12 +41,12 @@ const (
 	TimeoutNow           = "TimeoutNow"
 )
 
-// Message describes a message. Its sender and its receiver must describe it alike, so that Parley can pair them.
+// Message describes a message. Its sender and its receiver must describe it identically, so that Parley can pair them.
 type Message struct {
 	Kind    string         `json:"kind"`
 	Term    uint64         `json:"term,omitempty"`
-	OK      *bool          `json:"ok,omitempty"`      // whether a reply says yes; nil in a request
-	Entries int            `json:"entries,omitempty"` // how many it carries
+	OK      *bool          `json:"ok,omitempty"`      // whether a reply accepts the request; nil in a request
+	Entries int            `json:"entries,omitempty"` // the number of log entries in the message
 	Fields  map[string]any `json:"fields,omitempty"`  // anything else that you want to see
 }
 
@@ -60,10 +60,10 @@ type Tracer struct {
 	err   error
 }
 
-// New returns a tracer that writes each line to w with one call.
+// New returns a tracer that writes each line to w with one call of Write.
 func New(w io.Writer) *Tracer { return &Tracer{Now: time.Now, out: json.NewEncoder(w)} }
 
-// Stop ends the trace, so that its file can be closed while nodes still run. It returns the first error in writing.
+// Stop ends the trace, so that its file can be closed while nodes still run. It returns the first write error.
 func (t *Tracer) Stop() error {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
@@ -76,6 +76,7 @@ func (t *Tracer) Partition(groups ...[]string) {
 	t.write(line{"partition": append([][]string{}, groups...)})
 }
 
+// line holds the fields of one line of JSON.
 type line map[string]any
 
 // write reads the clock under the lock, so that the lines are in the order of their times.
@@ -114,7 +115,7 @@ func (n Node) Role(role string, term uint64) { n.write(line{"role": role, "term"
 // Term reports the current term of the node.
 func (n Node) Term(term uint64) { n.write(line{"term": term}) }
 
-// Vote reports the current term, and who has the node's vote in it: "" for nobody.
+// Vote reports the current term, and the candidate that the node has voted for in that term, or "".
 func (n Node) Vote(term uint64, candidate string) { n.write(line{"term": term, "vote": candidate}) }
 
 // Voters reports the nodes that this node counts for a majority.
@@ -145,6 +146,7 @@ func (n Node) Received(from string, m Message) {
 	n.write(line{"received": addressed{From: from, Message: m}})
 }
 
+// addressed is a message with its receiver or its sender.
 type addressed struct {
 	To   string `json:"to,omitempty"`
 	From string `json:"from,omitempty"`

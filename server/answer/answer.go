@@ -1,6 +1,6 @@
-// Package answer is what the server's handlers share: how they send a body (answer.go), refuse a request with a
-// sentence (refusal.go), fill in a page (page.go), and receive a text (post.go). It needs only net/http, so the handlers
-// also run on Cloudflare Workers.
+// Package answer has helpers for the server's HTTP handlers. They send a body (answer.go), refuse a request with an
+// explanation (refusal.go), fill in a page (page.go), and receive a text (post.go). The package needs only net/http, so
+// the handlers also run on Cloudflare Workers.
 package answer
 
 import (
@@ -40,39 +40,39 @@ const (
 	JSON = "application/json"
 )
 
-// taggedMax is the size of the largest body with an entity tag. A request for one byte costs the checksum of all of them.
-const taggedMax = 128 << 10
+// etagBodyBytesMax is the size of the largest body that gets an ETag. There is a limit because even a range request for
+// one byte computes the checksum of the whole body.
+const etagBodyBytesMax = 128 << 10
 
-// Serve answers with a body and its entity tag, or with 304 if the visitor has that body already. caching is the value
-// of the Cache-Control header.
-func Serve(w http.ResponseWriter, r *http.Request, mediaType string, body []byte, caching string) {
+// Serve answers with a body and its ETag, or with 304 if the visitor has that body already.
+func Serve(w http.ResponseWriter, r *http.Request, mediaType string, body []byte, cacheControl string) {
 	w.Header().Set("Content-Type", mediaType)
-	w.Header().Set("Cache-Control", caching)
-	if len(body) <= taggedMax {
-		// The tag only tells the versions of one address apart. A checksum does that, and costs far less than a hash.
+	w.Header().Set("Cache-Control", cacheControl)
+	if len(body) <= etagBodyBytesMax {
+		// The tag only has to distinguish the versions of one address. A checksum is enough, and cheaper than a hash.
 		w.Header().Set("ETag", fmt.Sprintf(`"%x-%x"`, len(body), crc32.ChecksumIEEE(body)))
 	}
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }
 
-// Accepts reports whether the Accept-Encoding header of a request lists an encoding with a weight above 0.
-func Accepts(r *http.Request, encoding string) bool {
+// AcceptsEncoding reports whether the Accept-Encoding header of a request lists an encoding with a weight above 0.
+func AcceptsEncoding(r *http.Request, encoding string) bool {
 	for item := range strings.SplitSeq(strings.ReplaceAll(r.Header.Get("Accept-Encoding"), " ", ""), ",") {
-		if name, weight, weighted := strings.Cut(item, ";q="); name == encoding {
-			return !weighted || strings.Trim(weight, "0.") != ""
+		if name, weight, hasWeight := strings.Cut(item, ";q="); name == encoding {
+			return !hasWeight || strings.Trim(weight, "0.") != ""
 		}
 	}
 	return false
 }
 
-// Share lets the pages of other sites read an answer. The answer must be the same for all visitors.
-func Share(h http.Header) {
+// AllowAnyOrigin lets the pages of other sites read an answer. The answer must be the same for all visitors.
+func AllowAnyOrigin(h http.Header) {
 	h.Set("Access-Control-Allow-Origin", "*")
 	h.Set("Cross-Origin-Resource-Policy", "cross-origin")
 }
 
-// Object returns a value as JSON. It panics if the value cannot be encoded.
-func Object(v any) []byte {
+// MustJSON returns a value as JSON. It panics if the value cannot be encoded.
+func MustJSON(v any) []byte {
 	b, err := json.Marshal(v) // escapes <, > and & too
 	if err != nil {
 		panic(err)

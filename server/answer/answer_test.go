@@ -17,7 +17,7 @@ func TestAccepts(t *testing.T) {
 		"gzip": true, "br, gzip": true, "gzip; q=0.001": true, "br;q=0, gzip;q=1.0": true,
 		"": false, "x-gzip": false, "gzip;q=0": false, "gzip;q=0.000, br": false,
 	} {
-		if r := (&http.Request{Header: http.Header{"Accept-Encoding": {header}}}); Accepts(r, "gzip") != want {
+		if r := (&http.Request{Header: http.Header{"Accept-Encoding": {header}}}); AcceptsEncoding(r, "gzip") != want {
 			t.Errorf("%q accepts gzip: %t", header, !want)
 		}
 	}
@@ -31,11 +31,11 @@ func TestFormsOfARefusal(t *testing.T) {
 		retry, body              string
 	}{
 		{TooOften(time.Second, "Wait {1}."), "GET", "", "", 429, "1", `"error":"Wait 1."`},
-		{TooMuch(time.Second + 1), "GET", "", "", 429, "2", "in 2 seconds"},
+		{OverGeneralLimit(time.Second + 1), "GET", "", "", 429, "2", "in 2 seconds"},
 		{fmt.Errorf("wrapped: %w", Refuse(404, "None.")), "GET", "", "", 404, "", `"error":"None."`},
 		{errors.New("a bug"), "GET", "", "", 500, "", `"error":"a bug"`},
 		{Refuse(404, "No <b>."), "GET", "text/html", "", 404, "", "<p>No &lt;b&gt;.</p>"},
-		{TooMuch(time.Second), "GET", "text/html", "zh-CN", 429, "1", `<html lang="zh`},
+		{OverGeneralLimit(time.Second), "GET", "text/html", "zh-CN", 429, "1", `<html lang="zh`},
 		{Refuse(404, "None."), "HEAD", "", "", 404, "", ""},
 	} {
 		w, r := httptest.NewRecorder(), httptest.NewRequest(c.method, "/", nil)
@@ -68,9 +68,9 @@ func TestWhichPostsAreCounted(t *testing.T) {
 		{"POST", "", strings.NewReader(" \n"), "empty"},
 	} {
 		counted := false
-		post := Post{Max: 3, Method: "method", Foreign: "foreign", Large: "large", Cut: "cut", Binary: "binary", Empty: "empty"}
-		post.Wait = func(*http.Request) time.Duration { counted = true; return 0 }
-		if err := post.Trust([]string{"https://other.example", "https://friend.example"}); err != nil {
+		post := Post{BytesMax: 3, WrongMethod: "method", ForeignOrigin: "foreign", TooLarge: "large", IncompleteBody: "cut", NotUTF8: "binary", EmptyBody: "empty"}
+		post.Throttle = func(*http.Request) time.Duration { counted = true; return 0 }
+		if err := post.TrustOrigins([]string{"https://other.example", "https://friend.example"}); err != nil {
 			t.Fatal(err)
 		}
 		r := httptest.NewRequest(c.method, "/", c.body)

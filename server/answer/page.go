@@ -13,8 +13,8 @@ type Slot struct{ Before, After string }
 
 // Page is an HTML page that is split at its slots.
 type Page struct {
-	fixed    [][]byte // the pieces before, between and after the slots
-	original [][]byte // the content of each slot
+	fixedParts   [][]byte // before, between and after the slots
+	slotDefaults [][]byte // one for each slot
 }
 
 // ParsePage finds the slots of a page. The error begins with name and says which slot is missing.
@@ -31,24 +31,23 @@ func ParsePage(name string, page []byte, slots ...Slot) (Page, error) {
 			return p, errors.New(name + " has no " + s.After + " after " + s.Before)
 		}
 		end += begin
-		p.fixed, p.original = append(p.fixed, page[:begin]), append(p.original, page[begin:end])
+		p.fixedParts, p.slotDefaults = append(p.fixedParts, page[:begin]), append(p.slotDefaults, page[begin:end])
 		page = page[end:]
 	}
-	p.fixed = append(p.fixed, page)
+	p.fixedParts = append(p.fixedParts, page)
 	return p, nil
 }
 
-// Fill returns the page with this markup in its slots. An empty string keeps the original content
-// of a slot.
-func (p Page) Fill(slots ...string) []byte {
+// Fill returns the page with one string of markup in each slot. An empty string keeps the default content of its slot.
+func (p Page) Fill(markup ...string) []byte {
 	var b []byte
-	for i, f := range p.fixed {
-		b = append(b, f...)
+	for i, fixedPart := range p.fixedParts {
+		b = append(b, fixedPart...)
 		switch {
-		case i < len(slots) && slots[i] != "":
-			b = append(b, slots[i]...)
-		case i < len(p.original):
-			b = append(b, p.original[i]...)
+		case i < len(markup) && markup[i] != "":
+			b = append(b, markup[i]...)
+		case i < len(p.slotDefaults):
+			b = append(b, p.slotDefaults[i]...)
 		}
 	}
 	return b

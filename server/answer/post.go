@@ -9,28 +9,28 @@ import (
 	"unicode/utf8"
 )
 
-// Post reads the text in the body of a POST request. It checks which site the text comes from, how large it is, and how
-// often the visitor sends one. The string fields are the sentences of its refusals.
+// Post reads the text in the body of a POST request. It checks which site the text comes from, how large it is,
+// and how often the visitor sends one.
 type Post struct {
-	// Max is the largest size of the text in bytes.
-	Max int
-	// Wait counts one request against a rate limit, or returns how long its visitor has to wait.
-	Wait func(*http.Request) time.Duration
+	// BytesMax is the largest size of the text.
+	BytesMax int
+	// Throttle counts one request against a rate limit, or returns how long its visitor has to wait.
+	Throttle func(*http.Request) time.Duration
 
-	Method  string // the method is not POST
-	Foreign string // the request came from another site's page
-	Large   string // the text has more than Max bytes
-	Cut     string // the text did not arrive completely
-	Binary  string // the body is not UTF-8
-	Empty   string // the text is empty
-	// Often refuses a visitor who has to wait. {1} in it is replaced by the number of seconds.
-	Often string
+	// The message for each reason to refuse a request.
+	WrongMethod    string
+	ForeignOrigin  string
+	TooLarge       string
+	IncompleteBody string
+	NotUTF8        string
+	EmptyBody      string
+	TooOften       string // {1} is replaced by the number of seconds to wait
 
 	crossOrigin http.CrossOriginProtection
 }
 
-// Trust lets the pages of these origins send texts, too. The error names the first invalid origin.
-func (p *Post) Trust(origins []string) error {
+// TrustOrigins lets the pages of these origins send texts, too. The error names the first invalid origin.
+func (p *Post) TrustOrigins(origins []string) error {
 	for _, o := range origins {
 		if err := p.crossOrigin.AddTrustedOrigin(o); err != nil {
 			return err
@@ -43,24 +43,24 @@ func (p *Post) Trust(origins []string) error {
 func (p *Post) Read(w http.ResponseWriter, r *http.Request) (string, error) {
 	if r.Method != http.MethodPost {
 		w.Header().Set("Allow", http.MethodPost)
-		return "", Refuse(http.StatusMethodNotAllowed, p.Method)
+		return "", Refuse(http.StatusMethodNotAllowed, p.WrongMethod)
 	}
 	if p.crossOrigin.Check(r) != nil {
-		return "", Refuse(http.StatusForbidden, p.Foreign)
+		return "", Refuse(http.StatusForbidden, p.ForeignOrigin)
 	}
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(p.Max)))
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(p.BytesMax)))
 	switch _, tooLarge := errors.AsType[*http.MaxBytesError](err); {
 	case tooLarge:
-		return "", Refuse(http.StatusRequestEntityTooLarge, p.Large)
+		return "", Refuse(http.StatusRequestEntityTooLarge, p.TooLarge)
 	case err != nil:
-		return "", Refuse(http.StatusBadRequest, p.Cut)
+		return "", Refuse(http.StatusBadRequest, p.IncompleteBody)
 	case !utf8.Valid(body):
-		return "", Refuse(http.StatusBadRequest, p.Binary)
+		return "", Refuse(http.StatusBadRequest, p.NotUTF8)
 	case len(bytes.TrimSpace(body)) == 0:
-		return "", Refuse(http.StatusBadRequest, p.Empty)
+		return "", Refuse(http.StatusBadRequest, p.EmptyBody)
 	}
-	if wait := p.Wait(r); wait > 0 {
-		return "", TooOften(wait, p.Often)
+	if wait := p.Throttle(r); wait > 0 {
+		return "", TooOften(wait, p.TooOften)
 	}
 	return string(body), nil
 }

@@ -12,7 +12,7 @@ import (
 	"parley/server/links"
 )
 
-// Address is where a run is, in any form that the site writes:
+// Address is the parsed web address of a run. It may have any of the forms that the site writes:
 //
 //	https://parley.example/s/ID?t=m3         a short link, also with .svg, .png or .json after the ID
 //	https://parley.example/#1eJx…&t=1.84s    a full link
@@ -23,14 +23,20 @@ import (
 type Address struct {
 	Site string     // "https://parley.example"; "" if the address begins with its path
 	ID   string     // the ID of a short link, or the name of a scenario; "" for a full link
-	Link string     // the full link, from its #; "" for a short one
+	Link string     // the fragment of a full link, including the #; "" for a short link
 	Look url.Values // how the run is to be shown, see links.ParseLook
 }
 
-// codeMin is less than the length of every recording in a link. A shorter fragment, such as #1, leads to a footnote.
-const codeMin = 24
+// codeLengthMin is less than the length of every encoded recording. A shorter fragment, such as #1, leads to a footnote.
+const codeLengthMin = 24
 
-// ParseAddress reads an address. It returns false if it is not the address of a run.
+// codeVersion is the first character of an encoded recording.
+const codeVersion = '1'
+
+// replyBytesMax bounds the JSON with which a site resolves a short link.
+const replyBytesMax = 4 * replay.TextMax
+
+// ParseAddress reads an address. It returns false if the text is not the address of a run.
 func ParseAddress(text string) (Address, bool) {
 	text = strings.TrimSpace(text)
 	u, err := url.Parse(text)
@@ -42,40 +48,40 @@ func ParseAddress(text string) (Address, bool) {
 	if !isAbsolute && !isOnSameSite {
 		return Address{}, false
 	}
-	a := Address{Look: u.Query()}
+	address := Address{Look: u.Query()}
 	if u.Host != "" {
-		a.Site = u.Scheme + "://" + u.Host
+		address.Site = u.Scheme + "://" + u.Host
 	}
 	if _, fragment, ok := strings.Cut(text, "#"); ok {
-		a.Link = "#" + fragment
+		address.Link = "#" + fragment
 	}
-	name, short := strings.CutPrefix(u.Path, "/s/")
+	name, isShortLink := strings.CutPrefix(u.Path, "/s/")
 	switch {
-	case short:
-		a.ID, _, _ = strings.Cut(name, ".")
-		a.Link = ""
+	case isShortLink:
+		address.ID, _, _ = strings.Cut(name, ".")
+		address.Link = ""
 	case u.Path == "/embed" && u.Query().Get("s") != "":
-		a.ID, a.Link = u.Query().Get("s"), ""
+		address.ID, address.Link = u.Query().Get("s"), ""
 	case u.Path == "/embed" || u.Path == "/" || u.Path == "":
-		if !isRunFragment(a.Link) {
+		if !isRunFragment(address.Link) {
 			return Address{}, false
 		}
 	default:
 		return Address{}, false
 	}
-	a.Look.Del("s")
-	return a, a.ID != "" || a.Link != ""
+	address.Look.Del("s")
+	return address, address.ID != "" || address.Link != ""
 }
 
 // isRunFragment reports whether a fragment holds a run. Other fragments, such as #results, lead to parts of a page.
 func isRunFragment(fragment string) bool {
 	link, err := replay.ParseAddress(fragment)
-	isRecording := len(link.Code) >= codeMin && link.Code[0] == '1'
+	isRecording := len(link.Code) >= codeLengthMin && link.Code[0] == codeVersion
 	return err == nil && (link.Scenario != "" || isRecording)
 }
 
-// Resolve returns the full link of a run, from its #. It asks the site of a short link, except for the
-// scenarios that come with Parley.
+// Resolve returns the fragment of the run's full link, including the #. For a short link it sends a request to the
+// site, unless the link names a scenario that comes with Parley.
 func (a *Address) Resolve(ctx context.Context) (string, error) {
 	if a.Link != "" {
 		return a.Link, nil
@@ -86,12 +92,12 @@ func (a *Address) Resolve(ctx context.Context) (string, error) {
 	if a.Site == "" {
 		return "", fmt.Errorf("/s/%s is a short link without its site: begin it with https:// and the name of the site", a.ID)
 	}
-	b, _, err := fetch(ctx, &client, a.Site+"/s/"+url.PathEscape(a.ID)+".json", 4*replay.TextMax)
+	body, _, err := fetch(ctx, &defaultClient, a.Site+"/s/"+url.PathEscape(a.ID)+".json", replyBytesMax)
 	if err != nil {
 		return "", fmt.Errorf("look up the short link: %w", err)
 	}
 	var reply struct{ Link, Error string }
-	err = json.Unmarshal(b, &reply)
+	err = json.Unmarshal(body, &reply)
 	switch {
 	case reply.Error != "":
 		return "", errors.New("look up the short link: " + reply.Error)

@@ -35,8 +35,8 @@ func TestParseAddress(t *testing.T) {
 		"#1":                                                {}, // a footnote
 		"#chapter-about-the-election-of-leaders":            {},
 		"/search?s=raft-figure-8":                           {},
-		"#" + code[:codeMin]:                                {Link: "#" + code[:codeMin]},
-		"#" + code[:codeMin-1]:                              {},
+		"#" + code[:codeLengthMin]:                          {Link: "#" + code[:codeLengthMin]},
+		"#" + code[:codeLengthMin-1]:                        {},
 		"#results":                                          {},
 		"https://elsewhere.example/article#s=raft-figure-8": {},
 		"mailto:a@b.example":                                {},
@@ -62,7 +62,7 @@ func recorded(t *testing.T, text string, change func(*scenario.Script)) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rec, err := rerun.Record(script, config, script.For, 0)
+	rec, err := rerun.Record(script, config, script.Duration, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -229,7 +229,7 @@ func TestWhatPagesMaySayAboutRuns(t *testing.T) {
 	one := recorded(t, run, func(*scenario.Script) {})
 	other := recorded(t, "nodes 3\nfor 2s\n", func(*scenario.Script) {})
 	figure := func(attributes string) string { return "<parley-play " + attributes + "></parley-play>\n" }
-	checker := Checker{Lesson: func(name string) bool { return name == "stop" }} // it remembers the runs of earlier pages
+	checker := Checker{HasLesson: func(name string) bool { return name == "stop" }} // it remembers the runs of earlier pages
 	for _, c := range [][2]string{
 		{figure(`src="` + one + `" until="1s"`), ""},
 		{figure(`src="https://parley.example/experiments/figure.html#` + replay.TextCode("measure commit") + `"`), ""},
@@ -265,8 +265,8 @@ func TestWhatPagesMaySayAboutRuns(t *testing.T) {
 func TestTheScriptOfAPageNamesItsSite(t *testing.T) {
 	const link = `<a href="/s/raft-figure-8">a run</a>`
 	for source, want := range map[string]string{"//parley.example/embed.js": "https://parley.example 0", "http://a.example/x/embed.js": "http://a.example 0", "/embed.js": " 1", "/other.js": " 0"} {
-		if p := Parse("a.html", []byte(link+`<script src="`+source+`"></script>`)); fmt.Sprint(p.site, " ", len(p.Mentions)) != want {
-			t.Errorf("with %s the site is %q, and %d runs are mentioned", source, p.site, len(p.Mentions))
+		if p := Parse("a.html", []byte(link+`<script src="`+source+`"></script>`)); fmt.Sprint(p.parleySite, " ", len(p.Mentions)) != want {
+			t.Errorf("with %s the site is %q, and %d runs are mentioned", source, p.parleySite, len(p.Mentions))
 		}
 	}
 }
@@ -288,7 +288,7 @@ func TestTheFiguresOfAPageOnTheWeb(t *testing.T) {
 	}))
 	defer site.Close()
 	var told strings.Builder
-	checker := Checker{Site: site.URL, Captions: &told, Figure: func(_, id string, f *Run) error {
+	checker := Checker{DefaultSite: site.URL, Captions: &told, OnFigure: func(_, id string, f *Run) error {
 		fmt.Fprintf(&told, "figure %s: %s %s\n", id, f.Title, f.Look.T)
 		return nil
 	}}
@@ -304,7 +304,7 @@ func TestTheFiguresOfAPageOnTheWeb(t *testing.T) {
 
 func TestWhichNamesAreFolders(t *testing.T) {
 	for name, want := range map[string]bool{"https://blog.example": true, "http://blog.example/raft/": true, "https://blog.example/raft": false, "posts/": false} {
-		if IsFolder(name) != want {
+		if IsWebFolder(name) != want {
 			t.Errorf("%s stands for all pages below it: %t", name, !want)
 		}
 	}

@@ -22,15 +22,15 @@ import (
 	"parley/web/view"
 )
 
-// Checker replays the runs that pages mention, each run once, and finds what is no longer true. The zero value is ready
-// to use. It is not safe for concurrent use.
+// Checker replays the runs that pages mention, each run once, and finds the mistakes in those pages. The zero value
+// is ready to use. It is not safe for concurrent use.
 type Checker struct {
-	Site     string                                // for pages that name no site
-	Captions io.Writer                             // gets the captions that links lead to; may be nil
-	Lesson   func(name string) bool                // reports whether there is a lesson
-	Figure   func(page, name string, f *Run) error // gets each figure of a page; may be nil
+	DefaultSite string                                // used for pages that name no site
+	Captions    io.Writer                             // receives the caption that each Goto leads to; may be nil
+	HasLesson   func(name string) bool                // may be nil: then lessons are not checked
+	OnFigure    func(page, name string, f *Run) error // called for each figure of a page; may be nil
 
-	runs map[string]*Run // by full link
+	runCache map[string]*Run // by the code of the recording, or the name of the scenario
 }
 
 // Run is a run that a page shows.
@@ -38,9 +38,9 @@ type Run struct {
 	links.Run
 	Look links.Look
 
-	end    consensus.Time // where the recording or the scenario ends; 0: it has no end
-	err    error          // why the run cannot be shown
-	played *poster.Run    // runs only as far as the checks need
+	end        consensus.Time // where the recording or the scenario ends; 0: it has no end
+	err        error          // why the run cannot be shown
+	simulation *poster.Run    // is advanced only as far as the checks need
 }
 
 // Mistake is something in a page that is wrong.
@@ -52,22 +52,23 @@ type Mistake struct {
 
 func (m *Mistake) Error() string { return formatAtLine(m.Page, m.Line, m.Why.Error()) }
 
-// lineMax is the largest number of characters in a message about a line of a page.
-const lineMax = 1000
+// messageRunesMax is the length at which formatAtLine truncates a text.
+const messageRunesMax = 1000
 
-// formatAtLine returns a message about a line of a page. It is one line, whatever pages and sites have sent.
-func formatAtLine(page string, number int, text string) string {
+// formatAtLine returns a message about a line of a page. It collapses line breaks, because the text may quote
+// an untrusted page or site.
+func formatAtLine(page string, line int, text string) string {
 	text = strings.Join(strings.Fields(text), " ")
-	if c := []rune(text); len(c) > lineMax {
-		text = string(c[:lineMax]) + "…"
+	if runes := []rune(text); len(runes) > messageRunesMax {
+		text = string(runes[:messageRunesMax]) + "…"
 	}
-	return fmt.Sprintf("%s:%d: %s", page, number, text)
+	return fmt.Sprintf("%s:%d: %s", page, line, text)
 }
 
-// ErrDiffers says that a recording gives another run than the recorded one.
+// ErrDiffers means that a recording gives another run than the recorded one.
 var ErrDiffers = errors.New("the run is not the one that was recorded")
 
-// mentionsMax is the largest number of mentions and links that are checked in one page.
+// mentionsMax is the largest number of Mentions and Gotos that are checked in one page.
 const mentionsMax = 1000
 
 // Check returns the mistakes of a page in the order of their lines.
@@ -87,27 +88,27 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
 		run, err := c.checkMention(ctx, p, m)
 		addMistake(m.Line, err)
 		if m.Element == "parley-play" {
-			if _, twice := figures[m.ID]; twice && m.ID != "" {
+			if _, isDuplicate := figures[m.ID]; isDuplicate && m.ID != "" {
 				addMistake(m.Line, fmt.Errorf("another figure has the id %q", m.ID))
 			}
 			figures[m.ID] = run
 		}
-		if run != nil && m.isFigure() && c.Figure != nil {
-			addMistake(m.Line, c.Figure(p.Name, m.ID, run))
+		if run != nil && m.isFigure() && c.OnFigure != nil {
+			addMistake(m.Line, c.OnFigure(p.Name, m.ID, run))
 		}
 	}
-	for _, g := range p.Gotos {
-		run, ok := figures[g.Figure]
+	for _, link := range p.Gotos {
+		run, ok := figures[link.Figure]
 		switch {
 		case !ok:
-			addMistake(g.Line, fmt.Errorf("data-parley-goto names the figure %q, and no parley-play has that id", g.Figure))
-		case g.Moment == "":
-			addMistake(g.Line, errors.New("data-parley-goto is written as figure#moment, and there is no moment"))
+			addMistake(link.Line, fmt.Errorf("data-parley-goto names the figure %q, and no parley-play has that id", link.Figure))
+		case link.Moment == "":
+			addMistake(link.Line, errors.New("data-parley-goto is written as figure#moment, and there is no moment"))
 		case run != nil:
-			caption, err := run.captionAt(ctx, g.Moment)
-			addMistake(g.Line, err)
+			caption, err := run.captionAt(ctx, link.Moment)
+			addMistake(link.Line, err)
 			if err == nil && c.Captions != nil {
-				fmt.Fprintln(c.Captions, formatAtLine(p.Name, g.Line, g.Figure+"#"+g.Moment+": "+caption))
+				fmt.Fprintln(c.Captions, formatAtLine(p.Name, link.Line, link.Figure+"#"+link.Moment+": "+caption))
 			}
 		}
 	}
@@ -115,45 +116,46 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
 	return mistakes
 }
 
-// checkMention returns the run of a mention, nil for a lesson. The error says what is wrong with it.
+// checkMention returns the run that a mention refers to, or nil if it refers to something else, such as a lesson.
+// The error describes the mistake in the mention.
 func (c *Checker) checkMention(ctx context.Context, p *Page, m *Mention) (*Run, error) {
-	if m.isOtherPage() {
-		run, err := c.checkOtherPage(ctx, p, m)
-		if errors.Is(err, errNoFigure) && m.Element == "iframe" {
-			err = nil
+	if m.embedsPage() {
+		run, err := c.checkEmbeddedPage(ctx, p, m)
+		if errors.Is(err, errNotFigure) && m.Element == "iframe" {
+			err = nil // an iframe may show any page
 		}
 		return run, err
 	}
-	a := m.address
-	a.Site = cmp.Or(a.Site, p.site, c.Site)
+	address := m.address
+	address.Site = cmp.Or(address.Site, p.parleySite, c.DefaultSite)
 	query := url.Values{}
-	maps.Copy(query, a.Look)
+	maps.Copy(query, address.Look)
 	maps.Copy(query, m.look) // the attributes of a figure override its address
 	look, err := links.ParseLook(query)
 	if err != nil {
 		return nil, err
 	}
-	link, err := a.Resolve(ctx)
+	link, err := address.Resolve(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return c.checkLink(ctx, link, look)
 }
 
-// errNoFigure says that a page is not a figure.
-var errNoFigure = errors.New("is neither the address of a run nor a page that parley export has made")
+// errNotFigure means that an embedded page is not one of Parley's figures.
+var errNotFigure = errors.New("is neither the address of a run nor a page that parley export has made")
 
 // lessonPath is where a site has its lessons.
 const lessonPath = "/learn/"
 
-// checkOtherPage checks a figure that shows another page: a lesson, an experiment, or a page that `parley export` has made.
-func (c *Checker) checkOtherPage(ctx context.Context, p *Page, m *Mention) (*Run, error) {
-	u, err := url.Parse(m.Text)
-	if err != nil || m.Text == "" {
-		return nil, fmt.Errorf("src=%q %w", m.Text, errNoFigure)
+// checkEmbeddedPage checks a figure that shows another page: a lesson, an experiment, or a page that `parley export` has made.
+func (c *Checker) checkEmbeddedPage(ctx context.Context, p *Page, m *Mention) (*Run, error) {
+	u, err := url.Parse(m.RawAddress)
+	if err != nil || m.RawAddress == "" {
+		return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
 	}
 	if name, ok := strings.CutPrefix(u.Path, lessonPath); ok {
-		if name, _, _ = strings.Cut(name, "/"); c.Lesson != nil && !c.Lesson(name) {
+		if name, _, _ = strings.Cut(name, "/"); c.HasLesson != nil && !c.HasLesson(name) {
 			return nil, fmt.Errorf("there is no lesson %q", name)
 		}
 		return nil, nil
@@ -166,7 +168,7 @@ func (c *Checker) checkOtherPage(ctx context.Context, p *Page, m *Mention) (*Run
 		return nil, err
 	}
 	if path.Ext(u.Path) != ".html" || u.Host != "" {
-		return nil, fmt.Errorf("src=%q %w", m.Text, errNoFigure)
+		return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
 	}
 	content, err := Load(ctx, resolveName(p.Name, u.Path))
 	if err != nil {
@@ -177,30 +179,30 @@ func (c *Checker) checkOtherPage(ctx context.Context, p *Page, m *Mention) (*Run
 			return c.checkMention(ctx, p, &mention)
 		}
 	}
-	return nil, fmt.Errorf("%s %w", u.Path, errNoFigure)
+	return nil, fmt.Errorf("%s %w", u.Path, errNotFigure)
 }
 
-// checkLink replays a link unless that was done before, and checks that the run has the moments of a look.
+// checkLink replays a link unless that was done before, and checks that the moments in look exist in the run.
 func (c *Checker) checkLink(ctx context.Context, link string, look links.Look) (*Run, error) {
-	a, err := replay.ParseAddress(link)
+	address, err := replay.ParseAddress(link)
 	if err != nil {
 		return nil, err
 	}
-	key := a.Code + a.Scenario
-	cached := c.runs[key]
+	key := address.Code + address.Scenario
+	cached := c.runCache[key]
 	if cached == nil {
 		cached = new(Run)
-		cached.err = cached.open(ctx, &a)
-		if c.runs == nil {
-			c.runs = map[string]*Run{}
+		cached.err = cached.open(ctx, &address)
+		if c.runCache == nil {
+			c.runCache = map[string]*Run{}
 		}
-		c.runs[key] = cached
+		c.runCache[key] = cached
 	}
 	if cached.err != nil {
 		return nil, cached.err
 	}
 	run := *cached
-	run.Look = look.Or(a)
+	run.Look = look.WithLinkDefaults(address)
 	for _, moment := range []string{run.Look.T, run.Look.Until} {
 		if moment != "" {
 			if _, err := run.captionAt(ctx, moment); err != nil {
@@ -218,7 +220,7 @@ func (r *Run) open(ctx context.Context, a *replay.Address) (err error) {
 		if r.Run, ok = links.Named(a.Scenario); !ok {
 			return fmt.Errorf("there is no scenario %q (see `parley scenarios`)", a.Scenario)
 		}
-		r.end = r.Script.For
+		r.end = r.Script.Duration
 	} else {
 		rec, err := replay.ReadLink(a.Code)
 		if err != nil {
@@ -227,18 +229,18 @@ func (r *Run) open(ctx context.Context, a *replay.Address) (err error) {
 		if r.Run, err = links.Read(a.Code); err != nil {
 			return err
 		}
-		rec.Script, r.end = r.Script, rec.End // this script names the engine of its epoch
+		rec.Script, r.end = r.Script, rec.End // r.Script selects the engine version that made the recording
 		if err := checkUnchanged(ctx, &rec); err != nil {
 			return err
 		}
 	}
-	r.played, err = poster.Open(&r.Script, poster.Owner)
+	r.simulation, err = poster.Open(&r.Script, poster.LocalBudget)
 	return err
 }
 
 // checkUnchanged returns an error unless a recording gives the run that was recorded.
 func checkUnchanged(ctx context.Context, rec *replay.Recording) error {
-	verdict, here, err := Replay(ctx, rec, poster.Owner.Events)
+	verdict, currentEpochs, err := Replay(ctx, rec, poster.LocalBudget.Events)
 	if err != nil {
 		return err
 	}
@@ -247,30 +249,30 @@ func checkUnchanged(ctx context.Context, rec *replay.Recording) error {
 		return ctx.Err()
 	case rerun.Differs:
 		return fmt.Errorf("%w: %s; it was recorded with %s, and this program has %s",
-			ErrDiffers, verdict.Sentence(), rec.Epochs, here)
+			ErrDiffers, verdict.Sentence(), rec.Epochs, currentEpochs)
 	case rerun.Stopped:
 		return errors.New(verdict.Sentence())
 	}
 	return nil
 }
 
-// captionAt checks that the run has a moment, and returns the author's caption at it.
+// captionAt returns the author's caption at a moment, if there is one. It fails if the run does not have that moment.
 func (r *Run) captionAt(ctx context.Context, moment string) (caption string, err error) {
 	named, err := view.ParseNamedMoment(moment, r.Script.Markers)
 	if err != nil {
 		return "", err
 	}
 	t := named.T
-	if named.Event >= 0 {
-		seen := func() bool { return r.played.View.Includes(named, r.played.World.Now()) }
-		if err := r.played.Until(ctx, func() bool { return seen() || r.end > 0 && r.played.World.Now() > r.end }); err != nil {
+	if named.Event >= 0 { // the moment is given as an event, so play the run to find its time
+		hasReachedEvent := func() bool { return r.simulation.View.Includes(named, r.simulation.World.Now()) }
+		if err := r.simulation.AdvanceUntil(ctx, func() bool { return hasReachedEvent() || r.endsBefore(r.simulation.World.Now()) }); err != nil {
 			return "", err
 		}
-		if t = r.played.View.Cursor(named).T; !seen() {
+		if t = r.simulation.View.Cursor(named).T; !hasReachedEvent() {
 			t = r.end + 1 // the run ends before the event
 		}
 	}
-	if r.end > 0 && t > r.end {
+	if r.endsBefore(t) {
 		return "", fmt.Errorf("the run ends at %s, before %s", scenario.FormatSpan(r.end), moment)
 	}
 	for _, m := range r.Script.Markers {
@@ -280,3 +282,5 @@ func (r *Run) captionAt(ctx context.Context, moment string) (caption string, err
 	}
 	return caption, nil
 }
+
+func (r *Run) endsBefore(t consensus.Time) bool { return r.end > 0 && t > r.end }

@@ -17,25 +17,27 @@ const (
 	redirectsMax = 10
 )
 
-// IsFolder reports whether a name is the address of all pages below it: https://blog.example/raft/.
-func IsFolder(name string) bool {
+// IsWebFolder reports whether a name is the web address of a folder, such as https://blog.example/raft/.
+func IsWebFolder(name string) bool {
 	u, err := url.Parse(name)
-	return err == nil && isWeb(name) && (u.Path == "" || strings.HasSuffix(u.Path, "/"))
+	return err == nil && isWebAddress(name) && (u.Path == "" || strings.HasSuffix(u.Path, "/"))
 }
 
-// Crawl reads the page at an address, and all pages below it to which their links lead.
-func Crawl(ctx context.Context, address string) (all []*Page, err error) {
-	top, err := url.Parse(address)
+// Crawl reads the page at an address, and follows links to all pages below that address.
+func Crawl(ctx context.Context, address string) (pages []*Page, err error) {
+	root, err := url.Parse(address)
 	if err != nil {
 		return nil, err
 	}
-	top = top.JoinPath("/")
-	isBelow := func(u *url.URL) bool {
-		return u.Scheme == top.Scheme && u.Host == top.Host && strings.HasPrefix(u.Path, top.Path) && (path.Ext(u.Path) == "" || isHTML(u.Path))
+	root = root.JoinPath("/")
+	isPageBelowRoot := func(u *url.URL) bool {
+		isSameSite := u.Scheme == root.Scheme && u.Host == root.Host
+		isPage := path.Ext(u.Path) == "" || isHTML(u.Path)
+		return isSameSite && isPage && strings.HasPrefix(u.Path, root.Path)
 	}
-	siteClient := client // a copy that follows only redirects below the address
+	siteClient := defaultClient // a copy that follows only redirects below the address
 	siteClient.CheckRedirect = func(r *http.Request, redirects []*http.Request) error {
-		if !isBelow(r.URL) {
+		if !isPageBelowRoot(r.URL) {
 			return http.ErrUseLastResponse
 		}
 		if len(redirects) >= redirectsMax {
@@ -43,35 +45,36 @@ func Crawl(ctx context.Context, address string) (all []*Page, err error) {
 		}
 		return nil
 	}
-	todo, seen := []*url.URL{top}, map[string]bool{top.String(): true}
-	for len(todo) > 0 {
-		u := todo[0]
-		todo = todo[1:]
-		content, status, err := fetch(ctx, &siteClient, u.String(), pageMax)
+	queue, wasQueued := []*url.URL{root}, map[string]bool{root.String(): true}
+	for len(queue) > 0 {
+		u := queue[0]
+		queue = queue[1:]
+		content, status, err := fetch(ctx, &siteClient, u.String(), pageBytesMax)
 		switch {
 		case err != nil:
 			return nil, err
-		case status >= 500 || status != http.StatusOK && u == top:
+		case status >= http.StatusInternalServerError, status != http.StatusOK && u == root:
 			return nil, fmt.Errorf("%s answers %d (%s)", u, status, http.StatusText(status))
 		case status != http.StatusOK:
-			continue // a link that leads nowhere, or out of the site
+			continue // a broken link, or a redirect out of the folder
 		}
 		p := Parse(u.String(), content)
-		all = append(all, p)
-		for _, link := range p.links {
-			to, err := u.Parse(link)
-			if _, isRun := ParseAddress(link); err != nil || isRun || !isBelow(to) {
+		pages = append(pages, p)
+		for _, link := range p.hrefs {
+			target, err := u.Parse(link)
+			if _, isRun := ParseAddress(link); err != nil || isRun || !isPageBelowRoot(target) {
 				continue
 			}
-			to.Fragment, to.RawFragment, to.RawQuery = "", "", ""
-			if seen[to.String()] {
+			target.Fragment, target.RawFragment, target.RawQuery = "", "", ""
+			if wasQueued[target.String()] {
 				continue
 			}
-			if seen[to.String()] = true; len(seen) > pagesMax {
+			wasQueued[target.String()] = true
+			if len(wasQueued) > pagesMax {
 				return nil, fmt.Errorf("%s leads to more than %d pages: check them in parts", address, pagesMax)
 			}
-			todo = append(todo, to)
+			queue = append(queue, target)
 		}
 	}
-	return all, nil
+	return pages, nil
 }

@@ -12,33 +12,33 @@ import (
 	"golang.org/x/net/html"
 )
 
-// Page is what an author's page says about runs.
+// Page holds the references to runs that were found in an author's page.
 type Page struct {
 	Name     string // its file or address
 	Mentions []Mention
 	Gotos    []Goto
 
-	links  []string // the href of each of its links
-	site   string   // the site from which the page loads embed.js; its figures come from there
-	onSite bool     // the page is on that site itself
+	hrefs          []string // of all <a> elements
+	parleySite     string   // the site from which the page loads embed.js, and so its figures
+	isOnParleySite bool     // the page loads embed.js from its own site
 }
 
 // Mention is a place in a page that shows a run or leads to one.
 type Mention struct {
-	Line    int
-	Element string // "parley-play", "iframe", "a", "img", or "meta" for a page that `parley export` has made
-	ID      string // the id attribute of the element
-	Text    string // the address as it is written
+	Line       int
+	Element    string // "parley-play", "iframe", "a", "img", or "meta" for a page that `parley export` has made
+	ID         string // the id attribute of the element
+	RawAddress string // the address as it is written
 
 	look    url.Values // the lookAttributes of the element
-	address Address    // Text as an address; empty if Text names another page
+	address Address    // RawAddress, parsed; empty if it is not the address of a run
 }
 
-// isFigure reports whether a run is shown in this place, by Parley's own elements.
+// isFigure reports whether the element is one with which Parley itself shows a run.
 func (m *Mention) isFigure() bool { return m.Element == "parley-play" || m.Element == "meta" }
 
-// isOtherPage reports whether another page is shown in this place. It may be one that parley export has made.
-func (m *Mention) isOtherPage() bool { return m.address.ID == "" && m.address.Link == "" }
+// embedsPage reports whether the element embeds a page instead of naming a run. The page may be from `parley export`.
+func (m *Mention) embedsPage() bool { return m.address.ID == "" && m.address.Link == "" }
 
 // Goto is a link that controls a figure: data-parley-goto="figure#moment".
 type Goto struct {
@@ -46,48 +46,51 @@ type Goto struct {
 	Figure, Moment string
 }
 
-// lookAttributes are the attributes of a figure that say how a run is shown. links.ParseLook reads them.
+// lookAttributes are the attributes of a figure that control how its run is shown. links.ParseLook reads them.
 var lookAttributes = []string{"t", "until", "view", "mode", "theme", "lang", "speed", "loop"}
 
-// Parse finds the runs in a page: HTML, or Markdown if the name says so.
+// Parse finds the runs in a page. The content is HTML, or Markdown if the name has a Markdown extension.
 func Parse(name string, content []byte) *Page {
 	p := &Page{Name: name}
 	if isMarkdown(name) {
 		content = withoutCode(content)
 		for _, m := range markdownLink.FindAllSubmatchIndex(content, -1) {
-			p.addMention(Mention{Line: 1 + bytes.Count(content[:m[2]], []byte("\n")), Element: "a", Text: string(content[m[2]:m[3]])})
+			start, end := m[2], m[3] // of the link's address
+			line := 1 + bytes.Count(content[:start], []byte("\n"))
+			p.addMention(Mention{Line: line, Element: "a", RawAddress: string(content[start:end])})
 		}
 	}
-	z := html.NewTokenizer(bytes.NewReader(content))
+	tokenizer := html.NewTokenizer(bytes.NewReader(content))
 	for line := 1; ; {
-		kind := z.Next()
+		kind := tokenizer.Next()
 		if kind == html.ErrorToken {
 			// Outside a figure, a relative address leads to a run only if the page is on a Parley site.
 			p.Mentions = slices.DeleteFunc(p.Mentions, func(m Mention) bool {
-				return m.address.Site == "" && !p.onSite && !m.isFigure() && !m.isOtherPage()
+				isRelativeLink := m.address.Site == "" && !m.isFigure() && !m.embedsPage()
+				return isRelativeLink && !p.isOnParleySite
 			})
 			return p
 		}
-		here := line
-		line += bytes.Count(z.Raw(), []byte("\n"))
+		tokenLine := line
+		line += bytes.Count(tokenizer.Raw(), []byte("\n"))
 		if kind == html.StartTagToken || kind == html.SelfClosingTagToken {
-			p.addElement(here, z.Token())
+			p.addElement(tokenLine, tokenizer.Token())
 		}
 	}
 }
 
-// addElement notes what a start tag says about runs, links and the site.
-func (p *Page) addElement(line int, t html.Token) {
+// addElement records the runs, the links and the Parley site that a start tag refers to.
+func (p *Page) addElement(line int, tag html.Token) {
 	attributes := map[string]string{}
-	for _, a := range t.Attr {
+	for _, a := range tag.Attr {
 		attributes[a.Key] = a.Val
 	}
-	if to, ok := attributes["data-parley-goto"]; ok {
-		figure, moment, _ := strings.Cut(to, "#")
-		p.Gotos = append(p.Gotos, Goto{line, figure, moment})
+	if target, ok := attributes["data-parley-goto"]; ok {
+		figure, moment, _ := strings.Cut(target, "#")
+		p.Gotos = append(p.Gotos, Goto{Line: line, Figure: figure, Moment: moment})
 	}
-	m := Mention{Line: line, Element: t.Data, ID: attributes["id"], Text: attributes["src"], look: url.Values{}}
-	switch t.Data {
+	m := Mention{Line: line, Element: tag.Data, ID: attributes["id"], RawAddress: attributes["src"], look: url.Values{}}
+	switch tag.Data {
 	case "parley-play":
 		for _, name := range lookAttributes {
 			if value, ok := attributes[name]; ok {
@@ -98,13 +101,14 @@ func (p *Page) addElement(line int, t html.Token) {
 			}
 		}
 	case "a":
-		m.Text = attributes["href"]
-		p.links = append(p.links, m.Text)
-	case "iframe", "img":
+		m.RawAddress = attributes["href"]
+		p.hrefs = append(p.hrefs, m.RawAddress)
+	case "iframe", "img": // src is the address
 	case "script":
-		if u, err := url.Parse(m.Text); err == nil && path.Base(u.Path) == "embed.js" {
-			if p.onSite = u.Host == ""; !p.onSite {
-				p.site = cmp.Or(u.Scheme, "https") + "://" + u.Host
+		if u, err := url.Parse(m.RawAddress); err == nil && path.Base(u.Path) == "embed.js" {
+			p.isOnParleySite = u.Host == ""
+			if !p.isOnParleySite {
+				p.parleySite = cmp.Or(u.Scheme, "https") + "://" + u.Host
 			}
 		}
 		return
@@ -112,22 +116,25 @@ func (p *Page) addElement(line int, t html.Token) {
 		if attributes["name"] != "parley-recording" {
 			return
 		}
-		m.Text = "#" + attributes["content"]
+		m.RawAddress = "#" + attributes["content"]
 	default:
 		return
 	}
 	p.addMention(m)
 }
 
-// addMention adds a place that mentions a run. A figure is added in any case, so that a wrong address is reported.
+// addMention adds m if it has the address of a run. An element that may be a figure is added even without one, so
+// that a wrong address is reported.
 func (p *Page) addMention(m Mention) {
-	var ok bool
-	if m.address, ok = ParseAddress(m.Text); ok || m.Element == "parley-play" || m.Element == "iframe" && isHTML(m.Text) {
+	var isRun bool
+	m.address, isRun = ParseAddress(m.RawAddress)
+	mayBeFigure := m.Element == "parley-play" || m.Element == "iframe" && isHTML(m.RawAddress)
+	if isRun || mayBeFigure {
 		p.Mentions = append(p.Mentions, m)
 	}
 }
 
-// IsPage reports whether a file can hold a page.
+// IsPage reports whether a file name has the extension of HTML or Markdown.
 func IsPage(name string) bool { return isHTML(name) || isMarkdown(name) }
 
 func isHTML(name string) bool {
@@ -155,9 +162,9 @@ func withoutCode(text []byte) []byte {
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	inCode := true
 	for i, line := range lines {
-		empty := len(bytes.TrimSpace(line)) == 0
-		inCode = empty || inCode && indentedCode.Match(line)
-		if inCode && !empty {
+		isEmpty := len(bytes.TrimSpace(line)) == 0
+		inCode = isEmpty || inCode && indentedCode.Match(line)
+		if inCode && !isEmpty {
 			lines[i] = notLineEnd.ReplaceAll(line, []byte(" "))
 		}
 	}

@@ -9,27 +9,27 @@ import (
 	"parley/consensus/scenario"
 )
 
-// eventsPerCheck is the number of events after which Replay checks whether it should stop.
-const eventsPerCheck = 100_000
+// eventsPerBatch is the number of events after which Replay checks whether its context has ended.
+const eventsPerBatch = 100_000
 
 // Replay runs a recording again, up to maxEvents events (0: as many as a run can have). It returns the verdict and the
-// epochs with which it has run. If ctx ends first, the state of the verdict is rerun.Running. The error says why this
-// program cannot run the recording.
+// epochs (the versions of behaviour) that this program used. If ctx ends first, the state of the verdict is
+// rerun.Running. An error means that this program cannot run the recording.
 func Replay(ctx context.Context, rec *replay.Recording, maxEvents int) (verdict rerun.Verdict, epochs scenario.Epochs, err error) {
 	config, err := registry.Config(rec.Script.Setup)
 	if err != nil {
 		return verdict, epochs, err
 	}
-	if err := rec.Script.Fits(config.Algorithm.Protocol); err != nil {
+	if err := rec.Script.ValidateFor(config.Algorithm.Protocol); err != nil {
 		return verdict, epochs, err
 	}
-	check, err := rerun.New(rec, config, maxEvents)
+	replayer, err := rerun.New(rec, config, maxEvents)
 	if err != nil {
 		return verdict, epochs, err
 	}
-	verdict = check.Run(eventsPerCheck)
+	verdict = replayer.Run(eventsPerBatch)
 	for verdict.State == rerun.Running && ctx.Err() == nil {
-		verdict = check.Run(eventsPerCheck)
+		verdict = replayer.Run(eventsPerBatch)
 	}
 	return verdict, config.Epochs(), nil
 }

@@ -1,8 +1,8 @@
 // Package browsertest tests the real program in a real browser: the parley binary on a loopback
 // port, and one Chromium with a new profile for each page. Its tests click and type as people
-// do, and wait for states, never for time to pass. They run in parallel, since they mostly
-// wait for a run to play. Only the tests in which tabs run the nodes of a room run alone: a
-// relay replaces a tab that needs more than ten seconds for a step.
+// do. They wait for states, and never sleep. They are parallel, because they mostly wait for a
+// simulation to play. The exception is the tests in which browser tabs host the nodes of a room:
+// the server replaces a tab that needs more than ten seconds for a step, so these tests run alone.
 //
 // A test begins with
 //
@@ -19,7 +19,8 @@
 // Firefox and WebKit are driven through their own automation protocols (engines_test.go), for one short pass
 // through the page.
 //
-// Two variables of the environment name programs: PARLEY_PROGRAM the parley binary (otherwise
-// it is built first), and PARLEY_CHROMIUM the browser (otherwise chromium, chromium-browser or
-// google-chrome).
+// Two environment variables choose the programs:
+//
+//	PARLEY_PROGRAM   the parley binary; by default it is built first
+//	PARLEY_CHROMIUM  the browser; by default chromium, chromium-browser or google-chrome
 package browsertest

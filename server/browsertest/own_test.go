@@ -29,7 +29,7 @@ func (p *Page) drop(name string) {
 // memory and traps in three ways. The link asks for the file, and the browser gets the same digest, also after a reload.
 func TestOwnEngineRunsAsInWazero(t *testing.T) {
 	t.Parallel()
-	file, script := enginetest.Faulty(t), filepath.Join(t.TempDir(), "run.txt")
+	file, script := enginetest.BuildFaulty(t), filepath.Join(t.TempDir(), "run.txt")
 	const lines = `clients 5
 for 200ms
 at 10ms request c1 via n1: observe

@@ -13,7 +13,7 @@ import (
 func answers(c *class, bots []*bot.Bot) {
 	for _, b := range bots {
 		v := b.View()
-		for _, q := range v.Asked.List {
+		for _, q := range v.Questions.List {
 			choice := frame.Yes
 			if q.Kind == frame.WhoLeads {
 				choice = 2
@@ -50,7 +50,7 @@ func TestAClassPlays(t *testing.T) {
 	for i := range bots {
 		bots[i] = bot.Join(bot.Config{URL: c.server.URL, Room: c.room, Name: "Bot"})
 		t.Cleanup(bots[i].Leave)
-		if _, err := bots[i].Until(t.Context(), func(v *bot.View) bool { return len(v.Room.Seats) > 0 }); err != nil {
+		if _, err := bots[i].WaitUntil(t.Context(), func(v *bot.View) bool { return len(v.Room.Seats) > 0 }); err != nil {
 			t.Fatal(err)
 		}
 		if i < 2 {
@@ -60,7 +60,7 @@ func TestAClassPlays(t *testing.T) {
 		}
 	}
 	teacher.pick("#room-asking", "3") // wrong answers stand
-	c.until("the room asks", func(v *bot.View) bool { return v.Asked.Asking == frame.AsksObeys })
+	c.until("the room asks", func(v *bot.View) bool { return v.Questions.Mode == frame.AsksAndObeys })
 	teacher.Click(`#rooming [data-act="start"]`)
 
 	ada.WaitText("#card", "N2 asks for your vote in term 1")
@@ -91,12 +91,12 @@ func TestAClassPlays(t *testing.T) {
 	wall.WaitText("#card", "2 of 2 were right")
 	wall.WaitText(`#card [data-state="right"]`, "N2")
 	wall.WaitText("#card .state", "N1 Ada")
-	v := c.until("Ada's node has lied", func(v *bot.View) bool { return len(v.Dids) > 0 })
-	if v.Dids[0].Why != frame.Against || !strings.Contains(v.Dids[0].Line, " lie ") {
-		t.Errorf("done was %+v", v.Dids)
+	v := c.until("Ada's node has lied", func(v *bot.View) bool { return len(v.Actions) > 0 })
+	if v.Actions[0].Why != frame.RuleOverridden || !strings.Contains(v.Actions[0].Line, " lie ") {
+		t.Errorf("done was %+v", v.Actions)
 	}
 
-	c.do(frame.Conduct{Verb: frame.SetAsking, Value: uint64(frame.AsksOn)})
+	c.do(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksWithoutWaiting)})
 	teacher.Reload()
 	fay.Reload()
 	teacher.WaitFor(`.roombar [data-act="pause"]`) // still the owner
@@ -105,14 +105,14 @@ func TestAClassPlays(t *testing.T) {
 	c.rest()
 
 	c.do(frame.Load{Script: "title Decrees\nengine synod\nnodes 3\nclients 1\n"}) // and everybody comes along
-	c.do(frame.Conduct{Verb: frame.SetAsking, Value: uint64(frame.AsksWaits)})
+	c.do(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
 	c.do(frame.Conduct{Verb: frame.Play})
 	c.do(frame.ActLine{Text: "request c1 via n3: set x 1"})
 	ada.WaitText("#card", "N3 asks you to promise ballot 1.N3")
 	fay.WaitText("#card", "Which node is the first to get promises")
 	ada.Click(`#card [data-key="yes"]`)
 	fay.Click(`#card [data-key="N3"]`)
-	c.do(frame.Conduct{Verb: frame.SetAsking, Value: uint64(frame.AsksOn)})
+	c.do(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksWithoutWaiting)})
 	c.on(10 * consensus.Millisecond)
 	c.rest()
 }

@@ -49,7 +49,7 @@ func newClass(t *testing.T, script string, serve func(testing.TB, string) *Serve
 	t.Helper()
 	c := &class{t: t, data: t.TempDir(), serve: serve}
 	c.server = serve(t, c.data)
-	made, err := bot.Create(nil, c.server.URL, script)
+	made, err := bot.CreateRoom(nil, c.server.URL, script)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +65,7 @@ func (c *class) until(what string, is func(*bot.View) bool) bot.View {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	v, err := c.owner.Until(ctx, is)
+	v, err := c.owner.WaitUntil(ctx, is)
 	if err != nil {
 		c.t.Fatalf("%s: %v", what, err)
 	}
@@ -87,7 +87,7 @@ func (c *class) on(d consensus.Duration) {
 	c.t.Helper()
 	v := c.owner.View()
 	c.until("the World goes on", func(w *bot.View) bool {
-		return w.Head.Time >= v.Head.Time+d && w.Head.Events > v.Head.Events
+		return w.Head.Time >= v.Head.Time+d && w.Head.EventCount > v.Head.EventCount
 	})
 }
 
@@ -117,16 +117,16 @@ func (c *class) sit(p *seat, name string) {
 // done waits until exactly these actions follow a given number of earlier ones. It returns the new number of actions.
 func (c *class) done(before int, deeds ...string) int {
 	c.t.Helper()
-	v := c.until(fmt.Sprintf("%q", deeds), func(v *bot.View) bool { return len(v.Dids) >= before+len(deeds) })
+	v := c.until(fmt.Sprintf("%q", deeds), func(v *bot.View) bool { return len(v.Actions) >= before+len(deeds) })
 	var got []string
-	for _, d := range v.Dids[before:] {
+	for _, d := range v.Actions[before:] {
 		_, what, _ := strings.Cut(strings.TrimPrefix(d.Line, "at "), " ")
 		got = append(got, what+" "+strconv.Itoa(int(d.Why)))
 	}
 	if !slices.Equal(got, deeds) {
 		c.t.Fatalf("done was %q, want %q", got, deeds)
 	}
-	return len(v.Dids)
+	return len(v.Actions)
 }
 
 func deed(what string, why frame.Reason) string { return what + " " + strconv.Itoa(int(why)) }
@@ -180,10 +180,10 @@ func (c *class) rest() (bot.View, *sim.World) {
 		v = c.owner.View()
 		settled = v.Head == before
 	}
-	if err := v.Solo(); err != nil {
+	if err := v.VerifyReplay(); err != nil {
 		c.t.Fatal(err)
 	}
-	w, err := v.World()
+	w, err := v.Replay()
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -275,8 +275,8 @@ func fiveTabs(t *testing.T, c *class) {
 	}
 	c.wire.lead(c.server)
 	c.until("all are back", func(v *bot.View) bool {
-		return v.Line.State == frame.Connected && v.Room.Seats[0].State == frame.SeatHere && v.Room.Seats[1].State == frame.SeatHere &&
-			v.Room.Seats[2].State == frame.SeatHere && v.Room.Seats[4].State == frame.SeatHere && v.Head.Events >= before.Head.Events
+		return v.Connection.State == frame.Connected && v.Room.Seats[0].State == frame.SeatHere && v.Room.Seats[1].State == frame.SeatHere &&
+			v.Room.Seats[2].State == frame.SeatHere && v.Room.Seats[4].State == frame.SeatHere && v.Head.EventCount >= before.Head.EventCount
 	})
 	c.on(300 * consensus.Millisecond)
 	c.done(n)
@@ -286,8 +286,8 @@ func fiveTabs(t *testing.T, c *class) {
 	}
 
 	v, w = c.rest()
-	if v.Head.Events < 1000 || len(v.Reports) > 0 {
-		t.Errorf("the room has %d events, and its conductor reports %q", v.Head.Events, v.Reports)
+	if v.Head.EventCount < 1000 || len(v.Errors) > 0 {
+		t.Errorf("the room has %d events, and its conductor reports %q", v.Head.EventCount, v.Errors)
 	}
 	for i, s := range c.tabs {
 		if i != 3 && !s.hidden() {
@@ -339,9 +339,9 @@ func (c *class) share(front *Page, v bot.View, w *sim.World) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	if rec.End != w.Now() || rec.Digest != w.Digest() || len(rec.Script.Actions) != len(v.Dids) {
+	if rec.End != w.Now() || rec.Digest != w.Digest() || len(rec.Script.Actions) != len(v.Actions) {
 		c.t.Errorf("the link has %d actions and the digest %v at %s; in the room %d were done, and its digest is %v at %s",
-			len(rec.Script.Actions), rec.Digest, scenario.FormatSpan(rec.End), len(v.Dids), w.Digest(), scenario.FormatSpan(w.Now()))
+			len(rec.Script.Actions), rec.Digest, scenario.FormatSpan(rec.End), len(v.Actions), w.Digest(), scenario.FormatSpan(w.Now()))
 	}
 }
 
@@ -392,7 +392,7 @@ func TestRoomInOneTab(t *testing.T) {
 	other.Click(`#rooming [data-act="watch"]`)
 	other.WaitFor(leads)
 	c.until("Ben watches", func(v *bot.View) bool {
-		return slices.ContainsFunc(v.Room.Members, func(m frame.Member) bool { return m.Name == "Ben" && m.Here })
+		return slices.ContainsFunc(v.Room.Members, func(m frame.Member) bool { return m.Name == "Ben" && m.Connected })
 	})
 	c.on(100 * consensus.Millisecond)
 	n = c.done(n)

@@ -23,7 +23,7 @@ func TestALesson(t *testing.T) {
 	phones := make([]*bot.Bot, 4)
 	until := func(i int, is func(*bot.View) bool) {
 		t.Helper()
-		if _, err := phones[i].Until(ctx, is); err != nil {
+		if _, err := phones[i].WaitUntil(ctx, is); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -52,7 +52,7 @@ func TestALesson(t *testing.T) {
 	anna.pick("#algorithm", "synod")
 	anna.WaitText("#headline", "Synod on 5 nodes, which have not started")
 	for i := range phones {
-		until(i, func(v *bot.View) bool { return v.Room.Run == 2 && v.Opened.Protocol.Name == "synod" })
+		until(i, func(v *bot.View) bool { return v.Room.RunNumber == 2 && v.Opened.Protocol.Name == "synod" })
 		if v := phones[i].View(); v.Room.Seats[i+1].Member != v.Joined.Member {
 			t.Errorf("phone %d does not run N%d any more: %+v", i, i+2, v.Room.Seats)
 		}

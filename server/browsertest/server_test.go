@@ -123,7 +123,7 @@ func serveProgram(t testing.TB, program, data string) *Server {
 // built it, with a data folder.
 func serveWorker(t testing.TB, data string) *Server {
 	t.Helper()
-	l, err := worker.Start(worker.Options{Folder: filepath.Join(Top(), "build", "worker"), Data: data})
+	l, err := worker.Start(worker.Options{Folder: filepath.Join(Top(), "build", "worker"), DataFolder: data})
 	if errors.Is(err, worker.ErrNotBuilt) {
 		t.Skip(err)
 	}

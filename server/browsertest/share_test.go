@@ -122,7 +122,7 @@ func TestSharedRun(t *testing.T) {
 func TestDamagedLinks(t *testing.T) {
 	t.Parallel()
 	s := Serve(t)
-	r := replay.Recording{Epochs: replay.Epochs{Engine: 1, World: 1}, Script: scenario.Script{Setup: scenario.Defaults()}, End: consensus.Second, Known: 1}
+	r := replay.Recording{Epochs: replay.Epochs{Engine: 1, World: 1}, Script: scenario.Script{Setup: scenario.Defaults()}, End: consensus.Second, KnownDigits: 1}
 	code, err := r.Link()
 	if err != nil {
 		t.Fatal(err)

@@ -1,7 +1,7 @@
 // Package datadir keeps the server's data in plain files, one for each room and each short link.
 //
 // A file is written completely or not at all, and it is on the disk when Write returns. Each file ends with a
-// checksum. A damaged file is renamed when it is read, so damage costs one room or one link.
+// checksum. A damaged file is renamed when it is read, so only that room or link is lost.
 package datadir
 
 import (
@@ -40,7 +40,7 @@ const (
 	damagedSuffix    = ".damaged"
 )
 
-// Folder is a folder of files. It is safe for concurrent use.
+// Folder is a directory of files with checksums. It is safe for concurrent use.
 type Folder struct {
 	path string
 	log  *slog.Logger
@@ -89,7 +89,7 @@ func (f *Folder) Write(name string, content []byte) error {
 	return f.sync()
 }
 
-// sync writes the names of the files to the disk. Windows has no call for that.
+// sync flushes the directory entries to the disk, so that a rename survives a crash. Windows has no call for that.
 func (f *Folder) sync() error {
 	if runtime.GOOS == "windows" {
 		return nil

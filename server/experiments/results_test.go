@@ -18,13 +18,13 @@ import (
 func TestResultsAreThoseOfRuns(t *testing.T) {
 	for _, name := range allNames() {
 		_, r := stored(t, name)
-		runs := rand.New(rand.NewPCG(1, 2)).Perm(r.Runs())
+		runs := rand.New(rand.NewPCG(1, 2)).Perm(r.RunCount())
 		if testing.Short() {
 			runs = runs[:40]
 		}
 		again := sweep.Results{Sweep: r.Sweep, Values: slices.Clone(r.Values)}
 		for _, run := range runs {
-			if err := again.Do(run); err != nil {
+			if err := again.MeasureRun(run); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -40,7 +40,7 @@ func TestPointsOpenTheirRuns(t *testing.T) {
 	for _, name := range allNames() {
 		_, r := stored(t, name)
 		for range 12 {
-			run, m := random.IntN(r.Runs()), random.IntN(len(r.Measures))
+			run, m := random.IntN(r.RunCount()), random.IntN(len(r.Measures))
 			value, measure := r.Value(run, m), r.Measures[m].Name
 			if value == sweep.Missing {
 				continue
@@ -73,7 +73,7 @@ func shows(t *testing.T, link, measure string, value int64) (shown, known bool) 
 	_, events := w.Drain()
 	count := func(from, to consensus.Time, kinds ...trace.Kind) (n int64) {
 		for _, e := range events {
-			if e.T >= from && e.T <= to && slices.Contains(kinds, e.Kind) && (e.Kind != trace.Role || w.Protocol().Roles[e.Sub].Leads) {
+			if e.T >= from && e.T <= to && slices.Contains(kinds, e.Kind) && (e.Kind != trace.Role || w.Protocol().Roles[e.Sub].IsLeader) {
 				n++
 			}
 		}
@@ -105,7 +105,7 @@ func statistic(r sweep.Results, cell, measure int, name string) float64 {
 	var values []float64
 	sum := 0.0
 	for seed := 1; seed <= r.Seeds; seed++ {
-		values = append(values, float64(r.Value(r.RunOf(cell, seed), measure))/sweep.One)
+		values = append(values, float64(r.Value(r.RunNumber(cell, seed), measure))/sweep.One)
 		sum += values[seed-1]
 	}
 	slices.Sort(values)
@@ -115,7 +115,7 @@ func statistic(r sweep.Results, cell, measure int, name string) float64 {
 // comparePaper calls compare for each value of a paper that has runs beside it, and returns how many there are.
 func comparePaper(r sweep.Results, compare func(cell string, ours, theirs float64)) (n int) {
 	for c, cell := range r.Cells {
-		for _, v := range cell.Paper {
+		for _, v := range cell.PaperValues {
 			if !cell.Skipped {
 				compare(strings.Join(cell.Values[:], " "), statistic(r, c, slices.Index(r.Measures, v.Measure), v.Statistic), float64(v.Value)/sweep.One)
 				n++
@@ -167,9 +167,9 @@ func TestFigure16WithTheBroadcastTimeOfThePaper(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := sweep.NewResults(s)
-		for run := range s.Runs() {
-			if len(s.Cells[run%len(s.Cells)].Paper) > 0 {
-				_ = r.Do(run) // a missing value fails below
+		for run := range s.RunCount() {
+			if len(s.Cells[run%len(s.Cells)].PaperValues) > 0 {
+				_ = r.MeasureRun(run) // a missing value fails below
 			}
 		}
 		comparePaper(r, func(cell string, ours, theirs float64) {
@@ -193,7 +193,7 @@ func TestFormulaOfSplitVotes(t *testing.T) {
 	_, r := stored(t, "split-votes")
 	for c, cell := range r.Cells {
 		want := formula(5-c%3, []float64{0.01, 0.05, 0.1, 0.2, 0.3, 0.4}[c/3])
-		if drawn := float64(cell.Paper[0].Value) / sweep.One; math.Abs(drawn-want) > 0.002 {
+		if drawn := float64(cell.PaperValues[0].Value) / sweep.One; math.Abs(drawn-want) > 0.002 {
 			t.Errorf("%v: the sweep draws %v%%, and the formula gives %v%%", cell.Values, drawn, want)
 		}
 	}

@@ -20,16 +20,16 @@ var folder = os.DirFS("../../experiments")
 
 // allNames returns the names of all sweeps of the site.
 func allNames() []string {
-	names := slices.Clone(menu)
+	names := slices.Clone(menuExperiments)
 	for _, p := range papers {
-		names = append(names, p.sweeps...)
+		names = append(names, p.sweepNames...)
 	}
 	return names
 }
 
 func stored(t *testing.T, name string) (string, sweep.Results) {
 	t.Helper()
-	text, r, err := read(folder, name)
+	text, r, err := readSweep(folder, name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +89,7 @@ func TestTranslations(t *testing.T) {
 	}
 	defer texts.Use(texts.English, texts.File(texts.English))
 	for _, lang := range slices.DeleteFunc(texts.Codes(), func(code string) bool { return code == texts.English }) {
-		own, err := textsOf(folder, lang)
+		own, err := readTexts(folder, lang)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -28,7 +28,7 @@ var Views = []string{"ring", "logs", "diagram"}
 // Themes are the colours of a picture; auto has both, and the reader's system chooses.
 var Themes = []string{"auto", "light", "dark"}
 
-// Options say what to export. Every field but Format may be empty.
+// Options select what to export. Every field but Format may be empty.
 type Options struct {
 	Format string // one of Formats
 	From   string // the moment, or the beginning of the time range: see view.ParseNamedMoment
@@ -36,7 +36,7 @@ type Options struct {
 	View   string // one of Views; "": ring
 	Theme  string // one of Themes; "": auto
 	Width  int    // of a picture, in pixels; 0: a size that suits the view
-	Height int    // the same for the height
+	Height int    // like Width
 }
 
 // Check returns an error if an option is invalid. The error is a sentence without a full stop.
@@ -58,106 +58,112 @@ func (o *Options) Check() error {
 	return nil
 }
 
-// Make runs a script up to end, or further if the options ask for that, and exports it. The error
+// Make runs a script up to end, or further if the options ask for that, and returns the exported file. The error
 // is a sentence without a full stop.
-func Make(ctx context.Context, s *scenario.Script, end consensus.Time, o Options) ([]byte, error) {
+func Make(ctx context.Context, script *scenario.Script, end consensus.Time, o Options) ([]byte, error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
-	if o.Format == "svg" && o.Until == "" && o.Width == 0 && o.Height == 0 {
-		return poster.Draw(ctx, s, poster.Options{T: o.From, View: o.View, Theme: o.Theme}, poster.Owner)
+	isStillSVG := o.Format == "svg" && o.Until == ""
+	hasDefaultSize := o.Width == 0 && o.Height == 0
+	if isStillSVG && hasDefaultSize {
+		return poster.Draw(ctx, script, poster.Options{Moment: o.From, View: o.View, Theme: o.Theme}, poster.LocalBudget)
 	}
 	var moments [2]*view.NamedMoment // From and Until; nil if the option is empty
 	for i, text := range []string{o.From, o.Until} {
 		if text == "" {
 			continue
 		}
-		p, err := view.ParseNamedMoment(text, s.Markers)
+		moment, err := view.ParseNamedMoment(text, script.Markers)
 		if err != nil {
 			return nil, err
 		}
-		moments[i] = &p
-		if p.Event < 0 {
-			end = max(end, p.T)
+		moments[i] = &moment
+		if moment.Event < 0 { // the moment is given as a time
+			end = max(end, moment.T)
 		}
 	}
-	run, err := poster.Open(s, poster.Owner)
+	run, err := poster.Open(script, poster.LocalBudget)
 	if err != nil {
 		return nil, err
 	}
-	until := min(end+poster.Ahead, scenario.RunMax)
-	if err := run.Until(ctx, func() bool { return run.World.Now() >= until }); err != nil {
+	stopTime := min(end+poster.Lookahead, scenario.RunMax)
+	if err := run.AdvanceUntil(ctx, func() bool { return run.World.Now() >= stopTime }); err != nil {
 		return nil, err
 	}
-	for _, p := range moments {
-		if p != nil {
-			if err := run.Reach(ctx, *p); err != nil {
+	for _, moment := range moments {
+		if moment != nil {
+			if err := run.AdvanceTo(ctx, *moment); err != nil {
 				return nil, err
 			}
 		}
 	}
-	return o.encode(run, s, moments[0], moments[1], min(end, run.World.Now()))
+	fromMoment, untilMoment := moments[0], moments[1]
+	return o.encode(run, script, fromMoment, untilMoment, min(end, run.World.Now()))
 }
 
-// encode returns the file for a run that has come to its end. from and until are nil where the options name no moment.
-func (o *Options) encode(r *poster.Run, s *scenario.Script, from, until *view.NamedMoment, end consensus.Time) ([]byte, error) {
+// encode returns the file for a run that has been played to its end. from and until are nil if their option is empty.
+func (o *Options) encode(r *poster.Run, script *scenario.Script, from, until *view.NamedMoment, end consensus.Time) ([]byte, error) {
 	run := &r.View
-	at, times := run.FigureStart(s.Markers), web.Range{Until: end}
+	cursor, timeRange := run.FigureStart(script.Markers), web.Range{Until: end}
 	if from != nil {
-		at = run.Cursor(*from)
-		times = web.Range{From: at.T, Until: max(at.T, end)}
+		cursor = run.Cursor(*from)
+		timeRange = web.Range{From: cursor.T, Until: max(cursor.T, end)}
 	}
 	if until != nil {
-		times.Until = run.Cursor(*until).T
+		timeRange.Until = run.Cursor(*until).T
 	}
 	switch {
-	case times.Until < times.From:
+	case timeRange.Until < timeRange.From:
 		return nil, errors.New("-until is before -t")
 	case o.Format == "mermaid":
-		return web.Mermaid(run, times, web.Story{Title: s.Title, Markers: s.Markers}), nil
+		return web.Mermaid(run, timeRange, web.Story{Title: script.Title, Markers: script.Markers}), nil
 	case o.Format == "shiviz":
-		return web.ShiViz(run, times), nil
+		return web.ShiViz(run, timeRange), nil
 	case o.Format == "json":
-		return web.Journal(run, s.String(), times.Until), nil
+		return web.Journal(run, script.String(), timeRange.Until), nil
 	}
-	return o.picture(r, at, times, from != nil, until != nil)
+	return o.drawPicture(r, cursor, timeRange, from != nil, until != nil)
 }
 
-// picture draws the moment at. If the options name the end of a time range, the diagram shows that range, and the ring moves.
-func (o *Options) picture(r *poster.Run, at view.Cursor, times web.Range, hasFrom, hasUntil bool) ([]byte, error) {
+// drawPicture draws the run at a cursor. If hasUntil is set, the diagram shows the time range, and the ring is animated.
+func (o *Options) drawPicture(r *poster.Run, cursor view.Cursor, timeRange web.Range, hasFrom, hasUntil bool) ([]byte, error) {
 	run := &r.View
-	picture, part, scheme := r.Scene(at), cmp.Or(o.View, "ring"), poster.Schemes[o.Theme]
+	picture, viewName, scheme := r.Scene(cursor), cmp.Or(o.View, "ring"), poster.Schemes[o.Theme]
 	picture.Dark = o.Theme == "dark"
-	size := o.size(part, run)
+	size := o.pictureSize(viewName, run)
 	switch {
-	case !hasUntil || part == "logs":
-	case part == "diagram":
+	case !hasUntil || viewName == "logs": // a still picture at the cursor
+	case viewName == "diagram":
 		if !hasFrom {
-			times.From = max(0, times.Until-picture.Span)
+			timeRange.From = max(0, timeRange.Until-picture.DiagramSpan)
 		}
-		picture.Left, picture.Span = times.From, max(times.Until-times.From, consensus.Millisecond)
-		picture.Cursor, picture.Frontier = run.Moment(times.Until), times.Until // so that all of it is in the past
+		picture.DiagramStart, picture.DiagramSpan = timeRange.From, max(timeRange.Until-timeRange.From, consensus.Millisecond)
+		picture.Cursor, picture.Frontier = run.Moment(timeRange.Until), timeRange.Until // so that the whole range is drawn as past
 	case o.Format == "png":
 		return nil, errors.New("only an svg can move: leave out -until for a png")
 	case !hasFrom:
 		return nil, errors.New("a moving picture needs -t as well as -until")
 	default:
-		return web.Moving(picture, times, size, scheme)
+		return web.MovingPicture(picture, timeRange, size, scheme)
 	}
 	if o.Format == "png" {
-		return raster.PNG(scene.Draw(part, picture, size.W, size.H), size.W, size.H, raster.SharpScale)
+		return raster.PNG(scene.Draw(viewName, picture, size.W, size.H), size.W, size.H, raster.SharpScale)
 	}
-	return web.Picture(part, picture, size, scheme), nil
+	return web.Picture(viewName, picture, size, scheme), nil
 }
 
-// size returns the size of a picture. A width or height that the options do not give depends on the part.
-func (o *Options) size(part string, run *view.Run) web.Size {
+// The default size of the diagram, in pixels.
+const diagramWidth, diagramHeight = 800, 400
+
+// pictureSize returns the size that the options give. A missing width or height gets the default of the view.
+func (o *Options) pictureSize(viewName string, run *view.Run) web.Size {
 	w, h := poster.Width, poster.Height
-	switch part {
+	switch viewName {
 	case "logs":
 		h = int(scene.LogsHeight(run))
 	case "diagram":
-		w, h = 800, 400
+		w, h = diagramWidth, diagramHeight
 	}
 	return web.Size{W: float64(cmp.Or(o.Width, w)), H: float64(cmp.Or(o.Height, h))}
 }

@@ -1,5 +1,5 @@
-// Package kits has the skeletons of own engines, which `parley new engine` writes. The folders go and rust are
-// the skeletons. The README of a skeleton is the README.md of its folder, followed by steps.md.
+// Package kits has the skeletons from which users write their own engines. `parley new engine` copies one of them: the
+// folder go or the folder rust. The README of a skeleton is the README.md of its folder, followed by steps.md.
 package kits
 
 import (
@@ -17,7 +17,8 @@ import (
 //go:embed steps.md go/README.md go/*.go rust/README.md rust/*.toml rust/src
 var sources embed.FS
 
-// extraFiles has the files that cannot be in the folders, because they would take effect in this repository.
+// extraFiles has the contents of more files, by language and file name. These files cannot be in the folders, because Go
+// and Git would apply them to this repository.
 var extraFiles = map[string]map[string]string{
 	"go":   {"go.mod": "module raft\n\ngo 1.24\n", ".gitignore": "/raft.wasm\n"},
 	"rust": {".gitignore": "/target/\n"},
@@ -31,7 +32,7 @@ var (
 
 // Write writes the skeleton in a language into a folder, which it makes if necessary. It overwrites no file.
 func Write(language, folder string) error {
-	files, err := filesOf(language)
+	files, err := skeletonFiles(language)
 	if err != nil {
 		return err
 	}
@@ -42,15 +43,15 @@ func Write(language, folder string) error {
 		}
 	}
 	for _, name := range names {
-		if err := create(filepath.Join(folder, name), files[name]); err != nil {
+		if err := createFile(filepath.Join(folder, name), files[name]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// filesOf returns the files of a skeleton by their names.
-func filesOf(language string) (map[string]string, error) {
+// skeletonFiles returns the contents of the files by their names.
+func skeletonFiles(language string) (map[string]string, error) {
 	files := maps.Clone(extraFiles[language])
 	if files == nil {
 		return nil, ErrLanguage
@@ -68,8 +69,8 @@ func filesOf(language string) (map[string]string, error) {
 	return files, errors.Join(err, stepsErr)
 }
 
-// create writes a new file, and makes its folder. It fails if the file exists.
-func create(name, content string) error {
+// createFile writes a new file, and makes its folder. It fails if the file exists.
+func createFile(name, content string) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
 		return err
 	}

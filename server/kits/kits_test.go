@@ -116,7 +116,7 @@ func (l listener) Step(in *consensus.Input, out *consensus.Effects) {
 // play runs a script. The nodes take turns in the modules that they run.
 func play(lines string, until consensus.Time, modules ...*guest.Module) *outcome {
 	o := new(outcome)
-	script := must(scenario.ParseFor("engine own "+scenario.FormatFile(modules[0].Digest)+"\n"+lines, registry.Known()))
+	script := must(scenario.ParseFor("engine own "+scenario.FormatFileDigest(modules[0].Digest)+"\n"+lines, registry.Known()))
 	config := must(registry.Config(script.Setup))
 	config.Algorithm.New = func(c consensus.Config) consensus.Engine {
 		return listener{modules[int(c.ID-1)%len(modules)].New(c), &o.sent}
@@ -129,7 +129,7 @@ func play(lines string, until consensus.Time, modules ...*guest.Module) *outcome
 	for i := range o.events {
 		judge.Observe(&o.events[i], uint32(i))
 	}
-	o.broken, _, _ = judge.Broken()
+	o.broken, _, _ = judge.BrokenPromise()
 	return o
 }
 
@@ -141,7 +141,7 @@ func (o *outcome) all(kind trace.Kind) []trace.Event {
 func (o *outcome) checkAgreement(t *testing.T, nodes consensus.NodeID) consensus.NodeID {
 	t.Helper()
 	if violations := o.all(trace.Violation); len(violations) > 0 || o.broken != nil || o.Full() {
-		t.Fatalf("violations %+v, broken %v, halted %q", violations, o.broken, o.Halted())
+		t.Fatalf("violations %+v, broken %v, halted %q", violations, o.broken, o.HaltReason())
 	}
 	first, _ := o.Inspect(1)
 	for id := consensus.NodeID(1); id <= nodes; id++ {

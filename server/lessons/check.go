@@ -20,21 +20,21 @@ import (
 	"parley/web/view"
 )
 
-// solveWithin is how long after the last line of a solution its goal must be reached.
-const solveWithin = 5 * consensus.Second
+// goalTimeout is how long after the last line of a solution its goal must be reached.
+const goalTimeout = 5 * consensus.Second
 
 // Check plays all lessons in all languages and returns their mistakes, in the order of files and lines.
 // It writes what a reader sees to transcript, if that is not nil.
-func Check(ctx context.Context, all map[string]lesson.Files, transcript io.Writer) (mistakes []lesson.Mistake) {
-	languages := Languages(all)
-	for _, name := range Names(all) {
-		c := checker{ctx: ctx, files: all[name], transcript: transcript}
+func Check(ctx context.Context, lessons map[string]lesson.Files, transcript io.Writer) (mistakes []lesson.Mistake) {
+	languages := Languages(lessons)
+	for _, name := range Names(lessons) {
+		c := checker{ctx: ctx, files: lessons[name], transcript: transcript}
 		for _, lang := range languages {
-			if all[name][lang+".txt"] == "" && lang != texts.English {
+			if lessons[name][lang+".txt"] == "" && lang != texts.English {
 				c.addMistake(lang+".txt", 0, "the file is missing; other lessons have it")
 				continue
 			}
-			c.check(name, lang)
+			c.checkLanguage(name, lang)
 		}
 		slices.SortStableFunc(c.mistakes, func(a, b lesson.Mistake) int { return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) })
 		for _, m := range slices.Compact(c.mistakes) {
@@ -53,20 +53,19 @@ type checker struct {
 	transcript io.Writer
 }
 
-// print writes a line that a reader sees.
-func (c *checker) print(format string, args ...any) {
+// printLine adds a line to the transcript.
+func (c *checker) printLine(format string, args ...any) {
 	if c.transcript != nil {
 		fmt.Fprintf(c.transcript, format+"\n", args...)
 	}
 }
 
-// addMistake notes a mistake. Line 0 means the whole file.
+// addMistake records a mistake. Line 0 means the whole file.
 func (c *checker) addMistake(file string, line int, why string) {
 	c.mistakes = append(c.mistakes, lesson.Mistake{File: file, Line: line, Why: why})
 }
 
-// check checks the lesson in a language.
-func (c *checker) check(name, lang string) {
+func (c *checker) checkLanguage(name, lang string) {
 	l, problems := lesson.Parse(name, c.files, lang)
 	c.mistakes = append(c.mistakes, problems...)
 	if len(l.Steps) == 0 {
@@ -75,11 +74,11 @@ func (c *checker) check(name, lang string) {
 	if len(problems) > 0 {
 		return
 	}
-	c.print("\n%s (%s)\n%s", l.Text.Title, l.Text.File, l.Text.About)
+	c.printLine("\n%s (%s)\n%s", l.Text.Title, l.Text.File, l.Text.About)
 	for _, steps := range StepsByRun(l) {
 		c.checkRun(l, steps)
 	}
-	c.print("\nUnderstood: %s\nRead: %s", l.Text.Learned, l.Text.Read)
+	c.printLine("\nUnderstood: %s\nRead: %s", l.Text.Summary, l.Text.PaperSection)
 }
 
 // StepsByRun returns the steps of a lesson, with one list for each run.
@@ -93,7 +92,7 @@ func StepsByRun(l *lesson.Lesson) (runs [][]lesson.Step) {
 	return runs
 }
 
-// checkRun checks the steps of one run.
+// checkRun plays the run that the steps share, and checks each step against it.
 func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 	file := steps[0].Run + ".txt"
 	if c.files[file] == "" {
@@ -105,15 +104,15 @@ func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 		return
 	}
 	end := lesson.ScriptLength(c.files[file])
-	r, err := Play(c.ctx, script, end)
+	run, err := Play(c.ctx, script, end)
 	if err != nil {
 		c.addMistake(file, 0, err.Error())
 		return
 	}
 	mistakesBefore := len(c.mistakes)
 	for i := range steps {
-		for f, line := range steps[i].Facts() {
-			if err := f.Fits(&r.View); err != nil {
+		for fact, line := range steps[i].FactLines() {
+			if err := fact.Fits(&run.View); err != nil {
 				c.addMistake("lesson.txt", line, err.Error())
 			}
 		}
@@ -121,59 +120,66 @@ func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 	if len(c.mistakes) > mistakesBefore {
 		return
 	}
-	places, unreached := lesson.Locate(steps, &r.View, end)
+	places, unreached := lesson.Locate(steps, &run.View, end)
 	for i := range places {
-		c.checkStep(l, steps, places, i, r)
+		c.checkStep(l, steps, places, i, run)
 	}
 	if unreached != "" {
-		s := &steps[len(places)]
+		step := &steps[len(places)]
 		why := "no node answers a request with yes or no after the step before it"
 		switch unreached {
 		case "when":
-			why = "the run never comes to this step: \"" + s.When.String() + "\" is not true after the step before it"
+			why = "the run never comes to this step: \"" + step.When.String() + "\" is not true after the step before it"
 		case "until":
-			why = "the run never shows the answer: \"" + s.Until.String() + "\" is not true after the question"
+			why = "the run never shows the answer: \"" + step.Until.String() + "\" is not true after the question"
 		}
-		c.addMistake("lesson.txt", s.Line, why+", until the run ends at "+scenario.FormatSpan(end))
+		c.addMistake("lesson.txt", step.Line, why+", until the run ends at "+scenario.FormatSpan(end))
 	}
 }
+
+// The values of the last argument of lesson.ValuesAt.
+const beforeAnswer, afterAnswer = false, true
 
 // checkStep checks the waiting times, the answers and the texts of step i.
-func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []lesson.Place, i int, r *poster.Run) {
-	s, p := &steps[i], &places[i]
-	wait := c.checkWait(s, r, p.From, p.At, "between the step before and this one")
-	c.print("\n%s %s at %s, after %s", s.Kind, s.ID, view.FormatTime(p.At), wait)
-	wait = c.checkWait(s, r, p.At, p.Until, "between the question and its answer")
-	for _, a := range s.Answers {
-		switch isTrue := slices.Contains(p.True, a.Key); {
-		case a.Right && !isTrue:
-			c.addMistake("lesson.txt", a.Line, "this answer is not right: when the run has shown the answer, \""+a.Fact.String()+"\" is not true")
-		case !a.Right && isTrue:
-			c.addMistake("lesson.txt", a.Line, "this answer is not wrong: when the run has shown the answer, \""+a.Fact.String()+"\" is true")
+func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []lesson.Place, i int, run *poster.Run) {
+	step, place := &steps[i], &places[i]
+	wait := c.checkWait(step, run, place.PreviousEnd, place.Start, "between the step before and this one")
+	c.printLine("\n%s %s at %s, after %s", step.Kind, step.ID, view.FormatTime(place.Start), wait)
+	wait = c.checkWait(step, run, place.Start, place.End, "between the question and its answer")
+	for _, answer := range step.Answers {
+		switch isTrue := slices.Contains(place.TrueKeys, answer.Key); {
+		case answer.IsRight && !isTrue:
+			c.addMistake("lesson.txt", answer.Line,
+				"this answer is not right: when the run has shown the answer, \""+answer.Fact.String()+"\" is not true")
+		case !answer.IsRight && isTrue:
+			c.addMistake("lesson.txt", answer.Line,
+				"this answer is not wrong: when the run has shown the answer, \""+answer.Fact.String()+"\" is true")
 		}
 	}
-	before, after := lesson.ValuesAt(&r.View, steps, places, i, false), lesson.ValuesAt(&r.View, steps, places, i, true)
-	t := &s.Text
-	c.printFilled(l, &before, t.Line, "  # ", t.Title)
-	c.printFilled(l, &before, t.Line, "  ", t.Paragraphs...)
-	c.printFilled(l, &before, t.Line, "  ? ", t.Question)
-	for _, a := range t.Answers {
-		c.printFilled(l, &before, a.Line, "  - ", a.Text)
-		c.printFilled(l, &after, a.Line, "    ", a.Why)
+	valuesBefore := lesson.ValuesAt(&run.View, steps, places, i, beforeAnswer)
+	valuesAfter := lesson.ValuesAt(&run.View, steps, places, i, afterAnswer)
+	text := &step.Text
+	c.printFilled(l, &valuesBefore, text.Line, "  # ", text.Title)
+	c.printFilled(l, &valuesBefore, text.Line, "  ", text.Paragraphs...)
+	c.printFilled(l, &valuesBefore, text.Line, "  ? ", text.Question)
+	for _, answer := range text.Answers {
+		c.printFilled(l, &valuesBefore, answer.Line, "  - ", answer.Text)
+		c.printFilled(l, &valuesAfter, answer.Line, "    ", answer.Why)
 	}
-	c.printFilled(l, &before, t.Line, "  ! ", t.Hints...)
-	switch s.Kind {
+	c.printFilled(l, &valuesBefore, text.Line, "  ! ", text.Hints...)
+	switch step.Kind {
 	case lesson.Predict:
-		c.print("  The run shows the answer %s at %s, after %s.", p.Right, view.FormatTime(p.Until), wait)
+		c.printLine("  The run shows the answer %s at %s, after %s.", place.RightKey, view.FormatTime(place.End), wait)
 	case lesson.Decide:
-		c.print("  %s asks %s; yes is %t. %s", p.Asked.Peer, p.Asked.Node, p.Asked.Yes, p.Asked.Reasons(&r.View))
-		c.printFilled(l, &after, t.Line, "    ", t.Why)
+		c.printLine("  %s asks %s; yes is %t. %s", place.Request.Peer, place.Request.Node, place.Request.Accepted, place.Request.Explanation(&run.View))
+		c.printFilled(l, &valuesAfter, text.Line, "    ", text.Why)
 	case lesson.Do:
-		c.checkSolution(l, s, p, after)
+		c.checkSolution(l, step, place, valuesAfter)
 	}
 }
 
-// checkWait returns how long a reader waits, and reports if that is too long.
+// checkWait returns, as text, the real time that a reader waits while the run plays between two moments. It records a
+// mistake if that is too long. where describes the interval in the message.
 func (c *checker) checkWait(s *lesson.Step, r *poster.Run, from, to consensus.Time, where string) string {
 	legs, ok := lesson.PlanLegs(&r.View, from, to)
 	if !ok {
@@ -181,63 +187,65 @@ func (c *checker) checkWait(s *lesson.Step, r *poster.Run, from, to consensus.Ti
 	}
 	var wait consensus.Duration
 	for _, leg := range legs {
-		wait += leg.Real
+		wait += leg.RealTime
 	}
 	return strconv.FormatFloat(float64(wait)/float64(consensus.Second), 'f', 1, 64) + " s"
 }
 
-// printFilled prints texts with their placeholders filled in, and reports placeholders that have no value.
-func (c *checker) printFilled(l *lesson.Lesson, v *lesson.Values, line int, mark string, all ...string) {
-	for _, text := range all {
-		filled, unknown := v.Fill(text)
+// printFilled prints texts with their placeholders filled in, and records a mistake for unknown placeholders.
+func (c *checker) printFilled(l *lesson.Lesson, values *lesson.Values, line int, prefix string, rawTexts ...string) {
+	for _, text := range rawTexts {
+		filled, unknown := values.Fill(text)
 		if unknown != nil {
 			c.addMistake(l.Text.File, line, "nothing has the name {"+strings.Join(unknown, "}, {")+"} here; docs/lessons.md lists the names")
 		}
 		if text != "" {
-			c.print("%s%s", mark, filled)
+			c.printLine("%s%s", prefix, filled)
 		}
 	}
 }
 
-// checkSolution plays the solution of a task, and reports if it does not reach the goal.
-func (c *checker) checkSolution(l *lesson.Lesson, s *lesson.Step, p *lesson.Place, v lesson.Values) {
-	text := lesson.TruncateScript(c.files[s.Run+".txt"], p.At)
-	var last consensus.Time
-	for _, line := range s.Solution {
-		at, err := lesson.ResolveSolutionLine(line.Text, p.At)
+// checkSolution plays the solution of a task, and records a mistake if it does not reach the goal.
+func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *lesson.Place, values lesson.Values) {
+	text := lesson.TruncateScript(c.files[step.Run+".txt"], place.Start)
+	var lastActionTime consensus.Time
+	for _, line := range step.Solution {
+		action, err := lesson.ResolveSolutionLine(line.Text, place.Start)
 		if err != nil {
 			c.addMistake("lesson.txt", line.Number, err.Error())
 			return
 		}
-		text += at + "\n"
+		text += action + "\n"
 		script, ok := c.parseScript("lesson.txt", text, line.Number)
 		if !ok {
 			return
 		}
-		last = script.Actions[len(script.Actions)-1].At
+		lastActionTime = script.Actions[len(script.Actions)-1].At
 	}
-	script, _ := scenario.ParseFor(text, registry.Known())
-	r, err := Play(c.ctx, script, last+solveWithin)
+	script, _ := scenario.ParseFor(text, registry.Known()) // the loop has checked this text
+	run, err := Play(c.ctx, script, lastActionTime+goalTimeout)
 	if err != nil {
-		c.addMistake("lesson.txt", s.Line, err.Error())
+		c.addMistake("lesson.txt", step.Line, err.Error())
 		return
 	}
-	j := lesson.NewJudge(&r.View, s.Goal, r.View.Moment(p.At))
-	at, ok := j.When(last + solveWithin)
+	judge := lesson.NewJudge(&run.View, step.Goal, run.View.Moment(place.Start))
+	goalTime, ok := judge.FirstTrueTime(lastActionTime + goalTimeout)
 	switch {
 	case !ok:
-		c.addMistake("lesson.txt", s.Solution[0].Number, "the solution does not reach the goal: \""+s.Goal.String()+"\" is not true within "+scenario.FormatSpan(solveWithin))
+		c.addMistake("lesson.txt", step.Solution[0].Number,
+			"the solution does not reach the goal: \""+step.Goal.String()+"\" is not true within "+scenario.FormatSpan(goalTimeout))
 		return
-	case at == p.At:
-		c.addMistake("lesson.txt", s.Line, "the goal is already reached at the beginning: \""+s.Goal.String()+"\"")
+	case goalTime == place.Start:
+		c.addMistake("lesson.txt", step.Line, "the goal is already reached at the beginning: \""+step.Goal.String()+"\"")
 	}
-	c.print("  The solution reaches the goal %s after the last action.", view.FormatTime(at-last))
-	v.Run, v.Now, v.Node, v.Actions, v.Best = &r.View, at, j.Who, len(s.Solution), len(s.Solution)
-	c.printFilled(l, &v, s.Text.Line, "  = ", s.Text.Done)
+	c.printLine("  The solution reaches the goal %s after the last action.", view.FormatTime(goalTime-lastActionTime))
+	values.Run, values.Now, values.Node = &run.View, goalTime, judge.LastActor
+	values.ActionCount, values.BestActionCount = len(step.Solution), len(step.Solution)
+	c.printFilled(l, &values, step.Text.Line, "  = ", step.Text.SolvedText)
 }
 
-// parseScript parses a script, and notes its mistake if it has one. For a solution, line is its line in lesson.txt. For
-// other scripts it is 0.
+// parseScript parses a script, and records its mistake if it has one. The mistake is reported at the given line of the
+// file. If line is 0, it is reported at its own line in the script.
 func (c *checker) parseScript(file, text string, line int) (scenario.Script, bool) {
 	script, err := scenario.ParseFor(text, registry.Known())
 	var problem *scenario.Error
@@ -251,23 +259,23 @@ func (c *checker) parseScript(file, text string, line int) (scenario.Script, boo
 
 // Play runs a script to its end and judges the answers that clients got.
 func Play(ctx context.Context, script scenario.Script, end consensus.Time) (*poster.Run, error) {
-	r, err := poster.Open(&script, poster.Owner)
+	r, err := poster.Open(&script, poster.LocalBudget)
 	if err != nil {
 		return nil, err
 	}
-	if err := r.Until(ctx, func() bool { return r.World.Now() >= end }); err != nil {
+	if err := r.AdvanceUntil(ctx, func() bool { return r.World.Now() >= end }); err != nil {
 		return nil, err
 	}
 	var j jury.Jury
 	for {
-		f, events, ok := r.View.Unjudged()
+		unjudged, events, ok := r.View.NextJudgeCommand()
 		if !ok {
 			return r, nil
 		}
-		verdicts, err := j.Hear(f)
+		verdicts, err := j.JudgeMoments(unjudged)
 		if err != nil {
 			return nil, err
 		}
-		r.View.Judged(verdicts, events)
+		r.View.StoreVerdict(verdicts, events)
 	}
 }

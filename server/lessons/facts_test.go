@@ -96,7 +96,7 @@ func TestWhenFactsBecomeTrue(t *testing.T) {
 			t.Errorf("%s: %v", c.fact, err)
 			continue
 		}
-		at, ok := lesson.NewJudge(&r.View, f, view.Cursor{}).When(consensus.Second)
+		at, ok := lesson.NewJudge(&r.View, f, view.Cursor{}).FirstTrueTime(consensus.Second)
 		if !ok {
 			at = never * consensus.Millisecond
 		}
@@ -129,7 +129,7 @@ predict who
 		}
 	}
 	values := lesson.Values{Run: &r.View, Since: 10 * consensus.Millisecond, Now: 20 * consensus.Millisecond}
-	if got, _ := values.Fill("{messages}"); got != "2" || places[1].Right != "yes" {
-		t.Errorf("%s nodes answer N1, and the right answer is %q", got, places[1].Right)
+	if got, _ := values.Fill("{messages}"); got != "2" || places[1].RightKey != "yes" {
+		t.Errorf("%s nodes answer N1, and the right answer is %q", got, places[1].RightKey)
 	}
 }

@@ -30,30 +30,30 @@ import (
 //	learn/leader-crash.html            the page of a lesson, with its first step in all languages
 //	learn/leader-crash.zh.txt          what that page downloads
 //	learn/leader-crash.svg, .zh.svg    its picture in each language
-//	learn/leader-crash.png             what chats show of a link to it; parley.png is for all other pages
+//	learn/leader-crash.png             its link preview; parley.png is the preview of all other pages
 //	learn/leader-crash.first.zh.svg    the cluster at the first step, also first-narrow for phones
 //
-// index is the site's index.html, of which the pages of lessons are made.
-func Site(ctx context.Context, all map[string]lesson.Files, index string) (map[string][]byte, error) {
+// indexHTML is the site's index.html. The page of each lesson is a modified copy of it.
+func Site(ctx context.Context, lessons map[string]lesson.Files, indexHTML string) (map[string][]byte, error) {
 	site := map[string][]byte{}
-	title, about := between(index, "<title>", "</title>"), between(index, `<meta name="description" content="`, `">`)
-	card, err := raster.Card(poster.Unknown(title, about), "")
+	title, about := between(indexHTML, "<title>", "</title>"), between(indexHTML, `<meta name="description" content="`, `">`)
+	preview, err := raster.Card(poster.PlaceholderMoment(title, about), "")
 	if err != nil {
 		return nil, err
 	}
-	site["learn/parley.png"] = card
-	moments := map[string]string{} // by lesson: its lesson.MomentsFile
+	site["learn/parley.png"] = preview
+	momentsFiles := map[string]string{} // the content of lesson.MomentsFile, by the name of the lesson
 	for _, lang := range texts.Codes() {
-		course := parse(all, lang)
+		course := parseCourse(lessons, lang)
 		for i, l := range course {
-			files := all[l.Name]
+			files := lessons[l.Name]
 			if lang == texts.English {
-				if moments[l.Name], err = addPages(ctx, site, l, index, files); err != nil {
+				if momentsFiles[l.Name], err = addPages(ctx, site, l, indexHTML, files); err != nil {
 					return nil, fmt.Errorf("make the page of the lesson %s: %w", l.Name, err)
 				}
 			}
-			bundle := lesson.Files{lang + ".txt": files[l.Text.File], lesson.MomentsFile: moments[l.Name]}
-			for name, text := range files {
+			bundle := lesson.Files{lang + ".txt": files[l.Text.File], lesson.MomentsFile: momentsFiles[l.Name]}
+			for name, text := range files { // add the files that all languages share
 				if !slices.Contains(files.Languages(), strings.TrimSuffix(name, ".txt")) {
 					bundle[name] = text
 				}
@@ -68,7 +68,7 @@ func Site(ctx context.Context, all map[string]lesson.Files, index string) (map[s
 			list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
 		}
 		site["learn/list."+lang+".txt"] = []byte(list)
-		page, err := catalogue(course, lang)
+		page, err := cataloguePage(course, lang)
 		if err != nil {
 			return nil, err
 		}
@@ -81,11 +81,11 @@ func Site(ctx context.Context, all map[string]lesson.Files, index string) (map[s
 	return site, nil
 }
 
-// parse returns the lessons in a language, in the order of the course. It leaves out lessons that cannot be parsed;
+// parseCourse returns the lessons in a language, in the order of the course. It leaves out lessons that cannot be parsed;
 // Check reports their mistakes.
-func parse(all map[string]lesson.Files, lang string) (course []*lesson.Lesson) {
-	for _, name := range Names(all) {
-		if l, problems := lesson.Parse(name, all[name], lang); len(problems) == 0 && len(l.Steps) > 0 {
+func parseCourse(lessons map[string]lesson.Files, lang string) (course []*lesson.Lesson) {
+	for _, name := range Names(lessons) {
+		if l, problems := lesson.Parse(name, lessons[name], lang); len(problems) == 0 && len(l.Steps) > 0 {
 			course = append(course, l)
 		}
 	}
@@ -95,75 +95,77 @@ func parse(all map[string]lesson.Files, lang string) (course []*lesson.Lesson) {
 	return course
 }
 
-// addPages adds the page of a lesson and its pictures in all languages. It returns the lesson's lesson.MomentsFile.
-func addPages(ctx context.Context, site map[string][]byte, l *lesson.Lesson, index string, files lesson.Files) (moments string, err error) {
-	name := "learn/" + l.Name
-	runs := lessonRuns{lesson: l, files: files, runs: map[string]*poster.Run{}}
+// addPages adds the page of a lesson and its pictures in all languages. It returns the content of
+// lesson.MomentsFile: the run and the time of each Predict step.
+func addPages(ctx context.Context, site map[string][]byte, l *lesson.Lesson, indexHTML string, files lesson.Files) (moments string, err error) {
+	basePath := "learn/" + l.Name
+	runs := lessonRuns{lesson: l, files: files, runByName: map[string]*poster.Run{}}
 	for i := range l.Steps {
 		if s := &l.Steps[i]; s.Kind == lesson.Predict {
-			_, places, err := runs.until(ctx, i)
+			_, places, err := runs.locateUpTo(ctx, i)
 			if err != nil {
 				return "", err
 			}
 			if len(places) > 0 {
-				moments += s.Run + " " + scenario.FormatSpan(places[len(places)-1].At) + "\n"
+				moments += s.Run + " " + scenario.FormatSpan(places[len(places)-1].Start) + "\n"
 			}
 		}
 	}
-	if err := addCover(ctx, site, name, &runs); err != nil {
+	if err := addCover(ctx, site, basePath, &runs); err != nil {
 		return "", err
 	}
-	r, places, err := runs.until(ctx, 0)
+	r, places, err := runs.locateUpTo(ctx, 0)
 	if err != nil {
 		return "", err
 	}
 	for _, lang := range texts.Codes() {
 		for _, size := range firstStepSizes {
-			site[name+".first"+size.name+"."+lang+".svg"] = r.Ring(lastPlace(r, places, 0), lang, l.Steps[0].Plain, size.width, size.height)
+			site[basePath+".first"+size.name+"."+lang+".svg"] = r.Ring(cursorAfter(r, places, 0), lang, l.Steps[0].Simplified, size.width, size.height)
 		}
 	}
-	site[name+".html"], err = pageOf(l, index, files, r, places)
+	site[basePath+".html"], err = lessonPage(l, indexHTML, files, r, places)
 	return moments, err
 }
 
-// addCover adds the pictures that represent a lesson in the catalogue and in chats.
-func addCover(ctx context.Context, site map[string][]byte, name string, runs *lessonRuns) error {
+// addCover adds the pictures that represent a lesson in the catalogue and in link previews.
+func addCover(ctx context.Context, site map[string][]byte, basePath string, runs *lessonRuns) error {
 	l := runs.lesson
 	step := coverStep(l)
-	r, places, err := runs.until(ctx, step)
+	r, places, err := runs.locateUpTo(ctx, step)
 	if err != nil {
 		return err
 	}
-	at, plain := lastPlace(r, places, 0), l.Steps[step].Plain
-	if l.Steps[step].Kind == lesson.Do { // a little later, the messages have left the nodes and do not cover them
-		at = lastPlace(r, places, 4*consensus.Millisecond)
+	cursor, plain := cursorAfter(r, places, 0), l.Steps[step].Simplified
+	if l.Steps[step].Kind == lesson.Do {
+		const delay = 4 * consensus.Millisecond // by then the messages have moved away from the nodes and do not hide them
+		cursor = cursorAfter(r, places, delay)
 	}
 	for _, lang := range texts.Codes() {
-		file := name + "." + lang + ".svg"
+		file := basePath + "." + lang + ".svg"
 		if lang == texts.English {
-			file = name + ".svg"
+			file = basePath + ".svg"
 		}
-		site[file] = r.Ring(at, lang, plain, poster.Width, poster.Height)
+		site[file] = r.Ring(cursor, lang, plain, poster.Width, poster.Height)
 	}
-	card := r.Moment(at, l.Text.Title, l.Text.About)
-	card.Scene.Plain, card.Scene.Staged = plain, true
-	site[name+".png"], err = raster.Card(card, "")
+	preview := r.Moment(cursor, l.Text.Title, l.Text.About)
+	preview.Scene.Simplified, preview.Scene.HidesOverrides = plain, true
+	site[basePath+".png"], err = raster.Card(preview, "")
 	return err
 }
 
-// lastPlace returns the moment some time after the last of the places, or the beginning if there is none.
-func lastPlace(r *poster.Run, places []lesson.Place, after consensus.Duration) view.Cursor {
+// cursorAfter returns the moment that is delay after the last place. Without places, it returns the beginning of the run.
+func cursorAfter(r *poster.Run, places []lesson.Place, delay consensus.Duration) view.Cursor {
 	if len(places) == 0 {
 		return view.Cursor{}
 	}
-	return r.View.Moment(places[len(places)-1].At + after)
+	return r.View.Moment(places[len(places)-1].Start + delay)
 }
 
-// Bold returns a text as HTML, with its **bold** words.
+// Bold converts a text to HTML, in which the words between ** and ** are bold.
 func Bold(text string) template.HTML {
 	var b strings.Builder
 	for i, part := range strings.Split(template.HTMLEscapeString(text), "**") {
-		if i%2 == 1 {
+		if isBold := i%2 == 1; isBold {
 			part = `<span class="bold">` + part + `</span>`
 		}
 		b.WriteString(part)
@@ -177,74 +179,76 @@ var firstStepSizes = []struct {
 	width, height float64
 }{{"", 960, 600}, {"-narrow", 390, 226}}
 
-// pageOf returns the page of a lesson: index.html with the title and the first step of the lesson. The page has these
+// lessonPage returns index.html with the title and the first step of the lesson. The page has these
 // texts in all languages, and the style sheet shows only the reader's language. So the page is right before any script
 // runs.
-func pageOf(l *lesson.Lesson, index string, files lesson.Files, r *poster.Run, places []lesson.Place) ([]byte, error) {
+func lessonPage(l *lesson.Lesson, indexHTML string, files lesson.Files, r *poster.Run, places []lesson.Place) ([]byte, error) {
 	type version struct {
 		Lang, Number, Title string
 		Paragraphs          []template.HTML
 	}
 	var versions []version
-	titles := map[string]string{}
+	titleByLanguage := map[string]string{}
 	for _, lang := range texts.Codes() {
 		translated, _ := lesson.Parse(l.Name, files, lang)
 		fill := func(text string) string {
 			if len(places) == 0 {
 				return lesson.BlankPlaceholders(text)
 			}
-			v := lesson.ValuesAt(&r.View, translated.Steps, places, 0, false)
+			v := lesson.ValuesAt(&r.View, translated.Steps, places, 0, beforeAnswer)
 			text, _ = v.Fill(text)
 			return text
 		}
-		entry := version{Lang: lang, Number: numberLabel(translated, lang), Title: strings.ReplaceAll(fill(translated.Steps[0].Text.Title), "**", "")}
+		number := numberLabel(translated, lang)
+		entry := version{Lang: lang, Number: number, Title: strings.ReplaceAll(fill(translated.Steps[0].Text.Title), "**", "")}
 		for _, p := range translated.Steps[0].Text.Paragraphs {
 			entry.Paragraphs = append(entry.Paragraphs, Bold(fill(p)))
 		}
-		versions, titles[lang] = append(versions, entry), translated.Text.Title
+		versions, titleByLanguage[lang] = append(versions, entry), translated.Text.Title
 	}
 	var card bytes.Buffer
-	task := l.Steps[0].Kind == lesson.Do // a task hides the buttons, since continuing would give the answer away
-	if err := templates.ExecuteTemplate(&card, "card", map[string]any{"Versions": versions, "Task": task}); err != nil {
+	isTask := l.Steps[0].Kind == lesson.Do // a task hides the buttons, because continuing would reveal the answer
+	if err := templates.ExecuteTemplate(&card, "card", map[string]any{"Versions": versions, "Task": isTask}); err != nil {
 		return nil, err
 	}
-	return adaptIndex(index, l, card.String(), titles, task)
+	return adaptIndex(indexHTML, l, card.String(), titleByLanguage, isTask)
 }
 
-// adaptIndex turns index.html into the page of a lesson. card is the HTML of its first step, and titles are its titles by
-// language.
-func adaptIndex(index string, l *lesson.Lesson, card string, titles map[string]string, task bool) ([]byte, error) {
+// adaptIndex turns index.html into the page of a lesson. card is the HTML of the first step.
+func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage map[string]string, isTask bool) ([]byte, error) {
 	escape := template.HTMLEscapeString
-	page := translatable.ReplaceAllStringFunc(index, func(element string) string {
-		m := translatable.FindStringSubmatch(element)
-		return m[1] + m[3] + ">" + inAllLanguages(func(lang string) string { return say(lang, m[2]) })
+	page := translatableElement.ReplaceAllStringFunc(indexHTML, func(element string) string {
+		m := translatableElement.FindStringSubmatch(element)
+		tagStart, key, otherAttributes := m[1], m[2], m[3]
+		return tagStart + otherAttributes + ">" + inAllLanguages(func(lang string) string { return lookupText(lang, key) })
 	})
-	picture := ""
+	pictureStyle := ""
 	for _, lang := range texts.Codes() {
 		for _, size := range firstStepSizes {
-			picture += "--" + lang + size.name + ":url(/learn/" + l.Name + ".first" + size.name + "." + lang + ".svg);"
+			pictureStyle += "--" + lang + size.name + ":url(/learn/" + l.Name + ".first" + size.name + "." + lang + ".svg);"
 		}
 	}
 	for _, change := range [][2]string{
 		{between(page, "<title>", "</title>"), escape(l.Text.Title) + " · Parley"},
 		{between(page, `<meta name="description" content="`, `">`), escape(l.Text.About)},
 		{`"/learn/parley.png"`, `"/learn/` + l.Name + `.png"`},
-		{`<script src=`, `<meta name="parley-lesson" content="` + l.Name + `" data-task="` + strconv.FormatBool(task) + `">` + "\n    <script src="},
+		{`<script src=`, `<meta name="parley-lesson" content="` + l.Name + `" data-task="` + strconv.FormatBool(isTask) + `">` + "\n    <script src="},
 		{`data-mode=""`, `data-lesson data-mode="lesson"`},
-		{between(page, `<p class="headline" id="headline"`, `</p>`), ">" + inAllLanguages(func(lang string) string { return titles[lang] })},
+		{between(page, `<p class="headline" id="headline"`, `</p>`), ">" + inAllLanguages(func(lang string) string { return titleByLanguage[lang] })},
 		{`<aside class="panels"`, card + `<aside class="panels"`},
-		{between(page, `<div id="ring" class="surface" tabindex="-1">`, `</div>`), `<i class="static first" style="` + picture + `"></i>`},
+		{between(page, `<div id="ring" class="surface" tabindex="-1">`, `</div>`), `<i class="static first" style="` + pictureStyle + `"></i>`},
 	} {
-		if change[0] == "" || !strings.Contains(page, change[0]) {
-			return nil, fmt.Errorf("make the page of a lesson: index.html has no %q", change[1])
+		original, replacement := change[0], change[1]
+		if original == "" || !strings.Contains(page, original) {
+			return nil, fmt.Errorf("make the page of a lesson: index.html has no %q", replacement)
 		}
-		page = strings.ReplaceAll(page, change[0], change[1])
+		page = strings.ReplaceAll(page, original, replacement)
 	}
 	return []byte(page), nil
 }
 
-// translatable finds the elements of index.html whose texts boot.js translates.
-var translatable = regexp.MustCompile(`(<[a-z][^>]*) data-text="([^"]+)"([^>]*)>[^<]*`)
+// translatableElement matches the elements of index.html whose texts boot.js translates.
+var translatableElement = regexp.MustCompile(`(<[a-z][^>]*) data-text="([^"]+)"([^>]*)>[^<]*`)
 
 // inAllLanguages returns HTML with a text in all languages. The style sheet shows one of them.
 func inAllLanguages(text func(lang string) string) (all string) {
@@ -254,56 +258,56 @@ func inAllLanguages(text func(lang string) string) (all string) {
 	return all
 }
 
-// numberLabel returns "Lesson 7 · Raft".
+// numberLabel returns a label such as "Lesson 7 · Raft".
 func numberLabel(l *lesson.Lesson, lang string) string {
 	key := "learn.lesson"
-	if l.Challenge {
+	if l.IsChallenge {
 		key = "learn.challenge"
 	}
-	return say(lang, key, "n", l.Number, "part", say(lang, "learn.part."+l.Part))
+	return lookupText(lang, key, "n", l.Number, "part", lookupText(lang, "learn.part."+l.Part))
 }
 
-// between returns the part of text that follows before and ends at after.
-func between(text, before, after string) string {
-	_, rest, _ := strings.Cut(text, before)
-	inside, _, _ := strings.Cut(rest, after)
+// between returns the part of text between the first prefix and the next suffix.
+func between(text, prefix, suffix string) string {
+	_, rest, _ := strings.Cut(text, prefix)
+	inside, _, _ := strings.Cut(rest, suffix)
 	return inside
 }
 
-// coverStep returns the step whose picture shows what the lesson is about: the first question, or else the
+// coverStep returns the index of the step whose picture shows what the lesson is about: the first question, or else the
 // second step.
 func coverStep(l *lesson.Lesson) int {
 	step := slices.IndexFunc(l.Steps, func(s lesson.Step) bool { return s.Kind == lesson.Predict })
 	return max(step, min(1, len(l.Steps)-1), 0)
 }
 
-// lessonRuns are the runs of a lesson, by name. Each is played once.
+// lessonRuns caches the runs of a lesson, so that each is played only once.
 type lessonRuns struct {
-	lesson *lesson.Lesson
-	files  lesson.Files
-	runs   map[string]*poster.Run
+	lesson    *lesson.Lesson
+	files     lesson.Files
+	runByName map[string]*poster.Run
 }
 
-// until returns the run of a step, and the places of the run's steps up to this one.
-func (p *lessonRuns) until(ctx context.Context, step int) (*poster.Run, []lesson.Place, error) {
-	steps := p.lesson.Steps
+// locateUpTo returns the run of a step, and the places at which the steps of that run occur, up to and including this step.
+func (lr *lessonRuns) locateUpTo(ctx context.Context, step int) (*poster.Run, []lesson.Place, error) {
+	steps := lr.lesson.Steps
 	name := steps[step].Run
-	text := p.files[name+".txt"]
+	text := lr.files[name+".txt"]
 	end := lesson.ScriptLength(text)
-	if p.runs[name] == nil {
+	if lr.runByName[name] == nil {
 		script, err := scenario.ParseFor(text, registry.Known())
 		if err != nil {
 			return nil, nil, err
 		}
-		if p.runs[name], err = Play(ctx, script, end); err != nil {
+		if lr.runByName[name], err = Play(ctx, script, end); err != nil {
 			return nil, nil, err
 		}
 	}
-	r, first := p.runs[name], step
-	for first > 0 && steps[first-1].Run == name {
-		first--
+	r, firstStep := lr.runByName[name], step
+	for firstStep > 0 && steps[firstStep-1].Run == name {
+		firstStep--
 	}
-	places, _ := lesson.Locate(steps[first:step+1], &r.View, end)
+	places, _ := lesson.Locate(steps[firstStep:step+1], &r.View, end)
 	return r, places, nil
 }
 
@@ -311,15 +315,15 @@ func (p *lessonRuns) until(ctx context.Context, step int) (*poster.Run, []lesson
 var pagesTemplate string
 
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
-	"say": say, "translate": translate, "name": func(lang string) string { return languageNames[lang] },
+	"say": lookupText, "translate": translateTitle, "name": func(lang string) string { return languageNames[lang] },
 }).Parse(pagesTemplate))
 
 // languageNames are the names of the languages, each in its own language.
 var languageNames = map[string]string{"en": "English", "zh": "中文"}
 
-// say returns a text of the page in a language, or the key if there is no such text. The values are pairs of a name and
-// what replaces {name}.
-func say(lang, key string, values ...any) string {
+// lookupText returns the text with a key in a language, or the key if there is no such text. The values are pairs: the
+// name of a placeholder, and its replacement.
+func lookupText(lang, key string, values ...any) string {
 	_, rest, found := strings.Cut("\n"+texts.File(lang), "\n"+key+" = ")
 	if !found {
 		return key
@@ -332,14 +336,14 @@ func say(lang, key string, values ...any) string {
 	return texts.Fill(text, args...)
 }
 
-// translate returns the title of a scenario in a language.
-func translate(lang, english string) string {
+// translateTitle returns the title of a scenario in a language.
+func translateTitle(lang, english string) string {
 	title, _ := texts.Translate(lang, english)
 	return title
 }
 
-// catalogue returns the page that lists all lessons and scenarios.
-func catalogue(course []*lesson.Lesson, lang string) ([]byte, error) {
+// cataloguePage returns the page that lists all lessons and scenarios.
+func cataloguePage(course []*lesson.Lesson, lang string) ([]byte, error) {
 	type part struct {
 		Name    string
 		Lessons []*lesson.Lesson

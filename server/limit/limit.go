@@ -1,11 +1,11 @@
-// Package limit has rate limits, and finds the visitor who uses most of a resource that runs out. All limits
-// for visitors use it: those of the handlers, of the relay, and of the rules of a room. It reads no clock: callers pass
-// times as nanoseconds since a moment that they choose, and these never decrease.
+// Package limit has rate limits, and finds the visitor who uses the largest share of a scarce resource. The HTTP
+// handlers, the relay and the rooms all use it. It reads no clock: callers pass times as nanoseconds since a moment that
+// they choose, and these times must never decrease.
 //
 //	limit.go    rates: a Bucket for one person, a Table for visitors
 //	network.go  visitors, and the networks around them
 //	share.go    how much of a resource each visitor uses
-//	queue.go    who works next when processors are scarce
+//	queue.go    which goroutine works next when processors are scarce
 package limit
 
 import "maps"
@@ -19,12 +19,12 @@ type Rate struct {
 // PerSecond returns a rate of n tokens a second. n must be positive.
 func PerSecond(n, burst int) Rate { return Rate{Burst: burst, Every: 1_000_000_000 / int64(n)} }
 
-// Bucket is a token bucket for a Rate, kept as the moment at which it is full again. The zero value is full.
+// Bucket is a token bucket for a Rate, stored as the time at which it is full again. The zero value is full.
 type Bucket int64
 
 // Take takes n tokens. If fewer are left, it takes nothing and returns how many nanoseconds to wait.
 func (b *Bucket) Take(now int64, r Rate, n int) (wait int64) {
-	after := b.after(now, r, n)
+	after := b.afterTaking(now, r, n)
 	if wait = int64(after) - now - int64(r.Burst)*r.Every; wait > 0 {
 		return wait
 	}
@@ -33,27 +33,27 @@ func (b *Bucket) Take(now int64, r Rate, n int) (wait int64) {
 }
 
 // Spend takes n tokens, even if fewer are left. Then the wait for the next one is longer.
-func (b *Bucket) Spend(now int64, r Rate, n int) { *b = b.after(now, r, n) }
+func (b *Bucket) Spend(now int64, r Rate, n int) { *b = b.afterTaking(now, r, n) }
 
-// Give puts n tokens back.
-func (b *Bucket) Give(r Rate, n int) { *b -= Bucket(int64(n) * r.Every) }
+// Refund puts n tokens back.
+func (b *Bucket) Refund(r Rate, n int) { *b -= Bucket(int64(n) * r.Every) }
 
-// Left returns how many tokens are left; it is negative after too much was spent.
-func (b *Bucket) Left(now int64, r Rate) int {
+// TokensLeft returns how many tokens are left; it is negative after too much was spent.
+func (b *Bucket) TokensLeft(now int64, r Rate) int {
 	used := max(int64(*b)-now, 0)
 	return r.Burst - int((used+r.Every-1)/r.Every)
 }
 
-// after returns the bucket after n tokens were taken.
-func (b *Bucket) after(now int64, r Rate, n int) Bucket {
+// afterTaking returns the bucket after n tokens were taken.
+func (b *Bucket) afterTaking(now int64, r Rate, n int) Bucket {
 	return max(*b, Bucket(now)) + Bucket(int64(n)*r.Every)
 }
 
 // Table has a bucket for each visitor, and for each network around them. The zero value is ready to use.
 type Table struct{ buckets map[Network]Bucket }
 
-// bucketsMax is the largest number of buckets. Above it the unused ones are removed. If few are unused, all are removed:
-// some visitors may then do more too early, but the search for unused buckets stays rare.
+// bucketsMax bounds the buckets of a Table. At this size it drops the full buckets. If that frees less than half, it drops
+// all buckets: some visitors then get tokens too early, but the scan of the table stays rare.
 const bucketsMax = 300_000
 
 // Take takes n tokens for a visitor. If the visitor or a network has fewer, it takes nothing and returns how long to
@@ -87,10 +87,10 @@ func (t *Table) Spend(now int64, v Visitor, r Rate, n int) {
 	}
 }
 
-// Used returns how many nanoseconds it takes until the buckets of a visitor and of their networks are full again.
-func (t *Table) Used(now int64, v Visitor) (used int64) {
+// TimeUntilFull returns how many nanoseconds it takes until the buckets of a visitor and of their networks are full again.
+func (t *Table) TimeUntilFull(now int64, v Visitor) (longest int64) {
 	for _, network := range v.Networks() {
-		used = max(used, int64(t.buckets[network])-now)
+		longest = max(longest, int64(t.buckets[network])-now)
 	}
-	return used
+	return longest
 }

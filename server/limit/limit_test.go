@@ -14,17 +14,17 @@ func TestBucket(t *testing.T) {
 			t.Fatalf("within the burst one has to wait for %d", wait)
 		}
 	}
-	if wait := b.Take(now, r, 1); wait != second/2 || b.Left(now, r) != 0 {
-		t.Errorf("after the burst one has to wait for %d, and %d are left", wait, b.Left(now, r))
+	if wait := b.Take(now, r, 1); wait != second/2 || b.TokensLeft(now, r) != 0 {
+		t.Errorf("after the burst one has to wait for %d, and %d are left", wait, b.TokensLeft(now, r))
 	}
 	if now += second / 2; b.Take(now, r, 1) != 0 || b.Take(now, r, 1) == 0 {
 		t.Error("half a second later there is not one")
 	}
-	if b.Spend(now, r, 4); b.Left(now, r) != -4 {
-		t.Errorf("%d are left", b.Left(now, r))
+	if b.Spend(now, r, 4); b.TokensLeft(now, r) != -4 {
+		t.Errorf("%d are left", b.TokensLeft(now, r))
 	}
-	if b.Give(r, 5); b.Left(now, r) != 1 {
-		t.Errorf("%d are left", b.Left(now, r))
+	if b.Refund(r, 5); b.TokensLeft(now, r) != 1 {
+		t.Errorf("%d are left", b.TokensLeft(now, r))
 	}
 }
 
@@ -63,7 +63,7 @@ func TestKeys(t *testing.T) {
 	const most = 200
 	counts := map[string]int{}
 	take := func(address string) bool {
-		for _, key := range VisitorOf(address).Keys() {
+		for _, key := range VisitorOf(address).CounterKeys() {
 			if counts[key]++; counts[key] > most {
 				return false
 			}
@@ -120,11 +120,11 @@ func TestShares(t *testing.T) {
 		s.Add(VisitorOf(fmt.Sprintf("2001:db8:0:%x00::1", i)), 1)
 	}
 	stranger := VisitorOf("2001:db8:0:700::1")
-	if !s.More(stranger, teacher) || s.More(teacher, stranger) || s.More(teacher, teacher) {
+	if !s.HasMore(stranger, teacher) || s.HasMore(teacher, stranger) || s.HasMore(teacher, teacher) {
 		t.Error("a person with many addresses has not more than one with an address")
 	}
-	if s.Of(stranger) != 100 || s.Of(teacher) != 3 || s.Of(VisitorOf("203.0.113.1")) != 0 {
-		t.Errorf("the stranger has %d, and the teacher %d", s.Of(stranger), s.Of(teacher))
+	if s.AmountOf(stranger) != 100 || s.AmountOf(teacher) != 3 || s.AmountOf(VisitorOf("203.0.113.1")) != 0 {
+		t.Errorf("the stranger has %d, and the teacher %d", s.AmountOf(stranger), s.AmountOf(teacher))
 	}
 	s.Add(teacher, -3)
 	for i := range 200 {
@@ -152,7 +152,7 @@ func TestARefusalTakesNothing(t *testing.T) {
 		{second, cleo, 0, 2 * second},
 		{9 * second, ada, 0, 2 * second}, // tokens do not pile up
 	} {
-		if wait, used := table.Take(c.now, c.who, r, 2), table.Used(c.now, c.who); wait != c.wait || used != c.used {
+		if wait, used := table.Take(c.now, c.who, r, 2), table.TimeUntilFull(c.now, c.who); wait != c.wait || used != c.used {
 			t.Errorf("request %d waits for %d and has used %d, want %+v", i, wait, used, c)
 		}
 	}
@@ -162,7 +162,7 @@ func TestAPartOfATokenIsNotLeft(t *testing.T) {
 	r, b := PerSecond(1, 3), Bucket(0)
 	b.Spend(0, r, 1)
 	for now, want := range map[int64]int{0: 2, second - 1: 2, second: 3, 9 * second: 3} {
-		if got := b.Left(now, r); got != want {
+		if got := b.TokensLeft(now, r); got != want {
 			t.Errorf("at %d, %d tokens are left, want %d", now, got, want)
 		}
 	}
@@ -176,7 +176,7 @@ func TestAFullTableKeepsBusyVisitors(t *testing.T) {
 		table.buckets[Network{hash: i}] = second
 	}
 	table.Spend(second, VisitorOf("203.0.113.1"), PerSecond(1, 1), 1)
-	if used := table.Used(second, busy); used != 9*second || len(table.buckets) != 2*len(levels) {
+	if used := table.TimeUntilFull(second, busy); used != 9*second || len(table.buckets) != 2*len(levels) {
 		t.Errorf("the busy visitor has used %d, and there are %d buckets", used, len(table.buckets))
 	}
 }

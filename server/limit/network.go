@@ -7,17 +7,17 @@ import (
 	"strconv"
 )
 
-// Visitor says where somebody comes from: an IPv4 address, or an IPv6 network of 56 bits, which a household has. So a
-// class behind one router is one visitor. Its bits are hashes: 16 bits of the widest network, 16 of the next one
-// within it, and 32 of the rest. 0 means an unknown address.
+// Visitor identifies the origin of a request: an IPv4 address, or an IPv6 /56 network, which is usual for a household. So
+// a school class behind one router is one visitor. The value consists of three hashes, from the high bits down: 16 bits for
+// the widest network, 16 for the next one within it, and 32 for the visitor. 0 means an unknown address.
 type Visitor uint64
 
-// levels are a visitor and the two networks around it. One person can have all addresses of an IPv6 network of 48 or 32
-// bits, and a few hundred of IPv4. Smaller networks need no limits of their own, since they are a part of a visitor.
+// levels describes a visitor and the two networks that contain it. The networks have limits too, because one person can
+// own a whole IPv6 /48 or /32 network, or a few hundred IPv4 addresses.
 var levels = [...]struct {
 	bits4, bits6 int // the length of the prefix in IPv4 and IPv6
 	shift        int // how many low bits of a Visitor do not belong to it
-	times        int // how many times as much as one visitor the network may have
+	quotaFactor  int // the network's quota, as a multiple of one visitor's quota
 }{
 	{32, 56, 0, 1},
 	{24, 48, 32, 2},
@@ -70,20 +70,21 @@ func (v Visitor) Networks() (all [len(levels)]Network) {
 	return all
 }
 
-// Keys returns the keys of counters for one use by a visitor, for a service whose counters all have the same limit. The caller
-// counts them in this order, and stops at the first one that refuses. A network has Times counters, and each use goes to
-// a random one. So the network gets Times as much, and one visitor cannot use up any of them.
-func (v Visitor) Keys() (keys []string) {
+// CounterKeys returns the counters to increment for one request, in a rate-limiting service whose counters all have the same
+// limit. The caller increments them in this order, and stops at the first one that is over the limit. A network has
+// QuotaFactor counters, and each request goes to a random one. So the network gets its larger quota, and one visitor
+// cannot use up any of its counters.
+func (v Visitor) CounterKeys() (keys []string) {
 	for _, n := range v.Networks() {
-		keys = append(keys, strconv.Itoa(int(n.level))+" "+strconv.FormatUint(n.hash, 36)+" "+strconv.Itoa(rand.IntN(n.Times())))
+		keys = append(keys, strconv.Itoa(int(n.level))+" "+strconv.FormatUint(n.hash, 36)+" "+strconv.Itoa(rand.IntN(n.QuotaFactor())))
 	}
 	return keys
 }
 
-// Times returns how many times as much as one visitor a network may have.
-func (n Network) Times() int { return levels[n.level].times }
+// QuotaFactor returns the network's quota as a multiple of one visitor's quota.
+func (n Network) QuotaFactor() int { return levels[n.level].quotaFactor }
 
 // rate returns the rate of a network, given the rate of one visitor.
 func (n Network) rate(r Rate) Rate {
-	return Rate{Burst: r.Burst * n.Times(), Every: max(r.Every/int64(n.Times()), 1)}
+	return Rate{Burst: r.Burst * n.QuotaFactor(), Every: max(r.Every/int64(n.QuotaFactor()), 1)}
 }

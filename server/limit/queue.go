@@ -6,48 +6,47 @@ import (
 	"sync"
 )
 
-// Queue lets a few goroutines work at a time. The waiting goroutine that has used least goes first. So a light user
-// waits for one piece of work only, however much others ask for. It is safe for concurrent use.
+// Queue lets a few goroutines work at a time. The waiter with the lowest usage goes first. So a light user
+// waits for at most one job, no matter how many jobs others submit. It is safe for concurrent use.
 type Queue struct {
-	mu      sync.Mutex
-	free    int       // how many more can work now
-	waiting []*waiter // empty unless free is 0
+	mu        sync.Mutex
+	freeSlots int
+	waiters   []*waiter // empty unless freeSlots is 0
 }
 
 // waiter is a goroutine that waits in Enter.
 type waiter struct {
-	used func() int64
-	turn chan struct{} // closed when it can work
+	usage    func() int64
+	admitted chan struct{} // closed when it can work
 }
 
-// NewQueue returns a queue that lets n goroutines work at a time.
-func NewQueue(n int) *Queue { return &Queue{free: n} }
+// NewQueue returns a queue that lets this many goroutines work at a time.
+func NewQueue(slots int) *Queue { return &Queue{freeSlots: slots} }
 
 // Enter waits until the caller can work. It returns false if cancel is closed before that. Otherwise the caller has to
-// call Leave. The queue calls used whenever it chooses the next goroutine, so work that was done meanwhile counts. The
-// smallest value goes first.
-func (q *Queue) Enter(used func() int64, cancel <-chan struct{}) bool {
+// call Leave. The queue calls usage whenever it chooses the next goroutine, so work that was done meanwhile counts.
+func (q *Queue) Enter(usage func() int64, cancel <-chan struct{}) bool {
 	q.mu.Lock()
-	if q.free > 0 {
-		q.free--
+	if q.freeSlots > 0 {
+		q.freeSlots--
 		q.mu.Unlock()
 		return true
 	}
-	w := &waiter{used, make(chan struct{})}
-	q.waiting = append(q.waiting, w)
+	w := &waiter{usage, make(chan struct{})}
+	q.waiters = append(q.waiters, w)
 	q.mu.Unlock()
 	select {
-	case <-w.turn:
+	case <-w.admitted:
 		return true
 	case <-cancel:
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	i := slices.Index(q.waiting, w)
-	if i < 0 { // Leave has given it the turn meanwhile
+	i := slices.Index(q.waiters, w)
+	if i < 0 { // Leave has admitted this waiter meanwhile
 		return true
 	}
-	q.waiting = slices.Delete(q.waiting, i, i+1)
+	q.waiters = slices.Delete(q.waiters, i, i+1)
 	return false
 }
 
@@ -55,16 +54,16 @@ func (q *Queue) Enter(used func() int64, cancel <-chan struct{}) bool {
 func (q *Queue) Leave() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if len(q.waiting) == 0 {
-		q.free++
+	if len(q.waiters) == 0 {
+		q.freeSlots++
 		return
 	}
 	next, least := 0, int64(math.MaxInt64)
-	for i, w := range q.waiting {
-		if used := w.used(); used < least {
-			next, least = i, used
+	for i, w := range q.waiters {
+		if usage := w.usage(); usage < least {
+			next, least = i, usage
 		}
 	}
-	close(q.waiting[next].turn)
-	q.waiting = slices.Delete(q.waiting, next, next+1)
+	close(q.waiters[next].admitted)
+	q.waiters = slices.Delete(q.waiters, next, next+1)
 }

@@ -23,23 +23,24 @@ func (s *Shares) Add(v Visitor, n int) {
 	}
 }
 
-// Of returns how much a visitor has, or their part of what a network around them has if that is more.
-func (s *Shares) Of(v Visitor) (n int) {
+// AmountOf returns how much a visitor has. If a network of the visitor has more after division by its QuotaFactor,
+// the result is that quotient, rounded up.
+func (s *Shares) AmountOf(v Visitor) (n int) {
 	for _, network := range v.Networks() {
-		n = max(n, (s.amounts[network]+network.Times()-1)/network.Times())
+		n = max(n, (s.amounts[network]+network.QuotaFactor()-1)/network.QuotaFactor())
 	}
 	return n
 }
 
-// More reports whether a has more than b, see Compare.
-func (s *Shares) More(a, b Visitor) bool { return s.Compare(a, b) > 0 }
+// HasMore reports whether a has more than b, see Compare.
+func (s *Shares) HasMore(a, b Visitor) bool { return s.Compare(a, b) > 0 }
 
 // Compare returns a positive number if a has more than b, a negative one if b has more, and otherwise 0. The widest networks
 // around them are compared first, so a person gains nothing by using many addresses.
 func (s *Shares) Compare(a, b Visitor) int {
-	aroundA, aroundB := a.Networks(), b.Networks()
-	for i := len(aroundA) - 1; i >= 0; i-- {
-		if n, m := s.amounts[aroundA[i]], s.amounts[aroundB[i]]; n != m {
+	networksA, networksB := a.Networks(), b.Networks()
+	for i := len(networksA) - 1; i >= 0; i-- {
+		if n, m := s.amounts[networksA[i]], s.amounts[networksB[i]]; n != m {
 			return n - m
 		}
 	}

@@ -2,38 +2,40 @@ package links
 
 import "sync"
 
-// cacheMax is the size of all pictures that are kept, in bytes.
-const cacheMax = 16 << 20
+// cacheBytesMax bounds pictureCache.totalBytes.
+const cacheBytesMax = 16 << 20
 
-// cache keeps the pictures that were drawn last. The zero value is empty and ready.
-type cache struct {
-	mu       sync.Mutex
-	pictures map[string][]byte // the key is the address of the picture
-	order    []string          // the oldest first
-	size     int               // bytes of all keys and pictures
+// pictureCache keeps the most recently drawn pictures. The zero value is empty and ready.
+type pictureCache struct {
+	mu         sync.Mutex
+	byAddress  map[string][]byte
+	addresses  []string // the oldest first
+	totalBytes int      // of all addresses and pictures
 }
 
 // get returns a picture, or nil if it is not in the cache.
-func (c *cache) get(key string) []byte {
+func (c *pictureCache) get(address string) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.pictures[key]
+	return c.byAddress[address]
 }
 
-// put adds a picture, and removes the oldest ones beyond cacheMax.
-func (c *cache) put(key string, b []byte) {
+// put adds a picture, and removes the oldest ones while the cache exceeds cacheBytesMax.
+func (c *pictureCache) put(address string, picture []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.pictures[key] != nil {
+	if c.byAddress[address] != nil {
 		return
 	}
-	if c.pictures == nil {
-		c.pictures = map[string][]byte{}
+	if c.byAddress == nil {
+		c.byAddress = map[string][]byte{}
 	}
-	c.pictures[key], c.order, c.size = b, append(c.order, key), c.size+len(key)+len(b)
-	for ; c.size > cacheMax; c.order = c.order[1:] {
-		oldest := c.order[0]
-		c.size -= len(oldest) + len(c.pictures[oldest])
-		delete(c.pictures, oldest)
+	c.byAddress[address] = picture
+	c.addresses = append(c.addresses, address)
+	c.totalBytes += len(address) + len(picture)
+	for ; c.totalBytes > cacheBytesMax; c.addresses = c.addresses[1:] {
+		oldest := c.addresses[0]
+		c.totalBytes -= len(oldest) + len(c.byAddress[oldest])
+		delete(c.byAddress, oldest)
 	}
 }

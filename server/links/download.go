@@ -11,16 +11,22 @@ import (
 	"parley/server/poster"
 )
 
-// download answers GET /s/ID.html: a page to download, which needs no server.
-func (h *Handler) download(w http.ResponseWriter, r *http.Request, id string) error {
+// The widths of the two pictures of a figure, in CSS pixels.
+const (
+	narrowWidth = 320
+	wideWidth   = 640
+)
+
+// serveDownload answers GET /s/ID.html: a page to download, which needs no server.
+func (h *Handler) serveDownload(w http.ResponseWriter, r *http.Request, id string) error {
 	look, err := lookOf(r)
 	if err != nil {
 		return err
 	}
 	var before, programs, after []byte
 	if refused := h.workOnRun(r, id, func(ctx context.Context, run Run) {
-		if before, after, err = h.offlinePage(ctx, id, run, look, h.c.Address.Of(r)); err == nil {
-			programs, err = h.programs()
+		if before, after, err = h.offlinePage(ctx, id, run, look, h.config.Address.OriginOf(r)); err == nil {
+			programs, err = h.offlinePrograms()
 		}
 	}); refused != nil {
 		return refused
@@ -29,7 +35,7 @@ func (h *Handler) download(w http.ResponseWriter, r *http.Request, id string) er
 		return answer.Refuse(http.StatusUnprocessableEntity, phrase.Format("This run cannot be a page of its own: {1}.", err))
 	}
 	return h.whileSending(r, len(before)+len(after), func() error {
-		// It is sent as a file, since the policy of this site would not let it run here.
+		// It is sent as a file, because this site's Content-Security-Policy would block its scripts.
 		w.Header().Set("Content-Disposition", `attachment; filename="`+id+`.html"`)
 		w.Header().Set("Content-Type", "application/octet-stream")
 		answer.Send(w, r, http.StatusOK, before, programs, after)
@@ -37,45 +43,46 @@ func (h *Handler) download(w http.ResponseWriter, r *http.Request, id string) er
 	})
 }
 
-// offlinePage returns the figure of a run as one HTML file, without its programs.
+// offlinePage returns the figure of a run as one HTML file, in two parts: before and after the place
+// where Handler.offlinePrograms belong.
 func (h *Handler) offlinePage(ctx context.Context, id string, run Run, look Look, home string) (before, after []byte, err error) {
 	if run.OtherEpoch {
 		return nil, nil, errors.New("another version of the algorithm has recorded it, and the page would have this one")
 	}
-	f, err := Figure(ctx, h.c.Site, run, look, home, poster.Stranger)
+	f, err := Figure(ctx, h.config.Site, run, look, home, poster.ServerBudget)
 	if err != nil {
 		return nil, nil, err
 	}
 	return f.AroundPrograms(id + ".html")
 }
 
-// Figure returns the figure of a run for a place without a server. home is the site that the figure's link leads to, ""
-// for none.
-func Figure(ctx context.Context, site offline.Files, run Run, look Look, home string, budget poster.Budget) (f offline.Figure, err error) {
-	if run.needsFile() {
-		return f, errNoFigure
+// Figure returns the figure of a run that works without a server. home is the site that the figure links to, or "" for
+// no link.
+func Figure(ctx context.Context, site offline.ReadFileFunc, run Run, look Look, home string, budget poster.Budget) (figure offline.Figure, err error) {
+	if run.needsEngineFile() {
+		return figure, errNoFigure
 	}
-	run, look = run.translated(look.Lang), look.For(&run)
-	f = offline.Figure{Site: site, Home: home, Title: run.Title}
+	run, look = run.translated(look.Lang), look.WithScenarioView(&run)
+	figure = offline.Figure{ReadSiteFile: site, HomeURL: home, Title: run.Title}
 	embed, err := site("embed.html")
 	if err != nil {
-		return f, err
+		return figure, err
 	}
 	page, err := answer.ParsePage("the page for iframes", embed, embedSlots...)
 	if err != nil {
-		return f, err
+		return figure, err
 	}
-	f.Page = run.figure(page, look.Query().Encode(), "/#"+run.Link, "data:,")
-	options := look.Poster()
+	figure.Page = run.fillEmbedPage(page, look.Query().Encode(), "/#"+run.Link, "data:,")
+	options := look.PosterOptions()
 	options.Width = 0 // the picture inside the page shows one part
-	if f.Still, err = poster.Draw(ctx, &run.Script, options, budget); err != nil {
-		return f, err
+	if figure.Placeholder, err = poster.Draw(ctx, &run.Script, options, budget); err != nil {
+		return figure, err
 	}
-	for width, p := range map[int]*offline.Picture{320: &f.Narrow, 640: &f.Wide} {
-		options.Width, p.Height = width, poster.FigureHeight(&run.Script, look.View, options.Acts, width)
-		if p.SVG, err = poster.Draw(ctx, &run.Script, options, budget); err != nil {
-			return f, err
+	for width, picture := range map[int]*offline.Picture{narrowWidth: &figure.Narrow, wideWidth: &figure.Wide} {
+		options.Width, picture.Height = width, poster.FigureHeight(&run.Script, look.View, options.Interactive, width)
+		if picture.SVG, err = poster.Draw(ctx, &run.Script, options, budget); err != nil {
+			return figure, err
 		}
 	}
-	return f, nil
+	return figure, nil
 }

@@ -23,7 +23,7 @@ func FuzzParseLook(f *testing.F) {
 			return
 		}
 		for _, v := range []string{look.T, look.Until, look.View, look.Mode, look.Theme, look.Lang} {
-			if len(v) > viewMax || strings.ContainsAny(v, "\"'<>& \n") {
+			if len(v) > viewBytesMax || strings.ContainsAny(v, "\"'<>& \n") {
 				t.Errorf("%q is taken: %q", query, v)
 			}
 		}

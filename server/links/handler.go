@@ -20,25 +20,25 @@ import (
 
 // Config configures a Handler.
 type Config struct {
-	// Store keeps the links; nil keeps none.
+	// Store keeps the links. If it is nil, no short links can be made.
 	Store Store
 	// Read reads a recording, as a text or as a link. Its error is a sentence without a full
 	// stop. Tests replace it and the next four fields. If it is nil, New sets all five.
 	Read func(text string) (Run, error)
-	// Named returns a scenario that comes with Parley, for /s/NAME.
-	Named func(name string) (Run, bool)
-	// Poster draws a moment of a run as SVG. The error is a *poster.LookError if only the look
+	// FindScenario returns a scenario that comes with Parley, for /s/NAME.
+	FindScenario func(name string) (Run, bool)
+	// DrawPoster draws a moment of a run as SVG. The error is a *poster.OptionsError if only the look
 	// is wrong.
-	Poster func(ctx context.Context, run Run, look Look) ([]byte, error)
-	// Card draws a moment of a run as PNG, for chats, which show no SVG.
-	Card func(ctx context.Context, run Run, look Look) ([]byte, error)
-	// Plain is a picture that shows no particular run.
-	Plain []byte
+	DrawPoster func(ctx context.Context, run Run, look Look) ([]byte, error)
+	// DrawCard draws a moment of a run as PNG, for chats, which show no SVG.
+	DrawCard func(ctx context.Context, run Run, look Look) ([]byte, error)
+	// PlainPicture is a picture that shows no particular run.
+	PlainPicture []byte
 	// Site returns the files of the site. Pages for download are made of them.
-	Site offline.Files
+	Site offline.ReadFileFunc
 	// Page is the playground, and Embed the page for iframes on other sites (see page.go).
 	Page, Embed []byte
-	// Address is how the site is reached.
+	// Address gives the public address of the site.
 	Address visitor.Address
 	// Limit says how often a client may make a link; nil means no limit.
 	Limit visitor.Limiter
@@ -48,82 +48,82 @@ type Config struct {
 	// OptionalWork calls f at once if the visitor has processor time left, and otherwise not at all. It must be set if
 	// Gzip is.
 	OptionalWork func(r *http.Request, f func())
-	// Failed gets the errors that concern the operator, such as a full disk. If it is nil, they are dropped.
-	Failed func(error)
-	// Client names the visitor who sent a request; nil: by the connection's address.
-	Client func(*http.Request) string
+	// OnError gets the errors that concern the operator, such as a full disk. If it is nil, they are dropped.
+	OnError func(error)
+	// ClientOf identifies the visitor who sent a request. If it is nil, the connection's address is used.
+	ClientOf func(*http.Request) string
 	// Gzip compresses an answer. It is nil if a proxy in front of the server does that.
 	Gzip func([]byte) []byte
 }
 
 // Handler answers for short links, embeds and oEmbed. Mount adds it to a mux.
 type Handler struct {
-	c         Config
-	page      answer.Page
-	embed     answer.Page
-	recording answer.Post
-	pictures  cache
-	programs  func() ([]byte, error) // the part that all downloads of figures share
+	config             Config
+	playgroundTemplate answer.Page
+	embedTemplate      answer.Page
+	recordingPost      answer.Post
+	pictures           pictureCache
+	offlinePrograms    func() ([]byte, error) // the part that all downloads of figures share
 
-	mu      sync.Mutex
-	sending limit.Shares // bytes of large answers that are being sent, see whileSending
+	mu            sync.Mutex
+	bytesInFlight limit.Shares // of large answers that are being sent, see whileSending
 }
 
 // New returns a handler. The error says what is wrong with the pages.
 func New(c Config) (*Handler, error) {
-	if c.Client == nil {
-		c.Client = visitor.ByConnection
+	if c.ClientOf == nil {
+		c.ClientOf = visitor.ClientByConnection
 	}
-	h := &Handler{c: c, recording: answer.Post{
-		Max: SizeMax, Wait: visitor.Wait(c.Limit, c.Client),
-		Method:  "A recording is sent to this address (POST) to get a short link.",
-		Foreign: "Short links are made from the playground's own pages, not by another site in a visitor's name.",
-		Large:   phrase.Format("A recording that gets a short link has at most {1} bytes; keep this one as a file.", SizeMax),
-		Cut:     "The recording did not arrive whole.",
-		Binary:  "A recording is text (UTF-8), and this is not.",
-		Empty:   "There is no recording in the request: send its text, or its link.",
-		Often:   "You have made many short links in a short time. In {1} seconds there can be another; the full link works now.",
+	h := &Handler{config: c, recordingPost: answer.Post{
+		BytesMax: SizeMax, Throttle: visitor.ForRequests(c.Limit, c.ClientOf),
+		WrongMethod:    "A recording is sent to this address (POST) to get a short link.",
+		ForeignOrigin:  "Short links are made from the playground's own pages, not by another site in a visitor's name.",
+		TooLarge:       phrase.Format("A recording that gets a short link has at most {1} bytes; keep this one as a file.", SizeMax),
+		IncompleteBody: "The recording did not arrive whole.",
+		NotUTF8:        "A recording is text (UTF-8), and this is not.",
+		EmptyBody:      "There is no recording in the request: send its text, or its link.",
+		TooOften:       "You have made many short links in a short time. In {1} seconds there can be another; the full link works now.",
 	}}
 	if c.Read == nil {
-		h.c.Read, h.c.Named, h.c.Poster, h.c.Card, h.c.Plain = Read, Named, drawPoster, drawCard, poster.Plain()
+		h.config.Read, h.config.FindScenario, h.config.DrawPoster, h.config.DrawCard, h.config.PlainPicture = Read, Named, drawPoster, drawCard, poster.PlaceholderSVG()
 	}
-	h.programs = sync.OnceValues((&offline.Figure{Site: c.Site, Page: c.Embed}).Programs)
+	h.offlinePrograms = sync.OnceValues((&offline.Figure{ReadSiteFile: c.Site, Page: c.Embed}).Programs)
 	var err error
-	if h.page, err = answer.ParsePage("the playground", c.Page, pageSlots...); err != nil {
+	if h.playgroundTemplate, err = answer.ParsePage("the playground", c.Page, pageSlots...); err != nil {
 		return nil, err
 	}
-	h.embed, err = answer.ParsePage("the page for iframes", c.Embed, embedSlots...)
+	h.embedTemplate, err = answer.ParsePage("the page for iframes", c.Embed, embedSlots...)
 	return h, err
 }
 
 // Mount adds the handler's addresses to a mux.
 func (h *Handler) Mount(mux *http.ServeMux) {
 	for pattern, handle := range map[string]answer.Handler{
-		"/s": h.create, "/s/{name}": answer.ReadOnly(h.show), "/embed": answer.ReadOnly(h.embedPage),
-		"/oembed": answer.ReadOnly(h.oembed), "/poster.svg": answer.ReadOnly(h.plainPicture),
+		"/s": h.createLink, "/s/{name}": answer.ReadOnly(h.serveLink), "/embed": answer.ReadOnly(h.serveEmbed),
+		"/oembed": answer.ReadOnly(h.serveOEmbed), "/poster.svg": answer.ReadOnly(h.servePlainPicture),
 	} {
 		mux.Handle(pattern, handle)
 	}
 }
 
-// create answers POST /s: a recording in the body, as a text or a link, gets a short
+// createLink answers POST /s: a recording in the body, as a text or a link, gets a short
 // address.
-func (h *Handler) create(w http.ResponseWriter, r *http.Request) error {
-	if h.c.Store == nil {
+func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) error {
+	if h.config.Store == nil {
 		return answer.Refuse(http.StatusServiceUnavailable, "This server keeps no short links: it was started without a folder for them (-data). The full link works everywhere.")
 	}
-	text, err := h.recording.Read(w, r)
+	text, err := h.recordingPost.Read(w, r)
 	if err != nil {
 		return err
 	}
-	run, err := h.read(r, text, http.StatusUnprocessableEntity, "This is not a recording: {1}.")
+	run, err := h.readRun(r, text, http.StatusUnprocessableEntity, "This is not a recording: {1}.")
 	if err != nil {
 		return err
 	}
 	if len(run.Link) > SizeMax {
 		return answer.Refuse(http.StatusRequestEntityTooLarge, phrase.Format("As a link, this recording has {1} characters; a short one takes at most {2}. Keep it as a file.", len(run.Link), SizeMax))
 	}
-	id, err := Keep(r.Context(), h.c.Store, []byte(run.Link), h.c.Client(r))
+	id, err := Save(r.Context(), h.config.Store, []byte(run.Link), h.config.ClientOf(r))
 	switch {
 	case errors.Is(err, ErrFull):
 		return answer.Refuse(http.StatusInsufficientStorage, "This server has no room for more short links. The full link works everywhere.")
@@ -131,77 +131,77 @@ func (h *Handler) create(w http.ResponseWriter, r *http.Request) error {
 		h.reportFailure("keep a short link", err)
 		return answer.Refuse(http.StatusInternalServerError, "The server could not keep the link. That is not your fault. The full link works everywhere.")
 	}
-	address := h.c.Address.Of(r) + "/s/" + id
+	address := h.config.Address.OriginOf(r) + "/s/" + id
 	w.Header().Set("Location", address)
-	answer.Send(w, r, http.StatusCreated, answer.Object(struct {
+	answer.Send(w, r, http.StatusCreated, answer.MustJSON(struct {
 		ID  string `json:"id"`
 		URL string `json:"url"`
 	}{id, address}))
 	return nil
 }
 
-// show answers GET /s/ID, and the same with .svg, .png, .json or .html.
-func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
-	id, form, _ := strings.Cut(r.PathValue("name"), ".")
-	switch form {
+// serveLink answers GET /s/ID, and the same with .svg, .png, .json or .html.
+func (h *Handler) serveLink(w http.ResponseWriter, r *http.Request) error {
+	id, extension, _ := strings.Cut(r.PathValue("name"), ".")
+	switch extension {
 	case "svg", "png":
-		return h.picture(w, r, id, form)
+		return h.serveRunPicture(w, r, id, extension)
 	case "html":
-		return h.download(w, r, id)
+		return h.serveDownload(w, r, id)
 	case "json":
-		return h.document(w, r, id)
+		return h.serveJSON(w, r, id)
 	}
 	run, err := h.findRun(r, id)
 	switch {
 	case err != nil:
 		return err
-	case form != "":
+	case extension != "":
 		return answer.Refuse(http.StatusNotFound, "A run can be had as a page, .svg, .png, .json or .html, and in no other form.")
 	}
-	return h.playground(w, r, id, run)
+	return h.servePlayground(w, r, id, run)
 }
 
-// document answers GET /s/ID.json.
-func (h *Handler) document(w http.ResponseWriter, r *http.Request, id string) error {
+// serveJSON answers GET /s/ID.json.
+func (h *Handler) serveJSON(w http.ResponseWriter, r *http.Request, id string) error {
 	var document []byte
-	caching := "public, max-age=31536000, immutable"
+	cacheControl := "public, max-age=31536000, immutable"
 	if err := h.workOnRun(r, id, func(_ context.Context, run Run) {
-		if document = run.JSON(); run.name() != "" {
-			caching = "no-cache" // a later version may change the scenario
+		if document = run.JSON(); run.scenarioName() != "" {
+			cacheControl = "no-cache" // a later version may change the scenario
 		}
 	}); err != nil {
 		return err
 	}
-	answer.Share(w.Header())
-	return h.serve(w, r, answer.JSON, document, caching)
+	answer.AllowAnyOrigin(w.Header())
+	return h.sendAnswer(w, r, answer.JSON, document, cacheControl)
 }
 
 // reportFailure reports an error that is not the visitor's fault.
-func (h *Handler) reportFailure(what string, err error) {
-	if h.c.Failed != nil {
-		h.c.Failed(fmt.Errorf("%s: %w", what, err))
+func (h *Handler) reportFailure(action string, err error) {
+	if h.config.OnError != nil {
+		h.config.OnError(fmt.Errorf("%s: %w", action, err))
 	}
 }
 
-// busy returns the refusal for a request that has to be repeated after some time.
-func busy(wait time.Duration) error {
-	return &answer.Refusal{Status: http.StatusServiceUnavailable, Why: "This server is busy, or has worked much for you in the last minute. Try again a little later.", Wait: wait}
+// busyRefusal returns the refusal for a request that has to be repeated after some time.
+func busyRefusal(wait time.Duration) error {
+	return &answer.Refusal{Status: http.StatusServiceUnavailable, Reason: "This server is busy, or has worked much for you in the last minute. Try again a little later.", RetryAfter: wait}
 }
 
-// work calls f, which needs much processor time. The error is an *answer.Refusal.
-func (h *Handler) work(r *http.Request, f func()) error {
-	if h.c.Work == nil {
+// doWork calls f, which needs much processor time. The error is an *answer.Refusal.
+func (h *Handler) doWork(r *http.Request, f func()) error {
+	if h.config.Work == nil {
 		f()
-	} else if wait := h.c.Work(r, f); wait > 0 {
-		return busy(wait)
+	} else if wait := h.config.Work(r, f); wait > 0 {
+		return busyRefusal(wait)
 	}
 	return nil
 }
 
-// read reads a recording. The error is an *answer.Refusal; if the recording is wrong, it has this status
-// and this format.
-func (h *Handler) read(r *http.Request, text string, status int, format string) (run Run, err error) {
-	if refused := h.work(r, func() { run, err = h.c.Read(text) }); refused != nil {
+// readRun reads a recording. The error is an *answer.Refusal; for an invalid recording, it has the given status,
+// and its text is format with the cause as {1}.
+func (h *Handler) readRun(r *http.Request, text string, status int, format string) (run Run, err error) {
+	if refused := h.doWork(r, func() { run, err = h.config.Read(text) }); refused != nil {
 		return Run{}, refused
 	}
 	if err != nil {
@@ -212,35 +212,37 @@ func (h *Handler) read(r *http.Request, text string, status int, format string) 
 
 // findRun returns the run of a short link. The error is an *answer.Refusal.
 func (h *Handler) findRun(r *http.Request, id string) (found Run, err error) {
-	if run, ok := h.c.Named(id); ok {
+	if run, ok := h.config.FindScenario(id); ok {
 		return run, nil
 	}
 	err = h.workOnRun(r, id, func(_ context.Context, run Run) { found = run })
 	return found, err
 }
 
-// workTimeMax ends the work on a run whose steps cost more than poster.Stranger assumes. Others wait meanwhile.
+// workTimeMax is the timeout for the work on one run, during which other requests wait. It is needed for runs whose
+// steps cost more than the budget poster.ServerBudget assumes.
 const workTimeMax = 5 * time.Second
 
-// workOnRun calls f, which needs much processor time, with the run of a short link. It reads the run in the same
-// turn, because a run can take megabytes, and many requests may wait for their turn. The error is an *answer.Refusal.
+// workOnRun calls f, which needs much processor time, with the run of a short link. It parses the recording in the
+// same call of doWork, because a parsed run can take megabytes, and many requests may be waiting in the queue.
+// The error is an *answer.Refusal.
 func (h *Handler) workOnRun(r *http.Request, id string, f func(context.Context, Run)) error {
 	use := func(run Run) {
 		ctx, cancel := context.WithTimeout(r.Context(), workTimeMax)
 		defer cancel()
 		f(ctx, run)
 	}
-	if run, ok := h.c.Named(id); ok {
-		return h.work(r, func() { use(run) })
+	if run, ok := h.config.FindScenario(id); ok {
+		return h.doWork(r, func() { use(run) })
 	}
-	content, err := h.recordingOf(r, id)
+	content, err := h.loadRecording(r, id)
 	if err != nil {
 		return err
 	}
-	refused := h.work(r, func() {
-		run, unreadable := h.c.Read(string(content))
-		if unreadable != nil {
-			err = answer.Refuse(http.StatusInternalServerError, phrase.Format("This version of Parley cannot read the recording of this link: {1}.", unreadable))
+	refused := h.doWork(r, func() {
+		run, readErr := h.config.Read(string(content))
+		if readErr != nil {
+			err = answer.Refuse(http.StatusInternalServerError, phrase.Format("This version of Parley cannot read the recording of this link: {1}.", readErr))
 			return
 		}
 		use(run)
@@ -248,17 +250,17 @@ func (h *Handler) workOnRun(r *http.Request, id string, f func(context.Context, 
 	return cmp.Or(refused, err)
 }
 
-// recordingOf returns what is stored for a short link. The error is an *answer.Refusal.
-func (h *Handler) recordingOf(r *http.Request, id string) ([]byte, error) {
+// loadRecording returns what is stored for a short link. The error is an *answer.Refusal.
+func (h *Handler) loadRecording(r *http.Request, id string) ([]byte, error) {
 	if !isID(id) {
-		return nil, answer.Refuse(http.StatusNotFound, phrase.Format("This is not a short link: it needs at least {1} letters, digits, - and _ after /s/. It may have been cut off.", idMin))
+		return nil, answer.Refuse(http.StatusNotFound, phrase.Format("This is not a short link: it needs at least {1} letters, digits, - and _ after /s/. It may have been cut off.", idLengthMin))
 	}
-	if h.c.Store == nil {
+	if h.config.Store == nil {
 		return nil, answer.Refuse(http.StatusNotFound, "This server keeps no short links.")
 	}
-	content, err := h.c.Store.Get(r.Context(), id)
+	content, err := h.config.Store.Get(r.Context(), id)
 	switch {
-	case errors.Is(err, ErrNone):
+	case errors.Is(err, ErrNotFound):
 		return nil, answer.Refuse(http.StatusNotFound, "There is no run under this short link here. It may have been mistyped, or made on another server.")
 	case err != nil:
 		h.reportFailure("look up a short link", err)

@@ -17,7 +17,7 @@ import (
 func TestKeepAndShow(t *testing.T) {
 	h := mounted(t, testConfig())
 	id := keepRun(t, h, "run one")
-	if again := keepRun(t, h, "  run one\n"); again != id || len(id) != idMin {
+	if again := keepRun(t, h, "  run one\n"); again != id || len(id) != idLengthMin {
 		t.Errorf("the same recording has the links %s and %s", id, again)
 	}
 	if other := keepRun(t, h, "run two"); other == id {
@@ -39,7 +39,7 @@ func TestKeepAndShow(t *testing.T) {
 		{"/oembed?url=https://parley.example/s/a-story", "application/json", "public, max-age=3600", "embed?s=a-story"},
 		{"/oembed?url=https://parley.example/%23s=a-story", "application/json", "public, max-age=3600", "embed#s=a-story"},
 		{"/oembed?url=https://parley.example%23s=a-story", "application/json", "public, max-age=3600", "/embed#s=a-story"},
-		{"/embed?lang=" + strings.Repeat("x", wordMax) + "&view=ring" + strings.Repeat(",ring", viewMax/5), "text/html; charset=utf-8", "no-cache", testEmbed},
+		{"/embed?lang=" + strings.Repeat("x", wordBytesMax) + "&view=ring" + strings.Repeat(",ring", viewBytesMax/5), "text/html; charset=utf-8", "no-cache", testEmbed},
 		{"/embed", "text/html; charset=utf-8", "no-cache", testEmbed},
 		{"/poster.svg", "image/svg+xml", "public, max-age=86400, stale-while-revalidate=604800", "<svg>plain</svg>"},
 	} {
@@ -79,7 +79,7 @@ func TestRefusals(t *testing.T) {
 	old := c
 	old.Read = func(string) (Run, error) { return Run{}, errors.New("it is of a later version") }
 	told := 0
-	broken.Failed = func(err error) {
+	broken.OnError = func(err error) {
 		if told++; !strings.Contains(err.Error(), "the disk is gone") {
 			t.Errorf("the operator is told %q", err)
 		}
@@ -111,11 +111,11 @@ func TestRefusals(t *testing.T) {
 		{&mixed, "GET", "/s/" + id, "", 500, "is damaged, so it is not shown"},
 		{&old, "GET", "/embed?s=short", "", 404, "It may have been cut off"},
 		{&old, "GET", "/s/" + id, "", 500, "cannot read the recording of this link: it is of a later version"},
-		{&c, "GET", "/s/" + strings.Repeat("x", idMax), "", 404, "There is no run under this short link here"},
+		{&c, "GET", "/s/" + strings.Repeat("x", idLengthMax), "", 404, "There is no run under this short link here"},
 		{&c, "GET", "/s/" + id + "x.html", "", 404, "There is no run under this short link here"},
 		{&c, "GET", "/s/" + keepRun(t, h, "run of old") + ".html", "", 422, "another version of the algorithm has recorded it"},
-		{&c, "GET", "/embed?lang=" + strings.Repeat("x", wordMax+1), "", 400, "A moment is written as"},
-		{&c, "GET", "/embed?view=ring" + strings.Repeat(",ring", viewMax/5+1), "", 400, "The view is one or more of: ring, logs"},
+		{&c, "GET", "/embed?lang=" + strings.Repeat("x", wordBytesMax+1), "", 400, "A moment is written as"},
+		{&c, "GET", "/embed?view=ring" + strings.Repeat(",ring", viewBytesMax/5+1), "", 400, "The view is one or more of: ring, logs"},
 		{&c, "GET", "/oembed?url=https://parley.example/%23run%2520one", "", 404, "could be embedded"},
 		{&c, "GET", "/s/" + id + ".gif", "", 404, "can be had as a page, .svg, .png, .json or .html"},
 		{&c, "GET", "/s/" + id + ".svg?view=cinema", "", 400, "The view is one or more of: ring, logs"},
@@ -177,7 +177,7 @@ func TestLimit(t *testing.T) {
 	c := testConfig()
 	limit := &visitor.Limit{Burst: 3, Every: 10 * time.Second, Now: func() time.Time { return now }}
 	c.Limit = limit
-	c.Client = visitor.ByForwarded
+	c.ClientOf = visitor.ClientByForwardedFor
 	h := mounted(t, c)
 	n := 0
 	post := func(client string) *http.Response {
@@ -230,13 +230,13 @@ func TestBusy(t *testing.T) {
 // TestCollision shows that recordings whose hashes begin alike have different IDs.
 func TestCollision(t *testing.T) {
 	s := new(memory)
-	id, err := Keep(context.Background(), s, []byte("xone"), "")
+	id, err := Save(context.Background(), s, []byte("xone"), "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.kept[id] = "xelse" // as if its hash began with the same letters
-	longer, err := Keep(context.Background(), s, []byte("xone"), "")
-	if err != nil || len(longer) != idMin+1 || !strings.HasPrefix(longer, id) {
+	longer, err := Save(context.Background(), s, []byte("xone"), "")
+	if err != nil || len(longer) != idLengthMin+1 || !strings.HasPrefix(longer, id) {
 		t.Errorf("beside %s there is %s, %v", id, longer, err)
 	}
 }
@@ -250,7 +250,7 @@ func TestOrigin(t *testing.T) {
 	if !strings.Contains(body, `"url":"http://example.com/s/`) {
 		t.Errorf("the link is %s", body)
 	}
-	c.Address.Forwarded = true
+	c.Address.TrustsProxy = true
 	if _, body = ask(mounted(t, c), "POST", "/s", "run one", "X-Forwarded-Proto", "https"); !strings.Contains(body, `"url":"https://example.com/s/`) {
 		t.Errorf("the link is %s", body)
 	}
@@ -274,7 +274,7 @@ func TestARunIsReadAndUsedInOneTurn(t *testing.T) {
 		f()
 		return 0
 	}
-	id, err := Keep(t.Context(), c.Store, []byte("xStory"), "")
+	id, err := Save(t.Context(), c.Store, []byte("xStory"), "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,7 +48,7 @@ func (m *memory) Get(_ context.Context, id string) ([]byte, error) {
 	}
 	kept, ok := m.kept[id]
 	if !ok {
-		return nil, ErrNone
+		return nil, ErrNotFound
 	}
 	return []byte(kept), nil
 }
@@ -69,7 +69,7 @@ func readTest(text string) (Run, error) {
 	return Run{
 		OtherEpoch: title == "of old",
 		Title:      title, Description: "Says " + title, Link: "x" + url.QueryEscape(title),
-		JSON: func() []byte { return answer.Object(map[string]string{"title": title}) },
+		JSON: func() []byte { return answer.MustJSON(map[string]string{"title": title}) },
 	}, nil
 }
 
@@ -86,19 +86,19 @@ const (
 
 func testConfig() Config {
 	return Config{
-		Store: new(memory), Read: readTest, Named: namedTest, Plain: []byte("<svg>plain</svg>"), Page: []byte(testPage), Embed: []byte(testEmbed),
-		Poster: func(_ context.Context, run Run, l Look) ([]byte, error) {
+		Store: new(memory), Read: readTest, FindScenario: namedTest, PlainPicture: []byte("<svg>plain</svg>"), Page: []byte(testPage), Embed: []byte(testEmbed),
+		DrawPoster: func(_ context.Context, run Run, l Look) ([]byte, error) {
 			switch l.T {
 			case "m9":
-				return nil, &poster.LookError{Why: errors.New("the run has no marker 9")}
+				return nil, &poster.OptionsError{Err: errors.New("the run has no marker 9")}
 			case "e9":
 				return nil, errors.New("it breaks the painter")
 			}
 			return []byte("<svg>" + l.T + l.View + "</svg>"), nil
 		},
-		Card:    func(_ context.Context, run Run, l Look) ([]byte, error) { return []byte("PNG " + run.Title + l.T), nil },
-		Site:    func(name string) ([]byte, error) { return nil, errors.New("there is no " + name) },
-		Address: visitor.Address{Origin: "https://parley.example"},
+		DrawCard: func(_ context.Context, run Run, l Look) ([]byte, error) { return []byte("PNG " + run.Title + l.T), nil },
+		Site:     func(name string) ([]byte, error) { return nil, errors.New("there is no " + name) },
+		Address:  visitor.Address{Origin: "https://parley.example"},
 	}
 }
 

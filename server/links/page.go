@@ -14,7 +14,7 @@ import (
 
 var (
 	// pageSlots are the places in the playground that are filled: the title, the description,
-	// and what chats show of the front page.
+	// and the meta tags from which chat apps make a preview.
 	pageSlots = []answer.Slot{
 		{Before: "<title>", After: "</title>"},
 		{Before: `<meta name="description" content="`, After: `"`},
@@ -28,72 +28,73 @@ var (
 	}
 )
 
-// recording returns the element that holds a page's run, as a link without #. The page reads the run from it.
-func (r *Run) recording() string {
+// recordingTag returns the element that holds a page's run, as a link without #. The page reads the run from it.
+func (r *Run) recordingTag() string {
 	return answer.Tag("meta", "name", "parley-recording", "content", r.Link)
 }
 
-// playground answers GET /s/ID: the playground with the run in it.
-func (h *Handler) playground(w http.ResponseWriter, r *http.Request, id string, run Run) error {
+// servePlayground answers GET /s/ID: the playground with the run in it.
+func (h *Handler) servePlayground(w http.ResponseWriter, r *http.Request, id string, run Run) error {
 	look, err := ParseLook(r.URL.Query())
 	if err != nil {
 		look = Look{} // the run is more important than how it looks
 	}
 	run = run.translated(look.Lang) // chats show the title in the language of the link
-	here := h.c.Address.Of(r) + "/s/" + id
-	address, picture := withQuery(here, look.Query()), withQuery(here+".png", look.Query())
+	shortLink := h.config.Address.OriginOf(r) + "/s/" + id
+	address, picture := withQuery(shortLink, look.Query()), withQuery(shortLink+".png", look.Query())
 	meta := func(name, content string) string {
-		kind := "property"
+		attribute := "property"
 		if !strings.HasPrefix(name, "og:") {
-			kind = "name"
+			attribute = "name"
 		}
-		return answer.Tag("meta", kind, name, "content", content)
+		return answer.Tag("meta", attribute, name, "content", content)
 	}
 	robots := ""
-	if run.name() == "" { // search engines must not list texts that visitors have written
+	if run.scenarioName() == "" { // search engines must not list texts that visitors have written
 		robots = meta("robots", "noindex")
 	}
-	head := "\n" + answer.Tag("link", "rel", "canonical", "href", here) +
+	head := "\n" + answer.Tag("link", "rel", "canonical", "href", shortLink) +
 		answer.Tag("link", "rel", "alternate", "type", "application/json+oembed", "title", run.Title,
-			"href", h.c.Address.Of(r)+"/oembed?"+url.Values{"format": {"json"}, "url": {address}}.Encode()) +
+			"href", h.config.Address.OriginOf(r)+"/oembed?"+url.Values{"format": {"json"}, "url": {address}}.Encode()) +
 		meta("og:type", "website") + meta("og:site_name", "Parley") + meta("og:title", run.Title) +
 		meta("og:description", run.Description) + meta("og:url", address) +
 		meta("og:image", picture) + meta("og:image:type", pictureTypes["png"]) +
-		meta("og:image:width", strconv.Itoa(raster.CardWidth)) + meta("og:image:height", strconv.Itoa(raster.CardHeight)) + meta("og:image:alt", run.Title) +
-		meta("twitter:card", "summary_large_image") +
-		robots + run.recording()
-	page := h.page.Fill(html.EscapeString(run.Title)+" – Parley", html.EscapeString(run.Description), head)
-	return h.serve(w, r, answer.HTML, page, "no-cache")
+		meta("og:image:width", strconv.Itoa(raster.CardWidth)) + meta("og:image:height", strconv.Itoa(raster.CardHeight)) +
+		meta("og:image:alt", run.Title) + meta("twitter:card", "summary_large_image") +
+		robots + run.recordingTag()
+	page := h.playgroundTemplate.Fill(html.EscapeString(run.Title)+" – Parley", html.EscapeString(run.Description), head)
+	return h.sendAnswer(w, r, answer.HTML, page, "no-cache")
 }
 
-// lessonStep finds a lesson, or a step of it, in an address: leader-crash/3.
-var lessonStep = regexp.MustCompile(`^([\w-]{1,60})(/[0-9]{1,3})?$`)
+// lessonStepPattern finds a lesson, or a step of it, in an address: leader-crash/3.
+var lessonStepPattern = regexp.MustCompile(`^([\w-]{1,60})(/[0-9]{1,3})?$`)
 
-// embedPage answers GET /embed: the page that other sites show in an iframe. With s=ID it shows that
+// serveEmbed answers GET /embed: the page that other sites show in an iframe. With s=ID it shows that
 // run, and with lesson=NAME/STEP a lesson. Otherwise the run is in the fragment, which browsers do not send
 // to a server.
-func (h *Handler) embedPage(w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) serveEmbed(w http.ResponseWriter, r *http.Request) error {
 	allowFraming(w.Header())
 	look, err := lookOf(r)
 	if err != nil {
 		return err
 	}
 	id := r.URL.Query().Get("s")
-	if lesson := lessonStep.FindStringSubmatch(r.URL.Query().Get("lesson")); lesson != nil && id == "" {
-		page := h.embed.Fill("Parley", "", "Parley", "/learn/"+lesson[0], "/learn/"+lesson[1]+".svg", "A lesson on a cluster")
-		return h.serve(w, r, answer.HTML, page, "no-cache")
+	if lesson := lessonStepPattern.FindStringSubmatch(r.URL.Query().Get("lesson")); lesson != nil && id == "" {
+		nameAndStep, name := lesson[0], lesson[1]
+		page := h.embedTemplate.Fill("Parley", "", "Parley", "/learn/"+nameAndStep, "/learn/"+name+".svg", "A lesson on a cluster")
+		return h.sendAnswer(w, r, answer.HTML, page, "no-cache")
 	}
 	if id == "" {
-		return h.serve(w, r, answer.HTML, h.embed.Fill(), "no-cache")
+		return h.sendAnswer(w, r, answer.HTML, h.embedTemplate.Fill(), "no-cache")
 	}
 	run, err := h.findRun(r, id)
 	if err != nil {
 		return err
 	}
 	run = run.translated(look.Lang)
-	defaults := Look{}.For(&run).Query().Encode()
-	page := run.figure(h.embed, defaults, withQuery("/s/"+id, look.Query()), withQuery("/s/"+id+".svg", look.Query()))
-	return h.serve(w, r, answer.HTML, page, "no-cache")
+	defaults := Look{}.WithScenarioView(&run).Query().Encode()
+	page := run.fillEmbedPage(h.embedTemplate, defaults, withQuery("/s/"+id, look.Query()), withQuery("/s/"+id+".svg", look.Query()))
+	return h.sendAnswer(w, r, answer.HTML, page, "no-cache")
 }
 
 // withQuery returns an address with parameters, if there are any.
@@ -104,16 +105,16 @@ func withQuery(address string, q url.Values) string {
 	return address + "?" + q.Encode()
 }
 
-// figure returns the page for iframes with the run in it. look has the defaults for parameters that the page's address
-// lacks. open and picture are the addresses of the playground and of the poster.
-func (r *Run) figure(embed answer.Page, look, open, picture string) []byte {
-	recording := r.recording()
-	if look != "" {
-		recording += answer.Tag("meta", "name", "parley-look", "content", look)
+// fillEmbedPage returns the page for iframes with the run in it. defaultQuery has the values for parameters that the
+// page's own address lacks.
+func (r *Run) fillEmbedPage(embed answer.Page, defaultQuery, playgroundURL, posterURL string) []byte {
+	tags := r.recordingTag()
+	if defaultQuery != "" {
+		tags += answer.Tag("meta", "name", "parley-look", "content", defaultQuery)
 	}
 	return embed.Fill(
-		html.EscapeString(r.Title)+" – Parley", "\n"+recording,
-		html.EscapeString(r.Title), html.EscapeString(open), html.EscapeString(picture), html.EscapeString(r.Title+". "+r.Description),
+		html.EscapeString(r.Title)+" – Parley", "\n"+tags,
+		html.EscapeString(r.Title), html.EscapeString(playgroundURL), html.EscapeString(posterURL), html.EscapeString(r.Title+". "+r.Description),
 	)
 }
 

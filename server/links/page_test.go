@@ -120,7 +120,7 @@ func TestTheFigureOfAScenario(t *testing.T) {
 	if _, page := ask(h, "GET", "/embed?lang=zh&s="+name, ""); chinese == run.Description || !strings.Contains(page, html.EscapeString(chinese)) || !strings.Contains(page, look) {
 		t.Errorf("the figure is %s", page)
 	}
-	if got := (Look{Look: snippet.Look{View: "feed"}}).For(&run).View; got != "feed" {
+	if got := (Look{Look: snippet.Look{View: "feed"}}).WithScenarioView(&run).View; got != "feed" {
 		t.Errorf("an address that names the feed shows %s", got)
 	}
 }

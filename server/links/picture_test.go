@@ -53,7 +53,7 @@ func TestAPictureIsDrawnOnce(t *testing.T) {
 func TestASlowPictureIsGivenUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := testConfig()
-		c.Poster = func(ctx context.Context, _ Run, l Look) ([]byte, error) {
+		c.DrawPoster = func(ctx context.Context, _ Run, l Look) ([]byte, error) {
 			<-ctx.Done()
 			run, _ := Named("raft-leader-crash")
 			run.Title = "Slow"

@@ -19,6 +19,9 @@ import (
 	"parley/web/texts"
 )
 
+// jsonFormatVersion is the version of the document at /s/ID.json.
+const jsonFormatVersion = 1
+
 // Run describes a recording or a scenario.
 type Run struct {
 	Title       string        // the author's title, or a phrase made of the setup
@@ -27,13 +30,13 @@ type Run struct {
 	Link        string        // the fragment of its full link, without #; a Store keeps this
 	JSON        func() []byte // returns the document of /s/ID.json
 	Script      scenario.Script
-	// OtherEpoch says that the algorithm behaved differently when this was recorded. Then a picture
+	// OtherEpoch is true if the algorithm behaved differently when this was recorded. Then a picture
 	// that is drawn here could show what did not happen.
 	OtherEpoch bool
 }
 
-// name returns the name of a scenario that comes with Parley, and "" for all other runs.
-func (r *Run) name() string {
+// scenarioName returns the name of a scenario that comes with Parley, and "" for all other runs.
+func (r *Run) scenarioName() string {
 	name, named := strings.CutPrefix(r.Link, "s=")
 	if !named {
 		return ""
@@ -41,8 +44,9 @@ func (r *Run) name() string {
 	return name
 }
 
-// needsFile reports whether the run has an own engine. A server never has the file of one.
-func (r *Run) needsFile() bool { return r.Script.Setup.File != 0 }
+// needsEngineFile reports whether the run uses an own engine, which a user supplies as a WebAssembly file. The
+// server never has that file.
+func (r *Run) needsEngineFile() bool { return r.Script.Setup.File != 0 }
 
 // errNoFigure says why a run of an own engine cannot be shown on other pages.
 var errNoFigure = errors.New("a figure cannot run an own engine, because its readers do not have the file")
@@ -57,19 +61,19 @@ func (r Run) translated(lang string) Run {
 // Read reads a recording, as a text or as a link, and describes it. The error is a
 // sentence without a full stop.
 func Read(text string) (Run, error) {
-	rec, code, err := readRecording(strings.TrimSpace(text))
+	rec, link, err := readRecording(strings.TrimSpace(text))
 	if err != nil {
 		return Run{}, err
 	}
-	a, err := registry.Algorithm(rec.Script.Setup.Engine)
+	algorithm, err := registry.Algorithm(rec.Script.Setup.Engine)
 	if err != nil {
 		return Run{}, err
 	}
-	hasEngine := registry.Pin(&rec.Script.Setup, rec.Epochs)
-	title := cmp.Or(rec.Script.Title, defaultTitle(&rec.Script.Setup, a.Protocol))
+	hasEngine := registry.PinEpochs(&rec.Script.Setup, rec.Epochs)
+	title := cmp.Or(rec.Script.Title, defaultTitle(&rec.Script.Setup, algorithm.Protocol))
 	return Run{
-		Title: title, Description: describe(&rec, a.Protocol), Engine: a.Protocol.Name, Link: code,
-		JSON:   func() []byte { return toJSON(&rec, phrase.English(title), code) },
+		Title: title, Description: describeRun(&rec, algorithm.Protocol), Engine: algorithm.Protocol.Name, Link: link,
+		JSON:   func() []byte { return recordingJSON(&rec, phrase.English(title), link) },
 		Script: rec.Script, OtherEpoch: !hasEngine,
 	}, nil
 }
@@ -77,28 +81,28 @@ func Read(text string) (Run, error) {
 // Named returns a scenario that comes with Parley, and whether there is one with this name.
 func Named(name string) (Run, bool) {
 	link := replay.Address{Scenario: name}.String()[1:]
-	e, _, ok := library.Find(name)
-	if a, _ := replay.ParseAddress(link); !ok || a.Scenario != name { // the library takes some names with any ending
+	entry, _, ok := library.Find(name)
+	if a, _ := replay.ParseAddress(link); !ok || a.Scenario != name { // the library ignores the suffix of some names
 		return Run{}, false
 	}
-	s, _ := library.Script(name, registry.Known())
+	script, _ := library.Script(name, registry.Known())
 	return Run{
-		Title: s.Title, Description: e.Summary, Engine: s.Setup.Engine, Link: link, Script: s,
+		Title: script.Title, Description: entry.Summary, Engine: script.Setup.Engine, Link: link, Script: script,
 		JSON: func() []byte {
-			return answer.Object(struct {
+			return answer.MustJSON(struct {
 				Format int    `json:"format"`
 				Title  string `json:"title"`
 				Engine string `json:"engine"`
 				Link   string `json:"link"`
 				Text   string `json:"text"`
-			}{1, s.Title, s.Setup.Engine, link, s.String()})
+			}{jsonFormatVersion, script.Title, script.Setup.Engine, link, script.String()})
 		},
 	}, true
 }
 
 // readRecording reads a recording, and returns it with its link. If the text is a link, it returns that link, because
 // making a link takes a hundred times as long as reading it.
-func readRecording(text string) (rec replay.Recording, code string, err error) {
+func readRecording(text string) (rec replay.Recording, link string, err error) {
 	if strings.ContainsAny(text, " \n") { // a link has neither
 		rec, recorded, err := replay.ReadTextFor(text, registry.Known())
 		switch {
@@ -107,10 +111,10 @@ func readRecording(text string) (rec replay.Recording, code string, err error) {
 		case !recorded:
 			return rec, "", errors.New("it is a script, which does not say what came of it: parley run -format link makes a recording of it")
 		}
-		if code, err = rec.Link(); code != "" {
-			err = nil // the link is too long to be offered, but not too long to be kept
+		if link, err = rec.Link(); link != "" {
+			err = nil // the error only means that the link is too long to share in full; it can still be stored
 		}
-		return rec, code, err
+		return rec, link, err
 	}
 	a, err := replay.ParseAddress(text)
 	if err != nil {
@@ -122,7 +126,7 @@ func readRecording(text string) (rec replay.Recording, code string, err error) {
 	if rec, err = replay.ReadLink(a.Code); err != nil {
 		return rec, "", err
 	}
-	registry.Pin(&rec.Script.Setup, rec.Epochs)
+	registry.PinEpochs(&rec.Script.Setup, rec.Epochs)
 	// The names in a link (engine, rules, options) may not be known here.
 	_, err = scenario.ParseFor(rec.Script.String(), registry.Known())
 	return rec, a.Code, err
@@ -133,8 +137,8 @@ func defaultTitle(s *scenario.Setup, p *consensus.Protocol) string {
 	return phrase.Format("{1}, seed {2}", p.Title, strconv.FormatUint(s.Seed, 10))
 }
 
-// describe returns the description of a run, as a phrase.
-func describe(rec *replay.Recording, p *consensus.Protocol) string {
+// describeRun returns the description of a run, as a phrase.
+func describeRun(rec *replay.Recording, p *consensus.Protocol) string {
 	if rec.Script.Setup.File != 0 {
 		return phrase.Format("A run of an own engine, {1} long. To open it, you need the file of that engine.", scenario.FormatSpan(rec.End))
 	}
@@ -142,8 +146,8 @@ func describe(rec *replay.Recording, p *consensus.Protocol) string {
 		p.Title, scenario.FormatSpan(rec.End), rec.Script.Setup.Nodes)
 }
 
-// toJSON returns a recording as JSON.
-func toJSON(rec *replay.Recording, title, code string) []byte {
+// recordingJSON returns a recording as JSON.
+func recordingJSON(rec *replay.Recording, title, link string) []byte {
 	type marker struct {
 		Time    int64  `json:"time"`
 		Caption string `json:"caption"`
@@ -153,8 +157,8 @@ func toJSON(rec *replay.Recording, title, code string) []byte {
 	for i, m := range s.Markers {
 		markers[i] = marker{int64(m.At), m.Caption}
 	}
-	return answer.Object(struct {
-		Format  int      `json:"format"` // the version of this format
+	return answer.MustJSON(struct {
+		Format  int      `json:"format"`
 		Title   string   `json:"title"`
 		Engine  string   `json:"engine"`
 		Epoch   uint32   `json:"epoch"`
@@ -169,19 +173,20 @@ func toJSON(rec *replay.Recording, title, code string) []byte {
 		Link    string   `json:"link"`
 		Text    string   `json:"text"`
 	}{
-		1, title, s.Setup.Engine, rec.Epochs.Engine, rec.Epochs.World, s.Setup.Nodes, s.Setup.Clients,
-		strconv.FormatUint(s.Setup.Seed, 10), len(s.Actions), int64(rec.End), rec.Digest.String(), markers, code, rec.TextFor(registry.Known()),
+		jsonFormatVersion, title, s.Setup.Engine, rec.Epochs.Engine, rec.Epochs.World, s.Setup.Nodes, s.Setup.Clients,
+		strconv.FormatUint(s.Setup.Seed, 10), len(s.Actions), int64(rec.End), rec.Digest.String(), markers, link,
+		rec.TextFor(registry.Known()),
 	})
 }
 
 // drawPoster draws the poster of a run, or only its title if the run is too large or needs a file.
 func drawPoster(ctx context.Context, run Run, l Look) ([]byte, error) {
-	if run.needsFile() {
-		return poster.Title(phrase.English(run.Title), l.Theme), nil
+	if run.needsEngineFile() {
+		return poster.TitleSVG(phrase.English(run.Title), l.Theme), nil
 	}
-	svg, err := poster.Draw(ctx, &run.Script, l.For(&run).Poster(), poster.Stranger)
+	svg, err := poster.Draw(ctx, &run.Script, l.WithScenarioView(&run).PosterOptions(), poster.ServerBudget)
 	if errors.Is(err, poster.ErrBudget) {
-		return poster.Title(phrase.English(run.Title), l.Theme), nil
+		return poster.TitleSVG(phrase.English(run.Title), l.Theme), nil
 	}
 	return svg, err
 }
@@ -192,20 +197,20 @@ func drawCard(ctx context.Context, run Run, look Look) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if run.OtherEpoch || run.needsFile() {
-		return raster.Card(poster.Unknown(phrase.English(run.Title), phrase.English(run.Description)), algorithm.Protocol.Title)
+	if run.OtherEpoch || run.needsEngineFile() {
+		return raster.Card(poster.PlaceholderMoment(phrase.English(run.Title), phrase.English(run.Description)), algorithm.Protocol.Title)
 	}
-	options := look.Poster()
-	m, err := poster.Find(ctx, &run.Script, options, poster.Stranger)
-	if err == nil && options.Lang != "" && !raster.Readable(m.Title+m.Description) { // this machine has no Chinese font
+	options := look.PosterOptions()
+	moment, err := poster.FindMoment(ctx, &run.Script, options, poster.ServerBudget)
+	if err == nil && options.Lang != "" && !raster.HasGlyphs(moment.Title+moment.Description) { // no installed font has these characters
 		options.Lang = ""
-		m, err = poster.Find(ctx, &run.Script, options, poster.Stranger)
+		moment, err = poster.FindMoment(ctx, &run.Script, options, poster.ServerBudget)
 	}
 	switch {
 	case errors.Is(err, poster.ErrBudget):
-		m = poster.Unknown(phrase.English(run.Title), phrase.English(run.Description))
+		moment = poster.PlaceholderMoment(phrase.English(run.Title), phrase.English(run.Description))
 	case err != nil:
 		return nil, err
 	}
-	return raster.Card(m, algorithm.Protocol.Title)
+	return raster.Card(moment, algorithm.Protocol.Title)
 }

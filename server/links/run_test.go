@@ -46,13 +46,13 @@ func recorded(t *testing.T, text string) replay.Recording {
 	}
 	rec := replay.Recording{
 		Epochs: replay.Epochs{Engine: c.Algorithm.Protocol.Epoch, World: replay.WorldEpochs},
-		Script: s, End: s.For, Checks: []trace.Digest{}, Known: replay.KnownMax,
+		Script: s, End: s.Duration, Checks: []trace.Digest{}, KnownDigits: replay.DigestDigits,
 	}
 	for _, a := range s.Actions {
 		w.RunUntil(a.At, 0)
 		rec.Checks = append(rec.Checks, w.Digest())
 	}
-	w.RunUntil(s.For, 0)
+	w.RunUntil(s.Duration, 0)
 	rec.Digest = w.Digest()
 	if err := rec.Validate(); err != nil {
 		t.Fatal(err)
@@ -212,7 +212,7 @@ func TestALookIsCompletedByItsLink(t *testing.T) {
 		{snippet.Look{T: "e1", Until: "e2", View: "feed"}, "#s=a&t=1s&until=2s&view=logs", snippet.Look{T: "e1", Until: "e2", View: "feed"}},
 	} {
 		a, err := replay.ParseAddress(c.link)
-		if got := (Look{Look: c.look}).Or(a).Look; err != nil || got != c.want {
+		if got := (Look{Look: c.look}).WithLinkDefaults(a).Look; err != nil || got != c.want {
 			t.Errorf("%+v and %s give %+v, %v", c.look, c.link, got, err)
 		}
 	}
@@ -227,7 +227,7 @@ func TestEachParameterReachesItsField(t *testing.T) {
 	if got := look.Query().Encode(); got != query.Encode() {
 		t.Errorf("the look is written as %s", got)
 	}
-	if got := look.Poster(); got != (poster.Options{T: "m1", View: "logs", Theme: "dark", Lang: "zh", Width: 320, Acts: true}) {
+	if got := look.PosterOptions(); got != (poster.Options{Moment: "m1", View: "logs", Theme: "dark", Lang: "zh", Width: 320, Interactive: true}) {
 		t.Errorf("the picture shows %+v", got)
 	}
 }
@@ -241,7 +241,7 @@ func TestTitlesOfFilesAreTranslated(t *testing.T) {
 	}
 	site := func(string) ([]byte, error) { return []byte(testEmbed), nil }
 	for _, lang := range texts.Codes() {
-		f, err := Figure(t.Context(), site, run, Look{Look: snippet.Look{Lang: lang}}, "", poster.Stranger)
+		f, err := Figure(t.Context(), site, run, Look{Look: snippet.Look{Lang: lang}}, "", poster.ServerBudget)
 		if want, _ := texts.Translate(lang, run.Title); err != nil || f.Title != want || !strings.Contains(string(f.Page), "<title>"+want+" – ") {
 			t.Errorf("the page in %s is %s, %v", lang, f.Page, err)
 		}

@@ -12,58 +12,60 @@ import (
 // An answer stays in memory until its visitor has read it, which may take minutes. So the bytes of large answers that
 // are being sent are limited.
 const (
-	largeAnswer       = 64 << 10 // answers up to this size are not counted
-	sendingPerVisitor = 8 << 20  // for one visitor
-	sendingMax        = 32 << 20 // for all visitors together
-	// sendingGuaranteed is what a visitor gets even if others have used up sendingMax. It is enough for pages, pictures and downloads.
-	sendingGuaranteed = 512 << 10
+	smallAnswerMax        = 64 << 10 // answers up to this size are not counted
+	inFlightPerVisitorMax = 8 << 20
+	inFlightTotalMax      = 32 << 20
+	// inFlightGuaranteed is what a visitor gets even if others have used up inFlightTotalMax. It is enough
+	// for pages, pictures and downloads.
+	inFlightGuaranteed = 512 << 10
 )
 
 // compressedTypes are the media types that are sent with gzip.
 var compressedTypes = []string{answer.HTML, answer.JSON, pictureTypes["svg"]}
 
-// serve compresses an answer and calls answer.Serve, unless too many bytes of large answers are being sent.
-func (h *Handler) serve(w http.ResponseWriter, r *http.Request, mediaType string, body []byte, caching string) error {
+// sendAnswer compresses an answer and calls answer.Serve, unless too many bytes of large answers are being sent.
+func (h *Handler) sendAnswer(w http.ResponseWriter, r *http.Request, mediaType string, body []byte, cacheControl string) error {
 	return h.whileSending(r, len(body), func() error {
-		if h.c.Gzip != nil && slices.Contains(compressedTypes, mediaType) {
+		if h.config.Gzip != nil && slices.Contains(compressedTypes, mediaType) {
 			w.Header().Add("Vary", "Accept-Encoding")
 			// The whole answer is compressed first. A compressor that waits for a slow reader would hold a megabyte.
 			compress := func() {
-				body = h.c.Gzip(body)
+				body = h.config.Gzip(body)
 				w.Header().Set("Content-Encoding", "gzip")
 			}
 			switch {
-			case !answer.Accepts(r, "gzip"):
-			case len(body) <= largeAnswer:
-				h.c.OptionalWork(r, compress) // so a page never waits behind a picture
+			case !answer.AcceptsEncoding(r, "gzip"):
+			case len(body) <= smallAnswerMax:
+				h.config.OptionalWork(r, compress) // so a page never waits behind a picture
 			default:
-				if err := h.work(r, compress); err != nil {
+				if err := h.doWork(r, compress); err != nil {
 					return err
 				}
 			}
 		}
-		answer.Serve(w, r, mediaType, body, caching)
+		answer.Serve(w, r, mediaType, body, cacheControl)
 		return nil
 	})
 }
 
-// whileSending calls send, which holds size bytes until the visitor has read them. It refuses if too many are held.
+// whileSending calls send, which holds size bytes until the visitor has read them. It returns a refusal
+// instead if too many bytes are in flight.
 func (h *Handler) whileSending(r *http.Request, size int, send func() error) error {
-	if size > largeAnswer {
-		to := limit.VisitorOf(h.c.Client(r))
-		defer h.countSending(to, -size)
-		if !h.countSending(to, size) {
-			return busy(time.Minute)
+	if size > smallAnswerMax {
+		receiver := limit.VisitorOf(h.config.ClientOf(r))
+		defer h.addInFlight(receiver, -size)
+		if !h.addInFlight(receiver, size) {
+			return busyRefusal(time.Minute)
 		}
 	}
 	return send()
 }
 
-// countSending adds to the bytes that are on their way to a visitor, and reports whether they are within the limits.
-func (h *Handler) countSending(to limit.Visitor, bytes int) bool {
+// addInFlight adds to the bytes that are on their way to a visitor, and reports whether they are within the limits.
+func (h *Handler) addInFlight(receiver limit.Visitor, bytes int) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.sending.Add(to, bytes)
-	own := h.sending.Of(to)
-	return own <= sendingGuaranteed || own <= sendingPerVisitor && h.sending.Total() <= sendingMax
+	h.bytesInFlight.Add(receiver, bytes)
+	visitorBytes := h.bytesInFlight.AmountOf(receiver)
+	return visitorBytes <= inFlightGuaranteed || visitorBytes <= inFlightPerVisitorMax && h.bytesInFlight.Total() <= inFlightTotalMax
 }

@@ -29,7 +29,7 @@ func (s stalled) WriteHeader(status int) {
 // Visitors who ask for large answers and do not read them hold a bounded amount of memory.
 func TestUnreadAnswersAreBounded(t *testing.T) {
 	c := testConfig()
-	c.Plain, c.Client = make([]byte, sendingPerVisitor/2), visitor.ByForwarded
+	c.PlainPicture, c.ClientOf = make([]byte, inFlightPerVisitorMax/2), visitor.ClientByForwardedFor
 	h, begun, end := mounted(t, c), make(chan int), make(chan struct{})
 	var requests sync.WaitGroup
 	var got []int
@@ -55,8 +55,8 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 // Strangers who read nothing keep no page and no picture from others.
 func TestSmallSharesAreAlwaysSent(t *testing.T) {
 	var h Handler
-	h.countSending(1, sendingMax)
-	if pupil := limit.VisitorOf("192.0.2.1"); !h.countSending(pupil, sendingGuaranteed) || h.countSending(pupil, 1) {
+	h.addInFlight(1, inFlightTotalMax)
+	if pupil := limit.VisitorOf("192.0.2.1"); !h.addInFlight(pupil, inFlightGuaranteed) || h.addInFlight(pupil, 1) {
 		t.Error("when all is used up, a visitor does not get exactly their small share")
 	}
 }
@@ -85,9 +85,9 @@ func TestDownloadsShareTheirPrograms(t *testing.T) {
 
 // A request for the head of a picture in the cache counts as one request, so it must not cost a hash of megabytes.
 func TestLargeAnswersAreNotHashed(t *testing.T) {
-	for size, tagged := range map[int]bool{largeAnswer: true, 1 << 20: false} {
+	for size, tagged := range map[int]bool{smallAnswerMax: true, 1 << 20: false} {
 		c := testConfig()
-		c.Plain = make([]byte, size)
+		c.PlainPicture = make([]byte, size)
 		if r, _ := ask(mounted(t, c), "HEAD", "/poster.svg", ""); (r.Header.Get("ETag") != "") != tagged {
 			t.Errorf("%d bytes have the header %v", size, r.Header)
 		}
@@ -102,13 +102,13 @@ func TestWhatIsCompressed(t *testing.T) {
 		compressed    bool
 		turns         int
 	}{
-		{"/poster.svg", "gzip", largeAnswer, true, 0},
-		{"/poster.svg", "gzip", largeAnswer + 1, true, 1},
-		{"/poster.svg", "br", largeAnswer + 1, false, 0},
+		{"/poster.svg", "gzip", smallAnswerMax, true, 0},
+		{"/poster.svg", "gzip", smallAnswerMax + 1, true, 1},
+		{"/poster.svg", "br", smallAnswerMax + 1, false, 0},
 		{"/s/a-story.png", "gzip", 0, false, 1}, // this turn draws it
 	} {
 		c, turns := testConfig(), 0
-		c.Plain, c.Gzip = make([]byte, d.size), func([]byte) []byte { return []byte("small") }
+		c.PlainPicture, c.Gzip = make([]byte, d.size), func([]byte) []byte { return []byte("small") }
 		c.Work = func(_ *http.Request, f func()) time.Duration { turns++; f(); return 0 }
 		c.OptionalWork = func(_ *http.Request, f func()) { f() }
 		r, body := ask(mounted(t, c), "GET", d.path, "", "Accept-Encoding", d.accepts)

@@ -26,42 +26,41 @@ type workload struct {
 	History
 	random  *rand.Rand
 	clients []*client
-	// key gets the requests. Some reads go to the key before it, to find writes that were lost later.
-	key, keyBefore *key
-	moments        int  // the number of requests and answers so far
-	ending         bool // the time is over, and the last answers are awaited
+	// currentKey gets the requests. Some reads go to previousKey, to detect writes that were lost later.
+	currentKey, previousKey *key
+	eventCount              int  // the number of requests and answers so far
+	isDraining              bool // the time limit has passed; clients only wait for their last answers
 }
 
 // client always asks the same node, as in Maelstrom.
 type client struct {
 	name    string
 	node    *node
-	waiting *operation
+	pending *operation // nil while the client is idle
 }
 
 // key is a key of the store.
 type key struct {
-	number         int
-	value          int // the value of the last confirmed change, or 0
-	requests, open int // see keyRequestsMax and keyOpenMax
+	number                  int
+	value                   int // the value of the last confirmed change, or 0
+	requestCount, openCount int // see keyRequestsMax and keyOpenMax
 }
 
-// operation is a request and its end. Its number is its msg_id, and the value that it writes. So each value is
-// written once, and a read tells which write it has seen.
+// operation is a request and its outcome. Its number is both its msg_id and the value that it writes. So each value is
+// written once, and the result of a read identifies the write.
 type operation struct {
-	number int
-	kind   string // read, write or cas
-	key    *key
-	from   int // the value that a cas expects
+	number        int
+	kind          string // read, write or cas
+	key           *key
+	expectedValue int // only for cas
 
-	client, node string
-	answer       foreign.Answer
-	// The times of the request and of its end, and their places among all such moments.
-	asked, ended     time.Time
-	askedAt, endedAt int // see workload.moments
+	client, node           string
+	answer                 foreign.Answer
+	requestTime, endTime   time.Time
+	requestEvent, endEvent int // workload.eventCount at these two times
 }
 
-// command returns the operation as a command of the machine kv. A key gets a letter, so that nobody takes it for a value.
+// command returns the operation as a command of the machine kv. Keys get the prefix k, to distinguish them from values.
 func (o *operation) command() string {
 	switch o.kind {
 	case "read":
@@ -69,7 +68,7 @@ func (o *operation) command() string {
 	case "write":
 		return fmt.Sprint("set k", o.key.number, o.number)
 	}
-	return fmt.Sprint("cas k", o.key.number, o.from, o.number)
+	return fmt.Sprint("cas k", o.key.number, o.expectedValue, o.number)
 }
 
 func (o *operation) body() object {
@@ -78,7 +77,7 @@ func (o *operation) body() object {
 	case "write":
 		body["value"] = o.number
 	case "cas":
-		body["from"], body["to"] = o.from, o.number
+		body["from"], body["to"] = o.expectedValue, o.number
 	}
 	return body
 }
@@ -91,51 +90,53 @@ func (r *run) clientNamed(name string) *client {
 	return nil
 }
 
-// nextOperation returns a random operation. Half of the operations are reads, three in ten writes, and two in ten cas.
+// nextOperation returns a random operation. Of ten operations, two are cas, three are writes, one reads the previous
+// key, and four read the current key.
 func (w *workload) nextOperation() *operation {
-	if w.key == nil {
-		w.key = &key{number: 1}
-	} else if w.key.requests >= keyRequestsMax || w.key.open >= keyOpenMax {
-		w.key, w.keyBefore = &key{number: w.key.number + 1}, w.key
+	if w.currentKey == nil {
+		w.currentKey = &key{number: 1}
+	} else if w.currentKey.requestCount >= keyRequestsMax || w.currentKey.openCount >= keyOpenMax {
+		w.currentKey, w.previousKey = &key{number: w.currentKey.number + 1}, w.currentKey
 	}
-	o := &operation{number: len(w.operations) + 1, kind: "read", key: w.key}
+	o := &operation{number: len(w.operations) + 1, kind: "read", key: w.currentKey}
 	switch choice := w.random.IntN(10); {
-	case choice < 2 && w.key.value != 0:
-		o.kind, o.from = "cas", w.key.value
+	case choice < 2 && w.currentKey.value != 0:
+		o.kind, o.expectedValue = "cas", w.currentKey.value
 	case choice < 5:
 		o.kind = "write"
-	case choice == 5 && w.keyBefore != nil && w.keyBefore.open <= keyOpenMax:
-		o.key = w.keyBefore
+	case choice == 5 && w.previousKey != nil && w.previousKey.openCount <= keyOpenMax:
+		o.key = w.previousKey
 	}
 	return o
 }
 
-// sendRequest lets a client that is not waiting send a request, and plans the next request.
+// sendRequest lets a client that is not waiting send a request, and schedules the next request.
 func (r *run) sendRequest() {
 	w := &r.workload
-	if w.ending {
+	if w.isDraining {
 		return
 	}
 	if len(w.operations) == requestsMax {
 		r.stop(fmt.Errorf("the clients have sent %d requests, which is the limit. Choose a lower -rate or -time-limit", requestsMax))
 		return
 	}
-	r.after(time.Duration(2*w.random.Float64()/r.Rate*float64(time.Second)), r.sendRequest)
-	idle := slices.DeleteFunc(slices.Clone(w.clients), func(c *client) bool { return c.waiting != nil })
+	gapSeconds := 2 * w.random.Float64() / r.Rate // uniform, with the mean 1/Rate
+	r.schedule(time.Duration(gapSeconds*float64(time.Second)), r.sendRequest)
+	idle := slices.DeleteFunc(slices.Clone(w.clients), func(c *client) bool { return c.pending != nil })
 	if len(idle) == 0 {
 		return
 	}
-	c, o := idle[w.random.IntN(len(idle))], w.nextOperation()
-	w.moments++
-	o.client, o.node, o.asked, o.askedAt = c.name, c.node.name, r.time(), w.moments
-	o.answer.Unknown = true
-	o.key.requests++
-	o.key.open++
-	c.waiting, w.operations = o, append(w.operations, o)
-	r.record(foreign.Record{Node: c.name, Request: &foreign.Request{To: o.node, Command: o.command()}})
-	r.offer(c.node, newMessage(c.name, o.node, o.body()).line)
-	r.after(r.Timeout, func() {
-		if c.waiting == o {
+	c, op := idle[w.random.IntN(len(idle))], w.nextOperation()
+	w.eventCount++
+	op.client, op.node, op.requestTime, op.requestEvent = c.name, c.node.name, r.wallTime(), w.eventCount
+	op.answer.Unknown = true
+	op.key.requestCount++
+	op.key.openCount++
+	c.pending, w.operations = op, append(w.operations, op)
+	r.record(foreign.Record{Node: c.name, Request: &foreign.Request{To: op.node, Command: op.command()}})
+	r.tryEnqueue(c.node, newMessage(c.name, op.node, op.body()).line)
+	r.schedule(r.Timeout, func() {
+		if c.pending == op {
 			r.endRequest(c, foreign.Answer{Unknown: true})
 		}
 	})
@@ -148,26 +149,26 @@ func (r *run) handleAnswer(c *client, from string, m *message) {
 		r.fail(from, `has sent %s the answer %s. Put the msg_id of the request into "in_reply_to"`, c.name, clip(toJSON(m.Body)))
 		return
 	}
-	o := c.waiting
-	if o == nil || id != uint64(o.number) {
+	op := c.pending
+	if op == nil || id != uint64(op.number) {
 		return
 	}
 	answer := foreign.Answer{From: from}
 	code, _ := wholeNumber(m.Body["code"])
 	switch kind := m.kind(); {
-	case kind == "error" && code == codeNoKey && o.kind == "read":
+	case kind == "error" && code == codeNoKey && op.kind == "read":
 		answer.Result = kv.NoKey
 	case kind == "error" && definiteErrors[code] != "":
 		answer.Refused, answer.Result = true, definiteErrors[code]
 	case kind == "error":
 		answer.Unknown, answer.Result = true, "error "+strconv.FormatUint(code, 10)
-	case kind != o.kind+"_ok":
-		r.fail(from, `has answered a %s with %s. The type of the answer must be "%[1]s_ok" or "error"`, o.kind, clip(toJSON(m.Body)))
+	case kind != op.kind+"_ok":
+		r.fail(from, `has answered a %s with %s. The type of the answer must be "%[1]s_ok" or "error"`, op.kind, clip(toJSON(m.Body)))
 		return
-	case o.kind == "read":
+	case op.kind == "read":
 		answer.Result = readResult(m.Body["value"])
 	default:
-		answer.Result, o.key.value = kv.OK, o.number
+		answer.Result, op.key.value = kv.OK, op.number
 	}
 	r.endRequest(c, answer)
 }
@@ -183,25 +184,25 @@ func readResult(value any) string {
 	return clip(toJSON(value))
 }
 
-// endRequest ends the request of a client.
+// endRequest records the outcome of a client's pending request, and makes the client idle.
 func (r *run) endRequest(c *client, answer foreign.Answer) {
-	o := c.waiting
-	c.waiting = nil
-	r.workload.moments++
-	o.answer, o.ended, o.endedAt = answer, r.time(), r.workload.moments
+	o := c.pending
+	c.pending = nil
+	r.workload.eventCount++
+	o.answer, o.endTime, o.endEvent = answer, r.wallTime(), r.workload.eventCount
 	if !answer.Unknown || o.kind == "read" {
-		o.key.open--
+		o.key.openCount--
 	}
 	if answer.Refused {
-		o.key.requests--
+		o.key.requestCount--
 	}
 	r.record(foreign.Record{Node: c.name, Answer: &answer})
-	r.endIfIdle()
+	r.stopIfDrained()
 }
 
-// endIfIdle ends the run if its time is over and no client waits.
-func (r *run) endIfIdle() {
-	if r.workload.ending && !slices.ContainsFunc(r.workload.clients, func(c *client) bool { return c.waiting != nil }) {
-		r.stop(errOver)
+// stopIfDrained ends the run if its time is over and no client waits.
+func (r *run) stopIfDrained() {
+	if r.workload.isDraining && !slices.ContainsFunc(r.workload.clients, func(c *client) bool { return c.pending != nil }) {
+		r.stop(errRunOver)
 	}
 }

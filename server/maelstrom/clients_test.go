@@ -20,15 +20,15 @@ func TestClientsChangeTheKeyAtItsBounds(t *testing.T) {
 	} {
 		r, counted := idleRun(t, 1), 0
 		for range 2 * keyRequestsMax {
-			if r.sendRequest(); r.workload.key.number > 1 {
+			if r.sendRequest(); r.workload.currentKey.number > 1 {
 				break
 			}
-			if c.counts(r.workload.clients[0].waiting) {
+			if c.counts(r.workload.clients[0].pending) {
 				counted++
 			}
 			r.endRequest(r.workload.clients[0], c.answer)
 		}
-		if stays := r.workload.key.number == 1; counted != c.want || stays != (c.want == 0) {
+		if stays := r.workload.currentKey.number == 1; counted != c.want || stays != (c.want == 0) {
 			t.Errorf("%s: %d requests, want %d; the key stays: %t", name, counted, c.want, stays)
 		}
 	}
@@ -39,15 +39,15 @@ func TestACasExpectsTheLastConfirmedValue(t *testing.T) {
 	c, confirmed, swaps, lateReads := r.workload.clients[0], map[*key]int{}, 0, 0
 	for i := range 300 {
 		r.sendRequest()
-		o := c.waiting
+		o := c.pending
 		if o.kind == "cas" {
-			if swaps++; o.from == 0 || o.from != confirmed[o.key] {
+			if swaps++; o.expectedValue == 0 || o.expectedValue != confirmed[o.key] {
 				t.Fatalf("%s, but the value is %d", o.command(), confirmed[o.key])
 			}
 		}
-		if o.key != r.workload.key {
-			if lateReads++; o.kind != "read" || o.key.number != r.workload.key.number-1 {
-				t.Fatalf("%s, but the key is %d", o.command(), r.workload.key.number)
+		if o.key != r.workload.currentKey {
+			if lateReads++; o.kind != "read" || o.key.number != r.workload.currentKey.number-1 {
+				t.Fatalf("%s, but the key is %d", o.command(), r.workload.currentKey.number)
 			}
 		}
 		fields := `"type": "error", "code": 11`
@@ -68,16 +68,16 @@ func TestATimeoutEndsOnlyItsOwnRequest(t *testing.T) {
 	c := r.workload.clients[0]
 	r.sendRequest()
 	r.endRequest(c, foreign.Answer{})
-	firstTasks := r.agenda
-	r.agenda = nil
+	firstTasks := r.tasks
+	r.tasks = nil
 	r.sendRequest()
-	secondTasks := r.agenda
-	r.agenda, r.workload.ending = firstTasks, true
-	if r.doTasks(); c.waiting == nil {
+	secondTasks := r.tasks
+	r.tasks, r.workload.isDraining = firstTasks, true
+	if r.doTasks(); c.pending == nil {
 		t.Fatal("the timeout of the first request has ended the second")
 	}
-	r.agenda = secondTasks
-	if r.doTasks(); c.waiting != nil || !r.workload.operations[1].answer.Unknown {
+	r.tasks = secondTasks
+	if r.doTasks(); c.pending != nil || !r.workload.operations[1].answer.Unknown {
 		t.Errorf("after its timeout, the second request has the answer %+v", r.workload.operations[1].answer)
 	}
 }
@@ -90,8 +90,8 @@ func TestARunEndsWithTheAnswerToItsLastClient(t *testing.T) {
 	if n := len(r.workload.operations); n != 2 || r.nodes[0].takeInbox() == "" || r.nodes[1].takeInbox() == "" {
 		t.Fatalf("two clients have sent %d requests, or not each to its own node", n)
 	}
-	r.workload.ending = true
-	for i, want := range []error{nil, errOver} {
+	r.workload.isDraining = true
+	for i, want := range []error{nil, errRunOver} {
 		r.endRequest(r.workload.clients[i], foreign.Answer{})
 		if r.sendRequest(); context.Cause(r.ctx) != want {
 			t.Errorf("after answer %d: %v", i+1, context.Cause(r.ctx))

@@ -2,7 +2,8 @@ package maelstrom
 
 import "syscall"
 
-// groupAttributes give a process a group of its own. Linux also ends the process if Parley itself is killed.
+// groupAttributes returns the attributes that start a process in a new process group.
+// Linux also ends the process if Parley itself is killed.
 func groupAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }

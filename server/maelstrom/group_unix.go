@@ -4,5 +4,5 @@ package maelstrom
 
 import "syscall"
 
-// groupAttributes give a process a group of its own.
+// groupAttributes returns the attributes that start a process in a new process group.
 func groupAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }

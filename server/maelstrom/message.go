@@ -19,7 +19,7 @@ type message struct {
 	Src  string `json:"src"`
 	Dest string `json:"dest"`
 	Body object `json:"body"`
-	line []byte // with its line break
+	line []byte // the encoded message, with its line break
 }
 
 // The codes of errors that have a meaning here.
@@ -30,7 +30,7 @@ const (
 	codePreconditionFailed = 22
 )
 
-// definiteErrors has the name of each error which says that a request was not carried out and never will be. After
+// definiteErrors maps the codes of errors to their names, if they mean that the request has no effect. After
 // any other error, the outcome of the request is unknown.
 var definiteErrors = map[uint64]string{
 	1:                      "node not found",
@@ -50,7 +50,7 @@ func newMessage(src, dest string, body object) *message {
 	return m
 }
 
-// parseMessage reads a line. Its errors continue a sentence that has quoted the line.
+// parseMessage reads a line. Its errors begin with "which", because the caller puts the quoted line before them.
 func parseMessage(line []byte) (*message, error) {
 	if !json.Valid(line) {
 		return nil, errors.New("which is not JSON. Standard output is only for messages, one on each line. Write everything else to standard error")
@@ -83,7 +83,7 @@ func toJSON(value any) string {
 	return string(b)
 }
 
-// clipMax is the largest number of bytes that is shown of a text from a node.
-const clipMax = 100
+// clipBytesMax bounds a node's text when it is quoted in an error or in the trace.
+const clipBytesMax = 100
 
-func clip(s string) string { return phrase.Clip(s, clipMax) }
+func clip(s string) string { return phrase.Clip(s, clipBytesMax) }

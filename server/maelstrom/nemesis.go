@@ -10,36 +10,37 @@ import (
 
 // Faults are the kinds of faults. Each function begins a fault for some nodes, and returns the function that ends it.
 var Faults = map[string]func(r *run, victims []*node) (end func()){
-	"partition": (*run).partition,
+	"partition": (*run).partitionNodes,
 	"kill":      (*run).killNodes,
 	"pause":     (*run).pauseNodes,
 }
 
-// beginFault begins a fault, and plans its end and the next fault. Half of the faults aim at a node that
+// beginFault begins a fault, and schedules its end and the next fault. Half of the faults aim at a node that
 // seems to lead, because most mistakes show when the leader changes.
 func (r *run) beginFault(random *rand.Rand) {
-	if r.workload.ending {
+	if r.workload.isDraining {
 		return
 	}
 	nodes := slices.Clone(r.nodes)
 	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-	if leader := slices.IndexFunc(nodes, func(n *node) bool { return n.raft.leads }); random.IntN(2) == 0 && leader >= 0 {
+	if leader := slices.IndexFunc(nodes, func(n *node) bool { return n.raft.isLeader }); random.IntN(2) == 0 && leader >= 0 {
 		nodes[0], nodes[leader] = nodes[leader], nodes[0]
 	}
-	minority := max(1, (len(nodes)-1)/2)
-	chosen := nodes[:1+random.IntN(minority)]
+	victimsMax := max(1, (len(nodes)-1)/2)
+	chosen := nodes[:1+random.IntN(victimsMax)]
 	victims := slices.DeleteFunc(slices.Clone(r.nodes), func(n *node) bool { return !slices.Contains(chosen, n) })
-	end := Faults[r.Faults[random.IntN(len(r.Faults))]](r, victims)
-	r.after(r.FaultInterval, func() {
+	kind := r.Faults[random.IntN(len(r.Faults))]
+	end := Faults[kind](r, victims)
+	r.schedule(r.FaultInterval, func() {
 		end()
-		r.after(r.FaultInterval, func() { r.beginFault(random) })
+		r.schedule(r.FaultInterval, func() { r.beginFault(random) })
 	})
 }
 
-func (r *run) partition(victims []*node) (end func()) {
+func (r *run) partitionNodes(victims []*node) (end func()) {
 	others := slices.DeleteFunc(slices.Clone(r.nodes), func(n *node) bool { return slices.Contains(victims, n) })
 	r.network.isolated = victims
-	r.record(foreign.Record{Partition: &[][]string{names(victims)}}) // the others and the services are the rest
+	r.record(foreign.Record{Partition: &[][]string{nodeNames(victims)}}) // unlisted nodes and the services form the other side
 	r.announce("partition: %s | %s", joinNames(victims), joinNames(others))
 	return func() {
 		r.network.isolated = nil
@@ -57,7 +58,7 @@ func (r *run) killNodes(victims []*node) (end func()) {
 	r.announce("kill: %s", joinNames(victims))
 	return func() {
 		for _, n := range victims {
-			r.start(n)
+			r.startNode(n)
 		}
 		r.announce("start again: %s", joinNames(victims))
 	}
@@ -66,8 +67,8 @@ func (r *run) killNodes(victims []*node) (end func()) {
 func (r *run) pauseNodes(victims []*node) (end func()) {
 	setPaused := func(paused bool, record foreign.Record) {
 		for _, n := range victims {
-			n.paused, record.Node = paused, n.name
-			_ = pauseGroup(n.process.id, paused) // It fails only if the process has ended, which handleOutput reports.
+			n.isPaused, record.Node = paused, n.name
+			_ = pauseGroup(n.process.pid, paused) // It fails only if the process has ended, which handleOutput reports.
 			r.record(record)
 		}
 	}
@@ -79,4 +80,4 @@ func (r *run) pauseNodes(victims []*node) (end func()) {
 	}
 }
 
-func joinNames(nodes []*node) string { return strings.Join(names(nodes), " ") }
+func joinNames(nodes []*node) string { return strings.Join(nodeNames(nodes), " ") }

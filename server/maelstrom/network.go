@@ -17,19 +17,19 @@ var Distributions = map[string]func(*rand.Rand) float64{
 	"exponential": (*rand.Rand).ExpFloat64,
 }
 
-// flyingMax bounds the bytes of the messages that are on their way.
-const flyingMax = 64 << 20
+// inFlightBytesMax bounds the bytes of the messages that are on their way.
+const inFlightBytesMax = 64 << 20
 
 // network carries the messages of nodes. As in Maelstrom, those from and to clients have no delay, and no partition
 // stops them. The services are on the larger side of a partition.
 type network struct {
-	random   *rand.Rand
-	sent     int     // the number of messages so far
-	flying   int     // the bytes of the messages in flight
-	isolated []*node // one side of the partition; empty if there is none
+	random        *rand.Rand
+	sentCount     int
+	inFlightBytes int
+	isolated      []*node // one side of the partition; empty if there is none
 }
 
-// route passes a message that a node has written on to its destination.
+// route forwards a message from a node to its destination.
 func (r *run) route(from *node, m *message) {
 	switch c := r.clientNamed(m.Dest); {
 	case c != nil:
@@ -37,8 +37,8 @@ func (r *run) route(from *node, m *message) {
 	case m.Dest == initClient:
 		r.handleInit(from, m)
 	case r.nodeNamed(m.Dest) != nil || m.Dest == linKV || m.Dest == linTSO:
-		if r.network.flying > flyingMax {
-			r.fail(from.name, "has sent a message while more than %d MiB were on their way. Send fewer or smaller messages", flyingMax>>20)
+		if r.network.inFlightBytes > inFlightBytesMax {
+			r.fail(from.name, "has sent a message while more than %d MiB were on their way. Send fewer or smaller messages", inFlightBytesMax>>20)
 			return
 		}
 		r.send(from.raft.recordOfSent(from.name, m), m)
@@ -51,16 +51,16 @@ func (r *run) route(from *node, m *message) {
 }
 
 // send records that a node or a service has sent a message, and delivers the message after its delay.
-func (r *run) send(sent foreign.Record, m *message) {
-	r.network.sent++
-	sent.Sent.ID = strconv.Itoa(r.network.sent)
-	r.record(sent)
-	received := &foreign.Message{From: sent.Node, ID: sent.Sent.ID, Kind: sent.Sent.Kind, Term: sent.Sent.Term}
-	line := m.line // A body takes much more memory than its line, so only the line waits.
-	r.network.flying += len(line)
+func (r *run) send(record foreign.Record, m *message) {
+	r.network.sentCount++
+	record.Sent.ID = strconv.Itoa(r.network.sentCount)
+	r.record(record)
+	received := &foreign.Message{From: record.Node, ID: record.Sent.ID, Kind: record.Sent.Kind, Term: record.Sent.Term}
+	line := m.line // A body takes much more memory than its line, so only the line is kept during the delay.
+	r.network.inFlightBytes += len(line)
 	delay := time.Duration(float64(r.Latency) * Distributions[r.Distribution](r.network.random))
-	r.after(delay, func() {
-		r.network.flying -= len(line)
+	r.schedule(delay, func() {
+		r.network.inFlightBytes -= len(line)
 		if m, err := parseMessage(line); err == nil {
 			r.deliver(received, m)
 		}
@@ -74,8 +74,8 @@ func (r *run) deliver(received *foreign.Message, m *message) {
 	case slices.Contains(isolated, from) != slices.Contains(isolated, to): // The partition stops it.
 	case to == nil: // It goes to a service.
 		r.record(foreign.Record{Node: m.Dest, Received: received})
-		r.serve(m)
-	case r.offer(to, m.line):
+		r.handleServiceRequest(m)
+	case r.tryEnqueue(to, m.line):
 		r.record(foreign.Record{Node: to.name, Received: received})
 		to.raft.noteReceived(received.From, m)
 	}

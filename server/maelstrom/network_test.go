@@ -11,22 +11,22 @@ import (
 
 // idleRun returns a run of five nodes that have an inbox but no program. Its tasks wait for doTasks.
 func idleRun(t *testing.T, clients int) *run {
-	c := Config{Nodes: 5, Clients: clients, Rate: 1, Distribution: "constant", Tell: func(string) {}}
-	r := &run{Config: c, begun: time.Now(), trace: json.NewEncoder(io.Discard)}
+	c := Config{Nodes: 5, Clients: clients, Rate: 1, Distribution: "constant", OnProgress: func(string) {}}
+	r := &run{Config: c, startTime: time.Now(), trace: json.NewEncoder(io.Discard)}
 	r.ctx, r.stop = context.WithCancelCause(t.Context())
-	r.network.random, r.workload.random = r.random(networkStream), r.random(workloadStream)
+	r.network.random, r.workload.random = r.randomStream(networkStream), r.randomStream(workloadStream)
 	r.createMembers()
 	for _, n := range r.nodes {
-		n.process = &process{inbox: make(chan []byte, inboxMax)}
+		n.process = &process{inbox: make(chan []byte, inboxLinesMax)}
 	}
 	return r
 }
 
 // doTasks does all tasks, also those that they add.
 func (r *run) doTasks() {
-	for len(r.agenda) > 0 {
-		do := r.agenda[0].do
-		r.agenda = r.agenda[1:]
+	for len(r.tasks) > 0 {
+		do := r.tasks[0].do
+		r.tasks = r.tasks[1:]
 		do()
 	}
 }
@@ -49,7 +49,7 @@ func TestAPartitionStopsOnlyWhatCrossesIt(t *testing.T) {
 		}
 		return r.nodeNamed(to).takeInbox() != ""
 	}
-	end := r.partition(r.nodes[:2])
+	end := r.partitionNodes(r.nodes[:2])
 	links := map[[2]string]bool{
 		{"n1", "n2"}: true, {"n3", "n4"}: true, {"n3", linTSO}: true,
 		{"n1", "n3"}: false, {"n3", "n2"}: false, {"n1", linTSO}: false,
@@ -65,8 +65,8 @@ func TestAPartitionStopsOnlyWhatCrossesIt(t *testing.T) {
 			t.Errorf("%s is lost after the partition", link)
 		}
 	}
-	if r.network.flying != 0 {
-		t.Errorf("%d bytes still count as being on their way", r.network.flying)
+	if r.network.inFlightBytes != 0 {
+		t.Errorf("%d bytes still count as being on their way", r.network.inFlightBytes)
 	}
 }
 
@@ -85,8 +85,8 @@ func TestConstantDelaysKeepTheOrder(t *testing.T) {
 
 func TestFaultsHitAMinorityAndOftenTheLeader(t *testing.T) {
 	r := idleRun(t, 0)
-	r.Faults, r.nodes[3].raft.leads = []string{"partition"}, true
-	random, sizes, leaderHits := r.random(faultStream), map[int]int{}, 0
+	r.Faults, r.nodes[3].raft.isLeader = []string{"partition"}, true
+	random, sizes, leaderHits := r.randomStream(faultStream), map[int]int{}, 0
 	for range 400 {
 		r.beginFault(random)
 		sizes[len(r.network.isolated)]++
@@ -98,7 +98,7 @@ func TestFaultsHitAMinorityAndOftenTheLeader(t *testing.T) {
 	if len(sizes) != 2 || sizes[1] == 0 || sizes[2] == 0 || leaderHits < 220 || leaderHits > 300 {
 		t.Errorf("the numbers of victims are %v, and the leader is hit %d times", sizes, leaderHits)
 	}
-	r.workload.ending = true
+	r.workload.isDraining = true
 	if r.doTasks(); len(r.network.isolated) > 0 {
 		t.Error("a fault remains after the end")
 	}

@@ -11,25 +11,25 @@ import (
 	"parley/consensus/foreign"
 )
 
-// linesMax bounds the lines of all nodes together, and so the size of the trace. It is a variable for tests.
-var linesMax = 300_000
+// outputLinesMax bounds the lines of all nodes together, and so the size of the trace. It is a variable for tests.
+var outputLinesMax = 300_000
 
-// initClient is the sender of init.
+// initClient is the client that sends init, the first message that each process receives.
 const initClient = "c0"
 
 // node is a member of the cluster. It has a new process after each kill.
 type node struct {
-	name    string
-	log     *logFile
-	process *process // nil while the node is down
-	ready   bool     // its process has answered init
-	paused  bool
-	lines   int  // the number of lines that it has written
-	warned  bool // the user was told that its inbox is full
-	raft    raftGuess
+	name              string
+	log               *logFile
+	process           *process // nil while the node is down
+	isInitialized     bool     // its process has answered init
+	isPaused          bool
+	outputLineCount   int
+	warnedOfFullInbox bool
+	raft              raftGuess
 }
 
-func names(nodes []*node) []string {
+func nodeNames(nodes []*node) []string {
 	all := make([]string, len(nodes))
 	for i, n := range nodes {
 		all[i] = n.name
@@ -45,33 +45,33 @@ func (r *run) nodeNamed(name string) *node {
 	return nil
 }
 
-// start starts a process for a node, and sends it init.
-func (r *run) start(n *node) {
+// startNode starts a process for a node, and sends it init.
+func (r *run) startNode(n *node) {
 	if n.log == nil {
-		file, err := os.Create(filepath.Join(r.Logs, n.name+".log"))
+		file, err := os.Create(filepath.Join(r.LogDir, n.name+".log"))
 		if err != nil {
 			r.stop(err)
 			return
 		}
 		n.log = &logFile{file: file}
 	}
-	p, err := startProcess(r.ctx, r.Command, n, r.output)
+	p, err := startProcess(r.ctx, r.Command, n, r.outputs)
 	if err != nil {
 		r.stop(fmt.Errorf("%w. Name a file that can be run, such as ./my-node, or an interpreter and a script, such as python3 raft.py", err))
 		return
 	}
-	n.process, n.ready, n.raft = p, false, raftGuess{}
+	n.process, n.isInitialized, n.raft = p, false, raftGuess{}
 	r.record(foreign.Record{Node: n.name, Start: true})
-	p.offer(newMessage(initClient, n.name, object{"type": "init", "msg_id": 1, "node_id": n.name, "node_ids": names(r.nodes)}).line)
+	p.tryEnqueue(newMessage(initClient, n.name, object{"type": "init", "msg_id": 1, "node_id": n.name, "node_ids": nodeNames(r.nodes)}).line)
 	r.awaitInit(n, p)
 }
 
 // awaitInit ends the run if a process does not answer init in time. A paused process gets more time.
 func (r *run) awaitInit(n *node, p *process) {
-	r.after(r.InitTimeout, func() {
+	r.schedule(r.InitTimeout, func() {
 		switch {
-		case n.process != p || n.ready:
-		case n.paused:
+		case n.process != p || n.isInitialized:
+		case n.isPaused:
 			r.awaitInit(n, p)
 		default:
 			r.fail(n.name, `has not answered init in %s. It must read a line from standard input, write a reply of the type "init_ok" `+
@@ -86,9 +86,9 @@ func (r *run) handleInit(n *node, m *message) {
 		r.fail(n.name, `has answered init with %s. The type of the answer must be "init_ok"`, clip(toJSON(m.Body)))
 		return
 	}
-	n.ready = true
-	if r.workload.Empty() && !slices.ContainsFunc(r.nodes, func(n *node) bool { return !n.ready }) {
-		r.begin()
+	n.isInitialized = true
+	if r.workload.IsEmpty() && !slices.ContainsFunc(r.nodes, func(n *node) bool { return !n.isInitialized }) {
+		r.startWorkload()
 	}
 }
 
@@ -108,21 +108,21 @@ func (n *node) close() {
 }
 
 // handleOutput handles a line or the end of a process.
-func (r *run) handleOutput(out output) {
+func (r *run) handleOutput(out processOutput) {
 	n := out.node
 	switch {
 	case errors.Is(out.err, errLongLine):
-		r.fail(n.name, "has written more than %d MiB without a line break. End each message with one, and send long logs in parts", lineMax>>20)
+		r.fail(n.name, "has written more than %d MiB without a line break. End each message with one, and send long logs in parts", lineBytesMax>>20)
 	case out.err != nil:
 		r.fail(n.name, "has ended by itself (%v). A node must go on reading its standard input. Its standard error is in %s", out.err, n.log.file.Name())
 		r.record(foreign.Record{Node: n.name, Crash: true})
-	case r.lines == linesMax:
-		busiest := slices.MaxFunc(r.nodes, func(a, b *node) int { return a.lines - b.lines })
+	case r.outputLineCount == outputLinesMax:
+		busiest := slices.MaxFunc(r.nodes, func(a, b *node) int { return a.outputLineCount - b.outputLineCount })
 		r.fail(busiest.name, "has written %d lines, and all nodes together %d, which is the limit. "+
-			"Look for a loop that sends without waiting, or choose a lower -rate or -time-limit", busiest.lines, linesMax)
+			"Look for a loop that sends without waiting, or choose a lower -rate or -time-limit", busiest.outputLineCount, outputLinesMax)
 	default:
-		r.lines++
-		n.lines++
+		r.outputLineCount++
+		n.outputLineCount++
 		r.handleLine(n, out.line)
 	}
 }
@@ -140,15 +140,15 @@ func (r *run) handleLine(n *node, line []byte) {
 	r.route(n, m)
 }
 
-// offer puts a line into the inbox of a node, and reports whether the inbox had room. A node that is down has no inbox.
-func (r *run) offer(n *node, line []byte) bool {
+// tryEnqueue puts a line into the inbox of a node, and reports whether the inbox had room. A node that is down has no inbox.
+func (r *run) tryEnqueue(n *node, line []byte) bool {
 	if n.process == nil {
 		return false
 	}
-	taken := n.process.offer(line)
-	if !taken && !n.paused && !n.warned {
-		n.warned = true
+	enqueued := n.process.tryEnqueue(line)
+	if !enqueued && !n.isPaused && !n.warnedOfFullInbox {
+		n.warnedOfFullInbox = true
 		r.announce("%s reads its standard input too slowly or not at all, so messages to it are lost. Look for a handler that blocks", n.name)
 	}
-	return taken
+	return enqueued
 }

@@ -13,18 +13,18 @@ import (
 
 // Bounds of one process.
 const (
-	lineMax       = 4 << 20 // bytes of a line
-	inboxMax      = 4096    // lines that it has not read
-	inboxBytesMax = 4 * lineMax
+	lineBytesMax  = 4 << 20
+	inboxLinesMax = 4096
+	inboxBytesMax = 4 * lineBytesMax
 )
 
-// logMax bounds the bytes in the log of a node. It is a variable for tests.
-var logMax = 64 << 20
+// logBytesMax bounds the bytes in the log of a node. It is a variable for tests.
+var logBytesMax = 64 << 20
 
 var errLongLine = errors.New("the line is too long")
 
-// output is a line that a process has written, or the reason why it writes no more.
-type output struct {
+// processOutput is a line that a process has written, or the reason why it writes no more.
+type processOutput struct {
 	node *node
 	line []byte
 	err  error
@@ -32,19 +32,19 @@ type output struct {
 
 // process is a running program together with the processes that it starts.
 type process struct {
-	id         int
-	inbox      chan []byte
+	pid        int
+	inbox      chan []byte // lines that wait to be written to its standard input
 	inboxBytes atomic.Int64
 	cancel     context.CancelFunc
-	gone       chan struct{} // is closed when the process has ended
+	exited     chan struct{} // is closed when the process has ended
 }
 
-// startProcess starts the program of a node. The process sends no more output to the channel after ctx has ended or kill was called.
-func startProcess(ctx context.Context, command []string, n *node, to chan<- output) (*process, error) {
+// startProcess starts the program of a node. Its lines and its exit are sent to outputs, until ctx ends or kill is called.
+func startProcess(ctx context.Context, command []string, n *node, outputs chan<- processOutput) (*process, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	report := func(line []byte, err error) {
 		select {
-		case to <- output{n, line, err}:
+		case outputs <- processOutput{n, line, err}:
 		case <-ctx.Done():
 		}
 	}
@@ -61,20 +61,20 @@ func startProcess(ctx context.Context, command []string, n *node, to chan<- outp
 		cancel()
 		return nil, err
 	}
-	p := &process{id: cmd.Process.Pid, inbox: make(chan []byte, inboxMax), cancel: cancel, gone: make(chan struct{})}
-	go p.feed(stdin)
+	p := &process{pid: cmd.Process.Pid, inbox: make(chan []byte, inboxLinesMax), cancel: cancel, exited: make(chan struct{})}
+	go p.feedStdin(stdin)
 	go func() {
-		defer close(p.gone)
+		defer close(p.exited)
 		_ = cmd.Wait() // ProcessState has the same information, also for exit status 0.
-		killOrphans(p.id)
+		killOrphans(p.pid)
 		report(nil, errors.New(cmd.ProcessState.String()))
 	}()
 	return p, nil
 }
 
-// offer puts a line into the inbox, unless that is full. It never waits.
-func (p *process) offer(line []byte) bool {
-	if len(p.inbox) == inboxMax || p.inboxBytes.Load() > inboxBytesMax {
+// tryEnqueue puts a line into the inbox, unless that is full. It never waits.
+func (p *process) tryEnqueue(line []byte) bool {
+	if len(p.inbox) == inboxLinesMax || p.inboxBytes.Load() > inboxBytesMax {
 		return false
 	}
 	p.inboxBytes.Add(int64(len(line)))
@@ -82,8 +82,8 @@ func (p *process) offer(line []byte) bool {
 	return true
 }
 
-// feed writes the inbox to the standard input, until the inbox or the pipe is closed.
-func (p *process) feed(stdin io.Writer) {
+// feedStdin writes the inbox to the standard input, until the inbox or the pipe is closed.
+func (p *process) feedStdin(stdin io.Writer) {
 	for line := range p.inbox {
 		if _, err := stdin.Write(line); err != nil {
 			return
@@ -96,44 +96,44 @@ func (p *process) feed(stdin io.Writer) {
 func (p *process) kill() {
 	p.cancel()
 	close(p.inbox)
-	<-p.gone
+	<-p.exited
 }
 
 // lineWriter reports each line that is written to it, with its line break.
 type lineWriter struct {
-	report func([]byte, error)
-	line   []byte // the part that has no line break yet
+	report      func([]byte, error)
+	partialLine []byte
 }
 
 func (w *lineWriter) Write(b []byte) (int, error) {
 	for part := range bytes.Lines(b) {
-		if len(w.line)+len(part) > lineMax {
+		if len(w.partialLine)+len(part) > lineBytesMax {
 			w.report(nil, errLongLine)
 			return 0, errLongLine
 		}
-		w.line = append(w.line, part...)
+		w.partialLine = append(w.partialLine, part...)
 		if bytes.HasSuffix(part, []byte{'\n'}) {
-			w.report(w.line, nil)
-			w.line = nil
+			w.report(w.partialLine, nil)
+			w.partialLine = nil
 		}
 	}
 	return len(b), nil
 }
 
-// logFile keeps the first logMax bytes of a node's standard error. Writing never fails, so that the node keeps running.
+// logFile keeps the first logBytesMax bytes of a node's standard error. Writing never fails, so that the node keeps running.
 type logFile struct {
-	file *os.File
-	size int
+	file         *os.File
+	bytesWritten int
 }
 
 func (l *logFile) Write(b []byte) (int, error) {
-	if l.size == logMax {
+	if l.bytesWritten == logBytesMax {
 		return len(b), nil
 	}
-	kept := b[:min(len(b), logMax-l.size)]
-	l.size += len(kept)
+	kept := b[:min(len(b), logBytesMax-l.bytesWritten)]
+	l.bytesWritten += len(kept)
 	_, _ = l.file.Write(kept)
-	if l.size == logMax {
+	if l.bytesWritten == logBytesMax {
 		_, _ = l.file.WriteString("\nparley: this log is full, and the rest is left out. Let the node log less.\n")
 	}
 	return len(b), nil

@@ -50,7 +50,7 @@ var programs = map[string]func(){
 	// Each node has a store of its own.
 	"alone": func() {
 		var store services
-		serve(func(m *message) { reply(m, store.answer(m)) })
+		serve(func(m *message) { reply(m, store.execute(m)) })
 	},
 	"refuse":      func() { serve(func(m *message) { reply(m, errorBody(codeUnavailable, "")) }) },
 	"mute":        func() { serve(func(*message) {}) },
@@ -62,7 +62,7 @@ var programs = map[string]func(){
 	"exit":        func() { os.Exit(7) },
 	"no JSON":     func() { fmt.Println("Listening…"); block() },
 	"no message":  func() { fmt.Println(`{"type": "init_ok"}`); block() },
-	"long line":   func() { fmt.Print(strings.Repeat("x", lineMax+1)); block() },
+	"long line":   func() { fmt.Print(strings.Repeat("x", lineBytesMax+1)); block() },
 	"flood": func() {
 		for {
 			write("n1", "n1", object{})
@@ -192,7 +192,7 @@ func (n *raftNode) handle(m *message) {
 	default:
 		seq, _ := wholeNumber(m.Body["msg_id"])
 		n.asked[uint32(seq)] = m
-		n.step(consensus.Input{Kind: consensus.InputRequest, Request: consensus.Request{Client: idOf(m.Src), Seq: uint32(seq), Command: []byte(commandIn(m.Body, 0))}})
+		n.step(consensus.Input{Kind: consensus.InputRequest, Request: consensus.Request{Client: idOf(m.Src), Seq: uint32(seq), Command: []byte(findCommand(m.Body, 0))}})
 	}
 }
 

@@ -5,7 +5,7 @@
 // records of package foreign. One goroutine owns the run, and the processes send it their lines.
 //
 //	run.go       the loop
-//	node.go      how nodes start and stop, and what they may do wrong
+//	node.go      how nodes start and stop, and which of their mistakes end the run
 //	process.go   one process with its pipes
 //	message.go   the lines of the protocol
 //	network.go   delays and partitions
@@ -35,7 +35,7 @@ import (
 // Config describes a run.
 type Config struct {
 	Command []string // the program and its arguments
-	Logs    string   // the folder for the standard error of the nodes
+	LogDir  string   // the folder for the standard error of the nodes
 	Nodes   int
 	// FromZero names the nodes n0, n1, … and not n1, n2, …
 	FromZero bool
@@ -49,7 +49,7 @@ type Config struct {
 	// Latency is the mean delay of a message between nodes, and Distribution one of Distributions.
 	Latency      time.Duration
 	Distribution string
-	// Faults are names from Faults. One begins or ends after each FaultInterval.
+	// Faults are keys of the package variable Faults. A fault begins or ends after each FaultInterval.
 	Faults        []string
 	FaultInterval time.Duration
 	// Seed decides requests, delays and faults. The processes have their own randomness and timing.
@@ -57,52 +57,52 @@ type Config struct {
 
 	// Trace gets the records, a line with each Write.
 	Trace io.Writer
-	// Tell gets sentences about the run while it is in progress.
-	Tell func(sentence string)
-	// Begun is called when all nodes have answered init.
-	Begun func()
+	// OnProgress gets sentences about the run while it is in progress.
+	OnProgress func(sentence string)
+	// OnReady is called when all nodes have answered init.
+	OnReady func()
 }
 
 // run is the state of a running cluster.
 type run struct {
 	Config
-	ctx   context.Context
-	stop  context.CancelCauseFunc // ends the run; the first cause counts
-	begun time.Time
-	trace *json.Encoder
+	ctx       context.Context
+	stop      context.CancelCauseFunc // ends the run; the first cause counts
+	startTime time.Time
+	trace     *json.Encoder
 
-	output chan output // from the processes
-	agenda []task      // in the order of their times
-	nodes  []*node
-	lines  int // the number of lines that all nodes have written
+	outputs         chan processOutput // from the processes
+	tasks           []task             // in the order of their times
+	nodes           []*node
+	outputLineCount int // of all nodes together
 
 	network  network
 	services services
 	workload workload
 }
 
-// task is something that is done at a time since the beginning of the run.
+// task is a function that is scheduled for a time, measured from the start of the run.
 type task struct {
-	at time.Duration
-	do func()
+	due time.Duration
+	do  func()
 }
 
 // Run runs a cluster until its time is over or ctx ends. An error says why it ended before that. The history has what
 // happened until the end, also with an error. No process is left when Run returns.
 func Run(ctx context.Context, c Config) (*History, error) {
-	r := &run{Config: c, begun: time.Now(), trace: json.NewEncoder(c.Trace), output: make(chan output)}
+	r := &run{Config: c, startTime: time.Now(), trace: json.NewEncoder(c.Trace), outputs: make(chan processOutput)}
 	r.ctx, r.stop = context.WithCancelCause(context.WithoutCancel(ctx))
-	defer context.AfterFunc(ctx, func() { r.stop(errOver) })()
-	r.network.random, r.workload.random = r.random(networkStream), r.random(workloadStream)
+	defer context.AfterFunc(ctx, func() { r.stop(errRunOver) })()
+	r.network.random, r.workload.random = r.randomStream(networkStream), r.randomStream(workloadStream)
 	r.createMembers()
 	for _, n := range r.nodes {
-		r.start(n)
+		r.startNode(n)
 	}
 	r.loop()
 	for _, n := range r.nodes {
 		n.close()
 	}
-	if err := context.Cause(r.ctx); err != errOver {
+	if err := context.Cause(r.ctx); err != errRunOver {
 		return &r.workload.History, err
 	}
 	return &r.workload.History, nil
@@ -110,16 +110,16 @@ func Run(ctx context.Context, c Config) (*History, error) {
 
 // createMembers names the nodes and clients, and writes the first record.
 func (r *run) createMembers() {
-	first := 1
+	firstNumber := 1
 	if r.FromZero {
-		first = 0
+		firstNumber = 0
 	}
 	for i := range r.Nodes {
-		r.nodes = append(r.nodes, &node{name: "n" + strconv.Itoa(first+i)})
+		r.nodes = append(r.nodes, &node{name: "n" + strconv.Itoa(firstNumber+i)})
 	}
 	about := foreign.About{
 		Title: clip(strings.Join(r.Command, " ")), Note: foreign.NoteUnrepeatable,
-		Nodes: names(r.nodes), Services: []string{linKV, linTSO}, Machine: "kv", Guessed: true,
+		Nodes: nodeNames(r.nodes), Services: []string{linKV, linTSO}, Machine: "kv", Guessed: true,
 	}
 	for i := range r.Clients {
 		c := &client{name: "c" + strconv.Itoa(i+1), node: r.nodes[i%r.Nodes]}
@@ -135,61 +135,61 @@ func (r *run) loop() {
 	defer timer.Stop()
 	for r.ctx.Err() == nil {
 		timer.Stop()
-		if len(r.agenda) > 0 {
-			timer.Reset(r.agenda[0].at - r.now())
+		if len(r.tasks) > 0 {
+			timer.Reset(r.tasks[0].due - r.elapsed())
 		}
 		select {
 		case <-r.ctx.Done():
-		case out := <-r.output:
+		case out := <-r.outputs:
 			r.handleOutput(out)
 		case <-timer.C:
-			for now := r.now(); len(r.agenda) > 0 && r.agenda[0].at <= now && r.ctx.Err() == nil; {
-				do := r.agenda[0].do
-				r.agenda[0], r.agenda = task{}, r.agenda[1:]
+			for now := r.elapsed(); len(r.tasks) > 0 && r.tasks[0].due <= now && r.ctx.Err() == nil; {
+				do := r.tasks[0].do
+				r.tasks[0], r.tasks = task{}, r.tasks[1:]
 				do()
 			}
 		}
 	}
 }
 
-// begin starts clients and faults.
-func (r *run) begin() {
+// startWorkload starts clients and faults.
+func (r *run) startWorkload() {
 	r.announce("all nodes have answered init; the clients begin")
-	r.Begun()
+	r.OnReady()
 	r.sendRequest()
 	if len(r.Faults) > 0 {
-		random := r.random(faultStream)
-		r.after(r.FaultInterval, func() { r.beginFault(random) })
+		random := r.randomStream(faultStream)
+		r.schedule(r.FaultInterval, func() { r.beginFault(random) })
 	}
-	r.after(r.TimeLimit, func() {
-		r.workload.ending = true
-		r.endIfIdle()
+	r.schedule(r.TimeLimit, func() {
+		r.workload.isDraining = true
+		r.stopIfDrained()
 	})
 }
 
-func (r *run) now() time.Duration { return time.Since(r.begun) }
+func (r *run) elapsed() time.Duration { return time.Since(r.startTime) }
 
-// after adds a task. Tasks with the same delay keep their order.
-func (r *run) after(delay time.Duration, do func()) {
-	at := r.now() + delay
-	place := sort.Search(len(r.agenda), func(i int) bool { return r.agenda[i].at > at })
-	r.agenda = slices.Insert(r.agenda, place, task{at, do})
+// schedule adds a task. Tasks with the same delay keep their order.
+func (r *run) schedule(delay time.Duration, do func()) {
+	due := r.elapsed() + delay
+	index := sort.Search(len(r.tasks), func(i int) bool { return r.tasks[i].due > due })
+	r.tasks = slices.Insert(r.tasks, index, task{due, do})
 }
 
-// time returns the time of day. It never goes back, even if the machine's clock is set.
-func (r *run) time() time.Time { return r.begun.Add(r.now()) }
+// wallTime returns the time of day. It never goes back, even if the machine's clock is set.
+func (r *run) wallTime() time.Time { return r.startTime.Add(r.elapsed()) }
 
 // record writes a record with the present time.
 func (r *run) record(record foreign.Record) {
-	record.Time = r.time()
+	record.Time = r.wallTime()
 	if err := r.trace.Encode(record); err != nil {
 		r.stop(fmt.Errorf("record the run: %w", err))
 	}
 }
 
-// announce gives a sentence with the current time to Config.Tell.
+// announce gives a sentence with the current time to Config.OnProgress.
 func (r *run) announce(format string, values ...any) {
-	r.Tell(formatClock(r.time()) + "  " + fmt.Sprintf(format, values...))
+	r.OnProgress(formatClock(r.wallTime()) + "  " + fmt.Sprintf(format, values...))
 }
 
 // fail ends the run because of a mistake of the named node, and adds the error to the trace.
@@ -206,11 +206,11 @@ const (
 	faultStream
 )
 
-// random returns one of the streams that follow from the seed.
-func (r *run) random(stream uint64) *rand.Rand { return rand.New(rand.NewPCG(r.Seed, stream)) }
+// randomStream returns one of the streams that follow from the seed.
+func (r *run) randomStream(stream uint64) *rand.Rand { return rand.New(rand.NewPCG(r.Seed, stream)) }
 
 // formatClock returns a time as the page shows it.
 func formatClock(t time.Time) string { return t.Format("15:04:05.000") }
 
-// errOver is the cause of a run that ends as it should.
-var errOver = errors.New("the run is over")
+// errRunOver is the cause of a run that ends as it should.
+var errRunOver = errors.New("the run is over")

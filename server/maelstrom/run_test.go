@@ -28,9 +28,9 @@ func configFor(t *testing.T, program string, nodes int) Config {
 		t.Fatal(err)
 	}
 	return Config{
-		Command: []string{self, "node", program, dir}, Logs: dir, Nodes: nodes, Clients: 2 * nodes, Rate: 100,
+		Command: []string{self, "node", program, dir}, LogDir: dir, Nodes: nodes, Clients: 2 * nodes, Rate: 100,
 		TimeLimit: time.Hour, Timeout: time.Hour, InitTimeout: time.Hour, Distribution: "constant", Seed: 1,
-		Trace: io.Discard, Tell: func(string) {}, Begun: func() {},
+		Trace: io.Discard, OnProgress: func(string) {}, OnReady: func() {},
 	}
 }
 
@@ -62,7 +62,7 @@ func runUntil(t *testing.T, c Config, enough func(foreign.Record) bool) (string,
 	var words strings.Builder
 	err = history.Judge(&words)
 	source, unread := foreign.Read(&trace, foreign.Options{}, nil)
-	broken := slices.ContainsFunc(source.Checks, func(c frame.Check) bool { return c.Broken != nil })
+	broken := slices.ContainsFunc(source.Checks, func(c frame.Check) bool { return c.Violation != nil })
 	if unread != nil || broken != (err == ErrNotLinearizable) {
 		t.Errorf("the verdict is %v, but the page says %v, %+v", err, unread, source.Checks)
 	}
@@ -91,7 +91,7 @@ func TestRaft(t *testing.T) {
 			c.Faults, c.FaultInterval, c.Timeout = []string{fault}, 700*time.Millisecond, 2*time.Second
 			c.Rate, c.Latency, c.Distribution = 30, 2*time.Millisecond, "exponential"
 			var changes, writes int
-			c.Tell = func(string) { changes++ } // the beginning, the fault, its end, …
+			c.OnProgress = func(string) { changes++ } // the beginning, the fault, its end, …
 			words, err := runUntil(t, c, func(r foreign.Record) bool {
 				if changes >= 3 && r.Answer != nil && r.Answer.Result == kv.OK {
 					writes++
@@ -155,8 +155,8 @@ func TestTimeLimit(t *testing.T) {
 }
 
 func TestMisbehaviour(t *testing.T) {
-	defer func(lines int) { linesMax = lines }(linesMax)
-	linesMax = 1000
+	defer func(lines int) { outputLinesMax = lines }(outputLinesMax)
+	outputLinesMax = 1000
 	for program, want := range map[string]string{
 		"no init_ok":  "n1 has not answered init in 1ms",
 		"exit":        "n1 has ended by itself (exit status 7)",
@@ -183,7 +183,7 @@ func TestMisbehaviour(t *testing.T) {
 
 func TestMissingProgram(t *testing.T) {
 	c := configFor(t, "", 2)
-	c.Command = []string{filepath.Join(c.Logs, "missing.exe")}
+	c.Command = []string{filepath.Join(c.LogDir, "missing.exe")}
 	if _, err := Run(t.Context(), c); err == nil || !strings.Contains(err.Error(), "Name a file that can be run") {
 		t.Error(err)
 	}
@@ -192,7 +192,7 @@ func TestMissingProgram(t *testing.T) {
 func TestNodeThatNeverReads(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	c, told := configFor(t, "deaf", 1), ""
-	c.Tell = func(sentence string) {
+	c.OnProgress = func(sentence string) {
 		told = sentence
 		cancel()
 	}
@@ -202,11 +202,11 @@ func TestNodeThatNeverReads(t *testing.T) {
 }
 
 func TestLogIsBounded(t *testing.T) {
-	defer func(size int) { logMax = size }(logMax)
-	logMax = 3
+	defer func(size int) { logBytesMax = size }(logBytesMax)
+	logBytesMax = 3
 	c := configFor(t, "chatty", 1)
 	_, err := Run(t.Context(), c)
-	file := filepath.Join(c.Logs, "n1.log")
+	file := filepath.Join(c.LogDir, "n1.log")
 	log, _ := os.ReadFile(file)
 	if err == nil || !strings.Contains(err.Error(), file) || !strings.HasPrefix(string(log), "xxx\nparley: this log is full") || len(log) > 100 {
 		t.Errorf("%v, %.200q", err, log)

@@ -12,19 +12,19 @@ const (
 	linTSO = "lin-tso"
 )
 
-// storeMax bounds the bytes in lin-kv.
-const storeMax = 64 << 20
+// storeBytesMax bounds the bytes in lin-kv.
+const storeBytesMax = 64 << 20
 
-// services has the state of the services.
+// services is the state of lin-kv and lin-tso.
 type services struct {
-	store     map[string]string // the JSON of keys and values
-	storeSize int
-	timestamp uint64
+	store         map[string]string // the JSON of keys and values
+	storeBytes    int
+	lastTimestamp uint64
 }
 
-// serve answers a request to a service.
-func (r *run) serve(request *message) {
-	body := r.services.answer(request)
+// handleServiceRequest answers a request to a service.
+func (r *run) handleServiceRequest(request *message) {
+	body := r.services.execute(request)
 	if id, ok := request.Body["msg_id"]; ok {
 		body["in_reply_to"] = id
 	}
@@ -34,19 +34,21 @@ func (r *run) serve(request *message) {
 	case c != nil:
 		r.handleAnswer(c, request.Dest, reply)
 	case r.nodeNamed(request.Src) != nil:
-		r.send(foreign.Record{Node: request.Dest, Sent: describe(reply)}, reply)
+		r.send(foreign.Record{Node: request.Dest, Sent: traceMessage(reply)}, reply)
 	}
 }
 
-// answer carries out a request, and returns the body of the reply.
-func (s *services) answer(m *message) object {
+// execute carries out a request, and returns the body of the reply.
+func (s *services) execute(m *message) object {
 	key := toJSON(m.Body["key"])
 	value, found := s.store[key]
-	switch kind := m.kind(); {
+	kind := m.kind()
+	isStoreRequest := kind == "read" || kind == "write" || kind == "cas"
+	switch {
 	case m.Dest == linTSO && kind == "ts":
-		s.timestamp++
-		return object{"type": "ts_ok", "ts": s.timestamp}
-	case m.Dest == linTSO || kind != "read" && kind != "write" && kind != "cas":
+		s.lastTimestamp++
+		return object{"type": "ts_ok", "ts": s.lastTimestamp}
+	case m.Dest == linTSO || !isStoreRequest:
 		return errorBody(codeNotSupported, "the service does not know this type of request")
 	case kind == "write":
 		return s.put(key, toJSON(m.Body["value"]), "write_ok")
@@ -61,19 +63,19 @@ func (s *services) answer(m *message) object {
 }
 
 // put stores a value, and returns a reply of the given type.
-func (s *services) put(key, value, reply string) object {
-	size := s.storeSize + len(key) + len(value)
+func (s *services) put(key, value, replyType string) object {
+	size := s.storeBytes + len(key) + len(value)
 	if old, found := s.store[key]; found {
 		size -= len(key) + len(old)
 	}
-	if size > storeMax {
+	if size > storeBytesMax {
 		return errorBody(codeUnavailable, "lin-kv is full: store less")
 	}
 	if s.store == nil {
 		s.store = map[string]string{}
 	}
-	s.store[key], s.storeSize = value, size
-	return object{"type": reply}
+	s.store[key], s.storeBytes = value, size
+	return object{"type": replyType}
 }
 
 func errorBody(code int, text string) object {

@@ -16,8 +16,8 @@ import (
 // History has the operations of the clients, in the order of their requests.
 type History struct{ operations []*operation }
 
-// Empty reports whether the run has ended before its first request.
-func (h *History) Empty() bool { return len(h.operations) == 0 }
+// IsEmpty reports whether the run has ended before its first request.
+func (h *History) IsEmpty() bool { return len(h.operations) == 0 }
 
 // The verdicts other than success.
 var (
@@ -41,11 +41,11 @@ func (h *History) Judge(w io.Writer) error {
 			written++
 		}
 	}
-	all := len(h.operations)
-	fmt.Fprintf(w, "Requests: %d. Succeeded: %d. Refused: %d. Outcome unknown: %d.\n", all, all-refused-unknown, refused, unknown)
+	total := len(h.operations)
+	fmt.Fprintf(w, "Requests: %d. Succeeded: %d. Refused: %d. Outcome unknown: %d.\n", total, total-refused-unknown, refused, unknown)
 	switch verdict := checkOrder(h.operations); {
 	case verdict.Outcome == linear.Broken:
-		h.explain(w, strings.TrimPrefix(verdict.Key, "k"))
+		h.writeCounterexample(w, strings.TrimPrefix(verdict.Key, "k"))
 		return ErrNotLinearizable
 	case verdict.Outcome == linear.Undecided:
 		return errUndecided
@@ -61,30 +61,38 @@ func (h *History) Judge(w io.Writer) error {
 func checkOrder(operations []*operation) linear.Verdict {
 	var history []linear.Op
 	for _, o := range operations {
-		op := linear.Op{Command: o.command(), From: o.askedAt}
+		op := linear.Op{Command: o.command(), CallPosition: o.requestEvent}
 		if !o.answer.Unknown {
-			op.Done, op.Result, op.To = true, o.answer.Result, o.endedAt
+			op.HasAnswer, op.Result, op.ReturnPosition = true, o.answer.Result, o.endEvent
 		}
 		if !o.answer.Refused {
 			history = append(history, op)
 		}
 	}
-	return linear.Check(history, linear.Of(kv.Type()))
+	return linear.Check(history, linear.ModelOf(kv.Type()))
 }
 
-// needs reports whether the operation has seen, or expects, the value that another one writes.
-func (o *operation) needs(other *operation) bool {
-	return other.kind != "read" && (o.from == other.number || o.kind == "read" && o.answer.Result == strconv.Itoa(other.number))
+// dependsOn reports whether the operation has seen, or expects, the value that another one writes.
+func (o *operation) dependsOn(other *operation) bool {
+	return other.kind != "read" && (o.expectedValue == other.number || o.kind == "read" && o.answer.Result == strconv.Itoa(other.number))
 }
 
-// shrink removes operations, the late ones first, as long as the rest is not linearizable. A write stays while another
-// operation needs its value. So the removal itself never causes the violation.
+// precedes reports whether the operation ended before another one was requested.
+func (o *operation) precedes(other *operation) bool { return o.endEvent < other.requestEvent }
+
+// isStaleRead reports whether reader has found the value of write, although overwrite came strictly between them.
+func isStaleRead(write, overwrite, reader *operation) bool {
+	return reader.dependsOn(write) && overwrite.kind != "read" && write.precedes(overwrite) && overwrite.precedes(reader)
+}
+
+// shrink removes operations, the latest first, as long as the rest is not linearizable. A write stays while another
+// operation depends on its value. So the removal itself never causes the violation.
 func shrink(operations []*operation) []*operation {
-	for before := 0; before != len(operations); {
-		before = len(operations)
+	for previousLen := 0; previousLen != len(operations); {
+		previousLen = len(operations)
 		for i := len(operations) - 1; i >= 0; i-- {
 			rest := slices.Delete(slices.Clone(operations), i, i+1)
-			needed := slices.ContainsFunc(rest, func(o *operation) bool { return o.needs(operations[i]) })
+			needed := slices.ContainsFunc(rest, func(o *operation) bool { return o.dependsOn(operations[i]) })
 			if !needed && checkOrder(rest).Outcome == linear.Broken {
 				operations = rest
 			}
@@ -93,15 +101,15 @@ func shrink(operations []*operation) []*operation {
 	return operations
 }
 
-// explain writes the operations on a key that cannot be ordered.
-func (h *History) explain(w io.Writer, key string) {
-	few := shrink(slices.DeleteFunc(slices.Clone(h.operations), func(o *operation) bool { return strconv.Itoa(o.key.number) != key }))
+// writeCounterexample writes the operations on a key that cannot be ordered.
+func (h *History) writeCounterexample(w io.Writer, key string) {
+	minimal := shrink(slices.DeleteFunc(slices.Clone(h.operations), func(o *operation) bool { return strconv.Itoa(o.key.number) != key }))
 	fmt.Fprintf(w, "Not linearizable: no order of these requests for key %s explains their answers.\n\n", key)
 	var lines strings.Builder // A terminal needs whole characters in each Write.
 	table := tabwriter.NewWriter(&lines, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "sent\tended\tclient\tnode\trequest\tanswer")
-	for _, o := range few {
-		ended, answer := formatClock(o.ended), o.answer.Result
+	for _, o := range minimal {
+		ended, answer := formatClock(o.endTime), o.answer.Result
 		switch {
 		case o.answer.Unknown:
 			ended, answer = "", "unknown: it may happen at any later time, or never"
@@ -111,10 +119,10 @@ func (h *History) explain(w io.Writer, key string) {
 		if o.answer.From != "" && o.answer.From != o.node {
 			answer += " (from " + o.answer.From + ")"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", formatClock(o.asked), ended, o.client, o.node, o.describe(), answer)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", formatClock(o.requestTime), ended, o.client, o.node, o.describe(), answer)
 	}
 	table.Flush()
-	fmt.Fprintf(w, "%s\n%s\n", &lines, explainViolation(few))
+	fmt.Fprintf(w, "%s\n%s\n", &lines, explainViolation(minimal))
 }
 
 // describe returns the request in the words of the protocol.
@@ -123,25 +131,25 @@ func (o *operation) describe() string {
 	case "write":
 		return fmt.Sprint("write ", o.number)
 	case "cas":
-		return fmt.Sprintf("cas from %d to %d", o.from, o.number)
+		return fmt.Sprintf("cas from %d to %d", o.expectedValue, o.number)
 	}
 	return o.kind
 }
 
 // explainViolation explains why the operations that shrink has left are not linearizable.
-func explainViolation(few []*operation) string {
-	first, last := few[0], few[len(few)-1]
+func explainViolation(minimal []*operation) string {
+	first, last := minimal[0], minimal[len(minimal)-1]
 	switch {
-	case len(few) == 1:
+	case len(minimal) == 1:
 		return fmt.Sprintf("%s has read %s, but no client has written that to this key.", last.client, last.answer.Result)
-	case len(few) == 2 && first.answer.Refused:
+	case len(minimal) == 2 && first.answer.Refused:
 		return fmt.Sprintf("%s has read %s, although the request that writes it was refused. "+
 			"A node that cannot be sure must answer with the error 0 or 13, or not at all.", last.client, last.answer.Result)
-	case len(few) == 2 && last.answer.Result == kv.NoKey && first.endedAt < last.askedAt:
+	case len(minimal) == 2 && last.answer.Result == kv.NoKey && first.precedes(last):
 		return fmt.Sprintf("%s has found no value, although %s had been told before that its write was done.", last.client, first.client)
-	case len(few) == 3 && last.needs(first) && few[1].kind != "read" && first.endedAt < few[1].askedAt && few[1].endedAt < last.askedAt:
+	case len(minimal) == 3 && isStaleRead(first, minimal[1], last):
 		return fmt.Sprintf("%s has found the old value %d, although %s had been told before that %d had replaced it.",
-			last.client, first.number, few[1].client, few[1].number)
+			last.client, first.number, minimal[1].client, minimal[1].number)
 	}
 	return "Each request must take effect at one moment between its two times, and must find the value of the last change before it."
 }

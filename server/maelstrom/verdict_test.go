@@ -26,17 +26,17 @@ func historyOf(t *testing.T, steps ...string) *History {
 	k := &key{number: 1}
 	for i, step := range steps {
 		kind, fields, _ := strings.Cut(step, " ")
-		r.workload.moments++
-		o := &operation{number: i + 1, kind: kind, key: k, client: "c1", node: "n1", askedAt: r.workload.moments, answer: foreign.Answer{Unknown: true}}
+		r.workload.eventCount++
+		o := &operation{number: i + 1, kind: kind, key: k, client: "c1", node: "n1", requestEvent: r.workload.eventCount, answer: foreign.Answer{Unknown: true}}
 		if kind == "cas" {
-			o.from = 1
+			o.expectedValue = 1
 		}
 		r.workload.operations = append(r.workload.operations, o)
 		if !strings.Contains(fields, "in_reply_to") {
 			fields += `, "in_reply_to": ` + toJSON(o.number)
 		}
-		r.handleAnswer(&client{waiting: o}, "n2", parse(t, "n2", "c1", "{"+fields+"}"))
-		o.asked, o.ended = time.Unix(int64(i), 0).UTC(), time.Unix(int64(i), 1e6).UTC()
+		r.handleAnswer(&client{pending: o}, "n2", parse(t, "n2", "c1", "{"+fields+"}"))
+		o.requestTime, o.endTime = time.Unix(int64(i), 0).UTC(), time.Unix(int64(i), 1e6).UTC()
 	}
 	return &r.workload.History
 }
@@ -108,7 +108,7 @@ func TestServices(t *testing.T) {
 		{linTSO, `{"type": "ts"}`, `"ts":1`},
 		{linTSO, `{"type": "ts"}`, `"ts":2`},
 	} {
-		if got := toJSON(s.answer(parse(t, "n1", c[0], c[1]))); !strings.Contains(got, c[2]) {
+		if got := toJSON(s.execute(parse(t, "n1", c[0], c[1]))); !strings.Contains(got, c[2]) {
 			t.Errorf("%s: got %s, want %s", c[1], got, c[2])
 		}
 	}
@@ -116,7 +116,7 @@ func TestServices(t *testing.T) {
 
 func TestOverwritingAKeyFreesItsRoom(t *testing.T) {
 	var s services
-	half := strings.Repeat("x", storeMax/2-1)
+	half := strings.Repeat("x", storeBytesMax/2-1)
 	for i, c := range [][3]string{{"a", half, "ok"}, {"a", half, "ok"}, {"b", half, "ok"}, {"c", "", "error"}, {"a", "", "ok"}, {"c", "", "ok"}} {
 		if got := s.put(c[0], c[1], "ok")["type"]; got != c[2] {
 			t.Errorf("write %d: %s, want %s", i, got, c[2])

@@ -1,8 +1,8 @@
 // Package offline makes pages of figures that need no server. A page holds the figure of the site
 // (embed.html) with its scripts and programs, the run, and a picture. It can be opened from a disk,
-// and every host of files can serve it. It loads nothing from anywhere else.
+// and any static file server can serve it. It loads nothing from anywhere else.
 //
-// Figures in one folder can share the programs, see [Figure.Folder].
+// Figures in one folder can share the programs, see [Figure.WithSharedScript].
 package offline
 
 import (
@@ -22,16 +22,16 @@ import (
 	"strings"
 )
 
-// Files returns the content of a file of the site.
-type Files func(name string) ([]byte, error)
+// ReadFileFunc returns the content of a file of the site.
+type ReadFileFunc func(name string) ([]byte, error)
 
-// Figure is a page of the site for iframes, with a run in it.
+// Figure holds the parts of a page that shows one run in an iframe.
 type Figure struct {
-	Site  Files
-	Page  []byte // embed.html, with its slots filled
-	Title string
-	Still []byte // SVG, what the page shows while its programs start
-	Home  string // the address of a site with the playground, for the link to it; "" for no link
+	ReadSiteFile ReadFileFunc
+	Page         []byte // embed.html, with its slots filled
+	Title        string
+	Placeholder  []byte // the SVG that the page shows while its programs start
+	HomeURL      string // the address of a site with the playground, for the link to it; "" for no link
 
 	Narrow, Wide Picture // what an article shows until the reader starts the figure, on a phone and elsewhere
 }
@@ -47,25 +47,25 @@ var serveScript []byte
 
 // These patterns find references to assets, and the elements of embed.html that are replaced.
 var (
-	reference  = regexp.MustCompile(`/assets/[A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9]`)
-	styleSheet = regexp.MustCompile(`<link rel="stylesheet" href="(/assets/[^"]+)">`)
-	scriptTag  = regexp.MustCompile(`<script src="(/assets/[^"]+)"></script>`)
-	iconLink   = regexp.MustCompile(`(<link rel="icon" href=")(/assets/[^"]+)"`)
-	stillImage = regexp.MustCompile(`(id="still" src=")[^"]*"`)
-	openLink   = regexp.MustCompile(`<a id="open" `)
+	assetReference = regexp.MustCompile(`/assets/[A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9]`)
+	styleSheet     = regexp.MustCompile(`<link rel="stylesheet" href="(/assets/[^"]+)">`)
+	scriptTag      = regexp.MustCompile(`<script src="(/assets/[^"]+)"></script>`)
+	iconLink       = regexp.MustCompile(`(<link rel="icon" href=")(/assets/[^"]+)"`)
+	stillImage     = regexp.MustCompile(`(id="still" src=")[^"]*"`)
+	openLink       = regexp.MustCompile(`<a id="open" `)
 )
 
-// unusedAsset matches the assets that a figure does not load. A figure makes no files, codes or figures, starts no
-// worker for its program or its pictures, joins no room, reads no trace, runs no own engine, and shows no recorded first run.
+// unusedAsset matches the assets that a figure never loads: those for exporting files, QR codes, drafts of figures,
+// workers, live rooms, traces, the recorded first run, and the example of an own engine.
 var unusedAsset = regexp.MustCompile(`^/assets/(?:files|qr|draft|rehearse|canvas|room|traces|first[a-z-]*)\.|^/assets/example\.[0-9a-f]+\.wasm`)
 
-// policy is the Content-Security-Policy of a page. It forbids all connections, so the page cannot depend on one by
-// mistake. %s is replaced by further sources of scripts.
-const policy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob: data: %s; worker-src blob:; style-src 'unsafe-inline'; img-src data:"
+// securityPolicy is the Content-Security-Policy of a page. It forbids all connections, so the page cannot depend on one
+// by mistake. %s is replaced by further sources of scripts.
+const securityPolicy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob: data: %s; worker-src blob:; style-src 'unsafe-inline'; img-src data:"
 
-// Whole returns the page as one file. A comment at its beginning has the HTML for an article, which expects the file under
-// this name.
-func (f *Figure) Whole(name string) ([]byte, error) {
+// SingleFile returns the page as one file. The file begins with a comment that holds the HTML to paste into an article.
+// That HTML refers to the file by name.
+func (f *Figure) SingleFile(name string) ([]byte, error) {
 	programs, err := f.Programs()
 	if err != nil {
 		return nil, err
@@ -74,38 +74,39 @@ func (f *Figure) Whole(name string) ([]byte, error) {
 	return slices.Concat(before, programs, after), err
 }
 
-// AroundPrograms returns what [Figure.Whole] has before and after [Figure.Programs].
+// AroundPrograms returns the parts of [Figure.SingleFile] before and after [Figure.Programs].
 func (f *Figure) AroundPrograms(name string) (before, after []byte, err error) {
-	licences, err := f.Site("licenses.txt")
+	licences, err := f.ReadSiteFile("licenses.txt")
 	if err != nil {
 		return nil, nil, err
 	}
-	head, rest, err := f.aroundScripts("")
-	advice := "<!-- To show this figure in an article, put this file beside the article, and the next line into it.\n" + f.embedding(name) + "\n-->\n"
+	head, rest, err := f.splitAtScripts("")
+	advice := "<!-- To show this figure in an article, put this file beside the article, and the next line into it.\n" + f.embedHTML(name) + "\n-->\n"
 	notice := "<!--\n" + strings.ReplaceAll(string(licences), "-->", "-- >") + "-->\n"
 	return []byte(head + advice + "<script>"), []byte("</script>\n" + rest + notice), err
 }
 
-// Folder returns the page, and the name and content of a script that has to be in the same folder. All pages share that
-// script.
-func (f *Figure) Folder() (figure []byte, name string, shared []byte, err error) {
+// WithSharedScript returns the page, and the name and content of a script that has to be in the same folder. All pages
+// share that script.
+func (f *Figure) WithSharedScript() (page []byte, name string, shared []byte, err error) {
 	if shared, err = f.Programs(); err != nil {
 		return nil, "", nil, err
 	}
 	sum := sha256.Sum256(shared)
 	name = "parley." + hex.EncodeToString(sum[:6]) + ".js"
-	head, rest, err := f.aroundScripts("'self' file:")
+	head, rest, err := f.splitAtScripts("'self' file:")
 	return []byte(head + `<script src="` + name + `"></script>` + "\n" + rest), name, shared, err
 }
 
-// Programs returns a script with the files that the scripts of the page load. It has megabytes, and fits all figures.
+// Programs returns a script with the files that the scripts of the page load. It has megabytes, and is the same
+// for all figures.
 func (f *Figure) Programs() ([]byte, error) {
-	page, err := f.inlined()
+	page, err := f.inlineAssets()
 	if err != nil {
 		return nil, err
 	}
-	files := map[string]file{}
-	todo := reference.FindAllString(page, -1)
+	files := map[string]siteFile{}
+	todo := assetReference.FindAllString(page, -1)
 	for len(todo) > 0 {
 		name := todo[0]
 		todo = todo[1:]
@@ -114,50 +115,50 @@ func (f *Figure) Programs() ([]byte, error) {
 		}
 		isScript := path.Ext(name) == ".js"
 		if !isScript {
-			if packed, err := f.Site(name[1:] + ".gz"); err == nil { // the site has most files compressed
-				files[name] = file{packed: packed}
+			if gzipped, err := f.ReadSiteFile(name[1:] + ".gz"); err == nil { // the site has most files compressed
+				files[name] = siteFile{gzipped: gzipped}
 				continue
 			}
 		}
-		content, err := f.Site(name[1:])
+		content, err := f.ReadSiteFile(name[1:])
 		if err != nil {
 			return nil, fmt.Errorf("read a file of the site: %w", err)
 		}
 		if isScript {
-			files[name] = file{script: content}
-			todo = append(todo, reference.FindAllString(string(content), -1)...)
+			files[name] = siteFile{script: content}
+			todo = append(todo, assetReference.FindAllString(string(content), -1)...)
 		} else {
-			files[name] = file{packed: pack(content)}
+			files[name] = siteFile{gzipped: compress(content)}
 		}
 	}
 	return encodeFiles("self.parleyFiles = ", files, ";\n"+escapeScript(serveScript)), nil
 }
 
-// file is a file of the site in a page: a script, or anything else compressed with gzip.
-type file struct{ script, packed []byte }
+// siteFile is a file that is embedded in a page. One field is set: scripts stay text, and other files are compressed.
+type siteFile struct{ script, gzipped []byte }
 
-// pack returns content compressed with gzip.
-func pack(content []byte) []byte {
-	var packed bytes.Buffer
-	w := gzip.NewWriter(&packed)
+// compress returns content compressed with gzip.
+func compress(content []byte) []byte {
+	var gzipped bytes.Buffer
+	w := gzip.NewWriter(&gzipped)
 	_, _ = w.Write(content) // writing to a buffer cannot fail
 	_ = w.Close()
-	return packed.Bytes()
+	return gzipped.Bytes()
 }
 
 // encodeFiles returns the files as a JavaScript object, between the texts before and after. Each < in the files is
 // escaped, so none can end the script. Compressed files are in Base64. They do not pass through package json, which
 // would keep buffers of their size.
-func encodeFiles(before string, files map[string]file, after string) []byte {
+func encodeFiles(before string, files map[string]siteFile, after string) []byte {
 	size := len(before) + len(after)
 	for name, f := range files {
-		size += len(name) + 2*len(f.script) + base64.StdEncoding.EncodedLen(len(f.packed)) + len(`"":"",`)
+		size += len(name) + 2*len(f.script) + base64.StdEncoding.EncodedLen(len(f.gzipped)) + len(`"":"",`)
 	}
 	b := append(make([]byte, 0, size), before+"{"...)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		b = append(b, `"`+name+`":`...) // see reference: a name needs no escapes
-		if f := files[name]; f.packed != nil {
-			b = append(base64.StdEncoding.AppendEncode(append(b, '"'), f.packed), '"')
+		b = append(b, `"`+name+`":`...) // a name matches assetReference, so it needs no escapes
+		if f := files[name]; f.gzipped != nil {
+			b = append(base64.StdEncoding.AppendEncode(append(b, '"'), f.gzipped), '"')
 		} else {
 			quoted, _ := json.Marshal(string(f.script)) // a string can always be written
 			b = append(b, quoted...)
@@ -167,24 +168,24 @@ func encodeFiles(before string, files map[string]file, after string) []byte {
 	return append(bytes.TrimSuffix(b, []byte(",")), "}\n"+after...)
 }
 
-// inlined returns the figure's page with its styles, scripts and pictures in it.
-func (f *Figure) inlined() (string, error) {
+// inlineAssets returns the figure's page with its styles, scripts and pictures in it.
+func (f *Figure) inlineAssets() (string, error) {
 	var firstErr error
 	read := func(name string) []byte {
-		b, err := f.Site(name[1:])
+		b, err := f.ReadSiteFile(name[1:])
 		if err != nil && firstErr == nil {
 			firstErr = fmt.Errorf("read a file of the site: %w", err)
 		}
 		return b
 	}
-	picture := func(svg []byte) string { return "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg) }
+	dataURL := func(svg []byte) string { return "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg) }
 	page := string(f.Page)
 	for _, r := range []struct {
 		pattern *regexp.Regexp
 		replace func(match []string) string
 	}{
-		{iconLink, func(m []string) string { return m[1] + picture(read(m[2])) + `"` }},
-		{stillImage, func(m []string) string { return m[1] + picture(f.Still) + `"` }},
+		{iconLink, func(m []string) string { return m[1] + dataURL(read(m[2])) + `"` }},
+		{stillImage, func(m []string) string { return m[1] + dataURL(f.Placeholder) + `"` }},
 		{styleSheet, func(m []string) string { return "<style>\n" + string(read(m[1])) + "</style>" }},
 		{scriptTag, func(m []string) string { return "<script>" + escapeScript(read(m[1])) + "</script>" }},
 	} {
@@ -193,15 +194,15 @@ func (f *Figure) inlined() (string, error) {
 	return page, firstErr
 }
 
-// aroundScripts returns the page before and after the place for its first scripts. sources are where scripts may come from.
-func (f *Figure) aroundScripts(sources string) (head, rest string, err error) {
-	page, err := f.inlined()
+// splitAtScripts returns the page before and after the place for its first scripts. It adds scriptSources to securityPolicy.
+func (f *Figure) splitAtScripts(scriptSources string) (head, rest string, err error) {
+	page, err := f.inlineAssets()
 	if err != nil {
 		return "", "", err
 	}
 	base := ""
-	if f.Home != "" { // the base element follows the scripts, because their addresses are relative
-		base = `<base href="` + html.EscapeString(f.Home) + `/">` + "\n"
+	if f.HomeURL != "" { // the base element follows the scripts, because their addresses are relative
+		base = `<base href="` + html.EscapeString(f.HomeURL) + `/">` + "\n"
 	} else {
 		page = openLink.ReplaceAllString(page, `<a id="open" hidden `)
 	}
@@ -210,7 +211,7 @@ func (f *Figure) aroundScripts(sources string) (head, rest string, err error) {
 	if !ok {
 		return "", "", fmt.Errorf("the site's page for figures has no %s", charset)
 	}
-	head = before + charset + "\n" + `<meta http-equiv="Content-Security-Policy" content="` + fmt.Sprintf(policy, sources) + `">` + "\n"
+	head = before + charset + "\n" + `<meta http-equiv="Content-Security-Policy" content="` + fmt.Sprintf(securityPolicy, scriptSources) + `">` + "\n"
 	return head, base + after, nil
 }
 

@@ -26,13 +26,13 @@ func site() fstest.MapFS {
 }
 
 func figure(home string) *Figure {
-	return &Figure{Site: site().ReadFile, Still: []byte("<svg>picture</svg>"), Home: home, Page: []byte(`<head><meta charset="utf-8">
+	return &Figure{ReadSiteFile: site().ReadFile, Placeholder: []byte("<svg>picture</svg>"), HomeURL: home, Page: []byte(`<head><meta charset="utf-8">
 <link rel="icon" href="` + asset("icon", "svg") + `" type="image/svg+xml"><link rel="stylesheet" href="` + asset("page", "css") + `">
 <script src="` + asset("boot", "js") + `"></script></head><a id="open" href="/#1">Open</a><img id="still" src="/poster.svg">`)}
 }
 
 func TestWhole(t *testing.T) {
-	b, err := figure("https://parley.example").Whole("a.html")
+	b, err := figure("https://parley.example").SingleFile("a.html")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,13 +54,13 @@ func TestWhole(t *testing.T) {
 
 // TestFolder checks that the figures in one folder share a script.
 func TestFolder(t *testing.T) {
-	page, name, files, err := figure("").Folder()
+	page, name, files, err := figure("").WithSharedScript()
 	if err != nil {
 		t.Fatal(err)
 	}
 	other := figure("")
-	other.Still = []byte("<svg>another picture</svg>")
-	if _, again, _, err := other.Folder(); err != nil || again != name {
+	other.Placeholder = []byte("<svg>another picture</svg>")
+	if _, again, _, err := other.WithSharedScript(); err != nil || again != name {
 		t.Errorf("the figures need %s and %s: %v", name, again, err)
 	}
 	if !strings.Contains(string(page), `<script src="`+name+`">`) || !strings.Contains(string(files), asset("engine", "wasm")) {

@@ -20,15 +20,15 @@ func TestLongAnswersCount(t *testing.T) {
 		for i := range consensus.ClientsMax {
 			script += fmt.Sprintf("at %dms request c%d: list /\n", 5000+20*i, i+1)
 		}
-		r, err := Open(parse(t, script), Owner)
+		r, err := Open(parse(t, script), LocalBudget)
 		if err == nil {
-			err = r.Until(context.Background(), func() bool { return r.World.Now() >= 7*consensus.Second })
+			err = r.AdvanceUntil(context.Background(), func() bool { return r.World.Now() >= 7*consensus.Second })
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		if kept := nodes * consensus.ClientsMax * files * name; r.World.Held() < kept {
-			t.Errorf("%s: the nodes keep %d bytes of answers, and the run counts %d bytes", engine, kept, r.World.Held())
+		if kept := nodes * consensus.ClientsMax * files * name; r.World.HeldBytes() < kept {
+			t.Errorf("%s: the nodes keep %d bytes of answers, and the run counts %d bytes", engine, kept, r.World.HeldBytes())
 		}
 	}
 }
@@ -47,16 +47,16 @@ func TestOneStepHasFewLongAnswers(t *testing.T) {
 		fmt.Fprintf(&script, "at %dms request c%d via n1: list /\n", 2001+i, 1+i%32)
 	}
 	script.WriteString("at 3s restart n2\n")
-	r, err := Open(parse(t, script.String()), Stranger)
+	r, err := Open(parse(t, script.String()), ServerBudget)
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = r.Until(context.Background(), func() bool { return r.World.Now() >= 4*consensus.Second })
+	err = r.AdvanceUntil(context.Background(), func() bool { return r.World.Now() >= 4*consensus.Second })
 	if r.World.Now() < 3*consensus.Second {
 		t.Fatalf("the run ends at %v, before the leader can answer: %v", r.World.Now(), err)
 	}
-	if held := r.World.Held(); held > Stranger.Bytes*3/2 {
-		t.Errorf("the run holds %d MiB after %d events: %v", held>>20, r.World.Events(), err)
+	if held := r.World.HeldBytes(); held > ServerBudget.Bytes*3/2 {
+		t.Errorf("the run holds %d MiB after %d events: %v", held>>20, r.World.EventCount(), err)
 	}
 }
 
@@ -86,15 +86,15 @@ func TestOneStepSendsFewEntries(t *testing.T) {
 		}
 	}
 	add("at 20s option max-entries 1024\nat 20s option inflight 16\nat 20010ms request c1 via n1: set k v")
-	r, err := Open(parse(t, script.String()), Stranger)
+	r, err := Open(parse(t, script.String()), ServerBudget)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := r.Until(context.Background(), func() bool { return r.World.Now() >= 19*consensus.Second }); err != nil {
+	if err := r.AdvanceUntil(context.Background(), func() bool { return r.World.Now() >= 19*consensus.Second }); err != nil {
 		t.Fatalf("the run ends at %v, before the leader can send: %v", r.World.Now(), err)
 	}
-	err = r.Until(context.Background(), func() bool { return r.World.Now() >= 21*consensus.Second })
-	if held := r.World.Held(); held > Stranger.Bytes*3/2 {
+	err = r.AdvanceUntil(context.Background(), func() bool { return r.World.Now() >= 21*consensus.Second })
+	if held := r.World.HeldBytes(); held > ServerBudget.Bytes*3/2 {
 		t.Errorf("the run holds %d MiB: %v", held>>20, err)
 	}
 }

@@ -20,12 +20,12 @@ import (
 const (
 	// nodesMax is the largest cluster that is drawn.
 	nodesMax = 16
-	// Ahead is how far the run continues beyond the moment: a message that is under way is drawn
-	// according to when it arrives.
-	Ahead = consensus.Second
-	// defaultLength is how far the run goes if the look names no moment.
+	// Lookahead is how far the run continues beyond the drawn moment. The position of a message in flight depends on
+	// its time of arrival.
+	Lookahead = consensus.Second
+	// defaultLength is how far the run goes if the options name no moment.
 	defaultLength = 2 * consensus.Second
-	// diagramSpan is the time across a diagram.
+	// diagramSpan is the length of time that a diagram shows.
 	diagramSpan = 160 * consensus.Millisecond
 )
 
@@ -35,16 +35,16 @@ const (
 	Height = 480
 )
 
-// Options say what a poster shows.
+// Options select what a poster shows.
 type Options struct {
-	T     string // the moment, see view.ParseNamedMoment; "" for the one at which a figure begins
-	View  string // "logs" or "diagram"; all others are drawn as the ring
-	Theme string // "light", "dark", or "" for both: the reader's system chooses
-	Lang  string // the language: "zh"; English if there is no such language
-	// Width is that of a figure in an article, which is then drawn with all its parts and the caption, as in
-	// scene.FigureSVG. 0: one part is drawn.
-	Width int
-	Acts  bool // the figure has controls with which its reader can act
+	Moment string // the moment, see view.ParseNamedMoment; "" for the one at which a figure begins
+	View   string // "logs" or "diagram"; all others are drawn as the ring
+	Theme  string // "light", "dark", or "" for both: the reader's system chooses
+	Lang   string // the language: "zh"; English if there is no such language
+	// Width is the width in pixels of a figure in an article. If it is set, the whole figure is drawn with all its parts
+	// and the caption, see scene.FigureSVG. If it is 0, only one part is drawn.
+	Width       int
+	Interactive bool // the figure has controls with which its reader can act
 }
 
 // languageLock is locked while a picture is drawn, because package texts has one language at a time.
@@ -63,105 +63,105 @@ func useLanguage(lang string) (release func()) {
 	return languageLock.Unlock
 }
 
-// LookError says what is wrong with the look that was asked for, and not with the run.
-type LookError struct{ Why error }
+// OptionsError reports a mistake in the Options. The run itself may be valid.
+type OptionsError struct{ Err error }
 
 // Error returns a sentence without a full stop.
-func (e *LookError) Error() string { return e.Why.Error() }
+func (e *OptionsError) Error() string { return e.Err.Error() }
 
-// Draw returns the poster of a run. The error is a sentence without a full stop: a
-// *LookError if another look could be drawn, or one that wraps ErrBudget.
-func Draw(ctx context.Context, script *scenario.Script, look Options, budget Budget) ([]byte, error) {
-	r, at, err := runToMoment(ctx, script, look, budget)
+// Draw returns the poster of a run. The error is a sentence without a full stop: an
+// *OptionsError if the options are wrong, or an error that wraps ErrBudget.
+func Draw(ctx context.Context, script *scenario.Script, options Options, budget Budget) ([]byte, error) {
+	r, at, err := runToMoment(ctx, script, options, budget)
 	if err != nil {
 		return nil, err
 	}
-	return r.draw(script, look, at)
+	return r.draw(script, options, at)
 }
 
-// runToMoment runs a script up to the moment that a look asks for.
-func runToMoment(ctx context.Context, script *scenario.Script, look Options, budget Budget) (r *Run, at view.Cursor, err error) {
+// runToMoment runs a script up to the moment that the options name.
+func runToMoment(ctx context.Context, script *scenario.Script, options Options, budget Budget) (r *Run, at view.Cursor, err error) {
 	if script.Setup.Nodes > nodesMax {
 		return nil, at, fmt.Errorf("%w: it has %d nodes, and pictures have room for %d", ErrBudget, script.Setup.Nodes, nodesMax)
 	}
-	var named *view.NamedMoment
-	if look.T != "" {
-		p, err := view.ParseNamedMoment(look.T, script.Markers)
+	var moment *view.NamedMoment
+	if options.Moment != "" {
+		parsed, err := view.ParseNamedMoment(options.Moment, script.Markers)
 		if err != nil {
-			return nil, at, &LookError{err}
+			return nil, at, &OptionsError{err}
 		}
-		named = &p
+		moment = &parsed
 	}
 	if r, err = Open(script, budget); err != nil {
 		return nil, at, err
 	}
 	until := defaultLength
-	if named != nil {
-		if err := r.Reach(ctx, *named); err != nil {
+	if moment != nil {
+		if err := r.AdvanceTo(ctx, *moment); err != nil {
 			return nil, at, err
 		}
-		until = r.View.Cursor(*named).T + Ahead
+		until = r.View.Cursor(*moment).T + Lookahead
 	} else if len(script.Markers) > 0 {
-		until = script.Markers[0].At + Ahead
+		until = script.Markers[0].At + Lookahead
 	}
-	if err := r.Until(ctx, func() bool { return r.World.Now() >= until }); err != nil {
+	if err := r.AdvanceUntil(ctx, func() bool { return r.World.Now() >= until }); err != nil {
 		return nil, at, err
 	}
-	if named != nil {
-		return r, r.View.Cursor(*named), nil
+	if moment != nil {
+		return r, r.View.Cursor(*moment), nil
 	}
 	return r, r.View.FigureStart(script.Markers), nil
 }
 
-// draw returns the SVG of a moment: a whole figure if the look has a width, and otherwise one part.
-func (r *Run) draw(script *scenario.Script, look Options, at view.Cursor) ([]byte, error) {
-	defer useLanguage(look.Lang)()
+// draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
+func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]byte, error) {
+	defer useLanguage(options.Lang)()
 	s := r.Scene(at)
-	part, err := r.choosePart(look, &s)
+	part, err := r.choosePart(options, &s)
 	if err != nil {
 		return nil, err
 	}
-	p := scene.Picture{
+	picture := scene.Picture{
 		Title: r.World.Protocol().Title + ", the cluster at " + view.FormatTime(at.T), Description: r.View.Headline(at),
-		Scheme: Schemes[look.Theme],
+		Scheme: Schemes[options.Theme],
 	}
-	if look.Width > 0 {
-		p.Title = texts.Say(script.Title)
-		f := scene.FigureOf(&r.View, script.Markers, look.View, look.Acts)
-		return scene.FigureSVG(s, f, look.Width, script.Markers, p), nil
+	if options.Width > 0 {
+		picture.Title = texts.Say(script.Title)
+		f := scene.FigureOf(&r.View, script.Markers, options.View, options.Interactive)
+		return scene.FigureSVG(s, f, options.Width, script.Markers, picture), nil
 	}
-	return scene.SVG(part, s, Width, Height, p), nil
+	return scene.SVG(part, s, Width, Height, picture), nil
 }
 
-// Ring draws the cluster of a lesson at a moment, in a language and a size. If plain is set, nodes show their names
-// instead of their terms. As in lessons, the dials of single links are not shown.
-func (r *Run) Ring(at view.Cursor, lang string, plain bool, width, height float64) []byte {
+// Ring draws the cluster of a lesson at a moment, in a language and a size. If showNames is set, nodes show their
+// names instead of their terms. As in lessons, the dials of single links are not shown.
+func (r *Run) Ring(at view.Cursor, lang string, showNames bool, width, height float64) []byte {
 	defer useLanguage(lang)()
 	s := r.Scene(at)
-	s.Plain, s.Staged = plain, true
+	s.Simplified, s.HidesOverrides = showNames, true
 	return scene.SVG("ring", s, width, height, scene.Picture{Title: r.World.Protocol().Title, Description: r.View.Headline(at)})
 }
 
-// Beginning returns a moving picture of how a run begins on the page, at its usual speed. It lasts for
-// view.BeginningTime, and the run must have reached that time. boot.js puts it into the page, and lets visitors steer it.
-func (r *Run) Beginning(theme, lang string, width, height float64) ([]byte, error) {
+// AnimateBeginning returns an animated SVG of how a run begins on the page, at the default speed. The animation lasts for
+// view.PosterLoopDuration, and the run must have reached its end. boot.js puts it into the page, and lets visitors control it.
+func (r *Run) AnimateBeginning(theme, lang string, width, height float64) ([]byte, error) {
 	defer useLanguage(lang)()
 	at := r.View.Opening()
-	return scene.RingMoving(r.Scene(at), width, height, scene.Moving{
+	return scene.AnimateRing(r.Scene(at), width, height, scene.MovingPicture{
 		Picture: scene.Picture{Title: r.World.Protocol().Title, Scheme: Schemes[theme], Transparent: true},
-		From:    at.T, Until: at.T + view.SpeedDefault.Virtual(view.BeginningTime), Lasts: view.BeginningTime, Steered: true,
+		From:    at.T, Until: at.T + view.SpeedDefault.VirtualDuration(view.PosterLoopDuration), Duration: view.PosterLoopDuration, PageControlled: true,
 	})
 }
 
 // FigureHeight returns the height of a figure of a run in an article, in pixels.
-func FigureHeight(script *scenario.Script, parts string, acts bool, width int) int {
+func FigureHeight(script *scenario.Script, parts string, interactive bool, width int) int {
 	run := view.Run{Protocol: new(consensus.Protocol), Setup: script.Setup}
 	if a, err := registry.Algorithm(script.Setup.Engine); err == nil {
 		run.Protocol = a.Protocol
 	}
 	languageLock.Lock()
 	defer languageLock.Unlock()
-	f := scene.FigureOf(&run, script.Markers, parts, acts)
+	f := scene.FigureOf(&run, script.Markers, parts, interactive)
 	for _, a := range script.Actions {
 		if a.Kind == scenario.Add {
 			f.Nodes++
@@ -170,26 +170,27 @@ func FigureHeight(script *scenario.Script, parts string, acts bool, width int) i
 	return f.Height(width)
 }
 
-// choosePart returns the first part that a look asks for and that can be drawn.
-func (r *Run) choosePart(look Options, s *view.Scene) (string, error) {
-	for part := range strings.SplitSeq(look.View, ",") {
+// choosePart returns the first part in options.View that posters support, or else "ring".
+func (r *Run) choosePart(options Options, s *view.Scene) (string, error) {
+	for part := range strings.SplitSeq(options.View, ",") {
 		if part != "ring" && part != "logs" && part != "diagram" {
 			continue
 		}
-		if n := r.View.Before(s.Left+diagramSpan) - r.View.Before(s.Left); part == "diagram" && n > r.budget.Lines {
-			return "", fmt.Errorf("%w: %d events happen within %s, and a diagram has room for %d", ErrBudget, n, scenario.FormatSpan(diagramSpan), r.budget.Lines)
+		if n := r.View.CountEventsUntil(s.DiagramStart+diagramSpan) - r.View.CountEventsUntil(s.DiagramStart); part == "diagram" && n > r.budget.DiagramEvents {
+			return "", fmt.Errorf("%w: %d events happen within %s, and a diagram has room for %d", ErrBudget, n, scenario.FormatSpan(diagramSpan), r.budget.DiagramEvents)
 		}
 		return part, nil
 	}
 	return "ring", nil
 }
 
-// Scene returns what pictures show of a moment.
+// Scene returns the scene of a moment. In a diagram, the moment is at three quarters of the width.
 func (r *Run) Scene(at view.Cursor) view.Scene {
+	nothing := view.Pick{T: -1}
 	return view.Scene{
-		Run: &r.View, Cursor: at, Frontier: at.T, Still: true,
-		Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1},
-		Span: diagramSpan, Left: max(0, at.T-diagramSpan*3/4),
+		Run: &r.View, Cursor: at, Frontier: at.T, Motionless: true,
+		Selected: nothing, Hover: nothing,
+		DiagramSpan: diagramSpan, DiagramStart: max(0, at.T-diagramSpan*3/4),
 	}
 }
 
@@ -214,38 +215,38 @@ func (r *Run) Moment(at view.Cursor, title, description string) *Moment {
 	return &Moment{Title: title, Description: description, Scene: r.Scene(at), Part: "ring"}
 }
 
-// Find returns the moment that a look asks for. It returns the same errors as Draw.
-func Find(ctx context.Context, script *scenario.Script, look Options, budget Budget) (*Moment, error) {
-	if look.T == "" && len(script.Markers) > 0 {
-		look.T = "m1" // the picture shows the caption of the first marker
+// FindMoment runs a script and returns the moment that the options name. It returns the same errors as Draw.
+func FindMoment(ctx context.Context, script *scenario.Script, options Options, budget Budget) (*Moment, error) {
+	if options.Moment == "" && len(script.Markers) > 0 {
+		options.Moment = "m1" // the picture shows the caption of the first marker
 	}
-	r, at, err := runToMoment(ctx, script, look, budget)
+	r, at, err := runToMoment(ctx, script, options, budget)
 	if err != nil {
 		return nil, err
 	}
-	defer useLanguage(look.Lang)()
-	m := &Moment{Title: texts.Say(script.Title), Description: r.View.Headline(at), Scene: r.Scene(at), lang: look.Lang}
-	m.Scene.Dark = look.Theme == "dark"
+	defer useLanguage(options.Lang)()
+	m := &Moment{Title: texts.Say(script.Title), Description: r.View.Headline(at), Scene: r.Scene(at), lang: options.Lang}
+	m.Scene.Dark = options.Theme == "dark"
 	for _, marker := range script.Markers {
 		if marker.At == at.T && marker.Caption != "" {
 			m.Description = texts.Say(marker.Caption)
 		}
 	}
-	m.Part, err = r.choosePart(look, &m.Scene)
+	m.Part, err = r.choosePart(options, &m.Scene)
 	return m, err
 }
 
 // defaultElection returns a new cluster in the middle of its first election.
 func defaultElection() (*Run, view.Cursor) {
-	r, at, err := runToMoment(context.Background(), &scenario.Script{Setup: scenario.Defaults()}, Options{}, Owner)
+	r, at, err := runToMoment(context.Background(), &scenario.Script{Setup: scenario.Defaults()}, Options{}, LocalBudget)
 	if err != nil {
 		panic(err) // the default setup always runs
 	}
 	return r, at
 }
 
-// Unknown returns a moment that shows no particular run, for a run that cannot be drawn.
-func Unknown(title, description string) *Moment {
+// PlaceholderMoment returns a moment that shows no particular run, for a run that cannot be drawn.
+func PlaceholderMoment(title, description string) *Moment {
 	r, at := defaultElection()
 	return r.Moment(at, title, description)
 }
@@ -253,11 +254,14 @@ func Unknown(title, description string) *Moment {
 // Schemes are the colour schemes, by the names that Options.Theme may have.
 var Schemes = map[string]scene.Scheme{"": scene.Both, "auto": scene.Both, "light": scene.Light, "dark": scene.Dark}
 
-// Plain returns a picture that shows no particular run.
-func Plain() []byte {
+// PlaceholderSVG returns a picture that shows no particular run.
+func PlaceholderSVG() []byte {
 	r, at := defaultElection()
-	return r.Ring(at, texts.English, false, Width, Height)
+	const showNames = false
+	return r.Ring(at, texts.English, showNames, Width, Height)
 }
 
-// Title returns a picture with a title and nothing else, for a run that costs too much.
-func Title(title, theme string) []byte { return scene.TitleSVG(title, Width, Height, Schemes[theme]) }
+// TitleSVG returns a picture with a title and nothing else, for a run that costs too much.
+func TitleSVG(title, theme string) []byte {
+	return scene.TitleSVG(title, Width, Height, Schemes[theme])
+}

@@ -62,10 +62,10 @@ func TestDraw(t *testing.T) {
 	script := parse(t, story)
 	seen := map[string]Options{}
 	for _, look := range []Options{
-		{}, {T: "0"}, {T: "0.7s"}, {T: "e40"}, {T: "1.5s"}, {T: "1.5s", Theme: "light"}, {T: "1.5s", Theme: "dark"},
-		{T: "1.5s", View: "logs"}, {T: "1.5s", View: "diagram"}, {T: "1.5s", View: "diagram", Theme: "dark"},
+		{}, {Moment: "0"}, {Moment: "0.7s"}, {Moment: "e40"}, {Moment: "1.5s"}, {Moment: "1.5s", Theme: "light"}, {Moment: "1.5s", Theme: "dark"},
+		{Moment: "1.5s", View: "logs"}, {Moment: "1.5s", View: "diagram"}, {Moment: "1.5s", View: "diagram", Theme: "dark"},
 	} {
-		svg, err := Draw(context.Background(), script, look, Stranger)
+		svg, err := Draw(context.Background(), script, look, ServerBudget)
 		if err != nil {
 			t.Errorf("%+v: %v", look, err)
 			continue
@@ -84,11 +84,11 @@ func TestDraw(t *testing.T) {
 			t.Errorf("%+v and %+v are one picture", look, other)
 		}
 		seen[string(svg)] = look
-		if again, _ := Draw(context.Background(), script, look, Stranger); !bytes.Equal(svg, again) {
+		if again, _ := Draw(context.Background(), script, look, ServerBudget); !bytes.Equal(svg, again) {
 			t.Errorf("%+v: drawn twice, it is not the same", look)
 		}
 	}
-	wellFormed(t, Plain())
+	wellFormed(t, PlaceholderSVG())
 }
 
 // TestRefusals checks what cannot be drawn, and whose fault that is.
@@ -99,22 +99,22 @@ func TestRefusals(t *testing.T) {
 		says   string
 		isLook bool
 	}{
-		{"nodes 3", Options{T: "m1"}, "the run has no markers", true},
-		{"nodes 3", Options{T: "yesterday"}, "a moment is written as", true},
-		{"nodes 3", Options{T: "2h"}, "a moment is written as", true},
-		{"nodes 3\nfor 1s", Options{T: "e90000000"}, "more than 100000 events", false},
+		{"nodes 3", Options{Moment: "m1"}, "the run has no markers", true},
+		{"nodes 3", Options{Moment: "yesterday"}, "a moment is written as", true},
+		{"nodes 3", Options{Moment: "2h"}, "a moment is written as", true},
+		{"nodes 3\nfor 1s", Options{Moment: "e90000000"}, "more than 100000 events", false},
 		{"nodes 17", Options{}, "it has 17 nodes, and pictures have room for 16", false},
 		{"engine telepathy", Options{}, "telepathy", false},
 	} {
-		_, err := Draw(context.Background(), parse(t, c.script), c.look, Stranger)
-		var wrong *LookError
+		_, err := Draw(context.Background(), parse(t, c.script), c.look, ServerBudget)
+		var wrong *OptionsError
 		if err == nil || !strings.Contains(err.Error(), c.says) || errors.As(err, &wrong) != c.isLook {
 			t.Errorf("%q %+v: %v, want %q, the look's fault: %t", c.script, c.look, err, c.says, c.isLook)
 		}
 	}
 	gone, cancel := context.WithCancel(context.Background())
 	cancel()
-	if _, err := Draw(gone, parse(t, "nodes 3"), Options{T: "3600s"}, Stranger); err == nil || !strings.Contains(err.Error(), "cancelled") {
+	if _, err := Draw(gone, parse(t, "nodes 3"), Options{Moment: "3600s"}, ServerBudget); err == nil || !strings.Contains(err.Error(), "cancelled") {
 		t.Errorf("a cancelled request: %v", err)
 	}
 }
@@ -150,10 +150,10 @@ func TestHostile(t *testing.T) {
 		"a long disk read often":  restarts,
 	} {
 		s := parse(t, script)
-		for _, look := range []Options{{}, {View: "logs"}, {View: "diagram"}, {View: "diagram", T: "1.9s"}, {View: "ring", T: "3600s"}} {
+		for _, look := range []Options{{}, {View: "logs"}, {View: "diagram"}, {View: "diagram", Moment: "1.9s"}, {View: "ring", Moment: "3600s"}} {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			svg, err := Draw(context.Background(), s, look, Stranger)
+			svg, err := Draw(context.Background(), s, look, ServerBudget)
 			runtime.ReadMemStats(&after)
 			if err != nil && !errors.Is(err, ErrBudget) || len(svg) > 512<<10 {
 				t.Errorf("%s, %+v: %d bytes, %v", name, look, len(svg), err)
@@ -177,7 +177,7 @@ func TestTitle(t *testing.T) {
 // Each picture speaks the language that its look asks for.
 func TestLanguages(t *testing.T) {
 	for _, c := range []struct{ lang, leader string }{{"", ">leader<"}, {"zh", ">领导者<"}, {"tlh", ">leader<"}} {
-		svg, err := Draw(context.Background(), parse(t, story), Options{T: "800ms", Lang: c.lang}, Stranger)
+		svg, err := Draw(context.Background(), parse(t, story), Options{Moment: "800ms", Lang: c.lang}, ServerBudget)
 		if err != nil || !strings.Contains(string(svg), c.leader) {
 			t.Errorf("in %q there is no %s: %v", c.lang, c.leader, err)
 		}
@@ -197,8 +197,8 @@ func TestPostersOfFigures(t *testing.T) {
 			}
 		}
 		for _, width := range []int{320, 640} {
-			look := Options{View: strings.Join(view, ","), Theme: "light", Width: width, T: "m1"}
-			svg, err := Draw(context.Background(), script, look, Stranger)
+			look := Options{View: strings.Join(view, ","), Theme: "light", Width: width, Moment: "m1"}
+			svg, err := Draw(context.Background(), script, look, ServerBudget)
 			if err != nil {
 				t.Fatalf("%+v: %v", look, err)
 			}
@@ -221,10 +221,10 @@ func TestWhichMomentAndCaptionACardShows(t *testing.T) {
 		want string
 	}{
 		{Options{}, "Two: First, ring at 300ms, dark: false"},
-		{Options{T: "m2", View: "feed,logs,ring", Theme: "dark"}, "Two: Second, logs at 2.5s, dark: true"},
-		{Options{T: "301ms", View: "diagram"}, "Two: headline, diagram at 301ms, dark: false"},
+		{Options{Moment: "m2", View: "feed,logs,ring", Theme: "dark"}, "Two: Second, logs at 2.5s, dark: true"},
+		{Options{Moment: "301ms", View: "diagram"}, "Two: headline, diagram at 301ms, dark: false"},
 	} {
-		m, err := Find(t.Context(), script, c.look, Stranger)
+		m, err := FindMoment(t.Context(), script, c.look, ServerBudget)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -240,11 +240,11 @@ func TestEachLimitOfABudgetCounts(t *testing.T) {
 		"more than 100 events":   func(b *Budget) { b.Events = 100 },
 		"MiB":                    func(b *Budget) { b.Bytes = 100 },
 		"more than 1 messages":   func(b *Budget) { b.InFlight = 1 },
-		"diagram has room for 1": func(b *Budget) { b.Lines = 1 },
+		"diagram has room for 1": func(b *Budget) { b.DiagramEvents = 1 },
 	} {
-		budget := Stranger
+		budget := ServerBudget
 		change(&budget)
-		_, err := Draw(t.Context(), parse(t, "nodes 16\nlatency 60ms"), Options{T: "1s", View: "diagram"}, budget)
+		_, err := Draw(t.Context(), parse(t, "nodes 16\nlatency 60ms"), Options{Moment: "1s", View: "diagram"}, budget)
 		if !errors.Is(err, ErrBudget) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
@@ -253,7 +253,7 @@ func TestEachLimitOfABudgetCounts(t *testing.T) {
 
 func TestACardKeepsItsLanguageWhileOthersAreDrawn(t *testing.T) {
 	card := func(lang string) *Moment {
-		m, err := Find(t.Context(), parse(t, "nodes 3"), Options{T: "1s", Lang: lang}, Stranger)
+		m, err := FindMoment(t.Context(), parse(t, "nodes 3"), Options{Moment: "1s", Lang: lang}, ServerBudget)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -272,12 +272,12 @@ func TestACardKeepsItsLanguageWhileOthersAreDrawn(t *testing.T) {
 
 func TestARunGoesOnBeyondItsPicture(t *testing.T) {
 	for _, c := range [][2]string{{"nodes 16", "3s"}, {"at 4s mark Late", "m1"}} {
-		r, at, err := runToMoment(t.Context(), parse(t, c[0]), Options{T: c[1]}, Stranger)
+		r, at, err := runToMoment(t.Context(), parse(t, c[0]), Options{Moment: c[1]}, ServerBudget)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.World.Now() < at.T+Ahead || at.T < 3*Ahead || int(r.View.Len()) != r.World.Events() {
-			t.Errorf("%q: the picture is at %s, and the run at %s, with %d of %d events", c, at.T, r.World.Now(), r.View.Len(), r.World.Events())
+		if r.World.Now() < at.T+Lookahead || at.T < 3*Lookahead || int(r.View.Len()) != r.World.EventCount() {
+			t.Errorf("%q: the picture is at %s, and the run at %s, with %d of %d events", c, at.T, r.World.Now(), r.View.Len(), r.World.EventCount())
 		}
 	}
 }

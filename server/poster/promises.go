@@ -7,10 +7,10 @@ import (
 	"parley/web/view"
 )
 
-// LostPromises returns what the page would say, in English, about each promise that the algorithm no longer makes in a
-// World. It needs the World's events about actions, starts, roles and terms.
+// LostPromises returns an English explanation for each promise (a guarantee of the algorithm) that no longer applies in w.
+// The texts are those that the page shows. events must include the events of w about actions, starts, roles and terms.
 func LostPromises(w *sim.World, events []trace.Event) (lost []string, err error) {
-	worldTexts := make([]string, w.Texts())
+	worldTexts := make([]string, w.TextCount())
 	for i := range worldTexts {
 		worldTexts[i] = w.Text(uint32(i))
 	}

@@ -16,88 +16,97 @@ const (
 
 // The layout of a card, in pixels. The text is on the left, and the scene on the right.
 const (
-	margin    = 56.
-	textWidth = 500.
-	sceneLeft = margin + textWidth + 24
-	zoom      = 1.3 // pixels for each pixel of the scene
+	cardMargin = 56.
+	textWidth  = 500.
+	sceneLeft  = cardMargin + textWidth + 24
+	sceneZoom  = 1.3 // pixels for each pixel of the scene
+
+	textTop   = cardMargin - 8
+	blockGap  = 20 // between the title and the description
+	brandSize = 30 // the font size of the word "Parley"
+
+	logsStretchMax = 1.3  // logs are drawn at most this many times their natural height
+	lineSpacing    = 1.25 // in font sizes
 )
 
 // Card draws a moment of a run with its title. If no font has the characters of the title, it draws the fallback
 // title.
-func Card(m *poster.Moment, fallbackTitle string) ([]byte, error) {
-	w, h := (CardWidth-sceneLeft)/zoom, (CardHeight-margin)/zoom
-	if m.Part == "logs" {
-		h = min(h, 1.3*scene.LogsHeight(m.Scene.Run))
+func Card(moment *poster.Moment, fallbackTitle string) ([]byte, error) {
+	w, h := (CardWidth-sceneLeft)/sceneZoom, (CardHeight-cardMargin)/sceneZoom
+	if moment.Part == "logs" {
+		h = min(h, logsStretchMax*scene.LogsHeight(moment.Scene.Run))
 	}
-	d := m.Draw(w, h)
-	c := newCanvas(CardWidth, CardHeight, d.Theme.Paper)
-	c.draw(d.Shapes, sceneLeft, (CardHeight-h*zoom)/2, zoom)
+	drawing := moment.Draw(w, h)
+	c := newCanvas(CardWidth, CardHeight, drawing.Theme.Paper)
+	c.drawShapes(drawing.Shapes, sceneLeft, (CardHeight-h*sceneZoom)/2, sceneZoom)
 
-	title, description := m.Title, m.Description
-	if title == "" || !Readable(title) {
+	title, description := moment.Title, moment.Description
+	if title == "" || !HasGlyphs(title) {
 		title = fallbackTitle
 	}
-	if !Readable(description) {
+	if !HasGlyphs(description) {
 		description = ""
 	}
-	y := margin - 8
+	y := textTop
 	for _, block := range []struct {
 		text     string
-		sizes    []float64 // the first size with which the text fits is used
+		sizes    []float64 // font sizes, the largest first
 		linesMax int
 		style    typeface
 		colour   scene.RGBA
 	}{
-		{title, []float64{60, 48, 38}, 4, typeface{bold: true}, d.Theme.Text},
-		{description, []float64{30, 26}, 6, typeface{}, d.Theme.Dim},
+		{title, []float64{60, 48, 38}, 4, typeface{bold: true}, drawing.Theme.Text},
+		{description, []float64{30, 26}, 6, typeface{}, drawing.Theme.Dim},
 	} {
-		var lines []string
-		var size float64
-		for _, size = range block.sizes {
-			if lines = c.wrap(block.text, size, block.style, textWidth); len(lines) <= block.linesMax {
-				break
-			}
-		}
-		if len(lines) > block.linesMax {
-			lines = append(lines[:block.linesMax-1], strings.TrimRight(lines[block.linesMax-1], " .,")+" …")
-		}
+		lines, size := c.fitText(block.text, block.sizes, block.style, block.linesMax)
 		for _, line := range lines {
-			y += size * 1.25
-			c.write(c.image, line, margin, y, size, block.style, withAlpha(block.colour, 1))
+			y += size * lineSpacing
+			c.drawText(c.image, line, cardMargin, y, size, block.style, withAlpha(block.colour, 1))
 		}
-		y += 20
+		y += blockGap
 	}
-	c.write(c.image, "Parley", margin, CardHeight-margin, 30, typeface{bold: true}, withAlpha(d.Theme.Accent, 1))
-	return c.encode()
+	c.drawText(c.image, "Parley", cardMargin, CardHeight-cardMargin, brandSize, typeface{bold: true}, withAlpha(drawing.Theme.Accent, 1))
+	return c.encodePNG()
+}
+
+// fitText wraps a text at the first of sizes at which it has at most linesMax lines. If the text is too long even at the
+// last size, it is cut off.
+func (w *writer) fitText(text string, sizes []float64, style typeface, linesMax int) (lines []string, size float64) {
+	for _, size = range sizes {
+		if lines = w.wrap(text, size, style, textWidth); len(lines) <= linesMax {
+			return lines, size
+		}
+	}
+	return append(lines[:linesMax-1], strings.TrimRight(lines[linesMax-1], " .,")+" …"), size
 }
 
 const (
 	// firstCJK is the first code point of Chinese characters and their punctuation.
 	firstCJK = 0x2e80
-	// closingMarks are the Chinese punctuation marks with which no line begins.
+	// closingMarks are the Chinese punctuation marks that must not begin a line.
 	closingMarks = "，。、；：？！）》”"
 )
 
 // wrap breaks a text into lines. Chinese has no spaces, so a line can end after each Chinese character.
 func (w *writer) wrap(text string, size float64, style typeface, widthMax float64) (lines []string) {
 	line, word := "", ""
-	flush := func() {
-		if line != "" && w.width(line+word, size, style) > widthMax {
+	appendWord := func() {
+		if line != "" && w.measureText(line+word, size, style) > widthMax {
 			lines, line = append(lines, strings.TrimSpace(line)), ""
 		}
 		line, word = line+word, ""
 	}
 	for _, c := range text {
 		mayBeginLine := c >= firstCJK && !strings.ContainsRune(closingMarks, c)
-		if mayBeginLine || w.width(word+string(c), size, style) > widthMax {
-			flush()
+		if mayBeginLine || w.measureText(word+string(c), size, style) > widthMax {
+			appendWord()
 		}
 		word += string(c)
 		if c == ' ' {
-			flush()
+			appendWord()
 		}
 	}
-	flush()
+	appendWord()
 	if line != "" {
 		lines = append(lines, strings.TrimSpace(line))
 	}

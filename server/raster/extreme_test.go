@@ -17,13 +17,13 @@ import (
 func TestExtremeScripts(t *testing.T) {
 	t.Run("a message that is under way for an hour", func(t *testing.T) {
 		script := "nodes 2\nclients 0\nat 1ms timeout n1\n" + strings.Repeat("at 10ms hold 1 60s\n", 59) + "at 20ms crash n1\nat 20ms pause n2 3600s\n"
-		if err := checkCard(t, script, poster.Options{T: "3400s", View: "diagram"}); err != nil {
+		if err := checkCard(t, script, poster.Options{Moment: "3400s", View: "diagram"}); err != nil {
 			t.Error(err)
 		}
 	})
 	for seed := range uint64(15) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			script, look := scripttest.Extreme(seed), poster.Options{T: "2s", View: []string{"ring", "logs", "diagram"}[seed%3]}
+			script, look := scripttest.Extreme(seed), poster.Options{Moment: "2s", View: []string{"ring", "logs", "diagram"}[seed%3]}
 			if err := checkCard(t, script, look); err != nil && !errors.Is(err, poster.ErrBudget) {
 				t.Errorf("%v\n%s", err, script)
 			}
@@ -37,11 +37,11 @@ func checkCard(t *testing.T, text string, look poster.Options) error {
 	if err != nil {
 		return err
 	}
-	m, err := poster.Find(t.Context(), &script, look, poster.Stranger)
+	m, err := poster.FindMoment(t.Context(), &script, look, poster.ServerBudget)
 	if err != nil {
 		return err
 	}
-	Readable("中") // the fonts are loaded once
+	HasGlyphs("中") // the fonts are loaded once
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	_, err = Card(m, "A run")

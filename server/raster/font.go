@@ -25,7 +25,12 @@ type typeface struct{ mono, bold bool }
 // builtinFonts are the fonts in this program. They have Latin, Greek and Cyrillic letters.
 var builtinFonts = sync.OnceValue(func() map[typeface]*sfnt.Font {
 	all := map[typeface]*sfnt.Font{}
-	for style, b := range map[typeface][]byte{{}: goregular.TTF, {bold: true}: gobold.TTF, {mono: true}: gomono.TTF, {true, true}: gomonobold.TTF} {
+	for style, b := range map[typeface][]byte{
+		{}:                       goregular.TTF,
+		{bold: true}:             gobold.TTF,
+		{mono: true}:             gomono.TTF,
+		{mono: true, bold: true}: gomonobold.TTF,
+	} {
 		f, err := opentype.Parse(b)
 		if err != nil {
 			panic(err) // the fonts are compiled in, so they are valid
@@ -64,8 +69,8 @@ func findSystemFont(weight string) *sfnt.Font {
 	}
 	for _, name := range cjkFontFiles {
 		for _, folder := range folders {
-			for _, below := range []string{"", "*", "*/*"} {
-				files, _ := filepath.Glob(filepath.Join(folder, below, strings.Replace(name, "WEIGHT", weight, 1)))
+			for _, subfolder := range []string{"", "*", "*/*"} {
+				files, _ := filepath.Glob(filepath.Join(folder, subfolder, strings.Replace(name, "WEIGHT", weight, 1)))
 				for _, file := range files {
 					if f := openFont(file); f != nil {
 						return f
@@ -83,32 +88,34 @@ func openFont(name string) *sfnt.Font {
 	if err != nil {
 		return nil
 	}
-	all, err := opentype.ParseCollectionReaderAt(file)
+	collection, err := opentype.ParseCollectionReaderAt(file)
 	if err != nil {
 		_ = file.Close()
 		return nil
 	}
-	return simplifiedChinese(all)
+	return pickSimplifiedChinese(collection)
 }
 
-// simplifiedChinese returns the font of a collection for simplified Chinese, or else its first font. Japanese fonts
+// pickSimplifiedChinese returns the font of a collection for simplified Chinese, or else its first font. Japanese fonts
 // write some characters differently.
-func simplifiedChinese(all *opentype.Collection) *sfnt.Font {
+func pickSimplifiedChinese(collection *opentype.Collection) *sfnt.Font {
 	var best *sfnt.Font
-	for i := range all.NumFonts() {
-		f, err := all.Font(i)
+	for i := range collection.NumFonts() {
+		f, err := collection.Font(i)
 		if err != nil {
 			continue
 		}
-		if name, _ := f.Name(nil, sfnt.NameIDFamily); best == nil || strings.HasSuffix(name, " SC") && !strings.Contains(name, "Mono") {
+		family, _ := f.Name(nil, sfnt.NameIDFamily)
+		isPreferred := strings.HasSuffix(family, " SC") && !strings.Contains(family, "Mono")
+		if best == nil || isPreferred {
 			best = f
 		}
 	}
 	return best
 }
 
-// Readable reports whether each character of a text is in one of the fonts.
-func Readable(text string) bool {
+// HasGlyphs reports whether each character of a text is in one of the fonts.
+func HasGlyphs(text string) bool {
 	var b sfnt.Buffer
 	for _, c := range text {
 		if fontOf(&b, c, typeface{}) == nil {
@@ -131,6 +138,9 @@ func fontOf(b *sfnt.Buffer, c rune, style typeface) *sfnt.Font {
 	return nil
 }
 
+// unitsPerPixel converts between pixels and fixed.Int26_6.
+const unitsPerPixel = 64
+
 // writer draws texts. It is not safe for concurrent use.
 type writer struct {
 	buffer sfnt.Buffer
@@ -143,45 +153,45 @@ type faceKey struct {
 	size float64
 }
 
-// eachGlyph calls f with each character and its face. It skips characters that no font has.
-func (w *writer) eachGlyph(text string, size float64, style typeface, f func(font.Face, rune)) {
+// eachGlyph calls visit with each character and its face. It skips characters that no font has.
+func (w *writer) eachGlyph(text string, size float64, style typeface, visit func(font.Face, rune)) {
 	for _, c := range text {
-		from := fontOf(&w.buffer, c, style)
-		if from == nil {
+		glyphFont := fontOf(&w.buffer, c, style)
+		if glyphFont == nil {
 			continue
 		}
 		if w.faces == nil {
 			w.faces = map[faceKey]font.Face{}
 		}
-		face := w.faces[faceKey{from, size}]
+		face := w.faces[faceKey{glyphFont, size}]
 		if face == nil {
 			var err error
-			if face, err = opentype.NewFace(from, &opentype.FaceOptions{Size: size, DPI: 72}); err != nil {
+			if face, err = opentype.NewFace(glyphFont, &opentype.FaceOptions{Size: size, DPI: 72}); err != nil {
 				continue
 			}
-			w.faces[faceKey{from, size}] = face
+			w.faces[faceKey{glyphFont, size}] = face
 		}
-		f(face, c)
+		visit(face, c)
 	}
 }
 
-// width returns the width of a text in pixels.
-func (w *writer) width(text string, size float64, style typeface) float64 {
-	var all fixed.Int26_6
+// measureText returns the width of a text in pixels.
+func (w *writer) measureText(text string, size float64, style typeface) float64 {
+	var total fixed.Int26_6
 	w.eachGlyph(text, size, style, func(face font.Face, c rune) {
 		advance, _ := face.GlyphAdvance(c)
-		all += advance
+		total += advance
 	})
-	return float64(all) / 64
+	return float64(total) / unitsPerPixel
 }
 
-// write draws a text that begins at x, with its baseline at y.
-func (w *writer) write(to draw.Image, text string, x, y, size float64, style typeface, colour color.Color) {
-	dot := fixed.Point26_6{X: fixed.Int26_6(x * 64), Y: fixed.Int26_6(y * 64)}
+// drawText draws a text that begins at x, with its baseline at y.
+func (w *writer) drawText(dst draw.Image, text string, x, y, size float64, style typeface, colour color.Color) {
+	dot := fixed.Point26_6{X: fixed.Int26_6(x * unitsPerPixel), Y: fixed.Int26_6(y * unitsPerPixel)}
 	w.eachGlyph(text, size, style, func(face font.Face, c rune) {
-		place, mask, at, advance, ok := face.Glyph(dot, c)
+		bounds, mask, maskOrigin, advance, ok := face.Glyph(dot, c)
 		if ok {
-			draw.DrawMask(to, place, image.NewUniform(colour), image.Point{}, mask, at, draw.Over)
+			draw.DrawMask(dst, bounds, image.NewUniform(colour), image.Point{}, mask, maskOrigin, draw.Over)
 		}
 		dot.X += advance
 	})

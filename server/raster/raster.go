@@ -38,11 +38,11 @@ func withAlpha(c scene.RGBA, alpha float64) color.Color {
 	return color.NRGBA{uint8(c >> 24), uint8(c >> 16), uint8(c >> 8), uint8(float64(c&0xff)*alpha + .5)}
 }
 
-// PNG draws w by h pixels of a drawing, each as scale by scale pixels.
+// PNG renders a drawing of w by h pixels, enlarged by the factor scale.
 func PNG(d scene.Drawing, w, h, scale float64) ([]byte, error) {
 	c := newCanvas(int(w*scale), int(h*scale), d.Theme.Paper)
-	c.draw(d.Shapes, 0, 0, scale)
-	return c.encode()
+	c.drawShapes(d.Shapes, 0, 0, scale)
+	return c.encodePNG()
 }
 
 // SharpScale is the scale at which a picture looks sharp on a screen of high density.
@@ -53,15 +53,18 @@ func Poster(m *poster.Moment) ([]byte, error) {
 	return PNG(m.Draw(poster.Width, poster.Height), poster.Width, poster.Height, SharpScale)
 }
 
-func (c *canvas) encode() ([]byte, error) {
+func (c *canvas) encodePNG() ([]byte, error) {
 	var b bytes.Buffer
-	err := png.Encode(&b, paletted(c.image))
+	err := png.Encode(&b, reduceColours(c.image))
 	return b.Bytes(), err
 }
 
-// paletted reduces a picture to its 256 most frequent colours. Rarer colours are at the edges of lines and letters,
+// paletteSize is the largest number of colours in a PNG palette.
+const paletteSize = 256
+
+// reduceColours keeps only the most frequent colours of a picture. Rarer colours are at the edges of lines and letters,
 // where the nearest colour is good enough. So the file is half as large, and is made in half the time.
-func paletted(from *image.RGBA) *image.Paletted {
+func reduceColours(src *image.RGBA) *image.Paletted {
 	type run struct { // a sequence of pixels with the same colour
 		color.RGBA
 		end int
@@ -69,9 +72,9 @@ func paletted(from *image.RGBA) *image.Paletted {
 	var runs []run
 	counts := map[color.RGBA]int{}
 	pixel := func(i int) color.RGBA {
-		return color.RGBA{from.Pix[4*i], from.Pix[4*i+1], from.Pix[4*i+2], from.Pix[4*i+3]}
+		return color.RGBA{src.Pix[4*i], src.Pix[4*i+1], src.Pix[4*i+2], src.Pix[4*i+3]}
 	}
-	for i, n := 0, len(from.Pix)/4; i < n; {
+	for i, n := 0, len(src.Pix)/4; i < n; {
 		c, start := pixel(i), i
 		for i < n && pixel(i) == c {
 			i++
@@ -79,75 +82,80 @@ func paletted(from *image.RGBA) *image.Paletted {
 		runs = append(runs, run{c, i})
 		counts[c] += i - start
 	}
-	order := slices.SortedFunc(maps.Keys(counts), func(a, b color.RGBA) int {
+	byFrequency := slices.SortedFunc(maps.Keys(counts), func(a, b color.RGBA) int {
 		return cmp.Or(counts[b]-counts[a], int(a.R)-int(b.R), int(a.G)-int(b.G), int(a.B)-int(b.B))
 	})
-	to := image.NewPaletted(from.Rect, nil)
-	for _, c := range order[:min(len(order), 256)] {
-		to.Palette = append(to.Palette, c)
+	dst := image.NewPaletted(src.Rect, nil)
+	for _, c := range byFrequency[:min(len(byFrequency), paletteSize)] {
+		dst.Palette = append(dst.Palette, c)
 	}
 	indexes := map[color.RGBA]uint8{}
-	for _, c := range order {
-		indexes[c] = uint8(to.Palette.Index(c))
+	for _, c := range byFrequency {
+		indexes[c] = uint8(dst.Palette.Index(c))
 	}
-	at := 0
+	offset := 0
 	for _, r := range runs {
-		for index := indexes[r.RGBA]; at < r.end; at++ {
-			to.Pix[at] = index
+		for index := indexes[r.RGBA]; offset < r.end; offset++ {
+			dst.Pix[offset] = index
 		}
 	}
-	return to
+	return dst
 }
 
-// draw draws shapes with their origin at x, y. The meaning of a shape's numbers depends on its scene.Op.
-func (c *canvas) draw(shapes []scene.Shape, x, y, scale float64) {
+// drawShapes draws shapes with their origin at x, y. The constants of scene.Op document the arguments of each shape.
+func (c *canvas) drawShapes(shapes []scene.Shape, x, y, scale float64) {
 	c.Push()
 	c.Translate(x, y)
 	c.Scale(scale, scale)
-	texts := c.image // the part of the picture that texts may cover
+	labelArea := c.image // the part of the picture that labels may cover
 	for i := range shapes {
-		s := &shapes[i]
-		n := s.N
-		switch s.Op {
+		shape := &shapes[i]
+		args := shape.Operands
+		switch shape.Op {
 		case scene.OpLine:
-			if from, to := partBetween(n[0], n[2], -x/scale-lineMargin, (float64(c.Width())-x)/scale+lineMargin); from <= to {
-				dx, dy := n[2]-n[0], n[3]-n[1]
-				c.DrawLine(n[0]+from*dx, n[1]+from*dy, n[0]+to*dx, n[1]+to*dy)
+			x1, y1, x2, y2 := args[0], args[1], args[2], args[3]
+			left, right := -x/scale-lineMargin, (float64(c.Width())-x)/scale+lineMargin
+			if from, to := clipSegment(x1, x2, left, right); from <= to {
+				dx, dy := x2-x1, y2-y1
+				c.DrawLine(x1+from*dx, y1+from*dy, x1+to*dx, y1+to*dy)
 			}
 		case scene.OpCurve:
-			c.MoveTo(n[0], n[1])
-			c.QuadraticTo(n[2], n[3], n[4], n[5])
+			c.MoveTo(args[0], args[1])
+			c.QuadraticTo(args[2], args[3], args[4], args[5])
 		case scene.OpPoly:
-			for i := 0; i+1 < len(n); i += 2 {
-				c.LineTo(n[i], n[i+1])
+			for i := 0; i+1 < len(args); i += 2 {
+				c.LineTo(args[i], args[i+1])
 			}
-			if s.Closed {
+			if shape.Closed {
 				c.ClosePath()
 			}
 		case scene.OpCircle:
-			c.DrawCircle(n[0], n[1], n[2])
+			c.DrawCircle(args[0], args[1], args[2])
 			c.ClosePath()
 		case scene.OpArc:
-			c.DrawArc(n[0], n[1], n[2], n[3], n[4])
+			c.DrawArc(args[0], args[1], args[2], args[3], args[4])
 		case scene.OpRect:
-			c.DrawRoundedRectangle(n[0], n[1], n[2], n[3], min(n[4], n[2]/2, n[3]/2))
+			width, height, radius := args[2], args[3], args[4]
+			c.DrawRoundedRectangle(args[0], args[1], width, height, min(radius, width/2, height/2))
 		case scene.OpLabel:
-			c.label(texts, s, x+n[0]*scale, y+n[1]*scale, scale)
+			c.drawLabel(labelArea, shape, x+args[0]*scale, y+args[1]*scale, scale)
 			continue
 		case scene.OpClip:
-			c.DrawRectangle(n[0], n[1], n[2], n[3])
+			left, top, width, height := args[0], args[1], args[2], args[3]
+			c.DrawRectangle(left, top, width, height)
 			c.Clip()
-			box := image.Rect(int(x+n[0]*scale), int(y+n[1]*scale), int(math.Ceil(x+(n[0]+n[2])*scale)), int(math.Ceil(y+(n[1]+n[3])*scale)))
-			texts = c.image.SubImage(box).(*image.RGBA)
+			box := image.Rect(int(x+left*scale), int(y+top*scale),
+				int(math.Ceil(x+(left+width)*scale)), int(math.Ceil(y+(top+height)*scale)))
+			labelArea = c.image.SubImage(box).(*image.RGBA)
 			continue
 		case scene.OpUnclip:
 			c.ResetClip()
-			texts = c.image
+			labelArea = c.image
 			continue
 		default:
 			continue
 		}
-		c.paint(s, scale)
+		c.paintPath(shape, scale)
 	}
 	c.Pop()
 }
@@ -156,9 +164,9 @@ func (c *canvas) draw(shapes []scene.Shape, x, y, scale float64) {
 // begins millions of pixels to the left. Each of its dashes would cost time and memory, also outside of the picture.
 const lineMargin = 16
 
-// partBetween returns which part of the way from a to b lies between low and high. 0 means a, and 1 means b. If no part
-// lies there, from is larger than to.
-func partBetween(a, b, low, high float64) (from, to float64) {
+// clipSegment returns the part of the segment from a to b that lies between low and high, as fractions: 0 is a, and 1 is b.
+// If no part lies there, from is larger than to.
+func clipSegment(a, b, low, high float64) (from, to float64) {
 	if a == b {
 		return 0, 1
 	}
@@ -166,8 +174,8 @@ func partBetween(a, b, low, high float64) (from, to float64) {
 	return max(0, min(atLow, atHigh)), min(1, max(atLow, atHigh))
 }
 
-// paint fills and strokes the current path.
-func (c *canvas) paint(s *scene.Shape, scale float64) {
+// paintPath fills and strokes the current path.
+func (c *canvas) paintPath(s *scene.Shape, scale float64) {
 	style := &s.Style
 	if style.Fill != 0 && s.Op != scene.OpLine {
 		c.SetColor(withAlpha(style.Fill, s.Alpha))
@@ -181,7 +189,7 @@ func (c *canvas) paint(s *scene.Shape, scale float64) {
 			c.SetDash(float64(style.DashOn)*scale, float64(style.DashOff)*scale)
 		}
 		c.SetLineCapButt()
-		if style.Round {
+		if style.RoundEnds {
 			c.SetLineCapRound()
 		}
 		c.StrokePreserve()
@@ -189,23 +197,23 @@ func (c *canvas) paint(s *scene.Shape, scale float64) {
 	c.ClearPath()
 }
 
-// label writes a text. Its stroke is a halo behind the letters.
-func (c *canvas) label(to *image.RGBA, s *scene.Shape, x, y, scale float64) {
+// drawLabel draws the text of a shape. The stroke is drawn as a halo behind the letters.
+func (c *canvas) drawLabel(dst *image.RGBA, s *scene.Shape, x, y, scale float64) {
 	style := &s.Style
-	face, size := typeface{style.Mono, style.Bold}, float64(style.Size)*scale
+	face, size := typeface{style.Mono, style.Bold}, float64(style.FontSize)*scale
 	switch style.Align {
 	case scene.Middle:
-		x -= c.width(s.Text, size, face) / 2
+		x -= c.measureText(s.Text, size, face) / 2
 	case scene.End:
-		x -= c.width(s.Text, size, face)
+		x -= c.measureText(s.Text, size, face)
 	}
 	if style.Stroke != 0 {
 		const directions = 8
 		for i := range directions {
 			sin, cos := math.Sincos(2 * math.Pi * float64(i) / directions)
-			r := float64(style.Width) / 2 * scale
-			c.write(to, s.Text, x+r*cos, y+r*sin, size, face, withAlpha(style.Stroke, s.Alpha))
+			radius := float64(style.Width) / 2 * scale
+			c.drawText(dst, s.Text, x+radius*cos, y+radius*sin, size, face, withAlpha(style.Stroke, s.Alpha))
 		}
 	}
-	c.write(to, s.Text, x, y, size, face, withAlpha(style.Fill, s.Alpha))
+	c.drawText(dst, s.Text, x, y, size, face, withAlpha(style.Fill, s.Alpha))
 }

@@ -21,7 +21,7 @@ func moment(t testing.TB, name string, l poster.Options) *poster.Moment {
 	if !ok {
 		t.Fatal(name)
 	}
-	m, err := poster.Find(context.Background(), &script, l, poster.Stranger)
+	m, err := poster.FindMoment(context.Background(), &script, l, poster.ServerBudget)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func decoded(t *testing.T, b []byte, err error) image.Image {
 // TestEveryShapeIsWhereItBelongs compares pixels with the shapes of each view.
 func TestEveryShapeIsWhereItBelongs(t *testing.T) {
 	for _, part := range []string{"ring", "logs", "diagram"} {
-		m := moment(t, "raft-leader-crash", poster.Options{T: "m3", View: part})
+		m := moment(t, "raft-leader-crash", poster.Options{Moment: "m3", View: part})
 		d := m.Draw(640, 480)
 		b, err := PNG(d, 640, 480, 2)
 		picture := decoded(t, b, err)
@@ -53,9 +53,9 @@ func TestEveryShapeIsWhereItBelongs(t *testing.T) {
 		discs, inked, texts := 0, 0, 0
 		for _, s := range d.Shapes {
 			switch {
-			case s.Op == scene.OpCircle && s.Style.Fill != 0 && s.N[2] > 3 && s.Alpha == 1:
+			case s.Op == scene.OpCircle && s.Style.Fill != 0 && s.Operands[2] > 3 && s.Alpha == 1:
 				discs++
-				x, y := int(2*s.N[0]), int(2*(s.N[1]+s.N[2]-1.5)) // near the edge, where nothing else is
+				x, y := int(2*s.Operands[0]), int(2*(s.Operands[1]+s.Operands[2]-1.5)) // near the edge, where nothing else is
 				if color.NRGBAModel.Convert(picture.At(x, y)) == withAlpha(s.Style.Fill, 1) {
 					inked++
 				}
@@ -71,7 +71,7 @@ func TestEveryShapeIsWhereItBelongs(t *testing.T) {
 
 // TestCard checks the preview picture of a run, with any title.
 func TestCard(t *testing.T) {
-	m := moment(t, "raft-leader-crash", poster.Options{T: "m3"})
+	m := moment(t, "raft-leader-crash", poster.Options{Moment: "m3"})
 	card := func(title string) string {
 		t.Helper()
 		m.Title = title
@@ -96,7 +96,7 @@ func TestCard(t *testing.T) {
 
 func TestWrap(t *testing.T) {
 	var w writer
-	most := w.width("one two t", 20, typeface{})
+	most := w.measureText("one two t", 20, typeface{})
 	for text, want := range map[string]string{"one two three": "one two|three", "": "", "one": "one"} {
 		if got := strings.Join(w.wrap(text, 20, typeface{}, most), "|"); got != want {
 			t.Errorf("%q: %q, want %q", text, got, want)
@@ -105,7 +105,7 @@ func TestWrap(t *testing.T) {
 	long := strings.Repeat("mi", 40)
 	lines := w.wrap(long, 20, typeface{}, most)
 	for _, line := range lines {
-		if w.width(line, 20, typeface{}) > most {
+		if w.measureText(line, 20, typeface{}) > most {
 			t.Errorf("%q is too wide", line)
 		}
 	}
@@ -115,7 +115,7 @@ func TestWrap(t *testing.T) {
 }
 
 func BenchmarkCard(b *testing.B) {
-	m := moment(b, "raft-leader-crash", poster.Options{T: "m3"})
+	m := moment(b, "raft-leader-crash", poster.Options{Moment: "m3"})
 	for b.Loop() {
 		if _, err := Card(m, "Raft"); err != nil {
 			b.Fatal(err)

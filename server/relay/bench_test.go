@@ -212,7 +212,7 @@ func serveFan() {
 	for n := range 100 {
 		_ = store.Write(fanRoom(n), []byte(`{"Expires":1000000000000}`))
 	}
-	r, err := New(Config{Store: store, Client: func(r *http.Request) string { return "port " + r.RemoteAddr }, Log: slog.New(slog.DiscardHandler), Limits: limits(func(l *Limits) { l.Client = 1000 })})
+	r, err := New(Config{Store: store, ClientAddress: func(r *http.Request) string { return "port " + r.RemoteAddr }, Log: slog.New(slog.DiscardHandler), Limits: limits(func(l *Limits) { l.ConnsPerVisitor = 1000 })})
 	if err != nil {
 		panic(err)
 	}

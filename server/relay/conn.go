@@ -15,103 +15,104 @@ import (
 
 // conn is one socket. One goroutine reads it and another one writes it.
 type conn struct {
-	relay   *Relay
-	ws      *websocket.Conn
-	raw     *meteredConn // the TCP connection below ws
-	address string
-	visitor limit.Visitor
-	runner  *runner
-	peer    room.Peer     // used by the runner only
-	wake    chan struct{} // wakes the writer
+	relay      *Relay
+	ws         *websocket.Conn
+	tcp        *meteredConn // the TCP connection below ws
+	address    string
+	visitor    limit.Visitor
+	runner     *runner
+	peer       room.Peer // used by the runner only
+	wakeWriter chan struct{}
 
-	pieceBytes int // written since the last whole piece; used by the writer only
+	partialPieceBytes int // see throttle; used by the writer only
 
 	mu          sync.Mutex
-	queue       []outgoing
+	queue       []outgoingMessage
 	queuedBytes int           // including the message that is being written
-	closing     *room.Closure // set once: the writer closes the socket when the queue is empty
+	closure     *room.Closure // set once: the writer closes the socket when the queue is empty
 }
 
-// outgoing is a message in a queue.
-type outgoing struct {
+// outgoingMessage is a message in the queue of a connection.
+type outgoingMessage struct {
 	kind          websocket.MessageType
 	data          []byte
 	reportWritten bool // see room.Out.ReportDrained
 }
 
-// outgoingOverhead is the memory for a message beside its data, in bytes.
+// outgoingOverhead is how many bytes a queued message takes in addition to its data.
 const outgoingOverhead = 64
 
 // size returns roughly how many bytes of memory a message takes in a queue.
-func (o *outgoing) size() int { return len(o.data) + outgoingOverhead }
+func (o *outgoingMessage) size() int { return len(o.data) + outgoingOverhead }
 
-func newConn(r *Relay, ws *websocket.Conn, raw *meteredConn, address string) *conn {
+func newConn(r *Relay, ws *websocket.Conn, tcp *meteredConn, address string) *conn {
 	ws.SetReadLimit(hosting.SizeMax)
-	return &conn{relay: r, ws: ws, raw: raw, address: address, visitor: limit.VisitorOf(address), wake: make(chan struct{}, 1)}
+	return &conn{relay: r, ws: ws, tcp: tcp, address: address, visitor: limit.VisitorOf(address), wakeWriter: make(chan struct{}, 1)}
 }
 
 // serve runs the connection until it has ended.
 func (c *conn) serve() {
 	var writer sync.WaitGroup
 	readerDone := make(chan struct{})
-	writer.Go(func() { c.write(readerDone) })
-	c.runner.post(event{kind: eventOpened, conn: c})
-	c.runner.post(event{kind: c.read(), conn: c})
+	writer.Go(func() { c.writeLoop(readerDone) })
+	c.runner.postEvent(connEvent{kind: eventOpened, conn: c})
+	c.runner.postEvent(connEvent{kind: c.readLoop(), conn: c})
 	close(readerDone)
-	c.close(&room.Closure{}) // the client is gone, so it is told nothing
+	c.close(&room.Closure{}) // the client is gone, so no close frame is sent
 	writer.Wait()
 	c.dropQueue()
 }
 
-// send adds a message to the queue. It returns false if the queue is full. An empty queue takes a message of any size.
-func (c *conn) send(o outgoing) bool {
+// enqueue adds a message to the queue. It returns false if the queue is full. An empty queue takes a message of any size.
+func (c *conn) enqueue(o outgoingMessage) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
-	case c.closing != nil:
+	case c.closure != nil: // the message is dropped
 	case c.queuedBytes > 0 && c.queuedBytes+o.size() > c.relay.config.Limits.QueueBytes:
 		return false
 	default:
 		c.queue = append(c.queue, o)
 		c.addQueued(o.size())
-		notify(c.wake)
+		notify(c.wakeWriter)
 	}
 	return true
 }
 
-// close closes the connection after the queue is written. Only the first call counts.
-func (c *conn) close(why *room.Closure) {
+// close closes the connection after the queue is written. Without a close code, it closes the TCP connection at
+// once. Only the first call has an effect.
+func (c *conn) close(closure *room.Closure) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closing != nil {
+	if c.closure != nil {
 		return
 	}
-	c.closing = why
-	if why.Code == 0 {
-		_ = c.raw.Close()
+	c.closure = closure
+	if closure.Code == 0 {
+		_ = c.tcp.Close()
 	} else {
-		c.relay.logClosure(c, why)
-		_ = c.raw.SetDeadline(time.Now().Add(c.relay.config.Limits.CloseWithin))
+		c.relay.recordClosure(c, closure)
+		_ = c.tcp.SetDeadline(time.Now().Add(c.relay.config.Limits.CloseTimeout))
 	}
-	notify(c.wake)
+	notify(c.wakeWriter)
 }
 
 // abort empties the queue and closes the connection.
-func (c *conn) abort(why *room.Closure) {
-	c.close(why)
+func (c *conn) abort(closure *room.Closure) {
+	c.close(closure)
 	c.dropQueue()
 }
 
-// cut is like abort, but closes the TCP connection at once. The client gets no reason.
-func (c *conn) cut(why *room.Closure) {
-	c.abort(why)
-	_ = c.raw.Close()
+// abortNow is like abort, but closes the TCP connection at once. The client gets no reason.
+func (c *conn) abortNow(closure *room.Closure) {
+	c.abort(closure)
+	_ = c.tcp.Close()
 }
 
 // addQueued changes the count of queued bytes, for the connection and for the relay. The caller holds c.mu.
 func (c *conn) addQueued(bytes int) {
 	c.queuedBytes += bytes
-	c.relay.queued.Add(int64(bytes))
+	c.relay.queuedBytes.Add(int64(bytes))
 }
 
 // dropQueue empties the queue of a connection that is closing. A message that is being written counts until the writer
@@ -125,7 +126,7 @@ func (c *conn) dropQueue() {
 	c.queue = nil
 }
 
-func (c *conn) waitingBytes() int {
+func (c *conn) queueSize() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.queuedBytes
@@ -134,74 +135,75 @@ func (c *conn) waitingBytes() int {
 func (c *conn) isClosing() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.closing != nil
+	return c.closure != nil
 }
 
 // abortAfter returns a timer that aborts the connection. The room learns of that at once, while the client may still
 // take some time to read the reason.
-func (c *conn) abortAfter(delay time.Duration, why *room.Closure) *time.Timer {
+func (c *conn) abortAfter(delay time.Duration, closure *room.Closure) *time.Timer {
 	return time.AfterFunc(delay, func() {
-		c.abort(why)
-		c.runner.post(event{kind: eventBroken, conn: c})
+		c.abort(closure)
+		c.runner.postEvent(connEvent{kind: eventBroken, conn: c})
 	})
 }
 
-// next takes the next message from the queue, and waits if there is none. Without a message, it returns how to close the
-// connection.
-func (c *conn) next() (outgoing, *room.Closure) {
+// dequeue waits for the next message of the queue. If the queue is empty and the connection is closing, it returns the
+// closure instead.
+func (c *conn) dequeue() (outgoingMessage, *room.Closure) {
 	for {
 		c.mu.Lock()
 		if len(c.queue) > 0 {
 			o := c.queue[0]
-			c.queue[0], c.queue = outgoing{}, c.queue[1:]
+			c.queue[0], c.queue = outgoingMessage{}, c.queue[1:]
 			c.mu.Unlock()
 			return o, nil
 		}
-		closing := c.closing
+		closure := c.closure
 		c.mu.Unlock()
-		if closing != nil {
-			return outgoing{}, closing
+		if closure != nil {
+			return outgoingMessage{}, closure
 		}
 		select {
-		case <-c.wake:
+		case <-c.wakeWriter:
 		case <-c.runner.ended: // the room has ended before it took this connection's first event
 			c.close(c.runner.closure)
 		}
 	}
 }
 
-// write writes the messages of the queue until the connection ends.
-func (c *conn) write(readerDone <-chan struct{}) {
+// writeLoop writes the messages of the queue until the connection ends.
+func (c *conn) writeLoop(readerDone <-chan struct{}) {
 	defer func() { _ = c.ws.CloseNow() }()
-	within := c.relay.config.Limits.WriteWithin
-	slow := c.abortAfter(within, room.CloseTooSlow)
-	defer slow.Stop()
-	slow.Stop()
+	timeout := c.relay.config.Limits.WriteTimeout
+	slowTimer := c.abortAfter(timeout, room.CloseTooSlow)
+	defer slowTimer.Stop()
+	slowTimer.Stop() // it runs only during a write
 	for {
-		o, closing := c.next()
-		if closing != nil {
-			c.closeHandshake(closing)
+		message, closure := c.dequeue()
+		if closure != nil {
+			c.closeHandshake(closure)
 			return
 		}
-		slow.Reset(within)
-		if c.writeMessage(o) != nil {
+		slowTimer.Reset(timeout)
+		if c.writeMessage(message) != nil {
 			// The write may have failed because the tab was closed. So the reader gets time to find its close frame.
-			if slow.Stop(); !c.isClosing() {
-				_ = c.raw.SetReadDeadline(time.Now().Add(c.relay.config.Limits.CloseWithin))
+			slowTimer.Stop()
+			if !c.isClosing() {
+				_ = c.tcp.SetReadDeadline(time.Now().Add(c.relay.config.Limits.CloseTimeout))
 				<-readerDone
 			}
 			return
 		}
-		slow.Stop()
-		c.pace(len(o.data), readerDone)
-		if o.reportWritten {
-			go c.runner.post(event{kind: eventWritten, conn: c})
+		slowTimer.Stop()
+		c.throttle(len(message.data), readerDone)
+		if message.reportWritten {
+			go c.runner.postEvent(connEvent{kind: eventWritten, conn: c})
 		}
 	}
 }
 
-// writeMessage writes a message that next has returned, and then stops counting its bytes.
-func (c *conn) writeMessage(o outgoing) error {
+// writeMessage writes a message that dequeue has returned, and then stops counting its bytes.
+func (c *conn) writeMessage(o outgoingMessage) error {
 	err := c.ws.Write(context.Background(), o.kind, o.data)
 	if err == nil {
 		c.relay.metrics.framesOut.Inc()
@@ -213,18 +215,18 @@ func (c *conn) writeMessage(o outgoing) error {
 	return err
 }
 
-// messageBytesMin is how many bytes a written message counts for at least, because each costs a system call. A class of
-// a hundred still gets 80 messages a second for each tab.
+// messageBytesMin is the smallest size that throttle counts for a message, because each message costs a system call.
+// A hundred tabs of one visitor still get 80 messages a second each.
 const messageBytesMin = 2 << 10
 
-// pace counts a message of so many bytes that was written. After each whole piece it waits until the visitor may get more,
-// or until cancel is closed.
-func (c *conn) pace(bytes int, cancel <-chan struct{}) {
-	if c.pieceBytes += max(bytes, messageBytesMin); c.pieceBytes < room.PieceSize {
+// throttle counts a written message against the visitor's download rate. The rate is counted in pieces of room.PieceSize
+// bytes. When a piece is complete, throttle waits until the rate allows the next one, or until cancel is closed.
+func (c *conn) throttle(bytes int, cancel <-chan struct{}) {
+	if c.partialPieceBytes += max(bytes, messageBytesMin); c.partialPieceBytes < room.PieceSize {
 		return
 	}
-	wait := c.relay.delayNextPiece(c.visitor, c.pieceBytes/room.PieceSize)
-	c.pieceBytes %= room.PieceSize
+	wait := c.relay.spendPieces(c.visitor, c.partialPieceBytes/room.PieceSize)
+	c.partialPieceBytes %= room.PieceSize
 	select {
 	case <-time.After(wait):
 	case <-cancel:
@@ -233,16 +235,16 @@ func (c *conn) pace(bytes int, cancel <-chan struct{}) {
 
 // closeHandshake sends the close frame and waits a short time for the answer. A client whose connection is cut at once
 // may never see the reason.
-func (c *conn) closeHandshake(why *room.Closure) {
-	_ = c.raw.SetDeadline(time.Now().Add(c.relay.config.Limits.CloseWithin))
-	_ = c.ws.Close(websocket.StatusCode(why.Code), why.ShortReason())
+func (c *conn) closeHandshake(closure *room.Closure) {
+	_ = c.tcp.SetDeadline(time.Now().Add(c.relay.config.Limits.CloseTimeout))
+	_ = c.ws.Close(websocket.StatusCode(closure.Code), closure.ShortReason())
 }
 
-// read passes messages to the room until the connection ends, and returns how it has ended.
-func (c *conn) read() eventKind {
-	within := c.relay.config.Limits.Idle
-	idle := c.abortAfter(within, room.CloseIdle)
-	defer idle.Stop()
+// readLoop passes messages to the room until the connection ends, and returns how it has ended.
+func (c *conn) readLoop() eventKind {
+	timeout := c.relay.config.Limits.IdleTimeout
+	idleTimer := c.abortAfter(timeout, room.CloseIdle)
+	defer idleTimer.Stop()
 	for {
 		kind, data, err := c.ws.Read(context.Background())
 		switch code := websocket.CloseStatus(err); {
@@ -254,16 +256,16 @@ func (c *conn) read() eventKind {
 		case err != nil || c.isClosing():
 			return eventBroken
 		}
-		c.raw.accept(len(data))
-		idle.Reset(within)
+		c.tcp.refundMessage(len(data))
+		idleTimer.Reset(timeout)
 		c.relay.metrics.framesIn.Inc()
 		c.relay.metrics.bytesIn.Add(len(data))
 		switch {
 		case kind == websocket.MessageBinary:
-			c.runner.post(event{kind: eventFrame, conn: c, data: data})
+			c.runner.postEvent(connEvent{kind: eventFrame, conn: c, data: data})
 		case string(data) == hosting.Ping:
-			c.send(outgoing{kind: websocket.MessageText, data: []byte(hosting.Pong)}) // a full queue drops it, and the tab notices that
-			c.runner.post(event{kind: eventPing, conn: c})
+			c.enqueue(outgoingMessage{kind: websocket.MessageText, data: []byte(hosting.Pong)}) // a full queue drops it, and the tab notices that
+			c.runner.postEvent(connEvent{kind: eventPing, conn: c})
 		default:
 			c.abort(room.CloseText)
 			return eventBroken

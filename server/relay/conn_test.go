@@ -81,13 +81,13 @@ func TestFramesThatAreNone(t *testing.T) {
 // A client that does not read is closed when its queue is full, or when a write takes too long. Nobody waits for it, and
 // it learns the reason if it reads on in time.
 func TestSlowReaders(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.QueueBytes, l.WriteWithin, l.CloseWithin = 2<<20, time.Hour, time.Hour })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.QueueBytes, l.WriteTimeout, l.CloseTimeout = 2<<20, time.Hour, time.Hour })})
 	id := b.create()
 	slow := b.enter(id, "")
 	b.enter(id, "").flood("one lost")
 	slow.closed(1013, "too slow")
 
-	b = start(t, Config{Limits: limits(func(l *Limits) { l.QueueBytes, l.WriteWithin = 1<<30, 100*time.Millisecond })})
+	b = start(t, Config{Limits: limits(func(l *Limits) { l.QueueBytes, l.WriteTimeout = 1<<30, 100*time.Millisecond })})
 	slow = b.dial(b.create(), nil)
 	slow.say(slices.Repeat([]string{"!much"}, 40)...)
 	b.until(func() bool { return strings.Contains(b.log.String(), "too slow") })
@@ -95,14 +95,14 @@ func TestSlowReaders(t *testing.T) {
 
 // TestSilence checks that a connection is ended on which nothing happens.
 func TestSilence(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Idle = 50 * time.Millisecond })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.IdleTimeout = 50 * time.Millisecond })})
 	b.dial(b.create(), nil).closed(hosting.CloseIdle, "Nothing has happened")
 }
 
 // TestTabClosesWhileTheRelayWrites closes a socket as a browser does for a closed tab: it sends the close frame and does not
 // wait. Bytes are unread, so the relay's next write fails. The room must still learn that the tab was closed on purpose.
 func TestTabClosesWhileTheRelayWrites(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.CloseWithin = time.Hour })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.CloseTimeout = time.Hour })})
 	const masked, goingAway = "\x00\x00\x00\x00", "\x03\xe9"
 	frames := strings.Repeat("\x81"+string([]byte{0x80 | byte(len(hosting.Ping))})+masked+hosting.Ping, 500) + "\x88\x82" + masked + goingAway
 	for range 5 {
@@ -125,17 +125,17 @@ func TestTabClosesWhileTheRelayWrites(t *testing.T) {
 // An empty queue takes any message, and another one takes as much as fits exactly. The relay counts what all queues hold.
 func TestTheLimitOfAQueue(t *testing.T) {
 	r := &Relay{config: Config{Limits: Limits{QueueBytes: 1000}}}
-	overhead := new(outgoing).size()
+	overhead := new(outgoingMessage).size()
 	for _, sizes := range [][]int{{5000}, {400, 600}} {
 		c, total := &conn{relay: r}, 0
 		for _, size := range sizes {
-			if total > 0 && c.send(outgoing{data: make([]byte, size+1-overhead)}) || !c.send(outgoing{data: make([]byte, size-overhead)}) {
+			if total > 0 && c.enqueue(outgoingMessage{data: make([]byte, size+1-overhead)}) || !c.enqueue(outgoingMessage{data: make([]byte, size-overhead)}) {
 				t.Errorf("a queue of %d bytes does not take exactly %d more", total, size)
 			}
 			total += size
 		}
-		if c.send(outgoing{}) || r.queued.Load() != int64(total) {
-			t.Errorf("a queue of %d bytes takes more, or counts as %d", total, r.queued.Load())
+		if c.enqueue(outgoingMessage{}) || r.queuedBytes.Load() != int64(total) {
+			t.Errorf("a queue of %d bytes takes more, or counts as %d", total, r.queuedBytes.Load())
 		}
 		c.dropQueue()
 	}

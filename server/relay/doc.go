@@ -1,11 +1,12 @@
 // Package relay connects the tabs of live rooms on one machine. It adds sockets, limits, a store and a clock to the
-// rules of package room.
+// rules of package room. A visitor is a client's network address (limit.Visitor), and the maker of a room is the
+// visitor who has created it. Most limits apply to each visitor.
 //
 // # Goroutines
 //
 // Each room that is awake has one goroutine (runner), and only that goroutine calls the rules. It takes events from
 // its connections: one has opened, sent something, or ended. After a few events it stores the room if the rules ask
-// for that, and only then sends frames. So whatever a visitor has seen is in the store.
+// for that, and only then sends frames. So a client never sees a state that is not yet stored.
 //
 // Each connection has one goroutine that reads and one that writes, with a queue between the room and the writer. A
 // room never waits for a connection: a connection whose queue is full is closed. A reader waits until the room has taken
@@ -22,9 +23,11 @@
 //	rooms.go    the list of rooms: creating, finding and removing them
 //	runner.go   the goroutine of a room
 //	socket.go   how a WebSocket is admitted or refused
-//	conn.go     the goroutines of a connection; meter.go: what it may send beside messages
+//	conn.go     the goroutines of a connection
+//	meter.go    limits for the traffic of a connection other than messages
 //	store.go    how rooms are stored
 //	limits.go   the limits, and the shares of processor time and traffic
-//	memory.go   the shares of memory, by estimates; guard.go: what happens when real memory runs out
+//	memory.go   limits for the estimated memory of rooms and queues
+//	guard.go    evicting rooms when the measured memory runs out
 //	metrics.go  metrics for Prometheus
 package relay

@@ -39,7 +39,7 @@ func (e *echo) Receive(now room.Moment, p room.Peer, b []byte) {
 	switch word := string(b); {
 	case word == "!close":
 		delete(e.peers, p)
-		e.outs = append(e.outs, room.Out{Peer: p, Frame: []byte("bye"), Close: 4006, Why: strings.Repeat("é", 100)})
+		e.outs = append(e.outs, room.Out{Peer: p, Frame: []byte("bye"), Close: 4006, CloseReason: strings.Repeat("é", 100)})
 	case word == "!work":
 		e.effort += 1 << 30
 		e.all([]byte("worked"))
@@ -103,7 +103,7 @@ func (e *echo) EndRun(room.Moment)        { e.all([]byte("full")) }
 func (e *echo) Next() (room.Moment, bool) { return cmp.Or(e.enter, e.due), cmp.Or(e.enter, e.due) != 0 }
 func (e *echo) Stop(room.Moment) []byte   { return append([]byte{}, e.record...) }
 func (e *echo) Stats() room.Stats {
-	return room.Stats{Events: len(e.record), Memory: 1 + len(e.record) + e.size, Keep: 24 * room.Hour}
+	return room.Stats{Events: len(e.record), MemoryBytes: 1 + len(e.record) + e.size, Retention: 24 * room.Hour}
 }
 func (e *echo) Over(now room.Moment) bool { return e.over || e.enter != 0 && now >= e.enter }
 func (e *echo) About() room.About {

@@ -7,77 +7,79 @@ import (
 	"time"
 )
 
-// guardEvery is how often the relay checks its real use of memory.
-const guardEvery = 50 * time.Millisecond
+// memoryCheckInterval is how often the relay checks its real use of memory.
+const memoryCheckInterval = 50 * time.Millisecond
 
-// guardMemory evicts a room when memory runs out, so that the system does not end the program. It looks at what the
-// program really uses, since the size of a room is only an estimate.
+// guardMemory evicts a room when memory runs out, so that the system does not kill the program. It measures the
+// memory that the program uses, since the size of a room is only an estimate.
 func (r *Relay) guardMemory() {
-	if ended := r.evictIfOver(memoryInUse(), r.memoryMax()); ended != nil {
+	if ended := r.evictIfOverLimit(memoryInUse(), r.memoryMax()); ended != nil {
 		<-ended
 		runtime.GC() // so that no other room is evicted for the same bytes
 	}
 }
 
-// collectGarbage runs the garbage collector while memory is low, so that memoryInUse is up to date. An idle program
-// would collect only every two minutes.
-func (r *Relay) collectGarbage() {
+// collectGarbageIfLow runs the garbage collector while memory is low, so that memoryInUse is up to date. An idle
+// program would collect only every two minutes.
+func (r *Relay) collectGarbageIfLow() {
 	if memoryInUse() > r.memoryMax() {
 		runtime.GC()
 	}
 }
 
-// evictIfOver evicts a room if the program uses more memory than it may. It returns a channel that is closed when the
+// evictIfOverLimit evicts a room if the program uses more memory than it may. It returns a channel that is closed when the
 // room's memory is free, or nil.
 //
-// Something other than rooms may use the memory, and then evicting a class does not help. So small rooms stay until the
-// use is critical, which is a sixth above the limit.
-func (r *Relay) evictIfOver(used, allowed int) <-chan struct{} {
+// Something other than rooms may use the memory, and then evicting a small room does not help. So small rooms stay until
+// the use is critical. The suspect (see updateSuspect) goes first if the use is critical or if it is too large by itself.
+func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	suspect := r.updateSuspect()
 	if r.lowOnMemory = used > allowed; !r.lowOnMemory {
 		return nil
 	}
-	critical := used > allowed/6*7
-	certain := suspect != nil && suspect.runner.allocated > allowed/4
-	victim := r.chooseVictim(func(e *entry) bool { return e.runner != nil && (critical || !r.usesLittleMemory(e.Maker)) })
-	if certain || critical && suspect != nil {
+	isCritical := used > allowed/6*7 // a sixth above the limit
+	isSuspectTooLarge := suspect != nil && suspect.runner.recentAllocBytes > allowed/4
+	victim := r.chooseVictim(func(e *roomEntry) bool { return e.runner != nil && (isCritical || !r.usesLittleMemory(e.Maker)) })
+	if isSuspectTooLarge || isCritical && suspect != nil {
 		victim = suspect
 	}
 	if victim == nil {
 		return nil
 	}
-	r.evict(victim, certain)
+	r.evict(victim, isSuspectTooLarge)
 	return victim.runner.ended
 }
 
 // updateSuspect updates how much each room has allocated recently. It returns the room that accounts for more than half
 // of all recent allocations and estimated sizes, or nil. A smaller part proves nothing: Go counts allocations for the
 // whole program, so a small room on a busy server is charged with those of others. The caller holds r.mu.
-func (r *Relay) updateSuspect() (most *entry) {
+func (r *Relay) updateSuspect() (heaviest *roomEntry) {
 	total := r.usage.memory.Total()
 	for _, e := range r.rooms {
 		if awake := e.runner; awake != nil && !isClosed(awake.evicted) {
-			awake.allocated = awake.allocated/8*7 + int(awake.newlyAllocated.Swap(0))
-			total += awake.allocated
-			if most == nil || awake.allocated > most.runner.allocated {
-				most = e
+			decayed := awake.recentAllocBytes / 8 * 7 // older allocations lose an eighth of their weight at each check
+			awake.recentAllocBytes = decayed + int(awake.newAllocBytes.Swap(0))
+			total += awake.recentAllocBytes
+			if heaviest == nil || awake.recentAllocBytes > heaviest.runner.recentAllocBytes {
+				heaviest = e
 			}
 		}
 	}
-	if most == nil || most.runner.allocated+most.memory <= total/2 {
+	if heaviest == nil || heaviest.runner.recentAllocBytes+heaviest.memoryBytes <= total/2 {
 		return nil
 	}
-	return most
+	return heaviest
 }
 
 // memoryMax returns how many bytes the program may use.
 func (r *Relay) memoryMax() int {
-	return cmp.Or(r.config.Limits.Program, 2*r.config.Limits.Memory+256<<20)
+	const baseBytes = 256 << 20 // for everything other than rooms
+	return cmp.Or(r.config.Limits.ProgramMemoryBytes, 2*r.config.Limits.RoomsMemoryBytes+baseBytes)
 }
 
-// memoryInUse returns the bytes that were alive at the last garbage collection, and all that Go needs beside the heap.
+// memoryInUse returns the bytes that were alive at the last garbage collection, plus the memory outside the heap.
 func memoryInUse() int {
 	v := readMetrics("/memory/classes/total:bytes", "/memory/classes/heap/objects:bytes", "/memory/classes/heap/free:bytes",
 		"/memory/classes/heap/released:bytes", "/gc/heap/live:bytes")

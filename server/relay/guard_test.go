@@ -27,7 +27,7 @@ func TestAHoarderEndsOneRoomOnly(t *testing.T) {
 		}
 		return
 	}
-	b := start(t, Config{Limits: DefaultLimits().Within(200 << 20)})
+	b := start(t, Config{Limits: DefaultLimits().FitToMemory(200 << 20)})
 	id, other := b.create(), b.create()
 	one, beside := b.enter(id, ""), b.enter(other, "")
 	beside.say(strings.Repeat("x", 30<<10)) // so it takes more than the hoarder, by what they say
@@ -41,7 +41,7 @@ func TestAHoarderEndsOneRoomOnly(t *testing.T) {
 		}
 		if _, _, err := one.ws.Read(context.Background()); err != nil {
 			// A room that grows slowly, as on a busy machine, is only suspected. So it is put to sleep.
-			if code := websocket.CloseStatus(err); code != hosting.CloseLarge && code != websocket.StatusTryAgainLater {
+			if code := websocket.CloseStatus(err); code != hosting.CloseRunTooLarge && code != websocket.StatusTryAgainLater {
 				t.Errorf("the connection ended with %v", err)
 			}
 			t.Logf("the room was ended with %d MiB", mib)
@@ -65,26 +65,26 @@ func TestTheGuardSparesAClass(t *testing.T) {
 	r := newAwakeRooms(130 * mib)
 	open := func(address string, memory, allocated int) *runner {
 		awake := r.open(address, 1, memory)
-		awake.newlyAllocated.Store(int64(allocated))
+		awake.newAllocBytes.Store(int64(allocated))
 		return awake
 	}
 	class := open("198.51.100.1", mib/2, 28*mib)
-	if r.evictIfOver(303*mib, 300*mib) != nil {
+	if r.evictIfOverLimit(303*mib, 300*mib) != nil {
 		t.Error("the only room is evicted for memory that is outside of rooms")
 	}
 	for i := range 10 {
 		open(fmt.Sprint("203.0.113.", i), 4*mib, 2*mib)
 	}
-	if r.evictIfOver(303*mib, 300*mib) == nil || class.eviction != nil {
+	if r.evictIfOverLimit(303*mib, 300*mib) == nil || class.evictionClosure != nil {
 		t.Error("no room of the attackers is evicted")
 	}
 	hoarder := open("192.0.2.1", mib/2, 200*mib)
-	if r.evictIfOver(303*mib, 300*mib); hoarder.eviction != room.CloseTooLarge {
+	if r.evictIfOverLimit(303*mib, 300*mib); hoarder.evictionClosure != room.CloseTooLarge {
 		t.Error("the room that has allocated most of the memory is not ended")
 	}
-	for r.evictIfOver(360*mib, 300*mib) != nil {
+	for r.evictIfOverLimit(360*mib, 300*mib) != nil {
 	}
-	if class.eviction != room.CloseNoMemory {
-		t.Errorf("when the program is close to its end, the class is told %v", class.eviction)
+	if class.evictionClosure != room.CloseNoMemory {
+		t.Errorf("when the program is close to its end, the class is told %v", class.evictionClosure)
 	}
 }

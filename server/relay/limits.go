@@ -8,29 +8,29 @@ import (
 	"parley/server/room"
 )
 
-// Limits bound what visitors may take of a relay.
+// Limits bound the resources that visitors may use.
 type Limits struct {
 	// Rooms is how many rooms there may be, whether somebody is in them or not.
 	Rooms int
-	// ClientRooms is how many of them one visitor may have made.
-	ClientRooms int
-	// Memory is roughly how many bytes all rooms that are awake may take together. The rooms of one
+	// RoomsPerVisitor is how many of these rooms one visitor may have created.
+	RoomsPerVisitor int
+	// RoomsMemoryBytes is roughly how many bytes all rooms that are awake may take together. The rooms of one
 	// visitor may take a quarter of it.
-	Memory int
-	// Program is how many bytes the whole program may use, without garbage. 0 means twice Memory plus 256 MiB.
-	Program int
-	// Connections is how many sockets may be open, and Client is how many of them one visitor may have.
-	Connections, Client int
+	RoomsMemoryBytes int
+	// ProgramMemoryBytes bounds the whole program, without garbage. 0 means twice RoomsMemoryBytes plus 256 MiB.
+	ProgramMemoryBytes int
+	// Connections is how many sockets may be open, and ConnsPerVisitor is how many of them one visitor may have.
+	Connections, ConnsPerVisitor int
 	// QueueBytes bounds the queue of a connection, and AllQueueBytes bounds all queues together.
 	QueueBytes, AllQueueBytes int
-	// Idle is how long a connection may send nothing. A room that plays notices silent tabs much earlier.
-	Idle time.Duration
-	// WriteWithin is how long one frame may take to be written.
-	WriteWithin time.Duration
-	// CloseWithin is how long the other side has to read why its connection is closed.
-	CloseWithin time.Duration
-	// Sleep is how long an empty room stays in memory.
-	Sleep time.Duration
+	// IdleTimeout is how long a connection may send nothing. A room that plays notices silent tabs much earlier.
+	IdleTimeout time.Duration
+	// WriteTimeout is how long one frame may take to be written.
+	WriteTimeout time.Duration
+	// CloseTimeout is how long a client has to read the close frame.
+	CloseTimeout time.Duration
+	// SleepAfter is how long an empty room stays in memory.
+	SleepAfter time.Duration
 	// Room bounds each room.
 	Room room.Limits
 }
@@ -38,54 +38,54 @@ type Limits struct {
 // DefaultLimits returns limits for one machine on the internet.
 func DefaultLimits() Limits {
 	return Limits{
-		Rooms: 1000, ClientRooms: 100, Memory: 1 << 30, Connections: 5000, Client: 200,
+		Rooms: 1000, RoomsPerVisitor: 100, RoomsMemoryBytes: 1 << 30, Connections: 5000, ConnsPerVisitor: 200,
 		QueueBytes: 4 << 20, AllQueueBytes: 128 << 20,
-		Idle: 15 * time.Minute, WriteWithin: 10 * time.Second, CloseWithin: 5 * time.Second, Sleep: time.Minute,
+		IdleTimeout: 15 * time.Minute, WriteTimeout: 10 * time.Second, CloseTimeout: 5 * time.Second, SleepAfter: time.Minute,
 		Room: room.DefaultLimits(),
 	}
 }
 
-// Within returns the limits for a program whose GOMEMLIMIT is memory bytes. math.MaxInt64 means no limit.
-func (l Limits) Within(memory int64) Limits {
+// FitToMemory returns the limits for a program whose GOMEMLIMIT is memory bytes. math.MaxInt64 means no limit.
+func (l Limits) FitToMemory(memory int64) Limits {
 	if memory == math.MaxInt64 {
 		return l
 	}
-	l.Program = int(memory / 4 * 3) // garbage needs the rest
-	l.Memory = int(min(int64(l.Memory), memory/3))
-	l.Connections = int(min(int64(l.Connections), memory/4/connectionSize))
+	l.ProgramMemoryBytes = int(memory / 4 * 3) // garbage needs the rest
+	l.RoomsMemoryBytes = int(min(int64(l.RoomsMemoryBytes), memory/3))
+	l.Connections = int(min(int64(l.Connections), memory/4/connectionBytesMax))
 	l.AllQueueBytes = int(min(int64(l.AllQueueBytes), memory/16))
 	return l
 }
 
-// connectionSize is how many bytes a connection takes at most without its queue: stacks, buffers, and one message that
-// it has sent.
-const connectionSize = 64 << 10
+// connectionBytesMax is the memory of a connection without its queue: stacks, buffers, and one received message.
+const connectionBytesMax = 64 << 10
 
-// joinRate is how often a visitor may open a connection. The burst lets a whole class reload its pages.
-func (l *Limits) joinRate() limit.Rate { return limit.PerSecond(5, 2*l.Client) }
+// joinRate is how often a visitor may open a connection. The burst lets all their tabs reload at once, as in a classroom.
+func (l *Limits) joinRate() limit.Rate { return limit.PerSecond(5, 2*l.ConnsPerVisitor) }
 
 // effortRate is how much work the rooms of one visitor may do without waiting for others. The unit is that of
 // room.Effort, about one event. Rooms that do more share half of the processors, so the other rooms do not notice them.
 var effortRate = limit.PerSecond(20_000, 100_000)
 
-// timePerEffort is the processor time that counts as one unit of effort at least. An ordinary event takes about a
-// microsecond. So this matters only for work that the rules of a room do not count.
+// timePerEffort converts processor time into effort. A room is charged for its processor time if that gives more effort
+// than its rules have counted. This is rare, since an ordinary event takes about a microsecond.
 const timePerEffort = 5 * time.Microsecond
 
-// spendEffort counts the work of a room. It reports whether the maker of the room has used up their share. Work beyond
-// the share is not counted, so the share is back soon after the work ends.
-func (r *Relay) spendEffort(maker limit.Visitor, effort int) (exhausted bool) {
+// spendEffort charges the work of a room to the visitor who has created it, and reports whether their share is used up.
+// Work beyond the share is not charged, so the share recovers soon after the work ends.
+func (r *Relay) spendEffort(visitor limit.Visitor, effort int) (exhausted bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now, table := int64(r.now()), &r.usage.effort
-	if table.Take(now, maker, effortRate, 0) == 0 {
-		table.Spend(now, maker, effortRate, effort)
+	isExhausted := func() bool { return table.Take(now, visitor, effortRate, 0) > 0 } // taking 0 tokens only checks
+	if !isExhausted() {
+		table.Spend(now, visitor, effortRate, effort)
 	}
-	return table.Take(now, maker, effortRate, 0) > 0
+	return isExhausted()
 }
 
-// delayNextPiece counts pieces that a visitor has got, and returns how long the next one has to wait.
-func (r *Relay) delayNextPiece(v limit.Visitor, pieces int) time.Duration {
+// spendPieces counts the pieces (room.PieceSize) that were sent to a visitor, and returns how long the next must wait.
+func (r *Relay) spendPieces(v limit.Visitor, pieces int) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := int64(r.now())

@@ -8,107 +8,110 @@ import (
 	"parley/server/room"
 )
 
-// visitorMemory is how many bytes the rooms of one visitor may take.
-func (l *Limits) visitorMemory() int { return l.Memory / 4 }
+// visitorMemoryMax returns how many bytes the rooms of one visitor may take.
+func (l *Limits) visitorMemoryMax() int { return l.RoomsMemoryBytes / 4 }
 
-// roomConfig returns the configuration of a room. Its run ends well before the room is too large for its maker, since that
-// would end the room itself.
+// roomConfig returns the configuration of a room. It limits the run to three quarters of a visitor's memory. So a run that
+// grows too large ends before its whole room has to be evicted.
 func (r *Relay) roomConfig() room.Config {
 	l := &r.config.Limits
 	c := room.Config{Limits: l.Room, Clock: r.now}
-	c.Limits.Memory = min(c.Limits.Memory, l.visitorMemory()/4*3)
+	c.Limits.MemoryBytes = min(c.Limits.MemoryBytes, l.visitorMemoryMax()/4*3)
 	return c
 }
 
-// usesLittleMemory reports whether the rooms of a visitor take no more memory than a class needs. The caller holds r.mu.
-func (r *Relay) usesLittleMemory(maker limit.Visitor) bool {
-	return r.usage.memory.Of(maker) <= r.config.Limits.Memory/32
+// usesLittleMemory reports whether the rooms of a visitor take no more memory than a classroom typically needs.
+// The caller holds r.mu.
+func (r *Relay) usesLittleMemory(visitor limit.Visitor) bool {
+	const smallShares = 32 // this many such visitors fit into the memory
+	return r.usage.memory.AmountOf(visitor) <= r.config.Limits.RoomsMemoryBytes/smallShares
 }
 
 // hasMemoryFor reports whether a room of a visitor may be created or woken. The last quarter of the memory is kept for
 // rooms that are awake, and for visitors who take little. The caller holds r.mu.
-func (r *Relay) hasMemoryFor(maker limit.Visitor) bool {
-	return !r.lowOnMemory && (r.usage.memory.Total() <= r.config.Limits.Memory/4*3 || r.usesLittleMemory(maker))
+func (r *Relay) hasMemoryFor(visitor limit.Visitor) bool {
+	return !r.lowOnMemory && (r.usage.memory.Total() <= r.config.Limits.RoomsMemoryBytes/4*3 || r.usesLittleMemory(visitor))
 }
 
-// setMemory notes how much memory a room takes. The caller holds r.mu.
-func (r *Relay) setMemory(e *entry, bytes int) {
-	r.usage.memory.Add(e.Maker, bytes-e.memory)
-	e.memory = bytes
+// setMemory records how much memory a room takes. The caller holds r.mu.
+func (r *Relay) setMemory(e *roomEntry, bytes int) {
+	r.usage.memory.Add(e.Maker, bytes-e.memoryBytes)
+	e.memoryBytes = bytes
 }
 
-// limitMemory evicts rooms until those of a maker, and all rooms, are within their limits. It is called whenever a room may
-// have grown. The caller holds r.mu.
-func (r *Relay) limitMemory(maker limit.Visitor) {
+// enforceMemoryLimits evicts rooms until both the rooms of one visitor and all rooms together are within their limits.
+// It is called whenever a room may have grown. The caller holds r.mu.
+func (r *Relay) enforceMemoryLimits(visitor limit.Visitor) {
 	limits, used := &r.config.Limits, &r.usage.memory
-	for used.Of(maker) > limits.visitorMemory() || used.Total() > limits.Memory {
-		victim := r.chooseVictim(func(e *entry) bool {
-			return used.Total() > limits.Memory || used.Of(e.Maker) > limits.visitorMemory()
+	for used.AmountOf(visitor) > limits.visitorMemoryMax() || used.Total() > limits.RoomsMemoryBytes {
+		victim := r.chooseVictim(func(e *roomEntry) bool {
+			return used.Total() > limits.RoomsMemoryBytes || used.AmountOf(e.Maker) > limits.visitorMemoryMax()
 		})
-		r.evict(victim, victim.memory > limits.visitorMemory())
+		r.evict(victim, victim.memoryBytes > limits.visitorMemoryMax())
 	}
 }
 
 // chooseVictim returns the room to evict among some candidates, or nil if none of them takes memory. It chooses among the
-// rooms of the maker who takes most. It takes the room with most memory per connection, so that a class keeps its room.
-// The caller holds r.mu.
-func (r *Relay) chooseVictim(isCandidate func(*entry) bool) (largest *entry) {
+// rooms of the visitor who uses the most memory. It takes the room with the most memory per connection, so that a room
+// with many members stays. The caller holds r.mu.
+func (r *Relay) chooseVictim(isCandidate func(*roomEntry) bool) (largest *roomEntry) {
 	used := &r.usage.memory
-	larger := func(a, b *entry) bool {
-		return cmp.Or(used.Compare(a.Maker, b.Maker), a.memory/(a.connections+1)-b.memory/(b.connections+1)) > 0
+	isLarger := func(a, b *roomEntry) bool {
+		return cmp.Or(used.Compare(a.Maker, b.Maker), a.memoryBytes/(a.connCount+1)-b.memoryBytes/(b.connCount+1)) > 0
 	}
 	for _, e := range r.rooms {
-		if e.memory > 0 && isCandidate(e) && (largest == nil || larger(e, largest)) {
+		if e.memoryBytes > 0 && isCandidate(e) && (largest == nil || isLarger(e, largest)) {
 			largest = e
 		}
 	}
 	return largest
 }
 
-// evict frees the memory of a room. A room that is too large by itself is ended. Any other one sleeps, and its tabs
-// wake it when there is memory again. A room that sleeps already takes memory only in the Memory store, so it is
-// removed. The caller holds r.mu.
-func (r *Relay) evict(e *entry, tooLarge bool) {
-	r.config.Log.Warn("a room is evicted, since memory runs out", "room", logName(e.id), "KiB", e.memory>>10, "ended", tooLarge)
-	r.metrics.evicted.Inc()
+// evict frees the memory of a room. A room that is too large by itself is ended. Any other room is put to sleep, and
+// its tabs wake it when there is memory again. A room that is already asleep takes memory only in the Memory store, so it
+// is removed. The caller holds r.mu.
+func (r *Relay) evict(e *roomEntry, tooLarge bool) {
+	r.config.Log.Warn("a room is evicted, since memory runs out", "room", shortID(e.id), "KiB", e.memoryBytes>>10, "ended", tooLarge)
+	r.metrics.roomsEvicted.Inc()
 	r.setMemory(e, 0)
 	if e.runner == nil {
-		r.remove(e)
+		r.removeRoom(e)
 		return
 	}
-	if e.runner.eviction = room.CloseNoMemory; tooLarge {
-		e.runner.eviction = room.CloseTooLarge
+	e.runner.evictionClosure = room.CloseNoMemory
+	if tooLarge {
+		e.runner.evictionClosure = room.CloseTooLarge
 	}
 	close(e.runner.evicted)
 }
 
-// limitQueues cuts connections if the queues of all hold too much, until a quarter is free. It begins with the visitor
-// who has most bytes queued, and with their longest queue.
-func (r *Relay) limitQueues() {
-	most := int64(r.config.Limits.AllQueueBytes)
-	if r.queued.Load() <= most {
+// enforceQueueLimit aborts connections if all queues together exceed Limits.AllQueueBytes, until a quarter of that is free.
+// It begins with the longest queue of the visitor who has the most bytes queued.
+func (r *Relay) enforceQueueLimit() {
+	bytesMax := int64(r.config.Limits.AllQueueBytes)
+	if r.queuedBytes.Load() <= bytesMax {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var shares limit.Shares
-	var behind []*conn
-	waiting := map[*conn]int{}
+	var backlogged []*conn
+	bytesByConn := map[*conn]int{}
 	for c := range r.conns {
-		if waiting[c] = c.waitingBytes(); waiting[c] > 0 {
-			shares.Add(c.visitor, waiting[c])
-			behind = append(behind, c)
+		if bytesByConn[c] = c.queueSize(); bytesByConn[c] > 0 {
+			shares.Add(c.visitor, bytesByConn[c])
+			backlogged = append(backlogged, c)
 		}
 	}
-	slices.SortFunc(behind, func(a, b *conn) int {
-		return cmp.Or(shares.Compare(b.visitor, a.visitor), waiting[b]-waiting[a])
+	slices.SortFunc(backlogged, func(a, b *conn) int {
+		return cmp.Or(shares.Compare(b.visitor, a.visitor), bytesByConn[b]-bytesByConn[a])
 	})
-	remaining := shares.Total() // r.queued falls only when the writers have noticed the cut
-	for _, c := range behind {
-		if int64(remaining) <= most/4*3 {
+	remaining := shares.Total() // r.queued falls only when the writers have noticed the abort
+	for _, c := range backlogged {
+		if int64(remaining) <= bytesMax/4*3 {
 			break
 		}
-		c.cut(room.CloseTooSlow)
-		remaining -= waiting[c]
+		c.abortNow(room.CloseTooSlow)
+		remaining -= bytesByConn[c]
 	}
 }

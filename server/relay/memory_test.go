@@ -21,15 +21,15 @@ import (
 type awakeRooms struct{ *Relay }
 
 func newAwakeRooms(memory int) awakeRooms {
-	r := &Relay{rooms: map[string]*entry{}, config: Config{Log: slog.New(slog.DiscardHandler), Limits: limits(func(l *Limits) { l.Memory = memory })}}
-	r.metrics = newMeters(r)
+	r := &Relay{rooms: map[string]*roomEntry{}, config: Config{Log: slog.New(slog.DiscardHandler), Limits: limits(func(l *Limits) { l.RoomsMemoryBytes = memory })}}
+	r.metrics = newRelayMetrics(r)
 	return awakeRooms{r}
 }
 
 func (r awakeRooms) open(maker string, connections, memory int) *runner {
-	e := &entry{id: room.NewID(), summary: summary{Maker: limit.VisitorOf(maker)}, connections: connections}
+	e := &roomEntry{id: room.NewID(), summary: summary{Maker: limit.VisitorOf(maker)}, connCount: connections}
 	e.runner = &runner{relay: r.Relay, entry: e, evicted: make(chan struct{}), ended: make(chan struct{})}
-	r.add(e)
+	r.addRoom(e)
 	e.runner.reportMemory(memory)
 	return e.runner
 }
@@ -39,11 +39,11 @@ func (r awakeRooms) open(maker string, connections, memory int) *runner {
 func TestMemoryIsSharedWhenItIsScarce(t *testing.T) {
 	r := newAwakeRooms(1000)
 	teacher, pupil := r.open("192.0.2.1", 30, 200), r.open("192.0.2.1", 1, 50) // behind the same router
-	if teacher.eviction != nil || pupil.eviction != nil {
+	if teacher.evictionClosure != nil || pupil.evictionClosure != nil {
 		t.Error("a visitor may not take a whole quarter")
 	}
-	if teacher.reportMemory(201); teacher.eviction != nil || pupil.eviction != room.CloseNoMemory {
-		t.Errorf("above the quarter, the class is told %v and the pupil %v", teacher.eviction, pupil.eviction)
+	if teacher.reportMemory(201); teacher.evictionClosure != nil || pupil.evictionClosure != room.CloseNoMemory {
+		t.Errorf("above the quarter, the class is told %v and the pupil %v", teacher.evictionClosure, pupil.evictionClosure)
 	}
 	teacher.reportMemory(200)
 	var strangers []*runner
@@ -52,12 +52,12 @@ func TestMemoryIsSharedWhenItIsScarce(t *testing.T) {
 	}
 	strangers[7].reportMemory(81)
 	for i, s := range strangers {
-		if (s.eviction != nil) != (i == 7) {
-			t.Errorf("room %d of the stranger is told %v", i, s.eviction)
+		if (s.evictionClosure != nil) != (i == 7) {
+			t.Errorf("room %d of the stranger is told %v", i, s.evictionClosure)
 		}
 	}
-	if teacher.reportMemory(251); teacher.eviction != room.CloseTooLarge {
-		t.Errorf("a room above the quarter is told %v", teacher.eviction)
+	if teacher.reportMemory(251); teacher.evictionClosure != room.CloseTooLarge {
+		t.Errorf("a room above the quarter is told %v", teacher.evictionClosure)
 	}
 }
 
@@ -70,16 +70,16 @@ func TestHeldMemoryIsShared(t *testing.T) {
 	if r.hasMemoryFor(limit.VisitorOf("1.0.0.1")) || !r.hasMemoryFor(limit.VisitorOf("192.0.2.1")) {
 		t.Fatal("a stranger gets another room, or the teacher gets none")
 	}
-	if class := r.open("192.0.2.1", 30, 20); class.eviction != nil || r.usage.memory.Total() != 3*249+20 {
-		t.Errorf("the class is told %v, and the rooms take %d", class.eviction, r.usage.memory.Total())
+	if class := r.open("192.0.2.1", 30, 20); class.evictionClosure != nil || r.usage.memory.Total() != 3*249+20 {
+		t.Errorf("the class is told %v, and the rooms take %d", class.evictionClosure, r.usage.memory.Total())
 	}
 }
 
 // TestOneVisitorTakesNotAll checks the bounds of what one client takes.
 func TestOneVisitorTakesNotAll(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.ClientRooms, l.Memory = 2, 6000 })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.RoomsPerVisitor, l.RoomsMemoryBytes = 2, 6000 })})
 	first, second := b.create(), b.create()
-	if _, err := b.relay.Create(context.Background(), "a client", "script"); !errors.Is(err, roomhttp.ErrMany) {
+	if _, err := b.relay.Create(context.Background(), "a client", "script"); !errors.Is(err, roomhttp.ErrClientQuota) {
 		t.Errorf("a third room: %v", err)
 	}
 	if _, err := b.relay.Create(context.Background(), "another", "script"); err != nil {
@@ -92,13 +92,13 @@ func TestOneVisitorTakesNotAll(t *testing.T) {
 	one.closed(1013, "no memory")
 	two.say("!grow")
 	two.expect("grown", "grown", "full") // its run is ended
-	two.closed(hosting.CloseLarge, "more memory")
+	two.closed(hosting.CloseRunTooLarge, "more memory")
 	b.enter(first, "abc") // it has only slept
 }
 
 // Without a data folder, rooms that sleep are in memory too. They count, and are removed when they take too much.
 func TestRoomsInTheMemoryStoreCount(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Memory, l.Sleep = 4*5500, 0 })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.RoomsMemoryBytes, l.SleepAfter = 4*5500, 0 })})
 	for range 10 {
 		id, text := b.create(), strings.Repeat("x", 1000)
 		one := b.enter(id, "")
@@ -120,13 +120,13 @@ func TestALargeRoomIsNotOpened(t *testing.T) {
 	_ = store.Write("endless", []byte("{}\nendless"))
 	b := start(t, Config{Store: store})
 	for _, id := range []string{"large", "large", "endless", "endless"} {
-		b.dial(id, nil).closed(hosting.CloseLarge, "more memory than the server has")
+		b.dial(id, nil).closed(hosting.CloseRunTooLarge, "more memory than the server has")
 	}
 }
 
 // Many clients that do not read hold no more than all queues may. Whoever reads stays.
 func TestQueuesAreShared(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.QueueBytes, l.AllQueueBytes, l.WriteWithin = 1<<30, 4<<20, time.Hour })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.QueueBytes, l.AllQueueBytes, l.WriteTimeout = 1<<30, 4<<20, time.Hour })})
 	id := b.create()
 	for range 4 {
 		b.dial(id, from("stranger")).expect("so far ")
@@ -134,7 +134,7 @@ func TestQueuesAreShared(t *testing.T) {
 	reader := b.dial(id, from("reader"))
 	reader.expect("so far ")
 	reader.flood("one lost")
-	if waiting := b.relay.queued.Load(); waiting > 8<<20 { // a step of the room may be adding more just now
+	if waiting := b.relay.queuedBytes.Load(); waiting > 8<<20 { // a step of the room may be adding more just now
 		t.Errorf("%d bytes wait", waiting)
 	}
 }
@@ -142,12 +142,12 @@ func TestQueuesAreShared(t *testing.T) {
 // The writer of an aborted connection holds its message until the client reads it or the time is over.
 func TestAMessageCountsUntilItIsWritten(t *testing.T) {
 	socket, _ := net.Pipe()
-	c := &conn{relay: &Relay{config: Config{Limits: DefaultLimits()}}, raw: &meteredConn{Conn: socket}, wake: make(chan struct{}, 1)}
-	c.send(outgoing{data: make([]byte, 1000)})
-	c.send(outgoing{data: make([]byte, 50)})
-	beingWritten, _ := c.next()
-	if c.abort(&room.Closure{}); c.relay.queued.Load() != int64(beingWritten.size()) {
-		t.Errorf("%d bytes count, and the writer holds %d", c.relay.queued.Load(), beingWritten.size())
+	c := &conn{relay: &Relay{config: Config{Limits: DefaultLimits()}}, tcp: &meteredConn{Conn: socket}, wakeWriter: make(chan struct{}, 1)}
+	c.enqueue(outgoingMessage{data: make([]byte, 1000)})
+	c.enqueue(outgoingMessage{data: make([]byte, 50)})
+	beingWritten, _ := c.dequeue()
+	if c.abort(&room.Closure{}); c.relay.queuedBytes.Load() != int64(beingWritten.size()) {
+		t.Errorf("%d bytes count, and the writer holds %d", c.relay.queuedBytes.Load(), beingWritten.size())
 	}
 }
 
@@ -160,17 +160,17 @@ func TestWakingTakesNoRoomOver(t *testing.T) {
 	b.dial("class", from("stranger")).expect("so far abc")
 	b.relay.mu.Lock()
 	defer b.relay.mu.Unlock()
-	if used := &b.relay.usage.memory; used.Of(limit.VisitorOf("stranger")) != 0 || used.Of(limit.VisitorOf("teacher")) == 0 {
+	if used := &b.relay.usage.memory; used.AmountOf(limit.VisitorOf("stranger")) != 0 || used.AmountOf(limit.VisitorOf("teacher")) == 0 {
 		t.Errorf("the memory is counted as %+v", used)
 	}
 }
 
 // A guest can make a run grow. That must end the run, and not the room with its members and its key.
 func TestARunEndsBeforeItsRoomIsTooLarge(t *testing.T) {
-	b := start(t, Config{Limits: DefaultLimits().Within(400 << 20)})
+	b := start(t, Config{Limits: DefaultLimits().FitToMemory(400 << 20)})
 	newRoom := b.relay.newRoom
 	b.relay.newRoom = func(c room.Config, id, script, key string, now room.Moment) (rules, error) {
-		if most := c.Limits.Memory + hosting.EffectsMax; most > b.relay.config.Limits.visitorMemory() {
+		if most := c.Limits.MemoryBytes + hosting.EffectsMax; most > b.relay.config.Limits.visitorMemoryMax() {
 			t.Errorf("a room may take %d MiB, which is more than its maker may", most>>20)
 		}
 		return newRoom(c, id, script, key, now)
@@ -180,11 +180,11 @@ func TestARunEndsBeforeItsRoomIsTooLarge(t *testing.T) {
 
 func TestLimitsWithinTheMemoryOfTheProgram(t *testing.T) {
 	small, large := DefaultLimits(), DefaultLimits()
-	small.Program, small.Memory, small.Connections, small.AllQueueBytes = 288<<20, 128<<20, 1536, 24<<20
-	large.Program = 3 << 29
-	large.Memory = (2 << 30) / 3
+	small.ProgramMemoryBytes, small.RoomsMemoryBytes, small.Connections, small.AllQueueBytes = 288<<20, 128<<20, 1536, 24<<20
+	large.ProgramMemoryBytes = 3 << 29
+	large.RoomsMemoryBytes = (2 << 30) / 3
 	for memory, want := range map[int64]Limits{384 << 20: small, 2 << 30: large, math.MaxInt64: DefaultLimits()} {
-		if got := DefaultLimits().Within(memory); got != want {
+		if got := DefaultLimits().FitToMemory(memory); got != want {
 			t.Errorf("within %d bytes the limits are %+v, want %+v", memory, got, want)
 		}
 	}
@@ -206,11 +206,11 @@ func TestWhoGetsMemoryForARoom(t *testing.T) {
 			t.Errorf("%+v: a new room gets %v", c, err)
 		}
 		r.config.Limits.Connections = 0 // so a connection that gets memory is refused for another reason
-		awake := &entry{id: "awake", summary: summary{Maker: limit.VisitorOf(maker)}, runner: new(runner)}
-		r.add(awake)
-		r.add(&entry{id: "asleep", summary: awake.summary})
+		awake := &roomEntry{id: "awake", summary: summary{Maker: limit.VisitorOf(maker)}, runner: new(runner)}
+		r.addRoom(awake)
+		r.addRoom(&roomEntry{id: "asleep", summary: awake.summary})
 		for id, may := range map[string]bool{"awake": true, "asleep": c.may} {
-			if why := r.join(new(conn), id); (why != room.CloseNoMemory) != may {
+			if why := r.admitConn(new(conn), id); (why != room.CloseNoMemory) != may {
 				t.Errorf("%+v: a room that is %s gets %v", c, id, why)
 			}
 		}
@@ -231,10 +231,10 @@ func TestWhichQueuesAreCut(t *testing.T) {
 		{"198.51.100.1", 80, "-----"}, {"203.0.113.1", 64, "--xx--"},
 	} {
 		raw, _ := net.Pipe()
-		added := &conn{relay: r.Relay, visitor: limit.VisitorOf(c.address), raw: &meteredConn{Conn: raw}}
-		added.send(outgoing{data: make([]byte, c.bytes-outgoingOverhead)})
+		added := &conn{relay: r.Relay, visitor: limit.VisitorOf(c.address), tcp: &meteredConn{Conn: raw}}
+		added.enqueue(outgoingMessage{data: make([]byte, c.bytes-outgoingOverhead)})
 		all, r.conns[added] = append(all, added), struct{}{}
-		r.limitQueues()
+		r.enforceQueueLimit()
 		closed := ""
 		for _, conn := range all {
 			closed += map[bool]string{false: "-", true: "x"}[conn.isClosing()]

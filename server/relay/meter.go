@@ -17,61 +17,62 @@ type hijacker struct {
 	conn *meteredConn
 }
 
-// socketBuffer is how many bytes the kernel may hold for a client that does not read. That is enough for 2 MB a second
+// socketBufferBytes is how many bytes the kernel may hold for a client that does not read. That is enough for 2 MB a second
 // to a client that is 100 ms away.
-const socketBuffer = 256 << 10
+const socketBufferBytes = 256 << 10
 
 // Hijack implements http.Hijacker, and wraps the connection in a meteredConn.
 func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	conn, buffers, err := http.NewResponseController(h.ResponseWriter).Hijack()
 	if tcp, ok := conn.(*net.TCPConn); ok {
-		_ = tcp.SetWriteBuffer(socketBuffer)
+		_ = tcp.SetWriteBuffer(socketBufferBytes)
 	}
-	h.conn = &meteredConn{Conn: conn, opened: time.Now()}
+	h.conn = &meteredConn{Conn: conn, openedAt: time.Now()}
 	return h.conn, buffers, err
 }
 
-// meteredConn limits what a client sends beside its messages, since no room sees that: control frames of WebSocket, empty
-// fragments, and whatever comes while the socket is being closed.
+// meteredConn limits the traffic from a client that no room sees: control frames of WebSocket, empty fragments, and
+// data that arrives while the socket is being closed.
 type meteredConn struct {
 	net.Conn
-	opened time.Time
+	openedAt time.Time
 
-	mu             sync.Mutex
-	bytes, control limit.Bucket
+	mu                            sync.Mutex
+	overheadBucket, controlBucket limit.Bucket
 }
 
-// overheadRate counts the bytes beside messages, and controlRate counts pings and pongs. Browsers send no pings, and
-// proxies send few.
-var overheadRate, controlRate = limit.PerSecond(64<<10, 1<<20), limit.PerSecond(1, 20)
+var (
+	overheadRate = limit.PerSecond(64<<10, 1<<20) // bytes that are not part of a message
+	controlRate  = limit.PerSecond(1, 20)         // pings and pongs; browsers send no pings, and proxies send few
+)
 
-// frameHeaderMax is the largest size of the header of a WebSocket frame, in bytes.
-const frameHeaderMax = 14
+// frameHeaderBytesMax is the size of the largest header of a WebSocket frame (RFC 6455, section 5.2).
+const frameHeaderBytesMax = 14
 
 // Read counts the bytes that it reads, and waits if there were too many.
 func (m *meteredConn) Read(p []byte) (int, error) {
 	n, err := m.Conn.Read(p)
 	m.mu.Lock()
-	now := int64(time.Since(m.opened))
-	m.bytes.Spend(now, overheadRate, n)
-	wait := m.bytes.Take(now, overheadRate, 0)
+	now := int64(time.Since(m.openedAt))
+	m.overheadBucket.Spend(now, overheadRate, n)
+	wait := m.overheadBucket.Take(now, overheadRate, 0)
 	m.mu.Unlock()
 	time.Sleep(time.Duration(wait))
 	return n, err
 }
 
-// accept takes a message out of the count, since the room has limits for it.
-func (m *meteredConn) accept(size int) {
+// refundMessage gives back the tokens that Read has spent on a message. The room has its own limits for messages.
+func (m *meteredConn) refundMessage(size int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.bytes.Give(overheadRate, frameHeaderMax+size)
+	m.overheadBucket.Refund(overheadRate, frameHeaderBytesMax+size)
 }
 
-// countControlFrame counts a ping or a pong of WebSocket. If there were too many, it cuts the connection and returns false.
-func (m *meteredConn) countControlFrame() bool {
+// allowControlFrame counts a WebSocket ping or pong. If there were too many, it closes the connection and returns false.
+func (m *meteredConn) allowControlFrame() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.control.Take(int64(time.Since(m.opened)), controlRate, 1) > 0 {
+	if m.controlBucket.Take(int64(time.Since(m.openedAt)), controlRate, 1) > 0 {
 		_ = m.Close()
 		return false
 	}

@@ -31,16 +31,16 @@ func (endless) Read(p []byte) (int, error) { return len(p), nil }
 // Messages are read at once. Bytes that never become a message, such as empty fragments, are read slowly.
 func TestOverheadIsLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m, message := &meteredConn{Conn: endless{}, opened: time.Now()}, make([]byte, hosting.SizeMax)
+		m, message := &meteredConn{Conn: endless{}, openedAt: time.Now()}, make([]byte, hosting.SizeMax)
 		for range 1000 {
 			_, _ = m.Read(message)
-			m.accept(len(message))
+			m.refundMessage(len(message))
 		}
-		if waited := time.Since(m.opened); waited > 0 {
+		if waited := time.Since(m.openedAt); waited > 0 {
 			t.Errorf("messages have waited for %v", waited)
 		}
-		if _, _ = io.CopyN(io.Discard, m, 5<<20); time.Since(m.opened) < time.Minute {
-			t.Errorf("5 MiB without a message were read in %v", time.Since(m.opened))
+		if _, _ = io.CopyN(io.Discard, m, 5<<20); time.Since(m.openedAt) < time.Minute {
+			t.Errorf("5 MiB without a message were read in %v", time.Since(m.openedAt))
 		}
 	})
 }

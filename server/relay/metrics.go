@@ -6,20 +6,22 @@ import (
 	"github.com/VictoriaMetrics/metrics"
 )
 
-// meters are the metrics of a relay.
-type meters struct {
+// relayMetrics holds the Prometheus metrics of a relay.
+type relayMetrics struct {
 	set *metrics.Set
 
-	created, restored, ended, expired, failed *metrics.Counter // rooms
-	evicted, displaced                        *metrics.Counter // rooms that had to free their memory, or their place for a new room
-	framesIn, framesOut, bytesIn, bytesOut    *metrics.Counter
-	storeTime                                 *metrics.PrometheusHistogram
+	roomsCreated, roomsRestored            *metrics.Counter
+	roomsEnded, roomsExpired, roomsFailed  *metrics.Counter
+	roomsEvicted                           *metrics.Counter // to free memory
+	roomsDisplaced                         *metrics.Counter // to free a slot for a new room
+	framesIn, framesOut, bytesIn, bytesOut *metrics.Counter
+	storeDuration                          *metrics.PrometheusHistogram
 }
 
-func newMeters(r *Relay) *meters {
-	s := metrics.NewSet()
-	sumOfRooms := func(name string, value func(*entry) int) {
-		s.NewGauge(name, func() (sum float64) {
+func newRelayMetrics(r *Relay) *relayMetrics {
+	set := metrics.NewSet()
+	addSumGauge := func(name string, value func(*roomEntry) int) {
+		set.NewGauge(name, func() (sum float64) {
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			for _, e := range r.rooms {
@@ -28,30 +30,31 @@ func newMeters(r *Relay) *meters {
 			return sum
 		})
 	}
-	sumOfRooms("parley_rooms_kept", func(*entry) int { return 1 })
-	sumOfRooms("parley_rooms_awake", func(e *entry) int {
+	addSumGauge("parley_rooms_kept", func(*roomEntry) int { return 1 })
+	addSumGauge("parley_rooms_awake", func(e *roomEntry) int {
 		if e.runner == nil {
 			return 0
 		}
 		return 1
 	})
-	sumOfRooms("parley_rooms_memory_bytes", func(e *entry) int { return e.memory })
-	sumOfRooms("parley_connections", func(e *entry) int { return e.connections })
-	sumOfRooms("parley_events", func(e *entry) int { return e.Events })
-	return &meters{
-		set:       s,
-		created:   s.NewCounter("parley_rooms_created_total"),
-		restored:  s.NewCounter("parley_rooms_restored_total"),
-		ended:     s.NewCounter("parley_rooms_ended_total"),
-		expired:   s.NewCounter("parley_rooms_expired_total"),
-		failed:    s.NewCounter("parley_rooms_failed_total"),
-		evicted:   s.NewCounter("parley_rooms_shrunk_total"),
-		displaced: s.NewCounter("parley_rooms_yielded_total"),
-		framesIn:  s.NewCounter("parley_frames_received_total"),
-		framesOut: s.NewCounter("parley_frames_sent_total"),
-		bytesIn:   s.NewCounter("parley_bytes_received_total"),
-		bytesOut:  s.NewCounter("parley_bytes_sent_total"),
-		storeTime: s.NewPrometheusHistogramExt("parley_room_store_seconds", metrics.ExponentialBuckets(0.0005, 2, 14)),
+	addSumGauge("parley_rooms_memory_bytes", func(e *roomEntry) int { return e.memoryBytes })
+	addSumGauge("parley_connections", func(e *roomEntry) int { return e.connCount })
+	addSumGauge("parley_events", func(e *roomEntry) int { return e.Events })
+	storeBuckets := metrics.ExponentialBuckets(0.0005, 2, 14) // from 0.5 ms to about 4 s
+	return &relayMetrics{
+		set:            set,
+		roomsCreated:   set.NewCounter("parley_rooms_created_total"),
+		roomsRestored:  set.NewCounter("parley_rooms_restored_total"),
+		roomsEnded:     set.NewCounter("parley_rooms_ended_total"),
+		roomsExpired:   set.NewCounter("parley_rooms_expired_total"),
+		roomsFailed:    set.NewCounter("parley_rooms_failed_total"),
+		roomsEvicted:   set.NewCounter("parley_rooms_shrunk_total"),
+		roomsDisplaced: set.NewCounter("parley_rooms_yielded_total"),
+		framesIn:       set.NewCounter("parley_frames_received_total"),
+		framesOut:      set.NewCounter("parley_frames_sent_total"),
+		bytesIn:        set.NewCounter("parley_bytes_received_total"),
+		bytesOut:       set.NewCounter("parley_bytes_sent_total"),
+		storeDuration:  set.NewPrometheusHistogramExt("parley_room_store_seconds", storeBuckets),
 	}
 }
 

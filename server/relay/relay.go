@@ -21,72 +21,77 @@ type Config struct {
 	// Origins are other sites whose pages may connect, such as "https://example.org". Pages of this site always may,
 	// and so may programs, which send no Origin.
 	Origins []string
-	// Client returns the address of the visitor who sent a request.
-	Client func(*http.Request) string
-	// Log gets what happens to rooms, and why connections were closed.
+	// ClientAddress returns the address of the visitor who sent a request.
+	ClientAddress func(*http.Request) string
+	// Log receives the events of rooms, and the reasons why connections were closed.
 	Log *slog.Logger
 }
 
 // Relay runs rooms until it is stopped. It is safe for concurrent use.
 type Relay struct {
-	config  Config
-	started time.Time
-	epoch   room.Moment // the latest moment in the store when the relay started
-	metrics *meters
+	config    Config
+	startedAt time.Time
+	epoch     room.Moment // the latest moment in the store when the relay started
+	metrics   *relayMetrics
 
 	// newRoom and restoreRoom are room.New and room.Restore, except in tests.
 	newRoom     func(c room.Config, id, script, key string, now room.Moment) (rules, error)
 	restoreRoom func(c room.Config, id string, record []byte, now room.Moment) (rules, error)
 
-	queued     atomic.Int64  // bytes in the queues of all connections
-	busyRooms  *limit.Queue  // rooms whose maker has used up their share of the processors wait here
-	refusals   chan struct{} // a semaphore for refused sockets that are being told why
-	stopping   chan struct{} // closed by Stop, with mu held
-	goroutines sync.WaitGroup
+	queuedBytes    atomic.Int64  // in the queues of all connections
+	throttledRooms *limit.Queue  // rooms wait here when their maker has used up their share of the processors
+	refusalSlots   chan struct{} // a semaphore for refused sockets that are still in the close handshake
+	stopping       chan struct{} // closed by Stop, with mu held
+	goroutines     sync.WaitGroup
 
 	mu          sync.Mutex
-	rooms       map[string]*entry // by ID
+	rooms       map[string]*roomEntry // by ID
 	conns       map[*conn]struct{}
 	usage       usage
 	lowOnMemory bool // set by guardMemory
 }
 
-// usage is what visitors take of the relay. A room counts for the visitor who has made it.
+// usage counts the resources that each visitor uses. A room is charged to the visitor who has created it.
 type usage struct {
-	joins, effort, pieces      limit.Table
-	connections, rooms, memory limit.Shares
+	joins, effort, pieces      limit.Table  // rates: see joinRate, effortRate and room.PieceRate
+	connections, rooms, memory limit.Shares // amounts; memory is in bytes
 }
 
-// New starts a relay. The error says what is wrong with its store.
-func New(c Config) (*Relay, error) {
+const (
+	expiryCheckInterval = time.Minute
+	collectInterval     = 5 * time.Second // between garbage collections while memory is low
+)
+
+// New starts a relay. It fails if the stored rooms cannot be listed.
+func New(config Config) (*Relay, error) {
 	r := &Relay{
-		config: c, started: time.Now(), rooms: map[string]*entry{}, conns: map[*conn]struct{}{},
-		busyRooms: limit.NewQueue(max(1, runtime.GOMAXPROCS(0)/2)),
-		refusals:  make(chan struct{}, refusalsMax),
-		stopping:  make(chan struct{}),
-		newRoom: func(c room.Config, id, script, key string, now room.Moment) (rules, error) {
-			return room.New(c, id, script, key, now)
+		config: config, startedAt: time.Now(), rooms: map[string]*roomEntry{}, conns: map[*conn]struct{}{},
+		throttledRooms: limit.NewQueue(max(1, runtime.GOMAXPROCS(0)/2)),
+		refusalSlots:   make(chan struct{}, refusedSocketsMax),
+		stopping:       make(chan struct{}),
+		newRoom: func(config room.Config, id, script, key string, now room.Moment) (rules, error) {
+			return room.New(config, id, script, key, now)
 		},
-		restoreRoom: func(c room.Config, id string, record []byte, now room.Moment) (rules, error) {
-			return room.Restore(c, id, record, now)
+		restoreRoom: func(config room.Config, id string, record []byte, now room.Moment) (rules, error) {
+			return room.Restore(config, id, record, now)
 		},
 	}
-	if err := r.listStoredRooms(); err != nil {
+	if err := r.loadRoomList(); err != nil {
 		return nil, fmt.Errorf("read the stored rooms: %w", err)
 	}
-	r.metrics = newMeters(r)
-	r.every(time.Minute, r.removeExpired)
-	r.every(guardEvery, r.guardMemory)
-	r.every(5*time.Second, r.collectGarbage)
+	r.metrics = newRelayMetrics(r)
+	r.runPeriodically(expiryCheckInterval, r.removeExpired)
+	r.runPeriodically(memoryCheckInterval, r.guardMemory)
+	r.runPeriodically(collectInterval, r.collectGarbageIfLow)
 	return r, nil
 }
 
 // now returns the time of the relay. It passes only while the server runs. So no room expires because the server was
 // off, or because the clock of the machine has jumped.
-func (r *Relay) now() room.Moment { return r.epoch + room.Moment(time.Since(r.started)) }
+func (r *Relay) now() room.Moment { return r.epoch + room.Moment(time.Since(r.startedAt)) }
 
-// every calls f regularly until the relay stops.
-func (r *Relay) every(interval time.Duration, f func()) {
+// runPeriodically starts a goroutine that calls f at each interval until the relay stops.
+func (r *Relay) runPeriodically(interval time.Duration, f func()) {
 	r.goroutines.Go(func() {
 		ticks := time.Tick(interval)
 		for {
@@ -100,7 +105,8 @@ func (r *Relay) every(interval time.Duration, f func()) {
 	})
 }
 
-// Stop stores all rooms and closes their connections with 1012. It returns when all have ended, or when ctx ends.
+// Stop stores all rooms and closes their connections with room.CloseRestart. It returns when all rooms and
+// connections have ended, or when ctx ends.
 func (r *Relay) Stop(ctx context.Context) error {
 	r.mu.Lock()
 	if !isClosed(r.stopping) {

@@ -53,7 +53,7 @@ func TestStop(t *testing.T) {
 		c.closed(1012, "restarts")
 	}
 	b.dial(id, nil).closed(1012, "restarts")
-	if _, err := b.relay.Create(context.Background(), "a client", "script"); !errors.Is(err, roomhttp.ErrStop) {
+	if _, err := b.relay.Create(context.Background(), "a client", "script"); !errors.Is(err, roomhttp.ErrStopping) {
 		t.Errorf("a new room: %v", err)
 	}
 }
@@ -92,8 +92,8 @@ func TestEffortIsShared(t *testing.T) {
 		t.Error("the maker of a busy room has effort left")
 	}
 	for range max(1, runtime.GOMAXPROCS(0)/2) {
-		b.relay.busyRooms.Enter(func() int64 { return 0 }, nil)
-		defer b.relay.busyRooms.Leave()
+		b.relay.throttledRooms.Enter(func() int64 { return 0 }, nil)
+		defer b.relay.throttledRooms.Leave()
 	}
 	class, _ := b.relay.Create(t.Context(), "teacher", "script")
 	pupil := b.enter(class.ID, "")
@@ -104,17 +104,17 @@ func TestEffortIsShared(t *testing.T) {
 // Work that the rules do not count is charged by the processor time that it takes.
 func TestProcessorTimeCountsAsEffort(t *testing.T) {
 	r := newAwakeRooms(1000)
-	r.started, r.busyRooms = time.Now(), limit.NewQueue(1)
+	r.startedAt, r.throttledRooms = time.Now(), limit.NewQueue(1)
 	awake := r.open("192.0.2.1", 1, 1)
-	stop := awake.measure()
-	if stop(); awake.cpuTime <= 0 {
-		t.Errorf("the runner has measured %v", awake.cpuTime)
+	stop := awake.startMeasuring()
+	if stop(); awake.unchargedCPUTime <= 0 {
+		t.Errorf("the runner has measured %v", awake.unchargedCPUTime)
 	}
 	if awake.awaitTurn(0); awake.hasTurn {
 		t.Error("a room is busy after a moment of work")
 	}
-	awake.cpuTime = time.Minute
-	if awake.awaitTurn(0); !awake.hasTurn || awake.cpuTime != 0 {
+	awake.unchargedCPUTime = time.Minute
+	if awake.awaitTurn(0); !awake.hasTurn || awake.unchargedCPUTime != 0 {
 		t.Error("a room is not busy after a minute of work")
 	}
 }
@@ -123,7 +123,7 @@ func TestProcessorTimeCountsAsEffort(t *testing.T) {
 func TestALightRoomGoesFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newAwakeRooms(1000)
-		r.started, r.busyRooms = time.Now(), limit.NewQueue(0)
+		r.startedAt, r.throttledRooms = time.Now(), limit.NewQueue(0)
 		var order []int
 		for _, effort := range []int{900_000, 800_000, 10} {
 			awake := r.open("192.0.2.1", 1, 1)
@@ -134,7 +134,7 @@ func TestALightRoomGoesFirst(t *testing.T) {
 			}()
 			synctest.Wait()
 		}
-		r.busyRooms.Leave()
+		r.throttledRooms.Leave()
 		if synctest.Wait(); !slices.Equal(order, []int{10, 800_000, 900_000}) {
 			t.Errorf("the rooms with these efforts went in this order: %v", order)
 		}
@@ -152,7 +152,7 @@ func TestAllFramesCountAsPieces(t *testing.T) {
 	}
 	b.relay.mu.Lock()
 	defer b.relay.mu.Unlock()
-	if b.relay.usage.pieces.Used(0, limit.VisitorOf("stranger")) == 0 {
+	if b.relay.usage.pieces.TimeUntilFull(0, limit.VisitorOf("stranger")) == 0 {
 		t.Error("512 KiB were not counted")
 	}
 }
@@ -160,11 +160,11 @@ func TestAllFramesCountAsPieces(t *testing.T) {
 // A class gets a long run at once, and nobody gets it again and again without waiting.
 func TestPiecesAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := &Relay{started: time.Now()}
+		r := &Relay{startedAt: time.Now()}
 		waitFor := func(address string, pieces int) time.Duration {
 			c, begun := &conn{relay: r, visitor: limit.VisitorOf(address)}, time.Now()
 			for range 4 * pieces {
-				c.pace(room.PieceSize/4, nil)
+				c.throttle(room.PieceSize/4, nil)
 			}
 			return time.Since(begun)
 		}
@@ -174,7 +174,7 @@ func TestPiecesAreLimited(t *testing.T) {
 		}
 		c, begun := &conn{relay: r, visitor: limit.VisitorOf("192.0.2.1")}, time.Now()
 		for range room.PieceSize / messageBytesMin {
-			c.pace(1, nil)
+			c.throttle(1, nil)
 		}
 		if waited := time.Since(begun); waited != time.Duration(room.PieceRate.Every) {
 			t.Errorf("the same visitor waits %v for many tiny messages", waited)

@@ -44,7 +44,7 @@ func TestOver(t *testing.T) {
 		t.Error("it is still stored")
 	}
 	b.dial(id, nil).closed(hosting.CloseNoRoom, "There is no such room")
-	if _, err := b.relay.Find(context.Background(), id); !errors.Is(err, roomhttp.ErrNone) {
+	if _, err := b.relay.Find(context.Background(), id); !errors.Is(err, roomhttp.ErrNotFound) {
 		t.Errorf("it is found: %v", err)
 	}
 	b.create() // there is room for another one
@@ -54,7 +54,7 @@ func TestOver(t *testing.T) {
 func TestARoomThatNobodyEnters(t *testing.T) {
 	store := new(full)
 	store.is.Store(true)
-	b := start(t, Config{Store: store, Limits: limits(func(l *Limits) { l.Rooms, l.Room.Enter = 1, room.Millisecond })})
+	b := start(t, Config{Store: store, Limits: limits(func(l *Limits) { l.Rooms, l.Room.UnusedRetention = 1, room.Millisecond })})
 	for range 3 {
 		b.removed(b.create())
 	}
@@ -95,7 +95,7 @@ func TestPlacesAreShared(t *testing.T) {
 
 // A stranger who stays in all their rooms, or whose rooms were stored before a restart, does not keep others out.
 func TestHeldPlacesAreShared(t *testing.T) {
-	c := Config{Store: new(Memory), Limits: limits(func(l *Limits) { l.Rooms, l.ClientRooms, l.CloseWithin = 4, 4, time.Millisecond })}
+	c := Config{Store: new(Memory), Limits: limits(func(l *Limits) { l.Rooms, l.RoomsPerVisitor, l.CloseTimeout = 4, 4, time.Millisecond })}
 	b := start(t, c)
 	for range 4 {
 		b.enter(b.create(), "")
@@ -109,23 +109,23 @@ func TestHeldPlacesAreShared(t *testing.T) {
 		}
 		b = start(t, c)
 	}
-	if n := b.relay.usage.rooms.Of(limit.VisitorOf("a client")); n != 2 {
+	if n := b.relay.usage.rooms.AmountOf(limit.VisitorOf("a client")); n != 2 {
 		t.Errorf("the stranger has %d rooms", n)
 	}
 }
 
 // Of the rooms of one maker, those go first that nobody has entered, then empty ones, the oldest first.
 func TestTheOrderOfEviction(t *testing.T) {
-	r := &Relay{config: Config{Store: new(Memory), Limits: DefaultLimits()}, rooms: map[string]*entry{}, started: time.Now()}
-	r.metrics, r.config.Limits.ClientRooms = newMeters(r), 2
-	order := []*entry{
+	r := &Relay{config: Config{Store: new(Memory), Limits: DefaultLimits()}, rooms: map[string]*roomEntry{}, startedAt: time.Now()}
+	r.metrics, r.config.Limits.RoomsPerVisitor = newRelayMetrics(r), 2
+	order := []*roomEntry{
 		{id: "never entered", summary: summary{Saved: 4}},
-		{id: "old", summary: summary{Saved: 2}, entered: true},
-		{id: "new", summary: summary{Saved: 3}, entered: true},
-		{id: "in use", summary: summary{Saved: 1}, entered: true, connections: 1},
+		{id: "old", summary: summary{Saved: 2}, wasEntered: true},
+		{id: "new", summary: summary{Saved: 3}, wasEntered: true},
+		{id: "in use", summary: summary{Saved: 1}, wasEntered: true, connCount: 1},
 	}
 	for _, e := range order {
-		r.add(e)
+		r.addRoom(e)
 	}
 	for _, e := range order {
 		r.config.Limits.Rooms = len(r.rooms)
@@ -136,7 +136,7 @@ func TestTheOrderOfEviction(t *testing.T) {
 }
 
 func TestAShortCodeFindsOnlyARoomThatIsAwake(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Sleep = 0 })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.SleepAfter = 0 })})
 	first, second := b.create(), b.create()
 	one := b.enter(first, "")
 	for _, id := range []string{first, second} {
@@ -146,30 +146,30 @@ func TestAShortCodeFindsOnlyARoomThatIsAwake(t *testing.T) {
 	}
 	_ = one.ws.CloseNow()
 	b.asleep(first)
-	if found, err := b.relay.FindByCode(t.Context(), frame.Code(first)); !errors.Is(err, roomhttp.ErrNone) {
+	if found, err := b.relay.FindByCode(t.Context(), frame.Code(first)); !errors.Is(err, roomhttp.ErrNotFound) {
 		t.Errorf("the code of a room that sleeps finds %q, %v", found, err)
 	}
 }
 
 func TestWhichRoomsMayBeDisplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const many = 26 // more than a quarter of Limits.ClientRooms
+		const many = 26 // more than a quarter of Limits.RoomsPerVisitor
 		for name, c := range map[string]struct {
-			room      entry
+			room      roomEntry
 			age       room.Moment
 			its, ours int // the rooms of its maker, and of the visitor who wants another one
 			may       bool
 		}{
-			"empty for an hour":       {entry{}, room.Hour, 1, 1, false},
-			"empty for longer":        {entry{}, room.Hour + 1, 1, 9, true},
-			"paused for longer":       {entry{runner: new(runner), connections: 1}, room.Hour + 1, 1, 1, false},
-			"empty, maker has more":   {entry{}, 0, 2, 1, true},
-			"in use, maker has more":  {entry{connections: 1}, 0, many - 1, 0, false},
-			"in use, maker has many":  {entry{connections: 1}, 0, many, 0, true},
-			"in use, we have as many": {entry{connections: 1}, 0, many, many, false},
+			"empty for an hour":       {roomEntry{}, room.Hour, 1, 1, false},
+			"empty for longer":        {roomEntry{}, room.Hour + 1, 1, 9, true},
+			"paused for longer":       {roomEntry{runner: new(runner), connCount: 1}, room.Hour + 1, 1, 1, false},
+			"empty, maker has more":   {roomEntry{}, 0, 2, 1, true},
+			"in use, maker has more":  {roomEntry{connCount: 1}, 0, many - 1, 0, false},
+			"in use, maker has many":  {roomEntry{connCount: 1}, 0, many, 0, true},
+			"in use, we have as many": {roomEntry{connCount: 1}, 0, many, many, false},
 		} {
 			r, we := newAwakeRooms(1000), limit.VisitorOf("198.51.100.1")
-			r.started, r.epoch, c.room.Maker = time.Now(), c.age, limit.VisitorOf("192.0.2.1")
+			r.startedAt, r.epoch, c.room.Maker = time.Now(), c.age, limit.VisitorOf("192.0.2.1")
 			r.usage.rooms.Add(c.room.Maker, c.its)
 			r.usage.rooms.Add(we, c.ours)
 			if r.mayDisplace(&c.room, we) != c.may {
@@ -181,7 +181,7 @@ func TestWhichRoomsMayBeDisplaced(t *testing.T) {
 
 // The tabs of a room that is displaced are told that it has ended. Nothing of it is left.
 func TestADisplacedRoomLeavesNothing(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Rooms, l.ClientRooms = 1, 1 })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.Rooms, l.RoomsPerVisitor = 1, 1 })})
 	one := b.dial(b.create(), from("pupil"))
 	one.say("a")
 	one.expect("so far ", "a")
@@ -191,7 +191,7 @@ func TestADisplacedRoomLeavesNothing(t *testing.T) {
 	one.closed(hosting.CloseNoRoom, "has ended")
 	_ = b.relay.Stop(t.Context())
 	maker, used := limit.VisitorOf("a client"), &b.relay.usage
-	if names, _ := b.relay.config.Store.Names(); len(names) != 1 || used.rooms.Of(maker)+used.memory.Of(maker)+used.connections.Total() != 0 || b.relay.queued.Load() != 0 {
+	if names, _ := b.relay.config.Store.Names(); len(names) != 1 || used.rooms.AmountOf(maker)+used.memory.AmountOf(maker)+used.connections.Total() != 0 || b.relay.queuedBytes.Load() != 0 {
 		t.Errorf("the files are %q, and the relay counts %+v", names, used)
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"parley/server/room"
 )
 
-// rules is what a runner needs of a *room.Room. Tests replace it.
+// rules holds the state and the logic of a room. It is a *room.Room, except in tests.
 type rules interface {
 	Connect(now room.Moment, p room.Peer, from room.Visitor)
 	Receive(now room.Moment, p room.Peer, b []byte)
@@ -39,37 +39,37 @@ type rules interface {
 
 // runner runs one room that is awake, in one goroutine.
 type runner struct {
-	relay *Relay
-	entry *entry
-	mail  chan event    // unbuffered, so each connection offers one message at most, and connections take turns
-	wake  chan struct{} // makes the runner check its entry
+	relay  *Relay
+	entry  *roomEntry
+	events chan connEvent // unbuffered, so each connection offers one message at most, and connections take turns
+	wake   chan struct{}  // signals that the room was removed or has lost a connection
 
 	ended   chan struct{} // closed when the room is no longer awake
 	closure *room.Closure // how its connections are closed; set before ended is closed
 
 	// For the relay, when memory runs out.
-	evicted        chan struct{} // closed when the room has to leave the memory
-	eviction       *room.Closure // why; set before evicted is closed
-	newlyAllocated atomic.Int64  // bytes that the program has allocated while the rules were at work
-	allocated      int           // the recent sum of these; guarded by Relay.mu
+	evicted          chan struct{} // closed when the room has to free its memory
+	evictionClosure  *room.Closure // set before evicted is closed
+	newAllocBytes    atomic.Int64  // allocated by the program while the rules ran, since the last updateSuspect
+	recentAllocBytes int           // a decaying sum of newAllocBytes; guarded by Relay.mu
 
 	// For the runner's goroutine only.
-	rules       rules
-	peers       map[room.Peer]*conn
-	lastPeer    room.Peer
-	emptySince  time.Time // when the last connection ended
-	entered     bool      // a room that nobody has entered is not stored, so it costs no disk
-	stored      bool
-	storeMemory int           // bytes that the Memory store holds for this room
-	effort      int           // rules.Effort when it was counted last
-	written     int           // bytes stored since the effort was counted
-	cpuTime     time.Duration // processor time that the rules have used since then
-	ownEffort   limit.Bucket  // this room's recent effort; the busy room with the least goes first
-	hasTurn     bool          // it has entered Relay.busyRooms
+	rules            rules
+	connByPeer       map[room.Peer]*conn
+	lastPeer         room.Peer
+	emptySince       time.Time // when the last connection ended
+	wasEntered       bool      // a room that nobody has entered is not stored, so it costs no disk
+	wasStored        bool
+	memoryStoreBytes int           // the size of this room's record, if the store is a *Memory
+	chargedEffort    int           // rules.Effort at the last awaitTurn
+	unchargedBytes   int           // written to or read from the store since the last awaitTurn
+	unchargedCPUTime time.Duration // used by the rules since the last awaitTurn
+	effortBucket     limit.Bucket  // this room's recent effort; the throttled room with the least goes first
+	hasTurn          bool          // the room holds a slot of Relay.throttledRooms
 }
 
-// event is something that has happened to a connection.
-type event struct {
+// connEvent is something that has happened to a connection.
+type connEvent struct {
 	kind eventKind
 	conn *conn
 	data []byte // the message of an eventFrame
@@ -79,39 +79,39 @@ type eventKind uint8
 
 const (
 	eventOpened  eventKind = iota
-	eventFrame             // it sent a binary message
-	eventPing              // it sent a ping, which was answered
+	eventFrame             // the client sent a binary message
+	eventPing              // the client sent a ping, which was answered
 	eventWritten           // a message with reportWritten was written
-	eventBroken
-	eventClosed // by the client, in good order
+	eventBroken            // the connection has failed or was aborted
+	eventClosed            // the client has closed the connection normally
 )
 
-// writeCost is how many bytes each write to the store counts for, beside its own. Even a small write waits for the
-// disk, and delays the writes of other rooms.
-const writeCost = 32 << 10
+// writeOverheadBytes is added to the size of each write to the store when effort is charged. Even a small write waits for
+// the disk, and delays the writes of other rooms.
+const writeOverheadBytes = 32 << 10
 
-// batchMax is how many events a room takes before it sends frames.
-const batchMax = 64
+// batchEventsMax is how many events a room handles before it sends frames.
+const batchEventsMax = 64
 
 // startRunner wakes a room. If rules is nil, the runner restores the room from the store. The caller holds r.mu.
-func (r *Relay) startRunner(e *entry, rules rules) {
+func (r *Relay) startRunner(e *roomEntry, rules rules) {
 	e.runner = &runner{
-		relay: r, entry: e, rules: rules, peers: map[room.Peer]*conn{}, emptySince: time.Now(), storeMemory: e.memory,
-		mail: make(chan event), wake: make(chan struct{}, 1), ended: make(chan struct{}), evicted: make(chan struct{}),
+		relay: r, entry: e, rules: rules, connByPeer: map[room.Peer]*conn{}, emptySince: time.Now(), memoryStoreBytes: e.memoryBytes,
+		events: make(chan connEvent), wake: make(chan struct{}, 1), ended: make(chan struct{}), evicted: make(chan struct{}),
 	}
 	r.goroutines.Go(e.runner.run)
 }
 
-// post waits until the room takes an event, or has ended.
-func (r *runner) post(e event) {
+// postEvent waits until the room takes an event, or has ended.
+func (r *runner) postEvent(e connEvent) {
 	select {
-	case r.mail <- e:
+	case r.events <- e:
 	case <-r.ended:
 	}
 }
 
 func (r *runner) log(level slog.Level, message string, args ...any) {
-	r.relay.config.Log.Log(context.Background(), level, message, append([]any{"room", logName(r.entry.id)}, args...)...)
+	r.relay.config.Log.Log(context.Background(), level, message, append([]any{"room", shortID(r.entry.id)}, args...)...)
 }
 
 // run runs the room until it is over, sleeps, or the relay stops. A panic is a bug, and closes the connections of this
@@ -121,7 +121,7 @@ func (r *runner) run() {
 	defer r.endTurn()
 	defer func() {
 		if p := recover(); p != nil {
-			r.relay.metrics.failed.Inc()
+			r.relay.metrics.roomsFailed.Inc()
 			r.log(slog.LevelError, "a room has failed", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			r.closure = room.CloseBug
 		}
@@ -133,9 +133,9 @@ func (r *runner) run() {
 	defer timer.Stop()
 	for r.closure == nil {
 		r.endTurn()
-		var first *event
+		var first *connEvent
 		select {
-		case e := <-r.mail:
+		case e := <-r.events:
 			first = &e
 		case <-timer.C:
 		case <-r.wake:
@@ -148,67 +148,67 @@ func (r *runner) run() {
 	}
 }
 
-// awaitTurn counts what the room has done, given its effort so far. If its maker has used up their share, it waits until few
-// other such rooms are at work. The room that has done least goes first, so a class hardly waits for a heavy room with the
-// same maker.
-func (r *runner) awaitTurn(effort int) {
-	spent := max(effort-r.effort, int(r.cpuTime/timePerEffort)) + r.written/room.BytesPerEffort
-	r.effort, r.written, r.cpuTime = effort, 0, 0
-	r.ownEffort.Spend(int64(r.relay.now()), effortRate, spent)
-	r.hasTurn = r.relay.spendEffort(r.entry.Maker, spent) && r.relay.busyRooms.Enter(func() int64 { return int64(r.ownEffort) }, r.evicted)
+// awaitTurn charges the room's maker for the work since the last call. If the maker's share is used up, it waits for a slot
+// of Relay.throttledRooms. The room with the least recent effort goes first, so a light room hardly waits for a heavy one.
+func (r *runner) awaitTurn(totalEffort int) {
+	spent := max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort)) + r.unchargedBytes/room.BytesPerEffort
+	r.chargedEffort, r.unchargedBytes, r.unchargedCPUTime = totalEffort, 0, 0
+	r.effortBucket.Spend(int64(r.relay.now()), effortRate, spent)
+	isThrottled := r.relay.spendEffort(r.entry.Maker, spent)
+	r.hasTurn = isThrottled && r.relay.throttledRooms.Enter(func() int64 { return int64(r.effortBucket) }, r.evicted)
 }
 
-// endTurn lets the next busy room work.
+// endTurn lets the next throttled room work.
 func (r *runner) endTurn() {
 	if r.hasTurn {
 		r.hasTurn = false
-		r.relay.busyRooms.Leave()
+		r.relay.throttledRooms.Leave()
 	}
 }
 
-// reportMemory tells the relay how many bytes the rules take. That may evict this room, or others.
+// reportMemory records how many bytes the rules take. That may evict this room, or others.
 func (r *runner) reportMemory(bytes int) {
 	relay, e := r.relay, r.entry
 	relay.mu.Lock()
 	defer relay.mu.Unlock()
 	if relay.rooms[e.id] == e && !isClosed(r.evicted) {
-		relay.setMemory(e, bytes+r.storeMemory)
-		relay.limitMemory(e.Maker)
+		relay.setMemory(e, bytes+r.memoryStoreBytes)
+		relay.enforceMemoryLimits(e.Maker)
 	}
 }
 
-// measure begins to measure what the rules really cost: processor time, and the bytes that the program allocates
+// startMeasuring measures what the rules really cost: processor time, and the bytes that the program allocates
 // meanwhile. The function that it returns ends the measurement.
-func (r *runner) measure() (stop func()) {
+func (r *runner) startMeasuring() (stop func()) {
 	allocated, watch := totalAllocated(), cputime.Start()
 	return func() {
-		r.cpuTime += watch.Stop()
-		r.newlyAllocated.Add(int64(totalAllocated() - allocated))
+		r.unchargedCPUTime += watch.Stop()
+		r.newAllocBytes.Add(int64(totalAllocated() - allocated))
 	}
 }
 
 // restore makes the rules from the stored room. If that fails, it returns how to close the connections.
 func (r *runner) restore() *room.Closure {
 	r.awaitTurn(0)
-	s, record, err := r.relay.readRoom(r.entry.id)
+	stored, record, err := r.relay.readRoom(r.entry.id)
 	if err == nil {
-		c, stopMeasuring := r.relay.roomConfig(), r.measure()
-		c.Restoring = func(effort, memory int) bool {
+		config, stopMeasuring := r.relay.roomConfig(), r.startMeasuring()
+		config.OnRestoreProgress = func(effort, memory int) bool {
 			stopMeasuring()
 			r.reportMemory(memory)
 			r.endTurn()
 			r.awaitTurn(effort)
-			stopMeasuring = r.measure()
+			stopMeasuring = r.startMeasuring()
 			return !isClosed(r.evicted)
 		}
-		r.written = len(record)
-		r.rules, err = r.relay.restoreRoom(c, r.entry.id, record, r.relay.now())
+		r.unchargedBytes = len(record)
+		r.rules, err = r.relay.restoreRoom(config, r.entry.id, record, r.relay.now())
 		stopMeasuring()
 	}
 	switch {
 	case err != nil && isClosed(r.evicted):
-		return r.eviction
-	case errors.Is(err, room.ErrLarge):
+		return r.evictionClosure
+	case errors.Is(err, room.ErrTooLarge):
 		r.log(slog.LevelWarn, "a room is not restored, since it takes too much memory")
 		return room.CloseTooLarge
 	case errors.Is(err, fs.ErrNotExist):
@@ -220,11 +220,14 @@ func (r *runner) restore() *room.Closure {
 		r.log(slog.LevelError, "a room cannot be restored", "error", err)
 		return room.CloseOtherVersion
 	}
-	r.entered, r.stored, r.effort = true, true, min(r.effort, r.rules.Effort())
-	r.relay.metrics.restored.Inc()
-	r.log(slog.LevelInfo, "room restored", "events", s.Events)
+	r.wasEntered, r.wasStored, r.chargedEffort = true, true, min(r.chargedEffort, r.rules.Effort())
+	r.relay.metrics.roomsRestored.Inc()
+	r.log(slog.LevelInfo, "room restored", "events", stored.Events)
 	return nil
 }
+
+// isAbandoned reports whether the room has had connections and has none now.
+func (r *runner) isAbandoned() bool { return r.wasEntered && len(r.connByPeer) == 0 }
 
 // untilNextStep returns how long the room can wait for the next event.
 func (r *runner) untilNextStep() time.Duration {
@@ -232,29 +235,30 @@ func (r *runner) untilNextStep() time.Duration {
 	if at, ok := r.rules.Next(); ok {
 		wait = time.Duration(at - r.relay.now())
 	}
-	if r.entered && len(r.peers) == 0 {
-		wait = min(wait, r.relay.config.Limits.Sleep-time.Since(r.emptySince))
+	if r.isAbandoned() {
+		wait = min(wait, r.relay.config.Limits.SleepAfter-time.Since(r.emptySince))
 	}
 	return wait
 }
 
-// step passes the waiting events to the rules, and carries out what follows. It returns nil if the room stays awake,
-// and otherwise how to close its connections.
-func (r *runner) step(first *event) *room.Closure {
+// step passes the waiting events to the rules, stores the room and sends its frames. It returns nil if the room
+// stays awake, and otherwise how to close its connections.
+func (r *runner) step(first *connEvent) *room.Closure {
 	r.runRules(first)
-	r.reportMemory(r.rules.Stats().Memory)
+	r.reportMemory(r.rules.Stats().MemoryBytes)
 	r.relay.mu.Lock()
-	removed, empty, eviction := r.relay.rooms[r.entry.id] != r.entry, r.entry.connections == 0, r.eviction
+	removed, hasNoConns, eviction := r.relay.rooms[r.entry.id] != r.entry, r.entry.connCount == 0, r.evictionClosure
 	r.relay.mu.Unlock()
 	if eviction == room.CloseTooLarge {
 		r.rules.EndRun(r.relay.now())
 	}
-	if failed := r.flush(); failed != nil {
-		return failed
+	if closure := r.saveAndSend(); closure != nil {
+		return closure
 	}
+	evictedUnused := eviction != nil && !r.wasEntered // such a room has no record from which it could be restored
 	switch {
-	case removed || r.rules.Over(r.relay.now()) || eviction != nil && !r.entered:
-		r.relay.metrics.ended.Inc()
+	case removed || r.rules.Over(r.relay.now()) || evictedUnused:
+		r.relay.metrics.roomsEnded.Inc()
 		r.log(slog.LevelInfo, "room ended")
 		return room.CloseNoRoom
 	case eviction != nil:
@@ -263,25 +267,25 @@ func (r *runner) step(first *event) *room.Closure {
 	case isClosed(r.relay.stopping):
 		r.saveBeforeSleep()
 		return room.CloseRestart
-	case r.entered && len(r.peers) == 0 && time.Since(r.emptySince) >= r.relay.config.Limits.Sleep:
-		if empty && r.saveBeforeSleep() {
+	case r.isAbandoned() && time.Since(r.emptySince) >= r.relay.config.Limits.SleepAfter:
+		if hasNoConns && r.saveBeforeSleep() {
 			return room.CloseRestart // a tab that comes at this moment connects again
 		}
-		r.emptySince = time.Now() // it is tried again later
+		r.emptySince = time.Now() // try to sleep again later
 	}
 	return nil
 }
 
-// runRules lets the rules work for one slice: on the first event, which may be nil, on those that wait, and on what is due.
-func (r *runner) runRules(first *event) {
-	stopMeasuring := r.measure()
+// runRules runs the rules for one time slice. It handles first, which may be nil, then pending events, then a due tick.
+func (r *runner) runRules(first *connEvent) {
+	stopMeasuring := r.startMeasuring()
 	defer stopMeasuring()
-	effortEnd, deadline := r.rules.Effort()+room.SliceEffort, r.relay.now()+room.SliceTime
+	effortLimit, deadline := r.rules.Effort()+room.SliceEffort, r.relay.now()+room.SliceTime
 	if first != nil {
-		r.handle(*first)
+		r.handleEvent(*first)
 	}
-	for range batchMax - 1 {
-		if r.rules.Effort() >= effortEnd || r.relay.now() >= deadline || !r.handleWaiting() {
+	for range batchEventsMax - 1 {
+		if r.rules.Effort() >= effortLimit || r.relay.now() >= deadline || !r.handlePendingEvent() {
 			break
 		}
 	}
@@ -290,26 +294,28 @@ func (r *runner) runRules(first *event) {
 	}
 }
 
-// handleWaiting handles the next event, and returns false if none waits.
-func (r *runner) handleWaiting() bool {
+// handlePendingEvent handles the next event, and returns false if there is none.
+func (r *runner) handlePendingEvent() bool {
 	select {
-	case e := <-r.mail:
-		r.handle(e)
+	case e := <-r.events:
+		r.handleEvent(e)
 		return true
 	default:
 		return false
 	}
 }
 
-// handle passes an event to the rules.
-func (r *runner) handle(e event) {
+// handleEvent passes an event to the rules.
+func (r *runner) handleEvent(e connEvent) {
 	now, c := r.relay.now(), e.conn
 	switch {
 	case e.kind == eventOpened:
 		r.lastPeer++
-		c.peer, r.peers[r.lastPeer], r.entered = r.lastPeer, c, true
+		c.peer = r.lastPeer
+		r.connByPeer[c.peer] = c
+		r.wasEntered = true
 		r.rules.Connect(now, c.peer, c.visitor)
-	case r.peers[c.peer] != c: // the room has closed the connection
+	case r.connByPeer[c.peer] != c: // the room has closed the connection
 	case e.kind == eventFrame:
 		r.rules.Receive(now, c.peer, e.data)
 	case e.kind == eventPing:
@@ -321,31 +327,34 @@ func (r *runner) handle(e event) {
 	}
 }
 
-// disconnect forgets a connection, and tells the rules.
+// notOrderly is the argument of disconnect for a connection that its client did not close.
+const notOrderly = false
+
+// disconnect removes a connection from the runner and from the rules.
 func (r *runner) disconnect(c *conn, orderly bool) {
-	delete(r.peers, c.peer)
+	delete(r.connByPeer, c.peer)
 	r.emptySince = time.Now()
 	r.rules.Disconnect(r.relay.now(), c.peer, orderly)
 }
 
-// flush stores the room if the rules ask for that, and then sends its frames. If the room cannot be stored, nobody may
-// see these frames, since a restart would undo them. Then flush returns how to close the connections, and the room is
-// restored from its last record.
-func (r *runner) flush() *room.Closure {
-	for r.entered {
+// saveAndSend stores the room if the rules ask for that, and then sends its frames. If the room cannot be stored, nobody
+// may see these frames, since a restart would undo them. In that case it returns how to close the connections, and the
+// room is later restored from its last record.
+func (r *runner) saveAndSend() *room.Closure {
+	for r.wasEntered {
 		if err := r.save(r.rules.Unsaved()); err != nil {
-			failed := room.CloseStoreFailed
+			closure := room.CloseStoreFailed
 			if errors.Is(err, syscall.ENOSPC) {
-				failed = room.CloseDiskFull
+				closure = room.CloseDiskFull
 			}
-			if r.stored {
-				return failed
+			if r.wasStored {
+				return closure
 			}
-			for _, c := range r.peers { // a room that was never stored stays in memory
-				c.close(failed)
-				r.disconnect(c, false)
+			for _, c := range r.connByPeer { // a room that was never stored stays in memory
+				c.close(closure)
+				r.disconnect(c, notOrderly)
 			}
-			r.rules.Outs()
+			r.rules.Outs() // discards the frames
 			break
 		}
 		outs := r.rules.Outs()
@@ -353,23 +362,24 @@ func (r *runner) flush() *room.Closure {
 			break
 		}
 		for _, out := range outs {
-			r.send(out)
+			r.deliver(out)
 		}
-		r.relay.limitQueues()
+		r.relay.enforceQueueLimit()
 	}
 	return nil
 }
 
-// send carries out what the rules want for a connection.
-func (r *runner) send(out room.Out) {
-	switch c := r.peers[out.Peer]; {
-	case c == nil:
-	case out.Frame != nil && !c.send(outgoing{websocket.MessageBinary, out.Frame, out.ReportDrained}):
+// deliver queues a frame of the rules for its connection, and closes the connection if the rules ask for that.
+func (r *runner) deliver(out room.Out) {
+	message := outgoingMessage{kind: websocket.MessageBinary, data: out.Frame, reportWritten: out.ReportDrained}
+	switch c := r.connByPeer[out.Peer]; {
+	case c == nil: // the connection has ended
+	case out.Frame != nil && !c.enqueue(message):
 		c.abort(room.CloseTooSlow)
-		r.disconnect(c, false)
+		r.disconnect(c, notOrderly)
 	case out.Close != 0:
-		c.close(&room.Closure{Code: out.Close, Reason: out.Why})
-		delete(r.peers, c.peer)
+		c.close(&room.Closure{Code: out.Close, Reason: out.CloseReason})
+		delete(r.connByPeer, c.peer)
 		r.emptySince = time.Now()
 	}
 }
@@ -379,16 +389,16 @@ func (r *runner) save(record []byte) error {
 	if record == nil {
 		return nil
 	}
-	defer r.relay.metrics.storeTime.UpdateDuration(time.Now())
+	defer r.relay.metrics.storeDuration.UpdateDuration(time.Now())
 	now, stats := r.relay.now(), r.rules.Stats()
-	s := summary{About: r.rules.About(), Maker: r.entry.Maker, Events: stats.Events, Saved: now, Expires: now + stats.Keep}
+	s := summary{About: r.rules.About(), Maker: r.entry.Maker, Events: stats.Events, Saved: now, Expires: now + stats.Retention}
 	if err := r.relay.writeRoom(r.entry.id, s, record); err != nil {
 		r.log(slog.LevelError, "a room cannot be stored", "error", err)
 		return err
 	}
-	r.stored, r.written = true, r.written+len(record)+writeCost
+	r.wasStored, r.unchargedBytes = true, r.unchargedBytes+len(record)+writeOverheadBytes
 	if _, inMemory := r.relay.config.Store.(*Memory); inMemory {
-		r.storeMemory = len(record)
+		r.memoryStoreBytes = len(record)
 	}
 	r.relay.mu.Lock()
 	defer r.relay.mu.Unlock()
@@ -397,7 +407,7 @@ func (r *runner) save(record []byte) error {
 	return nil
 }
 
-// saveBeforeSleep stores the room before it leaves the memory, and reports whether that has worked.
+// saveBeforeSleep stores the room before its memory is freed, and reports whether that succeeded.
 func (r *runner) saveBeforeSleep() bool {
 	if r.save(r.rules.Stop(r.relay.now())) != nil {
 		return false
@@ -411,20 +421,20 @@ func (r *runner) finish() {
 	relay, e := r.relay, r.entry
 	relay.mu.Lock()
 	if r.closure == room.CloseNoRoom {
-		relay.remove(e)
+		relay.removeRoom(e)
 	}
 	removed := relay.rooms[e.id] != e
 	e.runner, e.tooLarge = nil, r.closure == room.CloseTooLarge
 	if !removed {
-		relay.setMemory(e, r.storeMemory)
-		relay.limitMemory(e.Maker)
+		relay.setMemory(e, r.memoryStoreBytes)
+		relay.enforceMemoryLimits(e.Maker)
 	}
 	relay.mu.Unlock()
 	if removed {
 		relay.removeFile(e.id)
 	}
 	r.rules = nil // its memory is free, however long the connections take to close
-	for _, c := range r.peers {
+	for _, c := range r.connByPeer {
 		c.close(r.closure)
 	}
 	close(r.ended)

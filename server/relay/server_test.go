@@ -60,7 +60,7 @@ func start(t *testing.T, c Config) *bench {
 	t.Helper()
 	b := &bench{T: t, log: new(syncBuffer)}
 	c.Log = slog.New(slog.NewTextHandler(b.log, nil))
-	c.Client = func(r *http.Request) string { return r.Header.Get("X-Client") }
+	c.ClientAddress = func(r *http.Request) string { return r.Header.Get("X-Client") }
 	c.Limits, c.Store = cmp.Or(c.Limits, DefaultLimits()), cmp.Or[Store](c.Store, new(Memory))
 	var err error
 	if b.relay, err = New(c); err != nil {
@@ -74,8 +74,8 @@ func start(t *testing.T, c Config) *bench {
 			panic("as it was told")
 		}
 		e := &echo{peers: map[room.Peer]bool{}}
-		if c.Limits.Enter < room.Second {
-			e.enter = now + c.Limits.Enter
+		if c.Limits.UnusedRetention < room.Second {
+			e.enter = now + c.Limits.UnusedRetention
 		}
 		return e, nil
 	}
@@ -84,11 +84,11 @@ func start(t *testing.T, c Config) *bench {
 		case "damaged":
 			return nil, errors.New("it is damaged")
 		case "large":
-			return nil, room.ErrLarge
+			return nil, room.ErrTooLarge
 		case "endless":
-			for memory := 0; c.Restoring(memory, memory); memory += 1 << 20 {
+			for memory := 0; c.OnRestoreProgress(memory, memory); memory += 1 << 20 {
 			}
-			return nil, room.ErrLarge
+			return nil, room.ErrTooLarge
 		}
 		return &echo{peers: map[room.Peer]bool{}, record: record}, nil
 	}

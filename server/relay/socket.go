@@ -11,10 +11,11 @@ import (
 	"parley/server/roomhttp"
 )
 
-// refusalsMax is how many refused sockets may be open while their clients read the reason. No other limit counts them.
-const refusalsMax = 256
+// refusedSocketsMax is how many refused sockets may stay open while their clients read the reason. No other limit
+// counts these sockets.
+const refusedSocketsMax = 256
 
-// Mount adds the address of the sockets to a mux. Package roomhttp has the other addresses of rooms.
+// Mount registers the WebSocket route in mux. Package roomhttp has the other routes of rooms.
 func (r *Relay) Mount(mux *http.ServeMux) { mux.HandleFunc("/rooms/{id}/socket", r.serveSocket) }
 
 // serveSocket answers GET /rooms/ID/socket. It refuses with a close code where it can, since a page cannot read the
@@ -27,37 +28,37 @@ func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 	hijacked := &hijacker{ResponseWriter: w}
 	ws, err := websocket.Accept(hijacked, request, &websocket.AcceptOptions{
 		InsecureSkipVerify: true, // the origin is verified above
-		OnPingReceived:     func(context.Context, []byte) bool { return hijacked.conn.countControlFrame() },
-		OnPongReceived:     func(context.Context, []byte) { hijacked.conn.countControlFrame() },
+		OnPingReceived:     func(context.Context, []byte) bool { return hijacked.conn.allowControlFrame() },
+		OnPongReceived:     func(context.Context, []byte) { hijacked.conn.allowControlFrame() },
 	})
 	if err != nil {
 		return // Accept has answered
 	}
-	c := newConn(r, ws, hijacked.conn, r.config.Client(request))
-	refusal := r.join(c, request.PathValue("id"))
+	c := newConn(r, ws, hijacked.conn, r.config.ClientAddress(request))
+	refusal := r.admitConn(c, request.PathValue("id"))
 	if refusal == nil {
 		return
 	}
-	r.logClosure(c, refusal)
+	r.recordClosure(c, refusal)
 	select {
-	case r.refusals <- struct{}{}:
+	case r.refusalSlots <- struct{}{}:
 		c.closeHandshake(refusal)
-		<-r.refusals
-	default:
+		<-r.refusalSlots
+	default: // too many refused sockets are open
 		_ = ws.CloseNow()
 	}
 }
 
-// join lets a new connection into its room, and wakes the room if it sleeps. It returns the reason if it refuses the
+// admitConn adds a new connection to its room, and wakes the room if it sleeps. It returns the reason if it refuses the
 // connection.
-func (r *Relay) join(c *conn, id string) *room.Closure {
+func (r *Relay) admitConn(c *conn, id string) *room.Closure {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e, limits := r.rooms[id], &r.config.Limits
 	switch {
 	case isClosed(r.stopping):
 		return room.CloseRestart
-	case r.usage.connections.Of(c.visitor) >= limits.Client:
+	case r.usage.connections.AmountOf(c.visitor) >= limits.ConnsPerVisitor:
 		return room.CloseVisitorFull
 	case r.usage.joins.Take(int64(r.now()), c.visitor, limits.joinRate(), 1) > 0:
 		return room.CloseTooOften
@@ -73,50 +74,51 @@ func (r *Relay) join(c *conn, id string) *room.Closure {
 	if e.runner == nil {
 		r.startRunner(e, nil)
 	}
-	c.runner, e.entered = e.runner, true
-	e.connections++
+	c.runner, e.wasEntered = e.runner, true
+	e.connCount++
 	r.conns[c] = struct{}{}
 	r.usage.connections.Add(c.visitor, 1)
 	r.goroutines.Go(func() {
 		c.serve()
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.leave(c)
+		r.removeConn(c)
 	})
 	return nil
 }
 
-// evictConnection cuts a connection of the visitor who has most, if they have more than the newcomer's visitor and more
-// than a quarter of Limits.Client. It reports whether it did. The caller holds r.mu.
+// evictConnection frees a slot for newcomer: it closes a connection of the visitor who has the most. That visitor must have
+// more connections than the newcomer's visitor, and more than a quarter of Limits.ConnsPerVisitor. It reports whether it
+// has closed a connection. The caller holds r.mu.
 func (r *Relay) evictConnection(newcomer *conn) bool {
 	shares, victim := &r.usage.connections, newcomer
 	for c := range r.conns {
-		if shares.Of(c.visitor) > r.config.Limits.Client/4 && shares.More(c.visitor, victim.visitor) {
+		if shares.AmountOf(c.visitor) > r.config.Limits.ConnsPerVisitor/4 && shares.HasMore(c.visitor, victim.visitor) {
 			victim = c
 		}
 	}
 	if victim == newcomer {
 		return false
 	}
-	_ = victim.raw.Close()
-	r.leave(victim)
+	_ = victim.tcp.Close()
+	r.removeConn(victim)
 	return true
 }
 
-// leave stops counting a connection. The caller holds r.mu.
-func (r *Relay) leave(c *conn) {
+// removeConn stops counting a connection. A second call does nothing. The caller holds r.mu.
+func (r *Relay) removeConn(c *conn) {
 	if _, ok := r.conns[c]; ok {
 		delete(r.conns, c)
 		r.usage.connections.Add(c.visitor, -1)
-		c.runner.entry.connections--
+		c.runner.entry.connCount--
 		notify(c.runner.wake)
 	}
 }
 
-// logClosure counts a connection that the relay closes, and logs the reason if it is unusual.
-func (r *Relay) logClosure(c *conn, why *room.Closure) {
-	r.metrics.set.GetOrCreateCounter(`parley_connections_closed_total{code="` + strconv.Itoa(why.Code) + `"}`).Inc()
-	if why.Code != int(websocket.StatusNormalClosure) && why != room.CloseRestart {
-		r.config.Log.Info("connection ended", "client", c.address, "code", why.Code, "why", why.Reason)
+// recordClosure counts a connection that the relay closes, and logs the reason if it is unusual.
+func (r *Relay) recordClosure(c *conn, closure *room.Closure) {
+	r.metrics.set.GetOrCreateCounter(`parley_connections_closed_total{code="` + strconv.Itoa(closure.Code) + `"}`).Inc()
+	if closure.Code != int(websocket.StatusNormalClosure) && closure != room.CloseRestart {
+		r.config.Log.Info("connection ended", "client", c.address, "code", closure.Code, "why", closure.Reason)
 	}
 }

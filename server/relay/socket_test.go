@@ -15,7 +15,7 @@ import (
 
 // TestWhoIsNotLetIn checks the code for each reason why one does not come in.
 func TestWhoIsNotLetIn(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Rooms, l.Connections, l.Client = 2, 3, 2 }), Origins: []string{"https://friend.example"}})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.Rooms, l.Connections, l.ConnsPerVisitor = 2, 3, 2 }), Origins: []string{"https://friend.example"}})
 	id := b.create()
 	b.dial("nonsense", nil).closed(hosting.CloseNoRoom, "There is no such room.")
 	b.dial(strings.Repeat("a", len(id)), nil).closed(hosting.CloseNoRoom, "There is no such room.")
@@ -50,7 +50,7 @@ func TestWhoIsNotLetIn(t *testing.T) {
 
 // A class comes in at once and can reload its pages, and nobody opens connections without end. Others notice nothing.
 func TestEnteringIsLimited(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Client = 20 })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.ConnsPerVisitor = 20 })})
 	id := b.create()
 	for range 40 {
 		b.dial("none", from("192.0.2.1")).closed(hosting.CloseNoRoom, "")
@@ -63,7 +63,7 @@ func TestEnteringIsLimited(t *testing.T) {
 
 // When all connections are taken, a newcomer gets one of whoever has very many. Nobody loses one of a few.
 func TestConnectionsAreShared(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Connections, l.Client = 4, 8 })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.Connections, l.ConnsPerVisitor = 4, 8 })})
 	id := b.create()
 	for _, client := range []string{"stranger", "stranger", "stranger", "stranger"} {
 		b.dial(id, from(client)).expect("so far ")
@@ -77,8 +77,8 @@ func TestConnectionsAreShared(t *testing.T) {
 // Refused clients that never read the reason keep only a bounded number of sockets open.
 func TestRefusalsAreBounded(t *testing.T) {
 	b := start(t, Config{})
-	for range refusalsMax {
-		b.relay.refusals <- struct{}{}
+	for range refusedSocketsMax {
+		b.relay.refusalSlots <- struct{}{}
 	}
 	if _, _, err := b.dial("none", nil).ws.Read(t.Context()); websocket.CloseStatus(err) != -1 {
 		t.Errorf("one socket too many waits for its client: %v", err)

@@ -12,7 +12,7 @@ import (
 	"parley/server/room"
 )
 
-// Store keeps a file for each room, by its ID: a *datadir.Folder, or Memory. It is safe for concurrent use.
+// Store keeps a file for each room, by its ID: a *datadir.Folder, or a *Memory. It is safe for concurrent use.
 type Store interface {
 	Write(id string, content []byte) error
 	// Read returns an error that wraps fs.ErrNotExist if there is no such file.
@@ -25,9 +25,9 @@ type Store interface {
 // file, as JSON. The record of package room follows it.
 type summary struct {
 	room.About
-	Maker          limit.Visitor
-	Events         int
-	Saved, Expires room.Moment
+	Maker          limit.Visitor // the visitor who has created the room
+	Events         int           // the number of events in its run
+	Saved, Expires room.Moment   // by the clock of Relay.now
 }
 
 func (r *Relay) writeRoom(id string, s summary, record []byte) error {
@@ -38,7 +38,7 @@ func (r *Relay) writeRoom(id string, s summary, record []byte) error {
 	return r.config.Store.Write(id, append(append(line, '\n'), record...))
 }
 
-// errStoreRead says that the store has failed to return a file. The file itself may be in order.
+// errStoreRead means that the store has failed to return a file. The file itself may be intact.
 var errStoreRead = errors.New("read the file of the room")
 
 func (r *Relay) readRoom(id string) (s summary, record []byte, err error) {
@@ -51,30 +51,30 @@ func (r *Relay) readRoom(id string) (s summary, record []byte, err error) {
 	return s, record, err
 }
 
-// listStoredRooms fills the list of rooms when the relay starts. It leaves out rooms that cannot be read.
-func (r *Relay) listStoredRooms() error {
+// loadRoomList fills the list of rooms when the relay starts. It leaves out rooms that cannot be read.
+func (r *Relay) loadRoomList() error {
 	ids, err := r.config.Store.Names()
 	for _, id := range ids {
 		if s, _, err := r.readRoom(id); err == nil {
-			r.add(&entry{id: id, summary: s, entered: true})
+			r.addRoom(&roomEntry{id: id, summary: s, wasEntered: true})
 			r.epoch = max(r.epoch, s.Saved)
 		} else if !errors.Is(err, fs.ErrNotExist) {
-			r.config.Log.Error("a room cannot be read", "room", logName(id), "error", err)
+			r.config.Log.Error("a room cannot be read", "room", shortID(id), "error", err)
 		}
 	}
 	return err
 }
 
-// Memory is a Store that forgets everything when the program ends.
+// Memory is a Store whose content is lost when the program ends.
 type Memory struct{ files sync.Map }
 
-// Write keeps content, which the caller must not change afterwards.
+// Write stores content, which the caller must not change afterwards.
 func (m *Memory) Write(id string, content []byte) error {
 	m.files.Store(id, content)
 	return nil
 }
 
-// Read returns what Write has kept.
+// Read returns the stored content, or fs.ErrNotExist.
 func (m *Memory) Read(id string) ([]byte, error) {
 	if content, ok := m.files.Load(id); ok {
 		return content.([]byte), nil
@@ -82,7 +82,7 @@ func (m *Memory) Read(id string) ([]byte, error) {
 	return nil, fs.ErrNotExist
 }
 
-// Remove forgets a room.
+// Remove deletes the content of a room.
 func (m *Memory) Remove(id string) error {
 	m.files.Delete(id)
 	return nil

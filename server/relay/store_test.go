@@ -70,7 +70,7 @@ func TestStoredFirst(t *testing.T) {
 
 // TestSleep checks that a room in which nobody is sleeps, and is woken with all it had.
 func TestSleep(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Sleep = time.Millisecond })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.SleepAfter = time.Millisecond })})
 	id := b.create()
 	said := ""
 	for range 5 {
@@ -146,7 +146,7 @@ func TestAFullDisk(t *testing.T) {
 func TestWritesCountAsEffort(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newAwakeRooms(1 << 20)
-		r.started, r.busyRooms, r.config.Store = time.Now(), limit.NewQueue(1), new(Memory)
+		r.startedAt, r.throttledRooms, r.config.Store = time.Now(), limit.NewQueue(1), new(Memory)
 		awake, writes := r.open("192.0.2.1", 1, 1), 0
 		for awake.rules = new(echo); !awake.hasTurn && writes < 10_000; writes++ {
 			_ = awake.save([]byte("x"))
@@ -215,7 +215,7 @@ func TestARoomIsListedAsItWasStoredLast(t *testing.T) {
 // An empty room that cannot be stored stays in memory, so nothing is lost. Once it was restored, it goes back to its record.
 func TestARoomSleepsOnlyWhenItIsStored(t *testing.T) {
 	store := new(full)
-	b := start(t, Config{Store: store, Limits: limits(func(l *Limits) { l.Sleep = time.Millisecond })})
+	b := start(t, Config{Store: store, Limits: limits(func(l *Limits) { l.SleepAfter = time.Millisecond })})
 	id := b.create()
 	one := b.enter(id, "")
 	one.say("!unsaved")

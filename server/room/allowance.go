@@ -15,42 +15,42 @@ import (
 
 // This file has the limits for own engines. An engine that exceeds one of them crashes, and the other nodes continue.
 
-// The largest effects of one step, and the largest disk, in bytes.
+// The largest size of the effects of one step, and of a disk.
 const (
-	ownStepMax = 256 << 10
-	ownDiskMax = 1 << 20
+	ownStepBytesMax = 256 << 10
+	ownDiskBytesMax = 1 << 20
 )
 
-// ownStepUsage is the most that one step may use of a run. A node's share is checked before its step, so a larger step
+// ownStepUsageMax is the most that one step may use of a run. A node's share is checked before its step, so a larger step
 // could take the shares of the others.
-var ownStepUsage = usage{Bytes: ownBytesMax / 16, Events: 1 << 15}
+var ownStepUsageMax = usage{Bytes: ownBytesMax / 16, Events: 1 << 15}
 
 // The bytes that all nodes of a run may use together, see usage. Limits.Events bounds their events.
 const (
-	tapeMax     = 2 << 20
-	ownBytesMax = 64 << 20
+	tapeBytesMax = 2 << 20
+	ownBytesMax  = 64 << 20
 )
 
 const (
-	// messageUnit is how many bytes of a message count as another message.
-	messageUnit = 1 << 10
-	// cellSize is the memory that the checks or a page need for each index of a log, in bytes.
-	cellSize = 32
+	// bytesPerMessageCost is how many bytes of a message count as another message.
+	bytesPerMessageCost = 1 << 10
+	// bytesPerLogIndex is the memory that the checks or a page need for each index of a log.
+	bytesPerLogIndex = 32
 )
 
 // Rates in virtual time. Each step needs a round trip to a tab, so an engine with a very short timer or a flood of
 // messages would stop virtual time for the whole room.
 var (
-	ownTimers   = limit.Rate{Burst: 100, Every: int64(consensus.Millisecond / 2)}
-	ownMessages = limit.Rate{Burst: 1000, Every: int64(consensus.Millisecond / 10)}
+	ownTimerRate   = limit.Rate{Burst: 100, Every: int64(consensus.Millisecond / 2)}
+	ownMessageRate = limit.Rate{Burst: 1000, Every: int64(consensus.Millisecond / 10)}
 )
 
-var errNoShare = errors.New("the engine has used up its share of this run: begin the run again")
+var errShareExhausted = errors.New("the engine has used up its share of this run: begin the run again")
 
 // usage is what a node has used of a run.
 type usage struct {
 	Tape   int // bytes of the tape
-	Bytes  int // bytes of effects, messages and failures, and of the cells that its log has grown by
+	Bytes  int // bytes of effects, messages and failures, and bytesPerLogIndex for each new index of its log
 	Events int
 }
 
@@ -60,13 +60,14 @@ type allowance struct {
 	LastIndex uint32 // the last index of its log
 	Longest   uint32 // the highest index that its log has ever had
 
-	timers, messages limit.Bucket
+	timerBucket, messageBucket limit.Bucket
 }
 
-// checkAnswer returns the effects that a tab has sent for the present work. The error says why its node crashes instead.
-func (r *Room) checkAnswer(s *seat, answer []byte) (*consensus.Effects, error) {
-	if len(answer) == 0 || len(answer) > ownStepMax {
-		return nil, phrase.Errorf("in a room, a step writes and sends at most {1} KiB, and about 1 MiB a second", ownStepMax>>10)
+// checkOwnEffects decodes the effects that a tab has sent for the current work, and checks them against the limits.
+// After an error the node crashes.
+func (r *Room) checkOwnEffects(s *seat, answer []byte) (*consensus.Effects, error) {
+	if len(answer) == 0 || len(answer) > ownStepBytesMax {
+		return nil, phrase.Errorf("in a room, a step writes and sends at most {1} KiB, and about 1 MiB a second", ownStepBytesMax>>10)
 	}
 	fx, err := hosting.DecodeEffects(answer)
 	if err != nil {
@@ -75,19 +76,19 @@ func (r *Room) checkAnswer(s *seat, answer []byte) (*consensus.Effects, error) {
 	if err := guest.AdmitRemote(fx, s.node, r.script.Setup.Nodes); err != nil {
 		return nil, err
 	}
-	spent, now := &s.own.Allowance, int64(r.work.At)
+	spent, now := &s.ownEngine.Allowance, int64(r.currentWork.At)
 	step := allowance{LastIndex: spent.LastIndex}
 	step.charge(fx, 0)
 	switch {
-	case step.Used.Bytes > ownStepUsage.Bytes || step.Used.Events > ownStepUsage.Events:
+	case step.Used.Bytes > ownStepUsageMax.Bytes || step.Used.Events > ownStepUsageMax.Events:
 		return nil, guest.ErrImpossible
-	case !r.hasShare(spent.Used):
-		return nil, errNoShare
-	case len(fx.Write) > 0 && !fx.Replace && r.world.DiskSize(s.node)+len(fx.Write) > ownDiskMax:
-		return nil, phrase.Errorf("in a room, a disk holds at most {1} KiB", ownDiskMax>>10)
-	case r.work.Input.Kind == consensus.InputTimer && spent.timers.Take(now, ownTimers, 1) != 0:
+	case !r.hasShareLeft(spent.Used):
+		return nil, errShareExhausted
+	case len(fx.Write) > 0 && !fx.Replace && r.world.DiskSize(s.node)+len(fx.Write) > ownDiskBytesMax:
+		return nil, phrase.Errorf("in a room, a disk holds at most {1} KiB", ownDiskBytesMax>>10)
+	case r.currentWork.Input.Kind == consensus.InputTimer && spent.timerBucket.Take(now, ownTimerRate, 1) != 0:
 		return nil, errors.New("the timers of the engine expire too often: in a room, wait at least a millisecond")
-	case spent.messages.Take(now, ownMessages, messageCost(&r.work.Input, fx)) != 0:
+	case spent.messageBucket.Take(now, ownMessageRate, messageCost(&r.currentWork.Input, fx)) != 0:
 		return nil, errors.New("the engine sends too many messages: in a room, about ten in a millisecond")
 	}
 	return fx, nil
@@ -97,10 +98,10 @@ func (r *Room) checkAnswer(s *seat, answer []byte) (*consensus.Effects, error) {
 // not crash.
 func messageCost(in *consensus.Input, fx *consensus.Effects) (cost int) {
 	for i := range fx.Messages {
-		cost += 1 + len(fx.Messages[i].Data)/messageUnit
+		cost += 1 + len(fx.Messages[i].Data)/bytesPerMessageCost
 	}
 	for i := range fx.Replies {
-		cost += 1 + len(fx.Replies[i].Result)/messageUnit
+		cost += 1 + len(fx.Replies[i].Result)/bytesPerMessageCost
 	}
 	isReply := func(m consensus.Message) bool { return m.To == in.Message.From }
 	if in.Kind == consensus.InputMessage && slices.ContainsFunc(fx.Messages, isReply) {
@@ -109,20 +110,24 @@ func messageCost(in *consensus.Input, fx *consensus.Effects) (cost int) {
 	return cost
 }
 
-// hasShare reports whether a node may take another step. It may if it has used less of the run than is left for all
+// hasShareLeft reports whether a node may take another step. It may if it has used less of the run than is left for all
 // nodes. So one node can take half of a run, and equally busy nodes share it evenly. While the World holds more than a
 // quarter of the room's memory, only nodes that have used at most the average may continue.
-func (r *Room) hasShare(used usage) bool {
-	bytes := 0
+func (r *Room) hasShareLeft(used usage) bool {
+	totalBytes := 0
 	for i := range r.seats {
-		bytes += r.seats[i].own.Allowance.Used.Bytes
+		totalBytes += r.seats[i].ownEngine.Allowance.Used.Bytes
 	}
-	if r.world.Held() > r.config.Limits.Memory/4 && used.Bytes > bytes/len(r.seats) {
+	if r.world.HeldBytes() > r.config.Limits.MemoryBytes/4 && used.Bytes > totalBytes/len(r.seats) {
 		return false
 	}
-	left := usage{Tape: tapeMax - r.tape.stored.Len(), Bytes: ownBytesMax - bytes, Events: r.config.Limits.Events - r.world.Events()}
-	left.Events = min(left.Events, (r.config.Limits.Memory-r.memory())/trace.EventSize)
-	return used.Tape < left.Tape && used.Bytes < left.Bytes && used.Events < left.Events
+	remaining := usage{
+		Tape:   tapeBytesMax - r.tape.deflated.Len(),
+		Bytes:  ownBytesMax - totalBytes,
+		Events: r.config.Limits.Events - r.world.EventCount(),
+	}
+	remaining.Events = min(remaining.Events, (r.config.Limits.MemoryBytes-r.memoryBytes())/trace.EventSize)
+	return used.Tape < remaining.Tape && used.Bytes < remaining.Bytes && used.Events < remaining.Events
 }
 
 // charge adds a step to the usage. The step has made the tape grow by tapeBytes.
@@ -137,7 +142,7 @@ func (a *allowance) charge(fx *consensus.Effects, tapeBytes int) {
 		switch n.Kind {
 		case consensus.NoteEntry, consensus.NoteCompact:
 			last := max(a.LastIndex, n.A)
-			a.Used.Bytes += cellSize * int(last-a.LastIndex)
+			a.Used.Bytes += bytesPerLogIndex * int(last-a.LastIndex)
 			a.LastIndex, a.Longest = last, max(a.Longest, last)
 		case consensus.NoteTruncate:
 			a.LastIndex = min(a.LastIndex, n.A-1)
@@ -145,12 +150,12 @@ func (a *allowance) charge(fx *consensus.Effects, tapeBytes int) {
 	}
 }
 
-// ownMemory estimates the bytes that a run of own engines takes in addition: the tape with its copy in a record, and
-// the logs that the checks keep.
-func (r *Room) ownMemory() int {
-	size := compressorSize + 2*r.tape.stored.Cap()
+// ownEngineMemory estimates the additional bytes that a run of own engines takes: the tape with its copy in a record,
+// and the logs that the checks keep.
+func (r *Room) ownEngineMemory() int {
+	size := compressorSize + 2*r.tape.deflated.Cap()
 	for i := range r.seats {
-		size += 2 * cellSize * int(r.seats[i].own.Allowance.Longest)
+		size += 2 * bytesPerLogIndex * int(r.seats[i].ownEngine.Allowance.Longest)
 	}
 	return size
 }

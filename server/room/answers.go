@@ -7,91 +7,94 @@ import (
 	"parley/consensus/phrase"
 )
 
-// seatOf returns the seat that a frame of a tab is about, or nil if the frame is to be ignored. It closes a tab that
+// seatForFrame returns the seat that a frame of a tab is about, or nil if the frame is to be ignored. It closes a tab that
 // has never held the seat.
-func (r *Room) seatOf(c *conn, at hosting.Place) *seat {
-	if !c.member.heldNodes.Has(at.Node) {
-		r.closeConn(c, hosting.CloseSeat, phrase.Format("this is not the tab of {1}", at.Node.String()))
+func (r *Room) seatForFrame(c *conn, place hosting.Place) *seat {
+	if !c.member.everHeldNodes.Has(place.Node) {
+		r.closeConn(c, hosting.CloseWrongSeat, phrase.Format("this is not the tab of {1}", place.Node.String()))
 		return nil
 	}
-	if at.Boot > 0 && at.Boot <= r.earlierBoots {
+	if place.Boot > 0 && place.Boot <= r.earlierBoots {
 		return nil // the frame belongs to an earlier run
 	}
-	return r.seat(at.Node)
+	return r.seat(place.Node)
 }
 
-// handleDone handles a tab's answer to its work, or a part of that answer. The frame had size bytes.
-func (r *Room) handleDone(now Moment, c *conn, d *hosting.Done, size int) {
-	s := r.seatOf(c, d.Place)
+// handleDone handles a tab's answer to its work, or a part of that answer.
+func (r *Room) handleDone(now Moment, c *conn, part *hosting.Done, frameBytes int) {
+	s := r.seatForFrame(c, part.Place)
 	if s == nil {
 		return
 	}
 	runsNode := s.tab() == c
+	isInvalid := part.Boot == 0 || part.Seq == 0
+	isAhead := part.Boot > s.boot || runsNode && part.Boot == s.boot && part.Seq > s.seq
 	switch {
-	case runsNode && s.sent != nil && s.sent.Place == d.Place:
-		if t := s.sent; r.collectPart(c, s, t, d, size) {
-			t.done = true
+	case runsNode && s.currentTask != nil && s.currentTask.Place == part.Place:
+		if t := s.currentTask; r.collectPart(c, s, t, part, frameBytes) {
+			t.answered = true
 			r.recordLatency(now, s, t)
 		}
-	case runsNode && s.overdue != nil && s.overdue.Place == d.Place:
-		t := s.overdue
-		if !r.collectPart(c, s, t, d, size) {
+	case runsNode && s.overdueTask != nil && s.overdueTask.Place == part.Place:
+		t := s.overdueTask
+		if !r.collectPart(c, s, t, part, frameBytes) {
 			return
 		}
 		r.recordLatency(now, s, t)
 		s.clearOverdue()
 		r.stateChanged = true
-		if !r.catchUp(c, s, d.Place) {
+		if !r.catchUp(c, s, part.Place) {
 			r.restartInTab(s)
 		}
 		if consensus.Hash(t.effects) != t.expectedHash {
 			r.rejectTab(now, s)
 		}
 	case r.hasOwnEngines(): // the work may be unknown, since a killed relay forgets the steps that nobody has seen
-	case d.Boot == 0 || d.Seq == 0 || d.Boot > s.boot,
-		runsNode && d.Boot == s.boot && d.Seq > s.seq:
-		r.closeConn(c, hosting.CloseSeat, phrase.Format("{1} was never given that work", d.Node.String()))
+	case isInvalid || isAhead:
+		r.closeConn(c, hosting.CloseWrongSeat, phrase.Format("{1} was never given that work", part.Node.String()))
 	}
 	// Anything else was answered before, or belongs to an engine that has crashed.
 }
 
 // collectPart keeps a part of a tab's answer. It reports whether that completes the answer. Answers do not count for the
 // limits of the connection, but the parts of long answers have a rate of their own.
-func (r *Room) collectPart(c *conn, s *seat, t *task, d *hosting.Done, size int) bool {
-	if t.done {
+func (r *Room) collectPart(c *conn, s *seat, t *task, part *hosting.Done, frameBytes int) bool {
+	if t.answered {
 		return false
 	}
-	if d.First == 0 {
+	if part.Offset == 0 {
 		t.effects = nil // the tab has connected again, and sends its answer from the beginning
 	}
-	m, isLong := c.member, len(d.Effects) < int(d.Size)
+	m, isLong := c.member, len(part.Effects) < int(part.Size)
+	continuesAnswer := int(part.Offset) == len(t.effects) && len(part.Effects) > 0 && len(t.effects)+len(part.Effects) <= int(part.Size)
 	switch {
-	case d.Size > hosting.EffectsMax || isLong && !r.takeFromBoth(r.now, m, &m.parts, memberParts, &r.partRates, visitorParts, 1):
+	case part.Size > hosting.EffectsMax,
+		isLong && !r.takeTokens(r.now, m, &m.partBucket, memberPartRate, &r.partRates, visitorPartRate, 1):
 		r.discardAnswers(s)
 		return false
-	case int(d.First) != len(t.effects) || len(d.Effects) == 0 || int(d.Size) < len(t.effects)+len(d.Effects):
+	case !continuesAnswer:
 		r.closeConn(c, hosting.CloseMalformed, "a part of an answer does not follow the one before")
 		return false
 	}
-	c.frames.Give(r.config.Limits.frames(), 1)
-	c.bytes.Give(r.config.Limits.bytes(), size)
-	t.effects = append(t.effects, d.Effects...)
+	c.frameBucket.Refund(r.config.Limits.frameRate(), 1)
+	c.byteBucket.Refund(r.config.Limits.byteRate(), frameBytes)
+	t.effects = append(t.effects, part.Effects...)
 	if total, largest := r.answerBytes(); total > hosting.EffectsMax {
 		r.discardAnswers(largest)
 	}
-	return len(t.effects) == int(d.Size)
+	return len(t.effects) == int(part.Size)
 }
 
 // answerBytes returns how many bytes the answers of all tabs take, and the seat whose answers take most.
 func (r *Room) answerBytes() (total int, largest *seat) {
-	most := 0
+	largestBytes := 0
 	for i := range r.seats {
 		bytes := 0
 		for _, t := range r.seats[i].tasks() {
 			bytes += len(t.effects)
 		}
-		if total += bytes; bytes > most {
-			most, largest = bytes, &r.seats[i]
+		if total += bytes; bytes > largestBytes {
+			largestBytes, largest = bytes, &r.seats[i]
 		}
 	}
 	return total, largest
@@ -101,14 +104,17 @@ func (r *Room) answerBytes() (total int, largest *seat) {
 // an own engine crashes.
 func (r *Room) discardAnswers(s *seat) {
 	if r.hasOwnEngines() {
-		s.sent.effects, s.sent.done = nil, true // refused by checkAnswer
+		s.currentTask.effects, s.currentTask.answered = nil, true // refused by checkOwnEffects
 		return
 	}
 	for _, t := range s.tasks() {
-		t.effects, t.done = nil, false
+		t.effects, t.answered = nil, false
 	}
 	r.takeOver(s, frame.SeatMoved)
 }
+
+// latencySmoothing is the weight of the moving average: a new sample counts for one part in so many.
+const latencySmoothing = 8
 
 // recordLatency adds the time that an answer took to the seat's moving average. It charges the room's credit if the
 // World had to wait.
@@ -116,21 +122,21 @@ func (r *Room) recordLatency(now Moment, s *seat, t *task) {
 	if t.sentAt == 0 {
 		return
 	}
-	if t == s.sent && !r.hasOwnEngines() {
+	if t == s.currentTask && !r.hasOwnEngines() {
 		r.chargeWait(now, t)
 	}
 	microseconds := uint32(min(max(now-t.sentAt, 0), Minute) / 1000)
-	if s.latency == 0 {
-		s.latency = microseconds
+	if s.latencyMicros == 0 {
+		s.latencyMicros = microseconds
 	} else {
-		s.latency = uint32((7*uint64(s.latency) + uint64(microseconds)) / 8)
+		s.latencyMicros = uint32(((latencySmoothing-1)*uint64(s.latencyMicros) + uint64(microseconds)) / latencySmoothing)
 	}
 	r.latenciesChanged = true
 }
 
 // startDisk returns the disk with which the node started at input seq, and whether that input is still kept.
 func (s *seat) startDisk(seq uint32) ([]byte, bool) {
-	for _, kept := range s.inputs {
+	for _, kept := range s.catchUpInputs {
 		if kept.seq == seq {
 			in := decodeWork(kept.frame).Input
 			return in.Disk, in.Kind == consensus.InputStart
@@ -150,28 +156,29 @@ func decodeWork(b []byte) *hosting.Work {
 
 // handleWantDisk sends the work that starts a node again, this time with the bytes of its disk.
 func (r *Room) handleWantDisk(c *conn, f hosting.WantDisk) {
-	s := r.seatOf(c, f.Place)
+	s := r.seatForFrame(c, f.Place)
 	if s == nil {
 		return
 	}
-	t := s.sent
-	if s.overdue != nil {
-		t = s.overdue
+	t := s.currentTask
+	if s.overdueTask != nil {
+		t = s.overdueTask
 	}
-	if s.tab() != c || t == nil || t.Place != f.Place || !t.isStart || t.done || t.diskSent {
-		return // it was answered before
+	isOpenStart := t != nil && t.Place == f.Place && t.isStart && !t.answered
+	if s.tab() != c || !isOpenStart || t.diskSent {
+		return // the request is out of date, or was answered before
 	}
 	t.diskSent = true
-	w := decodeWork(t.frame)
+	work := decodeWork(t.frame)
 	disk, known := r.world.Disk(s.node), true
-	if t == s.overdue { // the relay's engine has continued without the tab, and may have changed the disk
+	if t == s.overdueTask { // the relay's engine has continued without the tab, and may have changed the disk
 		disk, known = s.startDisk(t.Seq)
 	}
 	if !known || len(disk) > hosting.DiskMax {
-		r.loseEngine(s, frame.SeatMoved) // the disk is not kept, or is too large for a frame, so the relay runs the node
-		r.pending = append(r.pending, operation{kind: opMove, node: s.node})
+		r.markEngineLost(s, frame.SeatMoved) // the disk is not kept, or is too large for a frame, so the relay runs the node
+		r.pendingOps = append(r.pendingOps, operation{kind: opMove, node: s.node})
 		return
 	}
-	w.Disk.Given, w.Input.Disk = true, disk
-	r.sendFrame(c, hosting.Append(nil, w))
+	work.Disk.HasBytes, work.Input.Disk = true, disk
+	r.sendFrame(c, hosting.Append(nil, work))
 }

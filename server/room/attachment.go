@@ -13,42 +13,44 @@ import (
 // drops events that it has already, and does no work twice. Only its number of actions must be exact, because a tab
 // would record an action twice.
 type attachment struct {
-	kind                        connState
-	from                        uint64 // the Visitor
-	number                      uint32 // the number of the member
-	instance                    uint64
-	heard                       Moment
-	run, events, texts, actions uint32 // the number of the run, and how much of its trace the tab has
-	places                      []hosting.Place
+	state          connState
+	visitor        uint64
+	memberNumber   uint32
+	workerInstance uint64
+	lastReceivedAt Moment
+	runNumber      uint32
+
+	eventsSent, textsSent, actionsSent uint32          // how much of the trace the tab has
+	places                             []hosting.Place // see placesOfTab
 }
 
-// connState is the state of a connection: it has not said Hello, is a member, or waits as a member's second tab.
+// connState is the state of a connection: it has not sent Hello, is a member, or waits as a member's second tab.
 type connState byte
 
 const (
-	attachedSilent connState = 1 + iota
+	attachedBeforeHello connState = 1 + iota
 	attachedMember
 	attachedSecondTab
 )
 
 // code encodes or decodes the attachment, depending on the coder.
 func (a *attachment) code(coder *wire.Coder) {
-	coder.Byte((*byte)(&a.kind))
-	coder.Fixed(&a.from, 8)
-	if a.kind != attachedMember {
+	coder.Byte((*byte)(&a.state))
+	coder.Fixed(&a.visitor, 8)
+	if a.state != attachedMember {
 		return
 	}
-	coder.Number(&a.number)
-	coder.Fixed(&a.instance, 8)
-	coder.Signed((*int64)(&a.heard))
-	coder.Number(&a.run)
-	coder.Number(&a.events)
-	coder.Number(&a.texts)
-	coder.Number(&a.actions)
+	coder.Uint32(&a.memberNumber)
+	coder.Fixed(&a.workerInstance, 8)
+	coder.Int64((*int64)(&a.lastReceivedAt))
+	coder.Uint32(&a.runNumber)
+	coder.Uint32(&a.eventsSent)
+	coder.Uint32(&a.textsSent)
+	coder.Uint32(&a.actionsSent)
 	wire.List(coder, &a.places, NodesMax, func(coder *wire.Coder, p *hosting.Place) {
 		coder.Byte((*byte)(&p.Node))
-		coder.Number(&p.Boot)
-		coder.Number(&p.Seq)
+		coder.Uint32(&p.Boot)
+		coder.Uint32(&p.Seq)
 	})
 }
 
@@ -58,86 +60,91 @@ const attachmentLagMax = 4096
 // Attachment returns what the relay has to keep with a connection, at most 200 bytes. It returns nil if the last
 // attachment is still good enough. The relay calls it after it has carried out the Outs.
 func (r *Room) Attachment(p Peer) []byte {
-	c := r.peers[p]
+	c := r.connByPeer[p]
 	if c == nil {
 		return nil
 	}
-	a := attachment{kind: attachedSilent}
+	a := attachment{state: attachedBeforeHello}
 	switch {
 	case c.waitingHello != nil:
-		a.kind = attachedSecondTab
+		a.state = attachedSecondTab
 	case c.member != nil:
 		a = attachment{
-			kind: attachedMember, number: c.member.number, instance: c.instance, heard: c.lastHeard,
-			run: r.number, events: uint32(c.events), texts: uint32(c.texts), actions: uint32(c.actions), places: r.placesOfTab(c),
+			state: attachedMember, memberNumber: c.member.number, workerInstance: c.workerInstance, lastReceivedAt: c.lastReceivedAt,
+			runNumber: r.number, places: r.placesOfTab(c),
+			eventsSent: uint32(c.eventsSent), textsSent: uint32(c.textsSent), actionsSent: uint32(c.actionsSent),
 		}
 	}
-	a.from = uint64(c.from)
-	if r.running() && c.attached != nil && a.isCloseTo(c.attached) {
+	a.visitor = uint64(c.visitor)
+	if r.isRunning() && c.lastAttachment != nil && a.differsLittleFrom(c.lastAttachment) {
 		return nil
 	}
 	coder := wire.Coder{}
 	a.code(&coder)
-	if c.attached != nil && string(coder.Out) == c.attachedBytes {
+	if c.lastAttachment != nil && string(coder.Out) == c.encodedAttachment {
 		return nil
 	}
-	c.attached, c.attachedBytes = &a, string(coder.Out)
+	c.lastAttachment, c.encodedAttachment = &a, string(coder.Out)
 	return coder.Out
 }
 
-// placesOfTab returns how far each node in a tab has come, once the tab has done all the work that was sent to it.
-func (r *Room) placesOfTab(c *conn) (all []hosting.Place) {
+// placesOfTab returns, for each node in a tab, the place of the last work that was sent to the tab.
+func (r *Room) placesOfTab(c *conn) (places []hosting.Place) {
 	for i := range r.seats {
 		s := &r.seats[i]
-		switch t := s.sent; {
+		switch t := s.currentTask; {
 		case s.tab() != c:
-		case s.overdue != nil:
-			all = append(all, s.overdue.Place)
+		case s.overdueTask != nil:
+			places = append(places, s.overdueTask.Place)
 		case t != nil && t.sentAt != 0:
-			all = append(all, t.Place)
+			places = append(places, t.Place)
 		case s.boot > r.earlierBoots:
-			all = append(all, hosting.Place{Node: s.node, Boot: s.boot, Seq: r.lastCompleted(s)})
+			places = append(places, hosting.Place{Node: s.node, Boot: s.boot, Seq: r.lastCompletedSeq(s)})
 		}
 	}
-	return all
+	return places
 }
 
-// isCloseTo reports whether an earlier attachment is still good enough.
-func (a *attachment) isCloseTo(old *attachment) bool {
-	sameTab := a.kind == old.kind && a.number == old.number && a.instance == old.instance
-	sameBoots := slices.EqualFunc(a.places, old.places, func(p, q hosting.Place) bool { return p.Node == q.Node && p.Boot == q.Boot })
-	return sameTab && sameBoots && a.run == old.run && a.actions == old.actions && a.events-old.events <= attachmentLagMax
+// differsLittleFrom reports whether the relay may keep the old attachment instead of a.
+func (a *attachment) differsLittleFrom(old *attachment) bool {
+	sameTab := a.state == old.state && a.memberNumber == old.memberNumber && a.workerInstance == old.workerInstance
+	sameBoots := slices.EqualFunc(a.places, old.places, func(p, q hosting.Place) bool {
+		return p.Node == q.Node && p.Boot == q.Boot
+	})
+	sameActions := a.runNumber == old.runNumber && a.actionsSent == old.actionsSent
+	return sameTab && sameBoots && sameActions && a.eventsSent-old.eventsSent <= attachmentLagMax
 }
 
 // Reattach takes back a connection that was open before the room was restored. If it returns false, the relay closes
 // the connection with 1012, and the tab connects again.
-func (r *Room) Reattach(now Moment, p Peer, b []byte) bool {
+func (r *Room) Reattach(now Moment, p Peer, encoded []byte) bool {
 	a := attachment{}
-	coder := wire.Coder{In: b, Reading: true}
+	coder := wire.Coder{In: encoded, Reading: true}
 	a.code(&coder)
 	coder.End()
-	if coder.Problem != "" || r.ended || r.peers[p] != nil {
+	if coder.Problem != "" || r.endedByOwner || r.connByPeer[p] != nil {
 		return false
 	}
-	if a.kind == attachedSilent {
-		r.Connect(now, p, Visitor(a.from))
+	if a.state == attachedBeforeHello {
+		r.Connect(now, p, Visitor(a.visitor))
 		return true
 	}
-	m := r.member(a.number)
-	events, texts, actions := int(a.events), int(a.texts), int(a.actions)
-	if a.kind != attachedMember || m == nil || m.conn != nil || !r.canResumeTrace(a.run, events, texts, actions) {
+	m := r.memberByNumber(a.memberNumber)
+	events, texts, actions := int(a.eventsSent), int(a.textsSent), int(a.actionsSent)
+	isAbsentMember := a.state == attachedMember && m != nil && m.conn == nil
+	if !isAbsentMember || !r.canResumeTrace(a.runNumber, events, texts, actions) {
 		return false
 	}
 	c := &conn{
-		peer: p, from: Visitor(a.from), lastHeard: min(a.heard, now), member: m, instance: a.instance,
-		events: events, texts: texts, actions: actions,
+		peer: p, visitor: Visitor(a.visitor), lastReceivedAt: min(a.lastReceivedAt, now), member: m, workerInstance: a.workerInstance,
+		eventsSent: events, textsSent: texts, actionsSent: actions,
 	}
-	r.peers[p] = c
+	r.connByPeer[p] = c
 	r.conns = append(r.conns, c)
 	r.noteArrival(now, m)
-	m.conn, m.from = c, c.from
+	m.conn, m.visitor = c, c.visitor
 	r.stateChanged = true
-	r.resumeSeats(now, c, &hosting.Hello{Instance: a.instance, Nodes: a.places})
+	r.resumeSeats(now, c, &hosting.Hello{Instance: a.workerInstance, Nodes: a.places})
 	r.now = now
 	return true
 }
@@ -147,10 +154,10 @@ func (r *Room) noteArrival(now Moment, m *member) {
 	if !r.unattended {
 		return
 	}
-	r.unattended, r.attendedSince, r.targetUpdated = false, now, now
+	r.unattended, r.attendedSince, r.targetUpdatedAt = false, now, now
 	for _, other := range r.members {
 		if other != m && other.conn == nil {
-			other.left = max(other.left, now) // nobody could take their nodes meanwhile
+			other.disconnectedAt = max(other.disconnectedAt, now) // nobody could take their nodes meanwhile
 		}
 	}
 }

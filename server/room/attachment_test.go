@@ -95,7 +95,7 @@ func TestReattachRefuses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	nobody := attachment{kind: attachedMember, number: 99}
+	nobody := attachment{state: attachedMember, memberNumber: 99}
 	c := wire.Coder{}
 	nobody.code(&c)
 	for _, x := range []struct {
@@ -107,7 +107,7 @@ func TestReattachRefuses(t *testing.T) {
 		{"one who said nothing", silent.kept, true}, {"nobody", c.Out, false}, {"nothing", nil, false}, {"half", tabs[0].kept[:3], false},
 	} {
 		l.peers++
-		if got := r.Reattach(l.now, l.peers, x.kept); got != x.ok || got != (r.peers[l.peers] != nil) {
+		if got := r.Reattach(l.now, l.peers, x.kept); got != x.ok || got != (r.connByPeer[l.peers] != nil) {
 			t.Errorf("%s: %t", x.what, got)
 		}
 	}
@@ -118,7 +118,7 @@ func TestReattachRefuses(t *testing.T) {
 		l.room.Receive(l.now, tabs[0].peer, b)
 		l.pump()
 	}
-	if late.open || late.code != hosting.CloseTwice || !tabs[0].open {
+	if late.open || late.code != hosting.CloseDuplicateTab || !tabs[0].open {
 		t.Errorf("who came late was closed with %d, the first is open: %t", late.code, tabs[0].open)
 	}
 }
@@ -129,20 +129,20 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 		change func(*attachment)
 		renews bool
 	}{
-		"some events":    {func(a *attachment) { a.events += attachmentLagMax; a.texts++; a.places[0].Seq++ }, false},
-		"more events":    {func(a *attachment) { a.events += attachmentLagMax + 1 }, true},
-		"fewer events":   {func(a *attachment) { a.events-- }, true},
-		"an action":      {func(a *attachment) { a.actions++ }, true},
-		"another run":    {func(a *attachment) { a.run++ }, true},
-		"another tab":    {func(a *attachment) { a.instance++ }, true},
-		"another member": {func(a *attachment) { a.number++ }, true},
+		"some events":    {func(a *attachment) { a.eventsSent += attachmentLagMax; a.textsSent++; a.places[0].Seq++ }, false},
+		"more events":    {func(a *attachment) { a.eventsSent += attachmentLagMax + 1 }, true},
+		"fewer events":   {func(a *attachment) { a.eventsSent-- }, true},
+		"an action":      {func(a *attachment) { a.actionsSent++ }, true},
+		"another run":    {func(a *attachment) { a.runNumber++ }, true},
+		"another tab":    {func(a *attachment) { a.workerInstance++ }, true},
+		"another member": {func(a *attachment) { a.memberNumber++ }, true},
 		"another node":   {func(a *attachment) { a.places[0].Node++ }, true},
 		"a restart":      {func(a *attachment) { a.places[0].Boot++ }, true},
 		"no node":        {func(a *attachment) { a.places = nil }, true},
 	} {
-		old := attachment{kind: attachedMember, events: 9, places: []hosting.Place{{Node: 1}}}
-		now := attachment{kind: attachedMember, events: 9, places: []hosting.Place{{Node: 1}}}
-		if c.change(&now); now.isCloseTo(&old) == c.renews {
+		old := attachment{state: attachedMember, eventsSent: 9, places: []hosting.Place{{Node: 1}}}
+		now := attachment{state: attachedMember, eventsSent: 9, places: []hosting.Place{{Node: 1}}}
+		if c.change(&now); now.differsLittleFrom(&old) == c.renews {
 			t.Errorf("%s: it is renewed: %t", name, !c.renews)
 		}
 	}
@@ -166,22 +166,22 @@ func TestWhatAReattachedConnectionKeeps(t *testing.T) {
 	ada.act("crash n1")
 	l.until(2 * Second)
 	l.rest(ada)
-	before, record := *l.room.peers[ada.peer], l.room.Stop(l.now)
+	before, record := *l.room.connByPeer[ada.peer], l.room.Stop(l.now)
 	for name, change := range map[string]func(*attachment){
-		"another run":  func(a *attachment) { a.run++ },
-		"more events":  func(a *attachment) { a.events++ },
-		"more texts":   func(a *attachment) { a.texts++ },
-		"more actions": func(a *attachment) { a.actions++ },
+		"another run":  func(a *attachment) { a.runNumber++ },
+		"more events":  func(a *attachment) { a.eventsSent++ },
+		"more texts":   func(a *attachment) { a.textsSent++ },
+		"more actions": func(a *attachment) { a.actionsSent++ },
 		"":             func(*attachment) {},
 	} {
-		a, coder := *before.attached, wire.Coder{}
+		a, coder := *before.lastAttachment, wire.Coder{}
 		change(&a)
 		a.code(&coder)
 		r, err := Restore(l.c, roomID, record, l.now)
 		if err != nil || r.Reattach(l.now, 2, append(coder.Out, 0)) || r.Reattach(l.now, 1, coder.Out) != (name == "") {
 			t.Fatalf("%s: it is taken back wrongly, or %v", name, err)
 		}
-		if c := r.peers[1]; c != nil && (c.member.from != ada.from || c.instance != ada.instance || c.lastHeard != before.lastHeard || c.events != ada.log.Len() || c.actions != 1) {
+		if c := r.connByPeer[1]; c != nil && (c.member.visitor != ada.from || c.workerInstance != ada.instance || c.lastReceivedAt != before.lastReceivedAt || c.eventsSent != ada.log.Len() || c.actionsSent != 1) {
 			t.Errorf("the connection %+v has become %+v", before, *c)
 		}
 	}

@@ -28,8 +28,8 @@ func BenchmarkWork(b *testing.B) {
 	l.until(Second)
 	b.ReportAllocs()
 	b.ResetTimer()
-	for l.room.stats.Work < b.N {
+	for l.room.stats.TabSteps < b.N {
 		l.until(50 * Millisecond)
 	}
-	b.ReportMetric(float64(l.room.log.Len())/float64(l.room.stats.Work), "events/op")
+	b.ReportMetric(float64(l.room.log.Len())/float64(l.room.stats.TabSteps), "events/op")
 }

@@ -8,19 +8,19 @@ import (
 )
 
 const (
-	// chunkEvents is the largest number of events in one frame.
-	chunkEvents = 4096
+	// chunkEventsMax is the largest number of events in one frame.
+	chunkEventsMax = 4096
 	// chunkTextBytes is roughly the largest number of bytes of texts in one frame.
 	chunkTextBytes = 64 << 10
 	// traceBytesAtOnce is how many bytes of the trace are put into the queue of a connection at once.
 	traceBytesAtOnce = 192 << 10
-	// latenciesEvery is how often latencies are sent.
-	latenciesEvery = 2 * Second
+	// latencyInterval is how often latencies are sent.
+	latencyInterval = 2 * Second
 	// frameCost is how many bytes a small frame counts for in traceBytesAtOnce, and in the effort of the room.
 	frameCost = 512
 )
 
-// roomStateRate is how often frame.Room is sent to everybody. A member who asked for something gets an answer at once.
+// roomStateRate limits how often frame.Room is sent to everybody. The reply to a request is sent at once.
 var roomStateRate = limit.PerSecond(4, 40)
 
 // doneAction is an action that a member or the relay has added to the run.
@@ -31,20 +31,20 @@ type doneAction struct {
 
 // chunk is a part of the trace as a frame, shared by all connections that need the same part.
 type chunk struct {
-	events, texts [2]int // half-open ranges
-	frame         []byte
+	eventRange, textRange [2]int // half-open ranges
+	frame                 []byte
 }
 
 // head is the latest frame.Head, and its encoding.
 type head struct {
-	number uint64 // counts the heads of the run; 0: there is none yet
-	frame  []byte
+	version uint64 // counts the heads of the run; 0: there is none yet
+	frame   []byte
 	frame.Head
 }
 
-// recordAction notes that an action was done, and how many events came before it.
-func (r *Room) recordAction(d frame.Did, events int) {
-	r.actions = append(r.actions, doneAction{d, events})
+// recordAction adds a done action to the list that the tabs receive, and to the size of the recording.
+func (r *Room) recordAction(d frame.Did, eventsBefore int) {
+	r.actions = append(r.actions, doneAction{d, eventsBefore})
 	r.scriptSize += len(d.Line) + 1
 }
 
@@ -54,16 +54,16 @@ func (r *Room) sendFrame(c *conn, b []byte) {
 	r.sentBytes += max(len(b), frameCost)
 }
 
-// sendClose tells the relay to close a connection that the room has removed already.
-func (r *Room) sendClose(c *conn, code int, why string) {
-	r.outs = append(r.outs, Out{Peer: c.peer, Close: code, Why: why})
+// sendClose asks the relay to close a connection that the room has removed already.
+func (r *Room) sendClose(c *conn, code int, reason string) {
+	r.outs = append(r.outs, Out{Peer: c.peer, Close: code, CloseReason: reason})
 }
 
 // closeConn removes and closes a connection. The nodes of its tab crash.
-func (r *Room) closeConn(c *conn, code int, why string) {
-	if r.peers[c.peer] == c {
-		r.removeConn(r.now, c, true)
-		r.sendClose(c, code, why)
+func (r *Room) closeConn(c *conn, code int, reason string) {
+	if r.connByPeer[c.peer] == c {
+		r.removeConn(r.now, c, connClosed)
+		r.sendClose(c, code, reason)
 	}
 }
 
@@ -71,24 +71,24 @@ func (r *Room) closeConn(c *conn, code int, why string) {
 func (r *Room) closeAll() {
 	for _, c := range r.conns {
 		r.sendClose(c, hosting.CloseEnded, "the owner has ended this room")
-		delete(r.peers, c.peer)
+		delete(r.connByPeer, c.peer)
 	}
 	r.conns = nil
 }
 
 // refuse answers a request with the reason why it was not done.
 func (r *Room) refuse(c *conn, request uint32, err error) {
-	if why := phrase.Of(err); r.peers[c.peer] == c {
-		r.sendFrame(c, frame.Append(nil, request, frame.Refused{Why: why[:min(len(why), frame.TextMax)]}))
+	if reason := phrase.Of(err); r.connByPeer[c.peer] == c {
+		r.sendFrame(c, frame.Append(nil, request, frame.Refused{Why: reason[:min(len(reason), frame.TextMax)]}))
 	}
 }
 
-// flush sends everybody what is new, at most twenty times a second unless it is urgent.
+// flush sends all updates to the tabs. It does so at most once in flushInterval, unless flushAtOnce is set.
 func (r *Room) flush(now Moment) {
-	if !r.urgent && (now < r.lastFlush+r.flushEvery() || !r.hasNews(now)) {
+	if !r.flushAtOnce && (now < r.lastFlush+r.flushInterval() || !r.hasUpdates(now)) {
 		return
 	}
-	r.urgent, r.lastFlush = false, now
+	r.flushAtOnce, r.lastFlush = false, now
 	switch {
 	case r.roomStateDue(now):
 		r.broadcastRate.Spend(int64(now), roomStateRate, 1)
@@ -109,45 +109,48 @@ func (r *Room) flush(now Moment) {
 	}
 }
 
-// flushEvery returns the time between two flushes. A room with a tape is stored for each, so a long tape makes them rarer.
-func (r *Room) flushEvery() Moment {
+// flushInterval returns the time between two flushes. A room with a tape is stored at each flush, so the interval grows
+// with the tape.
+func (r *Room) flushInterval() Moment {
 	if !r.hasOwnEngines() {
-		return tickEvery
+		return tickInterval
 	}
-	return max(tickEvery, Second*Moment(r.tape.stored.Len())/tapeBytesPerSecond)
+	return max(tickInterval, Second*Moment(r.tape.deflated.Len())/tapeBytesPerSecond)
 }
 
-// hasNews reports whether there is anything new to send.
-func (r *Room) hasNews(now Moment) bool {
-	return r.roomStateDue(now) || r.head.number == 0 ||
-		r.head.Events != uint32(r.log.Len()) || r.head.Time != r.world.Now() || r.head.State != r.headState()
+func (r *Room) hasUpdates(now Moment) bool {
+	return r.roomStateDue(now) || r.head.version == 0 || r.isHeadStale()
+}
+
+func (r *Room) isHeadStale() bool {
+	return r.head.EventCount != uint32(r.log.Len()) || r.head.Time != r.world.Now() || r.head.State != r.headState()
 }
 
 // roomStateDue reports whether frame.Room is to be sent to everybody.
 func (r *Room) roomStateDue(now Moment) bool {
-	stateDue := r.stateChanged && r.broadcastRate.Left(int64(now), roomStateRate) > 0
-	latenciesDue := r.latenciesChanged && now >= r.lastBroadcast+latenciesEvery
+	stateDue := r.stateChanged && r.broadcastRate.TokensLeft(int64(now), roomStateRate) > 0
+	latenciesDue := r.latenciesChanged && now >= r.lastBroadcast+latencyInterval
 	return stateDue || latenciesDue
 }
 
-// headState says whether the run can continue, and why not.
+// headState returns whether the run can continue, or the reason why it cannot.
 func (r *Room) headState() frame.HeadState {
 	switch {
-	case r.world.Heavy() || r.memory() >= r.config.Limits.Memory:
-		return frame.Heavy
+	case r.world.HoldsTooMuch() || r.memoryBytes() >= r.config.Limits.MemoryBytes:
+		return frame.TooLarge
 	case r.runIsOver():
 		return frame.Full
-	case r.work == nil && r.world.Idle():
+	case r.currentWork == nil && r.world.Idle():
 		return frame.Idle
 	}
-	return frame.Going
+	return frame.Running
 }
 
 // updateHead makes a new Head if anything in it has changed.
 func (r *Room) updateHead() {
-	h := frame.Head{Time: r.world.Now(), Events: uint32(r.log.Len()), Digest: uint64(r.world.Digest()), State: r.headState()}
-	if r.head.number == 0 || h != r.head.Head {
-		r.head = head{r.head.number + 1, frame.Append(nil, 0, h), h}
+	h := frame.Head{Time: r.world.Now(), EventCount: uint32(r.log.Len()), Digest: uint64(r.world.Digest()), State: r.headState()}
+	if r.head.version == 0 || h != r.head.Head {
+		r.head = head{r.head.version + 1, frame.Append(nil, 0, h), h}
 	}
 }
 
@@ -162,14 +165,14 @@ func (r *Room) replyWithRoom(c *conn, f *frame.Room) {
 // broadcastRoom sends everybody the state of the room.
 func (r *Room) broadcastRoom() {
 	f := r.roomState()
-	all := frame.Append(nil, 0, *f)
+	shared := frame.Append(nil, 0, *f)
 	for _, c := range r.conns {
 		switch {
 		case c.member == nil:
 		case len(c.roomRequests) > 0:
 			r.replyWithRoom(c, f)
 		default:
-			r.sendFrame(c, all)
+			r.sendFrame(c, shared)
 		}
 	}
 }
@@ -177,51 +180,54 @@ func (r *Room) broadcastRoom() {
 // roomState returns the state of the room.
 func (r *Room) roomState() *frame.Room {
 	f := &frame.Room{
-		Run: r.number, Title: r.script.Title, Lesson: r.lesson, Game: r.game.Stage, OwnEngines: r.hasOwnEngines(),
-		Rights: r.rights, State: r.state, Pace: r.pace, Hurry: r.hurry,
+		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson, Game: r.game.Stage, OwnEngines: r.hasOwnEngines(),
+		Rights: r.rights, State: r.state, Pace: r.pace, SkipIdle: r.hurryEnabled,
 	}
 	for _, m := range r.members {
-		f.Members = append(f.Members, frame.Member{Number: m.number, Name: m.name, Here: m.conn != nil, Owner: m.owner, Excused: m.isExcused()})
+		f.Members = append(f.Members, frame.Member{
+			Number: m.number, Name: m.name, Connected: m.conn != nil, Owner: m.isOwner, Excused: m.isExcused(),
+		})
 	}
-	for i := range r.earlier {
-		f.Runs = append(f.Runs, r.earlier[i].Earlier)
+	for i := range r.earlierRuns {
+		f.EarlierRuns = append(f.EarlierRuns, r.earlierRuns[i].Earlier)
 	}
 	for i := range r.seats {
 		s := &r.seats[i]
-		seat := frame.Seat{State: s.state(), Latency: s.latency, Member: numberOf(s.member), Failure: s.own.Failure}
-		if r.hasOwnEngines() && s.member != nil {
-			seat.File = s.member.file
+		seat := frame.Seat{State: s.state(), LatencyMicros: s.latencyMicros, Member: memberNumberOf(s.holder), Failure: s.ownEngine.Failure}
+		if r.hasOwnEngines() && s.holder != nil {
+			seat.File = s.holder.engineFile
 		}
 		f.Seats = append(f.Seats, seat)
 	}
 	return f
 }
 
-// canResumeTrace reports whether a tab with so much of a run's trace needs only the rest. That is never so in a game,
-// where tabs have different traces.
+// canResumeTrace reports whether a tab that has these numbers of events, texts and actions needs only the rest of the
+// trace. It is false in a game, where tabs have different traces.
 func (r *Room) canResumeTrace(run uint32, events, texts, actions int) bool {
-	isPrefix := events <= r.log.Len() && texts <= r.world.Texts() && actions <= len(r.actions)
+	isPrefix := events <= r.log.Len() && texts <= r.world.TextCount() && actions <= len(r.actions)
 	return run == r.number && r.game.Stage == frame.NoGame && isPrefix
 }
 
 // resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible.
 func (r *Room) resumeTrace(c *conn, h *hosting.Hello) bool {
-	events, texts, actions := int(h.Events), int(h.Texts), int(h.Actions)
-	if texts == 0 || !r.canResumeTrace(h.Run, events, texts, actions) {
+	events, texts, actions := int(h.EventCount), int(h.TextCount), int(h.ActionCount)
+	if texts == 0 || !r.canResumeTrace(h.RunNumber, events, texts, actions) {
 		return false
 	}
-	c.events, c.texts, c.actions = events, texts, actions
+	c.eventsSent, c.textsSent, c.actionsSent = events, texts, actions
 	return true
 }
 
-// sendSetup sends a tab the setup of the run. The tab forgets what it had of another one.
+// sendSetup sends a tab the setup of the run. The tab then discards its trace.
 func (r *Room) sendSetup(c *conn) {
-	if s := &r.script; r.setup == nil {
-		r.setup = frame.Append(nil, 0, frame.Opened{
-			Protocol: *r.protocol, Machine: *r.machine, Script: s.String(), Title: s.Title, Setup: s.Setup, For: s.For, Markers: s.Markers,
+	if s := &r.script; r.openedFrame == nil {
+		r.openedFrame = frame.Append(nil, 0, frame.Opened{
+			Protocol: *r.protocol, Machine: *r.machine, Script: s.String(),
+			Title: s.Title, Setup: s.Setup, Duration: s.Duration, Markers: s.Markers,
 		})
 	}
-	r.sendFrame(c, r.setup)
+	r.sendFrame(c, r.openedFrame)
 }
 
 // sendTrace sends a tab the part of the trace that it lacks, as much as its queue may hold.
@@ -232,69 +238,69 @@ func (r *Room) sendTrace(c *conn) {
 	if r.hasOwnEngines() && r.tape.unsaved {
 		r.dirty = true // the relay cannot compute these events again, so they are stored before anybody sees them
 	}
-	if r.game.Stage.Secret() {
+	if r.game.Stage.IsSecret() {
 		r.sendNodeTrace(c)
 		return
 	}
-	for left := traceBytesAtOnce; ; {
+	for bytesLeft := traceBytesAtOnce; ; {
 		f := r.nextTraceFrame(c)
 		if f == nil {
 			break
 		}
 		r.sendFrame(c, f)
-		if left -= max(len(f), frameCost); left < 0 {
+		if bytesLeft -= max(len(f), frameCost); bytesLeft < 0 {
 			r.outs[len(r.outs)-1].ReportDrained, c.awaitsDrain = true, true
 			return
 		}
 	}
-	if r.head.number > 0 && c.headNumber != r.head.number && r.head.Events == uint32(c.events) {
-		c.headNumber = r.head.number
+	if r.head.version > 0 && c.headVersion != r.head.version && r.head.EventCount == uint32(c.eventsSent) {
+		c.headVersion = r.head.version
 		r.sendFrame(c, r.head.frame)
 	}
 	r.sendReplies(c)
 }
 
-// sendReplies sends the answers that have waited for their events.
+// sendReplies sends the replies that have waited for their events.
 func (r *Room) sendReplies(c *conn) {
-	for _, f := range c.replies {
+	for _, f := range c.pendingReplies {
 		r.sendFrame(c, f)
 	}
-	c.replies = nil
+	c.pendingReplies = nil
 }
 
 // nextTraceFrame returns the next frame that a tab lacks, nil if there is none. A Did comes before the
 // events that follow from it, and texts come before the events that mention them.
 func (r *Room) nextTraceFrame(c *conn) []byte {
-	to := r.log.Len()
-	if c.actions < len(r.actions) {
-		d := &r.actions[c.actions]
-		if d.Events <= c.events {
-			c.actions++
+	end := r.log.Len()
+	if c.actionsSent < len(r.actions) {
+		d := &r.actions[c.actionsSent]
+		if d.Events <= c.eventsSent {
+			c.actionsSent++
 			return frame.Append(nil, 0, d.Did)
 		}
-		to = min(to, d.Events)
+		end = min(end, d.Events)
 	}
-	if c.events == to && c.texts == r.world.Texts() {
+	if c.eventsSent == end && c.textsSent == r.world.TextCount() {
 		return nil
 	}
-	return r.nextChunk(c, to)
+	return r.nextChunk(c, end)
 }
 
 // nextChunk returns a frame with the next texts that a tab lacks. If these are the last texts, the frame also has the
-// next events before the index end.
-func (r *Room) nextChunk(c *conn, end int) []byte {
-	firstEvent, firstText := c.events, c.texts
-	textsEnd := min(r.world.Texts(), firstText+frame.EventsMax)
-	for size := 0; c.texts < textsEnd && size < chunkTextBytes; c.texts++ {
-		size += len(r.world.Text(uint32(c.texts)))
+// next events before the index eventsEnd.
+func (r *Room) nextChunk(c *conn, eventsEnd int) []byte {
+	firstEvent, firstText := c.eventsSent, c.textsSent
+	textsEnd := min(r.world.TextCount(), firstText+frame.EventsMax)
+	for size := 0; c.textsSent < textsEnd && size < chunkTextBytes; c.textsSent++ {
+		size += len(r.world.Text(uint32(c.textsSent)))
 	}
-	if c.texts == r.world.Texts() {
-		c.events = min(end, firstEvent+chunkEvents)
+	if c.textsSent == r.world.TextCount() {
+		c.eventsSent = min(eventsEnd, firstEvent+chunkEventsMax)
 	}
-	events, texts := [2]int{firstEvent, c.events}, [2]int{firstText, c.texts}
-	if r.lastChunk.frame == nil || r.lastChunk.events != events || r.lastChunk.texts != texts {
-		f := frame.Events{First: uint32(firstEvent), FirstText: uint32(firstText), Events: r.log.Events(firstEvent, c.events)}
-		for i := firstText; i < c.texts; i++ {
+	events, texts := [2]int{firstEvent, c.eventsSent}, [2]int{firstText, c.textsSent}
+	if r.lastChunk.frame == nil || r.lastChunk.eventRange != events || r.lastChunk.textRange != texts {
+		f := frame.Events{First: uint32(firstEvent), FirstText: uint32(firstText), Events: r.log.Events(firstEvent, c.eventsSent)}
+		for i := firstText; i < c.textsSent; i++ {
 			f.Texts = append(f.Texts, r.world.Text(uint32(i)))
 		}
 		r.lastChunk = chunk{events, texts, frame.Append(nil, 0, f)}

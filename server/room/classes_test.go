@@ -126,7 +126,7 @@ type school struct {
 
 // waitMax is how long the World stands still at most: once until a page asks the question of the lesson, and once until
 // the members have answered. That is also enough for all tabs of own engines.
-const waitMax = 2*frame.AnswerTime*Millisecond + 2*Second
+const waitMax = 2*frame.AnswerMillisMax*Millisecond + 2*Second
 
 // pupil is a member, or somebody who will be one. The first two are teachers.
 type pupil struct {
@@ -175,7 +175,7 @@ func (s *school) play(seed uint64, plan []deed) (why string) {
 		s.opens(p)
 		p.conduct(frame.Claim, consensus.NodeID(i+1), 0)
 	}
-	teacher.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	teacher.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	teacher.conduct(frame.SetPace, 0, uint64(50*consensus.Millisecond))
 	s.loads(teacher, int(seed))
 	for _, d := range plan {
@@ -247,7 +247,7 @@ func (s *school) do(d deed) {
 		}
 		p = s.pupils[2+d.who%(len(s.pupils)-2)]
 		s.says("%s begins to lie", p.name)
-		p.lie = func(fx *consensus.Effects) { fx.Set(7, consensus.Second) }
+		p.lie = func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second) }
 	case 12, 13:
 		s.says("the server is killed")
 		s.restarts(s.kill)
@@ -272,11 +272,11 @@ func (s *school) do(d deed) {
 		teacher.conduct(frame.Step, 0, 0)
 	case 24:
 		s.says("%s sets how the room asks to %d", teacher.name, d.how%4)
-		teacher.conduct(frame.SetAsking, 0, uint64(d.how%4))
+		teacher.conduct(frame.SetQuestionMode, 0, uint64(d.how%4))
 	case 25:
 		s.says("%s sets the pace to %d ms/s", teacher.name, 1+d.how)
 		teacher.conduct(frame.SetPace, 0, uint64(1+d.how)*uint64(consensus.Millisecond))
-		teacher.conduct(frame.SetHurry, 0, uint64(d.how%2))
+		teacher.conduct(frame.SetSkipIdle, 0, uint64(d.how%2))
 	case 26:
 		s.says("%s sets the rights to %d", teacher.name, d.how%4)
 		teacher.conduct(frame.SetRights, 0, uint64(d.how%4))
@@ -286,11 +286,11 @@ func (s *school) do(d deed) {
 		p.act(line)
 	case 28:
 		s.says("%s gives %v to %s", teacher.name, node, p.name)
-		teacher.ask(frame.Conduct{Verb: frame.Give, Node: node, Member: p.joined.Member})
+		teacher.ask(frame.Conduct{Verb: frame.GiveSeat, Node: node, Member: p.joined.Member})
 	case 29:
 		s.says("%s expects a question in %d ms, and asks that of step %d", teacher.name, d.how/10, d.how%9)
-		teacher.conduct(frame.Expect, 0, uint64(s.room.world.Now()+consensus.Time(d.how/10)*consensus.Millisecond))
-		teacher.conduct(frame.Pose, 0, uint64(d.how%9))
+		teacher.conduct(frame.ExpectQuestion, 0, uint64(s.room.world.Now()+consensus.Time(d.how/10)*consensus.Millisecond))
+		teacher.conduct(frame.AskQuestion, 0, uint64(d.how%9))
 	}
 }
 
@@ -299,7 +299,7 @@ func (s *school) restarts(end func()) {
 	shown := map[uint32]frame.Question{}
 	run := s.room.number
 	for _, p := range s.pupils {
-		if p.open && p.run == run && p.asked.Asking >= frame.AsksWaits {
+		if p.open && p.run == run && p.asked.Mode >= frame.AsksAndWaits {
 			for _, q := range p.asked.List {
 				// Tabs hear a moment later that the room has closed a question.
 				if q.Open && slices.ContainsFunc(s.room.questions.list, func(o question) bool { return o.Number == q.Number && o.Open }) {
@@ -350,28 +350,28 @@ func (s *school) passes(real Moment) {
 // asks does what a teacher's page does in a lesson: it asks each question when the run has come to it, and says when the
 // next one comes.
 func (s *school) asks(p *pupil) {
-	if p.room.Lesson == "" || p.asked.Asking == frame.AsksNever || p.run != p.room.Run || p.room.State == frame.Lobby {
+	if p.room.Lesson == "" || p.asked.Mode == frame.AsksNever || p.run != p.room.RunNumber || p.room.State == frame.Lobby {
 		p.posed, p.due = 0, 0
 		return
 	}
 	due := consensus.Time(0)
 	for next := p.posed + 1; next <= 3; next++ {
-		if due = consensus.Time(next) * s.room.script.For / 4; due > p.head.Time {
+		if due = consensus.Time(next) * s.room.script.Duration / 4; due > p.head.Time {
 			break
 		}
 		p.posed, due = next, 0
-		p.conduct(frame.Pose, 0, uint64(next))
+		p.conduct(frame.AskQuestion, 0, uint64(next))
 	}
 	if due != p.due {
 		p.due = due
-		p.conduct(frame.Expect, 0, uint64(due))
+		p.conduct(frame.ExpectQuestion, 0, uint64(due))
 	}
 }
 
 // answers lets somebody answer: at once, after a while, with nonsense, or never.
 func (s *school) answers(p *pupil) {
 	for _, q := range p.asked.List {
-		if !q.Open || slices.ContainsFunc(q.Given, func(g frame.Given) bool { return g.Member == p.joined.Member }) {
+		if !q.Open || slices.ContainsFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == p.joined.Member }) {
 			continue
 		}
 		if n := s.draw.Below(100); p.habit == 0 && n < 50 || p.habit == 1 && n < 2 {
@@ -393,10 +393,10 @@ func (s *school) moves() {
 		s.at, s.run, s.since = at, r.number, s.now
 	}
 	if s.now > s.since+waitMax {
-		s.Errorf("the World has stood still at %v for %v ms: %+v, out is %+v, %+v wait", s.at, (s.now-s.since)/Millisecond, r.questions, r.work, r.pending)
+		s.Errorf("the World has stood still at %v for %v ms: %+v, out is %+v, %+v wait", s.at, (s.now-s.since)/Millisecond, r.questions, r.currentWork, r.pendingOps)
 	}
 	for i := range r.actions {
-		if d := &r.actions[i]; r.lesson != "" && d.Why != frame.Wish && d.Why != frame.Against {
+		if d := &r.actions[i]; r.lesson != "" && d.Why != frame.MemberRequest && d.Why != frame.RuleOverridden {
 			s.Errorf("a lesson has taken another course: %q because of %d", d.Line, d.Why)
 		}
 	}
@@ -415,15 +415,15 @@ func (s *school) finish() {
 	}
 	teacher.conduct(frame.SetPace, 0, uint64(consensus.Second/4))
 	teacher.conduct(frame.Play, 0, 0)
-	for begun, r := s.now, s.room; r.lesson != "" && r.world.Now() < r.script.For && !r.runIsOver() && !r.world.Idle(); s.passes(Second) {
+	for begun, r := s.now, s.room; r.lesson != "" && r.world.Now() < r.script.Duration && !r.runIsOver() && !r.world.Idle(); s.passes(Second) {
 		if s.now > begun+Hour {
-			s.Errorf("after an hour the lesson is at %v of %v", r.world.Now(), r.script.For)
+			s.Errorf("after an hour the lesson is at %v of %v", r.world.Now(), r.script.Duration)
 		}
 	}
 	if s.room.lesson != "" {
 		s.ends++
 	}
-	teacher.conduct(frame.SetAsking, 0, 0)
+	teacher.conduct(frame.SetQuestionMode, 0, 0)
 	s.rest(teacher.tab)
 	s.settle()
 	s.same()

@@ -11,79 +11,81 @@ import (
 	"parley/consensus/phrase"
 )
 
-// handleConduct carries out a member's request to change the room. The error says why it is refused.
-func (r *Room) handleConduct(now Moment, c *conn, f *frame.Conduct) error {
-	m := c.member
-	if err := r.limitRequests(now, m, 1); err != nil {
+// handleConduct carries out a member's request to change the room. The error is the reason for a refusal.
+func (r *Room) handleConduct(now Moment, c *conn, request *frame.Conduct) error {
+	sender := c.member
+	if err := r.chargeRequest(now, sender, 1); err != nil {
 		return err
 	}
-	if m.watchOnly {
-		return errOnlyWatches
+	if sender.watchOnly {
+		return errWatchOnly
 	}
-	switch f.Verb {
-	case frame.Claim, frame.Release, frame.Give:
-		return r.changeSeat(now, m, f)
+	switch request.Verb {
+	case frame.Claim, frame.Release, frame.GiveSeat:
+		return r.changeSeat(now, sender, request)
 	case frame.Rename:
-		return r.rename(now, m, f.Text)
-	case frame.Bring:
-		return r.bringFile(m, frame.File{Name: f.Text, Digest: f.Value})
+		return r.renameMember(now, sender, request.Text)
+	case frame.UseOwnEngine:
+		return r.restartWithFile(sender, frame.File{Name: request.Text, Digest: request.Value})
 	}
-	if !m.owner {
+	if !sender.isOwner {
 		return r.ownersOnlyError()
 	}
-	switch f.Verb {
+	switch request.Verb {
 	case frame.NewGame:
-		return r.newGame(now, m)
-	case frame.GameOn:
-		return r.advanceGame(m)
+		return r.newGame(now, sender)
+	case frame.NextGameStage:
+		return r.advanceGame(sender)
 	case frame.Play, frame.Pause, frame.Step:
-		if r.game.Stage == frame.GameLobby && f.Verb != frame.Pause {
-			return r.advanceGame(m)
+		if r.game.Stage == frame.GameLobby && request.Verb != frame.Pause {
+			return r.advanceGame(sender)
 		}
-		return r.controlTime(f.Verb)
+		return r.controlTime(request.Verb)
 	case frame.SetPace:
-		if f.Value < PaceMin || f.Value > PaceMax {
-			return phrase.Errorf("the pace is from a thousandth of real time to a hundred times as much, not {1} ns a second", strconv.FormatUint(f.Value, 10))
+		if request.Value < PaceMin || request.Value > PaceMax {
+			return phrase.Errorf("the pace is from a thousandth of real time to a hundred times as much, not {1} ns a second",
+				strconv.FormatUint(request.Value, 10))
 		}
-		r.pace = f.Value
+		r.pace = request.Value
 		r.resetTarget()
-	case frame.SetHurry:
-		r.hurry = f.Value != 0
+	case frame.SetSkipIdle:
+		r.hurryEnabled = request.Value != 0
 	case frame.SetRights:
-		if f.Value > uint64(frame.MayAct) {
+		if request.Value > uint64(frame.MayAct) {
 			return errors.New("there are no such rights")
 		}
-		r.rights = frame.Rights(f.Value)
-	case frame.Pose:
-		return r.askLessonQuestion(f.Value)
-	case frame.Expect:
-		if at := consensus.Time(min(f.Value, math.MaxInt64)); at == 0 || at > r.world.Now() { // else the question is past
-			r.questions.lessonDue = at
+		r.rights = frame.Rights(request.Value)
+	case frame.AskQuestion:
+		return r.askLessonQuestion(request.Value)
+	case frame.ExpectQuestion:
+		// The time 0 cancels the stop for a question. A time in the past is ignored.
+		if at := consensus.Time(min(request.Value, math.MaxInt64)); at == 0 || at > r.world.Now() {
+			r.questions.lessonStopTime = at
 		}
-	case frame.SetAsking:
-		if f.Value > uint64(frame.AsksObeys) {
+	case frame.SetQuestionMode:
+		if request.Value > uint64(frame.AsksAndObeys) {
 			return errors.New("a room cannot ask like that")
 		}
-		r.asking, r.questions.changed = frame.Asking(f.Value), true
-	case frame.Appoint:
-		appointee := r.member(f.Member)
-		if err := checkPresent(appointee); err != nil {
+		r.questionMode, r.questions.changed = frame.QuestionMode(request.Value), true
+	case frame.MakeOwner:
+		appointee := r.memberByNumber(request.Member)
+		if err := checkConnected(appointee); err != nil {
 			return err
 		}
-		appointee.owner, appointee.watchOnly = true, false
+		appointee.isOwner, appointee.watchOnly = true, false
 	case frame.Remove:
-		return r.removeMember(now, m, r.member(f.Member))
+		return r.removeMember(now, sender, r.memberByNumber(request.Member))
 	case frame.End:
-		r.ended = true
+		r.endedByOwner = true
 	}
 	return nil
 }
 
-// errOnlyWatches refuses the requests of members who can only watch, see ban.
-var errOnlyWatches = errors.New("the owner has sent away somebody from your network a short time ago: you can watch until the owner gives you a node")
+// errWatchOnly refuses the requests of members who can only watch, see ban.
+var errWatchOnly = errors.New("the owner has sent away somebody from your network a short time ago: you can watch until the owner gives you a node")
 
-// checkPresent returns an error unless m is a member who is connected.
-func checkPresent(m *member) error {
+// checkConnected returns an error unless m is a member who is connected.
+func checkConnected(m *member) error {
 	switch {
 	case m == nil:
 		return errors.New("there is no such member in this room")
@@ -94,20 +96,20 @@ func checkPresent(m *member) error {
 }
 
 // controlTime plays, pauses or steps.
-func (r *Room) controlTime(v frame.Verb) error {
+func (r *Room) controlTime(verb frame.Verb) error {
 	if r.state == frame.Over {
 		return errRunFull
 	}
 	r.stepping = false
-	if v != frame.Pause {
+	if verb != frame.Pause {
 		r.closeQuestions()
 	}
-	switch v {
+	switch verb {
 	case frame.Play:
 		r.state = frame.Playing
 		r.resetTarget()
 	case frame.Pause:
-		if !r.begun() {
+		if !r.hasBegun() {
 			return errors.New("the run has not begun")
 		}
 		r.state = frame.Paused
@@ -117,93 +119,94 @@ func (r *Room) controlTime(v frame.Verb) error {
 	return nil
 }
 
-// changeSeat changes who holds a seat.
-func (r *Room) changeSeat(now Moment, m *member, f *frame.Conduct) error {
-	if r.game.Stage.Secret() && r.begun() {
-		return errGame
+// changeSeat handles the verbs Claim, Release and Give, which change the holder of a seat.
+func (r *Room) changeSeat(now Moment, sender *member, request *frame.Conduct) error {
+	if r.game.Stage.IsSecret() && r.hasBegun() {
+		return errDuringGame
 	}
-	node := f.Node
-	if f.Verb == frame.Claim && node == consensus.None {
-		if node = r.freeNode(now); node == consensus.None {
+	node := request.Node
+	if request.Verb == frame.Claim && node == consensus.None {
+		if node = r.findFreeNode(now); node == consensus.None {
 			return errors.New("all nodes are taken: whoever has several can give one up")
 		}
 	}
 	s := r.seat(node)
 	if s == nil {
-		return phrase.Errorf("there is no node {1} in this room", f.Node.String())
+		return phrase.Errorf("there is no node {1} in this room", request.Node.String())
 	}
-	to := m
-	switch f.Verb {
+	newHolder := sender
+	switch request.Verb {
 	case frame.Claim:
-		if s.member == m {
+		if s.holder == sender {
 			return errors.New("this is your seat already")
 		}
-		if !r.isFree(now, s) {
-			return phrase.Errorf("{1} is {2}'s: only the owner gives it to somebody else", s.node.String(), s.member.name)
+		if !r.isSeatFree(now, s) {
+			return phrase.Errorf("{1} is {2}'s: only the owner gives it to somebody else", s.node.String(), s.holder.name)
 		}
 	case frame.Release:
-		if s.member == nil {
+		if s.holder == nil {
 			return phrase.Errorf("nobody holds the seat of {1}", s.node.String())
 		}
-		if s.member != m && !m.owner {
-			return phrase.Errorf("{1} is {2}'s: only they and the owner leave it", s.node.String(), s.member.name)
+		if s.holder != sender && !sender.isOwner {
+			return phrase.Errorf("{1} is {2}'s: only they and the owner leave it", s.node.String(), s.holder.name)
 		}
-		to = nil
-	case frame.Give:
-		if !m.owner {
+		newHolder = nil
+	case frame.GiveSeat:
+		if !sender.isOwner {
 			return phrase.Errorf("only the owner gives seats, and that is {1}", r.ownerName())
 		}
-		to = r.member(f.Member)
-		if err := checkPresent(to); err != nil {
+		newHolder = r.memberByNumber(request.Member)
+		if err := checkConnected(newHolder); err != nil {
 			return err
 		}
-		if s.member == to {
-			return phrase.Errorf("{1} is {2}'s already", s.node.String(), to.name)
+		if s.holder == newHolder {
+			return phrase.Errorf("{1} is {2}'s already", s.node.String(), newHolder.name)
 		}
-		to.watchOnly = false
+		newHolder.watchOnly = false
 	}
-	if r.isMoving(s) {
+	if r.hasPendingMove(s) {
 		return phrase.Errorf("{1} is on its way to another seat: try again in a moment", s.node.String())
 	}
-	if f.Verb == frame.Claim && r.begun() && !m.owner && !r.allowVisibleChange(now, m) {
+	isRateLimited := request.Verb == frame.Claim && r.hasBegun() && !sender.isOwner
+	if isRateLimited && !r.allowVisibleChange(now, sender) {
 		return errors.New("you have taken several nodes in a short time: try again in 20 s")
 	}
-	r.assignSeat(s, m, to)
+	r.assignSeat(s, sender, newHolder)
 	return nil
 }
 
-// isFree reports whether anybody may take a seat: nobody holds it, or its holder has been away for as
-// long as Limits.SeatAway.
-func (r *Room) isFree(now Moment, s *seat) bool {
-	return s.member == nil || s.member.conn == nil && now >= s.member.left+r.config.Limits.SeatAway
+// isSeatFree reports whether anybody may take a seat: nobody holds it, or its holder has been away for
+// Limits.SeatReservation.
+func (r *Room) isSeatFree(now Moment, s *seat) bool {
+	return s.holder == nil || s.holder.conn == nil && now >= s.holder.disconnectedAt+r.config.Limits.SeatReservation
 }
 
-// freeNode returns a node that is free and not about to move, None if there is none. It prefers a
+// findFreeNode returns a node that is free and not about to move, None if there is none. It prefers a
 // seat that nobody holds.
-func (r *Room) freeNode(now Moment) consensus.NodeID {
-	first := consensus.None
+func (r *Room) findFreeNode(now Moment) consensus.NodeID {
+	abandoned := consensus.None
 	for i := range r.seats {
 		switch s := &r.seats[i]; {
-		case r.isMoving(s) || !r.isFree(now, s):
-		case s.member == nil:
+		case r.hasPendingMove(s) || !r.isSeatFree(now, s):
+		case s.holder == nil:
 			return s.node
-		case first == consensus.None:
-			first = s.node
+		case abandoned == consensus.None:
+			abandoned = s.node
 		}
 	}
-	return first
+	return abandoned
 }
 
-// assignSeat gives a seat to a member, or to the relay (nil), because a member wants it.
+// assignSeat gives a seat to a member, or to the relay (nil). While the run is under way, it queues the move.
 func (r *Room) assignSeat(s *seat, by, to *member) {
-	if !r.begun() || r.runIsOver() {
+	if !r.hasBegun() || r.runIsOver() {
 		r.setHolder(s, to)
 		return
 	}
-	r.pending = append(r.pending, operation{kind: opMove, node: s.node, by: by, to: to})
+	r.pendingOps = append(r.pendingOps, operation{kind: opMove, node: s.node, initiator: by, newHolder: to})
 }
 
-// isMoving reports whether a seat is about to get another holder.
-func (r *Room) isMoving(s *seat) bool {
-	return slices.ContainsFunc(r.pending, func(a operation) bool { return a.kind == opMove && a.node == s.node })
+// hasPendingMove reports whether a seat is about to get another holder.
+func (r *Room) hasPendingMove(s *seat) bool {
+	return slices.ContainsFunc(r.pendingOps, func(op operation) bool { return op.kind == opMove && op.node == s.node })
 }

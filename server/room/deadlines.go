@@ -4,58 +4,58 @@ import "parley/consensus/hosting"
 
 // Next returns when Tick has to be called. It returns false if nothing is due.
 func (r *Room) Next() (Moment, bool) {
-	if r.ended {
+	if r.endedByOwner {
 		return 0, false
 	}
-	next := earliest{}
+	next := earliestMoment{}
 	for _, c := range r.conns {
 		if c.member == nil {
 			next.add(c.deadline)
 		}
 	}
 	if len(r.conns) == 0 {
-		next.add(r.emptySince + r.keepTime())
+		next.add(r.emptySince + r.retentionTime())
 	}
 	r.addSilenceDeadlines(&next)
 	if r.unattended {
-		return next.when, next.found
+		return next.moment, next.found
 	}
 	for i := range r.seats {
-		if s := &r.seats[i]; s.overdue != nil && !s.longOverdue {
-			next.add(s.overdue.waitingSince() + r.config.Limits.Lost)
+		if s := &r.seats[i]; s.overdueTask != nil && !s.shownAsAway {
+			next.add(s.overdueTask.waitingSince() + r.config.Limits.ShowAwayAfter)
 		}
 	}
 	if until := r.waitDeadline(); until != 0 {
 		next.add(until)
 	}
-	if r.hasNews(r.now) {
-		next.add(r.lastFlush + r.flushEvery())
+	if r.hasUpdates(r.now) {
+		next.add(r.lastFlush + r.flushInterval())
 	} else if r.stateChanged {
 		next.add(r.now + Moment(roomStateRate.Every))
 	} else if r.latenciesChanged {
-		next.add(r.lastBroadcast + latenciesEvery)
+		next.add(r.lastBroadcast + latencyInterval)
 	}
 	if at, found := r.questions.nextBroadcast(); found {
 		next.add(at)
 	}
 	switch {
-	case r.unfinished:
+	case r.stoppedMidway:
 		next.add(r.now)
-	case r.running() && r.work == nil && !r.runIsOver() && !r.world.Idle():
-		next.add(r.now + tickEvery)
+	case r.isRunning() && r.currentWork == nil && !r.runIsOver() && !r.world.Idle():
+		next.add(r.now + tickInterval)
 	}
-	return next.when, next.found
+	return next.moment, next.found
 }
 
-// earliest is the earliest of several moments.
-type earliest struct {
-	when  Moment
-	found bool
+// earliestMoment collects the minimum of several moments.
+type earliestMoment struct {
+	moment Moment
+	found  bool
 }
 
-func (e *earliest) add(t Moment) {
-	if !e.found || t < e.when {
-		e.when, e.found = t, true
+func (e *earliestMoment) add(t Moment) {
+	if !e.found || t < e.moment {
+		e.moment, e.found = t, true
 	}
 }
 
@@ -67,24 +67,24 @@ func (r *Room) passDeadlines(now Moment) {
 		case c.member != nil || now < c.deadline:
 			continue
 		case c.waitingHello != nil: // the other tab with its token has not answered
-			h := c.waitingHello
-			m := r.memberByToken(h.Token)
+			hello := c.waitingHello
+			m := r.memberByToken(hello.Token)
 			c.waitingHello = nil
 			if m != nil && m.conn != nil {
-				r.closeConn(m.conn, hosting.CloseTwice, "another tab sits here with the same token, and this one did not answer")
+				r.closeConn(m.conn, hosting.CloseDuplicateTab, "another tab sits here with the same token, and this one did not answer")
 			}
 			if m != nil {
-				r.welcome(now, c, m, h)
+				r.connectMember(now, c, m, hello)
 			}
 		default:
-			r.closeConn(c, hosting.CloseHello, "nothing was said")
+			r.closeConn(c, hosting.CloseBadHello, "nothing was said")
 		}
 		i = -1 // the list has changed
 	}
-	r.closeSilent(now)
+	r.closeSilentConns(now)
 	for i := range r.seats {
-		if s := &r.seats[i]; s.overdue != nil && !s.longOverdue && now >= s.overdue.waitingSince()+r.config.Limits.Lost {
-			s.longOverdue, r.stateChanged = true, true
+		if s := &r.seats[i]; s.overdueTask != nil && !s.shownAsAway && now >= s.overdueTask.waitingSince()+r.config.Limits.ShowAwayAfter {
+			s.shownAsAway, r.stateChanged = true, true
 		}
 	}
 }

@@ -8,14 +8,20 @@ import (
 	"parley/consensus/hosting"
 )
 
+// The values for the argument orderly of removeConn.
+const (
+	connClosed = true  // the tab or the room has closed the connection on purpose
+	connBroken = false // the connection was lost, and the tab may come back
+)
+
 // removeConn removes a connection. If the tab has closed it (orderly), its nodes crash, unless the room runs
 // a lesson or the member has made nodes crash too often. In all other cases the relay's engines continue, and the tab may
 // catch up later.
 func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
-	if r.peers[c.peer] != c {
+	if r.connByPeer[c.peer] != c {
 		return
 	}
-	delete(r.peers, c.peer)
+	delete(r.connByPeer, c.peer)
 	r.conns = slices.DeleteFunc(slices.Clone(r.conns), func(other *conn) bool { return other == c }) // callers may iterate
 	if len(r.conns) == 0 {
 		r.emptySince = now
@@ -24,21 +30,22 @@ func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
 	if m == nil || m.conn != c {
 		return
 	}
-	m.conn, m.left = nil, now
+	m.conn, m.disconnectedAt = nil, now
 	r.stateChanged, r.dirty = true, true
 	for i := range r.seats {
 		s := &r.seats[i]
-		if s.member != m && s.runner != m {
+		if s.holder != m && s.runner != m {
 			continue
 		}
 		s.clearOverdue()
 		if !orderly || r.inLesson() {
 			continue
 		}
-		avoidableCrash := r.begun() && s.runner == m && !s.engineLost && !r.hasOwnEngines()
+		runsInTab := r.hasBegun() && s.runner == m && !s.engineLost
+		avoidableCrash := runsInTab && !r.hasOwnEngines() // the relay has an engine that can continue
 		if !avoidableCrash || r.allowCrash(m) {
-			s.tabClosed = s.member == m
-			r.loseEngine(s, frame.TabGone)
+			s.tabClosed = s.holder == m
+			r.markEngineLost(s, frame.TabGone)
 		}
 	}
 	r.unattended = !slices.ContainsFunc(r.members, func(m *member) bool { return m.conn != nil })
@@ -48,40 +55,41 @@ func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
 	}
 }
 
-// loseEngine is called when the engine in a tab is lost. The relay's engine does the rest of the node's
+// markEngineLost is called when the engine in a tab is lost. The relay's engine does the rest of the node's
 // work until the node has crashed. In a lesson the node does not crash.
-func (r *Room) loseEngine(s *seat, why frame.Reason) {
-	s.instance, r.dirty = 0, true
-	if r.inLesson() || s.engineLost || s.runner == nil || !r.begun() || !r.world.Up(s.node) {
+func (r *Room) markEngineLost(s *seat, reason frame.Reason) {
+	s.workerInstance, r.dirty = 0, true
+	tabHadEngine := s.runner != nil && !s.engineLost
+	if r.inLesson() || !tabHadEngine || !r.hasBegun() || !r.world.Up(s.node) {
 		return
 	}
 	s.engineLost = true
-	r.pending = append(r.pending, operation{kind: opCrash, node: s.node, why: why})
+	r.pendingOps = append(r.pendingOps, operation{kind: opCrash, node: s.node, reason: reason})
 }
 
 // takeOver moves a node from its tab to the relay.
-func (r *Room) takeOver(s *seat, why frame.Reason) {
+func (r *Room) takeOver(s *seat, reason frame.Reason) {
 	if c := s.tab(); c != nil {
 		r.sendFrame(c, forgetFrame(s.node))
 	}
-	moves := s.member == s.runner && !r.isMoving(s)
-	r.loseEngine(s, why)
-	if moves {
-		r.pending = append(r.pending, operation{kind: opMove, node: s.node})
+	needsMove := s.holder == s.runner && !r.hasPendingMove(s)
+	r.markEngineLost(s, reason)
+	if needsMove {
+		r.pendingOps = append(r.pendingOps, operation{kind: opMove, node: s.node})
 	}
 }
 
 // onCrash is called by the World when a node has crashed.
 func (r *Room) onCrash(id consensus.NodeID) {
 	s := r.seat(id)
-	if s.sent != nil {
+	if s.currentTask != nil {
 		panic("room: " + id.String() + " crashed while it was at work")
 	}
 	if c := s.tab(); c != nil {
 		r.sendFrame(c, forgetFrame(id))
 	}
-	s.runner, s.engineLost, s.downWithTab, s.tabBehind = nil, false, false, false
-	s.inputs, s.inputBytes = nil, 0
+	s.runner, s.engineLost, s.crashedWithTab, s.tabBehind = nil, false, false, false
+	s.catchUpInputs, s.catchUpBytes = nil, 0
 	s.clearOverdue()
 }
 
@@ -89,56 +97,56 @@ func (r *Room) onCrash(id consensus.NodeID) {
 func forgetFrame(id consensus.NodeID) []byte { return hosting.Append(nil, hosting.Forget{Node: id}) }
 
 // resumeSeats calls resumeSeat for each node of the member who has connected again.
-func (r *Room) resumeSeats(now Moment, c *conn, h *hosting.Hello) {
+func (r *Room) resumeSeats(now Moment, c *conn, hello *hosting.Hello) {
 	for i := range r.seats {
-		if s := &r.seats[i]; s.member == c.member || s.runner == c.member {
-			r.resumeSeat(now, s, c, h)
+		if s := &r.seats[i]; s.holder == c.member || s.runner == c.member {
+			r.resumeSeat(now, s, c, hello)
 		}
 	}
 }
 
 // resumeSeat is called when the holder of a seat is connected again. The node continues if the tab can catch up.
 // Otherwise it crashes and starts in the tab.
-func (r *Room) resumeSeat(now Moment, s *seat, c *conn, h *hosting.Hello) {
+func (r *Room) resumeSeat(now Moment, s *seat, c *conn, hello *hosting.Hello) {
 	s.tabClosed = false
-	if !r.begun() {
+	if !r.hasBegun() {
 		return
 	}
-	at := hosting.Place{}
-	for _, p := range h.Nodes {
-		if p.Node == s.node && h.Instance == s.instance {
-			at = p
+	tabPlace := hosting.Place{}
+	for _, p := range hello.Nodes {
+		if p.Node == s.node && hello.Instance == s.workerInstance {
+			tabPlace = p
 		}
 	}
 	switch {
 	case r.hasOwnEngines():
-		r.resumeOwnSeat(now, s, c, at)
-	case s.engineLost || s.downWithTab:
-		r.pending = append(r.pending, operation{kind: opRestart, node: s.node, why: frame.TabBack})
+		r.resumeOwnSeat(now, s, c, tabPlace)
+	case s.engineLost || s.crashedWithTab:
+		r.pendingOps = append(r.pendingOps, operation{kind: opRestart, node: s.node, reason: frame.TabBack})
 	case s.runner != c.member: // the relay runs the node, or it is down
 		r.sendFrame(c, forgetFrame(s.node))
-	case s.sent != nil && s.sent.isStart && !s.sent.done:
-		r.resendWork(now, s) // a start does not depend on earlier inputs
-	case r.catchUp(c, s, at):
-		if t := s.sent; t != nil {
-			t.done = t.done && at == t.Place // otherwise another tab has answered
-			r.resendWork(now, s)
+	case s.currentTask != nil && s.currentTask.isStart && !s.currentTask.answered:
+		r.transmitTask(now, s) // a start does not depend on earlier inputs
+	case r.catchUp(c, s, tabPlace):
+		if t := s.currentTask; t != nil {
+			t.answered = t.answered && tabPlace == t.Place // otherwise another tab has answered
+			r.transmitTask(now, s)
 		}
 	default:
 		r.restartInTab(s)
 	}
 }
 
-// restartInTab moves a node to the tab of its member, which cannot catch up. Until the node starts there, the tab has no
-// engine, and gets no work. If the member has made nodes crash too often, the relay gets the seat, and its engine continues.
+// restartInTab restarts a node in the tab of its holder, because that tab cannot catch up. Until then the tab gets no
+// work. If the holder has made nodes crash too often, the relay gets the seat instead, and its engine continues.
 func (r *Room) restartInTab(s *seat) {
 	s.tabBehind = true
-	if r.isMoving(s) {
+	if r.hasPendingMove(s) {
 		return
 	}
-	op := operation{kind: opMove, node: s.node, to: s.member}
-	if op.to != nil && !r.inLesson() && !r.allowCrash(op.to) {
-		op.to, op.withoutCrash = nil, true
+	op := operation{kind: opMove, node: s.node, newHolder: s.holder}
+	if op.newHolder != nil && !r.inLesson() && !r.allowCrash(op.newHolder) {
+		op.newHolder, op.withoutCrash = nil, true
 	}
-	r.pending = append(r.pending, op)
+	r.pendingOps = append(r.pendingOps, op)
 }

@@ -39,7 +39,7 @@ func heldClass(t *testing.T) (*lab, []*tab) {
 	l, tabs := class(t, "nodes 5\n", 81)
 	tabs[4].mute = true
 	tabs[0].conduct(frame.Play, 0, 0)
-	if l.pump(); l.room.work == nil {
+	if l.pump(); l.room.currentWork == nil {
 		t.Fatal("the World waits for no tab")
 	}
 	return l, tabs
@@ -73,7 +73,7 @@ func (l *lab) didSince(first int) string {
 }
 
 func give(node consensus.NodeID, to *tab) frame.Conduct {
-	return frame.Conduct{Verb: frame.Give, Node: node, Member: to.joined.Member}
+	return frame.Conduct{Verb: frame.GiveSeat, Node: node, Member: to.joined.Member}
 }
 
 // Each node that is up has an engine in one tab at most. A node that somebody has crashed stays down, wherever its seat
@@ -209,17 +209,17 @@ func TestARunThatEndsRefusesTheActionsThatWait(t *testing.T) {
 func TestActionsThatWaitAreBounded(t *testing.T) {
 	l, tabs := heldClass(t)
 	ada := tabs[0]
-	owner := l.room.peers[ada.peer]
+	owner := l.room.connByPeer[ada.peer]
 	var want []string
-	for i := range pendingMax + 1 {
+	for i := range pendingOpsMax + 1 {
 		line := fmt.Sprintf("latency %dms", i+1)
-		owner.member.requests = 0 // as if the requests came from many members
-		if err := l.room.requestAction(owner, 0, frame.ActLine{Text: line}); (err == nil) != (i < pendingMax) {
+		owner.member.requestBucket = 0 // as if the requests came from many members
+		if err := l.room.requestAction(owner, 0, frame.ActLine{Text: line}); (err == nil) != (i < pendingOpsMax) {
 			t.Fatalf("action %d is answered with %v", i+1, err)
 		}
 		want = append(want, line)
 	}
-	if l.until(Second); l.didSince(0) != strings.Join(want[:pendingMax], ", ") {
+	if l.until(Second); l.didSince(0) != strings.Join(want[:pendingOpsMax], ", ") {
 		t.Errorf("the actions are %s", l.didSince(0))
 	}
 }
@@ -243,7 +243,7 @@ func TestSeatsMoveThoughTheRunEnds(t *testing.T) {
 // A tab that comes back continues only if it has the engine of before, and the relay still has all that it has missed.
 func TestWhichTabsCatchUp(t *testing.T) {
 	const restart = "crash n2, restart n2"
-	forget := func(l *lab, _ *tab) { s := l.room.seat(2); s.inputs = s.inputs[1:] }
+	forget := func(l *lab, _ *tab) { s := l.room.seat(2); s.catchUpInputs = s.catchUpInputs[1:] }
 	for name, c := range map[string]struct {
 		lesson     string
 		meanwhile  func(l *lab, ben *tab)
@@ -280,10 +280,10 @@ func TestKeptInputsAreBounded(t *testing.T) {
 	r := newLab(t, "nodes 1\n", 1).room
 	s := r.seat(1)
 	for s.seq = 1; s.seq <= 10; s.seq++ {
-		r.keepInput(s, &sim.Work{Input: consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{Data: make([]byte, inputsMax/4)}}})
+		r.keepInput(s, &sim.Work{Input: consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{Data: make([]byte, catchUpBytesMax/4)}}})
 	}
-	if len(s.inputs) != 3 || s.inputs[0].seq != 8 || s.inputBytes != 3*len(s.inputs[0].frame) {
-		t.Errorf("%d inputs are kept, and count as %d bytes", len(s.inputs), s.inputBytes)
+	if len(s.catchUpInputs) != 3 || s.catchUpInputs[0].seq != 8 || s.catchUpBytes != 3*len(s.catchUpInputs[0].frame) {
+		t.Errorf("%d inputs are kept, and count as %d bytes", len(s.catchUpInputs), s.catchUpBytes)
 	}
 }
 
@@ -292,8 +292,8 @@ func TestALateLieCostsTheNode(t *testing.T) {
 	l, tabs := heldClass(t)
 	eve := tabs[4]
 	l.until(Second)
-	eve.mute, eve.lie = false, func(fx *consensus.Effects) { fx.Set(7, consensus.Second); eve.lie = nil }
-	if l.until(Second); eve.code != hosting.CloseEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
+	eve.mute, eve.lie = false, func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second); eve.lie = nil }
+	if l.until(Second); eve.code != hosting.CloseWrongEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
 		t.Errorf("the tab is closed with %d, and the seats are held by %s", eve.code, l.seatHolders())
 	}
 }
@@ -356,10 +356,10 @@ func TestADiskIsSentOnce(t *testing.T) {
 
 // A guest who reloads again and again stops making their node crash. That does not happen to an owner.
 func TestReloadsCrashANodeOnlyAFewTimes(t *testing.T) {
-	for who, reloads := range []int{memberCrashes.Burst + 2, memberCrashes.Burst} {
+	for who, reloads := range []int{memberCrashRate.Burst + 2, memberCrashRate.Burst} {
 		l, tabs := class(t, "nodes 5\n", 85)
 		tabs[0].conduct(frame.Play, 0, 0)
-		for range memberCrashes.Burst + 2 {
+		for range memberCrashRate.Burst + 2 {
 			l.until(Second / 4)
 			tabs[who].shut()
 			tabs[who].connect()
@@ -378,9 +378,9 @@ func TestASlowTabThatHasMissedTooMuch(t *testing.T) {
 		eve := tabs[4]
 		l.until(20 * Second)
 		s := l.room.seat(5)
-		if s.inputs = s.inputs[2:]; where == "-" {
+		if s.catchUpInputs = s.catchUpInputs[2:]; where == "-" {
 			eve.missed = nil
-			eve.say(hosting.WantDisk{Place: s.overdue.Place})
+			eve.say(hosting.WantDisk{Place: s.overdueTask.Place})
 		}
 		eve.mute = false
 		if l.until(Second); l.didSince(0) != "crash n5, restart n5" || l.whereNodesRun() != "Ada Ben Cleo Dan "+where {

@@ -15,21 +15,21 @@ const (
 	// stateBytesPerEffort is how many bytes of the recording make each applied command count as one more event. A command
 	// may look at the whole state of its machine, and only a long recording can make that state large.
 	stateBytesPerEffort = 512
-	// commandEffortMax is the most that a command counts for, because the state of a machine is bounded.
+	// commandEffortMax is the largest effort of one command, because the state of a machine is bounded.
 	commandEffortMax = 256
 	// tapeBytesPerEffort is how many bytes count as one event if they are compressed for the tape.
 	tapeBytesPerEffort = 32
-	// backlogPerEffort is how much of the World's backlog counts as one event. A room that plays looks at all of it in
-	// each call.
+	// backlogPerEffort is how much of the World's backlog counts as one event. A room that plays scans the whole backlog
+	// in each call.
 	backlogPerEffort = 256
-	// momentEffortMax is the most effort that a room spends to finish the last moment of a run that it leaves.
+	// momentEffortMax is the most effort that a room spends to finish the last moment of a run that is replaced.
 	momentEffortMax = 10 * SliceEffort
-	// actionEffort is what an action counts for. It may look at all messages that are under way.
+	// actionEffort is the effort of one action. An action may scan all messages that are in flight.
 	actionEffort = 64
 )
 
 // SliceTime is the real time after which a room returns to its relay, even if it has counted little effort. So work that
-// the effort misses does not hold up other rooms. It needs Config.Clock.
+// is not counted as effort does not delay other rooms. It needs Config.Clock.
 const SliceTime = 5 * Millisecond
 
 // workSlice is the work that a room does before it returns to its relay.
@@ -42,7 +42,7 @@ func (r *Room) beginSlice() workSlice {
 	return workSlice{effortEnd: r.Effort() + SliceEffort, deadline: r.config.readClock() + SliceTime}
 }
 
-func (r *Room) sliceIsOver(s workSlice) bool {
+func (r *Room) isSliceOver(s workSlice) bool {
 	return r.Effort() >= s.effortEnd || r.config.readClock() >= s.deadline
 }
 
@@ -51,9 +51,9 @@ func (r *Room) Effort() int { return r.pastEffort + r.run.effort() + r.sentBytes
 
 // effort returns the part of Room.Effort that this run has caused.
 func (n *run) effort() int {
-	effort := n.world.Events() + actionEffort*n.world.Done() + n.host.bytes/BytesPerEffort + n.host.commandEffort
+	effort := n.world.EventCount() + actionEffort*n.world.ActionsDone() + n.host.ioBytes/BytesPerEffort + n.host.commandEffort
 	if n.hasOwnEngines() {
-		effort += n.tape.compressed / tapeBytesPerEffort
+		effort += n.tape.rawBytes / tapeBytesPerEffort
 	}
 	return effort
 }

@@ -48,13 +48,13 @@ func TestHeavyRuns(t *testing.T) {
 		}
 		r.unattended, r.pace, r.state = false, PaceMax, frame.Playing
 		for now := Second; !r.runIsOver(); now += Second {
-			events, actions := r.world.Events(), r.world.Done()
-			if r.Tick(now); r.world.Events() > events+4*SliceEffort || r.world.Done() > actions+SliceEffort/actionEffort+1 {
-				t.Fatalf("%s: one call makes %d events and %d actions", name, r.world.Events()-events, r.world.Done()-actions)
+			events, actions := r.world.EventCount(), r.world.ActionsDone()
+			if r.Tick(now); r.world.EventCount() > events+4*SliceEffort || r.world.ActionsDone() > actions+SliceEffort/actionEffort+1 {
+				t.Fatalf("%s: one call makes %d events and %d actions", name, r.world.EventCount()-events, r.world.ActionsDone()-actions)
 			}
 		}
-		if taken := heapInUse() - before; taken > r.Stats().Memory/4*5 {
-			t.Errorf("%s: the room takes %d KiB, and says %d KiB", name, taken>>10, r.Stats().Memory>>10)
+		if taken := heapInUse() - before; taken > r.Stats().MemoryBytes/4*5 {
+			t.Errorf("%s: the room takes %d KiB, and says %d KiB", name, taken>>10, r.Stats().MemoryBytes>>10)
 		}
 	}
 }
@@ -80,8 +80,8 @@ func TestEffortCountsBytes(t *testing.T) {
 	ada.conduct(frame.SetPace, 0, PaceMax)
 	ada.conduct(frame.Play, 0, 0)
 	l.until(Second / 2)
-	if written := 5 * long.Len(); l.room.host.bytes < written || l.room.sentBytes < written {
-		t.Errorf("the engines count %d bytes, and the tabs %d", l.room.host.bytes, l.room.sentBytes)
+	if written := 5 * long.Len(); l.room.host.ioBytes < written || l.room.sentBytes < written {
+		t.Errorf("the engines count %d bytes, and the tabs %d", l.room.host.ioBytes, l.room.sentBytes)
 	}
 }
 

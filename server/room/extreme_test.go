@@ -20,7 +20,7 @@ func TestExtremeScripts(t *testing.T) {
 			if l.pump(); l.room.number != 2 {
 				t.Fatalf("the script was refused: %q", ada.refused)
 			}
-			ada.conduct(frame.SetAsking, 0, uint64(frame.AsksNever))
+			ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksNever))
 			ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
 			ada.conduct(frame.Play, 0, 0)
 			l.until(Second)

@@ -70,7 +70,7 @@ func askBesideAStranger(t *testing.T, meanwhile func(*tab)) {
 	ada.ask(frame.Load{Script: "nodes 5\n", Lesson: "leader-crash"})
 	ada.conduct(frame.Play, 0, 0)
 	l.until(10 * Second) // the election is over
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	slow := 0
 	const questions = 20
 	for step := range questions {
@@ -78,7 +78,7 @@ func askBesideAStranger(t *testing.T, meanwhile func(*tab)) {
 		mallory.from = limit.VisitorOf("192.0.2.1")
 		mallory.connect()
 		l.pump()
-		ada.conduct(frame.Pose, 0, uint64(step+1))
+		ada.conduct(frame.AskQuestion, 0, uint64(step+1))
 		begun := l.now
 		for l.until(Second / 4); ada.openQuestion(frame.OfLesson, 0).Number != 0; l.until(Second / 4) {
 			meanwhile(mallory)
@@ -103,18 +103,18 @@ func askBesideAStranger(t *testing.T, meanwhile func(*tab)) {
 
 // has reports whether a tab has answered a question.
 func (x *tab) has(q frame.Question) bool {
-	return slices.ContainsFunc(q.Given, func(g frame.Given) bool { return g.Member == x.joined.Member })
+	return slices.ContainsFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == x.joined.Member })
 }
 
 // While a question is open, members see who has answered, and no answers but their own.
 func TestAnswersAreSecretUntilTheEnd(t *testing.T) {
 	l, tabs := class(t, classScript, 92)
 	ada, ben, cleo := tabs[0], tabs[1], tabs[2]
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
 	ada.conduct(frame.Play, 0, 0)
 	l.until(Second)
-	ada.conduct(frame.Pose, 0, 1)
+	ada.conduct(frame.AskQuestion, 0, 1)
 	l.until(Second)
 	answer := func(x *tab, c frame.Choice) {
 		x.ask(frame.Choose{Question: x.openQuestion(frame.OfLesson, 0).Number, Choice: c})
@@ -198,7 +198,7 @@ func TestLateComersGetPieces(t *testing.T) {
 // The limits for connections and frames allow exactly as much as they say.
 func TestExactLimits(t *testing.T) {
 	l := newLab(t, classScript, 95)
-	l.room.config.Limits.PerVisitor = 2
+	l.room.config.Limits.ConnsPerVisitor = 2
 	var tabs []*tab
 	for i, open := range []bool{true, true, false} {
 		x := l.newTab("Eve", "")
@@ -209,15 +209,15 @@ func TestExactLimits(t *testing.T) {
 		}
 		tabs = append(tabs, x)
 	}
-	for range 4*l.c.Limits.Frames - 1 { // Hello was the first
+	for range 4*l.c.Limits.FramesPerSecond - 1 { // Hello was the first
 		tabs[0].say(hosting.Here{})
 	}
 	tabs[1].sends(make([]byte, hosting.SizeMax))
-	if l.pump(); !tabs[0].open || tabs[1].code == closeBig {
+	if l.pump(); !tabs[0].open || tabs[1].code == closeTooBig {
 		t.Errorf("at the limits, connections are closed with %d and %d", tabs[0].code, tabs[1].code)
 	}
 	tabs[0].say(hosting.Here{})
-	if l.pump(); tabs[0].code != hosting.CloseRate {
+	if l.pump(); tabs[0].code != hosting.CloseRateLimit {
 		t.Errorf("after one frame too many, the connection is closed with %d", tabs[0].code)
 	}
 }
@@ -235,7 +235,7 @@ func TestStrangersKeepNoClassOut(t *testing.T) {
 		t.Errorf("the class is closed with %d, %d, %d and %d", teacher.code, early.code, pupil.code, phone.code)
 	}
 	for i, x := range strangers {
-		if x.code != closeFull {
+		if x.code != closeTryAgainLater {
 			t.Errorf("stranger %d is closed with %d", i+1, x.code)
 		}
 	}
@@ -253,7 +253,7 @@ func TestWhoIsDisplacedByAClass(t *testing.T) {
 		t.Error("an unknown address counts as that of an owner")
 	}
 	for i, displaced := range []*tab{second, first} {
-		if pupil := l.enter("Pupil", "", school); !pupil.open || displaced.code != closeFull {
+		if pupil := l.enter("Pupil", "", school); !pupil.open || displaced.code != closeTryAgainLater {
 			t.Errorf("pupil %d is closed with %d, and %s with %d", i+1, pupil.code, displaced.name, displaced.code)
 		}
 	}
@@ -274,7 +274,7 @@ func TestNewcomersFromOneAddressAreLimited(t *testing.T) {
 		l.tabs = nil
 		return x.why
 	}
-	for i := range visitorJoins.Burst {
+	for i := range visitorJoinRate.Burst {
 		if why := joins("", school) + joins("", ""); why != "" {
 			t.Fatalf("newcomer %d: %s", i+1, why)
 		}
@@ -295,7 +295,7 @@ func TestRequestsAreLimitedForEachMember(t *testing.T) {
 	ada := tabs[0]
 	l.until(Minute)
 	for _, x := range tabs[1:3] {
-		for range guestRequests.Burst + 1 {
+		for range guestRequestRate.Burst + 1 {
 			x.ask(frame.Conduct{Verb: frame.Rename, Text: x.name})
 		}
 		if l.pump(); len(x.refused) != 1 {
@@ -304,7 +304,7 @@ func TestRequestsAreLimitedForEachMember(t *testing.T) {
 		x.answeredOnce()
 	}
 	pace := PaceMin
-	for range guestRequests.Burst + 1 {
+	for range guestRequestRate.Burst + 1 {
 		pace++
 		ada.conduct(frame.SetPace, 0, pace)
 	}

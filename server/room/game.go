@@ -29,7 +29,7 @@ const (
 	gamePace = uint64(50 * consensus.Millisecond)
 )
 
-// game is what a room stores of its game.
+// game is the state of a game. Its fields are stored.
 type game struct {
 	Stage   frame.Game
 	Traitor consensus.NodeID
@@ -40,20 +40,20 @@ type game struct {
 type nodeTrace struct {
 	events []trace.Event
 	digest trace.Digest
-	lies   *consensus.Lies // what the node lies to whom, if it is the traitor
+	lies   *consensus.Lies // how the node lies to each other node, if it is the traitor
 }
 
-var errGame = errors.New("this is not possible during the game")
+var errDuringGame = errors.New("this is not possible during the game")
 
 // newGame begins another run, which is a game.
 func (r *Room) newGame(now Moment, owner *member) error {
 	return r.loadRun(now, owner, frame.Load{Script: "title " + gameTitle + "\n" + gameScript}, frame.GameLobby)
 }
 
-// advanceGame takes the game to its next stage, because an owner wants it.
+// advanceGame takes the game to its next stage, at an owner's request.
 func (r *Room) advanceGame(owner *member) error {
 	g := &r.game
-	if !g.Stage.Secret() {
+	if !g.Stage.IsSecret() {
 		return errors.New("the room plays no game now")
 	}
 	if g.Stage == frame.GameLobby {
@@ -64,7 +64,7 @@ func (r *Room) advanceGame(owner *member) error {
 	g.Stage++
 	g.Until = r.world.Now() + turnTime
 	switch g.Stage {
-	case frame.GameDealt:
+	case frame.GameTraitorChosen:
 		g.Until = consensus.Millisecond // the nodes start
 	case frame.GameVote:
 		g.Until = r.world.Now()
@@ -74,7 +74,7 @@ func (r *Room) advanceGame(owner *member) error {
 	default:
 		turn := g.Stage.Turn() // each turn has its own client, node and key
 		number, key := strconv.Itoa(turn), string(rune('a'+turn-1))
-		r.actInGame(owner, "request c"+number+" via n"+number+": set "+key+" blue")
+		r.queueGameAction(owner, "request c"+number+" via n"+number+": set "+key+" blue")
 	}
 	r.questions.changed = true
 	if r.state != frame.Over {
@@ -84,18 +84,18 @@ func (r *Room) advanceGame(owner *member) error {
 	return nil
 }
 
-// dealRoles gives each node to another guest, and draws the traitor. Guests who have chosen a node come first. The traitor
+// dealRoles gives each node to a different guest, and draws the traitor. Guests who have chosen a node come first. The traitor
 // begins with a lie to one player, so that there is something to find even if they do nothing.
 func (r *Room) dealRoles() error {
 	guests := slices.DeleteFunc(slices.Clone(r.members), func(m *member) bool {
-		return m.owner || m.conn == nil || m.isExcused() && r.nodesOf(m).Len() == 0 // a tab on a projector is excused
+		return m.isOwner || m.conn == nil || m.isExcused() && r.nodesOf(m).Len() == 0 // a tab on a projector is excused
 	})
 	if len(guests) < 2 {
 		return errors.New("the game needs at least two people besides the owner, and is best with four or more")
 	}
 	rand.Shuffle(len(guests), func(i, j int) { guests[i], guests[j] = guests[j], guests[i] })
 	for i := range r.seats {
-		if at := slices.Index(guests, r.seats[i].member); at >= 0 {
+		if at := slices.Index(guests, r.seats[i].holder); at >= 0 {
 			guests = slices.Delete(guests, at, at+1)
 		} else {
 			r.setHolder(&r.seats[i], nil)
@@ -104,19 +104,19 @@ func (r *Room) dealRoles() error {
 	var players []*seat
 	for i := range r.seats {
 		s := &r.seats[i]
-		if s.member == nil && len(guests) > 0 {
+		if s.holder == nil && len(guests) > 0 {
 			r.setHolder(s, guests[0])
 			guests = guests[1:]
 		}
-		if s.member != nil {
+		if s.holder != nil {
 			players = append(players, s)
 		}
 	}
 	order := rand.Perm(len(players))
 	traitor, victim := players[order[0]], players[order[1]]
-	r.game.Traitor, r.pace, r.hurry = traitor.node, gamePace, true
+	r.game.Traitor, r.pace, r.hurryEnabled = traitor.node, gamePace, true
 	firstLie := scenario.NewLiar(traitor.node, consensus.TwoFaced, consensus.SetOf(victim.node))
-	r.pending = append(r.pending, operation{kind: opGame, by: traitor.member, action: firstLie})
+	r.pendingOps = append(r.pendingOps, operation{kind: opGame, initiator: traitor.holder, action: firstLie})
 	return nil
 }
 
@@ -125,29 +125,30 @@ func (r *Room) revealTraitor(owner *member) {
 	for i := range r.questions.list {
 		r.revealAnswer(&r.questions.list[i], frame.Choice(r.game.Traitor))
 	}
-	r.actInGame(owner, "on tendermint.gossip") // the nodes compare what they have heard
+	r.queueGameAction(owner, "on tendermint.gossip") // the nodes compare the messages that they have received
 	r.nodeTraces = [NodesMax + 1]nodeTrace{}
 	r.resendRun()
 }
 
-// actInGame queues an action that belongs to the game.
-func (r *Room) actInGame(by *member, line string) {
+// queueGameAction queues the action of a script line. The line must be valid.
+func (r *Room) queueGameAction(by *member, line string) {
 	a, err := frame.ActLine{Text: line}.Action(r.world.PresentSetup())
 	if err != nil {
 		panic("room: " + err.Error())
 	}
-	r.pending = append(r.pending, operation{kind: opGame, action: a, by: by})
+	r.pendingOps = append(r.pendingOps, operation{kind: opGame, action: a, initiator: by})
 }
 
 // isTraitor reports whether a member is the traitor.
 func (r *Room) isTraitor(m *member) bool {
-	return r.game.Traitor != consensus.None && r.seat(r.game.Traitor).member == m
+	return r.game.Traitor != consensus.None && r.seat(r.game.Traitor).holder == m
 }
 
-// checkGameAction allows only the traitor's choice of what to tell whom.
+// checkGameAction returns an error unless the action is the traitor's choice of how to lie to which nodes.
 func (r *Room) checkGameAction(m *member, a *scenario.Action) error {
-	if !r.isTraitor(m) || a.Kind != scenario.Liar || a.Node != r.game.Traitor || len(a.Groups) != 1 {
-		return errGame
+	setsTraitorLie := a.Kind == scenario.Liar && a.Node == r.game.Traitor && len(a.Groups) == 1
+	if !r.isTraitor(m) || !setsTraitorLie {
+		return errDuringGame
 	}
 	lies := r.nodeTraces[a.Node].lies.With(consensus.Lie(a.Value), a.Groups[0])
 	if !slices.ContainsFunc(r.seats, func(s seat) bool { return s.node != a.Node && lies.To(s.node) != consensus.Honest }) {
@@ -163,11 +164,12 @@ func (r *Room) addToNodeTraces(e *trace.Event) {
 	isNetwork := e.Kind >= trace.Send && e.Kind <= trace.Delay
 	for i := range r.seats {
 		id := r.seats[i].node
-		if e.Kind == trace.Invoke || e.Node == id && !isNetwork && e.Kind != trace.Violation {
-			own := &r.nodeTraces[id]
-			own.events, own.digest = append(own.events, *e), own.digest.Add(e)
+		isLocal := e.Node == id && !isNetwork && e.Kind != trace.Violation
+		if e.Kind == trace.Invoke || isLocal {
+			observed := &r.nodeTraces[id]
+			observed.events, observed.digest = append(observed.events, *e), observed.digest.Add(e)
 			if e.Kind == trace.Liar {
-				own.lies = own.lies.With(consensus.Lie(e.Sub), e.NodeSet())
+				observed.lies = observed.lies.With(consensus.Lie(e.Sub), e.NodeSet())
 			}
 		}
 	}
@@ -175,22 +177,23 @@ func (r *Room) addToNodeTraces(e *trace.Event) {
 
 // sendNodeTrace is sendTrace during a game. It sends no frame.Did, which would name the traitor.
 func (r *Room) sendNodeTrace(c *conn) {
-	own := &r.nodeTraces[consensus.None]
-	if nodes := r.nodesOf(c.member).Members(); len(nodes) > 0 && r.begun() {
-		own = &r.nodeTraces[nodes[0]]
+	observed := &r.nodeTraces[consensus.None]
+	if nodes := r.nodesOf(c.member).Members(); len(nodes) > 0 && r.hasBegun() {
+		observed = &r.nodeTraces[nodes[0]]
 	}
-	for c.events < len(own.events) {
-		end := min(c.events+chunkEvents, len(own.events))
-		f := frame.Events{First: uint32(c.events), FirstText: uint32(c.texts), Events: own.events[c.events:end]}
-		for ; c.texts < r.world.Texts(); c.texts++ {
-			f.Texts = append(f.Texts, r.world.Text(uint32(c.texts)))
+	for c.eventsSent < len(observed.events) {
+		end := min(c.eventsSent+chunkEventsMax, len(observed.events))
+		f := frame.Events{First: uint32(c.eventsSent), FirstText: uint32(c.textsSent), Events: observed.events[c.eventsSent:end]}
+		for ; c.textsSent < r.world.TextCount(); c.textsSent++ {
+			f.Texts = append(f.Texts, r.world.Text(uint32(c.textsSent)))
 		}
-		c.events += len(f.Events)
+		c.eventsSent += len(f.Events)
 		r.sendFrame(c, frame.Append(nil, 0, f))
 	}
-	if c.headNumber != r.head.number {
-		c.headNumber = r.head.number
-		r.sendFrame(c, frame.Append(nil, 0, frame.Head{Time: r.head.Time, Events: uint32(c.events), Digest: uint64(own.digest)}))
+	if c.headVersion != r.head.version {
+		c.headVersion = r.head.version
+		nodeHead := frame.Head{Time: r.head.Time, EventCount: uint32(c.eventsSent), Digest: uint64(observed.digest)}
+		r.sendFrame(c, frame.Append(nil, 0, nodeHead))
 	}
 	r.sendReplies(c)
 }

@@ -21,11 +21,11 @@ func dealtGame(t *testing.T) (l *lab, owner, traitor *tab, others []*tab) {
 	owner.conduct(frame.Play, 0, 0)
 	l.until(Second)
 	for _, x := range slices.Clone(others) {
-		if x.asked.Traitor {
+		if x.asked.IsTraitor {
 			traitor, others = x, slices.DeleteFunc(others, func(o *tab) bool { return o == x })
 		}
 	}
-	if traitor == nil || len(others) != 4 || owner.asked.Traitor || owner.node() != consensus.None || traitor.node() == consensus.None {
+	if traitor == nil || len(others) != 4 || owner.asked.IsTraitor || owner.node() != consensus.None || traitor.node() == consensus.None {
 		t.Fatalf("the game has %d traitors, and the seats %+v", 5-len(others), owner.room.Seats)
 	}
 	return l, owner, traitor, others
@@ -54,7 +54,7 @@ func TestGame(t *testing.T) {
 	l, owner, traitor, others := dealtGame(t)
 	all := append(others, owner, traitor)
 	for turn := 1; turn <= frame.GameTurns; turn++ {
-		owner.conduct(frame.GameOn, 0, 0)
+		owner.conduct(frame.NextGameStage, 0, 0)
 		if l.until(12 * Second); turn == 2 {
 			l.kill()
 			for _, x := range all {
@@ -63,12 +63,12 @@ func TestGame(t *testing.T) {
 			l.until(Second)
 		}
 		for _, x := range all {
-			if x.knowsOnlyItsNode(); x.room.Game.Turn() != turn || x.asked.Traitor != (x == traitor) {
-				t.Fatalf("%s is in stage %d of turn %d, and the traitor: %v", x.name, x.room.Game, turn, x.asked.Traitor)
+			if x.knowsOnlyItsNode(); x.room.Game.Turn() != turn || x.asked.IsTraitor != (x == traitor) {
+				t.Fatalf("%s is in stage %d of turn %d, and the traitor: %v", x.name, x.room.Game, turn, x.asked.IsTraitor)
 			}
 		}
 	}
-	owner.conduct(frame.GameOn, 0, 0)
+	owner.conduct(frame.NextGameStage, 0, 0)
 	l.until(Second)
 	for _, x := range others {
 		x.ask(frame.Choose{Question: x.asked.List[0].Number, Choice: 2})
@@ -77,11 +77,11 @@ func TestGame(t *testing.T) {
 	if q := owner.asked.List[0]; !q.Open || q.Right != 0 || len(q.Given) != 4 || q.Given[0].Choice != frame.Hidden {
 		t.Fatalf("during the vote the owner sees %+v", q)
 	}
-	owner.conduct(frame.GameOn, 0, 0)
+	owner.conduct(frame.NextGameStage, 0, 0)
 	l.until(20 * Second)
 	l.rest(owner)
 	l.same()
-	evidence, _ := l.room.protocol.Rule(l.room.protocol.Byzantine.Evidence)
+	evidence, _ := l.room.protocol.Rule(l.room.protocol.Byzantine.EvidenceRule)
 	for _, x := range all {
 		if q := x.asked.List[0]; q.Open || q.Right != frame.Choice(traitor.node()) || x.log.Len() != l.room.log.Len() || len(x.refused) > 0 {
 			t.Fatalf("in the end %s has %d of %d events, %+v, and was refused %q", x.name, x.log.Len(), l.room.log.Len(), q, x.refused)
@@ -115,7 +115,7 @@ func TestOnlyTheTraitorActsInAGame(t *testing.T) {
 	refused(traitor, "during the game", func() { traitor.act("crash " + self) })
 	refused(owner, "during the game", func() { owner.act("lie " + self + " silent to " + next) })
 	refused(owner, "during the game", func() { owner.conduct(frame.Claim, 1, 0) })
-	refused(others[0], "only the owner", func() { others[0].conduct(frame.GameOn, 0, 0) })
+	refused(others[0], "only the owner", func() { others[0].conduct(frame.NextGameStage, 0, 0) })
 	for _, x := range append(others, owner) {
 		x.knowsOnlyItsNode()
 	}
@@ -125,9 +125,9 @@ func TestAGameNeedsPlayers(t *testing.T) {
 	l := newLab(t, classScript, 1)
 	owner := l.newTab("Ada", l.owner)
 	owner.connect()
-	owner.conduct(frame.GameOn, 0, 0)
+	owner.conduct(frame.NextGameStage, 0, 0)
 	owner.conduct(frame.NewGame, 0, 0)
-	owner.conduct(frame.GameOn, 0, 0)
+	owner.conduct(frame.NextGameStage, 0, 0)
 	if l.until(Second); len(owner.refused) != 2 || owner.room.Game != frame.GameLobby || owner.room.State != frame.Lobby {
 		t.Errorf("alone, the owner gets %+v, and was refused %q", owner.room, owner.refused)
 	}
@@ -145,7 +145,7 @@ func TestTheTurnsOfAGame(t *testing.T) {
 		if turn <= frame.GameTurns {
 			until += turnTime
 		}
-		owner.conduct(frame.GameOn, 0, 0)
+		owner.conduct(frame.NextGameStage, 0, 0)
 		l.until(12 * Second)
 		if turn == 1 {
 			traitor.shut()
@@ -184,7 +184,7 @@ func TestWhoGetsANodeInAGame(t *testing.T) {
 	l.refuses(ada, frame.Conduct{Verb: frame.Pause}, "the run has not begun")
 	absent.lose()
 	ada.conduct(frame.Play, 0, 0)
-	if l.until(Second); l.seatHolders() != "Cleo - Ben -" || ada.room.Game != frame.GameDealt {
+	if l.until(Second); l.seatHolders() != "Cleo - Ben -" || ada.room.Game != frame.GameTraitorChosen {
 		t.Errorf("in stage %d the seats are held by %s", ada.room.Game, l.seatHolders())
 	}
 }

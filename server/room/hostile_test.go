@@ -21,7 +21,7 @@ func (l *lab) stranger() *tab {
 }
 
 func hello() *hosting.Hello {
-	return &hosting.Hello{Room: roomID, Name: "M", Instance: 1, Engines: []hosting.Engine{{Name: "raft", Epoch: 1, World: sim.Epoch}}}
+	return &hosting.Hello{Room: roomID, Name: "M", Instance: 1, Engines: []hosting.Engine{{Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}}}
 }
 
 // wait advances the room until the node's tab has work that it does not answer.
@@ -29,7 +29,7 @@ func (l *lab) wait(x *tab, node consensus.NodeID) {
 	l.t.Helper()
 	x.mute = true
 	for range 200 {
-		if l.room.work != nil && l.room.work.Node == node {
+		if l.room.currentWork != nil && l.room.currentWork.Node == node {
 			return
 		}
 		l.until(50 * Millisecond)
@@ -78,18 +78,18 @@ func TestHostilePeers(t *testing.T) {
 		"a disk of others":  {code: 4006, member: func(l *lab, x *tab) { x.say(hosting.WantDisk{Place: work.Place}) }},
 		"a part too many": {code: 4000, member: func(l *lab, x *tab) {
 			l.wait(x, 5)
-			x.say(&hosting.Done{Place: l.room.seat(5).sent.Place, Size: 100, First: 9, Effects: []byte("part")})
+			x.say(&hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: 100, Offset: 9, Effects: []byte("part")})
 		}},
 		"a part too long": {code: 4000, member: func(l *lab, x *tab) {
 			l.wait(x, 5)
-			x.say(&hosting.Done{Place: l.room.seat(5).sent.Place, Size: 3, Effects: []byte("part")})
+			x.say(&hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: 3, Effects: []byte("part")})
 		}},
 		"an empty part": {code: 4000, member: func(l *lab, x *tab) {
 			l.wait(x, 5)
-			x.say(&hosting.Done{Place: l.room.seat(5).sent.Place, Size: 3})
+			x.say(&hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: 3})
 		}},
 		"wrong effects": {code: 4007, member: func(l *lab, x *tab) {
-			x.lie = func(fx *consensus.Effects) { fx.Set(7, consensus.Second) }
+			x.lie = func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second) }
 			l.until(20 * Second)
 		}},
 		"a flood of frames": {code: 4008, member: func(l *lab, x *tab) {
@@ -125,7 +125,7 @@ func TestHostilePeers(t *testing.T) {
 			if x.open || x.code != c.code || c.code != 1000 && x.why == "" {
 				t.Errorf("closed with %d %q, want %d", x.code, x.why, c.code)
 			}
-			if c.code == 1000 && (len(x.wanted) != 1 || x.wanted[0] != (frame.Wanted{Engine: "raft", Epoch: 1, World: sim.Epoch})) {
+			if c.code == 1000 && (len(x.wanted) != 1 || x.wanted[0] != (frame.Wanted{Engine: "raft", EngineEpoch: 1, WorldEpoch: sim.Epoch})) {
 				t.Errorf("wanted is %+v", x.wanted)
 			}
 			l.until(3 * Second)
@@ -140,7 +140,7 @@ func TestHostilePeers(t *testing.T) {
 			case c.member == nil:
 				want(t, ada)
 			case c.code == 4007:
-				want(t, ada, "crash n5", frame.TabWrong, "restart n5", frame.SeatMoved)
+				want(t, ada, "crash n5", frame.BadTabAnswer, "restart n5", frame.SeatMoved)
 			default:
 				want(t, ada, "crash n5", frame.TabGone)
 			}
@@ -190,7 +190,7 @@ func TestALie(t *testing.T) {
 		"less":     func(fx *consensus.Effects) { fx.Messages = nil },
 		"more":     func(fx *consensus.Effects) { fx.Note(consensus.Note{Kind: consensus.NoteCommit, A: 1 << 31}) },
 		"disk":     func(fx *consensus.Effects) { fx.Write = append(fx.Write, make([]byte, 1<<20)...) },
-		"no timer": func(fx *consensus.Effects) { fx.Set(200, consensus.Second) },
+		"no timer": func(fx *consensus.Effects) { fx.SetTimer(200, consensus.Second) },
 		"nobody":   func(fx *consensus.Effects) { fx.Send(consensus.Message{To: 77, Kind: 16}, nil) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -202,8 +202,8 @@ func TestALie(t *testing.T) {
 			want(t, ada)
 			eve.lie = lie
 			l.until(8 * Second)
-			want(t, ada, "crash n5", frame.TabWrong, "restart n5", frame.SeatMoved)
-			if eve.code != hosting.CloseEffects || !strings.Contains(eve.why, "the server runs the node now") {
+			want(t, ada, "crash n5", frame.BadTabAnswer, "restart n5", frame.SeatMoved)
+			if eve.code != hosting.CloseWrongEffects || !strings.Contains(eve.why, "the server runs the node now") {
 				t.Errorf("the liar was closed with %d %q", eve.code, eve.why)
 			}
 			for _, x := range tabs[:4] {
@@ -371,10 +371,10 @@ func TestEndlessAnswers(t *testing.T) {
 				node := consensus.NodeID(i + 4)
 				l.until(Second)
 				l.wait(eve, node)
-				part := hosting.Done{Place: l.room.seat(node).sent.Place, Size: size, Effects: make([]byte, 30<<10)}
-				for part.First < hosting.EffectsMax*2/3 {
+				part := hosting.Done{Place: l.room.seat(node).currentTask.Place, Size: size, Effects: make([]byte, 30<<10)}
+				for part.Offset < hosting.EffectsMax*2/3 {
 					eve.say(&part)
-					part.First += uint32(len(part.Effects))
+					part.Offset += uint32(len(part.Effects))
 				}
 			}
 			l.until(3 * Second)
@@ -395,12 +395,12 @@ func TestAnUnfinishedAnswerHurtsNobodyElse(t *testing.T) {
 	ada.conduct(frame.Play, 0, 0)
 	l.until(Second)
 	l.wait(eve, 5)
-	part := hosting.Done{Place: l.room.seat(5).sent.Place, Size: hosting.EffectsMax}
+	part := hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: hosting.EffectsMax}
 	others, _ := l.room.answerBytes()
-	for fill := uint32(hosting.EffectsMax - others - 1); part.First < fill; { // so the answer of another tab exceeds the limit
-		part.Effects = make([]byte, min(31<<10, fill-part.First))
+	for fill := uint32(hosting.EffectsMax - others - 1); part.Offset < fill; { // so the answer of another tab exceeds the limit
+		part.Effects = make([]byte, min(31<<10, fill-part.Offset))
 		eve.say(&part)
-		part.First += uint32(len(part.Effects))
+		part.Offset += uint32(len(part.Effects))
 	}
 	l.until(10 * Second)
 	want(t, ada, "crash n5", frame.SeatMoved, "restart n5", frame.SeatMoved)
@@ -418,12 +418,12 @@ func TestPartsAreLimited(t *testing.T) {
 		tabs[0].conduct(frame.Play, 0, 0)
 		l.until(Second)
 		l.wait(eve, 5)
-		part := hosting.Done{Place: l.room.seat(5).sent.Place, Size: 1 << 20, Effects: []byte{0}}
+		part := hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: 1 << 20, Effects: []byte{0}}
 		for range 1000 {
 			eve.say(&part)
-			part.First += step
+			part.Offset += step
 		}
-		if l.pump(); eve.code != hosting.CloseRate {
+		if l.pump(); eve.code != hosting.CloseRateLimit {
 			t.Errorf("after 1000 parts at once, the connection is closed with %d", eve.code)
 		}
 	}

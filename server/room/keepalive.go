@@ -6,63 +6,63 @@ import (
 )
 
 // When a computer falls asleep or loses its network, its socket may stay open. So each tab sends a ping every
-// Limits.Ping. If nothing has come from a tab for Limits.Silence, the room closes the connection with CloseIdle, as if
-// it had broken. The same tab may come back. Meanwhile the relay's engine continues without it (catchup.go).
+// Limits.PingInterval. If nothing has come from a tab for Limits.SilenceTimeout, the room closes the connection with
+// CloseIdle, as if it had broken. The same tab may come back. Meanwhile the relay's engine continues without it (catchup.go).
 //
 // A relay may answer pings without calling Pinged: on Cloudflare a ping does not wake the room. So before the room
 // closes a connection, it asks the relay when the last ping came (Out.QueryPing). Pings that the relay reports count
-// as frames (Limits.Frames).
+// as frames (Limits.FramesPerSecond).
 //
 // A room in which nothing happens (paused, in its lobby, or over) does not wake up to look for
 // silent tabs, since nobody waits for them. It looks when something else wakes it.
 
-// pingQueryWithin is how long a relay has to answer Out.QueryPing.
-const pingQueryWithin = Second
+// pingQueryTimeout is how long a relay has to answer Out.QueryPing.
+const pingQueryTimeout = Second
 
 // Pinged is called when a ping came from a connection, now or at an earlier moment. A relay calls it for
 // each ping, or for the last one when it is asked.
-func (r *Room) Pinged(now Moment, p Peer, at Moment) {
+func (r *Room) Pinged(now Moment, p Peer, pingedAt Moment) {
 	r.now = now
-	if c := r.peers[p]; c != nil && !r.ended && r.withinRate(now, c, len(hosting.Ping)) {
-		c.noteAlive(min(at, now))
+	if c := r.connByPeer[p]; c != nil && !r.endedByOwner && r.chargeMessage(now, c, len(hosting.Ping)) {
+		c.noteAlive(min(pingedAt, now))
 	}
 	r.update(now)
 }
 
-// noteAlive notes that something has come from a connection.
+// noteAlive records that a message or a ping was received at the given moment.
 func (c *conn) noteAlive(at Moment) {
-	if at > c.lastHeard {
-		c.lastHeard, c.pingQueried = at, 0
+	if at > c.lastReceivedAt {
+		c.lastReceivedAt, c.pingQueriedAt = at, 0
 	}
 }
 
-// closeSilent closes the connections that have been silent for too long.
-func (r *Room) closeSilent(now Moment) {
+// closeSilentConns closes the connections that have been silent for too long.
+func (r *Room) closeSilentConns(now Moment) {
 	for i := 0; i < len(r.conns); i++ {
 		c := r.conns[i]
 		switch {
-		case c.member == nil || now < c.lastHeard+r.config.Limits.Silence:
-		case c.pingQueried == 0:
-			c.pingQueried = now
+		case c.member == nil || now < c.lastReceivedAt+r.config.Limits.SilenceTimeout:
+		case c.pingQueriedAt == 0:
+			c.pingQueriedAt = now
 			r.outs = append(r.outs, Out{Peer: c.peer, QueryPing: true})
-		case now >= c.pingQueried+pingQueryWithin:
-			r.removeConn(now, c, false)
+		case now >= c.pingQueriedAt+pingQueryTimeout:
+			r.removeConn(now, c, connBroken)
 			r.sendClose(c, hosting.CloseIdle, "nothing was heard of this tab for too long")
 			i = -1 // the list has changed
 		}
 	}
 }
 
-// addSilenceDeadlines adds the moments at which closeSilent has to be called.
-func (r *Room) addSilenceDeadlines(next *earliest) {
-	active := r.state == frame.Playing && !r.runIsOver() && (r.work != nil || !r.world.Idle())
+// addSilenceDeadlines adds the moments at which closeSilentConns has to be called.
+func (r *Room) addSilenceDeadlines(next *earliestMoment) {
+	active := r.state == frame.Playing && !r.runIsOver() && (r.currentWork != nil || !r.world.Idle())
 	for _, c := range r.conns {
 		switch {
 		case c.member == nil:
-		case c.pingQueried != 0:
-			next.add(c.pingQueried + pingQueryWithin)
+		case c.pingQueriedAt != 0:
+			next.add(c.pingQueriedAt + pingQueryTimeout)
 		case active:
-			next.add(c.lastHeard + r.config.Limits.Silence)
+			next.add(c.lastReceivedAt + r.config.Limits.SilenceTimeout)
 		}
 	}
 }

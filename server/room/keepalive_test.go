@@ -8,7 +8,7 @@ import (
 	"parley/consensus/hosting"
 )
 
-var silence = DefaultLimits().Silence // 45 s
+var silence = DefaultLimits().SilenceTimeout // 45 s
 
 // A silent tab is noticed after a while, and treated like a broken connection. A tab that sends pings or frames is not.
 // It makes no difference whether the host reports each ping at once.
@@ -120,35 +120,37 @@ func TestARoomAsksToBeWoken(t *testing.T) {
 		begin func(l *lab, tabs []*tab) (happened func() bool)
 		after Moment
 	}{
-		"a stranger says nothing": {after: limits.Hello, begin: func(l *lab, _ []*tab) func() bool {
+		"a stranger says nothing": {after: limits.HelloTimeout, begin: func(l *lab, _ []*tab) func() bool {
 			x := l.stranger()
 			return func() bool { return !x.open }
 		}},
-		"a second tab takes over": {after: limits.Probe, begin: func(l *lab, tabs []*tab) func() bool {
+		"a second tab takes over": {after: limits.ProbeTimeout, begin: func(l *lab, tabs []*tab) func() bool {
 			x := l.newTab("Ben", tabs[1].token)
 			x.connect()
 			return func() bool { return x.joined.Member != 0 }
 		}},
-		"the World stops waiting for a tab": {after: limits.Patience, begin: func(l *lab, tabs []*tab) func() bool {
+		"the World stops waiting for a tab": {after: limits.AnswerTimeout, begin: func(l *lab, tabs []*tab) func() bool {
 			tabs[4].mute = true
 			tabs[0].conduct(frame.Play, 0, 0)
 			tabs[0].conduct(frame.Pause, 0, 0)
-			return func() bool { return l.room.work == nil }
+			return func() bool { return l.room.currentWork == nil }
 		}},
-		"a tab is shown as away": {after: limits.Lost, begin: func(_ *lab, tabs []*tab) func() bool {
+		"a tab is shown as away": {after: limits.ShowAwayAfter, begin: func(_ *lab, tabs []*tab) func() bool {
 			tabs[4].mute = true
 			tabs[0].conduct(frame.Play, 0, 0)
 			tabs[0].conduct(frame.Pause, 0, 0)
 			return func() bool { return tabs[0].room.Seats[4].State == frame.SeatAway }
 		}},
-		"the others see somebody leave": {after: tickEvery, begin: func(_ *lab, tabs []*tab) func() bool {
+		"the others see somebody leave": {after: tickInterval, begin: func(_ *lab, tabs []*tab) func() bool {
 			tabs[4].lose()
-			return func() bool { return !tabs[0].room.Members[4].Here }
+			return func() bool { return !tabs[0].room.Members[4].Connected }
 		}},
-		"the others see a latency": {after: latenciesEvery, begin: func(_ *lab, tabs []*tab) func() bool {
+		"the others see a latency": {after: latencyInterval, begin: func(_ *lab, tabs []*tab) func() bool {
 			tabs[4].lag = 30 * Millisecond
 			tabs[0].conduct(frame.Play, 0, 0)
-			return func() bool { return tabs[0].room.Seats[4].Latency == 30_000 && tabs[0].room.Seats[3].Latency == 0 }
+			return func() bool {
+				return tabs[0].room.Seats[4].LatencyMicros == 30_000 && tabs[0].room.Seats[3].LatencyMicros == 0
+			}
 		}},
 	} {
 		l, tabs := class(t, "nodes 5\n", 24)

@@ -18,14 +18,14 @@ const (
 	Hour               = 60 * Minute
 )
 
-// Peer is a connection. The relay numbers them and uses no number twice.
+// Peer is the number of a connection. The relay uses no number twice.
 type Peer uint32
 
 // Config is what the rooms of one relay have in common.
 type Config struct {
-	// Restoring is called after each slice of work while a room is restored, with its Effort and its estimated memory so far.
-	// It returns false to give up for lack of memory. It may be nil.
-	Restoring func(effort, memory int) bool
+	// OnRestoreProgress is called after each slice of work while a room is restored, with its Effort and its estimated
+	// memory so far. It returns false to give up for lack of memory. It may be nil.
+	OnRestoreProgress func(effort, memory int) bool
 	// Clock returns the real time while the room works. It decides only where slices of work end, never what happens in
 	// a run. It is nil on Cloudflare, where the clock stands still during a call.
 	Clock func() Moment
@@ -41,68 +41,73 @@ func (c *Config) readClock() Moment {
 	return c.Clock()
 }
 
-// Limits bound what members may take of a room.
+// Limits bound the resources of a room, and set its timeouts.
 type Limits struct {
 	// Members is the largest number of members, at most frame.MembersMax. When a room is
 	// full, a newcomer replaces a member who is gone and holds no seat.
 	Members int
-	// PerVisitor is the largest number of connections from one address. A class often shares one.
-	PerVisitor int
-	// Events is the number of events after which the run is over. It is also over when the room takes Memory bytes.
-	Events, Memory int
-	// Frames and Bytes bound what one connection sends in a second, on average. Answers to work do not count.
-	Frames, Bytes int
-	// Patience is how long the World waits for the answer of a tab, at most. Then the relay's engine goes
-	// on alone, and the tab catches up.
-	Patience Moment
-	// Lost is how long a tab may owe an answer before members are told that its connection is lost.
-	Lost Moment
-	// Hello is how long a new connection has to say Hello.
-	Hello Moment
-	// Ping is how often a tab is asked to send a ping, at most frame.PingMax. A tab that was silent
-	// for Silence, which is longer than two pings, is disconnected.
-	Ping, Silence Moment
-	// Probe is how long a tab has to answer when a second tab connects with its token.
-	Probe Moment
-	// SeatAway is how long a member may be away before somebody else may take their node.
-	SeatAway Moment
-	// Ban is how long newcomers can only watch, if they come from the same address as somebody
-	// whom an owner has removed.
-	Ban Moment
-	// Idle is how long an empty room is kept. Enter is how long a new room is kept if nobody enters it.
-	Idle, Enter Moment
+	// ConnsPerVisitor is the largest number of connections from one address. A class often shares one address.
+	ConnsPerVisitor int
+	// Events is the number of events after which the run is over. It is also over when the room takes MemoryBytes.
+	Events, MemoryBytes int
+	// FramesPerSecond and BytesPerSecond bound what one connection sends, on average. Answers to work do not count.
+	FramesPerSecond, BytesPerSecond int
+	// AnswerTimeout is how long the World waits for the answer of a tab, at most. Then the relay's engine continues
+	// alone, and the tab catches up.
+	AnswerTimeout Moment
+	// ShowAwayAfter is how late the answer of a tab may be before members see the tab as away.
+	ShowAwayAfter Moment
+	// HelloTimeout is how long a new connection has to send Hello.
+	HelloTimeout Moment
+	// PingInterval is how often a tab is asked to send a ping, at most frame.PingMillisMax. A tab that was silent
+	// for SilenceTimeout, which is longer than two intervals, is disconnected.
+	PingInterval, SilenceTimeout Moment
+	// ProbeTimeout is how long a tab has to answer when a second tab connects with its token.
+	ProbeTimeout Moment
+	// SeatReservation is how long a member may be away before somebody else may take their node.
+	SeatReservation Moment
+	// BanDuration is how long newcomers can only watch, if they come from the network of a removed member.
+	BanDuration Moment
+	// EmptyRetention is how long an empty room is kept. UnusedRetention is how long a new room is kept if nobody enters it.
+	EmptyRetention, UnusedRetention Moment
 	// Lease is how far the stored horizon is ahead of the run, in real time at the present pace. So a room that plays is
 	// stored once in that time.
 	Lease Moment
-	// OwnEngines says that an owner may let the members run their own engines. OwnPatience is how long the World waits
-	// for the answer of such an engine, at most. Then its node crashes.
-	OwnEngines  bool
-	OwnPatience Moment
+	// AllowOwnEngines is set if an owner may let the members run their own engines. OwnAnswerTimeout is how long the World
+	// waits for the answer of such an engine, at most. Then its node crashes.
+	AllowOwnEngines  bool
+	OwnAnswerTimeout Moment
 }
 
-// connections is the largest number of connections, including those that have not said Hello yet.
-func (l *Limits) connections() int { return 2 * l.Members }
+// connectionsMax returns the largest number of connections, including those that have not sent Hello yet.
+func (l *Limits) connectionsMax() int { return 2 * l.Members }
 
-// frames and bytes return the rates of one connection. Their bursts last for four and eight seconds.
-func (l *Limits) frames() limit.Rate { return limit.PerSecond(l.Frames, 4*l.Frames) }
-func (l *Limits) bytes() limit.Rate  { return limit.PerSecond(l.Bytes, max(8*l.Bytes, hosting.SizeMax)) }
+// frameRate and byteRate return the rates of one connection. Their bursts last for four and eight seconds.
+func (l *Limits) frameRate() limit.Rate {
+	return limit.PerSecond(l.FramesPerSecond, 4*l.FramesPerSecond)
+}
+func (l *Limits) byteRate() limit.Rate {
+	return limit.PerSecond(l.BytesPerSecond, max(8*l.BytesPerSecond, hosting.SizeMax))
+}
 
 // DefaultLimits returns limits for a class.
 func DefaultLimits() Limits {
 	return Limits{
-		Members: 100, PerVisitor: 80, Events: 500_000, Memory: 48 << 20,
-		Frames: 50, Bytes: 64 << 10,
-		Patience: 250 * Millisecond, Lost: 2 * Second, Hello: 10 * Second, Ping: 20 * Second, Silence: 45 * Second,
-		Probe: 3 * Second, SeatAway: Minute, Ban: 10 * Minute, Idle: 24 * Hour, Enter: 5 * Minute, Lease: Second,
-		OwnEngines: true, OwnPatience: 5 * Second,
+		Members: 100, ConnsPerVisitor: 80, Events: 500_000, MemoryBytes: 48 << 20,
+		FramesPerSecond: 50, BytesPerSecond: 64 << 10,
+		AnswerTimeout: 250 * Millisecond, ShowAwayAfter: 2 * Second,
+		HelloTimeout: 10 * Second, PingInterval: 20 * Second, SilenceTimeout: 45 * Second, ProbeTimeout: 3 * Second,
+		SeatReservation: Minute, BanDuration: 10 * Minute,
+		EmptyRetention: 24 * Hour, UnusedRetention: 5 * Minute, Lease: Second,
+		AllowOwnEngines: true, OwnAnswerTimeout: 5 * Second,
 	}
 }
 
 // PieceSize is roughly how many bytes of a long run a connection gets before Out.ReportDrained.
 const PieceSize = 256 << 10
 
-// PieceRate is how many pieces a relay sends to a visitor, in all its rooms. So nobody fills the network by asking for
-// much again and again.
+// PieceRate is how many pieces a relay sends to a visitor, in all its rooms. So nobody can saturate the network by
+// requesting long runs again and again.
 var PieceRate = limit.PerSecond(64, 600)
 
 // Bounds of the pace, in virtual nanoseconds per second of real time.
@@ -113,4 +118,4 @@ const (
 )
 
 // NodesMax is the largest number of nodes of a room: more do not fit on a page.
-const NodesMax = scenario.NodesShown
+const NodesMax = scenario.ShownNodesMax

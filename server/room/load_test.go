@@ -13,8 +13,8 @@ import (
 // ran runs the recording of an earlier run locally, and checks that it equals the run that the room had.
 func (l *lab) ran(p frame.Past) {
 	l.t.Helper()
-	if w := l.alone(p.Script, p.End); uint64(w.Digest()) != p.Digest || w.Events() < 20 {
-		l.t.Errorf("alone the recording gives %d events and the digest %v, the room had %x:\n%s", w.Events(), w.Digest(), p.Digest, p.Script)
+	if w := l.alone(p.Script, p.End); uint64(w.Digest()) != p.Digest || w.EventCount() < 20 {
+		l.t.Errorf("alone the recording gives %d events and the digest %v, the room had %x:\n%s", w.EventCount(), w.Digest(), p.Digest, p.Script)
 	}
 }
 
@@ -31,24 +31,24 @@ func TestManyRunsInOneRoom(t *testing.T) {
 		p.start()
 		a.until(10 * Millisecond)
 		if i < 5 {
-			p.tab.Ask(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
+			p.tab.SendCommand(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
 			a.until(50 * Millisecond)
 		}
 	}
 	ada, dan := a.list[0], a.list[3]
-	ada.tab.Ask(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Millisecond)})
+	ada.tab.SendCommand(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Millisecond)})
 	scripts := []string{
 		"title Decrees\nengine synod\nnodes 3\n", "engine multipaxos\nmachine bank\nnodes 7\nclients 2\n", classScript, "nodes 5\nclients 1\nat 20ms crash n1\n",
 	}
 	for i, script := range scripts {
-		ada.tab.Ask(3, frame.Conduct{Verb: frame.Play})
+		ada.tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
 		a.until(4 * Second)
-		ada.tab.Ask(4, frame.ActLine{Text: "crash n2"})
+		ada.tab.SendCommand(4, frame.ActLine{Text: "crash n2"})
 		a.until(Second)
 		if i == 1 {
 			dan.lose() // a phone that sleeps while the teacher goes on
 		}
-		ada.tab.Ask(5, frame.Load{Script: script, Lesson: "quorums"})
+		ada.tab.SendCommand(5, frame.Load{Script: script, Lesson: "quorums"})
 		a.pump()
 		if i%2 == 0 {
 			a.restart(a.store)
@@ -56,7 +56,7 @@ func TestManyRunsInOneRoom(t *testing.T) {
 		a.until(5 * Second)
 		s := a.lab.census()
 		nodes := len(a.lab.room.seats)
-		if s.State != frame.Lobby || s.Here != min(5, nodes) || s.Members != 6 || int(ada.room.Run) != i+2 || ada.room.Lesson != "quorums" || len(ada.room.Runs) != i+1 {
+		if s.State != frame.Lobby || s.Here != min(5, nodes) || s.Members != 6 || int(ada.room.RunNumber) != i+2 || ada.room.Lesson != "quorums" || len(ada.room.EarlierRuns) != i+1 {
 			t.Errorf("after %q: %+v, %+v", script, s, ada.room)
 		}
 		for n := range min(5, nodes) {
@@ -70,15 +70,15 @@ func TestManyRunsInOneRoom(t *testing.T) {
 			}
 		}
 	}
-	ada.tab.Ask(3, frame.Conduct{Verb: frame.Play})
+	ada.tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
 	a.until(4 * Second)
-	ada.tab.Ask(4, frame.Conduct{Verb: frame.Pause})
+	ada.tab.SendCommand(4, frame.Conduct{Verb: frame.Pause})
 	a.until(Second)
 	a.same()
-	for i := range a.lab.room.earlier {
-		a.ran(a.lab.room.earlier[i].Past)
+	for i := range a.lab.room.earlierRuns {
+		a.ran(a.lab.room.earlierRuns[i].Past)
 	}
-	if title := ada.room.Runs[1].Title; title != "Decrees" {
+	if title := ada.room.EarlierRuns[1].Title; title != "Decrees" {
 		t.Errorf("the second run is called %q", title)
 	}
 }
@@ -89,11 +89,11 @@ func TestLoadInTheMiddle(t *testing.T) {
 	ada, ben := tabs[0], tabs[1]
 	l.lag = 100 * Millisecond
 	ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits)) // the World may wait for people when another run comes
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits)) // the World may wait for people when another run comes
 	ada.conduct(frame.Play, 0, 0)
 	for i := range 12 {
 		if i == 6 {
-			ada.conduct(frame.SetAsking, 0, 0)
+			ada.conduct(frame.SetQuestionMode, 0, 0)
 		}
 		l.until(3*Second + Moment(i*17)*Millisecond)
 		ben.say(hosting.WantDisk{Place: hosting.Place{Node: 2, Boot: 1, Seq: 1}})
@@ -103,14 +103,14 @@ func TestLoadInTheMiddle(t *testing.T) {
 	}
 	l.until(3 * Second)
 	for _, x := range tabs {
-		if !x.open || x.works < 100 || x.room.Run != 13 {
-			t.Errorf("%s did %d pieces of work and is in run %d; closed with %d %s", x.name, x.works, x.room.Run, x.code, x.why)
+		if !x.open || x.works < 100 || x.room.RunNumber != 13 {
+			t.Errorf("%s did %d pieces of work and is in run %d; closed with %d %s", x.name, x.works, x.room.RunNumber, x.code, x.why)
 		}
 	}
 	l.rest(ada)
 	l.same()
-	for i := range l.room.earlier {
-		l.ran(l.room.earlier[i].Past)
+	for i := range l.room.earlierRuns {
+		l.ran(l.room.earlierRuns[i].Past)
 	}
 }
 
@@ -127,18 +127,18 @@ func TestEarlierRunsAreBounded(t *testing.T) {
 	for range frame.RunsMax + 5 {
 		load(classScript, 5*Second)
 	}
-	if n := len(ada.room.Runs); n != frame.RunsMax || ada.room.Runs[0].Number != 6 || ada.said() != "" {
-		t.Errorf("%d earlier runs are kept, from %+v", n, ada.room.Runs[0])
+	if n := len(ada.room.EarlierRuns); n != frame.RunsMax || ada.room.EarlierRuns[0].Number != 6 || ada.said() != "" {
+		t.Errorf("%d earlier runs are kept, from %+v", n, ada.room.EarlierRuns[0])
 	}
 	for range 10 {
 		load(large, 5*Second)
 	}
 	size := 0
-	for i := range l.room.earlier {
-		size += len(l.room.earlier[i].Script)
+	for i := range l.room.earlierRuns {
+		size += len(l.room.earlierRuns[i].Script)
 	}
-	if size > earlierBytesMax || len(l.room.earlier) < 3 {
-		t.Errorf("%d earlier runs take %d bytes", len(l.room.earlier), size)
+	if size > earlierBytesMax || len(l.room.earlierRuns) < 3 {
+		t.Errorf("%d earlier runs take %d bytes", len(l.room.earlierRuns), size)
 	}
 	for range 30 {
 		load(classScript, 0)

@@ -19,7 +19,7 @@ func TestRandomMachines(t *testing.T) {
 			if seed%3 == 0 {
 				ada.ask(frame.Load{Script: classScript + "at 300ms add n6\nat 900ms add n7\n", Lesson: []string{"", "x"}[seed%2]})
 			}
-			ada.conduct(frame.SetAsking, 0, seed%4%3)
+			ada.conduct(frame.SetQuestionMode, 0, seed%4%3)
 			ada.conduct(frame.SetPace, 0, uint64(200*consensus.Millisecond))
 			ada.conduct(frame.Play, 0, 0)
 			l.pump()

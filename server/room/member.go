@@ -15,61 +15,64 @@ import (
 
 // member is a person in a room. A token identifies them when they come back.
 type member struct {
-	number    uint32
-	name      string
-	secret    secret
-	conn      *conn             // nil: not connected
-	left      Moment            // when the last conn ended
-	heldNodes consensus.NodeSet // the nodes that they have ever held; late answers for these are ignored
-	from      Visitor           // where the last conn came from
-	file      frame.File        // the own engine that their tab has
-	owner     bool              // may do everything
+	number         uint32
+	name           string
+	tokenHash      tokenHash
+	conn           *conn // nil: not connected
+	disconnectedAt Moment
+	everHeldNodes  consensus.NodeSet // a late answer for one of these nodes is ignored, not punished
+	visitor        Visitor           // of the last connection
+	engineFile     frame.File        // the own engine that their tab has
+	isOwner        bool              // may do everything
 
-	watchOnly      bool // can only watch until the owner gives them a node, see ban
-	misses         int  // questions for which the World has waited for them in vain
-	probation      int  // answers that they have to give before the World waits for them again, see setMisses
-	requests       limit.Bucket
-	visibleChanges limit.Bucket // changes that everybody sees, such as a new name
-	parts          limit.Bucket // the frames of long answers
-	crashes        limit.Bucket // crashes of their nodes, because the tab closed or came back
+	watchOnly        bool // can only watch until the owner gives them a node, see ban
+	missedQuestions  int  // questions for which the World has waited for them in vain
+	probationAnswers int  // answers that they have to give before the World waits for them again, see setMisses
+
+	requestBucket limit.Bucket
+	changeBucket  limit.Bucket // changes that everybody sees, such as a new name
+	partBucket    limit.Bucket // the frames of long answers
+	crashBucket   limit.Bucket // crashes of their nodes, because the tab closed or came back
 }
 
 // These rates limit the requests of members. A person who joins again without their token is a new member. So there are
 // also rates for all members from one address, which are enough for thirty pupils.
 var (
 	// Requests of a guest, of an owner, and of all guests from one address.
-	guestRequests, ownerRequests, visitorRequests = limit.PerSecond(2, 100), limit.PerSecond(10, 500), limit.PerSecond(20, 1000)
+	guestRequestRate   = limit.PerSecond(2, 100)
+	ownerRequestRate   = limit.PerSecond(10, 500)
+	visitorRequestRate = limit.PerSecond(20, 1000)
 	// A node that crashes or starts because its tab closes or comes back. People reload pages, and may have several nodes.
-	memberCrashes = limit.Rate{Burst: 10, Every: int64(20 * Second)}
+	memberCrashRate = limit.Rate{Burst: 10, Every: int64(20 * Second)}
 	// A new name, or a node that moves to another tab. The second rate also counts the crashes of all members from one
 	// address.
-	memberChanges, visitorChanges = limit.Rate{Burst: 3, Every: int64(20 * Second)}, limit.Rate{Burst: 60, Every: int64(4 * Second)}
+	memberChangeRate  = limit.Rate{Burst: 3, Every: int64(20 * Second)}
+	visitorChangeRate = limit.Rate{Burst: 60, Every: int64(4 * Second)}
 	// Parts of answers that need several frames. A burst is enough for two answers of the largest size.
-	memberParts, visitorParts = limit.PerSecond(32, 270), limit.PerSecond(128, 1000)
+	memberPartRate, visitorPartRate = limit.PerSecond(32, 270), limit.PerSecond(128, 1000)
 	// Newcomers from one address.
-	visitorJoins = limit.Rate{Burst: 120, Every: int64(2 * Second)}
+	visitorJoinRate = limit.Rate{Burst: 120, Every: int64(2 * Second)}
 )
 
 // defaultName is the name of members who gave none.
 const defaultName = "Somebody"
 
-// addMember adds a member.
-func (r *Room) addMember(s secret, name string) *member {
-	m := &member{number: r.nextMember, name: cleanName(name), secret: s}
-	r.nextMember++
+func (r *Room) addMember(hash tokenHash, name string) *member {
+	m := &member{number: r.nextMemberNumber, name: cleanName(name), tokenHash: hash}
+	r.nextMemberNumber++
 	r.members = append(r.members, m)
 	r.stateChanged, r.dirty = true, true
 	return m
 }
 
-// limitRequests counts a request of a member. A simple request has the cost 1. It refuses the request if the member
+// chargeRequest counts a request of a member. A simple request has the cost 1. It refuses the request if the member
 // has asked too often.
-func (r *Room) limitRequests(now Moment, m *member, cost int) error {
+func (r *Room) chargeRequest(now Moment, m *member, cost int) error {
 	var allowed bool
-	if m.owner {
-		allowed = m.requests.Take(int64(now), ownerRequests, cost) == 0
+	if m.isOwner {
+		allowed = m.requestBucket.Take(int64(now), ownerRequestRate, cost) == 0
 	} else {
-		allowed = r.takeFromBoth(now, m, &m.requests, guestRequests, &r.requestRates, visitorRequests, cost)
+		allowed = r.takeTokens(now, m, &m.requestBucket, guestRequestRate, &r.requestRates, visitorRequestRate, cost)
 	}
 	if !allowed {
 		return errors.New("you have asked for much in a short time: wait a few seconds")
@@ -77,21 +80,22 @@ func (r *Room) limitRequests(now Moment, m *member, cost int) error {
 	return nil
 }
 
-// takeFromBoth takes cost from a member's own bucket and from that of their address. It takes nothing and returns
+// takeTokens takes cost from a member's own bucket and from that of their address. It takes nothing and returns
 // false unless both have enough.
-func (r *Room) takeFromBoth(now Moment, m *member, own *limit.Bucket, ownRate limit.Rate, shared *limit.Table, sharedRate limit.Rate, cost int) bool {
+func (r *Room) takeTokens(
+	now Moment, m *member, own *limit.Bucket, ownRate limit.Rate, shared *limit.Table, sharedRate limit.Rate, cost int,
+) bool {
 	if own.Take(int64(now), ownRate, cost) != 0 {
 		return false
 	}
-	if m.from != 0 && shared.Take(int64(now), m.from, sharedRate, cost) != 0 {
-		own.Give(ownRate, cost)
+	if m.visitor != 0 && shared.Take(int64(now), m.visitor, sharedRate, cost) != 0 {
+		own.Refund(ownRate, cost)
 		return false
 	}
 	return true
 }
 
-// rename changes the name of a member.
-func (r *Room) rename(now Moment, m *member, name string) error {
+func (r *Room) renameMember(now Moment, m *member, name string) error {
 	if name = cleanName(name); name == m.name {
 		return nil
 	}
@@ -103,34 +107,37 @@ func (r *Room) rename(now Moment, m *member, name string) error {
 }
 
 // isExcused reports whether the World continues without waiting for the member's answers.
-func (m *member) isExcused() bool { return m.probation > 0 || m.watchOnly }
+func (m *member) isExcused() bool { return m.probationAnswers > 0 || m.watchOnly }
 
 // allowVisibleChange counts a change that everybody notices, and reports whether it is allowed.
 func (r *Room) allowVisibleChange(now Moment, m *member) bool {
-	return r.takeFromBoth(now, m, &m.visibleChanges, memberChanges, &r.changeRates, visitorChanges, 1)
+	return r.takeTokens(now, m, &m.changeBucket, memberChangeRate, &r.changeRates, visitorChangeRate, 1)
 }
 
 // allowCrash counts a crash and a start of a node that a member causes by closing the tab or by coming back, and reports
-// whether it is allowed. Otherwise the relay runs the node from now on, without a crash.
+// whether it is allowed. If it is not, the relay runs the node from now on, without a crash.
 func (r *Room) allowCrash(m *member) bool {
-	return m.owner || !r.recordingNearlyFull() && r.takeFromBoth(r.now, m, &m.crashes, memberCrashes, &r.changeRates, visitorChanges, 1)
+	if m.isOwner {
+		return true
+	}
+	return !r.isRecordingNearlyFull() && r.takeTokens(r.now, m, &m.crashBucket, memberCrashRate, &r.changeRates, visitorChangeRate, 1)
 }
 
-// freeMemberSlot reports whether a newcomer can become a member. If the room is full, it removes a member
+// makeMemberSlot reports whether a newcomer can become a member. If the room is full, it removes a member
 // who is gone and holds no seat, if possible one from the same address. Among these it takes the one who left first.
-func (r *Room) freeMemberSlot(from Visitor) bool {
+func (r *Room) makeMemberSlot(visitor Visitor) bool {
 	if len(r.members) < min(r.config.Limits.Members, frame.MembersMax) {
 		return true
 	}
 	var victim *member
 	for _, m := range r.members {
-		if m.conn != nil || m.owner || r.hasSeat(m) {
+		if m.conn != nil || m.isOwner || r.hasSeat(m) {
 			continue
 		}
 		switch {
-		case victim == nil, m.from == from && victim.from != from:
+		case victim == nil, m.visitor == visitor && victim.visitor != visitor:
 			victim = m
-		case (m.from == from) == (victim.from == from) && m.left < victim.left:
+		case (m.visitor == visitor) == (victim.visitor == visitor) && m.disconnectedAt < victim.disconnectedAt:
 			victim = m
 		}
 	}
@@ -139,18 +146,18 @@ func (r *Room) freeMemberSlot(from Visitor) bool {
 }
 
 // isOwnerAddress reports whether an address is that of an owner. A class in a school shares it with its teacher.
-func (r *Room) isOwnerAddress(from Visitor) bool {
-	return from != 0 && slices.ContainsFunc(r.members, func(m *member) bool { return m.owner && m.from == from })
+func (r *Room) isOwnerAddress(visitor Visitor) bool {
+	return visitor != 0 && slices.ContainsFunc(r.members, func(m *member) bool { return m.isOwner && m.visitor == visitor })
 }
 
-// displaceStranger removes the newest guest who has no seat and does not share an owner's address. It reports whether
+// evictStranger removes the newest guest who has no seat and does not share an owner's address. It reports whether
 // there was one. So strangers who fill a room cannot keep out its owners or their class.
-func (r *Room) displaceStranger() bool {
+func (r *Room) evictStranger() bool {
 	for i, m := range slices.Backward(r.members) {
-		if m.owner || m.conn == nil || r.hasSeat(m) || r.isOwnerAddress(m.from) {
+		if m.isOwner || m.conn == nil || r.hasSeat(m) || r.isOwnerAddress(m.visitor) {
 			continue
 		}
-		r.closeConn(m.conn, closeFull, "this room is full")
+		r.closeConn(m.conn, closeTryAgainLater, "this room is full")
 		r.members = slices.Delete(r.members, i, i+1)
 		return true
 	}
@@ -160,19 +167,19 @@ func (r *Room) displaceStranger() bool {
 // hasSeat reports whether a member holds a seat, still runs a node, or is about to get a seat. A seat in an earlier run
 // with more nodes also counts.
 func (r *Room) hasSeat(m *member) bool {
-	return slices.ContainsFunc(r.seats, func(s seat) bool { return s.member == m || s.runner == m }) ||
-		slices.ContainsFunc(r.pending, func(a operation) bool { return a.to == m }) || slices.Contains(r.spare, m)
+	return slices.ContainsFunc(r.seats, func(s seat) bool { return s.holder == m || s.runner == m }) ||
+		slices.ContainsFunc(r.pendingOps, func(op operation) bool { return op.newHolder == m }) || slices.Contains(r.spareHolders, m)
 }
 
-// member returns the member with that number, nil if there is none.
-func (r *Room) member(number uint32) *member {
+// memberByNumber returns the member with that number, nil if there is none.
+func (r *Room) memberByNumber(number uint32) *member {
 	return find(r.members, func(m *member) bool { return m.number == number })
 }
 
-// memberByToken returns the member with that token.
+// memberByToken returns the member with that token, nil if there is none.
 func (r *Room) memberByToken(token string) *member {
-	s := secretOf(token)
-	return find(r.members, func(m *member) bool { return m.secret == s })
+	hash := hashToken(token)
+	return find(r.members, func(m *member) bool { return m.tokenHash == hash })
 }
 
 // find returns the first element for which match is true, or nil.
@@ -183,8 +190,7 @@ func find[T any](list []*T, match func(*T) bool) *T {
 	return nil
 }
 
-// cleanName returns a name without characters that cannot be seen, and cuts it to its largest
-// length.
+// cleanName returns a name without characters that cannot be seen, cut to frame.NameMax bytes.
 func cleanName(s string) string {
 	s = strings.Map(func(c rune) rune {
 		switch {

@@ -27,10 +27,10 @@ func (l *lab) enter(name, token, address string) *tab {
 func (l *lab) seatHolders() string {
 	var names []string
 	for _, s := range l.room.seats {
-		if s.member == nil {
+		if s.holder == nil {
 			names = append(names, "-")
 		} else {
-			names = append(names, s.member.name)
+			names = append(names, s.holder.name)
 		}
 	}
 	return strings.Join(names, " ")
@@ -64,14 +64,14 @@ func TestMembersGetTheirNodesBackInALargerRun(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 2)
 	ada := tabs[0]
 	ada.ask(frame.Load{Script: "nodes 2\n"})
-	ada.ask(frame.Conduct{Verb: frame.Give, Node: 2, Member: tabs[2].joined.Member})
+	ada.ask(frame.Conduct{Verb: frame.GiveSeat, Node: 2, Member: tabs[2].joined.Member})
 	ada.ask(frame.Conduct{Verb: frame.Remove, Member: tabs[3].joined.Member})
 	ada.ask(frame.Load{Script: "title Six\nengine synod\nnodes 6\n"})
 	if l.until(Second); l.seatHolders() != "Ada Cleo - - Eve -" {
 		t.Errorf("the seats are held by %s", l.seatHolders())
 	}
-	if about := l.room.About(); about != (About{Engine: "synod", Title: "Six", Nodes: 6}) || len(ada.room.Runs) != 0 {
-		t.Errorf("the room is %+v, and keeps the runs %v, which never began", about, ada.room.Runs)
+	if about := l.room.About(); about != (About{Engine: "synod", Title: "Six", Nodes: 6}) || len(ada.room.EarlierRuns) != 0 {
+		t.Errorf("the room is %+v, and keeps the runs %v, which never began", about, ada.room.EarlierRuns)
 	}
 }
 
@@ -81,8 +81,8 @@ func TestEachMemberMayChangeTheirNameThreeTimesAtOnce(t *testing.T) {
 		for _, name := range []string{"A", "A", "B", "C", "D"} { // the same name again is no change
 			x.ask(frame.Conduct{Verb: frame.Rename, Text: name})
 		}
-		if l.until(Second); l.room.member(x.joined.Member).name != "C" || len(x.refused) != 1 {
-			t.Errorf("%s is called %s after the refusals %q", x.name, l.room.member(x.joined.Member).name, x.refused)
+		if l.until(Second); l.room.memberByNumber(x.joined.Member).name != "C" || len(x.refused) != 1 {
+			t.Errorf("%s is called %s after the refusals %q", x.name, l.room.memberByNumber(x.joined.Member).name, x.refused)
 		}
 	}
 }
@@ -103,9 +103,9 @@ func TestTextsAreCutBetweenCharacters(t *testing.T) {
 func TestAWatcherWhoBecomesAnOwnerCanAct(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 2)
 	ada, ben := tabs[0], tabs[1]
-	l.room.member(ben.joined.Member).watchOnly, l.room.dirty = true, true
-	l.refuses(ben, frame.Conduct{Verb: frame.Play}, errOnlyWatches.Error())
-	ada.ask(frame.Conduct{Verb: frame.Appoint, Member: ben.joined.Member})
+	l.room.memberByNumber(ben.joined.Member).watchOnly, l.room.dirty = true, true
+	l.refuses(ben, frame.Conduct{Verb: frame.Play}, errWatchOnly.Error())
+	ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: ben.joined.Member})
 	l.pump()
 	ben.ask(frame.Conduct{Verb: frame.Play})
 	if l.until(Second); ada.room.State != frame.Playing {
@@ -115,7 +115,7 @@ func TestAWatcherWhoBecomesAnOwnerCanAct(t *testing.T) {
 
 func TestRefusalsNameAnOwnerWhoIsHere(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 4)
-	tabs[0].ask(frame.Conduct{Verb: frame.Appoint, Member: tabs[2].joined.Member})
+	tabs[0].ask(frame.Conduct{Verb: frame.MakeOwner, Member: tabs[2].joined.Member})
 	l.pump()
 	for _, c := range []struct {
 		leaves int
@@ -157,8 +157,8 @@ func TestEarlierRunsAreNotSentWithoutLimit(t *testing.T) {
 	l, ada := quiet(t, "title One\n")
 	ada.conduct(frame.Play, 0, 0)
 	ada.ask(frame.Load{Script: "title Two\n"})
-	fay := l.room.peers[l.guest("Fay").peer]
-	allowed := guestRequests.Burst / getRunCost
+	fay := l.room.connByPeer[l.guest("Fay").peer]
+	allowed := guestRequestRate.Burst / getRunCost
 	for i := range allowed + 1 {
 		if err := l.room.sendEarlierRun(fay, 1, 1); (err == nil) != (i < allowed) {
 			t.Errorf("request %d is answered with %v", i+1, err)
@@ -172,7 +172,7 @@ func lessonRoom(t *testing.T) (l *lab, ada, fay, gil *tab) {
 	l = newLab(t, "nodes 3\n", 6)
 	ada = l.newTab("Ada", l.owner)
 	ada.connect()
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	ada.ask(frame.Load{Script: "nodes 3\n", Lesson: "stop"})
 	ada.conduct(frame.Play, 0, 0)
 	return l, ada, l.guest("Fay"), l.guest("Gil")
@@ -180,7 +180,7 @@ func lessonRoom(t *testing.T) (l *lab, ada, fay, gil *tab) {
 
 // pose asks the question of a step, and returns its number.
 func (l *lab) pose(owner *tab, step uint64) uint32 {
-	owner.conduct(frame.Pose, 0, step)
+	owner.conduct(frame.AskQuestion, 0, step)
 	l.until(Second)
 	return owner.openQuestion(frame.OfLesson, 0).Number
 }
@@ -195,7 +195,7 @@ func TestOnlyTheLastAnswerOfAMemberCounts(t *testing.T) {
 		c.who.ask(frame.Choose{Question: question, Choice: c.choice})
 		l.until(Second)
 	}
-	if got, want := fmt.Sprint(ada.asked.List[0].Given), fmt.Sprint([]frame.Given{{Member: fay.joined.Member, Choice: 2}, {Member: gil.joined.Member, Choice: 3}}); got != want {
+	if got, want := fmt.Sprint(ada.asked.List[0].Given), fmt.Sprint([]frame.MemberAnswer{{Member: fay.joined.Member, Choice: 2}, {Member: gil.joined.Member, Choice: 3}}); got != want {
 		t.Errorf("the answers are %s, want %s", got, want)
 	}
 	if l.pose(ada, 1) != 0 || l.pose(ada, 100) != 0 || l.pose(ada, 99) == 0 {
@@ -205,8 +205,8 @@ func TestOnlyTheLastAnswerOfAMemberCounts(t *testing.T) {
 
 func TestAMemberWhoOnlyWatchesCannotAnswer(t *testing.T) {
 	l, ada, fay, _ := lessonRoom(t)
-	l.room.member(fay.joined.Member).watchOnly, l.room.dirty = true, true
-	l.refuses(fay, frame.Choose{Question: l.pose(ada, 1), Choice: 1}, errOnlyWatches.Error())
+	l.room.memberByNumber(fay.joined.Member).watchOnly, l.room.dirty = true, true
+	l.refuses(fay, frame.Choose{Question: l.pose(ada, 1), Choice: 1}, errWatchOnly.Error())
 	if given := ada.asked.List[0].Given; len(given) > 0 {
 		t.Errorf("the answers are %v", given)
 	}
@@ -223,7 +223,7 @@ func TestMissedQuestionsExcuseAMemberForLonger(t *testing.T) {
 			l.pump()
 		}
 		gil.ask(frame.Choose{Question: question, Choice: 1})
-		l.until(frame.AnswerTime * Millisecond)
+		l.until(frame.AnswerMillisMax * Millisecond)
 		if members := ada.room.Members; members[1].Excused != c.excused || members[2].Excused {
 			t.Errorf("after question %d the members are %+v", step+1, members)
 		}
@@ -232,8 +232,8 @@ func TestMissedQuestionsExcuseAMemberForLonger(t *testing.T) {
 
 func TestANewRunForgivesOneMissedQuestion(t *testing.T) {
 	l, ada, fay, gil := lessonRoom(t)
-	l.room.setMisses(l.room.member(fay.joined.Member), 1)
-	l.room.setMisses(l.room.member(gil.joined.Member), 2)
+	l.room.setMisses(l.room.memberByNumber(fay.joined.Member), 1)
+	l.room.setMisses(l.room.memberByNumber(gil.joined.Member), 2)
 	ada.ask(frame.Load{Script: "nodes 3\n"})
 	if l.until(Second); ada.room.Members[1].Excused || !ada.room.Members[2].Excused {
 		t.Errorf("the members are %+v", ada.room.Members)
@@ -242,9 +242,9 @@ func TestANewRunForgivesOneMissedQuestion(t *testing.T) {
 
 func TestTheRunDoesNotWaitForAQuestionInItsPast(t *testing.T) {
 	l, ada, _, _ := lessonRoom(t)
-	ada.conduct(frame.Expect, 0, 1)
-	if l.until(Second); ada.asked.Left != 0 {
-		t.Errorf("the room waits for %d ms", ada.asked.Left)
+	ada.conduct(frame.ExpectQuestion, 0, 1)
+	if l.until(Second); ada.asked.MillisLeft != 0 {
+		t.Errorf("the room waits for %d ms", ada.asked.MillisLeft)
 	}
 }
 
@@ -265,15 +265,15 @@ func TestARunThatTheRelayEndsCanBeFollowedByAnother(t *testing.T) {
 func TestWhoMakesRoomForANewcomer(t *testing.T) {
 	r := newLab(t, "nodes 3\n", 1).room
 	r.members = []*member{
-		{name: "stranger", from: 2, left: 1}, {name: "late", from: 1, left: 9}, {name: "early", from: 1, left: 5},
-		{name: "owner", from: 1, owner: true}, {name: "here", from: 1, conn: new(conn)},
-		{name: "holder", from: 1}, {name: "runner", from: 1}, {name: "spare", from: 1}, {name: "next", from: 1},
+		{name: "stranger", visitor: 2, disconnectedAt: 1}, {name: "late", visitor: 1, disconnectedAt: 9}, {name: "early", visitor: 1, disconnectedAt: 5},
+		{name: "owner", visitor: 1, isOwner: true}, {name: "here", visitor: 1, conn: new(conn)},
+		{name: "holder", visitor: 1}, {name: "runner", visitor: 1}, {name: "spare", visitor: 1}, {name: "next", visitor: 1},
 	}
-	r.seats[0].member, r.seats[1].runner, r.spare, r.pending = r.members[5], r.members[6], []*member{r.members[7]}, []operation{{kind: opMove, to: r.members[8]}}
+	r.seats[0].holder, r.seats[1].runner, r.spareHolders, r.pendingOps = r.members[5], r.members[6], []*member{r.members[7]}, []operation{{kind: opMove, newHolder: r.members[8]}}
 	for _, want := range []string{"early", "late", "stranger", ""} {
 		before := slices.Clone(r.members)
 		r.config.Limits.Members = len(before)
-		admitted, gone := r.freeMemberSlot(1), ""
+		admitted, gone := r.makeMemberSlot(1), ""
 		if m := find(before, func(m *member) bool { return !slices.Contains(r.members, m) }); m != nil {
 			gone = m.name
 		}
@@ -287,9 +287,9 @@ func TestWhoMakesRoomForANewcomer(t *testing.T) {
 func TestARefusalCostsNeitherRate(t *testing.T) {
 	var r Room
 	var address limit.Table
-	ben, cleo := &member{from: 1}, &member{from: 1}
+	ben, cleo := &member{visitor: 1}, &member{visitor: 1}
 	takes := func(m *member, cost int) bool {
-		return r.takeFromBoth(Hour, m, &m.requests, limit.PerSecond(1, 3), &address, limit.PerSecond(1, 5), cost)
+		return r.takeTokens(Hour, m, &m.requestBucket, limit.PerSecond(1, 3), &address, limit.PerSecond(1, 5), cost)
 	}
 	if got := []bool{takes(ben, 3), takes(ben, 1), takes(cleo, 3), takes(cleo, 2), takes(cleo, 1)}; !slices.Equal(got, []bool{true, false, false, true, false}) {
 		t.Errorf("the requests are allowed: %v", got)

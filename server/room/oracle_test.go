@@ -15,10 +15,10 @@ type durable struct {
 	game                   game
 	state                  frame.RoomState
 	rights                 frame.Rights
-	asking                 frame.Asking
+	asking                 frame.QuestionMode
 	pace                   uint64
 	hurry                  bool
-	key                    secret
+	key                    tokenHash
 	actions, earlier, bans int
 	members                [8]memberRecord // the first ones
 	holders, spare         [NodesMax]uint32
@@ -26,17 +26,17 @@ type durable struct {
 
 func durableOf(r *Room) durable {
 	d := durable{
-		run: r.number, nextMember: r.nextMember, lesson: r.lesson, game: r.game, state: r.state, rights: r.rights, asking: r.asking,
-		pace: r.pace, hurry: r.hurry, key: r.key, actions: len(r.actions), earlier: len(r.earlier), bans: len(r.bans),
+		run: r.number, nextMember: r.nextMemberNumber, lesson: r.lesson, game: r.game, state: r.state, rights: r.rights, asking: r.questionMode,
+		pace: r.pace, hurry: r.hurryEnabled, key: r.ownerKeyHash, actions: len(r.actions), earlier: len(r.earlierRuns), bans: len(r.bans),
 	}
 	for i, m := range r.members[:min(len(r.members), len(d.members))] {
-		d.members[i] = memberRecord{Number: m.number, Name: m.name, Secret: m.secret, Held: m.heldNodes, Owner: m.owner, Watches: m.watchOnly}
+		d.members[i] = memberRecord{Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes, Owner: m.isOwner, Watches: m.watchOnly}
 	}
 	for i := range r.seats[:min(len(r.seats), len(d.holders))] {
-		d.holders[i] = numberOf(r.seats[i].member)
+		d.holders[i] = memberNumberOf(r.seats[i].holder)
 	}
-	for i, m := range r.spare[:min(len(r.spare), len(d.spare))] {
-		d.spare[i] = numberOf(m)
+	for i, m := range r.spareHolders[:min(len(r.spareHolders), len(d.spare))] {
+		d.spare[i] = memberNumberOf(m)
 	}
 	return d
 }
@@ -55,7 +55,7 @@ func (l *lab) save() {
 func (l *lab) checkTabs() {
 	r := l.room
 	for _, x := range l.tabs {
-		c := r.peers[x.peer]
+		c := r.connByPeer[x.peer]
 		if !x.open || c == nil || c.member == nil {
 			continue
 		}
@@ -63,8 +63,8 @@ func (l *lab) checkTabs() {
 		if !r.stateChanged && describeRoom(x.room) != describeRoom(want) {
 			l.t.Fatalf("%s knows the room as\n%s, and it is\n%s", x.name, describeRoom(x.room), describeRoom(want))
 		}
-		if r.asking != frame.AsksNever && !r.questions.changed && !slices.EqualFunc(x.asked.List, r.questions.list, func(shown frame.Question, q question) bool {
-			return shown.Number == q.Number && shown.Open == q.Open && shown.Right == q.Right && slices.EqualFunc(shown.Given, q.Given, func(a, b frame.Given) bool {
+		if r.questionMode != frame.AsksNever && !r.questions.changed && !slices.EqualFunc(x.asked.List, r.questions.list, func(shown frame.Question, q question) bool {
+			return shown.Number == q.Number && shown.Open == q.Open && shown.Right == q.Right && slices.EqualFunc(shown.Given, q.Given, func(a, b frame.MemberAnswer) bool {
 				if q.Open && b.Member != c.member.number {
 					b.Choice = frame.Hidden
 				}
@@ -88,7 +88,7 @@ func (l *lab) checkTabs() {
 func describeRoom(f frame.Room) string {
 	f.Seats = slices.Clone(f.Seats)
 	for i := range f.Seats {
-		f.Seats[i].Latency = 0
+		f.Seats[i].LatencyMicros = 0
 	}
 	return fmt.Sprintf("%+v", f)
 }

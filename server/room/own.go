@@ -29,11 +29,12 @@ type ownSeat struct {
 // ownFreeWait is the part of each wait for an own engine that costs no credit. It is enough for a distant tab.
 const ownFreeWait = 500 * Millisecond
 
-var errSilent = errors.New("the tab did not answer in time")
+var errTabTimeout = errors.New("the tab did not answer in time")
 
-// ownCredit is the rate of ownSeat.waitCredit. So a slow tab crashes before it has cost the others much time.
-func (l *Limits) ownCredit() limit.Rate {
-	return limit.PerSecond(100, max(int((l.OwnPatience-ownFreeWait)/Millisecond), 1))
+// ownCreditRate refills ownSeat.waitCredit by 100 ms each second. So the node of a slow tab crashes before it has cost
+// the others much time.
+func (l *Limits) ownCreditRate() limit.Rate {
+	return limit.PerSecond(100, max(int((l.OwnAnswerTimeout-ownFreeWait)/Millisecond), 1))
 }
 
 // worldConfig returns the configuration of a World for a room. The error is written for members.
@@ -41,7 +42,7 @@ func (r *Room) worldConfig(setup scenario.Setup) (sim.Config, error) {
 	switch {
 	case setup.Engine != scenario.OwnEngine:
 		return registry.Config(setup)
-	case !r.config.Limits.OwnEngines:
+	case !r.config.Limits.AllowOwnEngines:
 		return sim.Config{}, errors.New("this server does not allow own engines in rooms")
 	case setup.File != scenario.FilesInTabs:
 		return sim.Config{}, errors.New("a server runs no own engine: let the members bring their own engines instead")
@@ -50,64 +51,65 @@ func (r *Room) worldConfig(setup scenario.Setup) (sim.Config, error) {
 }
 
 // hasFile reports whether the holder of a seat has brought an engine.
-func (s *seat) hasFile() bool { return s.member != nil && s.member.file.Digest != 0 }
+func (s *seat) hasFile() bool { return s.holder != nil && s.holder.engineFile.Digest != 0 }
 
-// bringFile restarts the nodes of a member with another file, or with the same one after a failure.
-func (r *Room) bringFile(m *member, file frame.File) error {
+// restartWithFile restarts the nodes of a member with another file, or with the same one after a failure.
+func (r *Room) restartWithFile(m *member, file frame.File) error {
 	if !r.hasOwnEngines() {
 		return errors.New("the owner has not allowed own engines in this run")
 	}
-	if r.begun() && r.nodesOf(m).Len() > 0 && !r.allowCrash(m) {
+	if r.hasBegun() && r.nodesOf(m).Len() > 0 && !r.allowCrash(m) {
 		return errors.New("your nodes have restarted several times: try again in 20 s")
 	}
 	r.setFile(m, file)
 	for i := range r.seats {
-		if s := &r.seats[i]; s.member == m {
-			s.downWithTab = s.downWithTab || s.own.Failure != "" && !r.world.Up(s.node)
+		if s := &r.seats[i]; s.holder == m {
+			s.crashedWithTab = s.crashedWithTab || s.ownEngine.Failure != "" && !r.world.Up(s.node)
 			r.queueRestart(s, frame.NewFile)
 		}
 	}
 	return nil
 }
 
-// setFile notes which file the tab of a member has. Their nodes crash if they run another one.
+// setFile records which file the tab of a member has. Their nodes crash if they run another one.
 func (r *Room) setFile(m *member, file frame.File) {
-	why := frame.NewFile
+	reason := frame.NewFile
 	if file.Name = cleanName(file.Name); file.Digest == 0 {
-		file, why = frame.File{}, frame.TabGone
+		file, reason = frame.File{}, frame.TabGone
 	}
 	for i := range r.seats {
-		if s := &r.seats[i]; r.hasOwnEngines() && s.runner == m && file.Digest != m.file.Digest {
-			r.loseEngine(s, why)
+		if s := &r.seats[i]; r.hasOwnEngines() && s.runner == m && file.Digest != m.engineFile.Digest {
+			r.markEngineLost(s, reason)
 		}
 	}
-	m.file = file
+	m.engineFile = file
 }
 
 // isWithoutEngine reports whether a node is down for lack of an engine, or about to crash for that reason.
-func (s *seat) isWithoutEngine() bool { return s.downWithTab || s.engineLost }
+func (s *seat) isWithoutEngine() bool { return s.crashedWithTab || s.engineLost }
 
 // queueRestart starts a node that lacks its engine, if its holder has a file.
-func (r *Room) queueRestart(s *seat, why frame.Reason) {
+func (r *Room) queueRestart(s *seat, reason frame.Reason) {
 	if s.isWithoutEngine() && s.hasFile() {
-		r.pending = append(r.pending, operation{kind: opRestart, node: s.node, why: why})
+		r.pendingOps = append(r.pendingOps, operation{kind: opRestart, node: s.node, reason: reason})
 	}
 }
 
-// revive is queueRestart for a tab that is back. If the member's nodes have restarted too often, the node stays down
-// until the member brings a file again, or somebody restarts it.
-func (r *Room) revive(s *seat, why frame.Reason) {
-	if s.isWithoutEngine() && s.hasFile() && r.allowCrash(s.member) {
-		r.queueRestart(s, why)
+// queueLimitedRestart is queueRestart with a rate limit. If the member's nodes have restarted too often, the node stays
+// down until the member brings a file again, or somebody restarts it.
+func (r *Room) queueLimitedRestart(s *seat, reason frame.Reason) {
+	if s.isWithoutEngine() && s.hasFile() && r.allowCrash(s.holder) {
+		r.queueRestart(s, reason)
 	}
 }
 
-// reviveSilent is called when a tab says that it is there. Its nodes start again if they had crashed for its silence.
-func (r *Room) reviveSilent(m *member) {
+// restartSilentNodes is called when a tab has sent Here. It restarts the nodes that crashed because the tab did not
+// answer in time.
+func (r *Room) restartSilentNodes(m *member) {
 	for i := range r.seats {
-		if s := &r.seats[i]; s.member == m && s.own.Silent {
-			s.own.Silent = false
-			r.revive(s, frame.TabBack)
+		if s := &r.seats[i]; s.holder == m && s.ownEngine.Silent {
+			s.ownEngine.Silent = false
+			r.queueLimitedRestart(s, frame.TabBack)
 		}
 	}
 }
@@ -117,82 +119,85 @@ func (r *Room) assignOwnEngine(s *seat) {
 	if !s.hasFile() {
 		s.runner = nil
 	}
-	r.stateChanged = r.stateChanged || s.own.Failure != ""
-	s.own.Failure, s.own.Silent, s.downWithTab = "", false, false
+	r.stateChanged = r.stateChanged || s.ownEngine.Failure != ""
+	s.ownEngine.Failure, s.ownEngine.Silent, s.crashedWithTab = "", false, false
 }
 
 // moveOwnSeat gives a seat to another holder. The node crashes, and starts from its disk with the new holder's file.
 func (r *Room) moveOwnSeat(s *seat, op operation) {
-	restart := s.downWithTab || s.own.Failure != "" || r.world.Up(s.node)
-	if r.world.Up(s.node) && r.applyAction(scenario.Action{Kind: scenario.Crash, Node: s.node}, op.by, frame.SeatMoved) != nil {
+	restart := s.crashedWithTab || s.ownEngine.Failure != "" || r.world.Up(s.node)
+	if r.world.Up(s.node) && r.applyAction(scenario.Action{Kind: scenario.Crash, Node: s.node}, op.initiator, frame.SeatMoved) != nil {
 		return
 	}
-	r.setHolder(s, op.to)
-	s.downWithTab = restart
-	r.revive(s, frame.SeatMoved)
+	r.setHolder(s, op.newHolder)
+	s.crashedWithTab = restart
+	r.queueLimitedRestart(s, frame.SeatMoved)
 }
 
-// resumeOwnSeat is called when the holder of a seat is connected again. The last input that their engine took is at.
-// The node continues if the engine is in step with the World. Otherwise it crashes and starts again.
-func (r *Room) resumeOwnSeat(now Moment, s *seat, c *conn, at hosting.Place) {
-	t, done := s.sent, r.lastCompleted(s)
-	starts := t != nil && t.isStart && !t.done
+// resumeOwnSeat is called when the holder of a seat is connected again. tabPlace is the last input that their engine
+// took. The node continues if the engine is in sync with the World. Otherwise it crashes and starts again.
+func (r *Room) resumeOwnSeat(now Moment, s *seat, c *conn, tabPlace hosting.Place) {
+	t, completedSeq := s.currentTask, r.lastCompletedSeq(s)
+	isStarting := t != nil && t.isStart && !t.answered
 	// The tab is one step ahead if its answer was lost, or if the relay was killed before it had stored that.
-	inStep := at.Boot == s.boot && (at.Seq == done || at.Seq == done+1)
-	if !inStep || s.tab() != c {
+	inSync := tabPlace.Boot == s.boot && (tabPlace.Seq == completedSeq || tabPlace.Seq == completedSeq+1)
+	if !inSync || s.tab() != c {
 		r.sendFrame(c, forgetFrame(s.node))
 	}
 	switch {
-	case s.tab() != c || !inStep && !starts:
-		r.loseEngine(s, frame.TabGone)
-		r.revive(s, frame.TabBack)
+	case s.tab() != c || !inSync && !isStarting:
+		r.markEngineLost(s, frame.TabGone)
+		r.queueLimitedRestart(s, frame.TabBack)
 	case t != nil:
-		r.resendWork(now, s)
+		r.transmitTask(now, s)
 	}
 }
 
 // ownDeadline returns until when the World waits for the own engine that has the present work, or 0 if it does not.
 func (r *Room) ownDeadline(s *seat) Moment {
-	if s.runner == nil || s.engineLost || s.sent == nil || s.sent.done {
+	tabHasEngine := s.runner != nil && !s.engineLost
+	if !tabHasEngine || s.currentTask == nil || s.currentTask.answered {
 		return 0
 	}
-	from := max(s.sent.neededAt, r.attendedSince)
-	return from + ownFreeWait + Moment(s.own.waitCredit.Left(int64(from), r.config.Limits.ownCredit()))*Millisecond
+	waitStart := max(s.currentTask.neededAt, r.attendedSince)
+	credit := Moment(s.ownEngine.waitCredit.TokensLeft(int64(waitStart), r.config.Limits.ownCreditRate())) * Millisecond
+	return waitStart + ownFreeWait + credit
 }
 
 // completeOwnWork is completeWork for own engines. Without a valid answer in time, the node crashes.
 func (r *Room) completeOwnWork(now Moment, s *seat) bool {
-	if s.sent == nil && s.runner != nil && !s.engineLost { // the tab is away, and gets the work when it is back
-		r.sendWork(now, s, r.work, false)
+	if s.currentTask == nil && s.runner != nil && !s.engineLost { // the tab is away, and gets the work when it is back
+		r.sendWork(now, s, r.currentWork, false)
 	}
 	deadline := r.ownDeadline(s)
 	if deadline != 0 && (r.unattended || now < deadline) {
 		return false
 	}
-	t, tab := s.sent, s.tab()
+	t, tab := s.currentTask, s.tab()
 	fx := &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Absent}}
 	if t != nil {
 		waited := now - max(t.neededAt, r.attendedSince) - ownFreeWait
-		s.own.waitCredit.Spend(int64(now), r.config.Limits.ownCredit(), int(min(max(waited, 0), r.config.Limits.OwnPatience)/Millisecond))
+		charged := min(max(waited, 0), r.config.Limits.OwnAnswerTimeout)
+		s.ownEngine.waitCredit.Spend(int64(now), r.config.Limits.ownCreditRate(), int(charged/Millisecond))
 	}
-	if t != nil && t.done {
+	if t != nil && t.answered {
 		var err error
-		if fx, err = r.checkAnswer(s, t.effects); err != nil {
+		if fx, err = r.checkOwnEffects(s, t.effects); err != nil {
 			fx = &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Of(err)}}
 		}
-		r.stats.Work++
+		r.stats.TabSteps++
 	} else if deadline != 0 {
-		fx.Failure.Text, s.own.Silent = errSilent.Error(), true
+		fx.Failure.Text, s.ownEngine.Silent = errTabTimeout.Error(), true
 	}
-	s.own.Allowance.charge(fx, r.tape.add(fx))
-	r.host.bytes += sim.BytesOfStep(&r.work.Input, fx)
+	s.ownEngine.Allowance.charge(fx, r.tape.add(fx))
+	r.host.ioBytes += sim.BytesOfStep(&r.currentWork.Input, fx)
 	failure, engineLost := fx.Failure, s.engineLost
 	r.applyEffects(s, fx)
 	if failure.Kind != consensus.NoFailure {
-		s.own.Failure, s.downWithTab = failure.Text, engineLost || failure.Kind == consensus.Absent
+		s.ownEngine.Failure, s.crashedWithTab = failure.Text, engineLost || failure.Kind == consensus.Absent
 		r.stateChanged = true
 	}
-	if s.own.Silent && tab != nil {
+	if s.ownEngine.Silent && tab != nil {
 		r.sendFrame(tab, hosting.Append(nil, hosting.Ask{}))
 	}
 	return true

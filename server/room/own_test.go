@@ -22,7 +22,7 @@ const ownScript = "engine own tabs\nseed 7\nclients 2\npace 20/s\nloss 1%\n"
 // bring gives the tab the file with a digest of package guesttest.
 func (x *tab) bring(digest uint64) {
 	x.file = frame.File{Name: fmt.Sprint("raft", digest, ".wasm"), Digest: digest}
-	x.ask(frame.Conduct{Verb: frame.Bring, Value: digest, Text: x.file.Name})
+	x.ask(frame.Conduct{Verb: frame.UseOwnEngine, Value: digest, Text: x.file.Name})
 }
 
 // ownClass returns a class of five with their own Rafts, which has played for a virtual second.
@@ -45,7 +45,7 @@ func (l *lab) wantDown(nodes ...consensus.NodeID) {
 	l.t.Helper()
 	for i := range l.room.seats {
 		if s := &l.room.seats[i]; l.room.world.Up(s.node) == consensus.SetOf(nodes...).Has(s.node) {
-			l.t.Fatalf("%v is up: %v, with the failure %q; down should be %v", s.node, l.room.world.Up(s.node), s.own.Failure, nodes)
+			l.t.Fatalf("%v is up: %v, with the failure %q; down should be %v", s.node, l.room.world.Up(s.node), s.ownEngine.Failure, nodes)
 		}
 	}
 }
@@ -71,7 +71,7 @@ func (l *lab) wantAnswers(x *tab) {
 
 func TestOwnEnginesNeedConsent(t *testing.T) {
 	forbidding := Config{Limits: DefaultLimits()}
-	forbidding.Limits.OwnEngines = false
+	forbidding.Limits.AllowOwnEngines = false
 	if _, err := New(forbidding, roomID, ownScript, NewToken(), 0); err == nil {
 		t.Error("a server that forbids own engines has made a room for them")
 	}
@@ -98,7 +98,7 @@ func TestANodeIsUpWhileItsTabHasAFile(t *testing.T) {
 	}
 	tabs[4].conduct(frame.Release, 5, 0)
 	l.pump()
-	tabs[0].conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	tabs[0].conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))
 	tabs[0].conduct(frame.Play, 0, 0)
 	l.wantAnswers(tabs[0])
@@ -163,7 +163,7 @@ func TestASilentOwnEngineCrashes(t *testing.T) {
 		t.Fatal("a tab that was back after a second has crashed")
 	}
 	tabs[2].mute = true
-	l.until(l.c.Limits.OwnPatience + Second)
+	l.until(l.c.Limits.OwnAnswerTimeout + Second)
 	l.wantDown(3)
 	l.wantAnswers(tabs[0])
 	tabs[2].mute = false
@@ -192,7 +192,7 @@ func TestOwnEnginesAreBounded(t *testing.T) {
 		why string
 		lie func(*consensus.Effects)
 	}{
-		{"a step writes", func(fx *consensus.Effects) { fx.Write = make([]byte, ownStepMax) }},
+		{"a step writes", func(fx *consensus.Effects) { fx.Write = make([]byte, ownStepBytesMax) }},
 		{"a step writes", func(fx *consensus.Effects) { fx.Write = make([]byte, 5<<20) }},
 		{"a disk holds", func(fx *consensus.Effects) { fx.Write = make([]byte, 30<<10) }},
 		{"its share", func(fx *consensus.Effects) { fx.Write, fx.Replace = random(30<<10), true }},
@@ -202,7 +202,7 @@ func TestOwnEnginesAreBounded(t *testing.T) {
 				fx.Note(consensus.Note{Kind: consensus.NoteRole})
 			}
 		}},
-		{"too often", func(fx *consensus.Effects) { fx.Set(0, 0) }},
+		{"too often", func(fx *consensus.Effects) { fx.SetTimer(0, 0) }},
 		{"too many messages", func(fx *consensus.Effects) {
 			for range 2000 {
 				fx.Send(message, nil)
@@ -216,7 +216,9 @@ func TestOwnEnginesAreBounded(t *testing.T) {
 		{"no own engine", note(consensus.Note{Kind: consensus.NoteRule, Rule: 900})},
 		{"no own engine", note(consensus.Note{Kind: consensus.NoteRole, Sub: 9})},
 		{"no own engine", func(fx *consensus.Effects) { fx.Send(consensus.Message{To: 9, Kind: message.Kind}, nil) }},
-		{"no own engine", func(fx *consensus.Effects) { fx.Own = []consensus.Request{{Client: consensus.ClientFirst, Seq: 1}} }},
+		{"no own engine", func(fx *consensus.Effects) {
+			fx.SelfProposed = []consensus.Request{{Client: consensus.ClientFirst, Seq: 1}}
+		}},
 		{"\ufffd[2J\ufffd{1}{1}", func(fx *consensus.Effects) {
 			fx.Failure = consensus.Failure{Kind: 77, Text: "\x1b[2J\u202e{1}{1}\u2068" + strings.Repeat("x", 9000)}
 		}},
@@ -242,7 +244,7 @@ func TestAnAnswerThatCannotBeReadCrashesItsNode(t *testing.T) {
 	ben := tabs[1]
 	ben.mute = true
 	l.until(Second / 2)
-	ben.say(&hosting.Done{Place: l.room.seat(2).sent.Place, Size: 3, Effects: []byte{0xff, 0xff, 0xff}})
+	ben.say(&hosting.Done{Place: l.room.seat(2).currentTask.Place, Size: 3, Effects: []byte{0xff, 0xff, 0xff}})
 	l.until(Second / 2)
 	if l.wantDown(2); !ben.open || tabs[0].room.Seats[1].Failure != phrase.Of(guest.ErrImpossible) {
 		t.Errorf("the tab is closed with %d, and the others read %q", ben.code, tabs[0].room.Seats[1].Failure)
@@ -252,13 +254,13 @@ func TestAnAnswerThatCannotBeReadCrashesItsNode(t *testing.T) {
 // Messages on a slow link stay in the room's memory, though their sender keeps within its rate.
 func TestOwnMessagesDoNotFillTheRoom(t *testing.T) {
 	l, tabs := ownClass(t)
-	l.room.config.Limits.Memory = 12 << 20
+	l.room.config.Limits.MemoryBytes = 12 << 20
 	tabs[1].act("latency n2 60s")
 	if l.until(Second / 10); len(tabs[1].acted) != 1 {
 		t.Fatal(tabs[1].refused)
 	}
 	tabs[1].lie = func(fx *consensus.Effects) {
-		fx.Set(0, 20*consensus.Millisecond)
+		fx.SetTimer(0, 20*consensus.Millisecond)
 		for range 10 {
 			fx.Send(consensus.Message{To: 1, Kind: consensus.KindEngine}, make([]byte, 16<<10))
 		}
@@ -271,11 +273,11 @@ func TestOwnMessagesDoNotFillTheRoom(t *testing.T) {
 // The World keeps the text of each failure. So a node that fails again and again uses up its own share, and no other.
 func TestFailuresCountForTheirNode(t *testing.T) {
 	l, tabs := ownClass(t)
-	l.room.config.Limits.Memory = 8 << 20
+	l.room.config.Limits.MemoryBytes = 8 << 20
 	tabs[1].lie = func(fx *consensus.Effects) { fx.Failure.Kind = consensus.Trapped }
 	l.until(Second / 5)
 	l.rest(tabs[0])
-	for range l.room.config.Limits.Memory / 3 / consensus.FailureTextMax {
+	for range l.room.config.Limits.MemoryBytes / 3 / consensus.FailureTextMax {
 		tabs[1].act("restart n2")
 		l.until(Second / 2)
 	}
@@ -290,7 +292,7 @@ func TestFailuresCountForTheirNode(t *testing.T) {
 // On a small server the memory of a room runs out before its events do.
 func TestOwnEventsDoNotFillTheRoom(t *testing.T) {
 	l, tabs := ownClass(t)
-	l.room.config.Limits.Memory = 5 << 20
+	l.room.config.Limits.MemoryBytes = 5 << 20
 	tabs[1].lie = func(fx *consensus.Effects) {
 		fx.Notes = append(fx.Notes, slices.Repeat([]consensus.Note{{Kind: consensus.NoteRole}}, 3000)...)
 	}
@@ -317,7 +319,7 @@ func TestOwnEnginesCountAsEffort(t *testing.T) {
 	}
 	effortOfStep(func(fx *consensus.Effects) {
 		for i := range consensus.Duration(timers) { // each leaves a void key in the World's queue
-			fx.Set(5, 1000*consensus.Second-i)
+			fx.SetTimer(5, 1000*consensus.Second-i)
 		}
 	})
 	before := l.room.Effort()
@@ -355,7 +357,7 @@ func TestOwnEnginesSurviveTheRelay(t *testing.T) {
 	if l.rest(tabs[0]); late.head != tabs[0].head || late.count(trace.Violation) > 0 || tabs[0].opened != 1 {
 		t.Errorf("a late comer has %+v with %d violations, the owner has %+v", late.head, late.count(trace.Violation), tabs[0].head)
 	}
-	t.Logf("%d steps with %d events take %d bytes", tabs[0].works*5, late.log.Len(), l.room.tape.stored.Len())
+	t.Logf("%d steps with %d events take %d bytes", tabs[0].works*5, late.log.Len(), l.room.tape.deflated.Len())
 }
 
 // What one member does with their tab and their file concerns only their own node, and only if it has to.
@@ -391,7 +393,7 @@ func TestWhatMakesAnOwnEngineRestart(t *testing.T) {
 		}
 	}
 	ada.ask(frame.Load{Script: classScript})
-	if l.until(Second); len(ada.room.Runs) > 0 || ada.room.Seats[0].File != (frame.File{}) {
+	if l.until(Second); len(ada.room.EarlierRuns) > 0 || ada.room.Seats[0].File != (frame.File{}) {
 		t.Errorf("the next run, with Parley's engines, is %+v", ada.room)
 	}
 }
@@ -420,7 +422,7 @@ func TestWhichOwnEnginesContinue(t *testing.T) {
 		"no file":            {whileAway(func(ben *tab) { ben.file = frame.File{} }), 1, "down"},
 		"it was away too long": {func(l *lab, _, ben *tab) {
 			ben.lose()
-			l.until(l.c.Limits.OwnPatience + Second)
+			l.until(l.c.Limits.OwnAnswerTimeout + Second)
 		}, 1, "Ben"},
 		"the owner has crashed it": {func(l *lab, ada, ben *tab) {
 			l.rest(ada)
@@ -437,8 +439,8 @@ func TestWhichOwnEnginesContinue(t *testing.T) {
 		c.leave(l, ada, ben)
 		ben.connect()
 		l.until(Second)
-		if got := ada.count(trace.Crash); got != c.crashes || l.whereNodesRun() != "Ada "+c.where+" Cleo Dan Eve" || l.room.work != nil {
-			t.Errorf("%s: after %d crashes the nodes run at %q, and the World waits for %+v", name, got, l.whereNodesRun(), l.room.work)
+		if got := ada.count(trace.Crash); got != c.crashes || l.whereNodesRun() != "Ada "+c.where+" Cleo Dan Eve" || l.room.currentWork != nil {
+			t.Errorf("%s: after %d crashes the nodes run at %q, and the World waits for %+v", name, got, l.whereNodesRun(), l.room.currentWork)
 		}
 	}
 }
@@ -452,8 +454,8 @@ func TestAMissedStartOfAnOwnEngineIsSentAgain(t *testing.T) {
 	ben.lose()
 	ben.instance++
 	ada.act("restart n2")
-	if l.until(Second / 10); l.room.work == nil || l.room.work.Input.Kind != consensus.InputStart {
-		t.Fatalf("the World waits for %+v", l.room.work)
+	if l.until(Second / 10); l.room.currentWork == nil || l.room.currentWork.Input.Kind != consensus.InputStart {
+		t.Fatalf("the World waits for %+v", l.room.currentWork)
 	}
 	ben.connect()
 	if l.until(Second / 10); l.didSince(0) != "crash n2, restart n2" || l.whereNodesRun() != "Ada Ben Cleo Dan Eve" {
@@ -466,7 +468,7 @@ func TestAnOwnEngineIsRevivedOnlyAFewTimes(t *testing.T) {
 	l, tabs := ownClass(t)
 	ada, ben := tabs[0], tabs[1]
 	ada.conduct(frame.SetPace, 0, uint64(consensus.Second/10))
-	for range memberCrashes.Burst + 1 {
+	for range memberCrashRate.Burst + 1 {
 		l.wantDown()
 		ben.lose()
 		ben.instance++
@@ -487,7 +489,7 @@ func TestHowOftenAFileCanBeBrought(t *testing.T) {
 		who     *tab
 		refused int
 	}{{ben, 0}, {fay, 0}, {ben, 1}} { // in the lobby, without a node, with one
-		for range memberCrashes.Burst + 1 {
+		for range memberCrashRate.Burst + 1 {
 			c.who.bring(guesttest.Raft)
 		}
 		if l.pump(); len(c.who.refused) != c.refused {
@@ -507,7 +509,7 @@ func TestWhatAStepCostsAnOwnEngine(t *testing.T) {
 	}{{consensus.NoteEntry, 10, 10, 10}, {consensus.NoteEntry, 4, 10, 0}, {consensus.NoteTruncate, 4, 3, 0}, {consensus.NoteCompact, 5, 5, 2}} {
 		fx, before := consensus.Effects{Notes: []consensus.Note{{Kind: c.kind, A: c.index}}}, a.Used
 		a.charge(&fx, 7)
-		want := usage{Tape: before.Tape + 7, Events: before.Events + 2, Bytes: before.Bytes + sim.BytesOfStep(&consensus.Input{}, &fx) + c.cells*cellSize}
+		want := usage{Tape: before.Tape + 7, Events: before.Events + 2, Bytes: before.Bytes + sim.BytesOfStep(&consensus.Input{}, &fx) + c.cells*bytesPerLogIndex}
 		if a.Used != want || a.LastIndex != c.last || a.Longest != 10 {
 			t.Errorf("after %+v the engine has used %+v, want %+v", c, a, want)
 		}
@@ -518,8 +520,8 @@ func TestWhatAStepCostsAnOwnEngine(t *testing.T) {
 		sends []consensus.Message
 		cost  int
 	}{
-		{fromN2, []consensus.Message{{To: 2, Data: make([]byte, messageUnit-1)}}, 0},
-		{fromN2, []consensus.Message{{To: 2, Data: make([]byte, messageUnit)}}, 1},
+		{fromN2, []consensus.Message{{To: 2, Data: make([]byte, bytesPerMessageCost-1)}}, 0},
+		{fromN2, []consensus.Message{{To: 2, Data: make([]byte, bytesPerMessageCost)}}, 1},
 		{fromN2, []consensus.Message{{To: 2}, {To: 2}}, 1},
 		{fromN2, []consensus.Message{{To: 3}}, 1},
 		{consensus.Input{Kind: consensus.InputTimer, Message: fromN2.Message}, []consensus.Message{{To: 2}}, 1},
@@ -533,13 +535,13 @@ func TestWhatAStepCostsAnOwnEngine(t *testing.T) {
 // A node may use less of a run than is left for all.
 func TestTheShareOfAnOwnEngine(t *testing.T) {
 	r := newLab(t, ownScript, 1).room
-	r.seats[0].own.Allowance.Used.Bytes = 1000
-	r.tape.stored.WriteString("abc")
-	left := usage{Tape: tapeMax - 3, Bytes: ownBytesMax - 1000, Events: r.config.Limits.Events - r.world.Events()}
+	r.seats[0].ownEngine.Allowance.Used.Bytes = 1000
+	r.tape.deflated.WriteString("abc")
+	left := usage{Tape: tapeBytesMax - 3, Bytes: ownBytesMax - 1000, Events: r.config.Limits.Events - r.world.EventCount()}
 	for used, want := range map[usage]bool{
 		{left.Tape - 1, left.Bytes - 1, left.Events - 1}: true, {Tape: left.Tape}: false, {Bytes: left.Bytes}: false, {Events: left.Events}: false,
 	} {
-		if r.hasShare(used) != want {
+		if r.hasShareLeft(used) != want {
 			t.Errorf("a node that has used %+v may continue: %t", used, !want)
 		}
 	}
@@ -551,10 +553,10 @@ func TestOnlyItsOwnTabRevivesASilentNode(t *testing.T) {
 	ada, ben := tabs[0], tabs[1]
 	ada.conduct(frame.SetPace, 0, uint64(consensus.Second/10))
 	ben.mute = true
-	l.until(l.c.Limits.OwnPatience + Second)
+	l.until(l.c.Limits.OwnAnswerTimeout + Second)
 	ada.say(hosting.Here{})
 	l.until(Second)
-	if l.wantDown(2); ada.room.Seats[1].Failure != errSilent.Error() {
+	if l.wantDown(2); ada.room.Seats[1].Failure != errTabTimeout.Error() {
 		t.Errorf("the others read %q", ada.room.Seats[1].Failure)
 	}
 	ben.mute = false
@@ -567,7 +569,7 @@ func TestOnlyItsOwnTabRevivesASilentNode(t *testing.T) {
 // A disk may be filled exactly, and a step that replaces it counts only its own bytes.
 func TestTheLargestDiskOfAnOwnEngine(t *testing.T) {
 	l, tabs := ownClass(t)
-	const size = ownDiskMax / 8
+	const size = ownDiskBytesMax / 8
 	var steps []bool // for each step, whether it replaces the disk
 	tabs[1].lie = func(fx *consensus.Effects) {
 		if fx.Write, fx.Replace = nil, false; len(steps) > 0 {
@@ -578,7 +580,7 @@ func TestTheLargestDiskOfAnOwnEngine(t *testing.T) {
 	for i, next := range [][]bool{{true, false, false, false, false, false, false, false}, {true, false, false, false, false, false, false, false}, {false}} {
 		steps = next
 		if l.until(3 * Second); len(steps) > 0 || l.room.world.Up(2) != (i < 2) {
-			t.Fatalf("in round %d, %d steps are left, and the failure is %q", i+1, len(steps), l.room.seat(2).own.Failure)
+			t.Fatalf("in round %d, %d steps are left, and the failure is %q", i+1, len(steps), l.room.seat(2).ownEngine.Failure)
 		}
 	}
 }

@@ -21,7 +21,7 @@ func quiet(t *testing.T, script string) (*lab, *tab) {
 // while the room is paused or nobody is there.
 func TestPace(t *testing.T) {
 	l, ada := quiet(t, classScript)
-	ada.conduct(frame.SetHurry, 0, 0)
+	ada.conduct(frame.SetSkipIdle, 0, 0)
 	ada.conduct(frame.Play, 0, 0)
 	l.until(100 * Millisecond)
 	for _, pace := range []consensus.Duration{consensus.Millisecond, 10 * consensus.Millisecond, 700 * consensus.Millisecond} {
@@ -96,7 +96,7 @@ func TestStep(t *testing.T) {
 				seen++
 			}
 		}
-		if seen == 0 || ada.room.State != frame.Paused || l.room.stepping || l.room.work != nil {
+		if seen == 0 || ada.room.State != frame.Paused || l.room.stepping || l.room.currentWork != nil {
 			t.Fatalf("step %d showed %d events that are worth looking at; %+v", i, seen, ada.room)
 		}
 		at := l.room.world.Now()
@@ -120,7 +120,7 @@ func TestQuiet(t *testing.T) {
 	}
 	ada.act("restart n1")
 	l.until(5 * Second)
-	if ada.head.State != frame.Going || len(ada.acted) != 1 {
+	if ada.head.State != frame.Running || len(ada.acted) != 1 {
 		t.Errorf("%+v, %q", ada.head, ada.refused)
 	}
 	l.rest(ada)
@@ -132,7 +132,7 @@ func TestQuiet(t *testing.T) {
 func TestASlowTab(t *testing.T) {
 	l, tabs := class(t, classScript, 22)
 	ada, ben := tabs[0], tabs[1]
-	ada.conduct(frame.SetHurry, 0, 0)
+	ada.conduct(frame.SetSkipIdle, 0, 0)
 	ada.conduct(frame.SetPace, 0, uint64(100*consensus.Millisecond))
 	ada.conduct(frame.Play, 0, 0)
 	l.until(5 * Second)
@@ -163,7 +163,7 @@ func TestASlowTab(t *testing.T) {
 	}
 	slow := uint32(0)
 	for _, s := range ada.room.Seats {
-		slow = max(slow, s.Latency)
+		slow = max(slow, s.LatencyMicros)
 	}
 	if slow == 0 {
 		t.Errorf("the latencies are %+v", ada.room.Seats)
@@ -189,7 +189,7 @@ func TestUpdatesAndWritesAreRateLimited(t *testing.T) {
 			for _, o := range outs {
 				l.carry(o)
 			}
-			if l.now-last < tickEvery {
+			if l.now-last < tickInterval {
 				t.Fatalf("told again after %v", l.now-last)
 			}
 			last = l.now
@@ -218,7 +218,7 @@ func TestAStepWithoutAnEvent(t *testing.T) {
 // After the relay was busy for long, the run does not rush to make up for that time.
 func TestARunDoesNotRushAfterADelay(t *testing.T) {
 	l, ada := quiet(t, classScript)
-	ada.conduct(frame.SetHurry, 0, 0)
+	ada.conduct(frame.SetSkipIdle, 0, 0)
 	ada.conduct(frame.Play, 0, 0)
 	l.until(Second)
 	before := ada.head.Time
@@ -235,8 +235,8 @@ func TestTheLatencyOfASeat(t *testing.T) {
 	s := l.room.seat(2)
 	answerAfter := func(took Moment, want uint32) {
 		t.Helper()
-		if l.room.recordLatency(l.now, s, &task{sentAt: l.now - took}); s.latency != want {
-			t.Errorf("after an answer in %d ms the latency is %d µs, want %d", took/Millisecond, s.latency, want)
+		if l.room.recordLatency(l.now, s, &task{sentAt: l.now - took}); s.latencyMicros != want {
+			t.Errorf("after an answer in %d ms the latency is %d µs, want %d", took/Millisecond, s.latencyMicros, want)
 		}
 	}
 	answerAfter(40*Millisecond, 40_000)

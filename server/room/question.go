@@ -12,45 +12,46 @@ import (
 
 // A room can ask its members what happens next (frame.Questions). The events of the run raise the questions: a
 // node gets a request that it grants or refuses, an election begins, a leader crashes. The World stops
-// before the moment that shows the answer, until all awaited members have answered, but at most for frame.AnswerTime
+// before the moment that shows the answer, until all awaited members have answered, but at most for frame.AnswerMillisMax
 // (wait.go). What the run shows later is the right answer.
 //
-// A node always replies as its engine does. If the room obeys its members (frame.AsksObeys) and one of them has
+// A node always replies as its engine does. If the room obeys its members (frame.AsksAndObeys) and one of them has
 // answered otherwise, an action inverts the reply while it is on its way. So the lie is in the recording.
 
 // questions is the state of the questions of a run.
 type questions struct {
-	list       []question
-	last       uint32          // the number of the last one
-	lessonDue  consensus.Time  // the World waits at this moment for the next question of the lesson; 0: there is none
-	deadline   Moment          // when the World continues without answers; 0: it is not waiting
-	quietUntil Moment          // until then there are no questions about log entries, which can be very frequent
-	roles      [NodesMax]uint8 // the present role of each node, by NodeID-1
-	changed    bool            // the questions have changed since lastSent
-	lastSent   Moment
+	list           []question
+	lastNumber     uint32          // of the latest question
+	lessonStopTime consensus.Time  // the World waits at this moment for the next question of the lesson; 0: there is none
+	deadline       Moment          // when the World continues without answers; 0: it is not waiting
+	quietUntil     Moment          // until then there are no questions about log entries, which can be very frequent
+	roles          [NodesMax]uint8 // the present role of each node, by NodeID-1
+	changed        bool            // the questions have changed since lastSentAt
+	lastSentAt     Moment
 }
 
 // question is a frame.Question, with what the room needs to find the right answer. Its fields are stored.
 type question struct {
 	frame.Question
 	Before consensus.Time   // the World does not pass this moment while the question is open
-	Peer   consensus.NodeID // ToNode: the node that asks
+	Peer   consensus.NodeID // ToNode: the node that has sent the request
 }
 
-func (q *question) answeredBy(m *member) bool {
-	return slices.ContainsFunc(q.Given, func(g frame.Given) bool { return g.Member == m.number })
+func (q *question) isAnsweredBy(m *member) bool {
+	return slices.ContainsFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == m.number })
 }
 
 const (
-	// quietTime is how long nobody is asked about entries after a question.
+	// quietTime is how long the room asks no question about log entries after another question.
 	quietTime = 10 * Second
-	// questionsEvery is how often changed questions are sent. waitsEvery is how often they are sent while the World waits,
-	// so that all screens and the store agree on the time that is left.
-	questionsEvery, waitsEvery = Second / 4, 2 * Second
+	// questionsInterval is how often changed questions are sent.
+	questionsInterval = Second / 4
+	// countdownInterval is how often questions are sent while the World waits, so that all screens and the store agree
+	// on the time that is left.
+	countdownInterval = 2 * Second
 )
 
-// role returns the role of a node.
-func (r *Room) role(id consensus.NodeID) consensus.RoleInfo {
+func (r *Room) roleOf(id consensus.NodeID) consensus.RoleInfo {
 	if i := int(r.questions.roles[id-1]); i < len(r.protocol.Roles) {
 		return r.protocol.Roles[i]
 	}
@@ -65,12 +66,12 @@ func (r *Room) updateQuestions(e *trace.Event) {
 	if e.Kind == trace.Role {
 		r.questions.roles[e.Node-1] = e.Sub
 	}
-	if r.asking == frame.AsksNever || r.game.Stage != frame.NoGame || r.hasOwnEngines() {
+	if r.questionMode == frame.AsksNever || r.game.Stage != frame.NoGame || r.hasOwnEngines() {
 		return
 	}
 	switch e.Kind {
 	case trace.Role:
-		if r.role(e.Node).Leads {
+		if r.roleOf(e.Node).IsLeader {
 			r.onElected(e.Node)
 		}
 	case trace.Send:
@@ -91,32 +92,35 @@ func (r *Room) updateQuestions(e *trace.Event) {
 			requestLost := e.Kind == trace.Loss && q.Message == e.ID
 			receiverCrashed := e.Kind == trace.Crash && q.Node == e.Node
 			if q.Kind == frame.ToNode && (requestLost || receiverCrashed) {
-				r.revealAnswer(q, frame.Moot)
+				r.revealAnswer(q, frame.Undecidable)
 			}
 		}
 	}
 }
 
 // revealAnswer closes a question with the answer that the run has given.
-func (r *Room) revealAnswer(q *question, right frame.Choice) {
+func (r *Room) revealAnswer(q *question, correct frame.Choice) {
 	if q.Right == 0 {
-		q.Right, q.Open, r.questions.changed = right, false, true
+		q.Right, q.Open, r.questions.changed = correct, false, true
 	}
 }
 
 // onRequest is called when a node has sent a request. It asks who wins the election, and what the receiver replies.
 func (r *Room) onRequest(e *trace.Event) {
-	role := r.role(e.Node)
-	isCandidate := role.Seeks && !role.Leads // a proposer in phase 2 has its promises
-	hasReply := slices.ContainsFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool { return uint8(m.Kind) == e.Sub && m.Reply != 0 })
-	if !hasReply || !isCandidate && (e.Flags&consensus.FlagPayload == 0 || r.now < r.questions.quietUntil) {
+	role := r.roleOf(e.Node)
+	isCandidate := role.CollectsVotes && !role.IsLeader // a proposer in phase 2 has its promises
+	hasReply := slices.ContainsFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool {
+		return uint8(m.Kind) == e.Sub && m.ReplyKind != 0
+	})
+	mayAskAboutEntries := e.Flags&consensus.FlagPayload != 0 && r.now >= r.questions.quietUntil
+	if !hasReply || !isCandidate && !mayAskAboutEntries {
 		return // heartbeats are not worth a question
 	}
-	before := consensus.Time(trace.Wide(e.A, e.B)) - 1 // just before the request arrives
-	if isCandidate && r.lesson == "" {                 // a lesson asks everybody its own questions
-		r.askWhoWins(e, before)
+	stopTime := consensus.Time(trace.Wide(e.A, e.B)) - 1 // just before the request arrives
+	if isCandidate && r.lesson == "" {                   // a lesson asks everybody its own questions
+		r.askWhoWins(e, stopTime)
 	}
-	if s := r.seat(e.Peer); s.member == nil || s.member.conn == nil {
+	if s := r.seat(e.Peer); s.holder == nil || s.holder.conn == nil {
 		return
 	}
 	for i := range r.questions.list {
@@ -124,27 +128,29 @@ func (r *Room) onRequest(e *trace.Event) {
 			if q.Open {
 				return // a node has one open question at a time
 			}
-			r.revealAnswer(q, frame.Moot)
+			r.revealAnswer(q, frame.Undecidable)
 		}
 	}
 	if !isCandidate {
 		r.questions.quietUntil = r.now + quietTime
 	}
-	r.addQuestion(question{Question: frame.Question{Kind: frame.ToNode, Node: e.Peer, Message: e.ID}, Before: before, Peer: e.Node})
+	r.addQuestion(question{
+		Question: frame.Question{Kind: frame.ToNode, Node: e.Peer, Message: e.ID}, Before: stopTime, Peer: e.Node,
+	})
 }
 
-// askWhoWins asks who wins an election.
-func (r *Room) askWhoWins(e *trace.Event, before consensus.Time) {
+// askWhoWins asks who wins the election of the request e, unless that question was asked already.
+func (r *Room) askWhoWins(e *trace.Event, stopTime consensus.Time) {
 	for i := range r.questions.list {
 		if q := &r.questions.list[i]; q.Kind == frame.WhoLeads && q.Right == 0 {
 			if e.Term <= q.Term || r.protocol.Leaderless { // without leaders, competing proposers share one question
-				q.Before = min(q.Before, before) // the World stops before the first request arrives
+				q.Before = min(q.Before, stopTime) // the World stops before the first request arrives
 				return
 			}
 			r.revealAnswer(q, frame.No)
 		}
 	}
-	r.addQuestion(question{Question: frame.Question{Kind: frame.WhoLeads, Term: e.Term}, Before: before})
+	r.addQuestion(question{Question: frame.Question{Kind: frame.WhoLeads, Term: e.Term}, Before: stopTime})
 }
 
 // onElected answers the questions about an election that a node has won.
@@ -154,13 +160,13 @@ func (r *Room) onElected(id consensus.NodeID) {
 		case frame.WhoLeads:
 			r.revealAnswer(q, frame.Choice(id))
 		case frame.WillSurvive:
-			right := frame.No
-			if st, ok := r.world.Inspect(id); ok && q.Index >= st.First && int(q.Index-st.First) < len(st.Entries) {
-				if e := &st.Entries[q.Index-st.First]; e.Client == q.Client && e.Seq == q.Seq {
-					right = frame.Yes
+			correct := frame.No
+			if state, ok := r.world.Inspect(id); ok && q.Index >= state.FirstIndex && int(q.Index-state.FirstIndex) < len(state.Entries) {
+				if e := &state.Entries[q.Index-state.FirstIndex]; e.Client == q.Client && e.Seq == q.Seq {
+					correct = frame.Yes
 				}
 			}
-			r.revealAnswer(q, right)
+			r.revealAnswer(q, correct)
 		}
 	}
 }
@@ -170,17 +176,19 @@ func (r *Room) onElected(id consensus.NodeID) {
 func (r *Room) onReply(e *trace.Event) {
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
-		if q.Kind != frame.ToNode || q.Node != e.Node || q.Peer != e.Peer || q.Open || q.Right != 0 {
+		sameNodes := q.Kind == frame.ToNode && q.Node == e.Node && q.Peer == e.Peer
+		awaitsReply := !q.Open && q.Right == 0
+		if !sameNodes || !awaitsReply {
 			continue
 		}
-		right := frame.Yes
+		correct := frame.Yes
 		if e.Flags&consensus.FlagNo != 0 {
-			right = frame.No
+			correct = frame.No
 		}
-		r.revealAnswer(q, right)
+		r.revealAnswer(q, correct)
 		for _, g := range q.Given {
-			if m := r.member(g.Member); m != nil && g.Choice != right && r.asking == frame.AsksObeys {
-				r.pending = append(r.pending, operation{kind: opLie, message: e.ID, by: m})
+			if m := r.memberByNumber(g.Member); m != nil && g.Choice != correct && r.questionMode == frame.AsksAndObeys {
+				r.pendingOps = append(r.pendingOps, operation{kind: opLie, messageID: e.ID, initiator: m})
 			}
 		}
 	}
@@ -189,16 +197,17 @@ func (r *Room) onReply(e *trace.Event) {
 // survivalQuestion returns the question that the crash of a leader raises: whether its last write survives. It is nil
 // if there is no such write.
 func (r *Room) survivalQuestion(a *scenario.Action) *question {
-	if r.asking == frame.AsksNever || r.lesson != "" || r.protocol.Leaderless || r.protocol.IsByzantine() {
+	hasTrustedLeader := !r.protocol.Leaderless && !r.protocol.IsByzantine()
+	if r.questionMode == frame.AsksNever || r.lesson != "" || !hasTrustedLeader {
 		return nil
 	}
-	if a.Kind != scenario.Crash || !r.role(a.Node).Leads {
+	if a.Kind != scenario.Crash || !r.roleOf(a.Node).IsLeader {
 		return nil
 	}
-	st, _ := r.world.Inspect(a.Node)
-	for i := len(st.Entries) - 1; i >= 0 && st.First+consensus.Index(i) > st.Commit; i-- {
-		if e := &st.Entries[i]; e.Client.IsClient() {
-			q := frame.Question{Kind: frame.WillSurvive, Node: a.Node, Index: st.First + consensus.Index(i), Client: e.Client, Seq: e.Seq}
+	state, _ := r.world.Inspect(a.Node)
+	for i := len(state.Entries) - 1; i >= 0 && state.FirstIndex+consensus.Index(i) > state.Commit; i-- {
+		if e := &state.Entries[i]; e.Client.IsClient() {
+			q := frame.Question{Kind: frame.WillSurvive, Node: a.Node, Index: state.FirstIndex + consensus.Index(i), Client: e.Client, Seq: e.Seq}
 			return &question{Question: q}
 		}
 	}
@@ -218,8 +227,8 @@ func (r *Room) addQuestion(q question) {
 	if r.unattended || len(questions.list) >= frame.QuestionsMax {
 		return
 	}
-	questions.last++
-	q.Number, q.Open = questions.last, true
+	questions.lastNumber++
+	q.Number, q.Open = questions.lastNumber, true
 	questions.list = append(questions.list, q)
 	questions.changed = true
 }
@@ -231,7 +240,7 @@ const lessonAnswersMax, lessonStepMax = 4, 99
 // may want it.
 func (r *Room) askLessonQuestion(step uint64) error {
 	switch {
-	case r.asking == frame.AsksNever:
+	case r.questionMode == frame.AsksNever:
 		return errors.New("the room asks no questions now")
 	case r.lesson == "" || step < 1 || step > lessonStepMax:
 		return errors.New("the room runs no lesson with this step")
@@ -242,7 +251,7 @@ func (r *Room) askLessonQuestion(step uint64) error {
 		}
 	}
 	if r.awaitsLessonQuestion() {
-		r.questions.lessonDue, r.questions.deadline = 0, 0 // people have the whole time for their answers
+		r.questions.lessonStopTime, r.questions.deadline = 0, 0 // people have the whole time for their answers
 	}
 	r.addQuestion(question{Question: frame.Question{Kind: frame.OfLesson, Index: consensus.Index(step)}, Before: r.world.Now()})
 	return nil
@@ -261,12 +270,12 @@ func (r *Room) isValidChoice(q *question, c frame.Choice) bool {
 	return c == frame.Yes || c == frame.No
 }
 
-// recordChoice records a member's answer. The error says why it is refused.
+// recordChoice records a member's answer. The error is the reason for a refusal.
 func (r *Room) recordChoice(m *member, f frame.Choose) error {
-	if err := r.limitRequests(r.now, m, 1); err != nil {
+	if err := r.chargeRequest(r.now, m, 1); err != nil {
 		return err
 	}
-	if f.Choice == 0 { // the member skips questions, even if none is open
+	if f.Choice == 0 { // the member wants to skip questions; this works even if none is open
 		r.excuse(m)
 		return nil
 	}
@@ -277,18 +286,18 @@ func (r *Room) recordChoice(m *member, f frame.Choose) error {
 		}
 		switch {
 		case m.watchOnly:
-			return errOnlyWatches
+			return errWatchOnly
 		case !r.mayAnswer(q, m):
 			return errors.New("this question is for somebody else")
 		case !r.isValidChoice(q, f.Choice):
 			return errors.New("this is no answer to the question")
 		}
-		if !q.answeredBy(m) {
-			r.setProbation(m, max(m.probation-1, 0))
+		if !q.isAnsweredBy(m) {
+			r.setProbation(m, max(m.probationAnswers-1, 0))
 		}
-		q.Given = slices.DeleteFunc(q.Given, func(g frame.Given) bool { return g.Member == m.number })
+		q.Given = slices.DeleteFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == m.number })
 		if len(q.Given) < frame.MembersMax {
-			q.Given = append(q.Given, frame.Given{Member: m.number, Choice: f.Choice})
+			q.Given = append(q.Given, frame.MemberAnswer{Member: m.number, Choice: f.Choice})
 		}
 		r.questions.changed = true
 		return nil
@@ -301,7 +310,7 @@ func (r *Room) recordChoice(m *member, f frame.Choose) error {
 func (r *Room) mayAnswer(q *question, m *member) bool {
 	switch q.Kind {
 	case frame.ToNode:
-		return r.seat(q.Node).member == m
+		return r.seat(q.Node).holder == m
 	case frame.OfLesson, frame.WhoLies:
 		return true
 	}
@@ -311,23 +320,23 @@ func (r *Room) mayAnswer(q *question, m *member) bool {
 // runToTarget runs the World towards its target. While the room asks questions, it stops after each moment, since that
 // may raise one.
 func (r *Room) runToTarget(now Moment) bool {
-	until := r.stopAtQuestion(r.target)
-	if r.asking != frame.AsksNever && !r.hasOwnEngines() {
-		if at, more := r.world.Upcoming(); more && at <= until {
-			more = r.takeWork(now, at) || r.world.Now() >= at // false if the World cannot reach that time
+	until := r.clampToQuestion(r.targetTime)
+	if r.questionMode != frame.AsksNever && !r.hasOwnEngines() {
+		if next, more := r.world.NextStepTime(); more && next <= until {
+			more = r.stepWorld(now, next) || r.world.Now() >= next // false if the World cannot reach that time
 			r.drainEvents()
 			return more
 		}
 	}
-	return r.takeWork(now, until)
+	return r.stepWorld(now, until)
 }
 
 // questionsFor returns the questions as a member sees them. While a question is open, the answers of others are secret.
 func (r *Room) questionsFor(m *member) frame.Questions {
 	r.dirty = true // what members have seen must be stored
-	f := frame.Questions{Asking: r.asking, Traitor: r.isTraitor(m)}
+	f := frame.Questions{Mode: r.questionMode, IsTraitor: r.isTraitor(m)}
 	if r.questions.deadline != 0 {
-		f.Left = uint32(max(r.questions.deadline-r.now, 0) / Millisecond)
+		f.MillisLeft = uint32(max(r.questions.deadline-r.now, 0) / Millisecond)
 	}
 	for _, q := range r.questions.list {
 		q.Given = slices.Clone(q.Given)
@@ -344,23 +353,24 @@ func (r *Room) questionsFor(m *member) frame.Questions {
 // nextBroadcast returns when the questions are to be sent again, or false if only a change makes that necessary.
 func (qs *questions) nextBroadcast() (Moment, bool) {
 	if qs.changed {
-		return qs.lastSent + questionsEvery, true
+		return qs.lastSentAt + questionsInterval, true
 	}
-	return qs.lastSent + waitsEvery, qs.deadline != 0
+	return qs.lastSentAt + countdownInterval, qs.deadline != 0
 }
 
 // broadcastQuestions sends everybody the questions if it is time for that.
 func (r *Room) broadcastQuestions(now Moment) {
 	questions := &r.questions
-	if at, found := questions.nextBroadcast(); !found || now < at {
+	if dueAt, found := questions.nextBroadcast(); !found || now < dueAt {
 		return
 	}
-	questions.changed, questions.lastSent = false, now
+	questions.changed, questions.lastSentAt = false, now
 	shared := frame.Append(nil, 0, r.questionsFor(&member{})) // for members who have not answered
 	for _, c := range r.conns {
+		hasSecretAnswer := func(q question) bool { return q.Open && q.isAnsweredBy(c.member) }
 		switch {
 		case c.member == nil:
-		case r.isTraitor(c.member) || slices.ContainsFunc(questions.list, func(q question) bool { return q.Open && q.answeredBy(c.member) }):
+		case r.isTraitor(c.member) || slices.ContainsFunc(questions.list, hasSecretAnswer):
 			r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))
 		default:
 			r.sendFrame(c, shared)

@@ -44,7 +44,7 @@ func (l *lab) answer(tabs []*tab, c frame.Choice, viewers []*tab, leader frame.C
 func (l *lab) waits(x *tab) {
 	l.t.Helper()
 	for range 400 {
-		if l.until(50 * Millisecond); x.asked.Left > 0 {
+		if l.until(50 * Millisecond); x.asked.MillisLeft > 0 {
 			return
 		}
 	}
@@ -62,12 +62,12 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 	projector.connect()
 	l.until(Second)
 	projector.ask(frame.Choose{})
-	l.refuses(fay, frame.Conduct{Verb: frame.SetAsking, Value: 1}, "only the owner does that, and that is Ada")
-	tabs[0].conduct(frame.SetAsking, 0, uint64(frame.AsksObeys))
+	l.refuses(fay, frame.Conduct{Verb: frame.SetQuestionMode, Value: 1}, "only the owner does that, and that is Ada")
+	tabs[0].conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndObeys))
 	tabs[0].conduct(frame.Play, 0, 0)
 	l.waits(fay)
 	at := l.room.world.Now()
-	if l.until(3 * Second); l.room.world.Now() != at || fay.asked.Left == 0 {
+	if l.until(3 * Second); l.room.world.Now() != at || fay.asked.MillisLeft == 0 {
 		t.Fatal("the World has not waited")
 	}
 	toNodes := 0
@@ -100,7 +100,7 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 	l.waits(fay)
 	lies := 0
 	for i, line := range fay.dids {
-		if strings.Contains(line, " lie ") && fay.reasons[i] == frame.Against {
+		if strings.Contains(line, " lie ") && fay.reasons[i] == frame.RuleOverridden {
 			lies++
 		}
 	}
@@ -118,10 +118,10 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 			}
 		}
 	}
-	if st, ok := l.room.world.Inspect(consensus.NodeID(max(leader, 1))); leader == 0 || !ok || !l.room.protocol.Roles[st.Role].Leads {
+	if st, ok := l.room.world.Inspect(consensus.NodeID(max(leader, 1))); leader == 0 || !ok || !l.room.protocol.Roles[st.Role].IsLeader {
 		t.Errorf("%d is said to lead", leader)
 	}
-	tabs[0].conduct(frame.SetAsking, 0, uint64(frame.AsksNever))
+	tabs[0].conduct(frame.SetQuestionMode, 0, uint64(frame.AsksNever))
 	l.rest(tabs[0])
 	l.same()
 }
@@ -130,18 +130,18 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 // early.
 func TestTheWorldWaitsOnceForASilentMember(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 61)
-	tabs[0].conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	tabs[0].conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	tabs[0].conduct(frame.Play, 0, 0)
 	l.waits(tabs[0])
 	began := l.now
-	for tabs[0].asked.Left > 0 && l.now < began+Minute {
+	for tabs[0].asked.MillisLeft > 0 && l.now < began+Minute {
 		l.until(50 * Millisecond)
 	}
 	if waited := l.now - began; waited < 19*Second || waited > 21*Second {
 		t.Errorf("the World has waited for %v ms", waited/Millisecond)
 	}
 	for range 30 {
-		if l.until(Second); tabs[0].asked.Left > 0 {
+		if l.until(Second); tabs[0].asked.MillisLeft > 0 {
 			t.Fatal("the World waits for those who sleep")
 		}
 		if led(l) {
@@ -174,22 +174,22 @@ func TestWillTheWriteSurvive(t *testing.T) {
 	const script = "nodes 3\nclients 1\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\nat 100ms request c1 via n1: set x 1\n"
 	for name, c := range map[string]struct {
 		more, lesson, action string
-		asking               frame.Asking
+		asking               frame.QuestionMode
 		at                   consensus.Time // in milliseconds; N1 gets the write at 110, and commits it at 130
 		want                 frame.Choice   // 0: nothing is asked
 	}{
-		"it is on its way":   {"", "", "crash n1", frame.AsksOn, 112, frame.Yes},
-		"it is cut off":      {"at 105ms partition n1 | n2 n3\n", "", "crash n1", frame.AsksOn, 112, frame.No},
-		"it is committed":    {"", "", "crash n1", frame.AsksOn, 132, 0},
-		"a follower crashes": {"", "", "crash n2", frame.AsksOn, 122, 0},
-		"nobody crashes":     {"", "", "pause n1 1s", frame.AsksOn, 112, 0},
-		"in a lesson":        {"", "stop", "crash n1", frame.AsksOn, 112, 0},
+		"it is on its way":   {"", "", "crash n1", frame.AsksWithoutWaiting, 112, frame.Yes},
+		"it is cut off":      {"at 105ms partition n1 | n2 n3\n", "", "crash n1", frame.AsksWithoutWaiting, 112, frame.No},
+		"it is committed":    {"", "", "crash n1", frame.AsksWithoutWaiting, 132, 0},
+		"a follower crashes": {"", "", "crash n2", frame.AsksWithoutWaiting, 122, 0},
+		"nobody crashes":     {"", "", "pause n1 1s", frame.AsksWithoutWaiting, 112, 0},
+		"in a lesson":        {"", "stop", "crash n1", frame.AsksWithoutWaiting, 112, 0},
 		"without questions":  {"", "", "crash n1", frame.AsksNever, 112, 0},
 	} {
 		l, ada := quiet(t, script)
 		ada.ask(frame.Load{Script: script + c.more, Lesson: c.lesson})
-		ada.conduct(frame.SetAsking, 0, uint64(c.asking))
-		ada.conduct(frame.SetHurry, 0, 0)
+		ada.conduct(frame.SetQuestionMode, 0, uint64(c.asking))
+		ada.conduct(frame.SetSkipIdle, 0, 0)
 		ada.conduct(frame.Play, 0, 0)
 		for l.room.world.Now() < c.at*consensus.Millisecond {
 			l.until(100 * Millisecond)
@@ -214,7 +214,7 @@ func TestWhoGetsThePromises(t *testing.T) {
 	l, tabs := class(t, "engine synod\nnodes 5\nclients 1\n", 74)
 	fay := l.newTab("Fay", "")
 	fay.connect()
-	tabs[0].conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	tabs[0].conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	tabs[0].conduct(frame.Play, 0, 0)
 	tabs[0].act("request c1 via n3: set x 1")
 	l.waits(fay)
@@ -240,10 +240,10 @@ func TestQuestionsOfTheLesson(t *testing.T) {
 	ada, fay := tabs[0], l.newTab("Fay", "")
 	fay.connect()
 	l.until(Second)
-	pose := frame.Conduct{Verb: frame.Pose, Value: 3}
+	pose := frame.Conduct{Verb: frame.AskQuestion, Value: 3}
 	l.refuses(fay, pose, "only the owner does that, and that is Ada")
 	l.refuses(ada, pose, "the room asks no questions now")
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	l.refuses(ada, pose, "the room runs no lesson with this step")
 	ada.ask(frame.Load{Script: "nodes 5\n", Lesson: "leader-crash"})
 	ada.conduct(frame.Play, 0, 0)
@@ -253,7 +253,7 @@ func TestQuestionsOfTheLesson(t *testing.T) {
 		l.until(Second)
 	}
 	q := fay.openQuestion(frame.OfLesson, 0)
-	if len(fay.asked.List) != 1 || q.Index != 3 || fay.asked.Left == 0 {
+	if len(fay.asked.List) != 1 || q.Index != 3 || fay.asked.MillisLeft == 0 {
 		t.Fatalf("the room asks %+v", fay.asked)
 	}
 	l.refuses(fay, frame.Choose{Question: q.Number, Choice: 5}, "this is no answer to the question")
@@ -268,7 +268,7 @@ func TestQuestionsOfTheLesson(t *testing.T) {
 	if l.until(Second); l.room.world.Now() <= at || fay.asked.List[0].Open || len(fay.asked.List[0].Given) != 5 {
 		t.Errorf("after the answer the room asks %+v", fay.asked)
 	}
-	ada.conduct(frame.SetAsking, 0, 0)
+	ada.conduct(frame.SetQuestionMode, 0, 0)
 	l.rest(ada)
 	l.same()
 }
@@ -280,10 +280,10 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	ada, fay := tabs[0], l.newTab("Fay", "")
 	fay.connect()
 	l.until(Second)
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	ada.ask(frame.Load{Script: "nodes 5\nat 500ms crash n3\n", Lesson: "leader-crash"})
 	due := 500 * consensus.Millisecond
-	ada.conduct(frame.Expect, 0, uint64(due))
+	ada.conduct(frame.ExpectQuestion, 0, uint64(due))
 	ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
 	ada.conduct(frame.Play, 0, 0)
 	stands := func(span Moment) {
@@ -299,17 +299,17 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 		}
 	}
 	stands(15 * Second)
-	ada.ask(frame.Conduct{Verb: frame.Pose, Value: 3})
+	ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 3})
 	stands(15 * Second) // nobody has answered
 	q := fay.openQuestion(frame.OfLesson, 0)
 	due += consensus.Second
-	ada.conduct(frame.Expect, 0, uint64(due))
+	ada.conduct(frame.ExpectQuestion, 0, uint64(due))
 	fay.ask(frame.Choose{Question: q.Number, Choice: 1})
 	stands(15 * Second)
 	if l.until(10 * Second); l.room.world.Now() == due {
 		t.Error("the World waits for a question that nobody asks")
 	}
-	ada.conduct(frame.SetAsking, 0, 0)
+	ada.conduct(frame.SetQuestionMode, 0, 0)
 	l.rest(ada)
 	l.same()
 }
@@ -322,7 +322,7 @@ func describeQuestions(list []question) string {
 		if q.Kind == frame.WhoLeads {
 			subject = fmt.Sprint("term ", q.Term)
 		}
-		state := map[frame.Choice]string{0: "closed", frame.Yes: "yes", frame.No: "no", frame.Moot: "moot"}[q.Right]
+		state := map[frame.Choice]string{0: "closed", frame.Yes: "yes", frame.No: "no", frame.Undecidable: "moot"}[q.Right]
 		if q.Open {
 			state = "open"
 		}
@@ -337,12 +337,12 @@ func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 	tabs[3].lose()
 	l.pump()
 	r := l.room
-	r.asking = frame.AsksWaits
+	r.questionMode = frame.AsksAndWaits
 	becomes := func(id consensus.NodeID, leads bool) trace.Event {
-		role := slices.IndexFunc(r.protocol.Roles, func(o consensus.RoleInfo) bool { return o.Leads == leads && (leads || o.Seeks) })
+		role := slices.IndexFunc(r.protocol.Roles, func(o consensus.RoleInfo) bool { return o.IsLeader == leads && (leads || o.CollectsVotes) })
 		return trace.Event{Kind: trace.Role, Node: id, Sub: uint8(role)}
 	}
-	withReply := r.protocol.Messages[slices.IndexFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool { return m.Reply != 0 })]
+	withReply := r.protocol.Messages[slices.IndexFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool { return m.ReplyKind != 0 })]
 	asks := func(id uint32, from, to consensus.NodeID, term consensus.Term) trace.Event {
 		return trace.Event{Kind: trace.Send, ID: id, Node: from, Peer: to, Term: term, Sub: uint8(withReply.Kind)}
 	}
@@ -366,7 +366,7 @@ func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 		want   string // "": as before
 	}{
 		{"N1 is a candidate", 0, becomes(1, false), ""},
-		{"it sends what needs no reply", 0, trace.Event{Kind: trace.Send, Node: 1, Peer: 2, Sub: uint8(withReply.Reply)}, ""},
+		{"it sends what needs no reply", 0, trace.Event{Kind: trace.Send, Node: 1, Peer: 2, Sub: uint8(withReply.ReplyKind)}, ""},
 		{"it asks N2", 0, asks(1, 1, 2, 1), "term 1 open, N2 open"},
 		{"it asks N3", 0, asks(2, 1, 3, 1), "term 1 open, N2 open, N3 open"},
 		{"it asks a node whose member is away", 0, asks(3, 1, 4, 1), ""},
@@ -408,10 +408,10 @@ func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 // only in a room that obeys.
 func TestOnlyWrongAnswersAreObeyed(t *testing.T) {
 	const script = "nodes 5\nlatency 10ms jitter 0s disk 0s\nat 0s latency n1 > n2 20ms\nat 1ms timeout n1\n"
-	for asking, lies := range map[frame.Asking]int{frame.AsksWaits: 0, frame.AsksObeys: 1} {
+	for asking, lies := range map[frame.QuestionMode]int{frame.AsksAndWaits: 0, frame.AsksAndObeys: 1} {
 		l, tabs := class(t, script, 64)
 		ada := tabs[0]
-		ada.conduct(frame.SetAsking, 0, uint64(asking))
+		ada.conduct(frame.SetQuestionMode, 0, uint64(asking))
 		ada.conduct(frame.Play, 0, 0)
 		l.waits(ada)
 		if at := l.room.world.Now(); at != 11*consensus.Millisecond-1 {
@@ -434,16 +434,16 @@ func TestOnlyWrongAnswersAreObeyed(t *testing.T) {
 func TestAStepStopsAtAQuestion(t *testing.T) {
 	l, tabs := class(t, "nodes 5\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\n", 65)
 	ada := tabs[0]
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
-	for i := 0; i < 20 && ada.asked.Left == 0; i++ {
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
+	for i := 0; i < 20 && ada.asked.MillisLeft == 0; i++ {
 		ada.conduct(frame.Step, 0, 0)
 		l.until(Second)
 	}
-	if ada.head.Time != 11*consensus.Millisecond-1 || ada.asked.Left == 0 {
+	if ada.head.Time != 11*consensus.Millisecond-1 || ada.asked.MillisLeft == 0 {
 		t.Fatalf("the steps end at %v, with the questions %+v", ada.head.Time, ada.asked)
 	}
 	ada.conduct(frame.Step, 0, 0)
-	if l.until(Second); ada.head.Time != 11*consensus.Millisecond || ada.asked.Left != 0 {
+	if l.until(Second); ada.head.Time != 11*consensus.Millisecond || ada.asked.MillisLeft != 0 {
 		t.Errorf("the next step ends at %v, with the questions %+v", ada.head.Time, ada.asked)
 	}
 }
@@ -472,7 +472,7 @@ func TestWhenAWriteHasSurvived(t *testing.T) {
 func TestAnElectionIsPredictedBeforeAnyVote(t *testing.T) {
 	l, ada := quiet(t, "nodes 3\nlatency 10ms jitter 0s disk 0s\nat 0s latency n1 > n2 20ms\nat 1ms timeout n1\n")
 	fay := l.guest("Fay")
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	ada.conduct(frame.Play, 0, 0)
 	if l.waits(fay); l.room.world.Now() != 11*consensus.Millisecond-1 {
 		t.Errorf("the World waits at %v", l.room.world.Now())

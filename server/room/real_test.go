@@ -62,15 +62,15 @@ func (p *page) Send(b []byte) {
 func (p *page) Ping() {
 	if !p.dead {
 		p.all.lab.room.Pinged(p.all.now, p.peer, p.all.now)
-		p.tab.Said(p.socket, hosting.Pong)
+		p.tab.ReceivedText(p.socket, hosting.Pong)
 	}
 }
 
-func (p *page) Alarm(after int)   { p.alarm = p.all.now + max(Moment(after), 1)*Millisecond }
-func (p *page) Draw() uint64      { return p.all.draw.Uint64() }
-func (p *page) Report(why string) { p.all.t.Errorf("a tab reports: %s", why) }
-func (p *page) Discard(string)    {}
-func (p *page) Close(code int)    { p.gone(code == 1000) }
+func (p *page) SetAlarm(after int) { p.alarm = p.all.now + max(Moment(after), 1)*Millisecond }
+func (p *page) RandomBits() uint64 { return p.all.draw.Uint64() }
+func (p *page) Report(why string)  { p.all.t.Errorf("a tab reports: %s", why) }
+func (p *page) Discard(string)     {}
+func (p *page) Close(code int)     { p.gone(code == 1000) }
 func (p *page) shown(f frame.Frame, _ []byte) {
 	switch f := f.(type) {
 	case frame.Joined:
@@ -87,11 +87,11 @@ func (p *page) shown(f frame.Frame, _ []byte) {
 		}
 		p.log.Append(f.Events...)
 	case frame.Head:
-		if n, digest := p.tab.Events(); int(f.Events) != n || n != p.log.Len() || f.Digest != uint64(digest) {
+		if n, digest := p.tab.Events(); int(f.EventCount) != n || n != p.log.Len() || f.Digest != uint64(digest) {
 			p.all.t.Fatalf("a page has %d events, the head says %+v", p.log.Len(), f)
 		}
 	case frame.Line:
-		p.code = f.Code
+		p.code = f.CloseCode
 	}
 }
 
@@ -140,7 +140,7 @@ func (p *page) lose() {
 
 // reload loads a page again.
 func (p *page) reload() {
-	p.tab.Bye()
+	p.tab.Suspend()
 	p.gone(true)
 	p.start()
 }
@@ -177,7 +177,7 @@ func (a *pages) pump() {
 				}
 				if o.Close != 0 && p.open && p.peer == o.Peer {
 					p.open, p.send = false, nil
-					p.tab.Closed(p.socket, o.Close, o.Why)
+					p.tab.Closed(p.socket, o.Close, o.CloseReason)
 				}
 			}
 		}
@@ -255,11 +255,11 @@ func TestRealTabs(t *testing.T) {
 			a.list = append(a.list, p)
 			p.start()
 			a.until(10 * Millisecond)
-			p.tab.Ask(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
+			p.tab.SendCommand(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
 		}
 		ada := a.list[0]
-		ada.tab.Ask(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(40 * consensus.Millisecond)})
-		ada.tab.Ask(3, frame.Conduct{Verb: frame.Play})
+		ada.tab.SendCommand(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(40 * consensus.Millisecond)})
+		ada.tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
 		a.until(2 * Second)
 		for range rapid.IntRange(1, 12).Draw(t, "things") {
 			p := a.list[rapid.IntRange(0, 4).Draw(t, "page")]
@@ -273,21 +273,21 @@ func TestRealTabs(t *testing.T) {
 			case 4:
 				a.restart(a.lab.room.Stop(a.now))
 			case 5:
-				ada.tab.Ask(4, frame.ActLine{Text: rapid.SampledFrom(someActs).Draw(t, "act")})
+				ada.tab.SendCommand(4, frame.ActLine{Text: rapid.SampledFrom(someActs).Draw(t, "act")})
 			case 6:
-				ada.tab.Ask(6, frame.Load{Script: rapid.SampledFrom([]string{classScript, "engine synod\nnodes 5\n", "nodes 3\nclients 1\npace 9/s\n"}).Draw(t, "script"), Lesson: rapid.SampledFrom([]string{"", "leader-crash"}).Draw(t, "lesson")})
-				ada.tab.Ask(3, frame.Conduct{Verb: frame.Play})
+				ada.tab.SendCommand(6, frame.Load{Script: rapid.SampledFrom([]string{classScript, "engine synod\nnodes 5\n", "nodes 3\nclients 1\npace 9/s\n"}).Draw(t, "script"), Lesson: rapid.SampledFrom([]string{"", "leader-crash"}).Draw(t, "lesson")})
+				ada.tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
 			case 7:
 				p.crash()
 			}
 			a.until(Moment(rapid.SampledFrom([]int{0, 1, 30, 700, 3000}).Draw(t, "for")) * Millisecond)
 		}
 		a.until(40 * Second) // all are back by then
-		ada.tab.Ask(5, frame.Conduct{Verb: frame.Pause})
+		ada.tab.SendCommand(5, frame.Conduct{Verb: frame.Pause})
 		a.until(5 * Second)
 		a.same()
 		s := a.lab.census()
-		if s.State != frame.Paused || s.Here != len(a.lab.room.seats) || s.Work == 0 {
+		if s.State != frame.Paused || s.Here != len(a.lab.room.seats) || s.TabSteps == 0 {
 			t.Fatalf("%+v", s)
 		}
 		for i, p := range a.list {
@@ -311,10 +311,10 @@ func TestAPageStartsAnewWhileAPhoneSleeps(t *testing.T) {
 			a.list = append(a.list, p)
 			p.start()
 			a.until(10 * Millisecond)
-			p.tab.Ask(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
+			p.tab.SendCommand(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
 		}
-		a.list[0].tab.Ask(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(consensus.Second)})
-		a.list[0].tab.Ask(3, frame.Conduct{Verb: frame.Play})
+		a.list[0].tab.SendCommand(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(consensus.Second)})
+		a.list[0].tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
 		a.until(2*Second + Moment(seed)*7*Millisecond)
 		a.list[3].dead = true
 		a.until(Moment(seed%10) * 5 * Millisecond)
@@ -333,13 +333,13 @@ func TestARealTabThatOnlyLooksOn(t *testing.T) {
 		p.start()
 		a.until(10 * Millisecond)
 	}
-	ada.tab.Ask(1, frame.Conduct{Verb: frame.Play})
+	ada.tab.SendCommand(1, frame.Conduct{Verb: frame.Play})
 	peer := vic.peer
 	if a.until(5 * Minute); vic.peer != peer || ada.peer != 1 || !vic.tab.Joined() {
 		t.Errorf("the connections are %d and %d, they were 1 and %d", ada.peer, vic.peer, peer)
 	}
 	vic.dead = true
-	here := func() bool { return ada.room.Members[1].Here }
+	here := func() bool { return ada.room.Members[1].Connected }
 	if a.until(20 * Second); !here() { // its last ping may have been 20 s before
 		t.Error("it is missed after 20 s")
 	}
@@ -354,7 +354,7 @@ func TestARealTabThatOnlyLooksOn(t *testing.T) {
 	if a.until(Minute); vic.peer == peer || !here() || !vic.tab.Joined() {
 		t.Errorf("it does not come back: it has connection %d, as before %d", vic.peer, peer)
 	}
-	ada.tab.Ask(2, frame.Conduct{Verb: frame.Pause})
+	ada.tab.SendCommand(2, frame.Conduct{Verb: frame.Pause})
 	a.until(Second)
 	a.same()
 }
@@ -374,22 +374,22 @@ func TestEveryScenarioAsARoom(t *testing.T) {
 			a.list = append(a.list, p)
 			p.start()
 			a.until(10 * Millisecond)
-			p.tab.Ask(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
+			p.tab.SendCommand(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
 			a.until(50 * Millisecond)
 		}
 		ada := a.list[0]
-		ada.tab.Ask(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Millisecond)})
-		ada.tab.Ask(3, frame.Conduct{Verb: frame.Play})
+		ada.tab.SendCommand(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Millisecond)})
+		ada.tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
 		a.until(Second)
 		if setup.Clients > 0 {
-			ada.tab.Ask(4, frame.ActLine{Text: "pause c1 20ms"})
+			ada.tab.SendCommand(4, frame.ActLine{Text: "pause c1 20ms"})
 		}
 		a.until(3 * Second)
-		ada.tab.Ask(5, frame.Conduct{Verb: frame.Pause})
+		ada.tab.SendCommand(5, frame.Conduct{Verb: frame.Pause})
 		a.until(Second)
 		a.same()
 		s := a.lab.census()
-		if int(a.peers) != setup.Nodes || s.Here != setup.Nodes || s.Work == 0 || setup.Clients > 0 && len(a.lab.room.actions) != 1 {
+		if int(a.peers) != setup.Nodes || s.Here != setup.Nodes || s.TabSteps == 0 || setup.Clients > 0 && len(a.lab.room.actions) != 1 {
 			t.Errorf("%s: %d connections were made for %d nodes, %+v, done was %+v", e.Name, a.peers, setup.Nodes, s, a.lab.room.actions)
 		}
 		for i, p := range a.list {

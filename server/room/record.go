@@ -12,7 +12,7 @@ import (
 )
 
 // record is a room as it is stored, encoded with package gob. It holds no trace: the run follows from the script, the
-// actions and the horizon, and from the tape if it has own engines.  Fields may be added, but a renamed field loses its
+// actions and the horizon, and from the tape if it has own engines. Fields may be added, but a renamed field loses its
 // value in rooms that are stored.
 type record struct {
 	EngineEpoch, WorldEpoch uint32
@@ -31,34 +31,34 @@ type record struct {
 	Pace   uint64
 	Hurry  bool
 
-	Key        secret
+	Key        tokenHash
 	NextMember uint32
 	Members    []memberRecord
 	Seats      []seatRecord
-	Spare      []uint32 // numbers of members, 0 for nobody
+	Spare      []uint32 // the numbers of Room.spareHolders, 0 for nobody
 	Bans       []ban    // Until counts from when the record was made
 
-	Asking       frame.Asking
+	Asking       frame.QuestionMode
 	Questions    []question
 	LastQuestion uint32
-	QuestionDue  consensus.Time
-	AnswerTime   Moment // the time that is left for answers
+	QuestionDue  consensus.Time // questions.lessonStopTime
+	AnswerTime   Moment         // the time that is left for answers
 }
 
 // memberRecord is the stored part of a member.
 type memberRecord struct {
 	Number         uint32
 	Name           string
-	Secret         secret
-	Held           consensus.NodeSet
-	Owner, Watches bool
+	Secret         tokenHash
+	Held           consensus.NodeSet // member.everHeldNodes
+	Owner, Watches bool              // member.isOwner and watchOnly
 	File           frame.File
 }
 
 // seatRecord is the stored part of a seat.
 type seatRecord struct {
 	Member             uint32
-	Gone, Lost, Fallen bool // seat.tabClosed, engineLost and downWithTab
+	Gone, Lost, Fallen bool // seat.tabClosed, engineLost and crashedWithTab
 	Instance           uint64
 	Own                ownSeat
 }
@@ -81,51 +81,56 @@ func decodeRecord(b []byte) (*record, error) {
 
 // Unsaved returns the record that has to be stored before the Outs are carried out, or nil if the last one is enough.
 func (r *Room) Unsaved() []byte {
-	if !r.dirty || r.ended {
+	if !r.dirty || r.endedByOwner {
 		return nil
 	}
-	return r.save()
+	return r.encodeRecord()
 }
 
 // Stop returns the last record of a room before the relay stops. The run continues exactly where members have seen it.
 func (r *Room) Stop(now Moment) []byte {
-	if r.ended {
+	if r.endedByOwner {
 		return nil
 	}
 	r.now, r.horizon = now, 0
-	return r.save()
+	return r.encodeRecord()
 }
 
-// save returns the encoded record of the room, and marks the room as stored.
-func (r *Room) save() []byte {
+// encodeRecord returns the encoded record of the room, and marks the room as stored.
+func (r *Room) encodeRecord() []byte {
 	// After a restart the run continues at the horizon. That must not be after an open question, and not before anything
 	// that members have seen or tabs have done.
-	sentAhead, _ := r.latestSentAhead()
-	r.horizon = max(r.stopAtQuestion(r.horizon), r.world.Now(), sentAhead)
+	sentAheadTo, _ := r.latestSentAhead()
+	r.horizon = max(r.clampToQuestion(r.horizon), r.world.Now(), sentAheadTo)
 	r.dirty = false
 	q := &r.questions
 	rec := record{
 		EngineEpoch: r.protocol.Epoch, WorldEpoch: sim.Epoch, Run: r.number, Boots: r.earlierBoots,
-		Script: r.script.String(), Lesson: r.lesson, Actions: r.actions, Earlier: r.earlier, Game: r.game,
-		Horizon: r.horizon, Events: r.world.Events(), Digest: r.world.Digest(),
-		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.hurry, Key: r.key, NextMember: r.nextMember,
-		Asking: r.asking, Questions: q.list, LastQuestion: q.last, QuestionDue: q.lessonDue, AnswerTime: max(q.deadline-r.now, 0),
+		Script: r.script.String(), Lesson: r.lesson, Actions: r.actions, Earlier: r.earlierRuns, Game: r.game,
+		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),
+		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.hurryEnabled,
+		Key: r.ownerKeyHash, NextMember: r.nextMemberNumber,
+		Asking: r.questionMode, Questions: q.list, LastQuestion: q.lastNumber,
+		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0),
 	}
 	if r.hasOwnEngines() {
-		rec.Tape, r.tape.unsaved = r.tape.stored.Bytes(), false
+		rec.Tape, r.tape.unsaved = r.tape.deflated.Bytes(), false
 	}
 	for _, m := range r.members {
-		rec.Members = append(rec.Members, memberRecord{m.number, m.name, m.secret, m.heldNodes, m.owner, m.watchOnly, m.file})
+		rec.Members = append(rec.Members, memberRecord{
+			Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes,
+			Owner: m.isOwner, Watches: m.watchOnly, File: m.engineFile,
+		})
 	}
 	for i := range r.seats {
 		s := &r.seats[i]
 		rec.Seats = append(rec.Seats, seatRecord{
-			Member: numberOf(s.member), Instance: s.instance, Own: s.own,
-			Gone: s.tabClosed, Lost: s.engineLost || s.runner != s.member, Fallen: s.downWithTab,
+			Member: memberNumberOf(s.holder), Instance: s.workerInstance, Own: s.ownEngine,
+			Gone: s.tabClosed, Lost: s.engineLost || s.runner != s.holder, Fallen: s.crashedWithTab,
 		})
 	}
-	for _, m := range r.spare {
-		rec.Spare = append(rec.Spare, numberOf(m))
+	for _, m := range r.spareHolders {
+		rec.Spare = append(rec.Spare, memberNumberOf(m))
 	}
 	for _, b := range r.bans {
 		b.Until -= r.now
@@ -134,8 +139,8 @@ func (r *Room) save() []byte {
 	return rec.encode()
 }
 
-// numberOf returns the number of a member, 0 for nobody.
-func numberOf(m *member) uint32 {
+// memberNumberOf returns the number of a member, 0 for nobody.
+func memberNumberOf(m *member) uint32 {
 	if m == nil {
 		return 0
 	}

@@ -24,12 +24,12 @@ func TestRecords(t *testing.T) {
 	ada.ask(frame.Load{Script: "nodes 3\nat 5ms crash n2\n", Lesson: "leader-crash"})
 	ada.ask(frame.Conduct{Verb: frame.Remove, Member: tabs[3].joined.Member})
 	ada.conduct(frame.SetRights, 0, uint64(frame.MayAct))
-	ada.conduct(frame.SetHurry, 0, 0)
+	ada.conduct(frame.SetSkipIdle, 0, 0)
 	ada.conduct(frame.Play, 0, 0)
 	l.until(3 * Second)
 	ada.act("restart n2")
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
-	ada.conduct(frame.Pose, 0, 1)
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
+	ada.conduct(frame.AskQuestion, 0, 1)
 	l.until(Second)
 	b := l.room.Stop(l.now)
 	rec, err := decodeRecord(b)
@@ -40,7 +40,7 @@ func TestRecords(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, _ := decodeRecord(r.save()); !reflect.DeepEqual(again, rec) {
+	if again, _ := decodeRecord(r.encodeRecord()); !reflect.DeepEqual(again, rec) {
 		t.Errorf("%+v is stored again as\n%+v", rec, again)
 	}
 	for _, part := range [][]byte{nil, b[:1], b[:len(b)/2], b[:len(b)-1], b[1:]} {
@@ -96,7 +96,7 @@ func TestALobbyIsStored(t *testing.T) {
 	l, tabs := class(t, classScript, 31)
 	ada, ben := tabs[0], tabs[1]
 	ada.conduct(frame.SetRights, 0, uint64(frame.MayAct))
-	ada.ask(frame.Conduct{Verb: frame.Appoint, Member: ben.joined.Member})
+	ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: ben.joined.Member})
 	l.pump()
 	l.kill()
 	for _, x := range tabs {
@@ -149,14 +149,14 @@ func TestARunOfAnotherVersionBeginsAnew(t *testing.T) {
 		x.connect()
 	}
 	l.until(Second)
-	if ben.room.State != frame.Lobby || ben.room.Run != 2 || ben.room.Seats[1].Member != ben.joined.Member || !ben.room.Members[0].Owner {
+	if ben.room.State != frame.Lobby || ben.room.RunNumber != 2 || ben.room.Seats[1].Member != ben.joined.Member || !ben.room.Members[0].Owner {
 		t.Fatalf("%+v", ben.room)
 	}
 	ada.conduct(frame.SetPace, 0, uint64(100*consensus.Millisecond))
 	ada.conduct(frame.Play, 0, 0)
 	l.until(5 * Second)
-	if s := l.room.Stats(); s.Work < 30 {
-		t.Errorf("the tabs have done only %d pieces of work of %d events", s.Work, s.Events)
+	if s := l.room.Stats(); s.TabSteps < 30 {
+		t.Errorf("the tabs have done only %d pieces of work of %d events", s.TabSteps, s.Events)
 	}
 	l.rest(ada)
 	l.same()
@@ -197,7 +197,7 @@ func TestNames(t *testing.T) {
 			t.Errorf("%q is shown as %q, want %q", in, got, out)
 		}
 	}
-	if secretOf("a") == secretOf("b") || bytes.Contains(l.store, []byte(l.owner)) {
+	if hashToken("a") == hashToken("b") || bytes.Contains(l.store, []byte(l.owner)) {
 		t.Error("a token stands in the store")
 	}
 }
@@ -261,7 +261,7 @@ func FuzzLies(f *testing.F) {
 		for n := range uint32(4) {
 			switch at.Seq = seq + n; kind % 5 {
 			case 0:
-				x.say(&hosting.Done{Place: at, Size: uint32(value), First: uint32(value >> 32), Effects: []byte(text)})
+				x.say(&hosting.Done{Place: at, Size: uint32(value), Offset: uint32(value >> 32), Effects: []byte(text)})
 			case 1:
 				x.say(hosting.WantDisk{Place: at})
 			case 2:
@@ -295,9 +295,9 @@ func TestRestoringIsBounded(t *testing.T) {
 		err    error
 	}{
 		"as it was":       {func(*Config) {}, nil},
-		"too many events": {func(c *Config) { c.Limits.Events = events / 2 }, ErrLarge},
-		"too many bytes":  {func(c *Config) { c.Limits.Memory = roomSize + events/2*trace.EventSize }, ErrLarge},
-		"no memory":       {func(c *Config) { c.Restoring = func(int, int) bool { return false } }, ErrLarge},
+		"too many events": {func(c *Config) { c.Limits.Events = events / 2 }, ErrTooLarge},
+		"too many bytes":  {func(c *Config) { c.Limits.MemoryBytes = emptyRoomBytes + events/2*trace.EventSize }, ErrTooLarge},
+		"no memory":       {func(c *Config) { c.OnRestoreProgress = func(int, int) bool { return false } }, ErrTooLarge},
 	} {
 		changed := l.c
 		c.change(&changed)
@@ -360,7 +360,7 @@ func TestNothingIsLeftOfARunOfAnotherVersion(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		again, _ := decodeRecord(r.save())
+		again, _ := decodeRecord(r.encodeRecord())
 		if again.State != frame.Lobby || len(again.Questions)+len(again.Tape)+len(again.Actions) > 0 || again.AnswerTime != 0 || again.Seats[1].Own != (ownSeat{}) ||
 			again.Game != (game{Stage: min(rec.Game.Stage, frame.GameLobby)}) || again.Lesson != rec.Lesson || again.Asking != rec.Asking || again.Boots < l.room.seat(2).boot {
 			t.Errorf("%s: the room is %+v", name, again)

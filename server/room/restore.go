@@ -12,22 +12,23 @@ import (
 	"parley/consensus/sim"
 )
 
-// ErrLarge says that a room cannot be restored within its limits.
-var ErrLarge = errors.New("the run of the room needs more memory than the server has")
+// ErrTooLarge means that a room cannot be restored within its limits.
+var ErrTooLarge = errors.New("the run of the room needs more memory than the server has")
 
-// errDiverged says that replaying a record gives another run than the one that was stored.
+// errDiverged means that replaying a record gives a different run from the one that was stored.
 var errDiverged = errors.New("the run of the room is no longer what its record says: it was made with another version of the engine")
 
 // Restore makes the room of a record, and replays its run as far as members may have seen it. If another version of the
 // engine has made the run and it does not replay, it begins again in the lobby.
-func Restore(c Config, id string, b []byte, now Moment) (*Room, error) {
-	rec, err := decodeRecord(b)
+func Restore(c Config, id string, encoded []byte, now Moment) (*Room, error) {
+	rec, err := decodeRecord(encoded)
 	if err != nil {
 		return nil, err
 	}
 	r := newEmptyRoom(c, id, now)
 	err = r.restore(rec)
-	if err != nil && r.run != nil && r.begun() && (rec.EngineEpoch != r.protocol.Epoch || rec.WorldEpoch != sim.Epoch) {
+	replayFailed := err != nil && r.run != nil && r.hasBegun()
+	if replayFailed && (rec.EngineEpoch != r.protocol.Epoch || rec.WorldEpoch != sim.Epoch) {
 		rec.resetRun(len(r.script.Actions))
 		r = newEmptyRoom(c, id, now)
 		err = r.restore(rec)
@@ -56,16 +57,18 @@ func (r *Room) restore(rec *record) (err error) {
 	}
 	r.game = rec.Game
 	r.drainEvents()
-	r.earlierBoots, r.lesson, r.horizon, r.earlier = rec.Boots, rec.Lesson, rec.Horizon, rec.Earlier
-	r.state, r.endedEarly, r.rights, r.pace, r.hurry = rec.State, rec.State == frame.Over, rec.Rights, rec.Pace, rec.Hurry
+	r.earlierBoots, r.lesson, r.horizon, r.earlierRuns = rec.Boots, rec.Lesson, rec.Horizon, rec.Earlier
+	r.state, r.endedEarly = rec.State, rec.State == frame.Over
+	r.rights, r.pace, r.hurryEnabled = rec.Rights, rec.Pace, rec.Hurry
 	r.restoreMembers(rec)
 	if err := r.replayRun(rec); err != nil {
 		return err
 	}
 	r.restoreSeats(rec)
-	if open := r.work; open != nil { // the tape ends before this step
-		if r.work = nil; !r.endedEarly {
-			r.dispatchWork(r.now, open)
+	if unfinished := r.currentWork; unfinished != nil { // the tape ends before this step
+		r.currentWork = nil
+		if !r.endedEarly {
+			r.dispatchWork(r.now, unfinished)
 		}
 	}
 	r.resetTarget()
@@ -74,11 +77,11 @@ func (r *Room) restore(rec *record) (err error) {
 
 // restoreMembers makes the members of a record. None of them is connected.
 func (r *Room) restoreMembers(rec *record) {
-	r.key, r.nextMember = rec.Key, rec.NextMember
+	r.ownerKeyHash, r.nextMemberNumber = rec.Key, rec.NextMember
 	for _, m := range rec.Members {
 		r.members = append(r.members, &member{
-			number: m.Number, name: m.Name, secret: m.Secret, heldNodes: m.Held,
-			left: r.now, owner: m.Owner, watchOnly: m.Watches, file: m.File,
+			number: m.Number, name: m.Name, tokenHash: m.Secret, everHeldNodes: m.Held,
+			disconnectedAt: r.now, isOwner: m.Owner, watchOnly: m.Watches, engineFile: m.File,
 		})
 	}
 	for _, b := range rec.Bans {
@@ -86,52 +89,52 @@ func (r *Room) restoreMembers(rec *record) {
 		r.bans = append(r.bans, b)
 	}
 	for _, number := range rec.Spare {
-		r.spare = append(r.spare, r.member(number))
+		r.spareHolders = append(r.spareHolders, r.memberByNumber(number))
 	}
 }
 
 // scheduleActions gives the World the actions of the script and those of the record. It returns the index that each
 // action of the record has among them.
-func (r *Room) scheduleActions(rec *record) (places []int, err error) {
+func (r *Room) scheduleActions(rec *record) (indexes []int, err error) {
 	plan := slices.Clone(r.script.Actions)
-	present := r.script.Setup
-	present.Grow(plan)
+	setup := r.script.Setup
+	setup.IncludeAddedNodes(plan)
 	for _, done := range rec.Actions {
-		a, err := scenario.ParseAction(done.Line, &present)
+		a, err := scenario.ParseAction(done.Line, &setup)
 		if err != nil {
 			return nil, fmt.Errorf("read an action of the room: %w", err)
 		}
-		present.Grow([]scenario.Action{a})
+		setup.IncludeAddedNodes([]scenario.Action{a})
 		// At the same moment, the actions of the script come first.
-		at := sort.Search(len(plan), func(i int) bool { return plan[i].At > a.At })
-		plan, places = slices.Insert(plan, at, a), append(places, at)
+		index := sort.Search(len(plan), func(i int) bool { return plan[i].At > a.At })
+		plan, indexes = slices.Insert(plan, index, a), append(indexes, index)
 	}
-	return places, r.world.Schedule(plan)
+	return indexes, r.world.Schedule(plan)
 }
 
 // replayRun runs the World up to the horizon of a record, with the relay's engines or with the tape.
 func (r *Room) replayRun(rec *record) error {
-	places, err := r.scheduleActions(rec)
+	actionIndexes, err := r.scheduleActions(rec)
 	if err != nil {
 		return err
 	}
 	for i := range r.seats {
 		r.seats[i].boot = r.earlierBoots
 	}
-	if !r.begun() {
+	if !r.hasBegun() {
 		r.restoreQuestions(rec)
 		return nil
 	}
-	reached := false // the run has reached the event at which the record was made
+	reachedRecord := false // the run has reached the event at which the record was made
 	checkDigest := func() {
-		if !reached && r.world.Events() == rec.Events && r.world.Digest() == rec.Digest {
-			reached = true
+		if !reachedRecord && r.world.EventCount() == rec.Events && r.world.Digest() == rec.Digest {
+			reachedRecord = true
 			r.restoreQuestions(rec)
 		}
 	}
 	r.host.onStep = func(w *sim.Work) {
 		s := r.seat(w.Node)
-		s.boot, s.seq = r.placeOf(s, w)
+		s.boot, s.seq = r.nextBootAndSeq(s, w)
 		r.keepInput(s, w) // the tab may have missed it
 		checkDigest()     // the record may have been made while a tab was at work
 	}
@@ -141,42 +144,42 @@ func (r *Room) replayRun(rec *record) error {
 	}
 	checkDigest()
 	for slice := r.beginSlice(); step(); {
-		if n := len(r.actions); n < len(places) && r.world.Done() == places[n]+1 {
+		if n := len(r.actions); n < len(actionIndexes) && r.world.ActionsDone() == actionIndexes[n]+1 {
 			r.recordAction(rec.Actions[n].Did, r.log.Len())
 		}
 		r.drainEvents()
 		checkDigest()
-		if !r.sliceIsOver(slice) {
+		if !r.isSliceOver(slice) {
 			continue
 		}
-		if r.tooLargeToRestore() {
-			return ErrLarge
+		if r.isTooLargeToRestore() {
+			return ErrTooLarge
 		}
 		slice = r.beginSlice()
 	}
 	r.world.RunUntil(rec.Horizon, 0)
 	r.drainEvents()
 	r.host.onStep = nil
-	if !reached || len(r.actions) < len(rec.Actions) {
+	if !reachedRecord || len(r.actions) < len(rec.Actions) {
 		return errDiverged
 	}
 	return nil
 }
 
-// tooLargeToRestore reports whether restoring has to be given up. It allows a quarter more than the limits, since a run
+// isTooLargeToRestore reports whether restoring has to be given up. It allows a quarter more than the limits, since a run
 // ends a little beyond them.
-func (r *Room) tooLargeToRestore() bool {
+func (r *Room) isTooLargeToRestore() bool {
 	c := &r.config
-	if r.memory() > c.Limits.Memory/4*5 || r.world.Events() > c.Limits.Events/4*5 {
+	if r.memoryBytes() > c.Limits.MemoryBytes/4*5 || r.world.EventCount() > c.Limits.Events/4*5 {
 		return true
 	}
-	return c.Restoring != nil && !c.Restoring(r.Effort(), r.memory())
+	return c.OnRestoreProgress != nil && !c.OnRestoreProgress(r.Effort(), r.memoryBytes())
 }
 
 // restoreQuestions makes the questions as they were when the record was made. Later events may answer them.
 func (r *Room) restoreQuestions(rec *record) {
 	q := &r.questions
-	r.asking, q.list, q.last, q.lessonDue = rec.Asking, rec.Questions, rec.LastQuestion, rec.QuestionDue
+	r.questionMode, q.list, q.lastNumber, q.lessonStopTime = rec.Asking, rec.Questions, rec.LastQuestion, rec.QuestionDue
 	if rec.AnswerTime > 0 {
 		q.deadline = r.now + rec.AnswerTime
 	}
@@ -185,23 +188,24 @@ func (r *Room) restoreQuestions(rec *record) {
 // restoreSeats puts the members on their seats: their tabs may still have the engines.
 func (r *Room) restoreSeats(rec *record) {
 	for i, stored := range rec.Seats {
-		s, up := r.seat(consensus.NodeID(i+1)), r.begun() && r.world.Up(consensus.NodeID(i+1))
+		s, isUp := r.seat(consensus.NodeID(i+1)), r.hasBegun() && r.world.Up(consensus.NodeID(i+1))
 		if s == nil { // the run begins anew, without the machines that were added
 			break
 		}
-		s.member, s.own = r.member(stored.Member), stored.Own
-		if !up || s.member == nil && !r.inLesson() {
-			s.inputs, s.inputBytes = nil, 0
+		s.holder, s.ownEngine = r.memberByNumber(stored.Member), stored.Own
+		if !isUp || s.holder == nil && !r.inLesson() {
+			s.catchUpInputs, s.catchUpBytes = nil, 0
 		}
-		if s.member == nil {
+		if s.holder == nil {
 			continue
 		}
-		if s.tabClosed, s.downWithTab = stored.Gone, stored.Fallen && !up; !up {
+		s.tabClosed, s.crashedWithTab = stored.Gone, stored.Fallen && !isUp
+		if !isUp {
 			continue
 		}
-		s.runner, s.instance, s.tabBehind = s.member, stored.Instance, !r.hasOwnEngines()
+		s.runner, s.workerInstance, s.tabBehind = s.holder, stored.Instance, !r.hasOwnEngines()
 		if s.tabClosed || stored.Lost {
-			r.loseEngine(s, frame.TabGone)
+			r.markEngineLost(s, frame.TabGone)
 		}
 	}
 }

@@ -13,37 +13,37 @@ import (
 // link that a teacher opens on another device, and it becomes void when an owner is removed. The others may do what the
 // owners allow (frame.Rights), but they never play or pause the run. None of this changes while an owner is away.
 
-// nodesOf returns the nodes that a member runs.
-func (r *Room) nodesOf(m *member) (own consensus.NodeSet) {
+// nodesOf returns the nodes whose seats a member holds.
+func (r *Room) nodesOf(m *member) (nodes consensus.NodeSet) {
 	for i := range r.seats {
-		if r.seats[i].member == m {
-			own.Add(r.seats[i].node)
+		if r.seats[i].holder == m {
+			nodes.Add(r.seats[i].node)
 		}
 	}
-	return own
+	return nodes
 }
 
-// rightsError says why members may not do an action.
+// rightsError returns the refusal for an action that the room's rights do not allow.
 func (r *Room) rightsError(a *scenario.Action) error {
-	who := r.ownerName()
+	owner := r.ownerName()
 	switch {
 	case r.rights == frame.MayWatch:
-		return phrase.Errorf("only the owner acts in this room, and that is {1}", who)
+		return phrase.Errorf("only the owner acts in this room, and that is {1}", owner)
 	case a.Node.IsClient() && !a.Kind.Has(scenario.FieldLink):
-		return phrase.Errorf("only the owner acts for clients in this room, and that is {1}", who)
+		return phrase.Errorf("only the owner acts for clients in this room, and that is {1}", owner)
 	}
-	return phrase.Errorf("you can do this to your own node only: {1} decides about the others", who)
+	return phrase.Errorf("you can do this to your own node only: {1} decides about the others", owner)
 }
 
-// ownersOnlyError says that only an owner may do something.
+// ownersOnlyError returns the refusal for a request that only owners may make.
 func (r *Room) ownersOnlyError() error {
 	return phrase.Errorf("only the owner does that, and that is {1}", r.ownerName())
 }
 
 // ownerName returns the name of an owner who is connected, or else of the first owner.
 func (r *Room) ownerName() string {
-	present := find(r.members, func(m *member) bool { return m.owner && m.conn != nil })
-	if m := cmp.Or(present, find(r.members, func(m *member) bool { return m.owner })); m != nil {
+	present := find(r.members, func(m *member) bool { return m.isOwner && m.conn != nil })
+	if m := cmp.Or(present, find(r.members, func(m *member) bool { return m.isOwner })); m != nil {
 		return m.name
 	}
 	return "not here yet"

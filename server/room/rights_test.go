@@ -30,12 +30,12 @@ func TestRights(t *testing.T) {
 			from frame.Rights // for Ben, who runs N2
 			all  frame.Rights // for everybody
 		}{
-			{"crash n2", frame.MayNode, frame.MayAct}, {"restart n2", frame.MayNode, frame.MayAct}, {"timeout n2", frame.MayNode, frame.MayAct},
-			{"cut n2 > n3", frame.MayNode, frame.MayAct}, {"heal n2 > n3", frame.MayNode, frame.MayAct}, {"cut n3 > n2", frame.MayNode, frame.MayAct},
-			{"latency n2 > n4 90ms", frame.MayNode, frame.MayAct}, {"clock n2 offset 1ms drift 0ppm", frame.MayNode, frame.MayAct},
-			{"latency n2 30ms", frame.MayNode, frame.MayAct}, {"disk n2 1ms", frame.MayNode, frame.MayAct},
+			{"crash n2", frame.MayControlNode, frame.MayAct}, {"restart n2", frame.MayControlNode, frame.MayAct}, {"timeout n2", frame.MayControlNode, frame.MayAct},
+			{"cut n2 > n3", frame.MayControlNode, frame.MayAct}, {"heal n2 > n3", frame.MayControlNode, frame.MayAct}, {"cut n3 > n2", frame.MayControlNode, frame.MayAct},
+			{"latency n2 > n4 90ms", frame.MayControlNode, frame.MayAct}, {"clock n2 offset 1ms drift 0ppm", frame.MayControlNode, frame.MayAct},
+			{"latency n2 30ms", frame.MayControlNode, frame.MayAct}, {"disk n2 1ms", frame.MayControlNode, frame.MayAct},
 			{"disk n3 1ms", frame.MayAct, frame.MayAct}, {"disk 1ms", frame.MayAct, frame.MayAct},
-			{"request c1: set x 3", frame.MayAsk, frame.MayAsk}, {"pause c2 10ms", frame.MayAsk, frame.MayAsk}, {"wake c2", frame.MayAsk, frame.MayAsk},
+			{"request c1: set x 3", frame.MayRequest, frame.MayRequest}, {"pause c2 10ms", frame.MayRequest, frame.MayRequest}, {"wake c2", frame.MayRequest, frame.MayRequest},
 			{"crash n3", frame.MayAct, frame.MayAct}, {"restart n3", frame.MayAct, frame.MayAct}, {"cut n1 > n3", frame.MayAct, frame.MayAct},
 			{"partition n1 | n2 n3", frame.MayAct, frame.MayAct}, {"heal all", frame.MayAct, frame.MayAct}, {"loss 2%", frame.MayAct, frame.MayAct},
 			{"latency 20ms", frame.MayAct, frame.MayAct}, {"off raft.vote-once", frame.MayAct, frame.MayAct}, {"on raft.vote-once", frame.MayAct, frame.MayAct},
@@ -54,7 +54,7 @@ func TestRights(t *testing.T) {
 	}
 	only := "only the owner does that, and that is Ada"
 	for range 2 {
-		for _, v := range []frame.Verb{frame.Play, frame.Pause, frame.Step, frame.SetRights, frame.SetPace, frame.Appoint, frame.Remove, frame.End} {
+		for _, v := range []frame.Verb{frame.Play, frame.Pause, frame.Step, frame.SetRights, frame.SetPace, frame.MakeOwner, frame.Remove, frame.End} {
 			l.refuses(ben, frame.Conduct{Verb: v, Member: viewer.joined.Member, Value: PaceDefault}, only)
 		}
 		l.refuses(ben, frame.Load{Script: "nodes 3\n"}, only)
@@ -98,7 +98,7 @@ func TestTheKey(t *testing.T) {
 	back := l.newTab("Ada", l.owner) // who was removed knows the key
 	back.connect()
 	other.connect()
-	if l.until(Second); back.open || back.code != hosting.CloseToken || !other.open {
+	if l.until(Second); back.open || back.code != hosting.CloseUnknownToken || !other.open {
 		t.Errorf("an owner who was removed is back: %d %s", back.code, back.why)
 	}
 	l.refuses(other, frame.Conduct{Verb: frame.Remove, Member: other.joined.Member}, "you own this room: leave it if you want to go")

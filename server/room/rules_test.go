@@ -60,7 +60,7 @@ func TestEverySentence(t *testing.T) {
 	l.refuses(ben, frame.Load{Script: "nodes 3\n"}, "only the owner does that, and that is Ada")
 	l.refuses(ben, frame.GetRun{Number: 7}, "the room does not keep run 7 any more")
 	l.refuses(ada, ask(frame.SetRights, 0, 0, 4), "there are no such rights")
-	l.refuses(ada, ask(frame.SetAsking, 0, 0, uint64(frame.AsksObeys)+1), "a room cannot ask like that")
+	l.refuses(ada, ask(frame.SetQuestionMode, 0, 0, uint64(frame.AsksAndObeys)+1), "a room cannot ask like that")
 	l.refuses(ada, line("crash n1"), "nothing can be done yet: the run begins when Ada starts it")
 	l.refuses(ben, ask(frame.Play, 0, 0, 0), "only the owner does that, and that is Ada")
 	l.refuses(ada, ask(frame.Pause, 0, 0, 0), "the run has not begun")
@@ -69,14 +69,14 @@ func TestEverySentence(t *testing.T) {
 	l.refuses(viewer, ask(frame.Claim, 2, 0, 0), "N2 is Ben's: only the owner gives it to somebody else")
 	l.refuses(viewer, ask(frame.Claim, 6, 0, 0), "there is no node N6 in this room")
 	l.refuses(viewer, ask(frame.Release, 2, 0, 0), "N2 is Ben's: only they and the owner leave it")
-	l.refuses(ben, ask(frame.Give, 2, viewer.joined.Member, 0), "only the owner gives seats, and that is Ada")
-	l.refuses(ada, ask(frame.Give, 2, 99, 0), "there is no such member in this room")
-	l.refuses(ada, ask(frame.Give, 2, gone.joined.Member, 0), "Gil is not here")
-	l.refuses(ada, ask(frame.Give, 2, ben.joined.Member, 0), "N2 is Ben's already")
-	l.refuses(ada, ask(frame.Appoint, 0, gone.joined.Member, 0), "Gil is not here")
+	l.refuses(ben, ask(frame.GiveSeat, 2, viewer.joined.Member, 0), "only the owner gives seats, and that is Ada")
+	l.refuses(ada, ask(frame.GiveSeat, 2, 99, 0), "there is no such member in this room")
+	l.refuses(ada, ask(frame.GiveSeat, 2, gone.joined.Member, 0), "Gil is not here")
+	l.refuses(ada, ask(frame.GiveSeat, 2, ben.joined.Member, 0), "N2 is Ben's already")
+	l.refuses(ada, ask(frame.MakeOwner, 0, gone.joined.Member, 0), "Gil is not here")
 	l.refuses(ada, ask(frame.Remove, 0, 99, 0), "there is no such member in this room")
 	l.refuses(ada, ask(frame.Remove, 0, ada.joined.Member, 0), "you own this room: leave it if you want to go")
-	for _, v := range []frame.Verb{frame.SetPace, frame.SetHurry, frame.SetRights, frame.Appoint, frame.End, frame.Remove} {
+	for _, v := range []frame.Verb{frame.SetPace, frame.SetSkipIdle, frame.SetRights, frame.MakeOwner, frame.End, frame.Remove} {
 		l.refuses(ben, ask(v, 0, 2, 1), "only the owner does that, and that is Ada")
 	}
 	pace := "the pace is from a thousandth of real time to a hundred times as much, not "
@@ -90,7 +90,7 @@ func TestEverySentence(t *testing.T) {
 		l.refuses(ben, ask(v, 0, 0, 0), "only the owner does that, and that is Ada")
 	}
 	l.refuses(ada, line("restart n1"), "N1 is already up")
-	ada.conduct(frame.SetRights, 0, uint64(frame.MayNode))
+	ada.conduct(frame.SetRights, 0, uint64(frame.MayControlNode))
 	l.pump()
 	l.refuses(ben, line("request c1: set x 1"), "only the owner acts for clients in this room, and that is Ada")
 	l.refuses(ben, line("cut c1 > n1"), "you can do this to your own node only: Ada decides about the others")
@@ -123,14 +123,14 @@ func TestEverySentence(t *testing.T) {
 	for _, x := range tabs {
 		x.mute = true
 	}
-	for i := 0; l.room.work == nil || l.room.seat(l.room.work.Node).sent == nil || l.now > l.room.seat(l.room.work.Node).sent.sentAt+freeWait/2; i++ {
+	for i := 0; l.room.currentWork == nil || l.room.seat(l.room.currentWork.Node).currentTask == nil || l.now > l.room.seat(l.room.currentWork.Node).currentTask.sentAt+freeWait/2; i++ {
 		if l.until(Millisecond); i > 9000 {
 			t.Fatal("nothing is out")
 		}
 	}
 	ada.conduct(frame.Release, 2, 0)
 	l.pump()
-	ada.ask(ask(frame.Give, 2, viewer.joined.Member, 0))
+	ada.ask(ask(frame.GiveSeat, 2, viewer.joined.Member, 0))
 	if l.pump(); ada.said() != "N2 is on its way to another seat: try again in a moment" {
 		t.Error("a node that is on its way to another seat is given away")
 	}
@@ -142,14 +142,14 @@ func TestEverySentence(t *testing.T) {
 	}
 	l.pump()
 	if viewer.said() != "too many actions wait to be done: try again in a moment" {
-		t.Errorf("%d acts wait", len(l.room.pending))
+		t.Errorf("%d acts wait", len(l.room.pendingOps))
 	}
 	for _, x := range tabs {
 		x.refused = nil
 	}
 	l.until(12 * Second) // all tabs are given up meanwhile
-	if len(l.room.pending) != 0 {
-		t.Errorf("%d acts wait still", len(l.room.pending))
+	if len(l.room.pendingOps) != 0 {
+		t.Errorf("%d acts wait still", len(l.room.pendingOps))
 	}
 	l.rest(viewer)
 	l.settle()
@@ -168,7 +168,7 @@ func TestAFullRun(t *testing.T) {
 	ada.conduct(frame.Claim, 2, 0)
 	ada.conduct(frame.Play, 0, 0)
 	l.until(20 * Second)
-	if ada.room.State != frame.Over || ada.head.State != frame.Full || ada.head.Events < 800 || ada.head.Events > 1000 {
+	if ada.room.State != frame.Over || ada.head.State != frame.Full || ada.head.EventCount < 800 || ada.head.EventCount > 1000 {
 		t.Fatalf("%+v, %+v", ada.room, ada.head)
 	}
 	full := "this run is full: nothing more can happen in it"
@@ -181,7 +181,7 @@ func TestAFullRun(t *testing.T) {
 	l.kill()
 	ada.connect()
 	l.until(Second)
-	if ada.room.State != frame.Over || l.room.ended {
+	if ada.room.State != frame.Over || l.room.endedByOwner {
 		t.Errorf("%+v", ada.room)
 	}
 }
@@ -201,7 +201,7 @@ func TestTheOwner(t *testing.T) {
 	if len(ben.acted) != 1 || len(dan.dids) != 1 {
 		t.Errorf("in an open room Ben's act was answered with %q, %q", ben.acted, ben.refused)
 	}
-	ada.ask(frame.Conduct{Verb: frame.Appoint, Member: ben.joined.Member})
+	ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: ben.joined.Member})
 	l.until(Second)
 	ben.ask(frame.Conduct{Verb: frame.Rename, Text: " \x00Ben\u202e  the\tGreat "})
 	l.until(Second)
@@ -427,7 +427,7 @@ func TestARemovalLasts(t *testing.T) {
 		for _, f := range []frame.Frame{
 			frame.Conduct{Verb: frame.Claim, Node: 3}, frame.Conduct{Verb: frame.Rename, Text: "Rude"}, frame.Conduct{Verb: frame.Pause}, line("crash n1"),
 		} {
-			l.refuses(again, f, errOnlyWatches.Error())
+			l.refuses(again, f, errWatchOnly.Error())
 		}
 		l.kill() // the room remembers
 		for _, x := range []*tab{ada, ben, again, late, other} {
@@ -437,7 +437,7 @@ func TestARemovalLasts(t *testing.T) {
 	}
 	other.conduct(frame.Claim, 3, 0)
 	l.until(2 * Second)
-	ada.ask(frame.Conduct{Verb: frame.Give, Node: 3, Member: late.joined.Member})
+	ada.ask(frame.Conduct{Verb: frame.GiveSeat, Node: 3, Member: late.joined.Member})
 	l.until(2 * Second)
 	late.ask(frame.Conduct{Verb: frame.Rename, Text: "Late"})
 	l.until(Second)
@@ -464,7 +464,7 @@ func TestARemovalLasts(t *testing.T) {
 // One address cannot take all places of a room.
 func TestOneAddressCannotTakeAllPlaces(t *testing.T) {
 	l := newLab(t, classScript, 12)
-	l.c.Limits.PerVisitor = 3
+	l.c.Limits.ConnsPerVisitor = 3
 	l.room, _ = New(l.c, roomID, classScript, l.owner, l.now)
 	var last *tab
 	for range 4 {
@@ -571,8 +571,8 @@ func TestARunThatTakesAllItsMemoryIsOver(t *testing.T) {
 		left  int
 		state frame.RoomState
 		head  frame.HeadState
-	}{{1, frame.Paused, frame.Going}, {0, frame.Over, frame.Heavy}} {
-		l.room.config.Limits.Memory = l.room.Stats().Memory + c.left
+	}{{1, frame.Paused, frame.Running}, {0, frame.Over, frame.TooLarge}} {
+		l.room.config.Limits.MemoryBytes = l.room.Stats().MemoryBytes + c.left
 		if l.until(Second); ada.room.State != c.state || ada.head.State != c.head {
 			t.Errorf("with %d bytes left, the room is in state %d and its head says %d", c.left, ada.room.State, ada.head.State)
 		}
@@ -585,7 +585,7 @@ func TestHowOftenANodeCanBeTaken(t *testing.T) {
 	for i, c := range []struct{ who, refused int }{{1, 0}, {0, 0}, {1, 1}, {2, 1}} { // in the lobby, the owner, two guests
 		x := tabs[c.who]
 		node := x.node()
-		for range memberChanges.Burst + 1 {
+		for range memberChangeRate.Burst + 1 {
 			x.conduct(frame.Release, node, 0)
 			l.until(Second / 4)
 			x.conduct(frame.Claim, node, 0)
@@ -620,7 +620,7 @@ func TestByeCrashesTheNodeOfATab(t *testing.T) {
 	tabs[0].conduct(frame.Play, 0, 0)
 	l.until(Second)
 	tabs[1].say(hosting.Bye{})
-	if l.until(Second); tabs[1].code != closeLeft || tabs[0].room.Seats[1].State != frame.SeatGone {
+	if l.until(Second); tabs[1].code != closeNormal || tabs[0].room.Seats[1].State != frame.SeatGone {
 		t.Errorf("the tab is closed with %d, and its seat is %+v", tabs[1].code, tabs[0].room.Seats[1])
 	}
 	want(t, tabs[0], "crash n2", frame.TabGone)

@@ -36,8 +36,8 @@ func TestARoomOfFiveTabs(t *testing.T) {
 		t.Errorf("solo the same script gives %v at %v, the room has %v", w.Digest(), w.Now(), st.Digest)
 	}
 	t.Logf("%+v at %v", st, w.Now())
-	if st.Work < 500 || st.SentAhead < st.Work/3 {
-		t.Errorf("tabs did %d pieces of work, %d of them before their time", st.Work, st.SentAhead)
+	if st.TabSteps < 500 || st.SentAhead < st.TabSteps/3 {
+		t.Errorf("tabs did %d pieces of work, %d of them before their time", st.TabSteps, st.SentAhead)
 	}
 	for _, x := range tabs {
 		if x.works < 50 || !x.open {
@@ -97,7 +97,7 @@ func TestTheSameRunSoloAndInARoom(t *testing.T) {
 	ada.act("restart n1")
 	ben.act("cut n1 > n2")
 	l.until(3 * Second)
-	want(t, cleo, "crash n1", frame.Wish, "restart n1", frame.Wish, "cut n1 > n2", frame.Wish)
+	want(t, cleo, "crash n1", frame.MemberRequest, "restart n1", frame.MemberRequest, "cut n1 > n2", frame.MemberRequest)
 
 	l.kill() // all come back as they were
 	for _, x := range tabs {
@@ -112,7 +112,7 @@ func TestTheSameRunSoloAndInARoom(t *testing.T) {
 		t.Error("no tab was brought to where the relay was")
 	}
 
-	ada.ask(frame.Conduct{Verb: frame.Give, Node: 5, Member: ben.joined.Member}) // hand-over
+	ada.ask(frame.Conduct{Verb: frame.GiveSeat, Node: 5, Member: ben.joined.Member}) // hand-over
 	l.until(3 * Second)
 	want(t, ada, "crash n5", frame.SeatMoved, "restart n5", frame.SeatMoved)
 	ben.conduct(frame.Release, 2, 0)
@@ -144,8 +144,8 @@ func TestTheSameRunSoloAndInARoom(t *testing.T) {
 	l.same()
 	st := l.room.Stats()
 	t.Logf("%+v, before it %+v", st, l.seen)
-	if st.Work+l.seen.Work < 300 {
-		t.Errorf("tabs did %d pieces of work", st.Work+l.seen.Work)
+	if st.TabSteps+l.seen.TabSteps < 300 {
+		t.Errorf("tabs did %d pieces of work", st.TabSteps+l.seen.TabSteps)
 	}
 	for _, x := range tabs {
 		if !x.open {

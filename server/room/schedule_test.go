@@ -34,11 +34,11 @@ func (l *lab) settle() {
 	l.t.Helper()
 	for range 200 {
 		l.until(Second)
-		if r := l.room; r.ended || r.work == nil && len(r.pending) == 0 {
+		if r := l.room; r.endedByOwner || r.currentWork == nil && len(r.pendingOps) == 0 {
 			return
 		}
 	}
-	l.t.Fatalf("the room is stuck at %v, alone %v, paused %v, stats %+v: out is %+v, %+v wait, seats are %+v", l.now, l.room.unattended, l.room.state, l.room.Stats(), l.room.work, l.room.pending, l.room.seats)
+	l.t.Fatalf("the room is stuck at %v, alone %v, paused %v, stats %+v: out is %+v, %+v wait, seats are %+v", l.now, l.room.unattended, l.room.state, l.room.Stats(), l.room.currentWork, l.room.pendingOps, l.room.seats)
 }
 
 // Whatever tabs, people and the relay do, and in whatever order, the local run of the recording has the room's digest.
@@ -86,7 +86,7 @@ func TestAnySchedule(t *testing.T) {
 			case what == 10:
 				x.conduct(rapid.SampledFrom([]frame.Verb{frame.Claim, frame.Claim, frame.Release}).Draw(t, "verb"), node(), 0)
 			case what == 11:
-				owner.ask(frame.Conduct{Verb: frame.Give, Node: node(), Member: x.joined.Member})
+				owner.ask(frame.Conduct{Verb: frame.GiveSeat, Node: node(), Member: x.joined.Member})
 			case what == 12:
 				x.say(hosting.Bye{})
 			case what == 13:
@@ -106,19 +106,19 @@ func TestAnySchedule(t *testing.T) {
 		l.until(3 * Second)
 		late.conduct(frame.Pause, 0, 0)
 		l.settle()
-		if l.room.ended {
+		if l.room.endedByOwner {
 			t.Fatal("the room has ended")
 		}
 		l.same()
-		if late.head.Events != uint32(l.room.Stats().Events) {
-			t.Fatalf("a latecomer has %d events of %d", late.head.Events, l.room.Stats().Events)
+		if late.head.EventCount != uint32(l.room.Stats().Events) {
+			t.Fatalf("a latecomer has %d events of %d", late.head.EventCount, l.room.Stats().Events)
 		}
 		s := l.room.Stats()
-		sum.Work, sum.SentAhead = sum.Work+s.Work+l.seen.Work, sum.SentAhead+s.SentAhead+l.seen.SentAhead
+		sum.TabSteps, sum.SentAhead = sum.TabSteps+s.TabSteps+l.seen.TabSteps, sum.SentAhead+s.SentAhead+l.seen.SentAhead
 		sum.Actions += s.Actions
 	})
-	t.Logf("%d pieces of work, %d of them foreseen, %d actions", sum.Work, sum.SentAhead, sum.Actions)
-	if sum.Work == 0 || sum.SentAhead == 0 {
+	t.Logf("%d pieces of work, %d of them foreseen, %d actions", sum.TabSteps, sum.SentAhead, sum.Actions)
+	if sum.TabSteps == 0 || sum.SentAhead == 0 {
 		t.Error("something did not happen at all")
 	}
 }

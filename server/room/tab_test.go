@@ -156,8 +156,8 @@ func (x *tab) connect() {
 	x.l.room.Connect(x.l.now, x.peer, x.from)
 	h := hosting.Hello{
 		Room: roomID, Token: x.token, Name: x.name, Instance: x.instance, File: x.file,
-		Engines: []hosting.Engine{{Name: "synod", Epoch: 1, World: 1}, {Name: "raft", Epoch: 1, World: sim.Epoch}, {Name: "tendermint", Epoch: 1, World: sim.Epoch}, {Name: "own", Epoch: 1, World: sim.Epoch}},
-		Run:     x.run, Events: uint32(x.log.Len()), Texts: uint32(len(x.log.Texts())), Actions: uint32(len(x.dids)),
+		Engines:   []hosting.Engine{{Name: "synod", Epoch: 1, WorldEpoch: 1}, {Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "tendermint", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "own", Epoch: 1, WorldEpoch: sim.Epoch}},
+		RunNumber: x.run, EventCount: uint32(x.log.Len()), TextCount: uint32(len(x.log.Texts())), ActionCount: uint32(len(x.dids)),
 	}
 	for id := consensus.NodeID(1); id <= NodesMax; id++ {
 		if e := x.engines[id]; e != nil {
@@ -208,7 +208,7 @@ func (x *tab) shut() {
 
 // receive takes what the room sends.
 func (x *tab) receive(b []byte) {
-	if !hosting.IsFrame(b) {
+	if !hosting.IsPageFrame(b) {
 		f, err := hosting.Decode(b)
 		if err != nil {
 			x.l.t.Fatal(err)
@@ -240,13 +240,13 @@ func (x *tab) receive(b []byte) {
 	switch f := f.(type) {
 	case frame.Joined:
 		x.joined, x.token = f, f.Token
-		x.nextPing = x.l.now + Moment(f.Ping)*Millisecond
+		x.nextPing = x.l.now + Moment(f.PingMillis)*Millisecond
 	case frame.Room:
 		x.room = f
 	case frame.Opened:
 		x.opened++
 		x.algorithm = f.Protocol.Name
-		x.run = x.room.Run
+		x.run = x.room.RunNumber
 		x.log, x.dids, x.reasons = trace.Log{}, nil, nil
 		x.digest, x.digested = 0, 0
 	case frame.Events:
@@ -278,8 +278,8 @@ func (x *tab) receive(b []byte) {
 		for ; x.digested < x.log.Len(); x.digested++ {
 			x.digest = x.digest.Add(x.log.At(x.digested))
 		}
-		if int(f.Events) != x.log.Len() || f.Digest != uint64(x.digest) {
-			x.l.t.Fatalf("%s has %d events with digest %v, the head says %d and %x", x.name, x.log.Len(), x.digest, f.Events, f.Digest)
+		if int(f.EventCount) != x.log.Len() || f.Digest != uint64(x.digest) {
+			x.l.t.Fatalf("%s has %d events with digest %v, the head says %d and %x", x.name, x.log.Len(), x.digest, f.EventCount, f.Digest)
 		}
 		x.head = f
 	case frame.Questions:
@@ -309,7 +309,7 @@ func (x *tab) work(w *hosting.Work) {
 		disk := x.disks[w.Node]
 		size := int(w.Disk.Size)
 		switch {
-		case w.Disk.Given:
+		case w.Disk.HasBytes:
 			if disk = w.Input.Disk; len(disk) != size || size > 0 && consensus.Hash(disk) != w.Disk.Hash {
 				x.l.t.Fatalf("%s gets a wrong disk for %v", x.name, w.Place)
 			}
@@ -337,7 +337,7 @@ func (x *tab) work(w *hosting.Work) {
 	if x.lie != nil {
 		x.lie(&fx)
 	}
-	e.last = hosting.Answer(w.Place, &fx)
+	e.last = hosting.EncodeDone(w.Place, &fx)
 	x.longest = max(x.longest, len(e.last))
 	x.works++
 	if w.NoReply {
@@ -412,7 +412,7 @@ func (l *lab) carry(o Out) {
 			l.room.Pinged(l.now, x.peer, x.pinged)
 		}
 		if o.Close != 0 {
-			x.open, x.code, x.why, x.send = false, o.Close, phrase.English(o.Why), nil
+			x.open, x.code, x.why, x.send = false, o.Close, phrase.English(o.CloseReason), nil
 		}
 	}
 }
@@ -453,7 +453,7 @@ func (x *tab) ping() {
 	if !x.sendsPings() || x.l.now < x.nextPing {
 		return
 	}
-	x.nextPing, x.pinged = x.l.now+Moment(x.joined.Ping)*Millisecond, x.l.now
+	x.nextPing, x.pinged = x.l.now+Moment(x.joined.PingMillis)*Millisecond, x.l.now
 	if !x.l.hibernates {
 		x.l.room.Pinged(x.l.now, x.peer, x.l.now)
 	}
@@ -473,7 +473,7 @@ func (l *lab) stop() {
 func (l *lab) restart(b []byte) {
 	l.t.Helper()
 	s := l.room.Stats()
-	l.seen.Work, l.seen.SentAhead = l.seen.Work+s.Work, l.seen.SentAhead+s.SentAhead
+	l.seen.TabSteps, l.seen.SentAhead = l.seen.TabSteps+s.TabSteps, l.seen.SentAhead+s.SentAhead
 	for _, x := range l.tabs {
 		x.open, x.send = false, nil
 	}
@@ -532,12 +532,12 @@ func (l *lab) same() {
 		return
 	}
 	w := l.solo()
-	if w.Digest() != s.Digest || w.Events() != s.Events {
+	if w.Digest() != s.Digest || w.EventCount() != s.Events {
 		l.t.Fatalf("the room has %d events and digest %v, its recording alone gives %d and %v:\n%s",
-			s.Events, s.Digest, w.Events(), w.Digest(), l.room.recording())
+			s.Events, s.Digest, w.EventCount(), w.Digest(), l.room.recording())
 	}
 	for _, x := range l.tabs {
-		if x.open && x.head.Events != 0 && x.head.Events == uint32(s.Events) && x.head.Digest != uint64(s.Digest) {
+		if x.open && x.head.EventCount != 0 && x.head.EventCount == uint32(s.Events) && x.head.Digest != uint64(s.Digest) {
 			l.t.Fatalf("%s was shown another run", x.name)
 		}
 	}

@@ -12,17 +12,17 @@ import (
 	"parley/consensus/sim"
 )
 
-// tape has the effects of all steps of own engines, in the order in which the World took them. The relay cannot compute
+// tape records the effects of all steps of own engines, in the order in which the World took them. The relay cannot compute
 // them again, so a room that is restored reads them from here.
 type tape struct {
-	stored     bytes.Buffer  // DEFLATE without a final block; each step is its length as a varint, then its effects
+	deflated   bytes.Buffer  // DEFLATE without a final block; each step is its length as a varint, then its effects
 	compressor *flate.Writer // nil before the first step that is added
-	compressed int           // how many bytes the compressor has taken
+	rawBytes   int           // the size of the effects before compression
 	unsaved    bool          // the room's record lacks some steps
 }
 
 const (
-	// tapeBytesPerSecond limits how many bytes of tape a room writes to the store in a second. See flushEvery.
+	// tapeBytesPerSecond limits how many bytes of tape a room writes to the store in a second. See flushInterval.
 	tapeBytesPerSecond = 4 << 20
 	// compressorSize is the memory of a flate.Writer, in bytes.
 	compressorSize = 1 << 20
@@ -33,16 +33,16 @@ const (
 // add adds the effects of a step, and returns by how many bytes the tape has grown.
 func (t *tape) add(fx *consensus.Effects) int {
 	if t.compressor == nil {
-		t.compressor, _ = flate.NewWriter(&t.stored, compressionLevel) // the level exists
+		t.compressor, _ = flate.NewWriter(&t.deflated, compressionLevel) // fails only for an invalid level
 	}
-	before, b := t.stored.Len(), hosting.AppendEffects(nil, fx)
-	_, _ = t.compressor.Write(append(binary.AppendUvarint(nil, uint64(len(b))), b...)) // a Buffer takes everything
+	sizeBefore, encoded := t.deflated.Len(), hosting.AppendEffects(nil, fx)
+	_, _ = t.compressor.Write(append(binary.AppendUvarint(nil, uint64(len(encoded))), encoded...)) // writing to a buffer cannot fail
 	_ = t.compressor.Flush()
-	t.compressed, t.unsaved = t.compressed+len(b), true
-	return t.stored.Len() - before
+	t.rawBytes, t.unsaved = t.rawBytes+len(encoded), true
+	return t.deflated.Len() - sizeBefore
 }
 
-// readStep returns the next effects of a tape that is decompressed, or nil at its end.
+// readStep returns the effects of the next step of a decompressed tape, or nil at its end.
 func readStep(steps *bufio.Reader) *consensus.Effects {
 	size, err := binary.ReadUvarint(steps)
 	if err != nil || size > hosting.EffectsMax {
@@ -57,9 +57,10 @@ func readStep(steps *bufio.Reader) *consensus.Effects {
 }
 
 // replayTape returns a function that does the next step of a stored run, and reports whether there was one. It calls
-// beforeStep before each step of an engine. If the tape ends before the horizon, that step stays open as r.work.
+// beforeStep before each step of an engine. If the tape ends before the horizon, that step stays unfinished in
+// currentWork.
 func (r *Room) replayTape(rec *record, beforeStep func()) func() bool {
-	r.tape.stored.Write(rec.Tape)
+	r.tape.deflated.Write(rec.Tape)
 	steps := bufio.NewReader(flate.NewReader(bytes.NewReader(rec.Tape)))
 	return func() bool {
 		w, more := r.world.StepOnce(rec.Horizon)
@@ -69,12 +70,12 @@ func (r *Room) replayTape(rec *record, beforeStep func()) func() bool {
 		beforeStep()
 		fx := readStep(steps)
 		if fx == nil {
-			r.work = w
+			r.currentWork = w
 			return false
 		}
 		s := r.seat(w.Node)
-		s.boot, s.seq = r.placeOf(s, w)
-		r.host.bytes += sim.BytesOfStep(&w.Input, fx)
+		s.boot, s.seq = r.nextBootAndSeq(s, w)
+		r.host.ioBytes += sim.BytesOfStep(&w.Input, fx)
 		return r.world.Complete(w, fx) == nil
 	}
 }

@@ -20,7 +20,7 @@ func ValidID(s string) bool {
 	return len(s) == idSize && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz234567") == ""
 }
 
-// secret is the hash of a token. A room keeps only that, so the store does not reveal tokens.
-type secret [sha256.Size]byte
+// tokenHash is the SHA-256 of a token. A room keeps only the hash, so the store does not reveal tokens.
+type tokenHash [sha256.Size]byte
 
-func secretOf(token string) secret { return sha256.Sum256([]byte(token)) }
+func hashToken(token string) tokenHash { return sha256.Sum256([]byte(token)) }

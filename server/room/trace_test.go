@@ -32,7 +32,7 @@ func TestCatchingUp(t *testing.T) {
 	late := l.newTab("Zoe", "")
 	late.connect()
 	pieces := 0
-	for late.open && late.head.Events != ada.head.Events {
+	for late.open && late.head.EventCount != ada.head.EventCount {
 		if pieces++; pieces > 1000 {
 			t.Fatal("it never catches up")
 		}
@@ -147,8 +147,8 @@ func TestTextsComeInPieces(t *testing.T) {
 		late.lose()
 		claim()
 		late.connect()
-		if l.until(Second); late.opened != 1+i || late.head != ada.head || len(late.log.Texts()) != l.room.world.Texts() || !slices.Equal(late.log.Texts(), ada.log.Texts()) {
-			t.Errorf("case %d: the run was sent %d times, with %d of %d texts", i, late.opened, len(late.log.Texts()), l.room.world.Texts())
+		if l.until(Second); late.opened != 1+i || late.head != ada.head || len(late.log.Texts()) != l.room.world.TextCount() || !slices.Equal(late.log.Texts(), ada.log.Texts()) {
+			t.Errorf("case %d: the run was sent %d times, with %d of %d texts", i, late.opened, len(late.log.Texts()), l.room.world.TextCount())
 		}
 	}
 }

@@ -17,9 +17,9 @@ func TestNobodyAsksTheQuestionOfTheLesson(t *testing.T) {
 	for due := 180 * consensus.Millisecond; due <= 200*consensus.Millisecond; due += 2 * consensus.Millisecond {
 		l, tabs := class(t, classScript, 75)
 		ada := tabs[0]
-		ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 		ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
-		ada.conduct(frame.Expect, 0, uint64(due))
+		ada.conduct(frame.ExpectQuestion, 0, uint64(due))
 		ada.conduct(frame.Play, 0, 0)
 		l.until(5 * Minute)
 		if at := l.room.world.Now(); at < 300*consensus.Millisecond {
@@ -46,7 +46,7 @@ func TestALessonSurvivesItsTabs(t *testing.T) {
 		t.Errorf("the tab is back, and its seat is %+v", ada.room.Seats[1])
 	}
 	works := ben.works
-	cleo.lie = func(fx *consensus.Effects) { fx.Set(7, consensus.Second) }
+	cleo.lie = func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second) }
 	if l.until(15 * Second); cleo.open || ada.room.Seats[2].State != frame.SeatRelay {
 		t.Errorf("the seat of a tab that lies is %+v", ada.room.Seats[2])
 	}
@@ -70,13 +70,13 @@ func (l *lab) asWritten() {
 func TestAQuestionSurvivesARestart(t *testing.T) {
 	l, tabs := class(t, classScript, 77)
 	ada, ben := tabs[0], tabs[1]
-	ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
 	due := 100 * consensus.Millisecond
-	ada.conduct(frame.Expect, 0, uint64(due))
+	ada.conduct(frame.ExpectQuestion, 0, uint64(due))
 	ada.conduct(frame.Play, 0, 0)
 	l.waits(ada)
-	ada.ask(frame.Conduct{Verb: frame.Pose, Value: 3})
+	ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 3})
 	l.until(10 * Second)
 	back := func() {
 		t.Helper()
@@ -87,7 +87,7 @@ func TestAQuestionSurvivesARestart(t *testing.T) {
 			x.connect()
 			l.until(200 * Millisecond)
 		}
-		if after := ben.asked; !reflect.DeepEqual(after.List, before.List) || after.Left > before.Left || after.Left+2000 < before.Left || l.room.world.Now() != due {
+		if after := ben.asked; !reflect.DeepEqual(after.List, before.List) || after.MillisLeft > before.MillisLeft || after.MillisLeft+2000 < before.MillisLeft || l.room.world.Now() != due {
 			t.Fatalf("at %v, the room asks %+v, and asked %+v", l.room.world.Now(), after, before)
 		}
 	}
@@ -98,7 +98,7 @@ func TestAQuestionSurvivesARestart(t *testing.T) {
 	if l.until(11 * Second); l.room.world.Now() <= due || ada.asked.List[0].Open || len(ada.asked.List[0].Given) != 1 {
 		t.Errorf("at %v, the room asks %+v", l.room.world.Now(), ada.asked)
 	}
-	ada.conduct(frame.SetAsking, 0, 0)
+	ada.conduct(frame.SetQuestionMode, 0, 0)
 	l.rest(ada)
 	l.asWritten()
 }
@@ -110,19 +110,19 @@ func TestAClassThatMissedAQuestion(t *testing.T) {
 	ada, ben := tabs[0], tabs[1]
 	ada.conduct(frame.Release, 1, 0) // who leads the class has the wall, and no node
 	for run := range 2 {
-		ada.conduct(frame.SetAsking, 0, uint64(frame.AsksWaits))
+		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 		ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
-		ada.conduct(frame.Expect, 0, uint64(100*consensus.Millisecond))
+		ada.conduct(frame.ExpectQuestion, 0, uint64(100*consensus.Millisecond))
 		ada.conduct(frame.Play, 0, 0)
 		l.waits(ada)
-		ada.ask(frame.Conduct{Verb: frame.Pose, Value: 3})
+		ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 3})
 		if l.until(15 * Second); l.room.world.Now() != 100*consensus.Millisecond {
 			t.Fatalf("in run %d, the World did not wait for the class: it is at %v", run+1, l.room.world.Now())
 		}
 		l.until(10 * Second) // nobody answers
-		ada.conduct(frame.Expect, 0, uint64(l.room.world.Now()+20*consensus.Millisecond))
+		ada.conduct(frame.ExpectQuestion, 0, uint64(l.room.world.Now()+20*consensus.Millisecond))
 		l.waits(ada)
-		ada.ask(frame.Conduct{Verb: frame.Pose, Value: 4})
+		ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 4})
 		l.until(3 * Second)
 		if !slices.ContainsFunc(ben.asked.List, func(q frame.Question) bool { return q.Open && q.Index == 4 }) {
 			t.Fatalf("in run %d, the second question was closed before anybody could answer: %+v", run+1, ben.asked)
@@ -159,7 +159,7 @@ func TestADiskIsWantedLate(t *testing.T) {
 
 // Gil answers at once. How long the World waits depends on Fay.
 func TestHowLongTheWorldWaitsForAnAnswer(t *testing.T) {
-	const whole = frame.AnswerTime * Millisecond
+	const whole = frame.AnswerMillisMax * Millisecond
 	for name, c := range map[string]struct {
 		before, then func(l *lab, ada, fay *tab) // before the question is asked, and a second after it
 		waits        Moment                      // from the question on
@@ -168,12 +168,14 @@ func TestHowLongTheWorldWaitsForAnAnswer(t *testing.T) {
 	}{
 		"she is silent": {waits: whole, misses: 1, excused: true},
 		"she skips":     {then: func(_ *lab, _, fay *tab) { fay.ask(frame.Choose{}) }, waits: Second, excused: true},
-		"she leaves":    {then: func(_ *lab, _, fay *tab) { fay.lose() }, waits: Second + returnTime, misses: 1, excused: true},
+		"she leaves":    {then: func(_ *lab, _, fay *tab) { fay.lose() }, waits: Second + reconnectGrace, misses: 1, excused: true},
 		"she has left":  {before: func(l *lab, _, fay *tab) { fay.lose(); l.until(Minute) }, waits: Second},
 		"she is an owner": {waits: Second, before: func(_ *lab, ada, fay *tab) {
-			ada.ask(frame.Conduct{Verb: frame.Appoint, Member: fay.joined.Member})
+			ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: fay.joined.Member})
 		}},
-		"she only watches": {before: func(l *lab, _, fay *tab) { l.room.member(fay.joined.Member).watchOnly, l.room.dirty = true, true }, waits: Second, excused: true},
+		"she only watches": {before: func(l *lab, _, fay *tab) {
+			l.room.memberByNumber(fay.joined.Member).watchOnly, l.room.dirty = true, true
+		}, waits: Second, excused: true},
 		"the owner plays":  {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Play, 0, 0) }, waits: Second, excused: true},
 		"the owner pauses": {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Pause, 0, 0) }, waits: whole, misses: 1, excused: true},
 		"the owner plays while she is away": {waits: Second, then: func(_ *lab, ada, fay *tab) {
@@ -194,8 +196,8 @@ func TestHowLongTheWorldWaitsForAnAnswer(t *testing.T) {
 		for l.pump(); l.room.questions.deadline != 0 && l.now < asked+Minute; {
 			l.until(Second / 2)
 		}
-		if m := l.room.member(fay.joined.Member); l.now-asked != c.waits || m.misses != c.misses || m.isExcused() != c.excused {
-			t.Errorf("%s: the World has waited for %d ms; she has %d misses, and is excused: %t", name, (l.now-asked)/Millisecond, m.misses, m.isExcused())
+		if m := l.room.memberByNumber(fay.joined.Member); l.now-asked != c.waits || m.missedQuestions != c.misses || m.isExcused() != c.excused {
+			t.Errorf("%s: the World has waited for %d ms; she has %d misses, and is excused: %t", name, (l.now-asked)/Millisecond, m.missedQuestions, m.isExcused())
 		}
 	}
 }
@@ -207,10 +209,10 @@ func TestNewcomersInheritTheMissesOfTheirAddress(t *testing.T) {
 	l.enter("Hal", "", school)
 	l.enter("Ida", "", school)
 	l.pose(ada, 1)
-	l.until(frame.AnswerTime * Millisecond)
+	l.until(frame.AnswerMillisMax * Millisecond)
 	for address, want := range map[string]int{school: 1, "198.51.100.1": 0, "": 0} {
-		if m := l.room.member(l.enter("Late", "", address).joined.Member); m.misses != want || m.isExcused() != (want > 0) {
-			t.Errorf("a newcomer from %q has %d misses", address, m.misses)
+		if m := l.room.memberByNumber(l.enter("Late", "", address).joined.Member); m.missedQuestions != want || m.isExcused() != (want > 0) {
+			t.Errorf("a newcomer from %q has %d misses", address, m.missedQuestions)
 		}
 	}
 }
@@ -222,16 +224,16 @@ func TestTheTimeForAnswersPassesWhileSomebodyIsThere(t *testing.T) {
 	gil.lose()
 	l.until(3 * Second)
 	gil.connect()
-	if l.pump(); gil.asked.Left != frame.AnswerTime-4000 {
-		t.Errorf("after 4 s, %d ms are left", gil.asked.Left)
+	if l.pump(); gil.asked.MillisLeft != frame.AnswerMillisMax-4000 {
+		t.Errorf("after 4 s, %d ms are left", gil.asked.MillisLeft)
 	}
 	for _, x := range []*tab{ada, fay, gil} {
 		x.lose()
 	}
 	l.until(Minute)
 	fay.connect()
-	if l.pump(); fay.asked.Left != frame.AnswerTime-4000 {
-		t.Errorf("after the break, %d ms are left", fay.asked.Left)
+	if l.pump(); fay.asked.MillisLeft != frame.AnswerMillisMax-4000 {
+		t.Errorf("after the break, %d ms are left", fay.asked.MillisLeft)
 	}
 }
 
@@ -243,12 +245,12 @@ func TestWhenTheWorldStopsForALesson(t *testing.T) {
 		stops bool
 	}{
 		"it is expected":                 {frame.Conduct{Verb: frame.Play}, true},
-		"an earlier question is asked":   {frame.Conduct{Verb: frame.Pose, Value: 1}, true},
-		"it is no longer expected":       {frame.Conduct{Verb: frame.Expect}, false},
-		"the room asks without stopping": {frame.Conduct{Verb: frame.SetAsking, Value: uint64(frame.AsksOn)}, false},
+		"an earlier question is asked":   {frame.Conduct{Verb: frame.AskQuestion, Value: 1}, true},
+		"it is no longer expected":       {frame.Conduct{Verb: frame.ExpectQuestion}, false},
+		"the room asks without stopping": {frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksWithoutWaiting)}, false},
 	} {
 		l, ada, fay, gil := lessonRoom(t)
-		ada.conduct(frame.Expect, 0, uint64(due))
+		ada.conduct(frame.ExpectQuestion, 0, uint64(due))
 		ada.ask(c.then)
 		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
 		l.until(Second / 2)
@@ -261,13 +263,13 @@ func TestWhenTheWorldStopsForALesson(t *testing.T) {
 	}
 }
 
-// The World waits for a tab as long as Limits.Patience while the room has credit. When slow answers have used that up, it
+// The World waits for a tab as long as Limits.AnswerTimeout while the room has credit. When slow answers have used that up, it
 // waits only briefly.
 func TestSlowTabsUseUpTheCredit(t *testing.T) {
 	for _, lag := range []Moment{200 * Millisecond, Second} { // in time, and too late
 		l, tabs := class(t, "nodes 5\n", 80)
 		patience := func() Moment { return l.room.tabDeadline(&task{sentAt: l.now}) - l.now }
-		if got := patience(); got != l.c.Limits.Patience {
+		if got := patience(); got != l.c.Limits.AnswerTimeout {
 			t.Errorf("at first the World waits for %d ms", got/Millisecond)
 		}
 		for _, x := range tabs {
@@ -275,7 +277,7 @@ func TestSlowTabsUseUpTheCredit(t *testing.T) {
 		}
 		tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))
 		tabs[0].conduct(frame.Play, 0, 0)
-		if l.until(20 * Second); patience() >= l.c.Limits.Patience {
+		if l.until(20 * Second); patience() >= l.c.Limits.AnswerTimeout {
 			t.Errorf("after answers that take %d ms, the World still waits for %d ms", lag/Millisecond, patience()/Millisecond)
 		}
 	}

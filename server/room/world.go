@@ -12,61 +12,61 @@ import (
 )
 
 const (
-	// sendAheadTime is how long before its time work is sent, in real time at the present pace. A tab that answers within
+	// sendAheadTime is how early work is sent to a tab, in real time at the present pace. A tab that answers within
 	// this time slows nobody down. An action skips at most this time.
 	sendAheadTime = 200 * Millisecond
-	// actionTimeUnit is what the times of actions are rounded to, so that links are short.
+	// actionTimeUnit is the unit to which the times of actions are rounded up, so that links are short.
 	actionTimeUnit = 100 * consensus.Microsecond
 )
 
 // runWorld runs the World up to the present time, or until it has to wait for a tab.
 func (r *Room) runWorld(now Moment) {
 	r.updateTarget(now)
-	r.unfinished = false
-	if !r.begun() {
+	r.stoppedMidway = false
+	if !r.hasBegun() {
 		return
 	}
 	for slice := r.beginSlice(); ; {
-		if r.work == nil && !r.advance(now) {
+		if r.currentWork == nil && !r.advance(now) {
 			break // nothing is due
 		}
-		if r.work != nil && !r.completeWork(now) {
+		if r.currentWork != nil && !r.completeWork(now) {
 			break // a tab has to answer first
 		}
-		if r.sliceIsOver(slice) {
-			r.unfinished = true
+		if r.isSliceOver(slice) {
+			r.stoppedMidway = true
 			break
 		}
 	}
 	r.drainEvents()
 	r.updateAnswerTimer(now)
 	r.sendAhead(now)
-	if r.running() {
+	if r.isRunning() {
 		r.pastEffort += r.world.Backlog() / backlogPerEffort
 	}
 }
 
 // runIsOver reports whether nothing more can happen in the run.
 func (r *Room) runIsOver() bool {
-	return r.endedEarly || r.world.Full() || r.world.Events() >= r.config.Limits.Events || r.memory() >= r.config.Limits.Memory
+	return r.endedEarly || r.world.Full() || r.world.EventCount() >= r.config.Limits.Events || r.memoryBytes() >= r.config.Limits.MemoryBytes
 }
 
 // advance takes the next step: a pending operation, or else the World's next work. It reports whether there was one.
 func (r *Room) advance(now Moment) bool {
 	if r.runIsOver() {
-		r.endRun()
+		r.markRunOver()
 		return false
 	}
 	switch {
-	case len(r.pending) > 0:
+	case len(r.pendingOps) > 0:
 		r.advanceToOperation(now)
 		return true
 	case r.stepping:
 		return r.stepToNotable(now)
-	case r.running():
+	case r.isRunning():
 		return r.runToTarget(now)
 	}
-	return r.takeWork(now, r.world.Now()) // a paused run finishes its present moment
+	return r.stepWorld(now, r.world.Now()) // a paused run finishes its present moment
 }
 
 // advanceToOperation takes one step towards the first pending operation, or performs it. All work that was sent ahead
@@ -74,25 +74,26 @@ func (r *Room) advance(now Moment) bool {
 func (r *Room) advanceToOperation(now Moment) {
 	until, sentAhead := r.latestSentAhead()
 	if !sentAhead {
-		if until = r.world.Now(); r.pending[0].kind != opLie { // a lie must not come after its message
-			until = r.stopAtQuestion((until + actionTimeUnit - 1) / actionTimeUnit * actionTimeUnit)
+		until = r.world.Now()
+		if r.pendingOps[0].kind != opLie { // a lie is not delayed, because its message could be delivered in the meantime
+			until = r.clampToQuestion((until + actionTimeUnit - 1) / actionTimeUnit * actionTimeUnit)
 		}
 		r.extendHorizon(until)
 	}
 	switch {
-	case r.takeWork(now, until):
+	case r.stepWorld(now, until):
 	case !sentAhead:
-		op := r.pending[0]
-		r.pending = r.pending[1:]
-		r.perform(op)
+		op := r.pendingOps[0]
+		r.pendingOps = r.pendingOps[1:]
+		r.performOperation(op)
 	case !r.runIsOver():
 		panic("room: work that was sent ahead did not come")
 	}
 }
 
-// takeWork lets the World take its next step up to a time, and gets the work of that step if it has any. It reports whether
-// there was a step.
-func (r *Room) takeWork(now Moment, until consensus.Time) bool {
+// stepWorld lets the World take its next step, no later than until, and dispatches the work of that step if it has any.
+// It reports whether there was a step.
+func (r *Room) stepWorld(now Moment, until consensus.Time) bool {
 	w, more := r.world.StepOnce(until)
 	if w != nil {
 		r.dispatchWork(now, w)
@@ -107,19 +108,19 @@ func (r *Room) stepToNotable(now Moment) bool {
 	if !r.stepping {
 		return false
 	}
-	at, more := r.world.Upcoming()
+	next, more := r.world.NextStepTime()
 	if !more {
 		r.stepping = false
 		return false
 	}
-	if to := r.stopAtQuestion(at); to < at { // people answer first
-		r.extendHorizon(to)
-		r.takeWork(now, to)
+	if stop := r.clampToQuestion(next); stop < next { // people answer first
+		r.extendHorizon(stop)
+		r.stepWorld(now, stop)
 		r.stepping, r.stateChanged = false, true
 		return false
 	}
-	r.extendHorizon(at)
-	if !r.takeWork(now, at) && r.world.Now() < at {
+	r.extendHorizon(next)
+	if !r.stepWorld(now, next) && r.world.Now() < next {
 		r.stepping = false // the World cannot reach that time
 	}
 	return true
@@ -136,117 +137,125 @@ func isNotable(k trace.Kind) bool {
 
 // dispatchWork makes w the present work, and sends it to the tab that runs its node.
 func (r *Room) dispatchWork(now Moment, w *sim.Work) {
-	r.work = w
+	r.currentWork = w
 	s := r.seat(w.Node)
-	s.boot, s.seq = r.placeOf(s, w)
+	s.boot, s.seq = r.nextBootAndSeq(s, w)
 	if w.Input.Kind == consensus.InputStart {
 		r.stateChanged = r.stateChanged || int(w.Node) > r.script.Setup.Nodes // the tabs may not know its seat
 		r.assignEngine(s)
 	}
-	if t := s.sent; t != nil { // it was sent ahead
+	if t := s.currentTask; t != nil { // it was sent ahead
 		if t.Boot != s.boot || t.Seq != s.seq || !bytes.Equal(t.frame, r.encodeWork(s, w, t.Place)) {
 			panic("room: the work that was sent ahead for " + w.Node.String() + " did not come")
 		}
 		t.sentAhead, t.neededAt = false, now
 		return
 	}
-	if s.tab() != nil && !s.tabBehind {
-		r.sendWork(now, s, w, false)
+	if s.hasTabInSync() {
+		r.sendWork(now, s, w, workDue)
 	}
 }
 
-// placeOf returns which input of its node a piece of work is.
-func (r *Room) placeOf(s *seat, w *sim.Work) (boot, seq uint32) {
+// nextBootAndSeq returns the boot number and the input number that a seat has after its node gets w.
+func (r *Room) nextBootAndSeq(s *seat, w *sim.Work) (boot, seq uint32) {
 	if w.Input.Kind == consensus.InputStart {
 		return s.boot + 1, 1
 	}
 	return s.boot, s.seq + 1
 }
 
-// assignEngine decides who runs a node that starts: the holder of its seat, unless a tab got the start ahead of time and is
-// lost.
+// assignEngine makes the holder of a seat the runner of its node, which starts now. The runner does not change if the
+// start was sent ahead to a tab whose engine has been lost since.
 func (r *Room) assignEngine(s *seat) {
-	if s.runner != s.member && !s.engineLost {
-		s.runner, s.instance = s.member, 0
+	if s.runner != s.holder && !s.engineLost {
+		s.runner, s.workerInstance = s.holder, 0
 	}
-	s.inputs, s.inputBytes = nil, 0
+	s.catchUpInputs, s.catchUpBytes = nil, 0
 	if r.hasOwnEngines() {
 		r.assignOwnEngine(s)
 	}
 	if s.runner != nil && s.tabClosed {
-		r.loseEngine(s, frame.TabGone)
+		r.markEngineLost(s, frame.TabGone)
 	}
 }
 
-// sendWork sends a piece of work to the tab. If early is set, the World has not handed the work out yet.
+// The values for the argument early of sendWork.
+const (
+	workDue   = false // the World has handed the work out
+	workAhead = true  // the World will hand it out later
+)
+
+// sendWork makes w the task of a seat, and sends it to the tab.
 func (r *Room) sendWork(now Moment, s *seat, w *sim.Work, early bool) {
-	t := &task{at: w.At, isStart: w.Input.Kind == consensus.InputStart, sentAhead: early, neededAt: now}
+	t := &task{virtualTime: w.At, isStart: w.Input.Kind == consensus.InputStart, sentAhead: early, neededAt: now}
 	if t.isStart {
 		s.tabBehind = false
 	}
 	t.Node = s.node
 	if early {
-		t.Boot, t.Seq = r.placeOf(s, w)
+		t.Boot, t.Seq = r.nextBootAndSeq(s, w)
 		r.stats.SentAhead++
 	} else {
 		t.Boot, t.Seq = s.boot, s.seq
 	}
 	t.frame = r.encodeWork(s, w, t.Place)
-	s.sent = t
-	r.resendWork(now, s)
+	s.currentTask = t
+	r.transmitTask(now, s)
 }
 
-// resendWork sends a tab its present work, if the tab is connected.
-func (r *Room) resendWork(now Moment, s *seat) {
-	t := s.sent
-	if c := s.tab(); c != nil && !t.done {
+// transmitTask sends the unanswered task of a seat to its tab, if the tab is connected.
+func (r *Room) transmitTask(now Moment, s *seat) {
+	t := s.currentTask
+	if c := s.tab(); c != nil && !t.answered {
 		if t.isStart {
-			s.instance = c.instance
+			s.workerInstance = c.workerInstance
 			r.dirty = true
 		}
 		t.sentAt, t.diskSent = now, false
-		c.frames.Give(r.config.Limits.frames(), 1)
+		c.frameBucket.Refund(r.config.Limits.frameRate(), 1)
 		r.sendFrame(c, t.frame)
 	}
 }
 
 // encodeWork encodes work as a frame. A start names the disk by its hash; a tab that does not have it
 // asks for the bytes.
-func (r *Room) encodeWork(s *seat, w *sim.Work, at hosting.Place) []byte {
-	f := hosting.Work{Place: at, At: w.At, Input: w.Input}
+func (r *Room) encodeWork(s *seat, w *sim.Work, place hosting.Place) []byte {
+	f := hosting.Work{Place: place, At: w.At, Input: w.Input}
 	if w.Input.Kind == consensus.InputStart {
-		f.Config = r.configOf(w)
+		f.Config = r.engineConfigOf(w)
 		f.Disk = hosting.Disk{Size: uint32(len(w.Input.Disk)), Hash: consensus.Hash(w.Input.Disk)}
 		f.Input.Disk = nil
 	}
 	return hosting.Append(nil, &f)
 }
 
-// configOf returns what a tab has to know to make the engine of a start.
-func (r *Room) configOf(w *sim.Work) hosting.Config {
-	return hosting.Config{Nodes: w.Config.Nodes, Wiped: w.Config.Wiped, Seed: w.Config.Seed, Settings: w.Config.Settings, Machine: r.script.Setup.Machine}
+// engineConfigOf returns the configuration with which a tab creates the engine of a node that starts.
+func (r *Room) engineConfigOf(w *sim.Work) hosting.Config {
+	c := &w.Config
+	return hosting.Config{Nodes: c.Nodes, Wiped: c.Wiped, Seed: c.Seed, Settings: c.Settings, Machine: r.script.Setup.Machine}
 }
 
 // completeWork completes the work that the World has handed out, unless a tab has to answer first. It
 // reports whether it did.
 func (r *Room) completeWork(now Moment) bool {
-	s := r.seat(r.work.Node)
+	s := r.seat(r.currentWork.Node)
 	if r.hasOwnEngines() {
 		return r.completeOwnWork(now, s)
 	}
-	if s.tab() != nil && !s.tabBehind && s.sent == nil { // the tab has caught up just now
-		r.sendWork(now, s, r.work, false)
+	if s.hasTabInSync() && s.currentTask == nil { // the tab has caught up just now
+		r.sendWork(now, s, r.currentWork, workDue)
 	}
 	if now < r.waitDeadline() {
 		return false
 	}
-	t := s.sent
-	answered := t != nil && t.done
-	if s.runner != nil && !s.engineLost && !s.tabBehind && !answered {
-		r.leaveBehind(now, s)
+	t := s.currentTask
+	answered := t != nil && t.answered
+	expectsAnswer := s.runner != nil && !s.engineLost && !s.tabBehind
+	if expectsAnswer && !answered {
+		r.continueWithoutTab(now, s)
 	}
 	if r.inLesson() || s.tabBehind && !s.engineLost {
-		r.keepInput(s, r.work)
+		r.keepInput(s, r.currentWork)
 	}
 	fx, refused := r.verifyEffects(s, t, answered)
 	r.applyEffects(s, fx)
@@ -258,12 +267,12 @@ func (r *Room) completeWork(now Moment) bool {
 
 // applyEffects completes the present work with effects that were checked.
 func (r *Room) applyEffects(s *seat, fx *consensus.Effects) {
-	work := r.work
-	r.work, s.sent = nil, nil
+	work := r.currentWork
+	r.currentWork, s.currentTask = nil, nil
 	if err := r.world.Complete(work, fx); err != nil {
 		panic("room: " + err.Error())
 	}
-	if r.world.Events()-r.log.Len() >= drainEvery {
+	if r.world.EventCount()-r.log.Len() >= eventsPerDrain {
 		r.drainEvents()
 	}
 }
@@ -271,20 +280,21 @@ func (r *Room) applyEffects(s *seat, fx *consensus.Effects) {
 // verifyEffects lets the relay's engine do the present work. It returns the tab's effects if they are the same, and
 // otherwise the relay's. The result refused is true if the tab has sent wrong effects.
 func (r *Room) verifyEffects(s *seat, t *task, answered bool) (fx *consensus.Effects, refused bool) {
-	r.effects.Reset()
-	r.host.Step(r.work, &r.effects)
-	isOverdue := t != nil && t == s.overdue
-	if s.runner == nil || s.engineLost || !answered && !isOverdue {
-		return &r.effects, false
+	r.effectsBuffer.Reset()
+	r.host.Step(r.currentWork, &r.effectsBuffer)
+	isOverdue := t != nil && t == s.overdueTask
+	tabHasEngine := s.runner != nil && !s.engineLost
+	if !tabHasEngine || !answered && !isOverdue {
+		return &r.effectsBuffer, false
 	}
-	expected := hosting.AppendEffects(nil, &r.effects)
+	expected := hosting.AppendEffects(nil, &r.effectsBuffer)
 	if !answered {
 		t.expectedHash = consensus.Hash(expected)
-		return &r.effects, false
+		return &r.effectsBuffer, false
 	}
-	r.stats.Work++
+	r.stats.TabSteps++
 	if !bytes.Equal(t.effects, expected) {
-		return &r.effects, true
+		return &r.effectsBuffer, true
 	}
 	fx, err := hosting.DecodeEffects(t.effects)
 	if err != nil {
@@ -293,46 +303,49 @@ func (r *Room) verifyEffects(s *seat, t *task, answered bool) (fx *consensus.Eff
 	return fx, false
 }
 
-// rejectTab takes the node from a tab whose engine does something else than the relay's.
+// rejectTab takes the node from a tab whose effects differ from those of the relay's engine.
 func (r *Room) rejectTab(now Moment, s *seat) {
 	tab := s.tab()
-	r.takeOver(s, frame.TabWrong)
+	r.takeOver(s, frame.BadTabAnswer)
 	if tab != nil {
-		r.removeConn(now, tab, true)
-		r.sendClose(tab, hosting.CloseEffects, s.node.String()+"'s engine does not answer like this tab: the server runs the node now. Load the page again")
+		const orderly = true
+		r.removeConn(now, tab, orderly)
+		r.sendClose(tab, hosting.CloseWrongEffects, s.node.String()+"'s engine does not answer like this tab: the server runs the node now. Load the page again")
 	}
 }
 
-// drainEvery is the number of events after which the room takes them out of the World.
-const drainEvery = 1024
+// eventsPerDrain is how many events may collect in the World before the room moves them to its log.
+const eventsPerDrain = 1024
 
 // sendAhead sends work ahead of its time if it is certain to come. So several tabs work at once, and
 // their answers are there when the World needs them.
 func (r *Room) sendAhead(now Moment) {
-	if !r.running() || r.stepping || len(r.pending) > 0 || r.runIsOver() {
+	if !r.isRunning() || r.stepping || len(r.pendingOps) > 0 || r.runIsOver() {
 		return
 	}
-	if !slices.ContainsFunc(r.seats, func(s seat) bool { return s.sent == nil && s.member != nil && s.member.conn != nil }) {
+	hasIdleTab := func(s seat) bool { return s.currentTask == nil && s.holder != nil && s.holder.conn != nil }
+	if !slices.ContainsFunc(r.seats, hasIdleTab) {
 		return
 	}
-	until := r.stopAtQuestion(r.target + r.virtualSpan(sendAheadTime))
+	until := r.clampToQuestion(r.targetTime + r.virtualSpan(sendAheadTime))
 	r.extendHorizon(until)
-	r.lookahead = r.world.Lookahead(r.lookahead[:0], until)
-	for i := range r.lookahead {
-		w := &r.lookahead[i]
+	r.lookaheadBuffer = r.world.Lookahead(r.lookaheadBuffer[:0], until)
+	for i := range r.lookaheadBuffer {
+		w := &r.lookaheadBuffer[i]
 		s := r.seat(w.Node)
-		start := w.Input.Kind == consensus.InputStart
+		isStart := w.Input.Kind == consensus.InputStart
+		holderConnected := s.holder != nil && s.holder.conn != nil && !s.tabClosed
 		switch {
-		case s.sent != nil, r.work != nil && r.work.Node == w.Node:
-		case start && r.hasOwnEngines(): // the member may bring another file before the start
-		case start && s.member != nil && s.member.conn != nil && !s.tabClosed && !s.engineLost:
-			s.runner = s.member
-			r.sendWork(now, s, w, true)
-		case !start && s.tab() != nil && !s.tabBehind:
-			r.sendWork(now, s, w, true)
+		case s.currentTask != nil, r.currentWork != nil && r.currentWork.Node == w.Node: // the node has unfinished work
+		case isStart && r.hasOwnEngines(): // the member may bring another file before the start
+		case isStart && holderConnected && !s.engineLost:
+			s.runner = s.holder
+			r.sendWork(now, s, w, workAhead)
+		case !isStart && s.hasTabInSync():
+			r.sendWork(now, s, w, workAhead)
 		}
 	}
-	clear(r.lookahead)
+	clear(r.lookaheadBuffer)
 }
 
 // drainEvents moves the new events from the World to the room's log, and updates what depends on them.
@@ -344,7 +357,7 @@ func (r *Room) drainEvents() {
 	for i := range events {
 		r.log.Append(events[i])
 		r.updateQuestions(&events[i])
-		if r.game.Stage.Secret() {
+		if r.game.Stage.IsSecret() {
 			r.addToNodeTraces(&events[i])
 		}
 		if r.stepping && isNotable(events[i].Kind) {
@@ -353,12 +366,12 @@ func (r *Room) drainEvents() {
 	}
 }
 
-// endRun ends a run that is full.
-func (r *Room) endRun() {
+// markRunOver ends a run in which nothing more can happen (see runIsOver), and settles its pending operations.
+func (r *Room) markRunOver() {
 	if r.state != frame.Over {
 		r.state, r.stepping = frame.Over, false
 		r.stateChanged, r.dirty = true, true
 		r.horizon = r.world.Now()
 	}
-	r.settlePending(errRunFull)
+	r.settlePendingOps(errRunFull)
 }

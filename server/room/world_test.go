@@ -50,17 +50,17 @@ func loneNode(t *testing.T) (l *lab, ada *tab, timer consensus.Time) {
 	t.Helper()
 	l, ada = quiet(t, "nodes 1\n")
 	ada.conduct(frame.Claim, 1, 0)
-	ada.conduct(frame.SetHurry, 0, 0)
+	ada.conduct(frame.SetSkipIdle, 0, 0)
 	ada.conduct(frame.Play, 0, 0)
 	l.until(5 * Second)
-	timer, _ = l.room.world.Upcoming()
+	timer, _ = l.room.world.NextStepTime()
 	return l, ada, timer
 }
 
 // runToLead lets time pass until the World is at most a span of real time before a moment.
 func (l *lab) runToLead(lead Moment, at consensus.Time) {
 	for l.room.world.Now()+l.room.virtualSpan(lead) < at {
-		l.until(tickEvery)
+		l.until(tickInterval)
 	}
 }
 
@@ -69,13 +69,13 @@ func TestWorkIsSentShortlyBeforeItsTime(t *testing.T) {
 	l, ada, timer := loneNode(t)
 	ada.lag = sendAheadTime / 2
 	works := ada.works
-	if l.runToLead(sendAheadTime+tickEvery, timer); ada.works != works {
+	if l.runToLead(sendAheadTime+tickInterval, timer); ada.works != works {
 		t.Fatalf("at %v the tab has got the work of %v", l.room.world.Now(), timer)
 	}
-	if l.until(tickEvery); ada.works != works+1 {
+	if l.until(tickInterval); ada.works != works+1 {
 		t.Fatalf("at %v the tab has not got the work of %v", l.room.world.Now(), timer)
 	}
-	if l.until(sendAheadTime); l.room.world.Now() < timer || l.room.work != nil {
+	if l.until(sendAheadTime); l.room.world.Now() < timer || l.room.currentWork != nil {
 		t.Errorf("the World is at %v, and has not taken the answer for %v", l.room.world.Now(), timer)
 	}
 }
@@ -107,7 +107,7 @@ func TestNothingIsSentAheadInARunThatStands(t *testing.T) {
 		"over":   func(l *lab, _ *tab) { l.room.EndRun(l.now) },
 	} {
 		l, ada, timer := loneNode(t)
-		l.runToLead(sendAheadTime+tickEvery, timer)
+		l.runToLead(sendAheadTime+tickInterval, timer)
 		works := ada.works
 		stop(l, ada)
 		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
@@ -127,8 +127,8 @@ func TestNothingIsSentAheadInARunThatIsAboutToEnd(t *testing.T) {
 	l.pump()
 	l.room.EndRun(l.now)
 	ben.connect()
-	if l.pump(); l.room.work == nil || ben.works > 0 {
-		t.Errorf("the World waits for %+v, and Ben has done %d steps", l.room.work, ben.works)
+	if l.pump(); l.room.currentWork == nil || ben.works > 0 {
+		t.Errorf("the World waits for %+v, and Ben has done %d steps", l.room.currentWork, ben.works)
 	}
 }
 
@@ -163,7 +163,7 @@ func TestAnActionIsNotPutOffByWorkThatIsSentAhead(t *testing.T) {
 // Actions happen at round times, so that links are short.
 func TestActionsHappenAtRoundTimes(t *testing.T) {
 	l, ada := quiet(t, "nodes 1\n")
-	ada.conduct(frame.SetHurry, 0, 0)
+	ada.conduct(frame.SetSkipIdle, 0, 0)
 	ada.conduct(frame.SetPace, 0, 1_234_567)
 	ada.conduct(frame.Play, 0, 0)
 	l.until(Second)

@@ -12,36 +12,38 @@ import (
 	"parley/server/visitor"
 )
 
-// wrongCodeCost is how many tries a wrong code counts for while many clients guess. A limit for all clients together
-// would let strangers keep every class from joining.
+// wrongCodeCost is how many tries a wrong code counts for while Config.TotalGuessLimit is exceeded. That limit does not
+// refuse requests itself, because then strangers could keep every class from joining.
 const wrongCodeCost = 10
 
-// join answers GET /join: a page that asks for the short code of a room. With ?code= it leads to that
-// room.
-func (h *Handler) join(w http.ResponseWriter, r *http.Request) error {
+// ipv6LoopbackClient is the name that package visitor gives to the address ::1: its network.
+const ipv6LoopbackClient = "::/56"
+
+// serveJoin answers GET /join: a page that asks for the short code of a room. With ?code= it redirects to that room.
+func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 	typed := r.URL.Query().Get("code")
 	if typed == "" {
-		h.askCode(w, r, http.StatusOK, "Type the six letters that your teacher shows.")
+		h.serveCodeForm(w, r, http.StatusOK, "Type the six letters that your teacher shows.")
 		return nil
 	}
-	code := frame.CodeOf(typed)
+	code := frame.ParseCode(typed)
 	if code == "" {
-		h.askCode(w, r, http.StatusNotFound, "This is not the code of a room: it has six letters. There are no vowels, digits, L or Q in it.")
+		h.serveCodeForm(w, r, http.StatusNotFound, "This is not the code of a room: it has six letters. There are no vowels, digits, L or Q in it.")
 		return nil
 	}
-	countGuess := visitor.Wait(h.c.Guess, h.c.Client)
+	countGuess := visitor.ForRequests(h.config.GuessLimit, h.config.Client)
 	if wait := countGuess(r); wait > 0 {
 		return answer.TooOften(wait, "Too many codes were tried in a short time. Scan the QR code, or try again in {1} seconds.")
 	}
-	id, err := h.c.Rooms.FindByCode(r.Context(), code)
+	id, err := h.config.Rooms.FindByCode(r.Context(), code)
 	switch {
-	case errors.Is(err, ErrNone):
-		if h.c.GuessAll != nil && h.c.GuessAll.Take("") > 0 {
+	case errors.Is(err, ErrNotFound):
+		if h.config.TotalGuessLimit != nil && h.config.TotalGuessLimit.Take("") > 0 {
 			for range wrongCodeCost - 1 {
 				countGuess(r)
 			}
 		}
-		h.askCode(w, r, http.StatusNotFound, "No room has this code now. Compare it with the code that your teacher shows.")
+		h.serveCodeForm(w, r, http.StatusNotFound, "No room has this code now. Compare it with the code that your teacher shows.")
 	case err != nil:
 		return answer.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
 	default:
@@ -51,25 +53,25 @@ func (h *Handler) join(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// askCode answers with the form for a short code, and a sentence above it.
-func (h *Handler) askCode(w http.ResponseWriter, r *http.Request, status int, text string) {
+// serveCodeForm answers with the form for a short code, and a sentence above it.
+func (h *Handler) serveCodeForm(w http.ResponseWriter, r *http.Request, status int, text string) {
 	answer.Form(w, r, status, "Join a live room", text, "Code of the room", "Join")
 }
 
-// sites answers GET /join/sites: the addresses of this site for other devices, the best one first. There is
-// none if only this machine reaches the server.
-func (h *Handler) sites(w http.ResponseWriter, r *http.Request) error {
-	all := []string{h.c.Address.Of(r)}
-	if h.c.Sites != nil && isLocal(all[0]) {
-		all = []string{}
-		// Only a visitor on this machine gets its addresses. Package visitor names the client ::1 by its network.
-		if client := h.c.Client(r); strings.HasPrefix(client, "127.") || client == "::/56" {
-			all = append(all, h.c.Sites()...)
+// listSites answers GET /join/sites: the addresses of this site for other devices, the best one first. The list is empty
+// if only this machine can reach the server.
+func (h *Handler) listSites(w http.ResponseWriter, r *http.Request) error {
+	origins := []string{h.config.Address.OriginOf(r)}
+	if h.config.Sites != nil && isLocal(origins[0]) {
+		origins = []string{}
+		// Only a visitor on this machine may learn the machine's addresses.
+		if client := h.config.Client(r); strings.HasPrefix(client, "127.") || client == ipv6LoopbackClient {
+			origins = append(origins, h.config.Sites()...)
 		}
 	}
-	answer.Send(w, r, http.StatusOK, answer.Object(struct {
+	answer.Send(w, r, http.StatusOK, answer.MustJSON(struct {
 		Sites []string `json:"sites"`
-	}{all}))
+	}{origins}))
 	return nil
 }
 

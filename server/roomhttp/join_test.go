@@ -42,8 +42,8 @@ func TestJoin(t *testing.T) {
 func TestGuessing(t *testing.T) {
 	now := func() time.Time { return time.Unix(0, 0) }
 	h := mounted(t, Config{
-		Guess: &visitor.Limit{Burst: 30, Every: time.Minute, Now: now}, GuessAll: &visitor.Limit{Burst: 30, Every: time.Minute, Now: now},
-		Client: visitor.ByForwarded,
+		GuessLimit: &visitor.Limit{Burst: 30, Every: time.Minute, Now: now}, TotalGuessLimit: &visitor.Limit{Burst: 30, Every: time.Minute, Now: now},
+		Client: visitor.ClientByForwardedFor,
 	})
 	for _, c := range []struct {
 		client, code  string
@@ -75,7 +75,7 @@ func TestSites(t *testing.T) {
 		{"localhost.example", "192.0.2.9", "", "", `["http://localhost.example"]`},
 	} {
 		others := func() []string { return strings.Fields(c.others) }
-		h := mounted(t, Config{Sites: others, Address: visitor.Address{Origin: c.origin}, Client: visitor.ByForwarded})
+		h := mounted(t, Config{Sites: others, Address: visitor.Address{Origin: c.origin}, Client: visitor.ClientByForwardedFor})
 		w := ask(h, "GET", "http://"+c.host+"/join/sites", "", "X-Forwarded-For", c.client)
 		if !strings.Contains(w.Body.String(), `"sites":`+c.want) {
 			t.Errorf("%s from %s, -url %q: %s", c.host, c.client, c.origin, w.Body)

@@ -27,7 +27,7 @@ type rooms struct{}
 
 func (rooms) Create(_ context.Context, client, script string) (Created, error) {
 	if client == clientAtLimit {
-		return Created{}, ErrMany
+		return Created{}, ErrClientQuota
 	}
 	switch strings.TrimSpace(script) {
 	case "bad":
@@ -35,9 +35,9 @@ func (rooms) Create(_ context.Context, client, script string) (Created, error) {
 	case "full":
 		return Created{}, ErrFull
 	case "many":
-		return Created{}, ErrMany
+		return Created{}, ErrClientQuota
 	case "stop":
-		return Created{}, ErrStop
+		return Created{}, ErrStopping
 	case "fail":
 		return Created{}, errors.New("the disk burns")
 	}
@@ -53,14 +53,14 @@ func (rooms) Find(_ context.Context, id string) (room.About, error) {
 	case strings.Repeat("b", 26):
 		return room.About{}, errors.New("the disk burns")
 	}
-	return room.About{}, ErrNone
+	return room.About{}, ErrNotFound
 }
 
 func (rooms) FindByCode(_ context.Context, code string) (string, error) {
 	if code == frame.Code(testID) {
 		return testID, nil
 	}
-	return "", ErrNone
+	return "", ErrNotFound
 }
 
 func mounted(t *testing.T, c Config) http.Handler {
@@ -87,7 +87,7 @@ func ask(h http.Handler, method, path, body string, headers ...string) *httptest
 
 // TestAnswers checks the status and the text of each answer.
 func TestAnswers(t *testing.T) {
-	h := mounted(t, Config{Origins: []string{"https://friend.example"}, Kept: true})
+	h := mounted(t, Config{Origins: []string{"https://friend.example"}, Persistent: true})
 	for _, c := range []struct {
 		method, path, body string
 		status             int
@@ -139,7 +139,7 @@ func TestAnswers(t *testing.T) {
 // TestLimit checks how many rooms a client may make, and that mistakes cost nothing.
 func TestLimit(t *testing.T) {
 	now := time.Unix(0, 0)
-	h := mounted(t, Config{Limit: &visitor.Limit{Burst: 2, Every: time.Minute, Now: func() time.Time { return now }}, Client: visitor.ByForwarded})
+	h := mounted(t, Config{CreateLimit: &visitor.Limit{Burst: 2, Every: time.Minute, Now: func() time.Time { return now }}, Client: visitor.ClientByForwardedFor})
 	for i, c := range []struct {
 		client, body string
 		status       int

@@ -13,16 +13,16 @@ const (
 	edgeLineMax  = 2000 // characters
 )
 
-// EdgeHeaders returns the file _headers for the files of these names. With it, a service for static files (Cloudflare's static
-// assets, and others that read the same form) sends each file with the headers that a [Site]
-// sends. All rules that match an address apply, so a rule for a file first removes (with !) the
-// headers that the rule for the whole site has set.
+// EdgeHeaders returns the file _headers for the named files. With it, a service for static files such as Cloudflare's
+// sends each file with the same headers as a [Site]. All rules that match an address apply, so a rule for a file first
+// removes (with !) the headers that the rule for the whole site has set.
 func EdgeHeaders(names []string) (string, error) {
+	const addHeaders, replaceHeaders = false, true
 	var b strings.Builder
 	b.WriteString("# Made by the build from server/site/headers.go.\n")
-	rules := 0
+	ruleCount := 0
 	addRule := func(pattern string, headers []header, replace bool) {
-		rules++
+		ruleCount++
 		b.WriteString("\n" + pattern + "\n")
 		for _, h := range headers {
 			if replace {
@@ -32,24 +32,24 @@ func EdgeHeaders(names []string) (string, error) {
 		}
 	}
 	common := headersOf("index.html")
-	addRule("/*", append(slices.Clone(securityHeaders), common...), false)
-	addRule("/"+assetsFolder+"*", headersOf(assetsFolder), true)
+	addRule("/*", append(slices.Clone(securityHeaders), common...), addHeaders)
+	addRule("/"+assetsFolder+"*", headersOf(assetsFolder), replaceHeaders)
 	specialHeaders := func(name string) []header {
 		return slices.DeleteFunc(headersOf(name), func(h header) bool { return slices.Contains(common, h) })
 	}
 	for _, folder := range pagesFolders {
-		addRule("/"+folder+"/*", specialHeaders(folder+"/index.html"), true)
+		addRule("/"+folder+"/*", specialHeaders(folder+"/index.html"), replaceHeaders)
 	}
 	for _, name := range names {
 		if isImmutable(name) || inPagesFolder(name) && !mayBeFramed(name) {
-			continue
+			continue // the rule for its folder covers it
 		}
 		if headers := specialHeaders(name); len(headers) > 0 {
-			addRule("/"+name, headers, true)
+			addRule("/"+name, headers, replaceHeaders)
 		}
 	}
-	if rules > edgeRulesMax {
-		return "", fmt.Errorf("the site needs %d rules for its headers, and there may be %d: put files into folders that share theirs", rules, edgeRulesMax)
+	if ruleCount > edgeRulesMax {
+		return "", fmt.Errorf("the site needs %d rules for its headers, and there may be %d: put files into folders that share theirs", ruleCount, edgeRulesMax)
 	}
 	for line := range strings.Lines(b.String()) {
 		if len(line) > edgeLineMax {

@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// policy is the Content-Security-Policy: what a page of this site may load and do. It loads nothing from other sites
+// contentSecurityPolicy limits what a page of this site may load and do. A page loads nothing from other sites
 // and runs no script but the site's own files. 'wasm-unsafe-eval' allows compiling WebAssembly, but not evaluating
 // JavaScript. Style attributes are allowed, because the scene uses them for positions; they cannot run anything.
-var policy = strings.Join([]string{
+var contentSecurityPolicy = strings.Join([]string{
 	"default-src 'self'",
 	"script-src 'self' 'wasm-unsafe-eval'",
 	"style-src 'self'",
@@ -22,12 +22,12 @@ var policy = strings.Join([]string{
 	"frame-ancestors 'self'",
 }, "; ")
 
-// header is one header of an answer.
+// header is one header of an HTTP response.
 type header struct{ name, value string }
 
-// securityHeaders are the headers that hold for the whole site.
+// securityHeaders apply to the whole site.
 var securityHeaders = []header{
-	{"Content-Security-Policy", policy},
+	{"Content-Security-Policy", contentSecurityPolicy},
 	{"X-Content-Type-Options", "nosniff"},
 	{"Referrer-Policy", "no-referrer"},
 	{"Cross-Origin-Opener-Policy", "same-origin"},
@@ -35,7 +35,7 @@ var securityHeaders = []header{
 	{"Permissions-Policy", "camera=(), microphone=(), geolocation=()"},
 }
 
-// Secure adds to every answer of next the headers that hold for the whole site.
+// Secure adds securityHeaders to every response of next.
 func Secure(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for _, h := range securityHeaders {
@@ -82,14 +82,15 @@ func headersOf(name string) []header {
 	if isImmutable(name) {
 		caching = cacheForever
 	}
-	all := []header{{"Cache-Control", caching}}
+	headers := []header{{"Cache-Control", caching}}
 	if path.Ext(name) != ".html" || inPagesFolder(name) {
-		// A page in a sandboxed iframe has no origin. Without this header it could not load
-		// its own styles. Articles show the pictures of lessons.
-		all = append(all, header{"Cross-Origin-Resource-Policy", "cross-origin"})
+		// A page in a sandboxed iframe has no origin, so it needs this header to load its own styles. Articles on other
+		// sites need it to show the pictures of lessons.
+		headers = append(headers, header{"Cross-Origin-Resource-Policy", "cross-origin"})
 	}
 	if mayBeFramed(name) {
-		all = append(all, header{"Content-Security-Policy", strings.Replace(policy, "frame-ancestors 'self'", "frame-ancestors *", 1)})
+		framingAllowed := strings.Replace(contentSecurityPolicy, "frame-ancestors 'self'", "frame-ancestors *", 1)
+		headers = append(headers, header{"Content-Security-Policy", framingAllowed})
 	}
-	return all
+	return headers
 }

@@ -13,20 +13,20 @@ import (
 	"parley/server/answer"
 )
 
-// Part is a part of the server with its own addresses.
+// Part is a component of the server that registers its own routes.
 type Part interface{ Mount(*http.ServeMux) }
 
-// Route is a Part with one address.
+// Route is a Part with one URL pattern.
 type Route struct {
 	Pattern string
 	Handler http.Handler
 }
 
-// Mount adds the address to a mux.
+// Mount adds the route to a mux.
 func (r Route) Mount(mux *http.ServeMux) { mux.Handle(r.Pattern, r.Handler) }
 
-// Handler answers all requests: those for the parts, /healthz, and those for files. It is the same
-// natively and on Cloudflare Workers.
+// Handler answers all requests: those for the parts, /healthz, and those for files. The native server and the
+// Cloudflare Worker both use it.
 func Handler(pages http.Handler, parts ...Part) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", pages)
@@ -55,10 +55,10 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	h, content := w.Header(), f.plain
 	switch {
-	case f.brotli != nil && answer.Accepts(r, "br"):
+	case f.brotli != nil && answer.AcceptsEncoding(r, "br"):
 		h.Set("Content-Encoding", "br")
 		content = f.brotli
-	case f.gzip != nil && answer.Accepts(r, "gzip"):
+	case f.gzip != nil && answer.AcceptsEncoding(r, "gzip"):
 		h.Set("Content-Encoding", "gzip")
 		content = f.gzip
 	}
@@ -66,7 +66,7 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set(fileHeader.name, fileHeader.value)
 	}
 	h.Add("Vary", "Accept-Encoding")
-	h.Set("ETag", `"`+f.tag+h.Get("Content-Encoding")+`"`)
+	h.Set("ETag", `"`+f.etag+h.Get("Content-Encoding")+`"`)
 	h.Set("Content-Type", cmp.Or(mediaTypes[path.Ext(f.name)], "application/octet-stream"))
 	h.Set("Content-Length", strconv.Itoa(len(content())))
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(content()))
@@ -75,13 +75,14 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // mediaTypes are the media types of the files, by extension. Package mime would read the table of the system, which
 // differs from machine to machine.
 var mediaTypes = map[string]string{
-	".html": answer.HTML, ".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".txt": "text/plain; charset=utf-8",
+	".html": answer.HTML, ".css": "text/css; charset=utf-8",
+	".js": "text/javascript; charset=utf-8", ".txt": "text/plain; charset=utf-8",
 	".wasm": "application/wasm", ".json": answer.JSON, ".webmanifest": "application/manifest+json",
 	".svg": "image/svg+xml", ".png": "image/png", ".ico": "image/x-icon", ".woff2": "font/woff2",
 }
 
-// fileName returns the file for a path. /learn/leader-crash/3 is a step of learn/leader-crash.html, and /why/zh/wipe is
-// why/zh/wipe.html. worker.mjs does the same.
+// fileName returns the name of the file for a URL path. For example, /why/zh/wipe maps to why/zh/wipe.html, and
+// /learn/leader-crash/3, a step of a lesson, maps to learn/leader-crash.html. worker.mjs has the same mapping.
 func fileName(urlPath string) string {
 	name := cmp.Or(strings.TrimPrefix(urlPath, "/"), "index.html")
 	if !inPagesFolder(name) || strings.Contains(name, ".") {

@@ -1,7 +1,7 @@
 // Package site serves the files that the build put into the folder dist. That folder has each file once: compressed with
-// brotli, or as it is where that would save nothing. Visitors who cannot read brotli get gzip or the file as it is;
-// these forms are made on the first request. The headers say how long browsers may cache a file, and forbid what
-// the site never does (headers.go). Handler adds the other parts of the server.
+// brotli, or as it is where that would save nothing. Browsers that do not accept brotli get gzip or the plain file;
+// these encodings are made on the first request. The headers set how long browsers may cache a file, and forbid the
+// browser features that the site does not use (headers.go). Handler adds the other parts of the server.
 package site
 
 import (
@@ -57,7 +57,7 @@ func Content(name string) ([]byte, error) {
 	return nil, ErrNotBuilt
 }
 
-// ErrNotBuilt says that there is no index.html among the files.
+// ErrNotBuilt means that there is no index.html among the files.
 var ErrNotBuilt = errors.New("the site was not built before this program was; `make build` does both")
 
 // Site answers the requests for a site's files. It does not change once made, and is
@@ -66,10 +66,10 @@ type Site struct {
 	files map[string]*file // by name
 }
 
-// file is a file of the site. Its forms are made when somebody first needs them, and then stay in memory.
+// file is a file of the site. Its encodings are made on first use, and then stay in memory.
 type file struct {
-	name, tag           string        // tag is a hash of the content
-	plain, gzip, brotli func() []byte // the compressed forms may be nil
+	name, etag          string        // etag is a hash of the content
+	plain, gzip, brotli func() []byte // return the content in that encoding; gzip and brotli may be nil
 }
 
 // New reads the files of a site. Those whose names end with .br are compressed. The error is ErrNotBuilt if there is
@@ -102,22 +102,24 @@ func New(files fs.FS) (*Site, error) {
 
 // add adds a file that is sent as it is.
 func (s *Site) add(name string, content []byte) *file {
+	const etagBytes = 12
 	sum := sha256.Sum256(content)
-	s.files[name] = &file{name: name, tag: hex.EncodeToString(sum[:12]), plain: func() []byte { return content }}
+	s.files[name] = &file{name: name, etag: hex.EncodeToString(sum[:etagBytes]), plain: func() []byte { return content }}
 	return s.files[name]
 }
 
 // addBrotli adds a file that was compressed with brotli.
-func (s *Site) addBrotli(name string, packed []byte) {
-	f := s.add(name, packed)
-	unpack := func() []byte {
-		b, err := io.ReadAll(brotli.NewReader(bytes.NewReader(packed)))
+func (s *Site) addBrotli(name string, compressed []byte) {
+	f := s.add(name, compressed)
+	decompress := func() []byte {
+		b, err := io.ReadAll(brotli.NewReader(bytes.NewReader(compressed)))
 		if err != nil {
 			panic(fmt.Sprintf("site: %s.br is damaged: %v", name, err))
 		}
 		return b
 	}
-	f.brotli, f.plain, f.gzip = f.plain, sync.OnceValue(unpack), lazyGzip(unpack)
+	f.brotli = func() []byte { return compressed }
+	f.plain, f.gzip = sync.OnceValue(decompress), lazyGzip(decompress)
 }
 
 // lazyGzip returns a function that compresses content the first time that it is called.
@@ -147,9 +149,9 @@ func (s *Site) Names() []string {
 // File returns the content of a file, nil if there is none of that name. If name ends with .gz, File returns the gzip
 // form of the file, if it has one.
 func (s *Site) File(name string) []byte {
-	name, packed := strings.CutSuffix(name, ".gz")
+	name, wantsGzip := strings.CutSuffix(name, ".gz")
 	switch f := s.files[name]; {
-	case f != nil && !packed:
+	case f != nil && !wantsGzip:
 		return f.plain()
 	case f != nil && f.gzip != nil:
 		return f.gzip()
@@ -157,15 +159,16 @@ func (s *Site) File(name string) []byte {
 	return nil
 }
 
-// With returns a copy of the site with more files. They replace files of the same name. Pages among them may name
+// WithFiles returns a copy of the site with more files. They replace files of the same name. Pages among them may name
 // assets without their hashes: /assets/learn.css.
-func (s *Site) With(files map[string][]byte) *Site {
+func (s *Site) WithFiles(files map[string][]byte) *Site {
 	site := &Site{files: maps.Clone(s.files)}
 	for name, content := range files {
 		if path.Ext(name) == ".html" {
 			for asset := range s.files {
-				if m := hashedFile.FindStringSubmatch("/" + asset); m != nil {
-					content = bytes.ReplaceAll(content, []byte(`"`+m[1]+m[2]+`"`), []byte(`"/`+asset+`"`))
+				if m := hashedAssetPattern.FindStringSubmatch("/" + asset); m != nil {
+					withoutHash := m[1] + m[2]
+					content = bytes.ReplaceAll(content, []byte(`"`+withoutHash+`"`), []byte(`"/`+asset+`"`))
 				}
 			}
 		}
@@ -174,22 +177,22 @@ func (s *Site) With(files map[string][]byte) *Site {
 	return site
 }
 
-// At returns a copy of the site in which the addresses in meta elements begin with origin. Some chats show the picture
-// of a page only if its address is complete.
-func (s *Site) At(origin string) *Site {
+// WithOrigin returns a copy of the site in which the URLs in meta elements begin with origin. Some chat programs show
+// the preview picture of a page only if its URL is absolute.
+func (s *Site) WithOrigin(origin string) *Site {
 	site := &Site{files: maps.Clone(s.files)}
 	for name, f := range s.files {
 		if path.Ext(name) != ".html" {
 			continue
 		}
-		before := f.plain()
-		content := bytes.ReplaceAll(before, []byte(` content="/`), []byte(` content="`+origin+`/`))
-		if len(content) > len(before) {
+		original := f.plain()
+		content := bytes.ReplaceAll(original, []byte(` content="/`), []byte(` content="`+origin+`/`))
+		if len(content) > len(original) {
 			site.add(name, content).gzip = lazyGzip(func() []byte { return content })
 		}
 	}
 	return site
 }
 
-// hashedFile finds the parts of an asset's path around its hash.
-var hashedFile = regexp.MustCompile(`^(/assets/.*)\.[0-9a-f]{12}(\.[a-z]+)$`)
+// hashedAssetPattern captures the parts of an asset's path before and after its hash.
+var hashedAssetPattern = regexp.MustCompile(`^(/assets/.*)\.[0-9a-f]{12}(\.[a-z]+)$`)

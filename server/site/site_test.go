@@ -268,21 +268,21 @@ func TestAt(t *testing.T) {
 			r := httptest.NewRequest("GET", path, nil)
 			r.Header.Set("Accept-Encoding", encoding)
 			w := httptest.NewRecorder()
-			s.At("https://a.example").ServeHTTP(w, r)
+			s.WithOrigin("https://a.example").ServeHTTP(w, r)
 			body := unpacked(t, w.Result(), w.Body.String())
 			if body != want {
 				t.Errorf("%s, %q: %s", path, encoding, body)
 			}
 		}
 	}
-	if r, body := ask(s.At(""), "GET", "/", "Accept-Encoding", "br"); unpacked(t, r, body) != page || r.Header.Get("Content-Encoding") != "br" {
+	if r, body := ask(s.WithOrigin(""), "GET", "/", "Accept-Encoding", "br"); unpacked(t, r, body) != page || r.Header.Get("Content-Encoding") != "br" {
 		t.Errorf("without an address, the page is changed or loses its smallest form: %v", r.Header)
 	}
 }
 
 func TestAddedFilesLeaveTheOriginalSiteAlone(t *testing.T) {
 	original, _ := New(testFiles())
-	added := original.With(map[string][]byte{"learn/a.html": []byte(`<link href="/assets/page.css">`)})
+	added := original.WithFiles(map[string][]byte{"learn/a.html": []byte(`<link href="/assets/page.css">`)})
 	if got := string(added.File("learn/a.html")); got != `<link href="`+css+`">` || string(original.File("learn/a.html")) != "a lesson" {
 		t.Errorf("the new page is %s, and the old one %s", got, original.File("learn/a.html"))
 	}

@@ -14,13 +14,13 @@ func TestTheOriginOfARequest(t *testing.T) {
 	}{
 		{Address{}, "http://a.example/", "https", "http://a.example"},
 		{Address{}, "https://a.example/", "", "https://a.example"},
-		{Address{Forwarded: true}, "http://a.example/", "https", "https://a.example"},
-		{Address{Forwarded: true}, "http://a.example/", "http", "http://a.example"},
+		{Address{TrustsProxy: true}, "http://a.example/", "https", "https://a.example"},
+		{Address{TrustsProxy: true}, "http://a.example/", "http", "http://a.example"},
 		{Address{Origin: "https://b.example"}, "http://a.example/", "", "https://b.example"},
 	} {
 		r := httptest.NewRequest(http.MethodGet, c.url, nil)
 		r.Header.Set("X-Forwarded-Proto", c.forwarded)
-		if got := c.address.Of(r); got != c.want {
+		if got := c.address.OriginOf(r); got != c.want {
 			t.Errorf("%+v gives %s", c, got)
 		}
 	}

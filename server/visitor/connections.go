@@ -12,19 +12,19 @@ import (
 // Connections limits how many HTTP connections each client has open. A connection that becomes a
 // WebSocket does not count any more.
 type Connections struct {
-	// Max is how many a client may have; the networks around it have a limit too.
-	Max int
-	// Total is how many all clients may have. At that limit, a new connection replaces a connection of a client who has
-	// more.
-	Total int
+	// PerClientMax is how many connections one client may have. The networks that contain its address have limits too.
+	PerClientMax int
+	// TotalMax is how many connections all clients may have together. At that limit, a new connection replaces a
+	// connection of a client who has more than the newcomer.
+	TotalMax int
 
-	mu      sync.Mutex
-	clients map[io.Closer]limit.Visitor
-	open    limit.Shares
+	mu           sync.Mutex
+	clientByConn map[io.Closer]limit.Visitor
+	openCounts   limit.Shares
 }
 
-// State counts the connections of an http.Server. Use it as its ConnState.
-func (c *Connections) State(conn net.Conn, state http.ConnState) {
+// TrackState counts the connections of an http.Server. Use it as the server's ConnState.
+func (c *Connections) TrackState(conn net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
 		if !c.Enter(conn, clientOf(conn.RemoteAddr().String())) {
@@ -35,19 +35,19 @@ func (c *Connections) State(conn net.Conn, state http.ConnState) {
 	}
 }
 
-// Enter counts a connection for a client, or returns false if the client may not have it.
+// Enter counts a connection for a client, or returns false if the limits do not allow the connection.
 func (c *Connections) Enter(conn io.Closer, client string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	from := limit.VisitorOf(client)
-	if c.open.Of(from) >= c.Max || len(c.clients) >= c.Total && !c.evictFor(from) {
+	if c.openCounts.AmountOf(from) >= c.PerClientMax || len(c.clientByConn) >= c.TotalMax && !c.evictFor(from) {
 		return false
 	}
-	if c.clients == nil {
-		c.clients = map[io.Closer]limit.Visitor{}
+	if c.clientByConn == nil {
+		c.clientByConn = map[io.Closer]limit.Visitor{}
 	}
-	c.clients[conn] = from
-	c.open.Add(from, 1)
+	c.clientByConn[conn] = from
+	c.openCounts.Add(from, 1)
 	return true
 }
 
@@ -57,19 +57,19 @@ const sampleSize = 64
 // evictFor closes a connection of a client who has more than a newcomer, and reports whether there was one.
 func (c *Connections) evictFor(newcomer limit.Visitor) bool {
 	var victim io.Closer
-	most, seen := newcomer, 0
-	for conn, from := range c.clients { // in random order
-		if c.open.More(from, most) {
-			victim, most = conn, from
+	victimClient, sampled := newcomer, 0
+	for conn, owner := range c.clientByConn { // in random order
+		if c.openCounts.HasMore(owner, victimClient) {
+			victim, victimClient = conn, owner
 		}
-		if seen++; seen == sampleSize {
+		if sampled++; sampled == sampleSize {
 			break
 		}
 	}
 	if victim == nil {
 		return false
 	}
-	c.forget(victim)
+	c.remove(victim)
 	_ = victim.Close()
 	return true
 }
@@ -78,20 +78,20 @@ func (c *Connections) evictFor(newcomer limit.Visitor) bool {
 func (c *Connections) Leave(conn io.Closer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.forget(conn)
+	c.remove(conn)
 }
 
-func (c *Connections) forget(conn io.Closer) {
-	if from, counted := c.clients[conn]; counted {
-		delete(c.clients, conn)
-		c.open.Add(from, -1)
+func (c *Connections) remove(conn io.Closer) {
+	if from, counted := c.clientByConn[conn]; counted {
+		delete(c.clientByConn, conn)
+		c.openCounts.Add(from, -1)
 	}
 }
 
 // TooManyConnections is the message for a client whose connection is refused.
 const TooManyConnections = "Your address has too many connections to this server. Close some pages of it, or try again in a minute."
 
-// refuseConnection says why, without waiting for a request, and closes the connection.
+// refuseConnection writes an error response without waiting for a request, and closes the connection.
 func refuseConnection(conn net.Conn) {
 	const head = "HTTP/1.1 503 Service Unavailable\r\n" +
 		"Content-Type: text/plain; charset=utf-8\r\nRetry-After: 60\r\nConnection: close\r\n\r\n"

@@ -14,11 +14,11 @@ import (
 // TestConnections opens more connections than one address may have: the others are refused with a
 // sentence, and there is room again when one is closed.
 func TestConnections(t *testing.T) {
-	c := &Connections{Max: 2, Total: 10}
+	c := &Connections{PerClientMax: 2, TotalMax: 10}
 	s := httptest.NewUnstartedServer(http.NotFoundHandler())
 	seen := make(chan http.ConnState, 100)
 	s.Config.ConnState = func(conn net.Conn, state http.ConnState) {
-		c.State(conn, state)
+		c.TrackState(conn, state)
 		seen <- state
 	}
 	s.Start()
@@ -63,7 +63,7 @@ func (c *connection) Close() error {
 
 // When strangers have taken all connections, a class still gets as many as each of them. Then nobody takes them away.
 func TestManyConnections(t *testing.T) {
-	c := Connections{Max: 30, Total: 60}
+	c := Connections{PerClientMax: 30, TotalMax: 60}
 	fill := func(client string) (open []*connection) {
 		for conn := new(connection); c.Enter(conn, client); conn = new(connection) {
 			open = append(open, conn)
@@ -74,7 +74,7 @@ func TestManyConnections(t *testing.T) {
 	class := fill("198.51.100.1")
 	isClosed := func(c *connection) bool { return c.closed }
 	if len(class) != 20 || slices.ContainsFunc(class, isClosed) || len(slices.DeleteFunc(strangers, isClosed)) != 40 {
-		t.Errorf("the class has got %d connections, and all have %d", len(class), len(c.clients))
+		t.Errorf("the class has got %d connections, and all have %d", len(class), len(c.clientByConn))
 	}
 	if n := len(fill("192.0.2.1")); n > 0 {
 		t.Errorf("a stranger has taken %d connections back", n)
@@ -83,7 +83,7 @@ func TestManyConnections(t *testing.T) {
 
 // One person with many networks of 56 bits is not many clients.
 func TestConnectionsOfANetwork(t *testing.T) {
-	c, allowed := Connections{Max: 100, Total: 1000}, 0
+	c, allowed := Connections{PerClientMax: 100, TotalMax: 1000}, 0
 	for n := range 256 {
 		if c.Enter(new(connection), fmt.Sprintf("2001:db8:0:%x00::/56", n)) {
 			allowed++
@@ -96,12 +96,12 @@ func TestConnectionsOfANetwork(t *testing.T) {
 
 // A class behind one address can open more WebSockets than it may have HTTP connections.
 func TestAWebSocketDoesNotCount(t *testing.T) {
-	c := Connections{Max: 1, Total: 10}
+	c := Connections{PerClientMax: 1, TotalMax: 10}
 	for n := 1; n <= 3; n++ {
 		server, client := net.Pipe()
 		go func() {
-			c.State(server, http.StateNew)
-			c.State(server, http.StateHijacked)
+			c.TrackState(server, http.StateNew)
+			c.TrackState(server, http.StateHijacked)
 			server.Close()
 		}()
 		if refusal, _ := io.ReadAll(client); len(refusal) > 0 {
@@ -112,11 +112,11 @@ func TestAWebSocketDoesNotCount(t *testing.T) {
 
 // The server reports the end of connections that were refused or evicted, too. That frees no place.
 func TestAConnectionLeavesOnce(t *testing.T) {
-	c, first := Connections{Max: 1, Total: 10}, new(connection)
+	c, first := Connections{PerClientMax: 1, TotalMax: 10}, new(connection)
 	c.Enter(first, "192.0.2.1")
 	c.Leave(first)
 	c.Leave(first)
-	if c.open.Total() != 0 || !c.Enter(new(connection), "192.0.2.1") || c.Enter(new(connection), "192.0.2.1") {
-		t.Errorf("the connections count as %+v", c.open)
+	if c.openCounts.Total() != 0 || !c.Enter(new(connection), "192.0.2.1") || c.Enter(new(connection), "192.0.2.1") {
+		t.Errorf("the connections count as %+v", c.openCounts)
 	}
 }

@@ -15,7 +15,7 @@ func FuzzByForwarded(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, made, last string) {
 		name := func(s ...string) string {
-			return ByForwarded(&http.Request{RemoteAddr: "192.0.2.9:1", Header: http.Header{"X-Forwarded-For": s}})
+			return ClientByForwardedFor(&http.Request{RemoteAddr: "192.0.2.9:1", Header: http.Header{"X-Forwarded-For": s}})
 		}
 		got := name(last)
 		p, err := netip.ParsePrefix(got)

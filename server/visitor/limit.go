@@ -18,77 +18,80 @@ type Limiter interface {
 	Take(client string) (wait time.Duration)
 }
 
-// Wait returns a function that calls Take for the client of a request. If the limiter is nil, the function always
+// ForRequests returns a function that calls Take for the client of a request. If the limiter is nil, the function always
 // returns 0.
-func Wait(l Limiter, client func(*http.Request) string) func(*http.Request) time.Duration {
+func ForRequests(l Limiter, identify func(*http.Request) string) func(*http.Request) time.Duration {
 	if l == nil {
 		return func(*http.Request) time.Duration { return 0 }
 	}
-	return func(r *http.Request) time.Duration { return l.Take(client(r)) }
+	return func(r *http.Request) time.Duration { return l.Take(identify(r)) }
 }
 
-// Limit is a Limiter with a rate for each client, and for the networks around it. It is safe for concurrent use.
+// Limit is a Limiter with a rate for each client, and for the networks that contain its address. It is safe for
+// concurrent use.
 type Limit struct {
 	// Burst is how many times a client may do something at once.
 	Burst int
 	// Every is the time after which the client may do it once more.
 	Every time.Duration
-	// Now is the clock; nil: the system's.
+	// Now is the clock. If it is nil, time.Now is used.
 	Now func() time.Time
 
-	mu    sync.Mutex
-	table limit.Table
+	mu      sync.Mutex
+	buckets limit.Table
 }
 
 // Take counts one use by a client, or returns how long the client has to wait.
 func (l *Limit) Take(client string) (wait time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return time.Duration(l.table.Take(l.now(), limit.VisitorOf(client), l.rate(), 1))
+	return time.Duration(l.buckets.Take(l.nowNanos(), limit.VisitorOf(client), l.rate(), 1))
 }
 
 // Spend counts any number of uses. If the client has fewer left, the wait for the next one is longer.
 func (l *Limit) Spend(client string, uses int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.table.Spend(l.now(), limit.VisitorOf(client), l.rate(), uses)
+	l.buckets.Spend(l.nowNanos(), limit.VisitorOf(client), l.rate(), uses)
 }
 
-// Used returns a function that says how many nanoseconds it takes until a client has their whole burst again.
-func (l *Limit) Used(client string) func() int64 {
+// RefillTimeFunc returns a function that reports how many nanoseconds it takes until a client has their whole burst again.
+func (l *Limit) RefillTimeFunc(client string) func() int64 {
 	from := limit.VisitorOf(client)
 	return func() int64 {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return l.table.Used(l.now(), from)
+		return l.buckets.TimeUntilFull(l.nowNanos(), from)
 	}
 }
 
 func (l *Limit) rate() limit.Rate { return limit.Rate{Burst: l.Burst, Every: int64(l.Every)} }
 
-func (l *Limit) now() int64 {
+func (l *Limit) nowNanos() int64 {
 	if l.Now != nil {
 		return l.Now().UnixNano()
 	}
 	return time.Now().UnixNano()
 }
 
-// ByConnection names a client by the address of its connection.
-func ByConnection(r *http.Request) string { return clientOf(r.RemoteAddr) }
+// ClientByConnection identifies a client by the address of its connection.
+func ClientByConnection(r *http.Request) string { return clientOf(r.RemoteAddr) }
 
-// ByForwarded names a client by the last address in X-Forwarded-For. The reverse proxy has added
+// ClientByForwardedFor identifies a client by the last address in X-Forwarded-For. The reverse proxy has added
 // it. The addresses before it come from the client, who can invent them.
-func ByForwarded(r *http.Request) string {
-	all := r.Header.Values("X-Forwarded-For")
-	if len(all) == 0 {
-		return ByConnection(r)
+func ClientByForwardedFor(r *http.Request) string {
+	headers := r.Header.Values("X-Forwarded-For")
+	if len(headers) == 0 {
+		return ClientByConnection(r)
 	}
-	last := all[len(all)-1]
+	last := headers[len(headers)-1]
 	return clientOf(last[strings.LastIndexAny(last, ", ")+1:])
 }
 
-// clientOf returns the same name for all addresses that one client has. With IPv6 that is a whole
-// network: providers give a household 56 bits or fewer, which contain at least 256 networks of 64.
+// householdPrefixBits is the longest IPv6 prefix that providers give to a household. It contains 256 networks of size /64.
+const householdPrefixBits = 56
+
+// clientOf returns the same name for all addresses that one client has. With IPv6, a client has a whole network.
 func clientOf(address string) string {
 	if host, _, err := net.SplitHostPort(address); err == nil {
 		address = host
@@ -100,5 +103,5 @@ func clientOf(address string) string {
 	if a = a.Unmap(); a.Is4() {
 		return a.String()
 	}
-	return netip.PrefixFrom(a, 56).Masked().String()
+	return netip.PrefixFrom(a, householdPrefixBits).Masked().String()
 }

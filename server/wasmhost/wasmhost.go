@@ -1,4 +1,5 @@
-// Package wasmhost runs own engines natively, with wazero. All rules for them are in package guest.
+// Package wasmhost runs own engines natively, with wazero. An own engine is a consensus algorithm that a user supplies
+// as a WebAssembly file. Package guest has all rules for such engines.
 package wasmhost
 
 import (
@@ -15,23 +16,23 @@ import (
 // Runtime compiles WebAssembly to code for this processor where wazero can, and interprets it elsewhere.
 type Runtime struct{}
 
-// hostKey is the key of an instance's guest.Host in the context of a call.
-type hostKey struct{}
+// instanceKey is the key of the *instance in the context of a call.
+type instanceKey struct{}
 
 // Compile implements guest.Runtime. Each program has a runtime of its own, because its imports have their own types.
 func (Runtime) Compile(binary []byte, imports []guest.Import) (guest.Program, error) {
 	ctx := context.Background()
 	p := program{runtime: wazero.NewRuntime(ctx)}
 	modules := map[string]wazero.HostModuleBuilder{}
-	for i, f := range imports {
-		if modules[f.Module] == nil {
-			modules[f.Module] = p.runtime.NewHostModuleBuilder(f.Module)
+	for i, imported := range imports {
+		if modules[imported.Module] == nil {
+			modules[imported.Module] = p.runtime.NewHostModuleBuilder(imported.Module)
 		}
 		var results []api.ValueType
-		if f.HasResult {
+		if imported.HasResult {
 			results = append(results, api.ValueTypeI32)
 		}
-		modules[f.Module].NewFunctionBuilder().WithGoFunction(callHost(i, f), f.Params, results).Export(f.Name)
+		modules[imported.Module].NewFunctionBuilder().WithGoFunction(hostFunction(i, imported), imported.Params, results).Export(imported.Name)
 	}
 	var err error
 	for _, m := range modules {
@@ -48,15 +49,15 @@ func (Runtime) Compile(binary []byte, imports []guest.Import) (guest.Program, er
 	return p, nil
 }
 
-// callHost returns the function for import number i.
-func callHost(i int, f guest.Import) api.GoFunc {
+// hostFunction returns the implementation of an import. It passes each call to the guest.Host of the calling instance.
+func hostFunction(importIndex int, imported guest.Import) api.GoFunc {
 	return func(ctx context.Context, stack []uint64) {
-		x := ctx.Value(hostKey{}).(*instance)
-		x.args = x.args[:0]
-		for _, v := range stack[:len(f.Params)] {
-			x.args = append(x.args, uint32(v))
+		inst := ctx.Value(instanceKey{}).(*instance)
+		inst.importArgs = inst.importArgs[:0]
+		for _, v := range stack[:len(imported.Params)] {
+			inst.importArgs = append(inst.importArgs, uint32(v))
 		}
-		if result := x.host(i, x.args); f.HasResult {
+		if result := inst.host(importIndex, inst.importArgs); imported.HasResult {
 			stack[0] = uint64(result)
 		}
 	}
@@ -69,24 +70,24 @@ type program struct {
 }
 
 func (p program) Instantiate(host guest.Host) (guest.Instance, error) {
-	x := &instance{host: host, exports: map[string]api.Function{}}
-	x.ctx = context.WithValue(context.Background(), hostKey{}, x)
-	m, err := p.runtime.InstantiateModule(x.ctx, p.compiled, wazero.NewModuleConfig().WithName("").WithStartFunctions())
+	inst := &instance{host: host, exports: map[string]api.Function{}}
+	inst.ctx = context.WithValue(context.Background(), instanceKey{}, inst)
+	m, err := p.runtime.InstantiateModule(inst.ctx, p.compiled, wazero.NewModuleConfig().WithName("").WithStartFunctions())
 	if err != nil {
 		return nil, err
 	}
-	x.module, x.fuel = m, m.ExportedGlobal(guest.FuelGlobal).(api.MutableGlobal)
-	return x, nil
+	inst.module, inst.fuel = m, m.ExportedGlobal(guest.FuelGlobal).(api.MutableGlobal)
+	return inst, nil
 }
 
 // instance implements guest.Instance.
 type instance struct {
-	ctx     context.Context
-	host    guest.Host
-	module  api.Module
-	fuel    api.MutableGlobal
-	exports map[string]api.Function // a cache, because each lookup allocates a stack
-	args    []uint32                // the buffer for the arguments of an import
+	ctx        context.Context
+	host       guest.Host
+	module     api.Module
+	fuel       api.MutableGlobal
+	exports    map[string]api.Function // a cache, because each lookup allocates a stack
+	importArgs []uint32                // reused for each call of an import
 }
 
 func (x *instance) Call(name string, args ...uint32) error {

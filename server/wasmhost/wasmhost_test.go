@@ -22,7 +22,7 @@ import (
 
 func script(t testing.TB, file uint64, lines string) scenario.Script {
 	t.Helper()
-	s, err := scenario.ParseFor("engine own "+scenario.FormatFile(file)+"\n"+lines, registry.Known())
+	s, err := scenario.ParseFor("engine own "+scenario.FormatFileDigest(file)+"\n"+lines, registry.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ at 1900ms restart n1
 func TestOurAlgorithmsAsOwnEngines(t *testing.T) {
 	for _, c := range [][]string{{"raft", "option snapshot-every 8"}, {"multipaxos"}} {
 		t.Run(c[0], func(t *testing.T) {
-			file := enginetest.Load(t, enginetest.Ours(t, c[0], c[1:]...))
+			file := enginetest.Load(t, enginetest.BuildAlgorithm(t, c[0], c[1:]...))
 			w := start(t, file, storm)
 			w.RunUntil(3*consensus.Second, 0)
 			_, events := w.Drain()
@@ -71,13 +71,13 @@ func TestOurAlgorithmsAsOwnEngines(t *testing.T) {
 				state.Apply(&events[i])
 				count[events[i].Kind]++
 			}
-			if broken, _, _ := judge.Broken(); broken != nil || count[trace.Violation] > 0 || count[trace.Answer] < 20 || w.Full() {
-				t.Fatalf("broken: %v; %d violations; %d answers; %s", broken, count[trace.Violation], count[trace.Answer], w.Halted())
+			if broken, _, _ := judge.BrokenPromise(); broken != nil || count[trace.Violation] > 0 || count[trace.Answer] < 20 || w.Full() {
+				t.Fatalf("broken: %v; %d violations; %d answers; %s", broken, count[trace.Violation], count[trace.Answer], w.HaltReason())
 			}
 			for id := consensus.NodeID(1); id <= 5; id++ {
 				noted, _ := w.Inspect(id)
 				n := state.Node(id)
-				if n.Term != noted.Term || n.Role != noted.Role || n.Commit != noted.Commit || n.Last() != noted.First+consensus.Index(len(noted.Entries))-1 {
+				if n.Term != noted.Term || n.Role != noted.Role || n.Commit != noted.Commit || n.LastIndex() != noted.FirstIndex+consensus.Index(len(noted.Entries))-1 {
 					t.Errorf("%s has noted %+v, but the trace says %+v", id, noted, n)
 				}
 			}
@@ -101,10 +101,10 @@ func passesEachTrial(t *testing.T, setup scenario.Setup) {
 	}
 	list, _ := j.Do(frame.Examine{})
 	for i, trial := range list.Trials {
-		if trial.Runs == 0 && trial.ID == "snapshots" {
+		if trial.RunCount == 0 && trial.ID == "snapshots" {
 			continue
 		}
-		if result, err := j.Do(frame.Examine{Task: frame.TryRun, Trial: uint32(i)}); err != nil || result.Fault.Key != "" || trial.Runs == 0 {
+		if result, err := j.Do(frame.Examine{Task: frame.TryRun, TrialIndex: uint32(i)}); err != nil || result.Fault.Key != "" || trial.RunCount == 0 {
 			t.Errorf("%+v: %+v, %v", trial, result, err)
 		}
 	}
@@ -141,7 +141,7 @@ func linksNeedTheFile(t *testing.T, file uint64) {
 	}
 	code, _ := rec.Link()
 	read, err := replay.ReadLink(code)
-	if err != nil || read.Script.Setup.File != file || !strings.Contains(read.Script.String(), "engine own "+scenario.FormatFile(file)) {
+	if err != nil || read.Script.Setup.File != file || !strings.Contains(read.Script.String(), "engine own "+scenario.FormatFileDigest(file)) {
 		t.Fatalf("%v: the link has\n%s", err, read.Script.String())
 	}
 	read.Script.Setup.File++
@@ -152,7 +152,7 @@ func linksNeedTheFile(t *testing.T, file uint64) {
 }
 
 func TestFaultyEngine(t *testing.T) {
-	file := enginetest.Load(t, enginetest.Faulty(t))
+	file := enginetest.Load(t, enginetest.BuildFaulty(t))
 	asking := func(seed string, commands ...string) *sim.World {
 		lines := "nodes 2\nclients 1\nseed " + seed + "\n"
 		for _, c := range commands {
@@ -176,7 +176,7 @@ func TestFaultyEngine(t *testing.T) {
 			clone := w.Clone()
 			crashes := run(w, 100*consensus.Millisecond, trace.Crash)
 			if len(crashes) != 1 || crashes[0].Sub != trace.CrashTrapped || !strings.Contains(phrase.English(w.Text(crashes[0].D)), want) || w.Up(1) {
-				t.Fatalf("crashes %+v, halted %q, last text %q", crashes, w.Halted(), w.Text(uint32(w.Texts()-1)))
+				t.Fatalf("crashes %+v, halted %q, last text %q", crashes, w.HaltReason(), w.Text(uint32(w.TextCount()-1)))
 			}
 			if broken := run(clone, 100*consensus.Millisecond, trace.Violation); len(broken) != 1 || clone.Digest() != w.Digest() {
 				t.Errorf("a clone has the violations %+v, and the digest %s instead of %s", broken, clone.Digest(), w.Digest())
@@ -186,8 +186,8 @@ func TestFaultyEngine(t *testing.T) {
 	for _, command := range []string{"loop", "copy", "sleep", "flood"} {
 		t.Run(command+" ends the run", func(t *testing.T) {
 			w := asking("1", command)
-			if crashes := run(w, consensus.Second, trace.Crash); len(crashes) > 0 || !w.Full() || !strings.Contains(w.Halted(), "a loop without an end") {
-				t.Errorf("crashes %+v, halted %q", crashes, w.Halted())
+			if crashes := run(w, consensus.Second, trace.Crash); len(crashes) > 0 || !w.Full() || !strings.Contains(w.HaltReason(), "a loop without an end") {
+				t.Errorf("crashes %+v, halted %q", crashes, w.HaltReason())
 			}
 		})
 	}
@@ -221,12 +221,12 @@ func TestFaultyEngine(t *testing.T) {
 }
 
 func BenchmarkRun(b *testing.B) {
-	file := enginetest.Load(b, enginetest.Ours(b, "raft"))
+	file := enginetest.Load(b, enginetest.BuildAlgorithm(b, "raft"))
 	events := 0
 	for b.Loop() {
 		w := start(b, file, storm)
 		w.RunUntil(3*consensus.Second, 0)
-		events += w.Events()
+		events += w.EventCount()
 	}
 	b.ReportMetric(float64(events)/b.Elapsed().Seconds(), "events/s")
 }

@@ -18,86 +18,90 @@ import (
 // that is not nil.
 func (f *Folder) Check(ctx context.Context, transcript io.Writer) (mistakes []lesson.Mistake) {
 	for _, p := range f.Pages {
-		found := slices.Clone(p.mistakes)
+		pageMistakes := slices.Clone(p.mistakes)
 		for _, m := range lessons.Check(ctx, map[string]lesson.Files{p.Name: p.files}, transcript) {
-			if part := path.Base(m.File); m.Line == 0 || p.changes[part] != nil { // the lines of a variant come from another part
-				m.Line = p.lines[part]
+			// The script of a variant is derived from another part, so its line numbers are not those of the file.
+			if part := path.Base(m.File); m.Line == 0 || p.changesByPart[part] != nil {
+				m.Line = p.firstLineByPart[part]
 			}
-			found = append(found, m)
+			pageMistakes = append(pageMistakes, m)
 		}
-		if len(found) == 0 {
-			for _, why := range f.missing(p) {
-				found = append(found, lesson.Mistake{Why: why})
+		if len(pageMistakes) == 0 {
+			for _, problem := range f.unmetRequirements(p) {
+				pageMistakes = append(pageMistakes, lesson.Mistake{Why: problem})
 			}
 		}
-		for _, m := range found {
+		for _, m := range pageMistakes {
 			m.File = p.Name + ".txt"
 			mistakes = append(mistakes, m)
 		}
 	}
-	if _, err := f.wordTables(texts.English); err != nil {
-		mistakes = append(mistakes, lesson.Mistake{File: wordsFile, Why: err.Error()})
+	if _, err := f.glossaryTables(texts.English); err != nil {
+		mistakes = append(mistakes, lesson.Mistake{File: glossaryFile, Why: err.Error()})
 	}
 	return mistakes
 }
 
-// missing returns what a page lacks. It checks the rules for pages beyond those for lessons, so the page must be a
-// correct lesson.
-func (f *Folder) missing(p *Page) (all []string) {
-	need := func(has bool, why string) {
-		if !has {
-			all = append(all, why)
+// unmetRequirements returns a message for each requirement that a page does not meet. It checks only the requirements
+// that pages have in addition to those of lessons, so the page must already be a correct lesson.
+func (f *Folder) unmetRequirements(p *Page) (problems []string) {
+	require := func(isMet bool, problem string) {
+		if !isMet {
+			problems = append(problems, problem)
 		}
 	}
-	need(p.Number > 0 && (p.IsFailure() || len(p.Readers) > 0), `the first line is "question 3 operating", "outage 1" or "warning 2"`)
-	need(len(p.Sources) > 0, `a line "source https://… its name" is missing`)
-	for _, name := range p.See {
-		need(f.page(name) != nil, "there is no page "+name)
+	require(p.Number > 0 && (p.IsFailure() || len(p.ReaderGroups) > 0), `the first line is "question 3 operating", "outage 1" or "warning 2"`)
+	require(len(p.Sources) > 0, `a line "source https://… its name" is missing`)
+	for _, name := range p.RelatedNames {
+		require(f.pageByName(name) != nil, "there is no page "+name)
 	}
 	for _, id := range p.Explains {
-		need(labelOf(p.protocol(), id) != "", "the algorithm has no rule, option or operation "+id)
+		require(controlLabel(p.protocol(), id) != "", "the algorithm has no rule, option or operation "+id)
 	}
-	notes := []string{"words", "advice"}
+	requiredNotes := []string{"words", "advice"}
 	if p.IsFailure() {
-		notes = noteNames
+		requiredNotes = noteNames
 	}
 	for _, lang := range texts.Codes() {
-		for _, name := range notes {
-			has := len(p.notes[lang][name])
-			need(has > 0, lang+`.txt has no line "`+name+`:"`)
-			need(has == 0 || has == len(p.notes[texts.English][name]), lang+`.txt and en.txt differ in their number of lines "`+name+`:"`)
+		for _, name := range requiredNotes {
+			lineCount := len(p.notesByLanguage[lang][name])
+			require(lineCount > 0, lang+`.txt has no line "`+name+`:"`)
+			require(lineCount == 0 || lineCount == len(p.notesByLanguage[texts.English][name]),
+				lang+`.txt and en.txt differ in their number of lines "`+name+`:"`)
 		}
 	}
 	l, _ := lesson.Parse(p.Name, p.files, texts.English)
-	runs, variants := lessons.StepsByRun(l), 0
+	runs, variantCount := lessons.StepsByRun(l), 0
 	for i, steps := range runs {
-		if steps[0].Run != cureRun {
-			need(steps[0].Kind == lesson.Predict, "the run "+steps[0].Run+" must begin with a prediction")
+		if steps[0].Run != cureRunName {
+			require(steps[0].Kind == lesson.Predict, "the run "+steps[0].Run+" must begin with a prediction")
 			if i > 0 {
-				variants++
+				variantCount++
 			}
 		}
 		for _, s := range steps {
-			need(s.Kind == lesson.Tell || s.Kind == lesson.Predict && s.ID == steps[0].ID, "the step "+s.ID+" must be of the kind tell")
+			isOpeningPrediction := s.Kind == lesson.Predict && s.ID == steps[0].ID
+			require(s.Kind == lesson.Tell || isOpeningPrediction, "the step "+s.ID+" must be of the kind tell")
 		}
 	}
-	need(variants == 2 || variants == 3, "a page has two or three variants")
-	need(p.IsFailure() == (len(runs) == variants+2), `each failure has a run "`+cureRun+`", and no question has one`)
-	return all
+	require(variantCount == 2 || variantCount == 3, "a page has two or three variants")
+	hasCure := len(runs) == variantCount+2 // the other two are the first run and the cure
+	require(p.IsFailure() == hasCure, `each failure has a run "`+cureRunName+`", and no question has one`)
+	return problems
 }
 
-// protocol returns the algorithm of the first run. If its script has a mistake, that can be an empty one.
+// protocol returns the algorithm of the first run. If the script names no known algorithm, the result is empty.
 func (p *Page) protocol() *consensus.Protocol {
-	script, _ := scenario.ParseFor(p.files[firstScript], registry.Known())
+	script, _ := scenario.ParseFor(p.files[firstScriptPart], registry.Known())
 	if algorithm, err := registry.Algorithm(script.Setup.Engine); err == nil {
 		return algorithm.Protocol
 	}
 	return new(consensus.Protocol)
 }
 
-// labelOf returns what the playground calls a rule, an option or an operation in English. It returns "" if the
-// algorithm has no such thing.
-func labelOf(p *consensus.Protocol, id string) string {
+// controlLabel returns the English label of a rule, an option or an operation in the playground. It returns "" if the
+// algorithm has none with this ID.
+func controlLabel(p *consensus.Protocol, id string) string {
 	if i := slices.IndexFunc(p.Rules, func(r consensus.Rule) bool { return r.ID == id }); i >= 0 {
 		return p.Rules[i].Title
 	}

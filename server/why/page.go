@@ -12,45 +12,46 @@ import (
 	"parley/web/lesson"
 )
 
-// Folder has the pages of a folder.
+// Folder has the pages that Read has found.
 type Folder struct {
-	Pages []*Page // the questions and then the failures, each by their numbers
-	words string  // the content of wordsFile
+	Pages        []*Page // the questions and then the failures, each sorted by Number
+	glossaryText string  // the content of glossaryFile
 }
 
 // Page is a question or a failure.
 type Page struct {
-	Name     string   // the name of its file without .txt, which also ends its address
-	Kind     string   // one of kinds
-	Number   int      // its place among the questions, or among the failures
-	Readers  []string // the groups of the overview in which it appears, see readers
-	Sources  []Link
-	Explains []string // IDs of rules, and names of options and operations
-	See      []string // names of related pages
+	Name         string   // the name of its file without .txt, which also ends its address
+	Kind         string   // one of pageKinds
+	Number       int      // its place among the questions, or among the failures
+	ReaderGroups []string // the groups of the overview in which it appears
+	Sources      []Link
+	Explains     []string // IDs of rules, and names of options and operations
+	RelatedNames []string // names of related pages
 
-	files    lesson.Files                   // the parts of the file; each begins with empty lines, so that line numbers are those of the file
-	lines    map[string]int                 // by part: the line on which it begins
-	changes  map[string][]string            // by part: the lines with + and - of a variant
-	notes    map[string]map[string][]string // by language and by one of noteNames
-	mistakes []lesson.Mistake
+	// files are the parts of the page's file. Each begins with empty lines, so that its line numbers are those of the file.
+	files           lesson.Files
+	firstLineByPart map[string]int
+	changesByPart   map[string][]string            // the lines with + and - of a variant
+	notesByLanguage map[string]map[string][]string // the inner key is one of noteNames
+	mistakes        []lesson.Mistake
 }
 
 // Link is a text that leads to an address.
 type Link struct{ Text, Address string }
 
 var (
-	// kinds are the kinds of pages. A failure is an outage that has happened, or a warning by maintainers.
-	kinds = []string{"question", "outage", "warning"}
-	// readers are the groups of the overview, by what a reader is doing.
-	readers = []string{"implementing", "operating", "learning"}
-	// noteNames are the lines that the texts of a page have in addition to those of a lesson.
+	// pageKinds begins with the question. The others are failures: an outage that has happened, or a warning by maintainers.
+	pageKinds = []string{"question", "outage", "warning"}
+	// readerGroups are the groups of the overview, by what a reader is doing.
+	readerGroups = []string{"implementing", "operating", "learning"}
+	// noteNames are the names of the notes: lines "name: text" that a page has and a lesson does not.
 	noteNames = []string{"words", "advice", "seen", "simplified"}
 )
 
-// partMark begins the line before each part of a file.
-const partMark = "=== "
+// partPrefix begins the line before each part of a file.
+const partPrefix = "=== "
 
-// Read returns the pages in a folder and in the folders in it.
+// Read returns the pages in a folder and its subfolders.
 func Read(dir fs.FS) (*Folder, error) {
 	f := &Folder{}
 	err := fs.WalkDir(dir, ".", func(file string, d fs.DirEntry, err error) error {
@@ -59,9 +60,9 @@ func Read(dir fs.FS) (*Folder, error) {
 		}
 		content, err := fs.ReadFile(dir, file)
 		text := scenario.TrimByteOrderMark(string(content))
-		if d.Name() == wordsFile {
-			f.words = text
-		} else if strings.Contains(text, "\n"+partMark+"lesson.txt") {
+		if d.Name() == glossaryFile {
+			f.glossaryText = text
+		} else if strings.Contains(text, "\n"+partPrefix+"lesson.txt") {
 			f.Pages = append(f.Pages, parsePage(strings.TrimSuffix(d.Name(), ".txt"), text))
 		}
 		return err
@@ -70,8 +71,8 @@ func Read(dir fs.FS) (*Folder, error) {
 	return f, err
 }
 
-// page returns the page of a name, or nil.
-func (f *Folder) page(name string) *Page {
+// pageByName returns nil if there is no such page.
+func (f *Folder) pageByName(name string) *Page {
 	if i := slices.IndexFunc(f.Pages, func(p *Page) bool { return p.Name == name }); i >= 0 {
 		return f.Pages[i]
 	}
@@ -79,7 +80,7 @@ func (f *Folder) page(name string) *Page {
 }
 
 // IsFailure reports whether the page is about a failure.
-func (p *Page) IsFailure() bool { return p.Kind != kinds[0] }
+func (p *Page) IsFailure() bool { return p.Kind != pageKinds[0] }
 
 // section returns 0 for a question and 1 for a failure.
 func (p *Page) section() int {
@@ -89,26 +90,25 @@ func (p *Page) section() int {
 	return 0
 }
 
-// report notes a mistake in a line of the page's file.
-func (p *Page) report(line int, why string) {
-	p.mistakes = append(p.mistakes, lesson.Mistake{Line: line, Why: why})
+func (p *Page) addMistake(line int, message string) {
+	p.mistakes = append(p.mistakes, lesson.Mistake{Line: line, Why: message})
 }
 
 // parsePage splits the file of a page into the files of a lesson, and reads the lines that a lesson does not have.
 func parsePage(name, text string) *Page {
 	p := &Page{
-		Name: name, files: lesson.Files{}, lines: map[string]int{},
-		changes: map[string][]string{}, notes: map[string]map[string][]string{},
+		Name: name, files: lesson.Files{}, firstLineByPart: map[string]int{},
+		changesByPart: map[string][]string{}, notesByLanguage: map[string]map[string][]string{},
 	}
 	part := ""
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
-		switch next, begins := strings.CutPrefix(line, partMark); {
-		case begins:
-			part = next
-			p.files[part], p.lines[part] = strings.Repeat("\n", i+1), i+1
+		switch nextPart, beginsPart := strings.CutPrefix(line, partPrefix); {
+		case beginsPart:
+			part = nextPart
+			p.files[part], p.firstLineByPart[part] = strings.Repeat("\n", i+1), i+1
 		case part == "":
-			p.readHead(i+1, line)
+			p.readHeaderLine(i+1, line)
 		case p.readNote(part, line):
 			p.files[part] += "\n"
 		default:
@@ -119,17 +119,17 @@ func parsePage(name, text string) *Page {
 	return p
 }
 
-// readHead reads a line before the first part.
-func (p *Page) readHead(number int, line string) {
+// readHeaderLine reads a line before the first part.
+func (p *Page) readHeaderLine(lineNumber int, line string) {
 	words := strings.Fields(line)
 	switch {
 	case len(words) == 0 || line[0] == '#':
-	case slices.Contains(kinds, words[0]) && len(words) > 1:
-		p.Kind, p.Readers = words[0], words[2:]
+	case slices.Contains(pageKinds, words[0]) && len(words) > 1:
+		p.Kind, p.ReaderGroups = words[0], words[2:]
 		p.Number, _ = strconv.Atoi(words[1])
-		for _, r := range p.Readers {
-			if !slices.Contains(readers, r) {
-				p.report(number, "the readers of a question are "+strings.Join(readers, ", ")+", not "+r)
+		for _, r := range p.ReaderGroups {
+			if !slices.Contains(readerGroups, r) {
+				p.addMistake(lineNumber, "the readers of a question are "+strings.Join(readerGroups, ", ")+", not "+r)
 			}
 		}
 	case words[0] == "source" && len(words) > 2 && strings.HasPrefix(words[1], "https://"):
@@ -137,22 +137,22 @@ func (p *Page) readHead(number int, line string) {
 	case words[0] == "explains":
 		p.Explains = append(p.Explains, words[1:]...)
 	case words[0] == "see":
-		p.See = append(p.See, words[1:]...)
+		p.RelatedNames = append(p.RelatedNames, words[1:]...)
 	default:
-		p.report(number, `a page begins with lines such as "question 3 operating", "source https://… its name", "explains pre-vote" and "see wipe"`)
+		p.addMistake(lineNumber, `a page begins with lines such as "question 3 operating", "source https://… its name", "explains pre-vote" and "see wipe"`)
 	}
 }
 
-// readNote keeps a line of a text if it begins with one of noteNames, and reports whether it does.
+// readNote stores a line if it is a note, and reports whether it is one.
 func (p *Page) readNote(part, line string) bool {
 	name, text, _ := strings.Cut(line, ": ")
 	if !slices.Contains(noteNames, name) {
 		return false
 	}
 	lang := strings.TrimSuffix(part, ".txt")
-	if p.notes[lang] == nil {
-		p.notes[lang] = map[string][]string{}
+	if p.notesByLanguage[lang] == nil {
+		p.notesByLanguage[lang] = map[string][]string{}
 	}
-	p.notes[lang][name] = append(p.notes[lang][name], text)
+	p.notesByLanguage[lang][name] = append(p.notesByLanguage[lang][name], text)
 	return true
 }

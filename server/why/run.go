@@ -18,8 +18,8 @@ import (
 	"parley/web/snippet"
 )
 
-// cureRun is the name of the run that repeats the faults of a failure, with the cure switched on.
-const cureRun = "cure"
+// cureRunName names the run that repeats the faults of a failure, with the protection against that failure switched on.
+const cureRunName = "cure"
 
 // run is one run of a page in one language, as the templates show it.
 type run struct {
@@ -27,14 +27,14 @@ type run struct {
 	Situation   []template.HTML
 	Question    string
 	Choices     []choice
-	Answered    consensus.Time // when the run has shown the answer
-	Timeline    []moment       // the steps of the kind tell
+	Answered    consensus.Time // the time at which the run shows the answer to Question
+	Timeline    []timelineItem // the steps of the kind lesson.Tell
 	Script      []string
 	Changes     []string // the lines in which a variant differs from the first run
 	Figure      figure
 
-	outcome moment          // the prediction and its answer, as an item of a timeline
-	script  scenario.Script // with a marker at each step
+	outcome      timelineItem    // the prediction and its answer
+	markedScript scenario.Script // with a marker at each step
 }
 
 // choice is an answer that a reader can predict.
@@ -44,9 +44,8 @@ type choice struct {
 	Right bool
 }
 
-// moment is an item of a timeline.
-type moment struct {
-	At    string // a time of the run; "" for what people saw
+type timelineItem struct {
+	At    string // a time of the run; "" for a symptom of a failure, see pageView.Seen
 	Title string
 	Text  template.HTML
 }
@@ -55,17 +54,17 @@ type moment struct {
 type figure struct {
 	ID, Lang, Title, Code, From, Until, View string
 	Picture                                  string // the address of its pictures, without their width and extension
-	Shown                                    string // the moment of these pictures
+	PictureTime                              string // the time of the run that these pictures show
 	Narrow, Wide                             int    // its heights in pixels, at the two widths
 }
 
 // Style reserves the space of the figure, so nothing jumps when it starts.
 func (f figure) Style() template.CSS {
-	return template.CSS("padding-top:" + snippet.Height(fmt.Sprint(f.Narrow), fmt.Sprint(f.Wide), "100%"))
+	return template.CSS("padding-top:" + snippet.HeightCSS(fmt.Sprint(f.Narrow), fmt.Sprint(f.Wide), "100%"))
 }
 
-// Playground returns the address that opens the playground at the moment that the picture shows.
-func (f figure) Playground() string { return "/#" + f.Code + "&t=" + f.Shown }
+// Playground returns the address that opens the playground at the time that the pictures show.
+func (f figure) Playground() string { return "/#" + f.Code + "&t=" + f.PictureTime }
 
 // The widths of the pictures of a figure, in pixels.
 const (
@@ -73,92 +72,95 @@ const (
 	wideWidth   = 640
 )
 
-// play plays the steps of one run, and fills their texts with the numbers of the run.
-func (p *Page) play(ctx context.Context, l *lesson.Lesson, steps []lesson.Step, lang string) (*run, error) {
+// playRun plays the steps of one run, and fills their texts with the numbers of the run.
+func (p *Page) playRun(ctx context.Context, parsed *lesson.Lesson, steps []lesson.Step, lang string) (*run, error) {
 	part := steps[0].Run + ".txt"
-	r := &run{Name: steps[0].Run, Script: statements(p.files[part]), Changes: p.changes[part]}
+	r := &run{Name: steps[0].Run, Script: statements(p.files[part]), Changes: p.changesByPart[part]}
 	var err error
-	if r.script, err = scenario.ParseFor(p.files[part], registry.Known()); err != nil {
+	if r.markedScript, err = scenario.ParseFor(p.files[part], registry.Known()); err != nil {
 		return nil, err
 	}
 	end := lesson.ScriptLength(p.files[part])
-	played, err := lessons.Play(ctx, r.script, end)
+	playback, err := lessons.Play(ctx, r.markedScript, end)
 	if err != nil {
 		return nil, err
 	}
-	places, unreached := lesson.Locate(steps, &played.View, end)
+	places, unreached := lesson.Locate(steps, &playback.View, end)
 	if unreached != "" {
 		return nil, errors.New("the run never comes to the step " + steps[len(places)].ID)
 	}
-	r.script.Title, r.script.Markers = l.Text.Title, nil
+	r.markedScript.Title, r.markedScript.Markers = parsed.Text.Title, nil
 	for i := range steps {
-		before, after := lesson.ValuesAt(&played.View, steps, places, i, false), lesson.ValuesAt(&played.View, steps, places, i, true)
+		const unanswered, answered = false, true
+		before := lesson.ValuesAt(&playback.View, steps, places, i, unanswered)
+		after := lesson.ValuesAt(&playback.View, steps, places, i, answered)
 		r.addStep(&steps[i], &places[i], &before, &after)
 	}
 	r.Figure = figure{
-		ID: "run-" + r.Name, Lang: lang, Title: r.script.Markers[0].Caption, View: viewOf(l),
-		From: scenario.FormatSpan(places[0].At), Until: scenario.FormatSpan(places[len(places)-1].Until),
+		ID: "run-" + r.Name, Lang: lang, Title: r.markedScript.Markers[0].Caption, View: viewOf(parsed),
+		From: scenario.FormatSpan(places[0].Start), Until: scenario.FormatSpan(places[len(places)-1].End),
 	}
-	r.Figure.Narrow = poster.FigureHeight(&r.script, r.Figure.View, false, narrowWidth)
-	r.Figure.Wide = poster.FigureHeight(&r.script, r.Figure.View, false, wideWidth)
-	r.Figure.Code, err = link(r.script, end)
+	const hasActions = false
+	r.Figure.Narrow = poster.FigureHeight(&r.markedScript, r.Figure.View, hasActions, narrowWidth)
+	r.Figure.Wide = poster.FigureHeight(&r.markedScript, r.Figure.View, hasActions, wideWidth)
+	r.Figure.Code, err = encodeLink(r.markedScript, end)
 	return r, err
 }
 
 // addStep adds the texts and the markers of a step. before and after are the values before and after its answer.
-func (r *run) addStep(s *lesson.Step, place *lesson.Place, before, after *lesson.Values) {
+func (r *run) addStep(step *lesson.Step, place *lesson.Place, before, after *lesson.Values) {
 	fill := func(v *lesson.Values, text string) string {
 		filled, _ := v.Fill(text) // Check reports unknown names
 		return filled
 	}
-	title := fill(before, s.Text.Title)
-	r.script.Markers = append(r.script.Markers, scenario.Marker{At: place.At, Caption: title})
-	if s.Kind == lesson.Tell {
-		text := lessons.Bold(fill(before, strings.Join(s.Text.Paragraphs, " ")))
-		r.Timeline = append(r.Timeline, moment{scenario.FormatSpan(place.At), title, text})
+	title := fill(before, step.Text.Title)
+	r.markedScript.Markers = append(r.markedScript.Markers, scenario.Marker{At: place.Start, Caption: title})
+	if step.Kind == lesson.Tell {
+		text := lessons.Bold(fill(before, strings.Join(step.Text.Paragraphs, " ")))
+		r.Timeline = append(r.Timeline, timelineItem{scenario.FormatSpan(place.Start), title, text})
 		return
 	}
-	r.Title, r.Question, r.Answered = title, fill(before, s.Text.Question), place.Until
-	for _, paragraph := range s.Text.Paragraphs {
+	r.Title, r.Question, r.Answered = title, fill(before, step.Text.Question), place.End
+	for _, paragraph := range step.Text.Paragraphs {
 		r.Situation = append(r.Situation, lessons.Bold(fill(before, paragraph)))
 	}
-	for _, a := range s.Text.Answers {
-		c := choice{fill(before, a.Text), lessons.Bold(fill(after, a.Why)), a.Key == place.Right}
+	for _, a := range step.Text.Answers {
+		c := choice{fill(before, a.Text), lessons.Bold(fill(after, a.Why)), a.Key == place.RightKey}
 		if r.Choices = append(r.Choices, c); c.Right {
-			r.outcome = moment{scenario.FormatSpan(place.Until), title, c.Why}
-			r.script.Markers = append(r.script.Markers, scenario.Marker{At: place.Until, Caption: r.Question + " → " + c.Text})
+			r.outcome = timelineItem{scenario.FormatSpan(place.End), title, c.Why}
+			r.markedScript.Markers = append(r.markedScript.Markers, scenario.Marker{At: place.End, Caption: r.Question + " → " + c.Text})
 		}
 	}
 }
 
-// viewOf returns the parts of the figures of a page: the ring, and what its first step shows.
+// viewOf returns figure.View for a page: the ring, and the diagram if the first step shows it, or else the logs.
 func viewOf(l *lesson.Lesson) string {
-	if slices.Contains(l.Steps[0].Show, "diagram") {
+	if slices.Contains(l.Steps[0].VisibleParts, "diagram") {
 		return "ring,diagram"
 	}
 	return "ring,logs"
 }
 
-// link returns the full link of a run, without its #.
-func link(script scenario.Script, end consensus.Time) (string, error) {
+// encodeLink returns the full link of a run, without its #.
+func encodeLink(script scenario.Script, end consensus.Time) (string, error) {
 	config, err := registry.Config(script.Setup)
 	if err != nil {
 		return "", err
 	}
-	recording, err := rerun.Record(script, config, end, 0)
+	recording, err := rerun.Record(script, config, end, 0) // 0: the default limit for events
 	if err != nil {
 		return "", err
 	}
 	return recording.Link()
 }
 
-// draw adds the pictures of the figure at a moment to the site, for phones and for wider screens.
-func (r *run) draw(ctx context.Context, site map[string][]byte, name, at string) (err error) {
+// drawPictures adds two pictures of the figure to the site: one for phones, and one for wider screens.
+func (r *run) drawPictures(ctx context.Context, site map[string][]byte, basePath, pictureTime string) (err error) {
 	f := &r.Figure
-	f.Picture, f.Shown = "/"+name, at
+	f.Picture, f.PictureTime = "/"+basePath, pictureTime
 	for _, width := range []int{narrowWidth, wideWidth} {
-		look := poster.Options{T: at, View: f.View, Lang: f.Lang, Width: width}
-		if site[fmt.Sprintf("%s.%d.svg", name, width)], err = poster.Draw(ctx, &r.script, look, poster.Owner); err != nil {
+		options := poster.Options{Moment: pictureTime, View: f.View, Lang: f.Lang, Width: width}
+		if site[fmt.Sprintf("%s.%d.svg", basePath, width)], err = poster.Draw(ctx, &r.markedScript, options, poster.LocalBudget); err != nil {
 			return err
 		}
 	}

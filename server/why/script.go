@@ -10,18 +10,19 @@ import (
 	"parley/consensus/scenario"
 )
 
-// firstScript is the part with the script of the first run.
-const firstScript = "run.txt"
+// firstScriptPart is the part of a page's file with the script of the first run.
+const firstScriptPart = "run.txt"
 
 // deriveVariants replaces each part that lists changes by the first script with these changes. "- LINE" removes a
-// line, and "+ LINE" adds one. So a variant has the same faults as the first run, except for what it names.
+// line, and "+ LINE" adds one. So a variant has the same faults as the first run, except for the listed changes.
 func (p *Page) deriveVariants() {
 	for _, part := range slices.Sorted(maps.Keys(p.files)) {
 		changes := statements(p.files[part])
-		if len(changes) == 0 || !strings.HasPrefix(changes[0], "+ ") && !strings.HasPrefix(changes[0], "- ") {
+		isVariant := len(changes) > 0 && (strings.HasPrefix(changes[0], "+ ") || strings.HasPrefix(changes[0], "- "))
+		if !isVariant {
 			continue
 		}
-		script := statements(p.files[firstScript])
+		script := statements(p.files[firstScriptPart])
 		for _, change := range changes {
 			sign, line, _ := strings.Cut(change, " ")
 			switch i := slices.Index(script, line); {
@@ -30,11 +31,11 @@ func (p *Page) deriveVariants() {
 			case sign == "-" && i >= 0:
 				script = slices.Delete(script, i, i+1)
 			default:
-				p.report(p.lines[part], `"`+change+`" neither adds a line nor removes one that `+firstScript+" has")
+				p.addMistake(p.firstLineByPart[part], `"`+change+`" neither adds a line nor removes one that `+firstScriptPart+" has")
 			}
 		}
 		slices.SortStableFunc(script, func(a, b string) int { return cmp.Compare(timeOf(a), timeOf(b)) })
-		p.files[part], p.changes[part] = strings.Join(script, "\n")+"\n", changes
+		p.files[part], p.changesByPart[part] = strings.Join(script, "\n")+"\n", changes
 	}
 }
 
@@ -43,7 +44,8 @@ func statements(script string) []string {
 	return slices.DeleteFunc(strings.Split(script, "\n"), func(line string) bool { return line == "" || line[0] == '#' })
 }
 
-// timeOf returns the time of a line of a script. For a line that describes the cluster, it returns -1.
+// timeOf returns the time of a line of a script. For a line that describes the cluster, it returns -1, so
+// that the line is sorted before all actions.
 func timeOf(line string) consensus.Time {
 	if words := strings.Fields(line); len(words) > 1 && words[0] == "at" {
 		t, _ := scenario.ParseSpan(words[1]) // the parser of scripts reports a wrong time

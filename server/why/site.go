@@ -25,51 +25,51 @@ import (
 var embedded embed.FS
 
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
-	"say": say, "address": address, "bold": lessons.Bold, "languages": texts.Codes, "join": strings.Join,
-	"hasPrefix": strings.HasPrefix, "breakable": breakable,
+	"say": pageLabel, "address": pageAddress, "bold": lessons.Bold, "languages": texts.Codes, "join": strings.Join,
+	"hasPrefix": strings.HasPrefix, "breakable": withLineBreaks,
 }).ParseFS(embedded, "pages.html"))
 
-// say returns a label in a language.
-func say(lang, key string) string {
+// pageLabel returns the label with a key from the file of a language, whose lines are "key = label".
+func pageLabel(lang, key string) string {
 	labels, _ := embedded.ReadFile(lang + ".txt")
 	_, rest, _ := strings.Cut("\n"+string(labels), "\n"+key+" = ")
 	label, _, _ := strings.Cut(rest, "\n")
 	return label
 }
 
-// address returns the address of a page in a language: /why/wipe or /why/zh/wipe. The overview has the name "".
-func address(lang, name string) string {
+// pageAddress returns the address of a page in a language: /why/wipe or /why/zh/wipe. The overview has the name "".
+func pageAddress(lang, name string) string {
 	if lang == texts.English {
 		lang = ""
 	}
 	return path.Join("/why", lang, name)
 }
 
-// head is what the beginning of each HTML page needs.
-type head struct{ Lang, Name, Title, About, Picture string }
+// pageHead has the values for the <head> and the <header> of an HTML page.
+type pageHead struct{ Lang, Name, Title, About, Picture string }
 
 // pageView is a page in one language.
 type pageView struct {
-	head
+	pageHead
 	*Page
-	Name         string // the same as in head and in Page
-	Answer, Read string
+	Name         string              // hides the equal fields of pageHead and Page, which would be ambiguous
+	Answer, Read string              // the conclusion of the page, and further reading
 	Notes        map[string][]string // by one of noteNames
-	Seen         []moment            // what people saw of a failure, or would see
-	First        *run
-	Pair         []run // for a failure: the first run and the cure
+	Seen         []timelineItem      // the symptoms of a failure
+	First        *run                // the run that the page begins with
+	Pair         []run               // for a failure: the first run and the cure
 	Variants     []*run
 	Controls     []Link // the rules, options and operations in the playground
 	Related      []Link
 }
 
-// Site returns the files of all pages by their paths. It does not judge their claims; Check does that.
+// Site returns the files of all pages by their paths. It does not check their claims; Check does that.
 //
 //	why/index.html, why/zh.html            the overview in each language
-//	why/words.html, why/zh/words.html      what other systems call each thing
+//	why/words.html, why/zh/words.html      the glossary
 //	why/wipe.html, why/zh/wipe.html        a page
-//	why/wipe.png                           what chats show of a link to it
-//	why/wipe.run.640.svg                   one of its runs before the figure starts, also 320 pixels wide
+//	why/wipe.png                           the preview picture for links to the page
+//	why/wipe.run.640.svg                   the picture of a run until its figure starts; also as .320.svg
 func (f *Folder) Site(ctx context.Context) (map[string][]byte, error) {
 	site := map[string][]byte{}
 	if len(f.Pages) == 0 {
@@ -80,11 +80,11 @@ func (f *Folder) Site(ctx context.Context) (map[string][]byte, error) {
 		for _, p := range f.Pages {
 			v, err := f.addPage(ctx, site, p, lang)
 			if err != nil {
-				return nil, fmt.Errorf("make the page %s: %w", address(lang, p.Name), err)
+				return nil, fmt.Errorf("make the page %s: %w", pageAddress(lang, p.Name), err)
 			}
 			views = append(views, v)
 		}
-		if err := f.addLists(site, views, lang); err != nil {
+		if err := f.addOverviewAndGlossary(site, views, lang); err != nil {
 			return nil, err
 		}
 	}
@@ -92,51 +92,51 @@ func (f *Folder) Site(ctx context.Context) (map[string][]byte, error) {
 }
 
 // addPage adds a page and its pictures.
-func (f *Folder) addPage(ctx context.Context, site map[string][]byte, p *Page, lang string) (*pageView, error) {
-	l, mistakes := lesson.Parse(p.Name, p.files, lang)
+func (f *Folder) addPage(ctx context.Context, site map[string][]byte, page *Page, lang string) (*pageView, error) {
+	parsed, mistakes := lesson.Parse(page.Name, page.files, lang)
 	if len(mistakes) > 0 {
 		return nil, mistakes[0]
 	}
-	if missing := f.missing(p); len(missing) > 0 {
-		return nil, errors.New(missing[0])
+	if problems := f.unmetRequirements(page); len(problems) > 0 {
+		return nil, errors.New(problems[0])
 	}
-	file := address(lang, p.Name)[1:]
-	v := &pageView{
-		head: head{lang, p.Name, l.Text.Title, l.Text.About, "/" + file + ".png"},
-		Page: p, Name: p.Name, Answer: l.Text.Learned, Read: l.Text.Read, Notes: p.notes[lang],
+	file := pageAddress(lang, page.Name)[1:]
+	view := &pageView{
+		pageHead: pageHead{lang, page.Name, parsed.Text.Title, parsed.Text.About, "/" + file + ".png"},
+		Page:     page, Name: page.Name, Answer: parsed.Text.Summary, Read: parsed.Text.PaperSection, Notes: page.notesByLanguage[lang],
 	}
-	for _, steps := range lessons.StepsByRun(l) {
-		r, err := p.play(ctx, l, steps, lang)
+	for _, steps := range lessons.StepsByRun(parsed) {
+		r, err := page.playRun(ctx, parsed, steps, lang)
 		if err == nil {
-			err = v.addRun(ctx, site, r)
+			err = view.addRun(ctx, site, r)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	for _, line := range v.Notes["seen"] {
+	for _, line := range view.Notes["seen"] {
 		title, text, _ := strings.Cut(line, " | ")
-		v.Seen = append(v.Seen, moment{Title: title, Text: lessons.Bold(text)})
+		view.Seen = append(view.Seen, timelineItem{Title: title, Text: lessons.Bold(text)})
 	}
-	for _, id := range p.Explains {
-		label, _ := texts.Translate(lang, labelOf(p.protocol(), id))
-		if slices.ContainsFunc(p.protocol().Options, func(o consensus.OptionInfo) bool { return o.Name == id }) {
-			label = say(lang, "option") + label // an option and its rule can have the same label
+	for _, id := range page.Explains {
+		label, _ := texts.Translate(lang, controlLabel(page.protocol(), id))
+		if slices.ContainsFunc(page.protocol().Options, func(o consensus.OptionInfo) bool { return o.Name == id }) {
+			label = pageLabel(lang, "option") + label // an option and its rule can have the same label
 		}
-		v.Controls = append(v.Controls, Link{label, v.First.Figure.Playground() + "&show=" + id})
+		view.Controls = append(view.Controls, Link{label, view.First.Figure.Playground() + "&show=" + id})
 	}
-	for _, name := range p.See {
-		v.Related = append(v.Related, Link{f.page(name).title(lang), address(lang, name)})
+	for _, name := range page.RelatedNames {
+		view.Related = append(view.Related, Link{f.pageByName(name).title(lang), pageAddress(lang, name)})
 	}
-	card, err := poster.Find(ctx, &v.First.script, poster.Options{Lang: lang}, poster.Owner)
+	card, err := poster.FindMoment(ctx, &view.First.markedScript, poster.Options{Lang: lang}, poster.LocalBudget)
 	if err != nil {
 		return nil, err
 	}
-	card.Title, card.Description = v.Title, v.About
-	if site[file+".png"], err = raster.Card(card, p.title(texts.English)); err != nil {
+	card.Title, card.Description = view.Title, view.About
+	if site[file+".png"], err = raster.Card(card, page.title(texts.English)); err != nil {
 		return nil, err
 	}
-	return v, render(site, "page", v.head, v)
+	return view, renderPage(site, "page", view.pageHead, view)
 }
 
 // title returns the title of a page in a language.
@@ -145,67 +145,66 @@ func (p *Page) title(lang string) string {
 	return l.Text.Title
 }
 
-// addRun gives a run its place on the page, and draws its pictures.
+// addRun adds a run to First, Pair or Variants, and draws its pictures.
 func (v *pageView) addRun(ctx context.Context, site map[string][]byte, r *run) error {
-	file := address(v.Lang, v.Name)[1:] + "." + r.Name
-	if v.IsFailure() && (v.First == nil || r.Name == cureRun) {
+	file := pageAddress(v.Lang, v.Name)[1:] + "." + r.Name
+	if v.IsFailure() && (v.First == nil || r.Name == cureRunName) {
 		// The failure and its cure are shown side by side. Their pictures show how they end.
-		ended := *r
-		ended.Figure.ID += "-end"
+		finalState := *r
+		finalState.Figure.ID += "-end"
 		if r.Choices != nil {
-			ended.Timeline = append([]moment{r.outcome}, r.Timeline...)
+			finalState.Timeline = append([]timelineItem{r.outcome}, r.Timeline...)
 		}
-		if err := ended.draw(ctx, site, file+"-end", r.Figure.Until); err != nil {
+		if err := finalState.drawPictures(ctx, site, file+"-end", r.Figure.Until); err != nil {
 			return err
 		}
-		v.Pair, r.Timeline = append(v.Pair, ended), nil
+		v.Pair, r.Timeline = append(v.Pair, finalState), nil
 	}
 	switch {
 	case v.First == nil:
 		v.First = r
-	case r.Name == cureRun:
+	case r.Name == cureRunName:
 		return nil
 	default:
 		v.Variants = append(v.Variants, r)
 	}
-	return r.draw(ctx, site, file, r.Figure.From)
+	return r.drawPictures(ctx, site, file, r.Figure.From)
 }
 
-// addLists adds the overview, and the page with the words of other systems.
-func (f *Folder) addLists(site map[string][]byte, views []*pageView, lang string) error {
+func (f *Folder) addOverviewAndGlossary(site map[string][]byte, views []*pageView, lang string) error {
 	type group struct {
 		Name  string
 		Pages []*pageView
 	}
 	var groups []group
-	for _, name := range append(slices.Clone(readers), "failures") {
+	for _, name := range append(slices.Clone(readerGroups), "failures") {
 		g := group{Name: name}
 		for _, v := range views {
-			if slices.Contains(v.Readers, name) || v.IsFailure() && name == "failures" {
+			if slices.Contains(v.ReaderGroups, name) || v.IsFailure() && name == "failures" {
 				g.Pages = append(g.Pages, v)
 			}
 		}
 		groups = append(groups, g)
 	}
-	overview := head{lang, "", say(lang, "overview"), say(lang, "overview.about"), views[0].Picture}
-	if err := render(site, "overview", overview, groups); err != nil {
+	overview := pageHead{lang, "", pageLabel(lang, "overview"), pageLabel(lang, "overview.about"), views[0].Picture}
+	if err := renderPage(site, "overview", overview, groups); err != nil {
 		return err
 	}
-	tables, err := f.wordTables(lang)
+	tables, err := f.glossaryTables(lang)
 	if err != nil {
-		return fmt.Errorf("read %s: %w", wordsFile, err)
+		return fmt.Errorf("read %s: %w", glossaryFile, err)
 	}
-	return render(site, "words", head{lang, "words", say(lang, "words.title"), say(lang, "words.about"), views[0].Picture}, tables)
+	return renderPage(site, "words", pageHead{lang, "words", pageLabel(lang, "words.title"), pageLabel(lang, "words.about"), views[0].Picture}, tables)
 }
 
-// render adds an HTML page to the site. Its template gets the head, and the content as Body.
-func render(site map[string][]byte, templateName string, h head, content any) error {
+// renderPage adds an HTML page to the site. Its template gets the head, and the content as Body.
+func renderPage(site map[string][]byte, templateName string, h pageHead, content any) error {
 	var page bytes.Buffer
 	err := templates.ExecuteTemplate(&page, templateName, struct {
-		head
+		pageHead
 		Body any
 	}{h, content})
-	file := address(h.Lang, h.Name)[1:]
+	file := pageAddress(h.Lang, h.Name)[1:]
 	if file == "why" {
 		file += "/index"
 	}

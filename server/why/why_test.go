@@ -36,7 +36,7 @@ func TestAddressesStay(t *testing.T) {
 	f := published(t)
 	for name := range strings.FieldsSeq(`not-committed two-leaders timed-out returning-node fsync odd disk-first stale-read wipe
 		add-node remove-leader joint removed-node snapshot lost-quorum cloudflare slow-disk deaf-leader prevote-alone kafka wiped-disk`) {
-		if f.page(name) == nil {
+		if f.pageByName(name) == nil {
 			t.Errorf("/why/%s is gone", name)
 		}
 	}
@@ -118,7 +118,7 @@ func TestMistakes(t *testing.T) {
 // TestSite makes the files of one failure. Its HTML has everything that a reader without JavaScript needs.
 func TestSite(t *testing.T) {
 	f, _ := changed(t, "kafka", "title: Kafka's", "title: <Kafka>'s")
-	f.words = "page | en | zh | Kafka\ntable | Things | 概念 | https://kafka.example\nkafka | Term | 任期 | leader epoch\n"
+	f.glossaryText = "page | en | zh | Kafka\ntable | Things | 概念 | https://kafka.example\nkafka | Term | 任期 | leader epoch\n"
 	site, err := f.Site(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -163,10 +163,10 @@ func TestSite(t *testing.T) {
 func TestLabels(t *testing.T) {
 	english, _ := embedded.ReadFile("en.txt")
 	keys := regexp.MustCompile(`(?m)^(\S+) = `).FindAllStringSubmatch(string(english), -1)
-	keys = append(keys, regexp.MustCompile(`\| (\(\S*\))`).FindAllStringSubmatch(published(t).words, -1)...)
+	keys = append(keys, regexp.MustCompile(`\| (\(\S*\))`).FindAllStringSubmatch(published(t).glossaryText, -1)...)
 	for _, lang := range texts.Codes() {
 		for _, key := range keys {
-			if say(lang, key[1]) == "" {
+			if pageLabel(lang, key[1]) == "" {
 				t.Errorf("%s.txt has no label %s", lang, key[1])
 			}
 		}

@@ -13,7 +13,7 @@ import (
 // outlives it as its rooms do.
 func TestConformance(t *testing.T) {
 	data := t.TempDir()
-	l, err := Start(Options{Folder: folder, Data: data})
+	l, err := Start(Options{Folder: folder, DataFolder: data})
 	if errors.Is(err, ErrNotBuilt) {
 		t.Skip(err)
 	}
@@ -36,7 +36,7 @@ func TestConformance(t *testing.T) {
 			if err := l.Kill(); err != nil {
 				t.Fatal(err)
 			}
-			again, err := Start(Options{Folder: folder, Address: strings.TrimPrefix(l.URL, "http://"), Data: data})
+			again, err := Start(Options{Folder: folder, Address: strings.TrimPrefix(l.URL, "http://"), DataFolder: data})
 			if err != nil {
 				t.Fatal(err)
 			}

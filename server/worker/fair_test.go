@@ -107,8 +107,8 @@ func TestLargeRoomsShareAnIsolate(t *testing.T) {
 		large[i].until(0, func(v *bot.View) bool { return v.Head.Time > 3200*consensus.Millisecond })
 		large[i].play(consensus.Millisecond)
 	}
-	if v := large[0].until(0, func(v *bot.View) bool { return v.Line.State == frame.Closed }); v.Line.Code != hosting.CloseLarge {
-		t.Errorf("the first large room is closed with %+v", v.Line)
+	if v := large[0].until(0, func(v *bot.View) bool { return v.Connection.State == frame.Closed }); v.Connection.CloseCode != hosting.CloseRunTooLarge {
+		t.Errorf("the first large room is closed with %+v", v.Connection)
 	}
 	large[1].do(0, frame.Conduct{Verb: frame.Pause}) // it is still open
 	beside.further(1, 100)

@@ -104,7 +104,7 @@ func startLocal(t *testing.T) relayUnder {
 	l := own(t, folder)
 	ask(t, "GET", l.URL+"/healthz", "")
 	took := time.Since(begun)
-	pid, err := l.Runtime()
+	pid, err := l.WorkerdPID()
 	if err != nil {
 		t.Skip(err)
 	}
@@ -135,7 +135,7 @@ func measured(t *testing.T, r relayUnder) (f figures) {
 		many = append(many, c)
 	}
 	for _, c := range many {
-		c.until(0, func(v *bot.View) bool { return v.Head.Events > 500 })
+		c.until(0, func(v *bot.View) bool { return v.Head.EventCount > 500 })
 	}
 	f.roomKiB = (memoryOf(t, r.pid) - before) >> 10 / memoryRooms
 	for _, c := range many {

@@ -64,7 +64,7 @@ func (crowd) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func open(t *testing.T, url string, bots int) *class {
 	t.Helper()
-	made, err := bot.Create(&http.Client{Transport: newcomer()}, url, "nodes 5\nclients 2\nseed 7\n")
+	made, err := bot.CreateRoom(&http.Client{Transport: newcomer()}, url, "nodes 5\nclients 2\nseed 7\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,7 +77,7 @@ func open(t *testing.T, url string, bots int) *class {
 		b := bot.Join(bot.Config{URL: url, Room: made.ID, Token: token, Name: "Bot " + strconv.Itoa(i+1)})
 		t.Cleanup(b.Leave)
 		c.bots = append(c.bots, b)
-		c.until(i, func(v *bot.View) bool { return v.Line.State == frame.Connected && len(v.Room.Seats) > 0 })
+		c.until(i, func(v *bot.View) bool { return v.Connection.State == frame.Connected && len(v.Room.Seats) > 0 })
 		c.do(i, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
 	}
 	return c
@@ -87,7 +87,7 @@ func (c *class) until(i int, is func(*bot.View) bool) bot.View {
 	c.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitMax)
 	defer cancel()
-	v, err := c.bots[i].Until(ctx, is)
+	v, err := c.bots[i].WaitUntil(ctx, is)
 	if err != nil {
 		c.Fatal(err)
 	}
@@ -112,8 +112,8 @@ func (c *class) play(pace consensus.Duration) {
 // further waits until a bot has received a number of new events.
 func (c *class) further(i int, events uint32) {
 	c.Helper()
-	begin := c.bots[i].View().Head.Events
-	c.until(i, func(v *bot.View) bool { return v.Head.Events > begin+events })
+	begin := c.bots[i].View().Head.EventCount
+	c.until(i, func(v *bot.View) bool { return v.Head.EventCount > begin+events })
 }
 
 // undisturbed pauses the room. It checks that no connection was lost, that there was no action, and that the run is
@@ -123,12 +123,14 @@ func (c *class) undisturbed() {
 	c.do(0, frame.Conduct{Verb: frame.Pause})
 	owner := c.until(0, func(v *bot.View) bool { return v.Room.State == frame.Paused })
 	for i := range c.bots {
-		v := c.until(i, func(v *bot.View) bool { return v.Room.State == frame.Paused && v.Head.Events >= owner.Head.Events })
-		if err := v.Solo(); err != nil {
+		v := c.until(i, func(v *bot.View) bool {
+			return v.Room.State == frame.Paused && v.Head.EventCount >= owner.Head.EventCount
+		})
+		if err := v.VerifyReplay(); err != nil {
 			c.Errorf("bot %d: %v", i+1, err)
 		}
-		if v.Lost > 0 || len(v.Dids) > 0 || len(v.Reports) > 0 || v.Opens != 1 {
-			c.Errorf("bot %d lost its connection %d times, was told of %+v, opened the run %d times, and reports %q", i+1, v.Lost, v.Dids, v.Opens, v.Reports)
+		if v.DisconnectCount > 0 || len(v.Actions) > 0 || len(v.Errors) > 0 || v.OpenCount != 1 {
+			c.Errorf("bot %d lost its connection %d times, was told of %+v, opened the run %d times, and reports %q", i+1, v.DisconnectCount, v.Actions, v.OpenCount, v.Errors)
 		}
 	}
 }
@@ -201,9 +203,9 @@ func TestTrap(t *testing.T) {
 			_, _ = fails.bots[1].Do(ctx, frame.Conduct{Verb: frame.Rename, Text: "fail, please"})
 		}()
 		for i := range fails.bots {
-			v := fails.until(i, func(v *bot.View) bool { return v.Lost >= n && v.Line.State == frame.Connected })
-			if len(v.Dids) > 0 {
-				t.Errorf("a failure was an action: %+v", v.Dids)
+			v := fails.until(i, func(v *bot.View) bool { return v.DisconnectCount >= n && v.Connection.State == frame.Connected })
+			if len(v.Actions) > 0 {
+				t.Errorf("a failure was an action: %+v", v.Actions)
 			}
 		}
 		cancel()
@@ -216,7 +218,7 @@ func TestTrap(t *testing.T) {
 	paused.undisturbed()
 	fails.do(0, frame.Conduct{Verb: frame.Pause})
 	v := fails.until(0, func(v *bot.View) bool { return v.Room.State == frame.Paused })
-	if err := v.Solo(); err != nil {
+	if err := v.VerifyReplay(); err != nil {
 		t.Error(err)
 	}
 	if !strings.Contains(l.Log(), "it was asked for") {
@@ -298,7 +300,7 @@ func TestAHundredRooms(t *testing.T) {
 		c.do(0, frame.Conduct{Verb: frame.Play})
 	}
 	for _, c := range all {
-		c.until(0, func(v *bot.View) bool { return v.Head.Events > 200 })
+		c.until(0, func(v *bot.View) bool { return v.Head.EventCount > 200 })
 	}
 	more := resident(t, l) - before
 	t.Logf("%d rooms that play take %d MiB: %d KiB each", rooms, more>>20, more>>10/rooms)
@@ -312,7 +314,7 @@ func TestAHundredRooms(t *testing.T) {
 // resident is how much memory workerd has in use, in bytes.
 func resident(t *testing.T, l *Local) int {
 	t.Helper()
-	pid, err := l.Runtime()
+	pid, err := l.WorkerdPID()
 	if err != nil {
 		t.Skip(err)
 	}

@@ -53,7 +53,7 @@ func start(t *testing.T) *Local {
 	t.Helper()
 	shared.Do(func() {
 		if shared.data, shared.err = os.MkdirTemp("", "parley-worker-"); shared.err == nil {
-			shared.Local, shared.err = Start(Options{Folder: folder, Data: shared.data})
+			shared.Local, shared.err = Start(Options{Folder: folder, DataFolder: shared.data})
 		}
 	})
 	if errors.Is(shared.err, ErrNotBuilt) {
@@ -73,7 +73,7 @@ func start(t *testing.T) *Local {
 // own returns a Worker that nobody else uses.
 func own(t *testing.T, folder string) *Local {
 	t.Helper()
-	l, err := Start(Options{Folder: folder, Data: t.TempDir()})
+	l, err := Start(Options{Folder: folder, DataFolder: t.TempDir()})
 	if errors.Is(err, ErrNotBuilt) {
 		t.Skip(err)
 	}
@@ -99,7 +99,7 @@ func native(t *testing.T) *httptest.Server {
 		t.Skip(err)
 	}
 	s := httptest.NewUnstartedServer(nil)
-	pages = pages.At("http://" + s.Listener.Addr().String())
+	pages = pages.WithOrigin("http://" + s.Listener.Addr().String())
 	store, err := filestore.Open(t.TempDir(), 1<<20, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)

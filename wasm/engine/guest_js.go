@@ -11,28 +11,29 @@ import (
 	"parley/consensus/scenario"
 )
 
-// browserRuntime runs own engines with the WebAssembly of the browser, through web/static/worker/guests.js.
+// browserRuntime runs own engines (engines that a visitor supplies as a file) with the WebAssembly of the browser,
+// through web/static/worker/guests.js.
 //
 // A call through syscall/js takes several microseconds, and a step of an engine makes dozens of calls. So everything
 // that happens during a step is an import or export of this program.
 type browserRuntime struct{}
 
-func guests() js.Value { return js.Global().Get("parleyGuests") }
+func guestsScript() js.Value { return js.Global().Get("parleyGuests") }
 
 // findFile returns the file of an own engine that the page has given to its workers, or nil.
 func findFile(digest uint64) (guest.Runtime, []byte) {
-	file := guests().Call("file", scenario.FormatFile(digest))
+	file := guestsScript().Call("file", scenario.FormatFileDigest(digest))
 	if file.IsNull() {
 		return nil, nil
 	}
 	return browserRuntime{}, bytesOf(file)
 }
 
-// lastError returns the last exception that the script has caught.
-func lastError() error { return errors.New(guests().Get("error").String()) }
+// lastError returns the last exception that guests.js has caught.
+func lastError() error { return errors.New(guestsScript().Get("error").String()) }
 
 func (browserRuntime) Compile(binary []byte, _ []guest.Import) (guest.Program, error) {
-	module := guests().Call("compile", arrayOf(binary))
+	module := guestsScript().Call("compile", arrayOf(binary))
 	if module.IsNull() {
 		return nil, lastError()
 	}
@@ -42,7 +43,7 @@ func (browserRuntime) Compile(binary []byte, _ []guest.Import) (guest.Program, e
 type program struct{ module js.Value }
 
 func (p program) Instantiate(host guest.Host) (guest.Instance, error) {
-	id := int32(guests().Call("instantiate", p.module).Int())
+	id := int32(guestsScript().Call("instantiate", p.module).Int())
 	if id == 0 {
 		return nil, lastError()
 	}
@@ -54,25 +55,27 @@ type instance struct {
 	host guest.Host
 }
 
-// Calls of engines are never nested, so one place is enough for the instance that runs, and one for arguments.
+// Calls of engines are never nested, so all instances can share these variables.
 var (
-	running   *instance
-	arguments [16]uint32
+	runningInstance *instance
+	argumentBuffer  [16]uint32
 )
 
 func (x *instance) Call(name string, args ...uint32) error {
-	running = x
-	if !guestCall(x.id, name, unsafe.Pointer(&arguments), int32(copy(arguments[:], args))) {
+	runningInstance = x
+	if !guestCall(x.id, name, unsafe.Pointer(&argumentBuffer), int32(copy(argumentBuffer[:], args))) {
 		return lastError()
 	}
 	return nil
 }
 
-// answer handles a call of import number i. The script has written count values into arguments.
+// handleImport runs when an engine calls one of its imports. guests.js has written the arguments into argumentBuffer.
 //
 //lint:ignore U1000 The script calls it.
 //go:wasmexport answer
-func answer(i, count int32) uint32 { return running.host(int(i), arguments[:count]) }
+func handleImport(importIndex, argCount int32) uint32 {
+	return runningInstance.host(int(importIndex), argumentBuffer[:argCount])
+}
 
 func (x *instance) Read(address uint32, b []byte) bool {
 	return guestRead(x.id, address, unsafe.Pointer(unsafe.SliceData(b)), uint32(len(b)))

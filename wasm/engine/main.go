@@ -6,7 +6,7 @@
 //
 // It has all algorithms. It can also join live rooms, where it runs the nodes of its tab (rooms_js.go),
 // and it runs the own engines that the page gives it (guest_js.go).
-// Package runner answers frames for a run, package live also for a room. Both need no browser.
+// Package runner handles the frames for a local run, and package live adds those for a room. Neither needs a browser.
 package main
 
 import (
@@ -19,19 +19,22 @@ import (
 	"parley/wasm/engine/live"
 )
 
+// queueSize is the number of calls from JavaScript that can wait for the main goroutine.
+const queueSize = 256
+
 func main() {
 	registry.FindFile = findFile
 	defer reportPanic()
-	queue := make(chan func(), 256) // JavaScript's calls wait here, so that one goroutine does all the work.
-	w := live.New(post, func(w *live.Worker) (tab.Platform, error) { return openRoom(w, queue) })
+	queue := make(chan func(), queueSize) // One goroutine does all the work.
+	w := live.New(post, func(w *live.Worker) (tab.Platform, error) { return loadRoomScript(w, queue) })
 	js.Global().Set("parleyReceive", js.FuncOf(func(_ js.Value, args []js.Value) any {
 		b := bytesOf(args[0])
 		queue <- func() { w.Receive(b) }
 		return nil
 	}))
 	w.Ready()
-	for do := range queue {
-		do()
+	for task := range queue {
+		task()
 	}
 }
 
@@ -61,16 +64,16 @@ func post(b []byte) {
 // recording and starts another worker.
 func reportPanic() {
 	if e := recover(); e != nil {
-		why := "unknown panic"
+		reason := "unknown panic"
 		switch e := e.(type) {
 		case error:
-			why = e.Error()
+			reason = e.Error()
 		case string:
-			why = e
+			reason = e
 		}
 		// debug.Stack would need os and fmt, 50 kB more to download.
 		stack := make([]byte, frame.TextMax)
-		stack = stack[:runtime.Stack(stack, false)]
-		post(frame.Append(nil, 0, frame.Failed{Why: why, Stack: string(stack)}))
+		stack = stack[:runtime.Stack(stack, false /* all goroutines */)]
+		post(frame.Append(nil, 0, frame.Failed{Why: reason, Stack: string(stack)}))
 	}
 }

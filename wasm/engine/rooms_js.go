@@ -13,43 +13,43 @@ import (
 )
 
 // platform implements tab.Platform with web/static/room.js.
-type platform struct{ js js.Value }
+type platform struct{ script js.Value }
 
-// openRoom loads room.js. The script's callbacks go through the queue, so that they run one after another.
-func openRoom(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
+// loadRoomScript loads room.js. The script's callbacks go through the queue, so that they run one after another.
+func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 	// queued makes a callback that copies its arguments at once and queues the work.
-	queued := func(do func(args []js.Value) func()) js.Func {
+	queued := func(prepare func(args []js.Value) func()) js.Func {
 		return js.FuncOf(func(_ js.Value, args []js.Value) any {
-			queue <- do(args)
+			queue <- prepare(args)
 			return nil
 		})
 	}
-	number := func(v js.Value) uint32 { return uint32(v.Int()) }
+	uint32Of := func(v js.Value) uint32 { return uint32(v.Int()) }
 	script := js.Global().Call("parleyRoom", map[string]any{
 		"opened": queued(func(args []js.Value) func() {
-			socket := number(args[0])
+			socket := uint32Of(args[0])
 			return func() { w.Tab().Opened(socket) }
 		}),
 		"closed": queued(func(args []js.Value) func() {
-			socket, code, why := number(args[0]), args[1].Int(), args[2].String()
+			socket, code, why := uint32Of(args[0]), args[1].Int(), args[2].String()
 			return func() { w.Tab().Closed(socket, code, why) }
 		}),
 		"received": queued(func(args []js.Value) func() {
-			socket, b := number(args[0]), bytesOf(args[1])
+			socket, b := uint32Of(args[0]), bytesOf(args[1])
 			return func() { w.Tab().Received(socket, b) }
 		}),
 		"said": queued(func(args []js.Value) func() {
-			socket, text := number(args[0]), args[1].String()
-			return func() { w.Tab().Said(socket, text) }
+			socket, text := uint32Of(args[0]), args[1].String()
+			return func() { w.Tab().ReceivedText(socket, text) }
 		}),
 		"wake":   queued(func([]js.Value) func() { return w.Tab().Wake }),
 		"online": queued(func([]js.Value) func() { return w.Tab().Online }),
 		"away": queued(func(args []js.Value) func() {
 			away := args[0].Bool()
-			return func() { w.Away(away) }
+			return func() { w.SetAway(away) }
 		}),
 		"loaded": queued(func(args []js.Value) func() {
-			ticket, ok := number(args[0]), !args[1].IsNull()
+			ticket, ok := uint32Of(args[0]), !args[1].IsNull()
 			var b []byte
 			if ok {
 				b = bytesOf(args[1])
@@ -57,7 +57,7 @@ func openRoom(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 			return func() { w.Tab().Loaded(ticket, b, ok) }
 		}),
 		"stored": queued(func(args []js.Value) func() {
-			ticket, ok := number(args[0]), args[1].Bool()
+			ticket, ok := uint32Of(args[0]), args[1].Bool()
 			return func() { w.Tab().Stored(ticket, ok) }
 		}),
 	})
@@ -67,25 +67,27 @@ func openRoom(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 	return &platform{script}, nil
 }
 
-func (p *platform) Connect(socket uint32, address string) { p.js.Call("connect", socket, address) }
-func (p *platform) Send(b []byte)                         { p.js.Call("send", arrayOf(b)) }
-func (p *platform) Ping()                                 { p.js.Call("send", hosting.Ping) }
-func (p *platform) Close(code int)                        { p.js.Call("close", code) }
-func (p *platform) Alarm(after int)                       { p.js.Call("alarm", after) }
-func (p *platform) Report(why string)                     { p.js.Call("report", why) }
+func (p *platform) Connect(socket uint32, address string) { p.script.Call("connect", socket, address) }
+func (p *platform) Send(b []byte)                         { p.script.Call("send", arrayOf(b)) }
+func (p *platform) Ping()                                 { p.script.Call("send", hosting.Ping) }
+func (p *platform) Close(code int)                        { p.script.Call("close", code) }
+func (p *platform) SetAlarm(delay int)                    { p.script.Call("alarm", delay) }
+func (p *platform) Report(why string)                     { p.script.Call("report", why) }
 
 // Draw returns a random number. The script draws 16 bits at a time.
-func (p *platform) Draw() (n uint64) {
+func (p *platform) RandomBits() (n uint64) {
 	for range 4 {
-		n = n<<16 | uint64(p.js.Call("draw").Int())
+		n = n<<16 | uint64(p.script.Call("draw").Int())
 	}
 	return consensus.Mix(n)
 }
 
-func (p *platform) Load(ticket uint32, d tab.Disk) { p.js.Call("load", ticket, d.Room, int(d.Node)) }
-
-func (p *platform) Store(ticket uint32, d tab.Disk, offset int, b []byte) {
-	p.js.Call("store", ticket, d.Room, int(d.Node), offset, arrayOf(b))
+func (p *platform) Load(ticket uint32, d tab.Disk) {
+	p.script.Call("load", ticket, d.Room, int(d.Node))
 }
 
-func (p *platform) Discard(room string) { p.js.Call("discard", room) }
+func (p *platform) Store(ticket uint32, d tab.Disk, offset int, b []byte) {
+	p.script.Call("store", ticket, d.Room, int(d.Node), offset, arrayOf(b))
+}
+
+func (p *platform) Discard(room string) { p.script.Call("discard", room) }

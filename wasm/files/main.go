@@ -3,10 +3,10 @@
 // Command files makes files of a run (pictures, logs, journals). The script web/static/files.js
 // loads it when a visitor first needs it, and calls these functions:
 //
-//	parleyUse(texts)                    takes the file with the texts of a language
-//	parleyMake(frames, order)           makes a file; order has the fields of maker.Order, in lower case
+//	parleyUse(texts)                          takes the file with the texts of a language
+//	parleyMake(frames, order)                 makes a file; order has the fields of maker.Order, in lower case
 //	parleyDraft(frames, site, code, example)  opens the editor of figures, see draft.New
-//	parleyEdit(what, value)             changes the figure in the editor, see draft.Do
+//	parleyEdit(what, value)                   changes the figure in the editor, see draft.Do
 //
 // Frames and files are Uint8Arrays. parleyDraft and parleyEdit return an
 // object that draft.js shows. After an error, a function returns the message as a string.
@@ -25,12 +25,12 @@ import (
 func main() {
 	js.Global().Set("parleyMake", js.FuncOf(func(_ js.Value, args []js.Value) any {
 		order := args[1]
-		time := func(name string) consensus.Time { return consensus.Time(order.Get(name).Float()) }
-		o := maker.Order{
-			Kind: order.Get("kind").String(), From: time("from"), Until: time("until"), At: time("at"),
-			Events: order.Get("events").Int(), Frontier: time("frontier"), Dark: order.Get("dark").Bool(),
+		timeField := func(name string) consensus.Time { return consensus.Time(order.Get(name).Float()) }
+		request := maker.Order{
+			Kind: order.Get("kind").String(), From: timeField("from"), Until: timeField("until"), At: timeField("at"),
+			Events: order.Get("events").Int(), Frontier: timeField("frontier"), Dark: order.Get("dark").Bool(),
 		}
-		b, err := maker.Make(framesOf(args[0]), o)
+		b, err := maker.Make(framesOf(args[0]), request)
 		if err != nil {
 			return phrase.Of(err)
 		}
@@ -42,9 +42,10 @@ func main() {
 	}))
 	var figure *draft.Draft
 	js.Global().Set("parleyDraft", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		run, err := maker.Run(framesOf(args[0]))
+		site, code, example := args[1].String(), args[2].String(), args[3].String()
+		run, err := maker.DecodeRun(framesOf(args[0]))
 		if err == nil {
-			figure, err = draft.New(args[1].String(), args[2].String(), args[3].String(), run)
+			figure, err = draft.New(site, code, example, run)
 		}
 		if err != nil {
 			return texts.Get("link.refused", "why", texts.Error(err))
@@ -62,8 +63,8 @@ func main() {
 // editorState returns the state of the editor as an object for draft.js.
 func editorState(d *draft.Draft) any {
 	return map[string]any{
-		"form": d.Form(), "preview": d.Preview(), "shown": d.PreviewMoment(), "focus": d.Focus(), "known": d.HasCompleteSnippet(), "code": d.Code(),
-		"whole": d.OfflineAddress(),
+		"form": d.Form(), "preview": d.PreviewAddress(), "shown": d.PreviewMoment(), "focus": d.FocusFieldID(),
+		"known": d.HasCompleteSnippet(), "code": d.Code(), "whole": d.OfflineAddress(),
 	}
 }
 

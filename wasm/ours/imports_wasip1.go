@@ -2,15 +2,15 @@ package main
 
 import "unsafe"
 
-// input returns the bytes that Parley has ready.
-func input(size uint32) []byte {
+// readInput copies the bytes that Parley has prepared for this engine: a disk, a message, a command or a name.
+func readInput(size uint32) []byte {
 	b := make([]byte, size)
-	address, _ := pointTo(b)
+	address, _ := addressAndSize(b)
 	read(address)
 	return b
 }
 
-func pointTo(b []byte) (address unsafe.Pointer, size uint32) {
+func addressAndSize(b []byte) (address unsafe.Pointer, size uint32) {
 	return unsafe.Pointer(unsafe.SliceData(b)), uint32(len(b))
 }
 
@@ -38,10 +38,10 @@ func answer(client, number uint32, address unsafe.Pointer, size uint32)
 func refuse(client, number, leader uint32)
 
 //go:wasmimport parley machine
-func machine() uint32
+func prepareMachineName() (size uint32)
 
 //go:wasmimport parley note
-func note(role, term, vote, leader, commit uint32)
+func noteState(role, term, vote, leader, commit uint32)
 
 //go:wasmimport parley note_log
 func noteLog(first uint32, address unsafe.Pointer, count uint32)

@@ -4,7 +4,7 @@
 // web/static/sweeps.js calls two functions:
 //
 //	parleyUse(texts)      takes the file with the texts of a language
-//	parleySweep(request)  see answer; after an error, the result is {error} with a sentence
+//	parleySweep(request)  see handleRequest; after an error, the result is {error} with a sentence
 //
 // A worker keeps no results. So the page can give each request to whichever worker is free.
 package main
@@ -28,7 +28,7 @@ func main() {
 		return nil
 	}))
 	js.Global().Set("parleySweep", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		result, err := answer(args[0])
+		result, err := handleRequest(args[0])
 		if err != nil {
 			return object{"error": texts.Error(err)}
 		}
@@ -37,31 +37,31 @@ func main() {
 	select {}
 }
 
-// last is the sweep of the last request. Most requests are about the same one.
-var last struct {
+// cachedSweep is the sweep of the last request. Most requests are about the same one.
+var cachedSweep struct {
 	text  string
 	sweep *sweep.Sweep
 }
 
-// answer does what the field "do" of a request says. All requests but "read" have the text of a sweep.
-func answer(request js.Value) (object, error) {
-	do := request.Get("do").String()
-	if do == "read" {
+// handleRequest carries out the command in the field "do". All requests except "read" have the text of a sweep.
+func handleRequest(request js.Value) (object, error) {
+	command := request.Get("do").String()
+	if command == "read" {
 		text, err := replay.ReadTextCode(request.Get("code").String())
 		return object{"text": text}, err
 	}
-	if text := request.Get("text").String(); last.sweep == nil || text != last.text {
+	if text := request.Get("text").String(); cachedSweep.sweep == nil || text != cachedSweep.text {
 		s, err := sweep.Parse(text)
 		if err != nil {
 			return nil, err
 		}
-		last.text, last.sweep = text, s
+		cachedSweep.text, cachedSweep.sweep = text, s
 	}
-	switch s := last.sweep; do {
+	switch s := cachedSweep.sweep; command {
 	case "open":
-		return object{"runs": s.Runs(), "measures": len(s.Measures), "form": plot.Form(s), "code": replay.TextCode(last.text)}, nil
+		return object{"runs": s.RunCount(), "measures": len(s.Measures), "form": plot.Form(s), "code": replay.TextCode(cachedSweep.text)}, nil
 	case "run":
-		return run(s, request.Get("first").Int(), request.Get("count").Int())
+		return runBatch(s, request.Get("first").Int(), request.Get("count").Int())
 	case "link":
 		translated := *s
 		translated.Title = texts.Say(s.Title)
@@ -75,8 +75,8 @@ func answer(request js.Value) (object, error) {
 	}
 }
 
-// run does some runs, and returns their values in the order of sweep.Results.
-func run(s *sweep.Sweep, first, count int) (object, error) {
+// runBatch executes count runs, from run number first on. It returns their values in the order of sweep.Results.
+func runBatch(s *sweep.Sweep, first, count int) (object, error) {
 	var values []any
 	for number := first; number < first+count; number++ {
 		points, err := s.Run(number)
@@ -97,10 +97,11 @@ func run(s *sweep.Sweep, first, count int) (object, error) {
 // resultsOf returns the results in the field "values" of a request, which is a Float64Array.
 func resultsOf(s *sweep.Sweep, request js.Value) sweep.Results {
 	r := sweep.NewResults(s)
-	bytes := make([]byte, 8*len(r.Values))
+	const float64Size = 8
+	bytes := make([]byte, float64Size*len(r.Values))
 	js.CopyBytesToGo(bytes, js.Global().Get("Uint8Array").New(request.Get("values").Get("buffer")))
 	for i := range r.Values {
-		r.Values[i] = int64(math.Float64frombits(binary.LittleEndian.Uint64(bytes[8*i:])))
+		r.Values[i] = int64(math.Float64frombits(binary.LittleEndian.Uint64(bytes[float64Size*i:])))
 	}
 	return r
 }

@@ -6,7 +6,7 @@
 //	from, size, growing  as in foreign.Options
 //	read(done)           calls done with the next bytes, with null at the end, or with a string after an error
 //	show(frame)          passes a frame to the page
-//	refuse(why, known)   says why nothing is shown; known is false if the file is no trace
+//	refuse(why, known)   reports why nothing is shown; known is false if the file is not a trace
 package main
 
 import (
@@ -25,44 +25,44 @@ func main() {
 	options := foreign.Options{
 		From: consensus.Time(script.Get("from").Float()), Size: int64(script.Get("size").Float()), Growing: script.Get("growing").Bool(),
 	}
-	in := &stream{script: script, pieces: make(chan js.Value, 1)}
-	in.done = js.FuncOf(func(_ js.Value, args []js.Value) any {
-		in.pieces <- args[0]
+	reader := &fileReader{script: script, chunks: make(chan js.Value, 1)}
+	reader.onChunk = js.FuncOf(func(_ js.Value, args []js.Value) any {
+		reader.chunks <- args[0]
 		return nil
 	})
 	var encoded []byte
-	source, err := foreign.Read(in, options, func(f frame.Frame) {
+	source, err := foreign.Read(reader, options, func(f frame.Frame) {
 		encoded = frame.Append(encoded[:0], 0, f)
 		array := js.Global().Get("Uint8Array").New(len(encoded))
 		js.CopyBytesToJS(array, encoded)
 		script.Call("show", array)
 	})
-	if err != nil && !source.Done { // Otherwise the page has the error already, in the note of the source.
+	if err != nil && !source.Done { // If the source is done, its last frame has already reported the error.
 		script.Call("refuse", phrase.Of(err), !errors.Is(err, foreign.ErrFormat))
 	}
 }
 
-// stream reads the file through the script.
-type stream struct {
-	script js.Value
-	done   js.Func
-	pieces chan js.Value
-	rest   js.Value // the unread bytes of the last piece
+// fileReader reads the file through the script.
+type fileReader struct {
+	script  js.Value
+	onChunk js.Func
+	chunks  chan js.Value
+	unread  js.Value // the rest of the last chunk
 }
 
-func (s *stream) Read(p []byte) (int, error) {
-	if !s.rest.Truthy() || s.rest.Length() == 0 {
-		s.script.Call("read", s.done)
-		switch piece := <-s.pieces; piece.Type() {
+func (s *fileReader) Read(p []byte) (int, error) {
+	if !s.unread.Truthy() || s.unread.Length() == 0 {
+		s.script.Call("read", s.onChunk)
+		switch chunk := <-s.chunks; chunk.Type() {
 		case js.TypeNull:
 			return 0, io.EOF
 		case js.TypeString:
-			return 0, errors.New(piece.String())
+			return 0, errors.New(chunk.String())
 		default:
-			s.rest = piece
+			s.unread = chunk
 		}
 	}
-	n := js.CopyBytesToGo(p, s.rest)
-	s.rest = s.rest.Call("subarray", n)
+	n := js.CopyBytesToGo(p, s.unread)
+	s.unread = s.unread.Call("subarray", n)
 	return n, nil
 }

@@ -11,35 +11,37 @@ import (
 	"parley/web/texts"
 )
 
-// startAddress passes the address with which the page was opened to the page, and listens for files that the visitor
-// opens.
-func (b *browser) startAddress() {
-	b.outside = &outside{js.Global().Get("parley").Get("outside"), b}
-	b.page.SetOutside(b.outside)
-	b.firstPath = js.Global().Get("location").Get("pathname").String()
+// openInitialAddress opens the room, the lesson or the run of the address with which the page was loaded.
+func (b *browser) openInitialAddress() {
+	b.connectOutside()
+	b.initialPath = js.Global().Get("location").Get("pathname").String()
 	b.address = b.currentAddress()
 	if meta := b.document.Call("querySelector", "meta[name=parley-room]"); meta.Truthy() {
-		n, _ := strconv.Atoi(meta.Get("dataset").Get("nodes").String())
-		b.page.SetRoomSize(meta.Get("content").String(), min(n, consensus.NodesMax))
+		nodeCount, _ := strconv.Atoi(meta.Get("dataset").Get("nodes").String())
+		b.page.SetRoomSize(meta.Get("content").String(), min(nodeCount, consensus.NodesMax))
 	}
-	whole := b.address + js.Global().Get("location").Get("hash").String()
-	if without := b.page.TakeOwnerKey(whole); without != whole {
-		b.outside.Show(without, true)
+	fullAddress := b.address + js.Global().Get("location").Get("hash").String()
+	if withoutKey := b.page.TakeOwnerKey(fullAddress); withoutKey != fullAddress {
+		b.outside.ShowAddress(withoutKey, true /* replace */)
 	}
 	b.page.StartWith(b.address)
+}
+
+// listenFiles passes the files that the visitor opens to the page.
+func (b *browser) listenFiles() {
 	b.outside.Call("files", callback.Func(func(args []js.Value) {
 		switch kind := args[0].String(); kind {
 		case "text":
 			b.page.OpenText(args[1].String())
 		case "engine":
-			b.page.OpenEngine(args[1].String(), fileOf(args[2]))
+			b.page.OpenEngine(args[1].String(), engineFileOf(args[2]))
 		case "large engine":
 			b.page.RefuseEngine(args[1].String(), texts.Get("own.large"))
 		case "reading":
 			b.page.BeginReading()
 		case "frame":
 			b.receiveTrace(args[1])
-			b.wake()
+			b.requestFrame()
 			return
 		case "refused":
 			b.page.RefuseTrace(texts.Sentence(args[1].String()))
@@ -56,7 +58,7 @@ func (b *browser) currentAddress() string {
 	location := js.Global().Get("location")
 	path := location.Get("pathname").String()
 	switch {
-	case len(path) > 1 && page.RoomOf(path[1:]) != "":
+	case len(path) > 1 && page.RoomIDOf(path[1:]) != "":
 		return path[1:]
 	case len(path) > 1 && page.IsLesson(path[1:]):
 		return path[1:] + location.Get("hash").String() // the fragment may hold the solution of a task
@@ -65,7 +67,7 @@ func (b *browser) currentAddress() string {
 		return hash[1:]
 	}
 	meta := b.document.Call("querySelector", "meta[name=parley-recording]")
-	if !meta.Truthy() || path != b.firstPath {
+	if !meta.Truthy() || path != b.initialPath {
 		return ""
 	}
 	address := meta.Get("content").String()
@@ -80,7 +82,7 @@ func (b *browser) currentAddress() string {
 
 // listenAddress opens the new address when the visitor edits the address bar, or presses Back or Forward.
 func (b *browser) listenAddress() {
-	follow := callback.Func(func([]js.Value) {
+	onAddressChange := callback.Func(func([]js.Value) {
 		address, history := b.currentAddress(), js.Global().Get("history")
 		state := history.Get("state")
 		hasSavedRun := state.Truthy() && state.Get("script").Truthy()
@@ -100,17 +102,17 @@ func (b *browser) listenAddress() {
 		b.page.RestoreHistoryEntry(address, script, consensus.Time(cursor), consensus.Time(frontier))
 		b.afterInput()
 	})
-	js.Global().Call("addEventListener", "popstate", follow)
-	js.Global().Call("addEventListener", "hashchange", follow)
+	js.Global().Call("addEventListener", "popstate", onAddressChange)
+	js.Global().Call("addEventListener", "hashchange", onAddressChange)
 }
 
-// stateMax is the largest size of a script that an entry of the history keeps, in bytes.
-const stateMax = 200_000
+// savedScriptBytesMax bounds the script in an entry of the browser's history.
+const savedScriptBytesMax = 200_000
 
 // saveHistoryEntry stores the current run in the current entry of the history, so that Back restores it.
 func (b *browser) saveHistoryEntry() {
 	origin, script, cursor, frontier := b.page.HistoryEntry()
-	if script == "" || len(script) > stateMax {
+	if script == "" || len(script) > savedScriptBytesMax {
 		return
 	}
 	js.Global().Get("history").Call("replaceState", map[string]any{
@@ -118,14 +120,15 @@ func (b *browser) saveHistoryEntry() {
 	}, "")
 }
 
-// dropAddress removes the address of a run from the address bar when the page shows another run.
-func (b *browser) dropAddress() {
-	if b.article == nil && b.address != "" && b.page.HasNoAddress() {
-		b.outside.Show("", true)
+// clearStaleAddress removes the address of a run from the address bar when the page shows another run.
+func (b *browser) clearStaleAddress() {
+	if b.embedded == nil && b.address != "" && b.page.HasNoAddress() {
+		b.outside.ShowAddress("", true /* replace */)
 	}
 }
 
 // isAddress reports whether a fragment, without its #, may be the address of a run. Others are anchors on the page.
 func isAddress(fragment string) bool {
-	return strings.HasPrefix(fragment, "s=") || page.IsTrace(fragment) || fragment != "" && fragment[0] >= '0' && fragment[0] <= '9'
+	startsWithDigit := fragment != "" && fragment[0] >= '0' && fragment[0] <= '9' // as the code of a recording does
+	return strings.HasPrefix(fragment, "s=") || page.IsTraceAddress(fragment) || startsWithDigit
 }

@@ -1,8 +1,8 @@
 // Package browser connects the page to the browser: its events, its storage, its address bar and its workers.
 //
 //	loop_js.go       the start, the animation loop, and when components are rendered
-//	surfaces_js.go   the surfaces on which package scene draws what moves
-//	panel_js.go      the position of the small panel, and the focus of dialogs
+//	surfaces_js.go   the surfaces on which package scene draws the animations
+//	panel_js.go      the position of the popover, and the focus of dialogs
 //	scroll_js.go     scrolls changed content into view
 //	keys_js.go       the keyboard
 //	worker_js.go     the Web Workers that run Worlds

@@ -12,11 +12,11 @@ import (
 	"parley/web/snippet"
 )
 
-// isFramed reports whether the page is in an iframe of an article. In that case embedded.js has defined parleyFrame.
-func isFramed() bool { return js.Global().Get("parleyFrame").Truthy() }
+// isEmbedded reports whether the page is in an iframe of an article. In that case embedded.js has defined parleyFrame.
+func isEmbedded() bool { return js.Global().Get("parleyFrame").Truthy() }
 
-// article is a figure or a lesson that exchanges messages with the article around it.
-type article interface {
+// embeddedContent is a figure or a lesson that exchanges messages with the article around it.
+type embeddedContent interface {
 	Report()
 	Command(name, value string)
 }
@@ -27,7 +27,7 @@ func (b *browser) listenArticle(bridge js.Value) {
 		if name, value := args[0].String(), args[1].String(); name == "theme" {
 			b.page.SetTheme(value)
 		} else {
-			b.article.Command(name, value)
+			b.embedded.Command(name, value)
 		}
 		b.afterInput()
 	}))
@@ -47,22 +47,21 @@ func articleSender(bridge js.Value) func(page.Message) {
 	}
 }
 
-// frameLesson makes the page a lesson in an article, if its address asks for one.
-func (b *browser) frameLesson() bool {
+// tryEmbedLesson makes the page a lesson in an article. It returns false if the address does not ask for a lesson.
+func (b *browser) tryEmbedLesson() bool {
 	bridge := js.Global().Get("parleyFrame")
 	name := bridge.Get("options").Get("lesson").String()
 	if name == "" {
 		return false
 	}
-	b.outside = &outside{js.Global().Get("parley").Get("outside"), b}
-	b.page.SetOutside(b.outside)
-	b.article = b.page.EnterFramedLesson(name, articleSender(bridge))
+	b.connectOutside()
+	b.embedded = b.page.EnterFramedLesson(name, articleSender(bridge))
 	b.listenArticle(bridge)
 	return true
 }
 
-// frameFigure makes the page the figure that its address asks for.
-func (b *browser) frameFigure() {
+// embedFigure makes the page the figure that its address asks for.
+func (b *browser) embedFigure() {
 	bridge := js.Global().Get("parleyFrame")
 	options := bridge.Get("options")
 	var look snippet.Look
@@ -70,7 +69,7 @@ func (b *browser) frameFigure() {
 		*f.Value = options.Get(f.Name).String()
 	}
 	b.figure = b.page.EnterFigure(bridge.Get("code").String(), look, articleSender(bridge))
-	b.article = b.figure
+	b.embedded = b.figure
 	b.figure.OnEdit = func(code string) {
 		b.document.Call("getElementById", "open").Set("href", "/#"+code)
 	}
@@ -79,37 +78,39 @@ func (b *browser) frameFigure() {
 		b.document.Call("getElementById", "boot-text").Set("textContent", why)
 	}
 	b.html.Get("dataset").Set("mode", b.figure.Mode())
-	b.showFigure()
+	b.updateFigureStyle()
 	b.listenArticle(bridge)
 }
 
-// showFigure writes for the style sheet which parts of the figure are visible, and whether the current moment has a caption.
-func (b *browser) showFigure() {
+// updateFigureStyle sets the attributes that the style sheet reads: the visible parts of the figure, whether the current
+// moment has a caption, and the layout.
+func (b *browser) updateFigureStyle() {
 	f, data := b.figure, b.html.Get("dataset")
-	if views := strings.Join(f.Views(), " "); views != data.Get("view").String() {
+	if views := strings.Join(f.Parts(), " "); views != data.Get("view").String() {
 		data.Set("view", views)
 	}
 	if hasCaption := strconv.FormatBool(f.CaptionMarker() >= 0); hasCaption != data.Get("said").String() {
 		data.Set("said", hasCaption)
 	}
-	if style := b.html.Get("style"); b.page.Player.Phase == player.Running && style.Call("getPropertyValue", "--wide").String() == "" {
+	style := b.html.Get("style")
+	if b.page.Player.Phase == player.Running && style.Call("getPropertyValue", "--wide").String() == "" {
 		parts := scene.FigureOf(&b.page.Side().Run, b.page.Player.Markers, f.Look.View, f.Mode() == "play")
-		style.Call("setProperty", "--narrow", parts.Grid(false))
-		style.Call("setProperty", "--wide", parts.Grid(true))
+		style.Call("setProperty", "--narrow", parts.Grid(false /* wide */))
+		style.Call("setProperty", "--wide", parts.Grid(true /* wide */))
 	}
 }
 
-// reportEvery is the shortest time between two reports while a figure plays, in ms.
-const reportEvery = 100
+// reportIntervalMs is the shortest time between two reports while a figure plays.
+const reportIntervalMs = 100
 
-// report sends the changes to the article. now is the time of the animation frame, in ms.
-func (b *browser) report(now float64) {
-	if b.article == nil || b.page.Player.Playing && now-b.reportedAt < reportEvery {
+// reportToArticle sends the changes to the article. now is the time of the animation frame, in ms.
+func (b *browser) reportToArticle(now float64) {
+	if b.embedded == nil || b.page.Player.Playing && now-b.reportedAt < reportIntervalMs {
 		return
 	}
 	b.reportedAt = now
 	if b.figure != nil {
-		b.showFigure()
+		b.updateFigureStyle()
 	}
-	b.article.Report()
+	b.embedded.Report()
 }

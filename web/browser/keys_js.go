@@ -8,46 +8,42 @@ import (
 	"parley/web/page"
 )
 
-// combinations are the keys that mean something together with Ctrl or Command.
-var combinations = map[string]string{"z": "Undo", "y": "Redo"}
+// ctrlShortcuts maps a key that is pressed with Ctrl or Command to the name under which the page receives it.
+var ctrlShortcuts = map[string]string{"z": "Undo", "y": "Redo"}
 
 // listenKeys passes keys to the page, unless the field or button with the focus needs them.
 func (b *browser) listenKeys() {
 	b.document.Call("addEventListener", "keydown", callback.Func(func(args []js.Value) {
-		e := args[0]
-		key := e.Get("key").String()
-		shift := e.Get("shiftKey").Bool()
-		if e.Get("ctrlKey").Bool() || e.Get("metaKey").Bool() {
-			if key = combinations[strings.ToLower(key)]; key == "Undo" && shift {
+		event := args[0]
+		key := event.Get("key").String()
+		shift := event.Get("shiftKey").Bool()
+		if event.Get("ctrlKey").Bool() || event.Get("metaKey").Bool() {
+			if key = ctrlShortcuts[strings.ToLower(key)]; key == "Undo" && shift {
 				key = "Redo"
 			}
 		}
-		if key == "" || e.Get("defaultPrevented").Bool() || e.Get("altKey").Bool() {
+		if key == "" || event.Get("defaultPrevented").Bool() || event.Get("altKey").Bool() {
 			return
 		}
-		target := e.Get("target")
-		if target.Call("matches", "input, select, textarea").Bool() {
-			kind := target.Get("type").String()
-			fieldUsesKey := kind == "range" && len(key) > 1 || kind == "checkbox" && key == " " || kind != "range" && kind != "checkbox"
-			if fieldUsesKey && key != "Escape" {
-				return
-			}
+		target := event.Get("target")
+		if target.Call("matches", "input, select, textarea").Bool() && fieldUsesKey(target, key) && key != "Escape" {
+			return
 		}
 		if key == "Tab" {
-			b.byPointer = false
+			b.usesPointer = false
 		}
 		// Space presses the button that has the focus. If the button got the focus by a click, Space plays or pauses
 		// instead.
-		if key == " " && !b.byPointer && target.Call("matches", "button, [role=button], a").Bool() {
+		if key == " " && !b.usesPointer && target.Call("matches", "button, [role=button], a").Bool() {
 			return
 		}
 		if (key == "ArrowLeft" || key == "ArrowRight") && target.Call("matches", "[role=tab]").Bool() {
-			b.moveTab(target, key == "ArrowRight")
-			e.Call("preventDefault")
+			b.selectAdjacentTab(target, key == "ArrowRight")
+			event.Call("preventDefault")
 			return
 		}
-		if b.page.Press(page.Key{Name: key, Shift: shift}) {
-			e.Call("preventDefault")
+		if b.page.PressKey(page.Key{Name: key, Shift: shift}) {
+			event.Call("preventDefault")
 			b.handledKey = key
 			b.afterInput()
 		}
@@ -59,12 +55,23 @@ func (b *browser) listenKeys() {
 		}
 	}))
 	b.document.Call("addEventListener", "pointerdown", callback.Func(func([]js.Value) {
-		b.byPointer = true
-	}), true)
+		b.usesPointer = true
+	}), true /* capture */)
 }
 
-// moveTab selects the next or the previous tab, as the arrow keys do in a tab list.
-func (b *browser) moveTab(tab js.Value, forward bool) {
+// fieldUsesKey reports whether a form field reacts to a key itself.
+func fieldUsesKey(field js.Value, key string) bool {
+	switch field.Get("type").String() {
+	case "range":
+		return len(key) > 1 // named keys, such as ArrowLeft
+	case "checkbox":
+		return key == " "
+	}
+	return true
+}
+
+// selectAdjacentTab selects the next or the previous tab, as the arrow keys do in a tab list.
+func (b *browser) selectAdjacentTab(tab js.Value, forward bool) {
 	sibling := "previousElementSibling"
 	if forward {
 		sibling = "nextElementSibling"

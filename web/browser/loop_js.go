@@ -14,45 +14,48 @@ import (
 	"parley/web/view"
 )
 
-// renderEvery is the shortest time between two renders in ms, unless the visitor has done something.
-const renderEvery = 100
+// renderIntervalMs is the shortest time between two renders, unless the visitor has done something.
+const renderIntervalMs = 100
 
-// browser is the page in a browser.
+// browser connects a page.Page to the document, and drives it with animation frames.
 type browser struct {
 	page     *page.Page
-	article  article      // nil: the page is not in an article
-	figure   *page.Figure // nil unless the page is a figure
-	outside  *outside     // nil in a figure
+	embedded embeddedContent // nil: the page is not in an article
+	figure   *page.Figure    // nil unless the page is a figure
+	outside  *outside        // nil in a figure
 	screen   *components.Screen
 	renderer *dom.Renderer
 	document js.Value
 	html     js.Value
 	painters painters
 
-	frame            js.Func           // for requestAnimationFrame
-	frameRequested   bool              // an animation frame has been requested
-	lastFrame        float64           // the time of the last animation frame, in ms; 0 after an idle period
-	renderedAt       float64           // the time of the last render, in ms
-	paintSkipped     bool              // the last frame only rendered, and did not create the first painter
-	reportedAt       float64           // the time of the last report to the article, in ms
-	shownFold        string            // the folded parts, as they were last written to the document
-	shownTab         string            // the tab of the last render
-	shownCard        string            // the ContentKey of the card that is shown
-	shownLit         string            // which lines of the pseudocode were lit
-	shownTop         consensus.RuleSet // the rules that are at the top of the list
-	shownNamedByLink string            // the option that a link has named
-	shownRule        consensus.RuleID  // the rule whose text is open
-	shownOffers      string            // the rule whose replay buttons are shown
-	shownNow         view.Cursor       // the moment whose lines of the feed were scrolled into view
-	shownPopover     string            // the kind of the small panel that is shown
-	popoverOpener    js.Value          // the element that had the focus when the small panel was opened
-	handledKey       string            // the last key that the page handled
-	byPointer        bool              // the pointer was used more recently than the Tab key
-	address          string            // the address of the run that the address bar showed last
-	firstPath        string            // the path that the page was opened at
-	dialog           string            // the dialog that is shown: "sharing", "rooming", "loader" or ""
-	beforeLoader     string            // the id of the element that had the focus before the dialog of own engines; a drop opens it too
-	qrText           string            // the text of the QR code that was drawn last
+	frameCallback  js.Func // for requestAnimationFrame
+	frameRequested bool
+	lastFrameAt    float64 // the time of the last animation frame, in ms; 0 after an idle period
+	renderedAt     float64 // the time of the last render, in ms
+	paintSkipped   bool    // the last animation frame rendered, and left painting to the next one
+	reportedAt     float64 // the time of the last report to the article, in ms
+
+	// The state at the last render. afterRender scrolls or moves the focus only when the page differs from it.
+	renderedFolds        string
+	renderedTab          string
+	renderedCardKey      string
+	renderedHighlights   string            // the highlighted lines of the pseudocode
+	renderedTopRules     consensus.RuleSet // the rules that are at the top of the list
+	renderedLinkedOption string            // the option that a link has named
+	renderedOpenRule     consensus.RuleID
+	renderedReplayRule   string      // the rule whose replay buttons are shown
+	feedCursor           view.Cursor // the moment whose lines of the feed were scrolled into view
+	popoverKind          string      // "" if no popover is open
+
+	popoverOpener  js.Value // the element that had the focus when the popover was opened
+	handledKey     string   // the last key that the page handled
+	usesPointer    bool     // the pointer was used more recently than the Tab key
+	address        string   // the address of the run that the address bar showed last
+	initialPath    string   // the path with which the page was loaded
+	openDialogID   string   // "sharing", "rooming", "loader" or ""
+	loaderOpenerID string   // the element that had the focus when the dialog for own engines was opened
+	qrText         string   // the text of the QR code that was drawn last
 }
 
 // Run starts the page and does not return.
@@ -78,17 +81,17 @@ func start() {
 		links[i] = workers[i]
 	}
 	b.page = page.New(links, storage{})
-	b.page.Fold = page.ReadFolds(b.html.Get("dataset").Get("fold").String()) // boot.js has set it
-	switch {
-	case !isFramed():
-		b.startAddress()
-	case !b.frameLesson():
-		b.frameFigure()
+	b.page.Fold = page.ParseFolds(b.html.Get("dataset").Get("fold").String()) // boot.js has set it
+	if !isEmbedded() {
+		b.openInitialAddress()
+		b.listenFiles()
+	} else if !b.tryEmbedLesson() {
+		b.embedFigure()
 	}
 	b.screen = new(components.Screen)
 	b.watchPreferences()
 
-	b.frame = callback.Func(func(args []js.Value) { b.onFrame(args[0].Float()) })
+	b.frameCallback = callback.Func(func(args []js.Value) { b.onFrame(args[0].Float()) })
 	callback.Pause()
 	if record := boot.Get("record"); record.Truthy() {
 		b.page.PlayAhead(bytesOf(record))
@@ -96,34 +99,34 @@ func start() {
 	}
 	b.renderFirst()
 	b.listenKeys()
-	b.listenLeave()
-	if b.article == nil {
+	b.listenPageHide()
+	if b.embedded == nil {
 		b.listenAddress()
 	}
 	if watched := boot.Get("watched"); watched.Truthy() {
-		time := func(name string) consensus.Duration {
+		secondsField := func(name string) consensus.Duration {
 			return consensus.Duration(watched.Get(name).Float() * float64(consensus.Second))
 		}
-		b.page.ContinueFrom(time("seen"), time("at"), watched.Get("playing").Bool())
+		b.page.ContinueFrom(secondsField("seen"), secondsField("at"), watched.Get("playing").Bool())
 	}
 	for _, w := range workers {
 		w.listen()
 	}
-	b.wake()
+	b.requestFrame()
 }
 
 // afterInput is called after an input of the visitor. The next animation frame renders the result.
 func (b *browser) afterInput() {
 	p := b.page.Player
-	p.Urgent, p.Moved = true, true
-	b.wake()
+	p.NeedsRenderNow, p.NeedsRedraw = true, true
+	b.requestFrame()
 }
 
-// wake asks for an animation frame.
-func (b *browser) wake() {
+// requestFrame schedules onFrame, unless it is already scheduled.
+func (b *browser) requestFrame() {
 	if !b.frameRequested {
 		b.frameRequested = true
-		js.Global().Call("requestAnimationFrame", b.frame)
+		js.Global().Call("requestAnimationFrame", b.frameCallback)
 	}
 }
 
@@ -131,31 +134,34 @@ func (b *browser) wake() {
 func (b *browser) onFrame(now float64) {
 	b.frameRequested = false
 	p := b.page.Player
-	real := consensus.Duration((now - b.lastFrame) * float64(consensus.Millisecond))
-	if b.lastFrame == 0 {
-		real = 0
+	elapsed := consensus.Duration((now - b.lastFrameAt) * float64(consensus.Millisecond))
+	if b.lastFrameAt == 0 {
+		elapsed = 0
 	}
-	b.lastFrame = now
-	b.page.Tick(real)
+	b.lastFrameAt = now
+	b.page.Tick(elapsed)
 	skipPaint := false
-	if p.Urgent || p.Changed && now-b.renderedAt >= renderEvery {
-		p.Changed, p.Urgent = false, false
+	if p.NeedsRenderNow || p.NeedsRender && now-b.renderedAt >= renderIntervalMs {
+		p.NeedsRender, p.NeedsRenderNow = false, false
 		b.renderedAt = now
 		b.render()
-		skipPaint = b.painters.sides[0].ring == nil && !b.paintSkipped // never skip twice: a slow device renders in every frame
+		// Creating the first painter is slow, so it waits for the next animation frame. It waits only once, because a
+		// slow device renders in every frame.
+		skipPaint = b.painters.sides[0].ring == nil && !b.paintSkipped
 		if !p.Playing {
-			b.page.Keep()
+			b.page.StoreRun()
 		}
 	}
 	b.paintSkipped = skipPaint
-	if p.Moved && !skipPaint { // the first painter is made in an animation frame of its own
-		p.Moved = b.paint()
+	if p.NeedsRedraw && !skipPaint {
+		p.NeedsRedraw = b.paint()
 	}
-	b.report(now)
-	if p.Moved || b.page.Moves() || p.Changed || b.page.HasFadingNotices() {
-		b.wake()
+	b.reportToArticle(now)
+	needsNextFrame := p.NeedsRedraw || b.page.IsAnimating() || p.NeedsRender || b.page.HasFadingNotices()
+	if needsNextFrame {
+		b.requestFrame()
 	} else {
-		b.lastFrame = 0
+		b.lastFrameAt = 0
 	}
 }
 
@@ -174,23 +180,24 @@ func (b *browser) renderComponents() {
 // afterRender updates what the components cannot: scroll positions, the focus, the title and the address.
 func (b *browser) afterRender() {
 	b.applyFolds()
-	if (b.page.Player.Phase == player.Running || b.page.Room() != nil) && b.html.Get("dataset").Get("ready").IsUndefined() {
+	hasContent := b.page.Player.Phase == player.Running || b.page.Room() != nil
+	if hasContent && b.html.Get("dataset").Get("ready").IsUndefined() {
 		js.Global().Get("parley").Call("ready")
 	}
-	b.dropAddress()
-	b.placePopover()
-	b.showDialog()
-	if tab := string(b.page.Panel()); tab != b.shownTab {
-		b.shownTab = tab
+	b.clearStaleAddress()
+	b.updatePopover()
+	b.updateDialog()
+	if tab := string(b.page.VisibleTab()); tab != b.renderedTab {
+		b.renderedTab = tab
 		b.document.Call("getElementById", "panel").Set("scrollTop", 0)
 	}
-	b.showRules()
+	b.scrollRules()
 	if screen := b.screen; screen.Mode != "" {
 		b.document.Set("title", screen.Top.Headline+" · "+texts.Get("page.name"))
 	}
-	b.showCard()
-	b.showLitLines()
-	b.showCurrentLines()
+	b.scrollCard()
+	b.scrollToHighlights()
+	b.scrollFeed()
 }
 
 // renderFirst replaces the static page, which was shown while the program was loading, with the first render.
@@ -202,14 +209,14 @@ func (b *browser) renderFirst() {
 	}
 	b.renderComponents()
 	js.Global().Get("parley").Call("shown", placeholder)
-	b.shownTab = string(b.page.Panel())
+	b.renderedTab = string(b.page.VisibleTab())
 	b.afterRender()
 }
 
 // applyFolds writes the folded parts to the root element, where the style sheets read them.
 func (b *browser) applyFolds() {
-	if fold := b.page.Fold.String(); fold != b.shownFold {
-		b.shownFold = fold
+	if fold := b.page.Fold.String(); fold != b.renderedFolds {
+		b.renderedFolds = fold
 		b.html.Get("dataset").Set("fold", fold)
 	}
 }
@@ -226,9 +233,9 @@ func (b *browser) watchPreferences() {
 		}))
 	}
 	watch("(prefers-color-scheme: dark)", b.page.SetSystemDark)
-	watch("(prefers-reduced-motion: reduce)", func(still bool) { b.page.Player.ReducedMotion = still })
+	watch("(prefers-reduced-motion: reduce)", func(reduced bool) { b.page.Player.ReducedMotion = reduced })
 	watch("(max-width: 719px)", func(narrow bool) { b.page.Narrow = narrow && b.figure == nil })
-	b.page.OnTheme = func(theme string) {
+	b.page.OnThemeChange = func(theme string) {
 		if theme == "" {
 			b.html.Get("dataset").Delete("theme")
 		} else {

@@ -12,16 +12,22 @@ import (
 	"parley/web/texts"
 )
 
-// outside is the page.Outside of a browser: outside.js, and the address bar.
+// outside implements page.Outside: the clipboard, files, the server and the address bar. Most methods call outside.js.
 type outside struct {
 	js.Value // outside.js
 	browser  *browser
 }
 
+// connectOutside creates b.outside and gives it to the page.
+func (b *browser) connectOutside() {
+	b.outside = &outside{js.Global().Get("parley").Get("outside"), b}
+	b.page.SetOutside(b.outside)
+}
+
 func (o *outside) Site() string { return js.Global().Get("location").Get("origin").String() }
 
-func (o *outside) Show(address string, replace bool) {
-	if isFramed() { // the author has chosen the address of the iframe, so only the link to Parley changes
+func (o *outside) ShowAddress(address string, replace bool) {
+	if isEmbedded() { // the author has chosen the address of the iframe, so only the link to Parley changes
 		o.browser.document.Call("getElementById", "open").Set("href", "/"+address)
 		return
 	}
@@ -36,38 +42,41 @@ func (o *outside) Show(address string, replace bool) {
 }
 
 func (o *outside) Copy(text string, done func(ok bool)) {
-	o.call("copy", func(args []js.Value) { done(args[0].Bool()) }, text)
+	o.callAsync("copy", func(args []js.Value) { done(args[0].Bool()) }, text)
 }
 
-func (o *outside) CopyCode(text string, done func(ok bool)) {
-	o.call("copyCode", func(args []js.Value) { done(args[0].Bool()) }, text)
+func (o *outside) CopyQRCode(text string, done func(ok bool)) {
+	o.callAsync("copyCode", func(args []js.Value) { done(args[0].Bool()) }, text)
 }
 
 func (o *outside) Shorten(code string, done func(id, why string)) {
-	o.call("shorten", func(args []js.Value) { done(args[0].String(), texts.Sentence(args[1].String())) }, code, texts.Get("share.short-failed"))
+	onResult := func(args []js.Value) { done(args[0].String(), texts.Sentence(args[1].String())) }
+	o.callAsync("shorten", onResult, code, texts.Get("share.short-failed"))
 }
 
 func (o *outside) CreateRoom(script string, done func(id, token, why string)) {
-	o.call("room", func(args []js.Value) { done(args[0].String(), args[1].String(), texts.Sentence(args[2].String())) }, script, texts.Get("room.none-made"))
+	onResult := func(args []js.Value) { done(args[0].String(), args[1].String(), texts.Sentence(args[2].String())) }
+	o.callAsync("room", onResult, script, texts.Get("room.none-made"))
 }
 
-func (o *outside) Sites(done func(sites []string)) {
-	o.call("sites", func(args []js.Value) { done(strings.Fields(args[0].String())) }, o.Site())
+func (o *outside) FetchSites(done func(sites []string)) {
+	o.callAsync("sites", func(args []js.Value) { done(strings.Fields(args[0].String())) }, o.Site())
 }
 
-func (o *outside) Lesson(name string, done func(files, why string)) {
+func (o *outside) FetchLesson(name string, done func(files, why string)) {
 	if preloaded := js.Global().Get("parley").Get("lesson"); preloaded.Truthy() && preloaded.Get("name").String() == name {
 		done(preloaded.Get("files").String(), "")
 		return
 	}
-	o.call("lesson", func(args []js.Value) { done(args[0].String(), args[1].String()) }, name, texts.Language(), texts.Get("learn.none"))
+	onResult := func(args []js.Value) { done(args[0].String(), args[1].String()) }
+	o.callAsync("lesson", onResult, name, texts.Language(), texts.Get("learn.none"))
 }
 
-func (o *outside) Open(address string) bool     { return o.Call("open", "/"+address).Bool() }
-func (o *outside) Awake(on bool)                { o.Call("awake", on) }
-func (o *outside) Enlarge()                     { o.Call("enlarge") }
-func (o *outside) Reload()                      { js.Global().Get("location").Call("reload") }
-func (o *outside) Save(name, kind, text string) { o.Call("save", name, kind, text) }
+func (o *outside) OpenTab(address string) bool      { return o.Call("open", "/"+address).Bool() }
+func (o *outside) SetKeepAwake(on bool)             { o.Call("awake", on) }
+func (o *outside) ToggleFullScreen()                { o.Call("enlarge") }
+func (o *outside) Reload()                          { js.Global().Get("location").Call("reload") }
+func (o *outside) SaveFile(name, kind, text string) { o.Call("save", name, kind, text) }
 
 func (o *outside) ChooseFile() { o.Call("chooseFile") }
 func (o *outside) ReadTrace(name string, from consensus.Time) {
@@ -75,39 +84,39 @@ func (o *outside) ReadTrace(name string, from consensus.Time) {
 }
 func (o *outside) StopTrace() { o.Call("stopTrace") }
 
-func (o *outside) Make(frames [][]byte, order share.Order, done func(why string)) {
-	o.call("make", func(args []js.Value) { done(texts.Sentence(args[0].String())) }, arraysOf(frames), map[string]any{
-		"kind": order.Kind, "from": order.From, "until": order.Until, "at": int64(order.Scene.Cursor.T),
+func (o *outside) ExportFile(frames [][]byte, order share.ExportRequest, done func(why string)) {
+	o.callAsync("make", func(args []js.Value) { done(texts.Sentence(args[0].String())) }, arraysOf(frames), map[string]any{
+		"kind": order.Format, "from": order.From, "until": order.Until, "at": int64(order.Scene.Cursor.T),
 		"events": order.Scene.Cursor.Events, "frontier": int64(order.Scene.Frontier), "dark": order.Scene.Dark,
-	}, order.File, order.Type, texts.Get("boot.load"))
+	}, order.FileName, order.MediaType, texts.Get("boot.load"))
 }
 
-func (o *outside) Draft(frames [][]byte, site, code, example string, own bool) {
+func (o *outside) OpenFigureEditor(frames [][]byte, site, code, example string, own bool) {
 	o.Call("draft", arraysOf(frames), site, code, example, own, map[string]any{
 		"loading": texts.Get("figure.not-yet"), "failed": texts.Get("boot.load"), "close": texts.Get("pop.close"),
 	})
 }
 
-func (o *outside) GiveEngine(digest uint64, name string, file []byte) {
-	o.Call("giveEngine", scenario.FormatFile(digest), name, arrayOf(file))
+func (o *outside) SendEngine(digest uint64, name string, file []byte) {
+	o.Call("giveEngine", scenario.FormatFileDigest(digest), name, arrayOf(file))
 }
 
-func (o *outside) KeepEngine(digest uint64) { o.Call("keepEngine", scenario.FormatFile(digest)) }
+func (o *outside) StoreEngine(digest uint64) { o.Call("keepEngine", scenario.FormatFileDigest(digest)) }
 
 func (o *outside) FindEngine(digest uint64, done func(name string)) {
-	o.call("findEngine", func(args []js.Value) { done(args[0].String()) }, scenario.FormatFile(digest))
+	o.callAsync("findEngine", func(args []js.Value) { done(args[0].String()) }, scenario.FormatFileDigest(digest))
 }
 
-func (o *outside) ExampleEngine(done func(name string, file []byte)) {
-	o.call("exampleEngine", func(args []js.Value) { done(args[0].String(), fileOf(args[1])) })
+func (o *outside) FetchExampleEngine(done func(name string, file []byte)) {
+	o.callAsync("exampleEngine", func(args []js.Value) { done(args[0].String(), engineFileOf(args[1])) })
 }
 
 func (o *outside) IsExample(digest uint64) bool {
-	return o.Call("isExample", scenario.FormatFile(digest)).Bool()
+	return o.Call("isExample", scenario.FormatFileDigest(digest)).Bool()
 }
 
-// fileOf copies the Uint8Array with the file of an own engine. It may be larger than a frame.
-func fileOf(array js.Value) []byte {
+// engineFileOf copies the Uint8Array with the file of an own engine. Unlike bytesOf, it has no size limit.
+func engineFileOf(array js.Value) []byte {
 	file := make([]byte, array.Length())
 	js.CopyBytesToGo(file, array)
 	return file
@@ -122,8 +131,8 @@ func arraysOf(frames [][]byte) []any {
 	return list
 }
 
-// call calls a function of outside.js, whose last argument is a callback that is called once.
-func (o *outside) call(name string, done func(args []js.Value), args ...any) {
+// callAsync calls a function of outside.js with args and a callback. The function must call back exactly once.
+func (o *outside) callAsync(name string, done func(args []js.Value), args ...any) {
 	var f js.Func
 	f = callback.Func(func(args []js.Value) {
 		done(args)
@@ -133,7 +142,7 @@ func (o *outside) call(name string, done func(args []js.Value), args ...any) {
 	o.Call(name, append(args, f)...)
 }
 
-// receiveTrace passes a frame of the worker that reads a trace to the page.
+// receiveTrace passes a frame from the worker of wasm/traces to the page.
 func (b *browser) receiveTrace(array js.Value) {
 	if _, f, err := frame.Decode(bytesOf(array)); err != nil {
 		b.page.ReportMalformed(err)

@@ -10,79 +10,82 @@ import (
 
 // ringSurface returns the element in which the ring of the focused side is drawn.
 func (b *browser) ringSurface() js.Value {
-	return b.document.Call("getElementById", [...]string{"ring", "ring-beside"}[b.page.Player.Focused])
+	return b.document.Call("getElementById", [...]string{"ring", "ring-beside"}[b.page.Player.FocusedIndex])
 }
 
-// placePopover positions the small panel beside the object that was clicked. It also moves the focus into the panel and
-// back.
-func (b *browser) placePopover() {
-	pop := b.document.Call("getElementById", "pop")
-	if !pop.Truthy() {
-		if b.shownPopover != "" && b.popoverOpener.Truthy() && b.document.Get("activeElement").Equal(b.document.Get("body")) {
+// updatePopover positions the popover beside the object that was clicked. It also moves the focus into the popover
+// when it opens, and back when it closes.
+func (b *browser) updatePopover() {
+	popover := b.document.Call("getElementById", "pop")
+	if !popover.Truthy() {
+		if b.popoverKind != "" && b.popoverOpener.Truthy() && b.document.Get("activeElement").Equal(b.document.Get("body")) {
 			b.popoverOpener.Call("focus", map[string]any{"preventScroll": true})
 		}
-		b.shownPopover = ""
+		b.popoverKind = ""
 		return
 	}
-	b.positionPopover(pop)
-	if word := pop.Get("dataset").Get("kind").String(); word != b.shownPopover {
-		if b.shownPopover == "" {
+	b.positionPopover(popover)
+	if kind := popover.Get("dataset").Get("kind").String(); kind != b.popoverKind {
+		if b.popoverKind == "" {
 			b.popoverOpener = b.document.Get("activeElement")
 		}
-		b.shownPopover = word
-		pop.Set("scrollTop", 0)
-		if !b.byPointer {
-			if first := pop.Call("querySelector", ".choices button:not(:disabled)"); first.Truthy() {
+		b.popoverKind = kind
+		popover.Set("scrollTop", 0)
+		if !b.usesPointer {
+			if first := popover.Call("querySelector", ".choices button:not(:disabled)"); first.Truthy() {
 				first.Call("focus", map[string]any{"preventScroll": true})
 			}
 		}
 	}
 }
 
-// The distances of the small panel from other things, in CSS pixels.
+// The distances of the popover from other things, in CSS pixels.
 const (
 	popoverMargin = 8.0  // from the edges of the surface and the window
-	popoverIndent = 12.0 // from the side, when the panel is in a corner
+	popoverIndent = 12.0 // from the side, when the popover is in a corner
 	pointerGap    = 16.0 // from the point that was clicked
 	nodeGap       = 24.0 // from the circle of a node
 )
 
-// positionPopover sets the position of the small panel's element.
-func (b *browser) positionPopover(pop js.Value) {
+// positionPopover sets the position of the popover, in the coordinates of the window.
+func (b *browser) positionPopover(popover js.Value) {
 	surface := b.ringSurface()
 	x, y := b.page.Popover.X, b.page.Popover.Y
-	w, h := pop.Get("offsetWidth").Float(), pop.Get("offsetHeight").Float()
+	width, height := popover.Get("offsetWidth").Float(), popover.Get("offsetHeight").Float()
 	box := surface.Call("getBoundingClientRect")
-	ringLeft, ringTop, ringW, ringH := box.Get("left").Float(), box.Get("top").Float(), box.Get("width").Float(), box.Get("height").Float()
+	ringLeft, ringTop := box.Get("left").Float(), box.Get("top").Float()
+	ringW, ringH := box.Get("width").Float(), box.Get("height").Float()
 	zoom := ringW / max(surface.Get("clientWidth").Float(), 1)
-	reach := pointerGap // the distance from the centre of the object
-	if nx, ny, r := b.nodePlace(); r > 0 {
-		x, y, reach = nx*zoom, ny*zoom, r*zoom+nodeGap
+	offset := pointerGap // the distance from the centre of the object
+	if nx, ny, r := b.popoverNodeCircle(); r > 0 {
+		x, y, offset = nx*zoom, ny*zoom, r*zoom+nodeGap
 	}
-	left, top := x+reach, y-h/2
-	switch {
-	case b.page.Popover.Kind == page.PopoverBranches, b.page.Popover.Kind == page.PopoverScenarios, b.page.Popover.Kind == page.PopoverNew: // above their buttons
-		left, top = ringW-w-popoverIndent, ringH-h-popoverMargin
+	left, top := x+offset, y-height/2
+	overflowsRight := left+width > ringW-popoverMargin
+	fitsOuterLeft := x < ringW/2 && x-offset-width > popoverMargin
+	switch kind := b.page.Popover.Kind; {
+	case kind == page.PopoverBranches, kind == page.PopoverScenarios, kind == page.PopoverNew: // above their buttons
+		left, top = ringW-width-popoverIndent, ringH-height-popoverMargin
 	case x < 0: // the object is not on the ring: cover neither the ring nor the settings
-		drawer := b.document.Call("getElementById", "drawer").Call("getBoundingClientRect").Get("right").Float()
-		left, top = max(0, drawer-ringLeft)+popoverIndent, ringH-h-popoverMargin
-	case left+w > ringW-popoverMargin, x < ringW/2 && x-reach-w > popoverMargin: // on the outer side of the ring, if there is room
-		left = x - reach - w
+		drawerRight := b.document.Call("getElementById", "drawer").Call("getBoundingClientRect").Get("right").Float()
+		left, top = max(0, drawerRight-ringLeft)+popoverIndent, ringH-height-popoverMargin
+	case overflowsRight, fitsOuterLeft:
+		left = x - offset - width
 	}
-	// The panel stays on the ring's surface if it fits there, and in the window in any case.
-	left = ringLeft + max(popoverMargin, min(left, ringW-w-popoverMargin))
-	top = ringTop + max(popoverMargin, min(top, ringH-h-popoverMargin))
+	// The popover stays on the ring's surface if it fits there, and in the window in any case.
+	left = ringLeft + max(popoverMargin, min(left, ringW-width-popoverMargin))
+	top = ringTop + max(popoverMargin, min(top, ringH-height-popoverMargin))
 	window := js.Global()
-	left = max(popoverMargin, min(left, window.Get("innerWidth").Float()-w-popoverMargin))
-	top = max(popoverMargin, min(top, window.Get("innerHeight").Float()-h-popoverMargin))
-	style := pop.Get("style")
+	left = max(popoverMargin, min(left, window.Get("innerWidth").Float()-width-popoverMargin))
+	top = max(popoverMargin, min(top, window.Get("innerHeight").Float()-height-popoverMargin))
+	style := popover.Get("style")
 	style.Set("left", px(left))
 	style.Set("top", px(top))
 }
 
-// nodePlace returns the position and the radius of the node that the small panel is about. The radius is 0 if the panel
-// is not about a node.
-func (b *browser) nodePlace() (x, y, r float64) {
+// popoverNodeCircle returns the centre and the radius of the node that the popover is about. The radius is 0 if the
+// popover is not about a node.
+func (b *browser) popoverNodeCircle() (x, y, radius float64) {
 	id := consensus.None
 	switch b.page.Popover.Kind {
 	case page.PopoverNode, page.PopoverOperate, page.PopoverAdd, page.PopoverVoters:
@@ -90,46 +93,46 @@ func (b *browser) nodePlace() (x, y, r float64) {
 	case page.PopoverLinkTo:
 		id = b.page.Popover.From
 	}
-	ring := b.painters.sides[b.page.Player.Focused].ring
+	ring := b.painters.sides[b.page.Player.FocusedIndex].ring
 	if id == consensus.None || ring == nil {
 		return 0, 0, 0
 	}
 	surface := b.ringSurface()
 	layout := ring.Layout(surface.Get("clientWidth").Float(), surface.Get("clientHeight").Float(), b.page.Side().State())
-	at, r, ok := layout.Of(id)
+	centre, radius, ok := layout.Locate(id)
 	if !ok {
 		return 0, 0, 0
 	}
-	return at.X, at.Y, r
+	return centre.X, centre.Y, radius
 }
 
 // px formats a length for CSS, rounded to whole pixels.
 func px(v float64) string { return strconv.Itoa(int(v+.5)) + "px" }
 
-// showDialog moves the focus into a dialog that was opened. When the dialog closes, the focus returns to the
+// updateDialog moves the focus into a dialog that was opened. When the dialog closes, the focus returns to the
 // button that opened it. It also draws the QR code, which the component leaves empty.
-func (b *browser) showDialog() {
+func (b *browser) updateDialog() {
 	screen := b.screen
-	opener := map[string]string{"sharing": "share", "rooming": "room", "loader": b.beforeLoader}[b.dialog]
-	var dialog, surface, text string // the IDs of the open dialog and of the element for its QR code, and the code's text
+	opener := map[string]string{"sharing": "share", "rooming": "room", "loader": b.loaderOpenerID}[b.openDialogID]
+	var dialog, qrElement, qrText string // the IDs of the open dialog and of the element for its QR code, and the code's text
 	switch {
-	case screen.Own.Open:
+	case screen.EngineDialog.Open:
 		dialog = "loader"
-	case screen.Share.Open:
-		dialog, surface, text = "sharing", "qr", screen.Sharing.QR
-	case screen.Rooms.Open:
-		dialog, surface, text = "rooming", "room-qr", screen.Room.QR
+	case screen.Share.IsOpen:
+		dialog, qrElement, qrText = "sharing", "qr", screen.Sharing.QRAddress
+	case screen.RoomDialog.Open:
+		dialog, qrElement, qrText = "rooming", "room-qr", screen.Room.QRAddress
 	case screen.Card.Open:
-		surface, text = "card-qr", screen.Card.RoomURL
+		qrElement, qrText = "card-qr", screen.Card.RoomURL
 	}
 	focus := dialog
 	if dialog == "rooming" && screen.Room.AsksName && screen.Room.Link == "" {
 		focus = "room-name"
 	}
-	if dialog != b.dialog {
-		b.dialog, b.qrText = dialog, ""
+	if dialog != b.openDialogID {
+		b.openDialogID, b.qrText = dialog, ""
 		if active := b.document.Get("activeElement"); dialog == "loader" && active.Truthy() {
-			b.beforeLoader = active.Get("id").String()
+			b.loaderOpenerID = active.Get("id").String()
 		}
 		if dialog == "" {
 			focus = opener
@@ -138,10 +141,10 @@ func (b *browser) showDialog() {
 			e.Call("focus")
 		}
 	}
-	if text != b.qrText {
-		b.qrText = text
-		if e := b.document.Call("getElementById", surface); e.Truthy() {
-			b.outside.Call("draw", e, text)
+	if qrText != b.qrText {
+		b.qrText = qrText
+		if e := b.document.Call("getElementById", qrElement); e.Truthy() {
+			b.outside.Call("draw", e, qrText)
 		}
 	}
 }

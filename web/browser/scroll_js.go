@@ -5,50 +5,46 @@ import (
 	"syscall/js"
 )
 
-// showRules scrolls a rule into view when it was just opened, and its replay buttons when it was just switched. It
-// scrolls to the top of the list when the order has changed, and to the option that a link names.
-func (b *browser) showRules() {
-	if top := b.page.Rules.Top; top != b.shownTop {
-		b.shownTop = top
+// scrollRules scrolls the list of rules to the part that has changed: the top if the order is new, the option that a
+// link names, a rule that was just opened, or the replay buttons of a rule that was just turned on or off.
+func (b *browser) scrollRules() {
+	if top := b.page.Rules.TopRules; top != b.renderedTopRules {
+		b.renderedTopRules = top
 		b.document.Call("getElementById", "panel").Set("scrollTop", 0)
 	}
-	if wanted := b.page.NamedByLink; wanted != b.shownNamedByLink {
-		b.shownNamedByLink = wanted
+	if option := b.page.NamedByLink; option != b.renderedLinkedOption {
+		b.renderedLinkedOption = option
 		if row := b.document.Call("querySelector", ".dial[data-wanted]"); row.Truthy() {
 			row.Call("scrollIntoView", map[string]any{"block": "center"})
 		}
 	}
-	if open := b.page.Rules.Open; open != b.shownRule {
-		b.shownRule = open
+	if open := b.page.Rules.OpenRule; open != b.renderedOpenRule {
+		b.renderedOpenRule = open
 		if row := b.document.Call("querySelector", ".rules li:has(.without)"); row.Truthy() {
 			row.Call("scrollIntoView", map[string]any{"block": "nearest"})
 		}
 	}
-	offers := b.document.Call("querySelector", ".rules .replay")
-	if !offers.Truthy() {
-		b.shownOffers = ""
-	} else if rule := offers.Get("parentElement").Get("dataset").Get("rule").String(); rule != b.shownOffers {
-		b.shownOffers = rule
-		offers.Call("scrollIntoView", map[string]any{"block": "nearest"})
+	replayButtons := b.document.Call("querySelector", ".rules .replay")
+	if !replayButtons.Truthy() {
+		b.renderedReplayRule = ""
+	} else if rule := replayButtons.Get("parentElement").Get("dataset").Get("rule").String(); rule != b.renderedReplayRule {
+		b.renderedReplayRule = rule
+		replayButtons.Call("scrollIntoView", map[string]any{"block": "nearest"})
 	}
 }
 
-// showCard scrolls the card when its content has changed: to the explanation of an answer, or else to the top. For the
-// teacher and the wall it always scrolls to the top, where the question is.
-func (b *browser) showCard() {
-	place := b.screen.Card.ContentKey
-	if place == b.shownCard {
+// scrollCard scrolls the card when its content has changed: to the explanation of an answer, or else to the top. On the
+// teacher's screen and the projector it always scrolls to the top, where the question is.
+func (b *browser) scrollCard() {
+	key := b.screen.Card.ContentKey
+	if key == b.renderedCardKey {
 		return
 	}
-	b.shownCard = place
+	b.renderedCardKey = key
 	if !b.screen.Card.Open {
 		return
 	}
-	if link := b.document.Call("getElementById", "card-link"); link.Truthy() { // templates may not set href from data
-		if address := link.Get("dataset").Get("link").String(); strings.HasPrefix(address, "https://") {
-			link.Set("href", address)
-		}
-	}
+	b.setCardLink()
 	explanation := b.document.Call("querySelector", ".page:not([data-play=lead], [data-play=wall]) :is(.done:not([hidden]), .answers button[aria-pressed=true]:has(.because:not([hidden])))")
 	if explanation.Truthy() {
 		explanation.Call("scrollIntoView", map[string]any{"block": "nearest"})
@@ -57,23 +53,32 @@ func (b *browser) showCard() {
 	}
 }
 
-// showLitLines scrolls the highlighted lines of the pseudocode into view when they have changed.
-func (b *browser) showLitLines() {
-	lit := b.screen.LitLines()
-	if lit == b.shownLit {
+// setCardLink sets the href of the card's link, because templates may not set an href from data.
+func (b *browser) setCardLink() {
+	if link := b.document.Call("getElementById", "card-link"); link.Truthy() {
+		if address := link.Get("dataset").Get("link").String(); strings.HasPrefix(address, "https://") {
+			link.Set("href", address)
+		}
+	}
+}
+
+// scrollToHighlights scrolls the highlighted lines of the pseudocode into view when they have changed.
+func (b *browser) scrollToHighlights() {
+	highlights := b.screen.HighlightedCode()
+	if highlights == b.renderedHighlights {
 		return
 	}
-	b.shownLit = lit
+	b.renderedHighlights = highlights
 	b.scrollTo(".code li[data-lit]")
 }
 
-// showCurrentLines scrolls the feed to the lines of the current moment, unless the run is playing.
-func (b *browser) showCurrentLines() {
+// scrollFeed scrolls the feed to the lines of the current moment, unless the run is playing.
+func (b *browser) scrollFeed() {
 	now := b.page.Side().Cursor
-	if b.page.Player.Playing || now == b.shownNow {
+	if b.page.Player.Playing || now == b.feedCursor {
 		return
 	}
-	b.shownNow = now
+	b.feedCursor = now
 	b.scrollTo("#feed li[data-now=now]")
 }
 
@@ -86,15 +91,15 @@ func (b *browser) scrollTo(selector string) {
 }
 
 // scrollPanelTo scrolls the panel that contains a line so that the line is at the top, unless the line is already
-// visible. It does not use scrollIntoView, which would also scroll the page and hide the cluster on a low screen.
+// visible. It does not use scrollIntoView, which would also scroll the page and hide the cluster on a short screen.
 func scrollPanelTo(line js.Value) {
 	panel := line.Call("closest", ".feed, .panel")
 	if panel.Get("scrollHeight").Int() <= panel.Get("clientHeight").Int() {
 		panel = panel.Get("parentElement") // in a lesson and on a phone, the parent scrolls
 	}
-	inner, outer := line.Call("getBoundingClientRect"), panel.Call("getBoundingClientRect")
-	beyond := func(edge string) float64 { return inner.Get(edge).Float() - outer.Get(edge).Float() }
-	if beyond("top") < 0 || beyond("bottom") > 0 {
-		panel.Call("scrollBy", 0, beyond("top"))
+	lineBox, panelBox := line.Call("getBoundingClientRect"), panel.Call("getBoundingClientRect")
+	edgeOffset := func(edge string) float64 { return lineBox.Get(edge).Float() - panelBox.Get(edge).Float() }
+	if edgeOffset("top") < 0 || edgeOffset("bottom") > 0 {
+		panel.Call("scrollBy", 0, edgeOffset("top"))
 	}
 }

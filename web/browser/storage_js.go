@@ -18,16 +18,16 @@ func (storage) area(key string) js.Value {
 	return js.Global().Get("localStorage")
 }
 
-func (s storage) Keep(key, value string) {
+func (s storage) Store(key, value string) {
 	defer func() { _ = recover() }() // the storage may be full or forbidden
-	if !isFramed() {
+	if !isEmbedded() {
 		s.area(key).Call("setItem", "parley."+key, value)
 	}
 }
 
-func (s storage) Kept(key string) (value string) {
+func (s storage) Load(key string) (value string) {
 	defer func() { _ = recover() }() // the storage may be forbidden
-	if isFramed() {
+	if isEmbedded() {
 		return ""
 	}
 	if v := s.area(key).Call("getItem", "parley."+key); v.Type() == js.TypeString {
@@ -36,11 +36,11 @@ func (s storage) Kept(key string) (value string) {
 	return value
 }
 
-// listenLeave stores the state of the page when it is closed or hidden.
-func (b *browser) listenLeave() {
-	keep := callback.Func(func([]js.Value) {
-		b.page.Keep()
+// listenPageHide stores the state of the page when it is closed or hidden.
+func (b *browser) listenPageHide() {
+	savePage := callback.Func(func([]js.Value) {
+		b.page.StoreRun()
 	})
-	js.Global().Call("addEventListener", "pagehide", keep)
-	b.document.Call("addEventListener", "visibilitychange", keep)
+	js.Global().Call("addEventListener", "pagehide", savePage)
+	b.document.Call("addEventListener", "visibilitychange", savePage)
 }

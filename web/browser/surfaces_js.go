@@ -12,48 +12,51 @@ import (
 	"parley/web/view"
 )
 
+// offRing is the value of both coordinates for a selection that has no position on the ring.
+const offRing = -1
+
 // painters draw the animated parts of the page. Each has a surface, which is an element that the components leave
 // empty.
 type painters struct {
-	sides     [2]sidePainters
-	timeline  *scene.TimelinePainter
-	pressed   scene.Point // where the ring was pressed last, on its surface
-	byPointer bool        // the last selection was made with a pointer, not with a key
+	sides           [2]sidePainters
+	timeline        *scene.TimelinePainter
+	lastPress       scene.Point // where the ring was pressed last, on its surface
+	pickedByPointer bool        // the last selection was made with a pointer, not with a key
 }
 
-// sidePainters are the painters that each side has for itself.
+// sidePainters are the painters of one side. The page has two sides while it compares two runs.
 type sidePainters struct {
 	ring    *scene.RingPainter
 	logs    *scene.LogsPainter
 	diagram *scene.DiagramPainter
 }
 
-// surface returns the element with an ID, after removing the static picture from it.
-func (b *browser) surface(id string) js.Value {
+// clearSurface removes the static picture from the element with an ID, and returns the element.
+func (b *browser) clearSurface(id string) js.Value {
 	surface := b.document.Call("getElementById", id)
 	surface.Call("replaceChildren")
 	return surface
 }
 
-// makePainter creates the next painter that is missing, and reports whether there was one. It is called once per
+// createNextPainter creates one missing painter, and reports whether any was missing. It is called once per
 // animation frame, because a phone needs a whole frame to create a painter.
-func (b *browser) makePainter() bool {
+func (b *browser) createNextPainter() bool {
 	for side := range b.page.Player.Sides {
-		draw, suffix := &b.painters.sides[side], [...]string{"", "-beside"}[side]
+		sidePainter, suffix := &b.painters.sides[side], [...]string{"", "-beside"}[side]
 		switch {
-		case draw.ring == nil:
-			draw.ring = b.newRing(side, b.surface("ring"+suffix))
-		case draw.logs == nil && b.page.IsVisible(page.TabLogs):
-			draw.logs = scene.NewLogs(b.surface("logs"+suffix), b.events(side))
-		case draw.diagram == nil && b.page.IsVisible(page.TabDiagram):
-			draw.diagram = scene.NewDiagram(b.surface("diagram"+suffix), b.events(side))
+		case sidePainter.ring == nil:
+			sidePainter.ring = b.newRing(side, b.clearSurface("ring"+suffix))
+		case sidePainter.logs == nil && b.page.IsPanelVisible(page.TabLogs):
+			sidePainter.logs = scene.NewLogs(b.clearSurface("logs"+suffix), b.inputHandlers(side))
+		case sidePainter.diagram == nil && b.page.IsPanelVisible(page.TabDiagram):
+			sidePainter.diagram = scene.NewDiagram(b.clearSurface("diagram"+suffix), b.inputHandlers(side))
 		default:
 			continue
 		}
 		return true
 	}
 	if b.painters.timeline == nil {
-		b.painters.timeline = scene.NewTimeline(b.surface("timeline"), scene.Events{
+		b.painters.timeline = scene.NewTimeline(b.clearSurface("timeline"), scene.Events{
 			Seek: func(t consensus.Time) { b.page.JumpTo(t); b.afterInput() },
 		})
 		return true
@@ -61,44 +64,44 @@ func (b *browser) makePainter() bool {
 	return false
 }
 
-// events returns the handlers for the visitor's input on the surfaces of a side.
-func (b *browser) events(side int) scene.Events {
+// inputHandlers returns the handlers for the visitor's input on the surfaces of a side.
+func (b *browser) inputHandlers(side int) scene.Events {
 	p := b.page
 	return scene.Events{
-		Pick:   func(pick view.Pick) { p.ChooseOn(side, pick, -1, -1); b.afterInput() },
-		Hover:  func(pick view.Pick) { p.HoverOn(side, pick); b.wake() },
-		Window: func(left, span consensus.Time) { p.ShowWindow(left, span); b.wake() },
+		Pick:   func(pick view.Pick) { p.ChooseOnSide(side, pick, offRing, offRing); b.afterInput() },
+		Hover:  func(pick view.Pick) { p.HoverOnSide(side, pick); b.requestFrame() },
+		Window: func(left, span consensus.Time) { p.ShowWindow(left, span); b.requestFrame() },
 		Seek:   func(t consensus.Time) { p.JumpTo(t); b.afterInput() },
 	}
 }
 
-// newRing returns the painter of a ring. A click on its surface opens the small panel at that position.
+// newRing returns the painter of a ring. A click on its surface opens the popover at that position.
 func (b *browser) newRing(side int, surface js.Value) *scene.RingPainter {
 	p := b.page
-	events := b.events(side)
+	events := b.inputHandlers(side)
 	events.Pick = func(pick view.Pick) {
-		at := scene.Point{X: -1, Y: -1}
-		if b.painters.byPointer {
-			at = b.painters.pressed
+		at := scene.Point{X: offRing, Y: offRing}
+		if b.painters.pickedByPointer {
+			at = b.painters.lastPress
 		}
-		b.painters.byPointer = false // the next selection may be made with a key
-		p.ChooseOn(side, pick, at.X, at.Y)
+		b.painters.pickedByPointer = false // the next selection may be made with a key
+		p.ChooseOnSide(side, pick, at.X, at.Y)
 		b.afterInput()
 	}
-	place := func(x, y float64) scene.Point {
+	toSurface := func(x, y float64) scene.Point {
 		box := surface.Call("getBoundingClientRect")
 		return scene.Point{X: x - box.Get("left").Float(), Y: y - box.Get("top").Float()}
 	}
 	events.Menu = func(pick view.Pick, x, y float64) {
-		at := place(x, y)
-		p.ChooseOn(side, pick, at.X, at.Y)
+		at := toSurface(x, y)
+		p.ChooseOnSide(side, pick, at.X, at.Y)
 		p.Popover.Symbol = b.painters.sides[side].ring.Tooltip(at)
 		b.afterInput()
 	}
 	surface.Call("addEventListener", "pointerdown", callback.Func(func(args []js.Value) {
-		b.painters.pressed = place(args[0].Get("clientX").Float(), args[0].Get("clientY").Float())
-		b.painters.byPointer = true
-	}), true)
+		b.painters.lastPress = toSurface(args[0].Get("clientX").Float(), args[0].Get("clientY").Float())
+		b.painters.pickedByPointer = true
+	}), true /* capture */)
 	return scene.NewRing(surface, events)
 }
 
@@ -109,32 +112,32 @@ func (b *browser) paint() bool {
 	if phase := p.Player.Phase; !p.Side().HasRun() || phase == player.Opening || phase == player.Waiting {
 		return false
 	}
-	made := b.makePainter()
-	marks := components.Milestones(p)
+	createdPainter := b.createNextPainter()
+	milestones := components.Milestones(p)
 	for i, side := range p.Player.Sides {
 		s, title := p.Scene(side), p.Player.SideTitle(side)
-		draw := &b.painters.sides[i]
-		if ring := draw.ring; ring != nil {
-			ring.Far = p.Room() != nil && p.Room().Wall
+		sidePainter := &b.painters.sides[i]
+		if ring := sidePainter.ring; ring != nil {
+			ring.ForProjector = p.Room() != nil && p.Room().IsWall
 			ring.Title, ring.Marks = title, components.Marks(p)
 			ring.Paint(s)
 		}
-		if logs := draw.logs; logs != nil && p.IsVisible(page.TabLogs) {
+		if logs := sidePainter.logs; logs != nil && p.IsPanelVisible(page.TabLogs) {
 			logs.Title = title
 			logs.Paint(s)
 		}
-		if diagram := draw.diagram; diagram != nil && p.IsVisible(page.TabDiagram) {
-			diagram.Title, diagram.Bare, diagram.Marks = title, i+1 < len(p.Player.Sides), marks[i]
+		if diagram := sidePainter.diagram; diagram != nil && p.IsPanelVisible(page.TabDiagram) {
+			diagram.Title, diagram.HideTimeAxis, diagram.Milestones = title, i+1 < len(p.Player.Sides), milestones[i]
 			diagram.Paint(s)
 		}
 	}
 	if timeline := b.painters.timeline; timeline != nil {
-		timeline.With = nil
+		timeline.OtherRuns = nil
 		for _, side := range p.Player.Sides[1:] {
-			timeline.With = append(timeline.With, &side.Run)
+			timeline.OtherRuns = append(timeline.OtherRuns, &side.Run)
 		}
 		timeline.Markers, timeline.RiskPoints = p.Player.Markers, p.Futures.RiskPoints()
 		timeline.Paint(p.Scene(p.Player.Sides[0]))
 	}
-	return made
+	return createdPainter
 }

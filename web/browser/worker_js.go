@@ -7,54 +7,54 @@ import (
 	"parley/web/callback"
 )
 
-// worker is the player.Link to the Web Worker of a side, or to one that searches. boot.js starts the first one.
+// worker is the player.Link to the Web Worker of a side, or to a Web Worker for searches. boot.js starts the first one.
 type worker struct {
-	browser *browser
-	side    int
-	engine  js.Value
-	last    uint32 // the number of the last request
+	browser     *browser
+	side        int
+	handle      js.Value // the object of boot.js that controls the Web Worker
+	lastRequest uint32   // 0 is never used: it marks frames that answer no request
 }
 
 func newWorker(b *browser, side int) *worker {
-	engine := js.Global().Get("parley").Get("engines").Index(side)
-	return &worker{browser: b, side: side, engine: engine}
+	handle := js.Global().Get("parley").Get("engines").Index(side)
+	return &worker{browser: b, side: side, handle: handle}
 }
 
 func (w *worker) Send(f frame.Frame) uint32 {
-	if w.last++; w.last == 0 {
-		w.last = 1
+	if w.lastRequest++; w.lastRequest == 0 {
+		w.lastRequest = 1
 	}
-	w.engine.Call("send", arrayOf(frame.Append(nil, w.last, f)))
-	return w.last
+	w.handle.Call("send", arrayOf(frame.Append(nil, w.lastRequest, f)))
+	return w.lastRequest
 }
 
-func (w *worker) Restart() { w.engine.Call("restart") }
-func (w *worker) Stop()    { w.engine.Call("stop") }
+func (w *worker) Restart() { w.handle.Call("restart") }
+func (w *worker) Stop()    { w.handle.Call("stop") }
 
 // listen passes the frames of the worker to the page, beginning with those that have already arrived.
 func (w *worker) listen() {
-	w.engine.Call("listen", map[string]any{
+	w.handle.Call("listen", map[string]any{
 		"frame": callback.Func(func(args []js.Value) {
-			number, f, err := frame.Decode(bytesOf(args[0]))
+			request, f, err := frame.Decode(bytesOf(args[0]))
 			if failed, ok := f.(frame.Failed); ok {
 				js.Global().Get("console").Call("warn", "parley: the engine has panicked: "+failed.Why+"\n"+failed.Stack)
 			}
 			if err != nil {
 				w.browser.page.ReportMalformed(err)
 			} else {
-				w.browser.page.Receive(w.side, f, number)
+				w.browser.page.Receive(w.side, f, request)
 			}
-			w.browser.wake()
+			w.browser.requestFrame()
 		}),
 		"failed": callback.Func(func(args []js.Value) {
 			w.browser.page.LoseWorker(w.side, args[0].String())
 			js.Global().Get("console").Call("warn", "parley: the engine is gone: "+args[0].String()+": "+args[1].String())
-			w.browser.wake()
+			w.browser.requestFrame()
 		}),
 	})
 }
 
-// bytesOf copies a Uint8Array.
+// bytesOf copies a Uint8Array. It cuts an oversized one to frame.SizeMax+1 bytes, which frame.Decode still refuses.
 func bytesOf(array js.Value) []byte {
 	b := make([]byte, min(array.Length(), frame.SizeMax+1))
 	js.CopyBytesToGo(b, array)

@@ -12,13 +12,13 @@ package callback
 import "syscall/js"
 
 var (
-	running bool     // a callback is running
-	waiting []func() // the calls that have not begun, the oldest first
+	isCallbackRunning bool
+	pendingCalls      []func() // the oldest first
 )
 
 // Func returns a JavaScript function that calls f with its arguments, now or as soon as the program is free.
 // The JavaScript function returns undefined. A call that had to wait can no longer prevent the browser's default
-// action. Only calls that the program itself has caused must wait.
+// action. A call waits only if the program itself has caused it.
 func Func(f func(args []js.Value)) js.Func {
 	return js.FuncOf(func(_ js.Value, args []js.Value) any {
 		Do(func() { f(args) })
@@ -28,17 +28,17 @@ func Func(f func(args []js.Value)) js.Func {
 
 // Do calls f now, or after the callback that is running.
 func Do(f func()) {
-	waiting = append(waiting, f)
-	if running {
+	pendingCalls = append(pendingCalls, f)
+	if isCallbackRunning {
 		return
 	}
-	running = true
-	for len(waiting) > 0 {
-		next := waiting[0]
-		waiting = waiting[1:]
+	isCallbackRunning = true
+	for len(pendingCalls) > 0 {
+		next := pendingCalls[0]
+		pendingCalls = pendingCalls[1:]
 		next()
 	}
-	running = false
+	isCallbackRunning = false
 }
 
 // Pause lets the browser react to the visitor before the running callback continues. Calls from the

@@ -15,71 +15,72 @@ type Acts struct {
 	*page.Page
 	Title               string // the title of the run; "" if it has none
 	Caption             string // a hint, the latest event, or a caption of the author
-	ByAuthor            bool   // Caption is the author's caption for this moment
-	HasCaptions         bool   // the run has captions
-	Next                string // the label of the button that plays to the next caption; "" if there is none
+	IsAuthorCaption     bool
+	HasCaptions         bool
+	NextCaptionLabel    string // "" if there is no next caption
 	Sequel, SequelTitle string // the scenario that follows one that has ended; "" if there is none
 
-	Barred      bool   // this member of a live room may not act now
-	Limited     bool   // the buttons for faults of the whole cluster are hidden
-	Traced      bool   // the run is a trace from a file
-	TaskButtons string // the buttons that a task needs, with spaces between them; "" for all
-	OpenMenu    string // the kind of the menu that is open, as in Popover.Kind
+	CannotAct          bool // this member of a live room may not act now
+	HidesClusterFaults bool
+	IsTrace            bool   // the run is a trace from a file
+	TaskButtons        string // the buttons that a task needs, with spaces between them; "" for all
+	OpenMenu           string // the kind of the menu that is open, as in Popover.Kind
 
 	// Which buttons are enabled.
 	CanRequest, CanDuel, CanCrash, CanSplit, CanHeal, CanRestart, CanQuiz bool
 
-	RequestHint, SplitHint string // the tooltips of these buttons
-	Waiting                string // how many requests wait for a client; "" for none
-	Crash, CrashHint       string // the label and tooltip of the button that crashes the leader
-	Mine, MineHint         string // the label and tooltip of the button for the member's own node
-	GoOnClass, GoOnHint    string // the class and tooltip of the button that continues a trace
+	RequestHint, SplitHint      string
+	RequestBadge                string // how many requests wait for a client; "" for none
+	CrashLabel, CrashHint       string // the label and tooltip of the button that crashes the leader
+	OwnNodeLabel, OwnNodeHint   string // the label and tooltip of the button for the member's own node
+	ContinueClass, ContinueHint string // the class and tooltip of the button that continues a trace
 }
 
-// popoverActs is for the template, which imports no packages.
+// popoverActs repeats a constant for the template, which cannot import packages.
 const popoverActs = page.PopoverActs
 
 // SplitMinority separates a minority, with the leader in it, from the others.
-func (c *Acts) SplitMinority() { c.SplitBy(player.SplitMinority) }
+func (c *Acts) SplitMinority() { c.PartitionBy(player.SplitMinority) }
 
 // AskPartition opens the panel in which the visitor divides the nodes into groups.
-func (c *Acts) AskPartition() { c.OpenPopover(page.PopoverPartition) }
+func (c *Acts) AskPartition() { c.TogglePopover(page.PopoverPartition) }
 
-// CrashMine crashes or restarts the node that this member of a live room runs.
-func (c *Acts) CrashMine() { c.CrashOrRestart(c.Room().Seat()) }
+// CrashOwnNode crashes or restarts the node that this member of a live room runs.
+func (c *Acts) CrashOwnNode() { c.CrashOrRestart(c.Room().MyNode()) }
 
 // AskNewRun opens the panel that starts a new run.
-func (c *Acts) AskNewRun() { c.OpenPopover(page.PopoverNew) }
+func (c *Acts) AskNewRun() { c.TogglePopover(page.PopoverNew) }
 
 // ShowBranches opens the list of the run's branches.
-func (c *Acts) ShowBranches() { c.OpenPopover(page.PopoverBranches) }
+func (c *Acts) ShowBranches() { c.TogglePopover(page.PopoverBranches) }
 
 // ShowScenarios opens the list of scenarios.
-func (c *Acts) ShowScenarios() { c.OpenPopover(page.PopoverScenarios) }
+func (c *Acts) ShowScenarios() { c.TogglePopover(page.PopoverScenarios) }
 
 func newActs(p *page.Page) Acts {
 	s := p.Side()
 	c := Acts{
-		Page: p, Caption: caption(p), HasCaptions: len(p.Player.Markers) > 0, ByAuthor: p.CaptionMarker() >= 0,
+		Page: p, Caption: caption(p), HasCaptions: len(p.Player.Markers) > 0, IsAuthorCaption: p.CaptionMarker() >= 0,
 		RequestHint: texts.Get("acts.request.says"),
-		Crash:       texts.Get(leaderlessKey(s, "acts.crash-leader")), CrashHint: texts.Get(leaderlessKey(s, "acts.crash-leader.none")),
+		CrashLabel:  texts.Get(leaderlessKey(s, "acts.crash-leader")),
+		CrashHint:   texts.Get(leaderlessKey(s, "acts.crash-leader.none")),
 	}
 	if n := p.RequestsWaiting(); n > 0 {
-		c.Waiting = texts.Count("acts.waiting", n)
+		c.RequestBadge = texts.Count("acts.waiting", n)
 	}
-	if p.Traits().Share && !p.Share.Changed() {
+	if p.Traits().HasShareButton && !p.Share.IsRunChanged() {
 		c.Title = texts.Say(p.Share.Title)
 	}
-	if s.Traced {
+	if s.IsTrace {
 		c.adaptToTrace(s)
 	}
 	if p.Player.Phase != player.Running {
 		return c
 	}
-	if next := p.Player.AdjacentMarker(1); next >= 0 && p.Traits().Share {
-		c.Next = texts.Get("acts.next", "n", strconv.Itoa(next+1), "all", strconv.Itoa(len(p.Player.Markers)))
+	if next := p.Player.AdjacentMarker(1); next >= 0 && p.Traits().HasShareButton {
+		c.NextCaptionLabel = texts.Get("acts.next", "n", strconv.Itoa(next+1), "all", strconv.Itoa(len(p.Player.Markers)))
 	}
-	if c.Next == "" && p.Traits().Compare && !p.Player.Comparing() {
+	if c.NextCaptionLabel == "" && p.Traits().HasCompareButton && !p.Player.IsComparing() {
 		c.Sequel, c.SequelTitle = sequel(p)
 	}
 	c.enableButtons(p)
@@ -89,7 +90,7 @@ func newActs(p *page.Page) Acts {
 // enableButtons enables the buttons that have an effect at the moment that is shown, and sets their tooltips.
 func (c *Acts) enableButtons(p *page.Page) {
 	s := p.Side()
-	c.CanQuiz = p.CanQuiz()
+	c.CanQuiz = p.CanStartQuiz()
 	st := s.State()
 	c.CanRequest, c.CanDuel = len(st.Clients) > 0, p.CanDuel()
 	if !c.CanRequest {
@@ -99,7 +100,7 @@ func (c *Acts) enableButtons(p *page.Page) {
 		c.CanCrash, c.CrashHint = true, texts.Get(leaderlessKey(s, "acts.crash-leader.says"), "node", id.String())
 	}
 	if g := s.Groups(player.SplitMinority); g != nil {
-		c.CanSplit, c.SplitHint = true, texts.Get("acts.minority.says", "nodes", groupNames(g[0]))
+		c.CanSplit, c.SplitHint = true, texts.Get("acts.minority.says", "nodes", formatGroups(g[0]))
 	}
 	c.CanHeal, c.CanRestart = p.CanHeal(), p.CanRestartAll()
 }
@@ -109,10 +110,10 @@ var sequels = map[string]string{"raft-liar": "tendermint-liar"}
 
 // sequel returns the name and the title of the scenario that follows the open one in the library.
 func sequel(p *page.Page) (name, title string) {
-	open := p.Share.Example()
-	next, jumps := sequels[open]
+	current := p.Share.ExampleName()
+	next, hasFixedSequel := sequels[current]
 	for i := 1; i < len(p.Library); i++ {
-		if p.Library[i].Name == next || !jumps && p.Library[i-1].Name == open {
+		if p.Library[i].Name == next || !hasFixedSequel && p.Library[i-1].Name == current {
 			_, title = scenarioTitles(p, p.Library[i])
 			return p.Library[i].Name, title
 		}
@@ -127,29 +128,32 @@ func caption(p *page.Page) string {
 	if i := p.CaptionMarker(); i >= 0 && p.Player.Markers[i].Caption != "" {
 		return texts.Say(p.Player.Markers[i].Caption)
 	}
-	if s.HasRun() && (p.HasActed || len(p.Player.Markers) > 0 || (s.Leaderless() || s.Run.Protocol.IsByzantine()) && s.RequestCount() > 0) {
-		if last := s.Run.Feed(s.Cursor, view.FeedQuery{Before: 1}); len(last) > 0 {
+	if s.HasRun() && (p.HasActed || len(p.Player.Markers) > 0 || lacksStableLeader(s) && s.RequestCount() > 0) {
+		if last := s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 1}); len(last) > 0 {
 			return last[0].Text
 		}
 	}
 	switch f := p.Figure(); {
 	case f != nil && f.Mode() == "watch": // the reader cannot follow the hints
 		return ""
-	case s.Leaderless():
+	case s.IsLeaderless():
 		return texts.Get("acts.hint-leaderless")
 	case s.HasRun() && s.Run.Protocol.IsByzantine():
 		return texts.Get("acts.hint-liars")
 	case p.Narrow:
 		return texts.Get("acts.hint-tap")
-	case !p.Traits().Own: // there is no Undo
+	case !p.Traits().OwnsRun: // there is no Undo
 		return texts.Get("acts.hint-click")
 	}
 	return texts.Get("acts.hint")
 }
 
-// leaderlessKey returns the key of a text, or that of its variant for algorithms without a lasting leader.
+// lacksStableLeader reports whether the algorithm has no leader, or one that rotates. The side must have a run.
+func lacksStableLeader(s *player.Side) bool { return s.IsLeaderless() || s.Run.Protocol.IsByzantine() }
+
+// leaderlessKey returns the key of a text, or that of its variant for algorithms without a stable leader.
 func leaderlessKey(s *player.Side, key string) string {
-	if s.Leaderless() || s.HasRun() && s.Run.Protocol.IsByzantine() && key != "why.empty" {
+	if s.IsLeaderless() || s.HasRun() && s.Run.Protocol.IsByzantine() && key != "why.empty" {
 		return "leaderless." + key
 	}
 	return key

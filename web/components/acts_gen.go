@@ -19,7 +19,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	var vgn *vugu.VGNode
 	vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "acts"}}}
 	vgout.Out = append(vgout.Out, vgn) // root for output
-	vgn.AddAttrInterface("data-barred", c.Barred)
+	vgn.AddAttrInterface("data-barred", c.CannotAct)
 	vgn.AddAttrInterface("data-told", c.HasCaptions)
 	{
 		vgparent := vgn
@@ -41,15 +41,15 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "caption"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "caption"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("data-said", c.ByAuthor)
+			vgn.AddAttrInterface("data-said", c.IsAuthorCaption)
 			vgn.SetInnerHTML(c.Caption)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "next-marker"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("disabled", c.Player.Playing)
-			vgn.AddAttrInterface("hidden", c.Next == "")
-			vgn.SetInnerHTML(c.Next)
+			vgn.AddAttrInterface("hidden", c.NextCaptionLabel == "")
+			vgn.SetInnerHTML(c.NextCaptionLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.TogglePlay() },
@@ -98,11 +98,11 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = vgparent
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
-				if c.Traced {
+				if c.IsTrace {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "go-on"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("class", c.GoOnClass)
-					vgn.AddAttrInterface("title", c.GoOnHint)
+					vgn.AddAttrInterface("class", c.ContinueClass)
+					vgn.AddAttrInterface("title", c.ContinueHint)
 					vgn.SetInnerHTML(T("trace.go-on"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
@@ -112,7 +112,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
-				if c.Traced {
+				if c.IsTrace {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "choose-file"}}}
 					vgparent.AppendChild(vgn)
 					vgn.SetInnerHTML(T("pop.choose-file"))
@@ -124,7 +124,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
-				if c.Traced {
+				if c.IsTrace {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "close-trace"}}}
 					vgparent.AppendChild(vgn)
 					vgn.AddAttrInterface("disabled", !c.CanUndo())
@@ -140,11 +140,11 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "main"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "request"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("disabled", !c.CanRequest)
-				vgn.AddAttrInterface("hidden", c.Traced)
+				vgn.AddAttrInterface("hidden", c.IsTrace)
 				vgn.AddAttrInterface("title", c.RequestHint)
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.Request(0) },
+					Func:      func(event vugu.DOMEvent) { c.SendWrite(0) },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				{
@@ -153,22 +153,22 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
 					vgparent.AppendChild(vgn)
 					vgn.SetInnerHTML(T("acts.request"))
-					if c.Waiting != "" {
+					if c.RequestBadge != "" {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "badge"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "waiting"}}}
 						vgparent.AppendChild(vgn)
-						vgn.SetInnerHTML(c.Waiting)
+						vgn.SetInnerHTML(c.RequestBadge)
 					}
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "crash-mine"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", c.Mine == "")
-				vgn.AddAttrInterface("title", c.MineHint)
-				vgn.SetInnerHTML(c.Mine)
+				vgn.AddAttrInterface("hidden", c.OwnNodeLabel == "")
+				vgn.AddAttrInterface("title", c.OwnNodeHint)
+				vgn.SetInnerHTML(c.OwnNodeLabel)
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.CrashMine() },
+					Func:      func(event vugu.DOMEvent) { c.CrashOwnNode() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -176,12 +176,12 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "duel"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("disabled", !c.CanDuel)
-				vgn.AddAttrInterface("hidden", !c.Side().Leaderless() || c.Traced)
+				vgn.AddAttrInterface("hidden", !c.Side().IsLeaderless() || c.IsTrace)
 				vgn.AddAttrInterface("title", T("acts.duel.says"))
 				vgn.SetInnerHTML(T("acts.duel"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.Duel() },
+					Func:      func(event vugu.DOMEvent) { c.StartDuel() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -189,9 +189,9 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "crash-leader"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("disabled", !c.CanCrash)
-				vgn.AddAttrInterface("hidden", c.Limited)
+				vgn.AddAttrInterface("hidden", c.HidesClusterFaults)
 				vgn.AddAttrInterface("title", c.CrashHint)
-				vgn.SetInnerHTML(c.Crash)
+				vgn.SetInnerHTML(c.CrashLabel)
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
 					Func:      func(event vugu.DOMEvent) { c.CrashLeader() },
@@ -202,7 +202,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "minority"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("disabled", !c.CanSplit)
-				vgn.AddAttrInterface("hidden", c.Limited)
+				vgn.AddAttrInterface("hidden", c.HidesClusterFaults)
 				vgn.AddAttrInterface("title", c.SplitHint)
 				vgn.SetInnerHTML(T("acts.minority"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -216,7 +216,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("aria-expanded", ariaBool(c.OpenMenu == "partition"))
 				vgn.AddAttrInterface("disabled", !c.CanSplit)
-				vgn.AddAttrInterface("hidden", c.Limited)
+				vgn.AddAttrInterface("hidden", c.HidesClusterFaults)
 				vgn.SetInnerHTML(T("acts.partition"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
@@ -228,7 +228,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "heal"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("disabled", !c.CanHeal)
-				vgn.AddAttrInterface("hidden", c.Limited)
+				vgn.AddAttrInterface("hidden", c.HidesClusterFaults)
 				vgn.AddAttrInterface("title", T("acts.heal.says"))
 				vgn.SetInnerHTML(T("acts.heal"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -241,7 +241,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "restart-all"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("disabled", !c.CanRestart)
-				vgn.AddAttrInterface("hidden", c.Limited)
+				vgn.AddAttrInterface("hidden", c.HidesClusterFaults)
 				vgn.AddAttrInterface("title", T("acts.restart.says"))
 				vgn.SetInnerHTML(T("acts.restart"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -254,7 +254,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "undo"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("disabled", !c.CanUndo())
-				vgn.AddAttrInterface("hidden", !c.Traits().Own || c.Traced)
+				vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun || c.IsTrace)
 				vgn.AddAttrInterface("title", T("acts.undo.says"))
 				vgn.SetInnerHTML(T("acts.undo"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -305,7 +305,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "scenarios"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("aria-expanded", ariaBool(c.OpenMenu == "scenarios"))
-				vgn.AddAttrInterface("hidden", !c.Traits().Compare || c.Traced)
+				vgn.AddAttrInterface("hidden", !c.Traits().HasCompareButton || c.IsTrace)
 				vgn.AddAttrInterface("title", T("acts.scenarios.says"))
 				vgn.SetInnerHTML(T("acts.scenarios"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -318,7 +318,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "new"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("aria-expanded", ariaBool(c.OpenMenu == "new"))
-				vgn.AddAttrInterface("hidden", !c.Traits().Own || c.Traced)
+				vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun || c.IsTrace)
 				vgn.AddAttrInterface("title", T("acts.new.says"))
 				vgn.SetInnerHTML(T("acts.new"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -337,7 +337,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.SetInnerHTML(T("acts.more"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.OpenPopover(popoverActs) },
+				Func:      func(event vugu.DOMEvent) { c.TogglePopover(popoverActs) },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}

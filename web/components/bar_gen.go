@@ -37,13 +37,13 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "state"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-state"}}}
 			vgparent.AppendChild(vgn)
-			vgn.SetInnerHTML(c.Status)
+			vgn.SetInnerHTML(c.StatusText)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain mine"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-mine"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("title", T("room.mine-says"))
-			vgn.SetInnerHTML(c.Mine)
+			vgn.SetInnerHTML(c.OwnNodesLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.InspectOwnNode() },
@@ -53,19 +53,19 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain refused"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-refused"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("data-shown", c.Refused != "")
-			vgn.AddAttrInterface("title", c.RefusedHint)
-			vgn.SetInnerHTML(c.Refused)
+			vgn.AddAttrInterface("data-shown", c.RefusalText != "")
+			vgn.AddAttrInterface("title", c.RefusalHint)
+			vgn.SetInnerHTML(c.RefusalText)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.JumpToEvent(0, c.RefusedAt) },
+				Func:      func(event vugu.DOMEvent) { c.JumpToEvent(0, c.RefusalEvent) },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "news"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-news"}}}
 			vgparent.AppendChild(vgn)
-			vgn.SetInnerHTML(c.News)
+			vgn.SetInnerHTML(c.LatestAction)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "all"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "group"}}}
@@ -76,7 +76,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = vgparent
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
-				for vgiterkeyt, a := range c.Acts {
+				for vgiterkeyt, a := range c.Buttons {
 					var vgiterkey interface{} = vgiterkeyt
 					_ = vgiterkey
 					a := a
@@ -149,7 +149,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(s.Name)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "who"}}}
 						vgparent.AppendChild(vgn)
-						vgn.SetInnerHTML(s.Who)
+						vgn.SetInnerHTML(s.MemberName)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "aside"}}}
 						vgparent.AppendChild(vgn)
 						vgn.SetInnerHTML(s.Aside)

@@ -12,28 +12,29 @@ import (
 	"parley/web/texts"
 )
 
-// Card shows a step of a lesson, or a question of the quiz or of a live room.
+// Card shows a step of a lesson, or a question of the quiz or of a live room. A story is a lesson that explains a run
+// which a search has found.
 type Card struct {
 	*page.Page
-	Open       bool
-	Moving     bool   // the run is playing to the next step or to an answer
-	ContentKey string // identifies the content, so that a change of it can be detected
+	Open        bool
+	IsAdvancing bool   // the run is playing to the next step or to an answer
+	ContentKey  string // identifies the content, so that a change of it can be detected
 
 	// The header.
-	Heading    string   // names the lesson and its part
-	LeaveLabel string   // the label of the button that leaves a story; "" in other lessons
-	Progress   string   // the current step and the number of steps, as a sentence
-	StepStates []string // for each step: "done", "now" or ""
+	Heading      string   // names the lesson and its part
+	LeaveLabel   string   // the label of the button that leaves a story; "" in other lessons
+	ProgressText string   // the current step and the number of steps, as a sentence
+	StepStates   []string // for each step: "done", "now" or ""
 
 	// The text and the question.
 	Title        string
 	Paragraphs   [][]Span
-	RoomURL      string // on the wall, before the run: the address of the room
+	RoomURL      string // the address for joining a room; set only before the room's run begins
 	Question     string
 	Table        [][3]string // the facts for a question, or the answers of a class
-	Settings     []Setting   // the lie that the traitor of a game tells each node
+	LieSettings  []Setting   // the lie that the traitor of a game tells each node
 	Answers      []Answer
-	AwaitsAnswer bool // a question waits for its answer
+	AwaitsAnswer bool
 
 	// The task.
 	HasTask, HasMoreHints bool
@@ -44,10 +45,10 @@ type Card struct {
 	CopyLabel             string // the label of the button that copies a link to the solution
 
 	// The end of a lesson or a story.
-	ReadMore, Link     string // a suggestion for further reading, and its address if it has one
-	DecisiveMomentText string // describes the moment that decided the run of a story; "" if that is not known
-	DecidedAt          consensus.Time
-	CompareLabel       string // the label of the button that compares with all rules on; "" hides it
+	ReadMore, ReadMoreURL string // a suggestion for further reading, and its address if it has one
+	DecisiveMomentText    string // describes the moment that decided the run of a story; "" if that is not known
+	DecisiveMomentTime    consensus.Time
+	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
 
 	// The buttons at the bottom.
 	BackLabel, NextLabel string
@@ -61,7 +62,7 @@ type Span struct{ Text, Class string }
 // Answer is an answer that can be chosen.
 type Answer struct {
 	Key, Text        string
-	Why              []Span
+	Explanation      []Span
 	State            string // "right" or "wrong" once the run has shown it, otherwise ""
 	Chosen, Disabled bool
 	Count, Total     int // the members who gave this answer, and all who answered; Total is 0 while that is hidden
@@ -73,60 +74,64 @@ func (c *Screen) adaptToLesson(p *page.Page, l *page.Lesson) {
 	if l.HasTask() {
 		c.Mode = "task"
 	}
-	c.Card = Card{Page: p, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"), BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on")}
+	c.Card = Card{
+		Page: p, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"),
+		BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on"),
+	}
 	card := &c.Card
 	if l.Plan == nil {
 		return
 	}
 	c.Top.Headline = l.Plan.Text.Title
 	card.fillLesson(p, l)
-	if l.Failure == "" && l.Current < len(l.Plan.Steps) {
-		c.Acts.TaskButtons = strings.Join(l.Plan.Steps[l.Current].Buttons, " ")
-		card.fillStep(l, &l.Plan.Steps[l.Current])
+	if l.Failure == "" && l.StepIndex < len(l.Plan.Steps) {
+		c.Acts.TaskButtons = strings.Join(l.Plan.Steps[l.StepIndex].Buttons, " ")
+		card.fillStep(l, &l.Plan.Steps[l.StepIndex])
 	}
 }
 
 // fillLesson fills in the fields that all steps share, and the summary after the last step.
 func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
-	plan, n := l.Plan, len(l.Plan.Steps)
+	plan, stepCount := l.Plan, len(l.Plan.Steps)
 	key := "learn.lesson"
-	if plan.Challenge {
+	if plan.IsChallenge {
 		key = "learn.challenge"
 	}
 	c.Heading = texts.Get(key, "n", strconv.Itoa(plan.Number), "part", texts.Get("learn.part."+plan.Part))
 	if l.Name == "" {
 		c.LeaveLabel = texts.Get("story.back")
 	}
-	c.ContentKey = strconv.Itoa(l.Current) + " " + strconv.FormatBool(l.Revealed)
-	c.Progress = texts.Get("learn.progress", "n", strconv.Itoa(min(l.Current+1, n)), "all", strconv.Itoa(n))
-	for i := range n {
+	c.ContentKey = strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed)
+	c.ProgressText = texts.Get("learn.progress", "n", strconv.Itoa(min(l.StepIndex+1, stepCount)), "all", strconv.Itoa(stepCount))
+	for i := range stepCount {
 		state := ""
 		switch {
-		case i < l.Current:
+		case i < l.StepIndex:
 			state = "done"
-		case i == l.Current:
+		case i == l.StepIndex:
 			state = "now"
 		}
 		c.StepStates = append(c.StepStates, state)
 	}
 	c.CanGoNext = l.Phase == player.Running
-	c.CanGoBack = c.CanGoNext && l.Current > 0
-	c.Moving, c.AwaitsAnswer = l.IsMoving(), l.AwaitsAnswer()
-	if c.Moving {
+	c.CanGoBack = c.CanGoNext && l.StepIndex > 0
+	c.IsAdvancing, c.AwaitsAnswer = l.IsMoving(), l.AwaitsAnswer()
+	if c.IsAdvancing {
 		c.NextLabel = texts.Get("learn.skip")
 	} else if c.AwaitsAnswer {
 		c.NextLabel = texts.Get("learn.show")
 	}
-	if tolerant := l.TolerantAlgorithm(); tolerant != "" && l.Current >= n-1 && !c.Moving {
+	atLastStep := l.StepIndex >= stepCount-1 && !c.IsAdvancing
+	if tolerant := l.TolerantAlgorithm(); tolerant != "" && atLastStep {
 		c.CompareLabel = texts.Get("story.compare.liar", "algorithm", player.AlgorithmTitle(tolerant))
 	}
-	if off := l.RulesOff(); off > 0 && l.Current >= n-1 && !c.Moving {
+	if off := l.DisabledRuleCount(); off > 0 && atLastStep {
 		c.CompareLabel = texts.Get("story.compare")
 		if off > 1 {
 			c.CompareLabel = texts.Get("story.compare.all")
 		}
 	}
-	if l.Current == n {
+	if l.StepIndex == stepCount {
 		c.fillSummary(p, l)
 	}
 }
@@ -134,12 +139,12 @@ func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 // fillSummary fills in the card after the last step.
 func (c *Card) fillSummary(p *page.Page, l *page.Lesson) {
 	plan := l.Plan
-	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Span{parseSpans(plan.Text.Learned)}
-	if c.DecisiveMomentText, c.DecidedAt = p.Futures.DecisiveMoment(); c.DecisiveMomentText != "" {
+	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Span{parseSpans(plan.Text.Summary)}
+	if c.DecisiveMomentText, c.DecisiveMomentTime = p.Futures.DecisiveMoment(); c.DecisiveMomentText != "" {
 		c.addParagraph(c.DecisiveMomentText)
 	}
-	if plan.Text.Read != "" {
-		c.ReadMore, c.Link = texts.Get("learn.read", "section", plan.Text.Read), plan.Read
+	if plan.Text.PaperSection != "" {
+		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), plan.ReadingURL
 	}
 	_, next := l.NextLesson()
 	c.NextLabel, c.HidesNext = texts.Get("learn.next", "title", next), next == "" && l.Name != ""
@@ -160,7 +165,7 @@ func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
 	}
 	switch s.Kind {
 	case lesson.Predict, lesson.Decide:
-		c.fillQuestion(l.Question(), l.Chosen[l.Current], !l.Revealed && !c.Moving)
+		c.fillQuestion(l.Question(), l.AnswerByStep[l.StepIndex], !l.AnswerRevealed && !c.IsAdvancing)
 	case lesson.Do:
 		c.fillTask(l, s)
 	}
@@ -169,54 +174,54 @@ func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
 // fillTask fills in the hints and the buttons of a task, and the verdict once it is solved.
 func (c *Card) fillTask(l *page.Lesson, s *lesson.Step) {
 	text := &s.Text
-	c.HasTask, c.HasMoreHints = true, l.Hints < len(text.Hints) && !l.Revealed
-	for _, h := range text.Hints[:l.Hints] {
+	c.HasTask, c.HasMoreHints = true, l.HintsShown < len(text.Hints) && !l.AnswerRevealed
+	for _, h := range text.Hints[:l.HintsShown] {
 		c.Hints = append(c.Hints, l.Fill(h))
 	}
-	if !l.Revealed && !c.Moving {
+	if !l.AnswerRevealed && !c.IsAdvancing {
 		c.NextLabel, c.AwaitsAnswer = texts.Get("learn.skip-task"), true
 	}
-	c.CanRestart = l.Revealed || l.Actions > 0
-	c.CanSolve = !c.HasMoreHints && !l.Revealed || l.Solution != ""
-	if l.Revealed {
-		c.ResultText = parseSpans(l.Explain(text.Done))
+	c.CanRestart = l.AnswerRevealed || l.ActionsUsed > 0
+	c.CanSolve = !c.HasMoreHints && !l.AnswerRevealed || l.Solution != ""
+	if l.AnswerRevealed {
+		c.ResultText = parseSpans(l.FillRevealed(text.SolvedText))
 	}
-	if l.Revealed && l.Plan.Challenge {
-		c.fillVerdict(l.Actions, len(s.Solution))
+	if l.AnswerRevealed && l.Plan.IsChallenge {
+		c.fillVerdict(l.ActionsUsed, len(s.Solution))
 		c.CopyLabel = texts.Get("learn.copy")
-		if l.Copied {
+		if l.SolutionCopied {
 			c.CopyLabel = texts.Get("share.copied")
 		}
 	}
 }
 
 // fillVerdict compares the number of actions of a solution with that of the shortest one that is known.
-func (c *Card) fillVerdict(actions, best int) {
+func (c *Card) fillVerdict(actions, fewestActions int) {
 	key := "learn.best.same"
 	switch {
-	case actions > best:
+	case actions > fewestActions:
 		key = "learn.best.longer"
-	case actions < best:
+	case actions < fewestActions:
 		key = "learn.best.shorter"
 	}
-	c.Verdict = texts.Join(texts.Count("learn.actions", actions), texts.Get(key, "n", strconv.Itoa(best)))
+	c.Verdict = texts.Join(texts.Count("learn.actions", actions), texts.Get(key, "n", strconv.Itoa(fewestActions)))
 }
 
-// fillQuestion shows a question. chosen is the key of the visitor's answer, and open is true while they can still answer. Once
-// the right answer is known, the card explains the chosen answer, or the right one if none was chosen.
-func (c *Card) fillQuestion(q lesson.Question, chosen string, open bool) {
-	c.Question, c.Table = q.Text, q.Facts
-	explained := cmp.Or(q.Option(chosen).Key, q.Right)
+// fillQuestion shows a question. chosen is the key of the visitor's answer. Once the right answer is known, the
+// card explains the chosen answer, or the right one if none was chosen.
+func (c *Card) fillQuestion(q lesson.Question, chosen string, canAnswer bool) {
+	c.Question, c.Table = q.Text, q.Table
+	explainedKey := cmp.Or(q.Option(chosen).Key, q.RightKey)
 	for _, o := range q.Options {
-		a := Answer{Key: o.Key, Text: o.Text, Chosen: o.Key == chosen, Disabled: !open}
-		if q.Right != "" && o.Key == explained {
-			a.State, a.Why = "wrong", parseSpans(o.Why)
+		a := Answer{Key: o.Key, Text: o.Text, Chosen: o.Key == chosen, Disabled: !canAnswer}
+		if q.RightKey != "" && o.Key == explainedKey {
+			a.State, a.Explanation = "wrong", parseSpans(o.Why)
 		}
-		if o.Key == q.Right {
+		if o.Key == q.RightKey {
 			a.State = "right"
 		}
-		if o.Key == q.Right && a.Chosen && o.Why != "" {
-			a.Why = parseSpans(texts.Join("**"+texts.Get("learn.right")+"**", o.Why))
+		if o.Key == q.RightKey && a.Chosen && o.Why != "" {
+			a.Explanation = parseSpans(texts.Join("**"+texts.Get("learn.right")+"**", o.Why))
 		}
 		c.Answers = append(c.Answers, a)
 	}
@@ -224,24 +229,24 @@ func (c *Card) fillQuestion(q lesson.Question, chosen string, open bool) {
 
 // adaptToQuiz shows the question of the quiz.
 func (c *Screen) adaptToQuiz(p *page.Page, q *page.Quiz) {
-	c.Quiz = true
+	c.HasQuizLayout = true
 	c.Card = Card{
 		Page: p, Open: true,
 		Heading: texts.Get("learn.title"), Title: texts.Get("quiz.title"),
 		CanGoBack: true, BackLabel: texts.Get("quiz.end"),
 		CanGoNext: q.Revealed, NextLabel: texts.Get("quiz.next"),
-		ContentKey: strconv.Itoa(q.All) + " " + strconv.FormatBool(q.Asking) + strconv.FormatBool(q.Revealed),
+		ContentKey: strconv.Itoa(q.TotalAnswers) + " " + strconv.FormatBool(q.IsAsking) + strconv.FormatBool(q.Revealed),
 	}
 	card := &c.Card
-	if q.All > 0 {
-		card.Title = texts.Get("quiz.score", "n", strconv.Itoa(q.Right), "all", strconv.Itoa(q.All))
+	if q.TotalAnswers > 0 {
+		card.Title = texts.Get("quiz.score", "n", strconv.Itoa(q.RightAnswers), "all", strconv.Itoa(q.TotalAnswers))
 	}
-	if !q.Asking {
+	if !q.IsAsking {
 		card.Paragraphs = [][]Span{parseSpans(texts.Get("quiz.wait"))}
 		return
 	}
-	card.Moving = q.Chosen != "" && !q.Revealed
-	card.fillQuestion(q.Request.Question(&p.Side().Run, "", q.Revealed), q.Chosen, q.Chosen == "")
+	card.IsAdvancing = q.ChosenAnswer != "" && !q.Revealed
+	card.fillQuestion(q.Request.Question(&p.Side().Run, "", q.Revealed), q.ChosenAnswer, q.ChosenAnswer == "")
 }
 
 // addParagraph adds a paragraph. Its parts between ** are bold.

@@ -51,7 +51,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "steps"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "img"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-label", c.Progress)
+			vgn.AddAttrInterface("aria-label", c.ProgressText)
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -76,7 +76,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "card-text"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-moving", ariaBool(c.Moving))
+		vgn.AddAttrInterface("data-moving", ariaBool(c.IsAdvancing))
 		{
 			vgparent := vgn
 			_ = vgparent
@@ -180,13 +180,13 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "betray"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("hidden", len(c.Settings) == 0)
+			vgn.AddAttrInterface("hidden", len(c.LieSettings) == 0)
 			{
 				vgparent := vgn
 				_ = vgparent
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
-				for vgiterkeyt, s := range c.Settings {
+				for vgiterkeyt, s := range c.LieSettings {
 					var vgiterkey interface{} = vgiterkeyt
 					_ = vgiterkey
 					s := s
@@ -283,11 +283,11 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.AddAttrInterface("value", a.Count)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "because"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("hidden", len(a.Why) == 0)
+						vgn.AddAttrInterface("hidden", len(a.Explanation) == 0)
 						{
 							vgparent := vgn
 							_ = vgparent
-							for vgiterkeyt, w := range a.Why {
+							for vgiterkeyt, w := range a.Explanation {
 								var vgiterkey interface{} = vgiterkeyt
 								_ = vgiterkey
 								w := w
@@ -418,7 +418,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn.SetInnerHTML(T("notice.jump"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.JumpTo(c.DecidedAt) },
+					Func:      func(event vugu.DOMEvent) { c.JumpTo(c.DecisiveMomentTime) },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -444,12 +444,12 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = vgparent
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "a", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "card-link"}, vugu.VGAttribute{Namespace: "", Key: "target", Val: "_blank"}, vugu.VGAttribute{Namespace: "", Key: "rel", Val: "noopener"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-link", c.Link)
-				vgn.AddAttrInterface("hidden", c.Link == "")
+				vgn.AddAttrInterface("data-link", c.ReadMoreURL)
+				vgn.AddAttrInterface("hidden", c.ReadMoreURL == "")
 				vgn.SetInnerHTML(c.ReadMore)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", c.Link != "")
+				vgn.AddAttrInterface("hidden", c.ReadMoreURL != "")
 				vgn.SetInnerHTML(c.ReadMore)
 			}
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
@@ -470,7 +470,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.SetInnerHTML(c.BackLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.GoBack() },
+				Func:      func(event vugu.DOMEvent) { c.PressCardBack() },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -483,7 +483,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.SetInnerHTML(c.NextLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.GoOn() },
+				Func:      func(event vugu.DOMEvent) { c.PressCardNext() },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}

@@ -14,76 +14,88 @@ import (
 	"parley/web/view"
 )
 
-// adaptToClass shows the questions of a room. Members see their choices; the teacher and the wall see everybody's answers.
+// How many items the card lists at most.
+const (
+	maxAwaitedNames = 6 // members who have not answered yet
+	maxWritesShown  = 3 // the member's latest writes
+)
+
+// adaptToClass shows the questions of a room. Members see their choices. The teacher and the wall (the
+// view for a projector) see everybody's answers.
 func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
-	part := r.Part()
-	if part == live.NoPart || !p.Side().HasRun() || r.Phase != player.Running {
+	part := r.Role()
+	if part == live.RoleNone || !p.Side().HasRun() || r.Phase != player.Running {
 		return
 	}
-	c.Part = string(part)
-	c.Quiz = part != live.Leads || p.Narrow // the card has the layout of the quiz
+	c.RoomPart = string(part)
+	c.HasQuizLayout = part != live.RoleTeacher || p.Narrow // the card has the layout of the quiz
 	c.Card = Card{Page: p, Open: true, Heading: texts.Get("learn.title"), HidesNext: true}
 	card := &c.Card
 	switch part {
-	case live.IsWall:
-		c.WallLogs = p.ShowsLogs()
+	case live.RoleWall:
+		c.WallShowsLogs = p.ShowsLogs()
 		card.Title = c.Top.Headline
 		card.CanGoBack, card.BackLabel = true, texts.Get("play.wall-end")
-	case live.IsNode:
+	case live.RoleNode:
 		card.CanGoBack, card.BackLabel = true, texts.Get("play.cluster")
 		if p.SeesCluster {
 			card.BackLabel = texts.Get("play.node")
 		}
-		c.Mine = newMine(p, r.Seat())
+		c.Mine = newMine(p, r.MyNode())
 		c.Mine.Shown = !p.SeesCluster
 	}
-	if r.Now.Game != frame.NoGame {
+	if r.Status.Game != frame.NoGame {
 		c.adaptToGame(p, r)
 		return
 	}
-	if part.AnswersQuestions() && r.Now.State == frame.Lobby {
+	if part.AnswersQuestions() && r.Status.State == frame.Lobby {
 		card.showLobby(p, r)
 		return
 	}
-	q := r.Question()
-	if q != nil && (part == live.Leads || !p.IsOutdated(q)) { // the teacher reads the lesson below the cluster
+	q := r.ShownQuestion()
+	if q != nil && (part == live.RoleTeacher || !p.IsQuestionOutdated(q)) { // the teacher reads the lesson below the cluster
 		card.ContentKey = strconv.Itoa(int(q.Number)) + ariaBool(q.Open)
 		card.showRoomQuestion(p, r, q)
-	} else if says := p.LessonStatus(); says != "" {
-		card.addParagraph(says)
-	} else if !r.Wall {
+	} else if status := p.LessonStatus(); status != "" {
+		card.addParagraph(status)
+	} else if !r.IsWall {
 		card.addParagraph(texts.Get("play.nothing." + string(part)))
 	}
 	if !part.AnswersQuestions() {
 		card.addClassOverview(p, r)
-	} else if !p.LessonRuns() && (q == nil || !q.Open || live.ChoiceOf(q, r.Me) != 0) { // the question comes first
+	} else if !p.IsLessonRunning() && !owesAnswer(r, q) {
 		card.addMemberActions(p, r)
 	}
+}
+
+// owesAnswer reports whether q is open and this member has not answered it. q may be nil.
+func owesAnswer(r *live.Room, q *frame.Question) bool {
+	return q != nil && q.Open && live.ChoiceOf(q, r.MyNumber) == 0
 }
 
 // showLobby explains to a member what the room waits for, and what their part will be.
 func (c *Card) showLobby(p *page.Page, r *live.Room) {
 	c.Title = r.StatusText()
-	if id := r.Seat(); id != consensus.None {
+	if id := r.MyNode(); id != consensus.None {
 		c.addParagraph(texts.Get("play.lobby.node", "node", id.String()))
-		if r.Now.Lesson == "" {
+		if r.Status.Lesson == "" {
 			c.addParagraph(texts.Get("play.lobby.stay", "node", id.String()))
 		}
 		return
 	}
 	c.addParagraph(texts.Get("play.lobby.student"))
-	if _, next := p.OwnWrites(); next != "" {
+	if _, next := p.MemberWrites(); next != "" {
 		c.addParagraph(texts.Get("play.lobby.writes", "command", p.Side().Run.Machine.Short(next)))
 	}
 }
 
 // showRoomQuestion shows a question of the room.
 func (c *Card) showRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
-	if q.Open && r.Questions.Left > 0 {
+	if q.Open && r.Questions.MillisLeft > 0 {
 		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
 	}
-	chosen := page.ChoiceKey(live.ChoiceOf(q, r.Me))
-	c.fillQuestion(p.RoomQuestion(q), chosen, q.Open && r.Part().AnswersQuestions() && r.Concerns(q))
+	chosen := page.ChoiceKey(live.ChoiceOf(q, r.MyNumber))
+	c.fillQuestion(p.RoomQuestion(q), chosen, q.Open && r.Role().AnswersQuestions() && r.IsForMe(q))
 	if chosen != "" || !q.Open {
 		c.Table = nil // the facts are needed only to answer
 	}
@@ -93,13 +105,13 @@ func (c *Card) showRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 // addAnswerCounts shows the number of answers while a question is open, and their distribution afterwards.
 func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
 	switch n := len(q.Given); {
-	case q.Open && !r.Part().AnswersQuestions():
+	case q.Open && !r.Role().AnswersQuestions():
 		c.ResultText = parseSpans(texts.Count("play.answered", n))
 		return
 	case q.Open || q.Kind == frame.ToNode:
 		return
 	}
-	right := -1
+	rightCount := -1
 	for i := range c.Answers {
 		a := &c.Answers[i]
 		for _, g := range q.Given {
@@ -109,16 +121,16 @@ func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
 		}
 		a.Total = len(q.Given)
 		if a.State == "right" {
-			right = a.Count
+			rightCount = a.Count
 		}
 	}
-	if right < 0 {
+	if rightCount < 0 {
 		return
 	}
 	// Hide the wrong answers that nobody has chosen.
 	c.Answers = slices.DeleteFunc(c.Answers, func(a Answer) bool { return a.Count == 0 && a.State == "" })
 	if len(q.Given) > 0 {
-		c.ResultText = parseSpans(texts.Get("play.right", "n", strconv.Itoa(right), "all", strconv.Itoa(len(q.Given))))
+		c.ResultText = parseSpans(texts.Get("play.right", "n", strconv.Itoa(rightCount), "all", strconv.Itoa(len(q.Given))))
 	}
 }
 
@@ -128,39 +140,41 @@ func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
 func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 	run := &p.Side().Run
 	c.addJoinAddress(p, r)
-	q := r.Question()
-	if !p.LessonRuns() && (q == nil || !q.Open) {
+	q := r.ShownQuestion()
+	if !p.IsLessonRunning() && (q == nil || !q.Open) {
 		for _, violation := range run.Violations(p.Side().Cursor, 1) { // perhaps because a node has lied
 			c.addParagraph("**" + violation.Name + "**: " + violation.Text)
 		}
 	}
 	c.addNodeAnswers(run, r, q)
-	if names := r.AwaitedNames(); r.Questions.Left > 0 && len(names) > 0 {
-		c.addAwaited(names)
+	if names := r.AwaitedNames(); r.Questions.MillisLeft > 0 && len(names) > 0 {
+		c.addAwaitedNames(names)
 		return
 	}
-	if n, all := p.NextRun(); n > 0 && r.Part() == live.Leads {
-		c.HidesNext, c.CanGoNext, c.NextLabel = false, true, texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
-	} else if r.Part() == live.Leads && len(r.Results) > 0 && !p.LessonRuns() {
-		c.HidesNext, c.CanGoNext, c.NextLabel = false, true, texts.Get("room.results")
+	if n, all := p.NextRunNumber(); n > 0 && r.Role() == live.RoleTeacher {
+		c.enableNext(texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all)))
+	} else if r.Role() == live.RoleTeacher && len(r.Results) > 0 && !p.IsLessonRunning() {
+		c.enableNext(texts.Get("room.results"))
 	}
-	if seen := run.ClientHistory(p.Side().Cursor, 1); c.Question == "" && !p.LessonRuns() && seen.Answered+seen.Gone+seen.Unanswered > 0 {
+	history := run.ClientHistory(p.Side().Cursor, 1)
+	hasRequests := history.Answered+history.LostWrites+history.Unanswered > 0
+	if c.Question == "" && !p.IsLessonRunning() && hasRequests {
 		c.Hints = []string{
-			texts.Get("play.acknowledged", "n", strconv.Itoa(seen.Answered)), texts.Get("play.lost", "n", strconv.Itoa(seen.Gone)),
-			texts.Get("play.outage", "time", view.FormatMillis(seen.Outage)),
+			texts.Get("play.acknowledged", "n", strconv.Itoa(history.Answered)),
+			texts.Get("play.lost", "n", strconv.Itoa(history.LostWrites)),
+			texts.Get("play.outage", "time", view.FormatMillis(history.Outage)),
 		}
 	}
 }
 
-// addNodeAnswers adds a table that compares what members have answered for their nodes with what the rules say. shown
-// is the question on the card.
-func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, shown *frame.Question) {
-	if shown != nil && shown.Open && shown.Kind == frame.OfLesson { // an open question of the lesson needs the space
-		return
+// addNodeAnswers adds a table that compares what members have answered for their nodes with what the rules require.
+func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Question) {
+	if cardQuestion != nil && cardQuestion.Open && cardQuestion.Kind == frame.OfLesson {
+		return // an open question of the lesson needs the space
 	}
 	for i := range r.Questions.List {
 		q := &r.Questions.List[i]
-		if q.Kind != frame.ToNode || q.Right == frame.Moot || q.Open {
+		if q.Kind != frame.ToNode || q.Right == frame.Undecidable || q.Open {
 			continue
 		}
 		given := frame.Choice(0)
@@ -169,16 +183,16 @@ func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, shown *frame.Question
 		}
 		if len(c.Table) == 0 {
 			message := ""
-			if sent, _ := run.Message(q.Message); sent >= 0 {
+			if sent, _ := run.MessageEvents(q.Message); sent >= 0 {
 				message = run.MessageName(run.Event(sent).Sub)
 			}
 			c.Table = append(c.Table, [3]string{message, texts.Get("play.people"), texts.Get("play.rules")})
 		}
-		at := len(c.Table)
-		if given != 0 && given != q.Right { // a low projector has no room for all rows, so mistakes come first
-			at = 1
+		position := len(c.Table)
+		if given != 0 && given != q.Right { // a projector may cut off the last rows, so mistakes come first
+			position = 1 // below the heading
 		}
-		c.Table = slices.Insert(c.Table, at, [3]string{r.NodeAndWho(q.Node), choiceLabel(given), choiceLabel(q.Right)})
+		c.Table = slices.Insert(c.Table, position, [3]string{r.NodeWithMemberName(q.Node), choiceLabel(given), choiceLabel(q.Right)})
 	}
 }
 
@@ -190,10 +204,10 @@ func choiceLabel(c frame.Choice) string {
 	return texts.Get("decide." + page.ChoiceKey(c))
 }
 
-// addAwaited names the members who have not answered yet.
-func (c *Card) addAwaited(names []string) {
-	if more := len(names) - missingShown; more > 1 {
-		names = append(names[:missingShown:missingShown], texts.Get("play.more", "n", strconv.Itoa(more)))
+// addAwaitedNames lists the members who have not answered yet.
+func (c *Card) addAwaitedNames(names []string) {
+	if more := len(names) - maxAwaitedNames; more > 1 {
+		names = append(names[:maxAwaitedNames:maxAwaitedNames], texts.Get("play.more", "n", strconv.Itoa(more)))
 	}
 	list := names[0]
 	for _, name := range names[1:] {
@@ -205,19 +219,16 @@ func (c *Card) addAwaited(names []string) {
 
 // addJoinAddress shows the address of the room before its run begins.
 func (c *Card) addJoinAddress(p *page.Page, r *live.Room) {
-	if r.Now.State == frame.Lobby && p.Share.WhyUnreachable() == "" {
-		address, code := joinAt(p, r)
+	if r.Status.State == frame.Lobby && p.Share.WhyUnreachable() == "" {
+		address, code := joinAddressAndCode(p, r)
 		c.addParagraph(texts.Get("play.join", "address", address, "code", code))
 		c.RoomURL = p.RoomAddress()
 	}
 }
 
-// missingShown is the number of names in the list of those who have yet to answer.
-const missingShown = 6
-
 // addMemberActions offers what members can do besides answering.
 func (c *Card) addMemberActions(p *page.Page, r *live.Room) {
-	if id := r.Seat(); id != consensus.None {
+	if id := r.MyNode(); id != consensus.None {
 		c.addNodeButton(p, r, id)
 	} else {
 		c.addOwnWrites(p, r)
@@ -230,31 +241,31 @@ func (c *Card) addNodeButton(p *page.Page, r *live.Room, id consensus.NodeID) {
 	if n == nil || r.WhyForbidden(scenario.Action{Kind: scenario.Crash, Node: id}) != "" {
 		return
 	}
-	name := "pop.restart.mine"
+	labelKey := "pop.restart.mine"
 	if n.Up {
-		name = "pop.crash.mine"
+		labelKey = "pop.crash.mine"
 	}
-	c.HidesNext, c.CanGoNext, c.NextLabel = false, true, texts.Get(name, "node", id.String())
+	c.enableNext(texts.Get(labelKey, "node", id.String()))
 }
 
-// writesShown is the number of the member's latest writes that the card lists.
-const writesShown = 3
+// enableNext shows and enables the main button of the card.
+func (c *Card) enableNext(label string) { c.HidesNext, c.CanGoNext, c.NextLabel = false, true, label }
 
 // addOwnWrites shows what the member has written, and offers to write more.
 func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
-	done, next := p.OwnWrites()
-	if next == "" {
+	writes, nextCommand := p.MemberWrites()
+	if nextCommand == "" {
 		return
 	}
 	run := &p.Side().Run
-	for _, op := range done[max(0, len(done)-writesShown):] {
-		key := "play.write." + opStates[op.State]
+	for _, op := range writes[max(0, len(writes)-maxWritesShown):] {
+		key := "play.write." + opStateNames[op.State]
 		if op.Lost {
 			key = "play.write.lost"
 		}
 		c.Hints = append(c.Hints, texts.Get(key, "command", run.Machine.Short(op.Command)))
 	}
-	why := r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: r.Client()})
+	why := r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: r.NextClient()})
 	c.HidesNext, c.CanGoNext = why != "", why == ""
-	c.NextLabel = texts.Get("play.write", "command", run.Machine.Short(next))
+	c.NextLabel = texts.Get("play.write", "command", run.Machine.Short(nextCommand))
 }

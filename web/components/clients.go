@@ -21,8 +21,8 @@ type Clients struct {
 	*page.Page
 	Verdict, State string // State: "fine" or "wrong"
 	Numbers        []Number
-	SuspectAnswers []view.SuspectAnswer
-	Caption        string
+	SuspectAnswers []view.WrongAnswer
+	LanesCaption   string
 	Lanes          []Lane
 	Ops            []Operation
 }
@@ -39,46 +39,46 @@ type Lane struct {
 // OpBar is an operation in a lane. X and Width are percentages of the lane's width, such as "12.5%".
 type OpBar struct {
 	X, Width, State, Description string
-	Event                        int
+	Event                        int // the event to which a click jumps
 }
 
 // Operation is an operation of a client.
 type Operation struct {
 	State, Command, Result, Aside string
-	Event                         int
+	Event                         int // the event to which a click jumps
 }
 
 // How many items the panels show at most.
 const (
-	barsShown     = 32 // operations in the lanes
-	opsShown      = 12 // operations in the list below them
-	opsFew        = 5  // operations below the form
-	suspectsShown = 6  // answers that may be wrong
+	maxLaneBars       = 32
+	maxOpsBelowLanes  = 12
+	maxOpsBelowForm   = 5 // in the panel Commands
+	maxSuspectAnswers = 6
 )
 
 func newClients(p *page.Page) Clients {
 	s := p.Side()
-	history := s.Run.ClientHistory(s.Cursor, barsShown)
-	c := Clients{Page: p, Verdict: history.Verdict, State: "fine", Ops: lastOperations(p, opsShown)}
-	c.SuspectAnswers = history.SuspectAnswers[:min(len(history.SuspectAnswers), suspectsShown)]
-	if s.Run.Source.Real && s.Run.Machine.Name == "" {
+	history := s.Run.ClientHistory(s.Cursor, maxLaneBars)
+	c := Clients{Page: p, Verdict: history.Verdict, State: "fine", Ops: lastOperations(p, maxOpsBelowLanes)}
+	c.SuspectAnswers = history.WrongAnswers[:min(len(history.WrongAnswers), maxSuspectAnswers)]
+	if s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		c.Verdict = texts.Get("trace.not-judged")
 	}
-	goneState := ""
-	if history.Incorrect {
+	lostState := ""
+	if history.HasWrongAnswer {
 		c.State = "wrong"
 	}
-	if history.Gone > 0 {
-		goneState = "wrong"
+	if history.LostWrites > 0 {
+		lostState = "wrong"
 	}
 	c.Numbers = []Number{
 		{view.FormatInt(int64(history.Answered)), texts.Get("seen.answered"), texts.Get("metric.done.says"), ""},
-		{view.FormatInt(int64(history.Gone)), texts.Get("seen.gone"), texts.Get("metric.gone.says"), goneState},
+		{view.FormatInt(int64(history.LostWrites)), texts.Get("seen.gone"), texts.Get("metric.gone.says"), lostState},
 		{view.FormatInt(int64(history.Unanswered)), texts.Get("seen.unanswered"), texts.Get("metric.given-up.says"), ""},
 		{view.FormatMillis(history.Outage), texts.Get("seen.outage"), texts.Get("metric.outage.says"), ""},
 	}
 	if history.Lanes != nil {
-		c.Caption = texts.Get("seen.lanes", "span", view.FormatMillis(history.Span))
+		c.LanesCaption = texts.Get("seen.lanes", "span", view.FormatMillis(history.Span))
 	}
 	for _, l := range history.Lanes {
 		lane := Lane{Client: s.Run.Name(l.Client)}
@@ -90,18 +90,19 @@ func newClients(p *page.Page) Clients {
 	return c
 }
 
-// opBar returns the bar of an operation. A very short operation still gets 1% of the lane.
+// opBar returns the bar of an operation.
 func opBar(run *view.Run, b *view.Bar) OpBar {
+	const minWidth = 0.01 // of the lane, so that a very short operation is visible
 	result := b.Result
 	if b.State != view.OpDone {
-		result = b.Word
+		result = b.StateText
 	}
 	bar := OpBar{
-		X: formatPercent(b.From), Width: formatPercent(max(b.To-b.From, 0.01)), Event: b.Invoked, State: opStates[b.State],
+		X: formatPercent(b.From), Width: formatPercent(max(b.To-b.From, minWidth)), Event: b.InvokeEvent, State: opStateNames[b.State],
 		Description: texts.Get("seen.bar", "client", run.Name(b.Client), "command", b.Command, "result", result, "latency", b.Latency),
 	}
-	if b.Ended >= 0 {
-		bar.Event = b.Ended
+	if b.EndEvent >= 0 {
+		bar.Event = b.EndEvent
 	}
 	switch {
 	case b.Incorrect:
@@ -113,21 +114,26 @@ func opBar(run *view.Run, b *view.Bar) OpBar {
 }
 
 // formatPercent formats a fraction from 0 to 1 as a length for SVG.
-func formatPercent(part float64) string { return strconv.FormatFloat(100*part, 'f', 2, 64) + "%" }
+func formatPercent(fraction float64) string {
+	return strconv.FormatFloat(100*fraction, 'f', 2, 64) + "%"
+}
 
-// opStates are the names of the states of an operation, as the style sheet and the texts use them.
-var opStates = [...]string{"waiting", "done", "unknown", "refused"}
+// opStateNames are used by the style sheet and in the keys of texts.
+var opStateNames = [...]string{"waiting", "done", "unknown", "refused"}
 
 // lastOperations returns the last operations, the latest first.
 func lastOperations(p *page.Page, limit int) (list []Operation) {
 	s := p.Side()
 	for _, o := range slices.Backward(s.Run.Operations(s.Cursor, limit)) {
-		row := Operation{State: opStates[o.State], Command: o.Command, Result: o.Result, Aside: texts.Clauses(s.Run.Name(o.Client), o.Latency), Event: o.Invoked}
-		if o.State != view.OpDone {
-			row.Result = o.Word
+		row := Operation{
+			State: opStateNames[o.State], Command: o.Command, Result: o.Result,
+			Aside: texts.Clauses(s.Run.Name(o.Client), o.Latency), Event: o.InvokeEvent,
 		}
-		if o.Ended >= 0 {
-			row.Event = o.Ended
+		if o.State != view.OpDone {
+			row.Result = o.StateText
+		}
+		if o.EndEvent >= 0 {
+			row.Event = o.EndEvent
 		}
 		list = append(list, row)
 	}

@@ -53,7 +53,7 @@ func (c *Clients) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.SetInnerHTML(d.Text)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.Focused, d.Event) },
+						Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.FocusedIndex, d.Event) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 				}
@@ -97,8 +97,8 @@ func (c *Clients) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "h3", Attr: []vugu.VGAttribute(nil)}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-shown", c.Caption != "")
-		vgn.SetInnerHTML(c.Caption)
+		vgn.AddAttrInterface("data-shown", c.LanesCaption != "")
+		vgn.SetInnerHTML(c.LanesCaption)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "ul", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "lanes"}}}
@@ -145,7 +145,7 @@ func (c *Clients) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn.AddAttrInterface("x", b.X)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
-								Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.Focused, b.Event) },
+								Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.FocusedIndex, b.Event) },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
 							{

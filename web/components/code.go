@@ -15,21 +15,21 @@ type Code struct {
 
 // Description returns the explanations of the rules that a line implements.
 func (c *Code) Description(l view.CodeLine) string {
-	var all []string
+	var descriptions []string
 	for _, r := range l.Rules {
-		all = append(all, c.Side().Run.RuleDescription(r))
+		descriptions = append(descriptions, c.Side().Run.RuleDescription(r))
 	}
-	return strings.Join(all, " ")
+	return strings.Join(descriptions, " ")
 }
 
-// LitLines returns the text of all highlighted lines of the pseudocode.
-func (c *Screen) LitLines() (lit string) {
+// HighlightedCode returns the text of all highlighted lines of the pseudocode.
+func (c *Screen) HighlightedCode() (text string) {
 	for _, block := range c.Code {
 		for _, l := range block.Lines {
-			if l.Lit {
-				lit += l.Text
+			if l.Highlighted {
+				text += l.Text
 			}
 		}
 	}
-	return lit
+	return text
 }

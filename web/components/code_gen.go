@@ -61,7 +61,7 @@ func (c *Code) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "li", Attr: []vugu.VGAttribute(nil)}
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("data-indent", min(l.Indent, 3))
-						vgn.AddAttrInterface("data-lit", l.Lit)
+						vgn.AddAttrInterface("data-lit", l.Highlighted)
 						vgn.AddAttrInterface("data-off", l.Off)
 						vgn.AddAttrInterface("title", c.Description(l))
 						vgn.SetInnerHTML(l.Text)

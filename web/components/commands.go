@@ -16,25 +16,25 @@ import (
 // the latest requests of clients.
 type Commands struct {
 	*page.Page
-	CanSend       bool // commands can be sent
-	Machines      []Choice
-	Description   string   // what the machine is for
-	Stories       []Button // scenarios that are about the machine
-	Commands      []Choice
-	Params        []Param
-	Typing        bool     // any command can be typed
-	CommandHelp   string   // what the command does, and what it refuses
-	Reads         []Choice // the ways in which the algorithm can answer reads
-	ReadsCost     string   // what the chosen way cures and costs
-	ContentsTitle string   // the heading of Contents, which names the node
-	Contents      []view.RowGroup
-	Ops           []Operation
+	CanSend          bool
+	Machines         []Choice
+	Description      string   // what the machine is for
+	Scenarios        []Button // scenarios that are about the machine
+	Commands         []Choice
+	Params           []Param
+	IsFreeText       bool     // the visitor types a whole command, in place of filling in Params
+	CommandHelp      string   // what the command does, and what it refuses
+	ReadModes        []Choice // the ways in which the algorithm can answer reads
+	ReadModeTradeoff string
+	ContentsTitle    string // the heading of Contents, which names the node
+	Contents         []view.RowGroup
+	Ops              []Operation
 }
 
 // Param is a parameter of the command.
 type Param struct {
-	ID, Label, Description, Example string
-	Flag                            bool
+	ID, Label, Description, Placeholder string
+	IsFlag                              bool
 	*view.Field
 }
 
@@ -46,7 +46,7 @@ func (c *Commands) Submit(event vugu.DOMEvent) {
 
 // ButtonLabel returns the label of a command's button.
 func (c *Commands) ButtonLabel(o Choice) string {
-	if o.Name == page.AnyCommand {
+	if o.Name == page.FreeTextCommand {
 		return o.Title
 	}
 	return o.Name
@@ -54,67 +54,76 @@ func (c *Commands) ButtonLabel(o Choice) string {
 
 func newCommands(p *page.Page) Commands {
 	s := p.Side()
-	machine, chosen := s.Run.Machine, p.Command()
-	c := Commands{Page: p, CanSend: p.Player.Phase == player.Running && len(s.State().Clients) > 0, Machines: machineChoices(p), Description: texts.Say(machine.Description)}
+	machine, chosen := s.Run.Machine, p.ChosenCommand()
+	c := Commands{
+		Page: p, CanSend: p.Player.Phase == player.Running && len(s.State().Clients) > 0,
+		Machines: machineChoices(p), Description: texts.Say(machine.Description),
+	}
 	for _, e := range p.Library {
 		if e.Machine == machine.Name && p.Player.Offers(e.Engine) {
-			c.Stories = append(c.Stories, Button{Name: e.Name, Label: player.AlgorithmTitle(e.Engine), Description: texts.Say(e.Summary)})
+			c.Scenarios = append(c.Scenarios, Button{
+				Name: e.Name, Label: player.AlgorithmTitle(e.Engine), Description: texts.Say(e.Summary),
+			})
 		}
 	}
 	for i := range machine.Commands {
-		if command := &machine.Commands[i]; !command.Clock {
+		if command := &machine.Commands[i]; !command.FromClock {
 			c.Commands = append(c.Commands, Choice{command.Name, command.Usage(), command == chosen})
 		}
 	}
-	c.Commands = append(c.Commands, Choice{page.AnyCommand, texts.Get("store.other"), chosen == nil})
-	if c.Typing = chosen == nil; c.Typing {
+	c.Commands = append(c.Commands, Choice{page.FreeTextCommand, texts.Get("store.other"), chosen == nil})
+	if c.IsFreeText = chosen == nil; c.IsFreeText {
 		c.CommandHelp = texts.Or("store.other.says."+s.Run.Protocol.Name, texts.Get("store.other.says"))
 	} else {
 		c.CommandHelp = texts.Say(chosen.Description)
-		if chosen.Refuses != "" {
-			c.CommandHelp = texts.Get("store.refuses", "says", c.CommandHelp, "what", texts.Say(chosen.Refuses))
+		if chosen.Refusals != "" {
+			c.CommandHelp = texts.Get("store.refuses", "says", c.CommandHelp, "what", texts.Say(chosen.Refusals))
 		}
 		for i := range chosen.Params {
 			info := &chosen.Params[i]
-			param := Param{ID: "param-" + info.Name, Label: view.Label(texts.Say(info.Name)), Description: texts.Say(info.Description), Flag: info.Kind == consensus.ParamFlag, Field: p.Forms.Param(info)}
-			if info.Word != "" {
-				param.Example = texts.Get("store.optional")
+			param := Param{
+				ID: "param-" + info.Name, Label: view.Label(texts.Say(info.Name)), Description: texts.Say(info.Description),
+				IsFlag: info.Kind == consensus.ParamFlag, Field: p.Forms.Param(info),
+			}
+			if info.Keyword != "" {
+				param.Placeholder = texts.Get("store.optional")
 			}
 			c.Params = append(c.Params, param)
 		}
 	}
-	c.offerReads(s)
+	c.addReadModes(s)
 	if id := s.ShownNode(); id != consensus.None {
-		s.Examine(id, 0) // the answer is shown with the next render
+		s.RequestDetail(id, 0) // the worker's reply is shown with the next render
 		if s.Detail.Node == id {
 			c.ContentsTitle, c.Contents = texts.Get("store.holds", "node", id.String()), s.Run.MachineState(&s.Detail)
 		}
 	}
-	c.Ops = lastOperations(p, opsFew)
+	c.Ops = lastOperations(p, maxOpsBelowForm)
 	return c
 }
 
-// offerReads lists the kinds of reads. Each is named by the index of its option. Reads through the log need no option.
-func (c *Commands) offerReads(s *player.Side) {
+// addReadModes lists the read modes. The name of each choice is the index of its option. Reads through the log need no
+// option, and have the name "".
+func (c *Commands) addReadModes(s *player.Side) {
 	if s.Run.Protocol.OptionFor(consensus.ChoosesReads) < 0 {
 		return
 	}
-	kind := s.Run.ReadKind(s.State())
-	c.Reads, c.ReadsCost = []Choice{{"", texts.Get("store.reads.log"), kind < 0}}, texts.Get("store.reads.log.says")
+	chosenMode := s.Run.ReadOption(s.State())
+	c.ReadModes, c.ReadModeTradeoff = []Choice{{"", texts.Get("store.reads.log"), chosenMode < 0}}, texts.Get("store.reads.log.says")
 	for i, o := range s.Run.Protocol.Options {
 		if o.Purpose == consensus.ChoosesReads {
-			c.Reads = append(c.Reads, Choice{strconv.Itoa(i), texts.Say(o.Label), i == kind})
+			c.ReadModes = append(c.ReadModes, Choice{strconv.Itoa(i), texts.Say(o.Label), i == chosenMode})
 		}
-		if i == kind {
-			c.ReadsCost = texts.Say(o.Tradeoff)
+		if i == chosenMode {
+			c.ReadModeTradeoff = texts.Say(o.Tradeoff)
 		}
 	}
 }
 
-// ChooseReads chooses how reads are answered from now on.
-func (c *Commands) ChooseReads(name string) {
+// ChooseReadMode chooses how reads are answered from now on.
+func (c *Commands) ChooseReadMode(name string) {
 	s := c.Side()
-	option, value := stopOf(s.Run.Protocol.Options, name), int64(1)
+	option, value := parseIndex(s.Run.Protocol.Options, name), int64(1)
 	if name == "" {
 		option, value = s.Run.Protocol.OptionFor(consensus.ChoosesReads), 0
 	}

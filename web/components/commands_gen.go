@@ -73,7 +73,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			_ = vgparent
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			for vgiterkeyt, s := range c.Stories {
+			for vgiterkeyt, s := range c.Scenarios {
 				var vgiterkey interface{} = vgiterkeyt
 				_ = vgiterkey
 				s := s
@@ -183,13 +183,13 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(p.Label)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						if !p.Flag {
+						if !p.IsFlag {
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "maxlength", Val: "1024"}, vugu.VGAttribute{Namespace: "", Key: "autocomplete", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "autocapitalize", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "spellcheck", Val: "false"}}}
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("aria-describedby", p.ID+"-wrong")
 							vgn.AddAttrInterface("aria-invalid", ariaBool(p.Problem != ""))
 							vgn.AddAttrInterface("id", p.ID)
-							vgn.AddAttrInterface("placeholder", p.Example)
+							vgn.AddAttrInterface("placeholder", p.Placeholder)
 							vgn.AddAttrInterface("title", p.Description)
 							{
 								b, err := vjson.Marshal(p.Text)
@@ -206,7 +206,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						}
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						if p.Flag {
+						if p.IsFlag {
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "checkbox"}}}
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("id", p.ID)
@@ -220,7 +220,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							}
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "change",
-								Func:      func(event vugu.DOMEvent) { p.Check(event.PropBool("target", "checked")) },
+								Func:      func(event vugu.DOMEvent) { p.SetChecked(event.PropBool("target", "checked")) },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
 						}
@@ -242,9 +242,9 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "typed"}, vugu.VGAttribute{Namespace: "", Key: "maxlength", Val: "1024"}, vugu.VGAttribute{Namespace: "", Key: "autocomplete", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "autocapitalize", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "spellcheck", Val: "false"}, vugu.VGAttribute{Namespace: "", Key: "aria-describedby", Val: "command-says"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", T("store.other"))
-			vgn.AddAttrInterface("hidden", !c.Typing)
+			vgn.AddAttrInterface("hidden", !c.IsFreeText)
 			{
-				b, err := vjson.Marshal(c.Forms.Typed.Text)
+				b, err := vjson.Marshal(c.Forms.TypedCommand.Text)
 				if err != nil {
 					panic(err)
 				}
@@ -252,7 +252,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			}
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "input",
-				Func:      func(event vugu.DOMEvent) { c.Forms.Typed.Edit(event.PropString("target", "value")) },
+				Func:      func(event vugu.DOMEvent) { c.Forms.TypedCommand.Edit(event.PropString("target", "value")) },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -272,7 +272,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "code", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "line"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", c.Typing)
+				vgn.AddAttrInterface("hidden", c.IsFreeText)
 				vgn.SetInnerHTML(c.Page.CommandLine())
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
@@ -284,7 +284,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.SetInnerHTML(c.Forms.Problem)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			if c.Reads != nil {
+			if c.ReadModes != nil {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "reads"}}}
 				vgparent.AppendChild(vgn)
 				{
@@ -301,7 +301,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "change",
-						Func:      func(event vugu.DOMEvent) { c.ChooseReads(event.PropString("target", "value")) },
+						Func:      func(event vugu.DOMEvent) { c.ChooseReadMode(event.PropString("target", "value")) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{
@@ -309,7 +309,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = vgparent
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						for vgiterkeyt, r := range c.Reads {
+						for vgiterkeyt, r := range c.ReadModes {
 							var vgiterkey interface{} = vgiterkeyt
 							_ = vgiterkey
 							r := r
@@ -333,7 +333,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "tradeoff"}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(c.ReadsCost)
+					vgn.SetInnerHTML(c.ReadModeTradeoff)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 					vgparent.AppendChild(vgn)
 				}

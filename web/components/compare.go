@@ -14,15 +14,15 @@ import (
 
 // adaptToComparison adapts the screen to a comparison of two runs.
 func (c *Screen) adaptToComparison(p *page.Page) {
-	one := p.Player.Sides[0]
-	c.PartnersHint = texts.Get("compare.with", "side", one.Title())
-	two := p.Player.Sides[1]
-	if two.Algorithm() == one.Algorithm() {
-		c.Partners = append(c.Partners, Choice{two.Algorithm(), two.Title(), true})
+	first := p.Player.Sides[0]
+	c.PartnersHint = texts.Get("compare.with", "side", first.Title())
+	second := p.Player.Sides[1]
+	if second.Algorithm() == first.Algorithm() {
+		c.Partners = append(c.Partners, Choice{second.Algorithm(), second.Title(), true})
 	}
 	for _, name := range p.Player.Algorithms() {
-		if name != one.Algorithm() {
-			c.Partners = append(c.Partners, Choice{name, p.Player.Title(name), name == two.Algorithm()})
+		if name != first.Algorithm() {
+			c.Partners = append(c.Partners, Choice{name, p.Player.Title(name), name == second.Algorithm()})
 		}
 	}
 	// Each headline has a line of its own.
@@ -40,12 +40,14 @@ func (c *Screen) adaptToComparison(p *page.Page) {
 	}
 }
 
-// firstSentence returns the first sentence of a text. Two headlines have no room for more.
+// firstSentence returns the first sentence of a text. It shortens headlines that have little space.
 func firstSentence(sentences string) string {
-	stop := texts.Get("list.stop")
+	fullStop := texts.Get("list.stop")
 	for i := range sentences {
-		if rest, ok := strings.CutPrefix(sentences[i:], stop); ok && texts.Join(sentences[:i]+stop, strings.TrimLeft(rest, " ")) == sentences {
-			return sentences[:i+len(stop)] // the full stop in a ballot, such as 2.N3, does not end a sentence
+		// A full stop ends a sentence only if joining both parts restores the text. The one in the ballot 2.N3 does not.
+		rest, ok := strings.CutPrefix(sentences[i:], fullStop)
+		if ok && texts.Join(sentences[:i]+fullStop, strings.TrimLeft(rest, " ")) == sentences {
+			return sentences[:i+len(fullStop)]
 		}
 	}
 	return sentences
@@ -54,27 +56,27 @@ func firstSentence(sentences string) string {
 // Numbers is the panel that shows the metrics of two runs side by side.
 type Numbers struct {
 	*page.Page
-	Difference string // how the two runs differ, in one sentence
-	Verdict    string
-	One, Other string // the algorithms
-	Outages    Outages
-	Metrics    []view.Comparison
+	Difference              string // how the two runs differ, in one sentence
+	Verdict                 string
+	FirstTitle, SecondTitle string
+	Outages                 Outages
+	Metrics                 []view.Comparison
 }
 
 func newNumbers(p *page.Page) Numbers {
 	a, b := p.Player.Sides[0], p.Player.Sides[1]
-	c := Numbers{Page: p, One: a.Title(), Other: b.Title()}
+	c := Numbers{Page: p, FirstTitle: a.Title(), SecondTitle: b.Title()}
 	if a.HasRun() && b.HasRun() {
 		one, other := a.Run.Metrics(a.Cursor), b.Run.Metrics(b.Cursor)
-		c.Verdict, c.Metrics = verdict(c.One, c.Other, one, other), view.Compare(one, other)
-		c.Difference = difference(a, b)
-		c.Outages = newOutages(p, [2]string{c.One, c.Other}, &one, &other)
+		c.Verdict, c.Metrics = comparisonVerdict(c.FirstTitle, c.SecondTitle, one, other), view.Compare(one, other)
+		c.Difference = describeDifference(a, b)
+		c.Outages = newOutages(p, [2]string{c.FirstTitle, c.SecondTitle}, &one, &other)
 	}
 	return c
 }
 
-// difference says how two runs with the same faults and requests differ.
-func difference(a, b *player.Side) string {
+// describeDifference explains how two runs with the same faults and requests differ.
+func describeDifference(a, b *player.Side) string {
 	one, other := a.Run.Protocol.Name, b.Run.Protocol.Name
 	if a.HasOwnEngine() || b.HasOwnEngine() {
 		return texts.Get("compare.own-engine", "one", a.Title(), "other", b.Title())
@@ -82,14 +84,15 @@ func difference(a, b *player.Side) string {
 	if one == other {
 		return texts.Get("compare.same", "algorithm", player.AlgorithmTitle(one))
 	}
-	return texts.Get("compare.differs", "one", a.Title(), "way", texts.Get("algorithm."+one+".way"), "other", b.Title(), "otherway", texts.Get("algorithm."+other+".way"))
+	return texts.Get("compare.differs", "one", a.Title(), "way", texts.Get("algorithm."+one+".way"),
+		"other", b.Title(), "otherway", texts.Get("algorithm."+other+".way"))
 }
 
-// rulesOff says which rules are off in the runs that are compared.
-func rulesOff(p *player.Player) (text string) {
+// describeRulesOff lists the rules that are off in the runs that are compared.
+func describeRulesOff(p *player.Player) (text string) {
 	for _, s := range p.Sides {
 		for i := range s.Run.Protocol.Rules {
-			if rule := consensus.RuleID(i + 1); s.State().Off.Has(rule) {
+			if rule := consensus.RuleID(i + 1); s.State().RulesOff.Has(rule) {
 				text = texts.Join(text, p.WithSideTitle(s, texts.Get("compare.off", "rule", s.Run.RuleName(rule))))
 			}
 		}
@@ -99,32 +102,32 @@ func rulesOff(p *player.Player) (text string) {
 
 // Milestones returns the moments that the diagrams of a comparison mark: the first leader and the first answer since the
 // last fault, or since the beginning. Each diagram shows the moments of both sides.
-func Milestones(p *page.Page) (all [2][]scene.Milestone) {
-	if !p.Player.Comparing() {
-		return all
+func Milestones(p *page.Page) (byDiagram [2][]scene.Milestone) {
+	if !p.Player.IsComparing() {
+		return byDiagram
 	}
-	var own [2][]scene.Milestone
+	var bySide [2][]scene.Milestone
 	for i, s := range p.Player.Sides {
 		metrics := s.Run.Metrics(s.Cursor)
-		mark := func(at consensus.Time, since consensus.Time, key string) {
-			if at >= 0 && since >= 0 {
-				own[i] = append(own[i], scene.Milestone{T: since + at, Text: texts.Get(key)})
+		addMilestone := func(delay consensus.Time, start consensus.Time, key string) {
+			if delay >= 0 && start >= 0 {
+				bySide[i] = append(bySide[i], scene.Milestone{T: start + delay, Text: texts.Get(key)})
 			}
 		}
-		if metrics.Fault >= 0 {
-			mark(metrics.LeaderAfter, metrics.Fault, "compare.mark-leader")
-			mark(metrics.ServedAgainIn, metrics.Fault, "compare.mark-answer")
+		if metrics.FaultAt >= 0 {
+			addMilestone(metrics.LeaderAfter, metrics.FaultAt, "compare.mark-leader")
+			addMilestone(metrics.ServedAfter, metrics.FaultAt, "compare.mark-answer")
 		} else {
-			mark(metrics.FirstLeader, 0, "compare.mark-leader")
-			mark(metrics.FirstDecision, 0, "compare.mark-decided")
+			addMilestone(metrics.FirstLeaderAt, 0, "compare.mark-leader")
+			addMilestone(metrics.FirstDecisionAt, 0, "compare.mark-decided")
 		}
 	}
-	for i := range own {
-		all[i] = own[i]
-		for _, theirs := range own[1-i] {
-			theirs.Theirs = true
-			all[i] = append(all[i], theirs)
+	for i := range bySide {
+		byDiagram[i] = bySide[i]
+		for _, milestone := range bySide[1-i] {
+			milestone.InOtherRun = true
+			byDiagram[i] = append(byDiagram[i], milestone)
 		}
 	}
-	return all
+	return byDiagram
 }

@@ -22,22 +22,23 @@ type Dials struct {
 // DialGroup is a group of dials.
 type DialGroup struct {
 	Title, Description string
-	Folds              bool // the group is closed at first
-	Wanted             bool // the group has the option that a link names, so it is open
+	StartsClosed       bool
+	HasLinkedOption    bool // the run's link names an option of this group, so the group is open
 	Presets            []Button
 	Dials              []Dial
 }
 
-// Dial is one setting. It is a switch, a list of choices, or a field for the exact value with a slider if Stops is not 0.
+// Dial is one setting. It is a switch, a list of choices, or a field for the exact value with a slider if
+// LastStop is not 0.
 type Dial struct {
 	ID, Label, Description, Text, Problem string
 	Tradeoff, Source                      string
 	Question                              QuestionLink
-	Switch, On                            bool
+	IsSwitch, IsOn                        bool
 	Choices                               []Choice
-	Stop, Stops                           int               // the position of the slider, and its highest position
-	Edit, Set                             func(text string) // handle typing in the field, and its final value
-	Slide, TurnTo                         func(stop string) // handle a move of the slider, and its release
+	SliderStop, LastStop                  int               // the position of the slider, and its highest position
+	OnEdit, OnCommit                      func(text string) // handle typing in the field, and its final value
+	OnSlide, OnSlideEnd                   func(stop string) // handle a move of the slider, and its release
 }
 
 func newDials(p *page.Page) Dials {
@@ -47,7 +48,9 @@ func newDials(p *page.Page) Dials {
 		title string
 		dials []scenario.Dial
 	}{
-		{"dials.network", []scenario.Dial{scenario.Latency, scenario.Jitter, scenario.LossRate, scenario.Copies, scenario.Reorder, scenario.Bandwidth}},
+		{"dials.network", []scenario.Dial{
+			scenario.Latency, scenario.Jitter, scenario.LossRate, scenario.Copies, scenario.Reorder, scenario.Bandwidth,
+		}},
 		{"dials.disk", []scenario.Dial{scenario.DiskTime, scenario.TornTail}},
 		{"dials.processors", []scenario.Dial{scenario.Processor}},
 		{"dials.clients", []scenario.Dial{scenario.Patience, scenario.Pace, scenario.Service}},
@@ -66,12 +69,12 @@ func newDials(p *page.Page) Dials {
 	return c
 }
 
-// Flip sets a switch.
-func (d Dial) Flip(on bool) {
+// SetSwitch turns a switch on or off.
+func (d Dial) SetSwitch(on bool) {
 	if on {
-		d.Set("on")
+		d.OnCommit("on")
 	} else {
-		d.Set("off")
+		d.OnCommit("off")
 	}
 }
 
@@ -80,32 +83,35 @@ func optionGroups(p *page.Page) []DialGroup {
 	s := p.Side()
 	protocol := s.Run.Protocol
 	groups := []DialGroup{{Title: texts.Get("dials.timing", "algorithm", player.AlgorithmTitle(protocol.Name))}}
-	var chosen consensus.Preset
+	var activePreset consensus.Preset
 	for _, preset := range protocol.Presets {
 		values := protocol.Defaults()
 		for _, v := range preset.Values {
-			values[s.Run.OptionNamed(v.Option)] = v.Value
+			values[s.Run.OptionIndex(v.Option)] = v.Value
 		}
-		b := Button{Name: preset.Name, Label: texts.Say(preset.Title), Description: texts.Say(preset.Description), Do: func() { p.SetOptions(values) }}
+		b := Button{
+			Name: preset.Name, Label: texts.Say(preset.Title), Description: texts.Say(preset.Description),
+			Do: func() { p.SetOptions(values) },
+		}
 		if b.Pressed = slices.Equal(values, s.Run.Options(s.State())); b.Pressed {
-			chosen, groups[0].Description = preset, b.Description
+			activePreset, groups[0].Description = preset, b.Description
 		}
 		groups[0].Presets = append(groups[0].Presets, b)
 	}
 	for i, o := range protocol.Options {
 		title := cmp.Or(texts.Say(o.Group), groups[0].Title)
-		k := slices.IndexFunc(groups, func(g DialGroup) bool { return g.Title == title })
-		if k < 0 {
-			k, groups = len(groups), append(groups, DialGroup{Title: title, Folds: true})
+		groupIndex := slices.IndexFunc(groups, func(g DialGroup) bool { return g.Title == title })
+		if groupIndex < 0 {
+			groupIndex, groups = len(groups), append(groups, DialGroup{Title: title, StartsClosed: true})
 		}
 		dial := newOption(p, i)
-		for _, v := range chosen.Values {
+		for _, v := range activePreset.Values {
 			if v.Option == o.Name {
-				dial.Source = texts.Get("list.value", "name", texts.Say(chosen.Title), "value", texts.Say(v.Source))
+				dial.Source = texts.Get("list.value", "name", texts.Say(activePreset.Title), "value", texts.Say(v.Source))
 			}
 		}
-		groups[k].Dials = append(groups[k].Dials, dial)
-		groups[k].Wanted = groups[k].Wanted || o.Name == p.NamedByLink
+		groups[groupIndex].Dials = append(groups[groupIndex].Dials, dial)
+		groups[groupIndex].HasLinkedOption = groups[groupIndex].HasLinkedOption || o.Name == p.NamedByLink
 	}
 	return groups
 }
@@ -118,17 +124,19 @@ func newDial(p *page.Page, d scenario.Dial) Dial {
 	value := s.Dial(d)
 	dial := Dial{ID: "dial-" + d.String(), Label: label, Description: description, Text: field.Text, Problem: field.Problem}
 	if !field.Dirty {
-		dial.Text = formatForPeople(scenario.FormatDial(d, value))
+		dial.Text = formatForDisplay(scenario.FormatDial(d, value))
 	} else if typed, problem := view.ParseDial(d, field.Text); problem == "" {
 		value = typed
 	}
 	stops := dialStops(d)
-	dial.Stop, dial.Stops = stopBelow(stops, value), len(stops)-1
-	dial.Edit = p.Forms.Dials[d].Edit
-	dial.Set = func(text string) { p.TurnDial(d, text) }
+	dial.SliderStop, dial.LastStop = stopBelow(stops, value), len(stops)-1
+	dial.OnEdit = p.Forms.Dials[d].Edit
+	dial.OnCommit = func(text string) { p.TurnDial(d, text) }
 	// While the slider moves, the field shows its value. The value is set when the visitor releases the slider.
-	dial.Slide = func(stop string) { dial.Edit(formatForPeople(scenario.FormatDial(d, stops[stopOf(stops, stop)]))) }
-	dial.TurnTo = func(stop string) { dial.Set(scenario.FormatDial(d, stops[stopOf(stops, stop)])) }
+	dial.OnSlide = func(stop string) {
+		dial.OnEdit(formatForDisplay(scenario.FormatDial(d, stops[parseIndex(stops, stop)])))
+	}
+	dial.OnSlideEnd = func(stop string) { dial.OnCommit(scenario.FormatDial(d, stops[parseIndex(stops, stop)])) }
 	return dial
 }
 
@@ -141,24 +149,24 @@ func newOption(p *page.Page, i int) Dial {
 	dial := Dial{ID: "option-" + info.Name, Label: label, Description: description, Text: field.Text, Problem: field.Problem}
 	dial.Tradeoff, dial.Source = texts.Say(info.Tradeoff), texts.Say(info.Source)
 	dial.Question = questionLink(p, info.Name)
-	dial.Switch, dial.On = info.Unit == "on", s.Option(i) != 0
+	dial.IsSwitch, dial.IsOn = info.Unit == "on", s.Option(i) != 0
 	for v := int64(0); info.Unit == "node" && v <= max(s.Option(i), int64(len(s.State().Nodes))); v++ {
 		dial.Choices = append(dial.Choices, Choice{strconv.FormatInt(v, 10), s.Run.FormatOption(i, v), v == s.Option(i)})
 	}
 	if !field.Dirty {
-		dial.Text = formatForPeople(scenario.FormatOption(info, s.Option(i)))
+		dial.Text = formatForDisplay(scenario.FormatOption(info, s.Option(i)))
 		if dial.Problem == "" {
 			dial.Problem = s.Run.QuorumIssue(s.State(), i)
 		}
 	}
-	dial.Edit = p.Forms.Options[i].Edit
-	dial.Set = func(text string) { p.SetOption(i, text) }
-	dial.Slide, dial.TurnTo = dial.Edit, dial.Set
+	dial.OnEdit = p.Forms.Options[i].Edit
+	dial.OnCommit = func(text string) { p.SetOption(i, text) }
+	dial.OnSlide, dial.OnSlideEnd = dial.OnEdit, dial.OnCommit
 	return dial
 }
 
-// formatForPeople formats a value of a script for people: with a narrow space before its unit, and µ for micro.
-func formatForPeople(value string) string {
+// formatForDisplay takes a value in the syntax of scripts. It puts a narrow space before the unit, and writes µ for micro.
+func formatForDisplay(value string) string {
 	for i := range len(value) {
 		if c := value[i]; c != '-' && c != '.' && (c < '0' || c > '9') {
 			if i == 0 {
@@ -189,26 +197,33 @@ func dialStops(d scenario.Dial) []int64 {
 	case scenario.Bandwidth:
 		return []int64{0, 10, 100, 1000, 10_000, 100_000, 1_000_000}
 	case scenario.DiskTime:
-		return []int64{0, ms / 10, ms / 5, ms / 2, ms, 2 * ms, 5 * ms, 10 * ms, 20 * ms, 50 * ms, 100 * ms, 500 * ms, 3000 * ms, 10_000 * ms}
+		return []int64{
+			0, ms / 10, ms / 5, ms / 2, ms, 2 * ms, 5 * ms, 10 * ms, 20 * ms, 50 * ms,
+			100 * ms, 500 * ms, 3000 * ms, 10_000 * ms,
+		}
 	case scenario.Latency, scenario.Jitter:
 		return []int64{0, ms, 2 * ms, 5 * ms, 10 * ms, 20 * ms, 50 * ms, 100 * ms, 200 * ms, 500 * ms, 1000 * ms}
 	}
-	return []int64{0, million / 100, million / 50, million / 20, million / 10, million / 5, million * 3 / 10, million / 2, million * 3 / 4, million}
+	// The other dials are probabilities, in parts per million.
+	return []int64{
+		0, million / 100, million / 50, million / 20, million / 10, million / 5,
+		million * 3 / 10, million / 2, million * 3 / 4, million,
+	}
 }
 
 // stopBelow returns the index of the last stop that is not greater than a value.
 func stopBelow(stops []int64, value int64) int {
-	at := 0
+	index := 0
 	for i, s := range stops {
 		if s <= value {
-			at = i
+			index = i
 		}
 	}
-	return at
+	return index
 }
 
-// stopOf converts the value of a slider or a list to a valid index into stops.
-func stopOf[T any](stops []T, sliderValue string) int {
-	i, _ := strconv.Atoi(sliderValue)
-	return max(0, min(i, len(stops)-1))
+// parseIndex converts the value of a slider or a list to a valid index into items.
+func parseIndex[T any](items []T, text string) int {
+	i, _ := strconv.Atoi(text)
+	return max(0, min(i, len(items)-1))
 }

@@ -42,8 +42,8 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			_ = g
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "details", Attr: []vugu.VGAttribute(nil)}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("data-folds", g.Folds)
-			vgn.AddAttrInterface("open", !g.Folds || g.Wanted)
+			vgn.AddAttrInterface("data-folds", g.StartsClosed)
+			vgn.AddAttrInterface("open", !g.StartsClosed || g.HasLinkedOption)
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -123,13 +123,13 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn.SetInnerHTML(d.Label)
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 							vgparent.AppendChild(vgn)
-							if d.Switch {
+							if d.IsSwitch {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "checkbox"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "switch"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "switch"}}}
 								vgparent.AppendChild(vgn)
 								vgn.AddAttrInterface("id", d.ID)
 								vgn.AddAttrInterface("title", d.Description)
 								{
-									b, err := vjson.Marshal(d.On)
+									b, err := vjson.Marshal(d.IsOn)
 									if err != nil {
 										panic(err)
 									}
@@ -137,7 +137,7 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								}
 								vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 									EventType: "change",
-									Func:      func(event vugu.DOMEvent) { d.Flip(event.PropBool("target", "checked")) },
+									Func:      func(event vugu.DOMEvent) { d.SetSwitch(event.PropBool("target", "checked")) },
 									// TODO: implement capture, etc. mostly need to decide syntax
 								})
 							}
@@ -150,7 +150,7 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgn.AddAttrInterface("title", d.Description)
 								vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 									EventType: "change",
-									Func:      func(event vugu.DOMEvent) { d.Set(event.PropString("target", "value")) },
+									Func:      func(event vugu.DOMEvent) { d.OnCommit(event.PropString("target", "value")) },
 									// TODO: implement capture, etc. mostly need to decide syntax
 								})
 								{
@@ -181,7 +181,7 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							}
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 							vgparent.AppendChild(vgn)
-							if !d.Switch && d.Choices == nil {
+							if !d.IsSwitch && d.Choices == nil {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "maxlength", Val: "24"}, vugu.VGAttribute{Namespace: "", Key: "autocomplete", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "spellcheck", Val: "false"}}}
 								vgparent.AppendChild(vgn)
 								vgn.AddAttrInterface("aria-describedby", d.ID+"-wrong")
@@ -197,26 +197,26 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								}
 								vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 									EventType: "input",
-									Func:      func(event vugu.DOMEvent) { d.Edit(event.PropString("target", "value")) },
+									Func:      func(event vugu.DOMEvent) { d.OnEdit(event.PropString("target", "value")) },
 									// TODO: implement capture, etc. mostly need to decide syntax
 								})
 								vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 									EventType: "change",
-									Func:      func(event vugu.DOMEvent) { d.Set(event.PropString("target", "value")) },
+									Func:      func(event vugu.DOMEvent) { d.OnCommit(event.PropString("target", "value")) },
 									// TODO: implement capture, etc. mostly need to decide syntax
 								})
 							}
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 							vgparent.AppendChild(vgn)
-							if d.Stops > 0 {
+							if d.LastStop > 0 {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "range"}, vugu.VGAttribute{Namespace: "", Key: "min", Val: "0"}, vugu.VGAttribute{Namespace: "", Key: "step", Val: "1"}}}
 								vgparent.AppendChild(vgn)
 								vgn.AddAttrInterface("aria-label", d.Label)
 								vgn.AddAttrInterface("aria-valuetext", d.Text)
-								vgn.AddAttrInterface("max", d.Stops)
+								vgn.AddAttrInterface("max", d.LastStop)
 								vgn.AddAttrInterface("title", d.Description)
 								{
-									b, err := vjson.Marshal(d.Stop)
+									b, err := vjson.Marshal(d.SliderStop)
 									if err != nil {
 										panic(err)
 									}
@@ -224,12 +224,12 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								}
 								vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 									EventType: "input",
-									Func:      func(event vugu.DOMEvent) { d.Slide(event.PropString("target", "value")) },
+									Func:      func(event vugu.DOMEvent) { d.OnSlide(event.PropString("target", "value")) },
 									// TODO: implement capture, etc. mostly need to decide syntax
 								})
 								vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 									EventType: "change",
-									Func:      func(event vugu.DOMEvent) { d.TurnTo(event.PropString("target", "value")) },
+									Func:      func(event vugu.DOMEvent) { d.OnSlideEnd(event.PropString("target", "value")) },
 									// TODO: implement capture, etc. mostly need to decide syntax
 								})
 							}
@@ -284,7 +284,7 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "label", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "check"}, vugu.VGAttribute{Namespace: "", Key: "for", Val: "hurry"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", !c.Traits().Own)
+		vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun)
 		{
 			vgparent := vgn
 			_ = vgparent

@@ -16,14 +16,15 @@
 //	inspector.go  every field of what is selected
 //	trace.go      the verdicts on a trace from a file, and what it lacks
 //	rules.go      the rules and their switches
-//	hunt.go       the search for what a rule is for
+//	hunt.go       the search for a run that shows why a rule is needed
 //	code.go       the pseudocode
 //	lexicon.go    the words of an algorithm, beside those of another
 //	commands.go   the form that sends commands to the machine, and the answers
 //	clients.go    what clients saw, and whether a single machine could have answered like this
 //	compare.go    two runs side by side: metrics and words (verdict.go: which recovered sooner, and why)
 //	card.go       a step of a lesson, or a question
-//	classroom.go  what a live room asks its members, and the wall; mine.go: a member's own node
+//	classroom.go  the questions of a live room, and its wall (the view for a projector)
+//	mine.go       the node that a member of a room runs
 //	game.go       the game "Who is it?"
 //	trials.go     why clients waited after a fault, in both runs, and with 100 other seeds
 //	transport.go  play, step, speed

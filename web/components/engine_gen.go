@@ -89,7 +89,7 @@ func (c *Engine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(n.Name)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "who"}}}
 						vgparent.AppendChild(vgn)
-						vgn.SetInnerHTML(n.Who)
+						vgn.SetInnerHTML(n.MemberName)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "file"}}}
 						vgparent.AppendChild(vgn)
 						vgn.SetInnerHTML(n.Aside)

@@ -11,49 +11,50 @@ import (
 	"parley/web/view"
 )
 
-// nodePause is how long the menu pauses a node. It is longer than the election timeouts of all presets.
-const nodePause = 3 * consensus.Second
+// nodePauseDuration is longer than the election timeouts of all presets.
+const nodePauseDuration = 3 * consensus.Second
 
 // fillNode offers the faults and the settings of the selected node.
 func (c *Popover) fillNode(p *page.Page) {
 	s := p.Side()
 	id := s.Selected.Node
-	n := s.Node(id)
-	if n == nil {
+	node := s.Node(id)
+	if node == nil {
 		c.Open = false
 		return
 	}
 	name := id.String()
-	c.Kind, c.Title, c.Waits = "node", page.NodeTitle(s, id), s.Run.WaitsFor(s.Cursor, s.Selected)
-	if l := p.Lesson(); l != nil && l.IsPlain() && n.Up {
-		c.Title = texts.Get("pop.node-plain", "node", id.String(), "role", s.Run.RoleName(n.Role))
+	c.Kind, c.Title, c.WaitsFor = "node", page.NodeTitle(s, id), s.Run.WaitsFor(s.Cursor, s.Selected)
+	if l := p.Lesson(); l != nil && l.HasPlainLabels() && node.Up {
+		c.Title = texts.Get("pop.node-plain", "node", id.String(), "role", s.Run.RoleName(node.Role))
 	}
 	c.addNodeTabs(p)
 	if s.State().Removed.Has(id) {
 		return
 	}
-	if !n.Up {
+	if !node.Up {
 		c.addButton("restart", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "main"
 	} else {
 		c.addButton("crash", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "danger"
-		if n.Pause.Running() {
+		if node.Pause.Running() {
 			c.addButton("wake", "", func() { p.WakeProcess(id) }, "client", name).Class = "main"
 		} else if p.Lesson() == nil {
-			c.addButton("pause", "", func() { p.PauseProcess(id, nodePause) }, "client", name, "time", view.FormatSpan(nodePause))
+			c.addButton("pause", "", func() { p.PauseProcess(id, nodePauseDuration) }, "client", name, "time", view.FormatSpan(nodePauseDuration))
 		}
 		timer := texts.Get("pop.no-timer")
-		t, ok := s.RunningTimer(n)
-		if ok {
+		t, hasTimer := s.RunningTimer(node)
+		if hasTimer {
 			timer = s.Run.TimerName(uint8(t))
 		}
-		c.addButton("timeout", "t", func() { p.TimeOut(id) }, "node", name, "timer", timer).Disabled = !ok
-		c.addButton("request", "r", func() { p.Request(id) }, "node", name).Disabled = len(s.State().Clients) == 0
+		c.addButton("timeout", "t", func() { p.ExpireTimer(id) }, "node", name, "timer", timer).Disabled = !hasTimer
+		c.addButton("request", "r", func() { p.SendWrite(id) }, "node", name).Disabled = len(s.State().Clients) == 0
 	}
 	if len(s.State().Nodes) > 1 {
-		c.addButton("cut-to", "x", func() { p.AskLinkTo(id) }, "node", name)
+		c.addButton("cut-to", "x", func() { p.AskForLinkEnd(id) }, "node", name)
 		c.addButton("isolate", "", func() { p.Isolate(id) }, "node", name)
-		if len(s.Run.Protocol.Lies) > 0 && (p.Lesson() == nil || s.Run.Protocol.IsByzantine()) { // a lie would solve the tasks of other lessons
-			c.addButton("lie", "", func() { p.AskLie(id) }, "node", name)
+		// Only lessons about Byzantine algorithms offer lies. In other lessons, a lie would make the tasks trivial.
+		if len(s.Run.Protocol.Lies) > 0 && (p.Lesson() == nil || s.Run.Protocol.IsByzantine()) {
+			c.addButton("lie", "", func() { p.OpenLiePopover(id) }, "node", name)
 		}
 	}
 	if p.Lesson() == nil {
@@ -64,8 +65,7 @@ func (c *Popover) fillNode(p *page.Page) {
 	c.addNodeSettings(id)
 }
 
-// pauses are the durations for which a client can be paused.
-var pauses = [...]consensus.Duration{consensus.Second, 3 * consensus.Second, 10 * consensus.Second}
+var clientPauseDurations = [...]consensus.Duration{consensus.Second, 3 * consensus.Second, 10 * consensus.Second}
 
 // fillClient offers to pause or wake the selected client.
 func (c *Popover) fillClient(p *page.Page) {
@@ -74,7 +74,7 @@ func (c *Popover) fillClient(p *page.Page) {
 	if client := p.Side().State().Client(id); client != nil && client.Pause.Running() {
 		c.addButton("wake", "", func() { p.WakeProcess(id) }, "client", id.String()).Class = "main"
 	} else if client != nil {
-		for _, d := range pauses {
+		for _, d := range clientPauseDurations {
 			c.addButton("pause", "", func() { p.PauseProcess(id, d) }, "client", id.String(), "time", view.FormatSpan(d))
 		}
 	}
@@ -85,7 +85,7 @@ func (c *Popover) fillClient(p *page.Page) {
 func (c *Popover) fillService(p *page.Page) {
 	if groups := c.describeSelection(p).Groups; len(groups) > 0 { // the service may not exist at this moment
 		for _, row := range groups[0].Rows {
-			c.Waits = append(c.Waits, texts.Get("list.value", "name", row.Name, "value", row.Value))
+			c.WaitsFor = append(c.WaitsFor, texts.Get("list.value", "name", row.Name, "value", row.Value))
 		}
 	}
 	_, fenced := p.Side().Run.HasService(p.Side().State())
@@ -98,18 +98,18 @@ func (c *Popover) fillMessage(p *page.Page) {
 	s := p.Side()
 	id := s.Selected.Message
 	c.Kind, c.Title = "message", page.MessageTitle(s, id)
-	if f := s.State().Flight(id); f == nil {
+	if flight := s.State().Flight(id); flight == nil {
 		c.Description = texts.Get("pop.message-gone.says")
 	} else {
-		c.Description = s.Run.MessageDescription(f.Kind)
-		for _, end := range [...]consensus.NodeID{f.From, f.To} {
+		c.Description = s.Run.MessageDescription(flight.Kind)
+		for _, end := range [...]consensus.NodeID{flight.From, flight.To} {
 			if command := s.Run.AwaitedCommand(s.Cursor, end); command != "" {
-				c.Waits = append(c.Waits, texts.Get("pop.awaited", "client", end.String(), "command", command))
+				c.WaitsFor = append(c.WaitsFor, texts.Get("pop.awaited", "client", end.String(), "command", command))
 			}
 		}
-		c.addButton("drop", "d", func() { p.Drop(id) }).Class = "danger"
-		c.addButton("duplicate", "", func() { p.Duplicate(id) })
-		c.addButton("delay", "", func() { p.Delay(id) }, "time", view.FormatSpan(page.MessageDelay))
+		c.addButton("drop", "d", func() { p.DropMessage(id) }).Class = "danger"
+		c.addButton("duplicate", "", func() { p.DuplicateMessage(id) })
+		c.addButton("delay", "", func() { p.DelayMessage(id) }, "time", view.FormatSpan(page.MessageDelay))
 	}
 	c.addButton("inspect", "", p.Inspect)
 }
@@ -120,8 +120,8 @@ func (c *Popover) fillLink(p *page.Page) {
 	st := p.Side().State()
 	c.Kind = "link"
 	c.Title = texts.Get("pop.link", "one", a.String(), "other", b.String())
-	for _, way := range [...][2]consensus.NodeID{{a, b}, {b, a}} {
-		from, to := way[0], way[1]
+	for _, direction := range [...][2]consensus.NodeID{{a, b}, {b, a}} {
+		from, to := direction[0], direction[1]
 		if !from.IsNode() || !to.IsNode() {
 			continue
 		}
@@ -154,8 +154,8 @@ func (c *Popover) fillLinkTo(p *page.Page) {
 	c.Title, c.Description = texts.Get("pop.link-to", "node", from.String()), texts.Get("pop.link-to.says", "node", from.String())
 	for i := range p.Side().State().Nodes {
 		if id := consensus.NodeID(i + 1); id != from {
-			a := c.addButton("to", "", func() { p.ChooseLinkTo(id) }, "from", from.String(), "to", id.String())
-			a.Label = id.String()
+			button := c.addButton("to", "", func() { p.ChooseLinkEnd(id) }, "from", from.String(), "to", id.String())
+			button.Label = id.String()
 		}
 	}
 }
@@ -166,23 +166,23 @@ func (c *Popover) fillPartition(p *page.Page) {
 	c.Kind = "partition"
 	one, other := p.ChosenGroups()
 	c.Title = texts.Get("pop.partition")
-	c.Description = texts.Get("pop.partition.says", "one", view.Members(one), "other", view.Members(other))
+	c.Description = texts.Get("pop.partition.says", "one", view.ListNodes(one), "other", view.ListNodes(other))
 	for i := range s.State().Nodes {
 		id := consensus.NodeID(i + 1)
-		a := c.addButton("side", "", func() { p.ToggleGroup(id) }, "node", id.String())
-		a.Label, a.Pressed, a.Class = id.String(), one.Has(id), "toggle"
+		button := c.addButton("side", "", func() { p.ToggleGroup(id) }, "node", id.String())
+		button.Label, button.Pressed, button.Class = id.String(), one.Has(id), "toggle"
 	}
-	a := c.addButton("partition-now", "", p.PartitionGroups)
-	a.Class, a.Disabled = "main", one.Len() == 0 || other.Len() == 0
+	button := c.addButton("partition-now", "", p.PartitionGroups)
+	button.Class, button.Disabled = "main", one.Len() == 0 || other.Len() == 0
 	for _, preset := range [...]struct {
-		name string
-		by   player.Split
+		name  string
+		split player.Split
 	}{{"halves", player.SplitHalves}, {"thirds", player.SplitThirds}, {"leader", player.SplitLeader}} {
-		g := s.Groups(preset.by)
-		if g == nil || preset.by == player.SplitLeader && s.Leader() == consensus.None {
+		g := s.Groups(preset.split)
+		if g == nil || preset.split == player.SplitLeader && s.Leader() == consensus.None {
 			continue
 		}
-		c.addButton(preset.name, "", func() { p.SplitBy(preset.by) }, "groups", groupNames(g...)).Aside = groupNames(g...)
+		c.addButton(preset.name, "", func() { p.PartitionBy(preset.split) }, "groups", formatGroups(g...)).Aside = formatGroups(g...)
 	}
 	c.addPartialFaults(p)
 }
@@ -198,31 +198,31 @@ func (c *Popover) fillLie(p *page.Page) {
 	c.Kind, c.Title = "lie", texts.Get("pop.lie.title", "node", id.String())
 	c.Description = texts.Get("pop.lie.usual")
 	if p.Popover.Group.Len() > 0 {
-		c.Description = texts.Get("pop.lie.chosen", "names", view.Members(p.Popover.Group))
+		c.Description = texts.Get("pop.lie.chosen", "names", view.ListNodes(p.Popover.Group))
 	}
 	for i := range s.State().Nodes {
 		if to := consensus.NodeID(i + 1); to != id {
-			a := c.addButton("audience", "", func() { p.ToggleGroup(to) }, "node", to.String())
-			a.Pressed, a.Class = p.Popover.Group.Has(to), "toggle"
+			button := c.addButton("audience", "", func() { p.ToggleGroup(to) }, "node", to.String())
+			button.Pressed, button.Class = p.Popover.Group.Has(to), "toggle"
 		}
 	}
 	lies := Section{Heading: texts.Get("pop.lie.which")}
-	offer := func(lie consensus.Lie) {
-		title, says := s.Run.LieTitle(lie)
-		told := lie != consensus.Honest && (view.Audience(s.State(), n, lie).Len() > 0 || n.Lies.To(consensus.None) == lie)
-		lies.Acts = append(lies.Acts, Button{Name: lie.String(), Label: title, Aside: says, Pressed: told, Do: func() { p.Lie(lie) }})
+	addLieButton := func(lie consensus.Lie) {
+		title, description := s.Run.LieTitle(lie)
+		isActive := lie != consensus.Honest && (view.Audience(s.State(), n, lie).Len() > 0 || n.Lies.To(consensus.None) == lie)
+		lies.Buttons = append(lies.Buttons, Button{Name: lie.String(), Label: title, Aside: description, Pressed: isActive, Do: func() { p.StartLying(lie) }})
 	}
 	if n.Lies != nil {
-		offer(consensus.Honest)
+		addLieButton(consensus.Honest)
 	}
 	for _, info := range s.Run.Protocol.Lies {
-		offer(info.Lie)
+		addLieButton(info.Lie)
 	}
 	c.Sections = []Section{lies}
 }
 
-// groupNames formats groups of nodes, for example "N1, N2 | N3".
-func groupNames(groups ...consensus.NodeSet) string {
+// formatGroups formats groups of nodes, for example "N1, N2 | N3".
+func formatGroups(groups ...consensus.NodeSet) string {
 	var all []string
 	for _, g := range groups {
 		var names []string

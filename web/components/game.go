@@ -14,14 +14,14 @@ import (
 // traitorLies are the traitor's choices for each other node.
 var traitorLies = []consensus.Lie{consensus.Honest, consensus.TwoFaced, consensus.Silent}
 
-// adaptToGame shows the present stage of the game "Who is it?". The teacher's card says what to do, and for how long.
+// adaptToGame shows the current stage of the game "Who is it?". The teacher's card explains what to do, and for how long.
 func (c *Screen) adaptToGame(p *page.Page, r *live.Room) {
-	game, part, card := r.Now.Game, r.Part(), &c.Card
-	stage := "turn"
+	game, part, card := r.Status.Game, r.Role(), &c.Card
+	stage := "turn" // as in the keys of texts
 	switch game {
 	case frame.GameLobby:
 		stage = "lobby"
-	case frame.GameDealt:
+	case frame.GameTraitorChosen:
 		stage = "dealt"
 	case frame.GameVote:
 		stage = "vote"
@@ -29,91 +29,93 @@ func (c *Screen) adaptToGame(p *page.Page, r *live.Room) {
 		stage = "over"
 	}
 	turn := game.Turn()
-	args := []string{"n", strconv.Itoa(turn), "all", strconv.Itoa(frame.GameTurns), "next", strconv.Itoa(turn + 1), "node", r.Seat().String()}
-	say := func(key string) {
+	args := []string{
+		"n", strconv.Itoa(turn), "all", strconv.Itoa(frame.GameTurns), "next", strconv.Itoa(turn + 1), "node", r.MyNode().String(),
+	}
+	addText := func(key string) {
 		card.addParagraph(texts.Get("game."+key, args...))
 	}
 	card.Title, card.ContentKey = texts.Get("game."+stage, args...), "game "+strconv.Itoa(int(game))
-	if game.Secret() {
-		c.Top.Headline, c.Mine.NoMail, c.Mine.Description = texts.Get("game.headline"), "", ""
+	if game.IsSecret() {
+		c.Top.Headline, c.Mine.EmptyInboxText, c.Mine.Description = texts.Get("game.headline"), "", ""
 	}
-	c.Mine.Shown = part == live.IsNode && game.Secret()
-	if !r.Wall {
-		card.CanGoBack, card.BackLabel = !game.Secret(), texts.Get("game.play-back")
+	c.Mine.Shown = part == live.RoleNode && game.IsSecret()
+	if !r.IsWall {
+		card.CanGoBack, card.BackLabel = !game.IsSecret(), texts.Get("game.play-back")
 	}
-	if part == live.Leads {
-		card.HidesNext, card.CanGoNext, card.NextLabel = false, true, texts.Get("game."+stage+".on", args...)
+	if part == live.RoleTeacher {
+		card.enableNext(texts.Get("game."+stage+".on", args...))
 		if turn == frame.GameTurns {
 			card.NextLabel = texts.Get("game.last-turn.on")
 		}
 	}
 	switch {
-	case game == frame.GameLobby && r.Wall:
+	case game == frame.GameLobby && r.IsWall:
 		card.addJoinAddress(p, r)
 	case game == frame.GameLobby:
-		say("rules")
+		addText("rules")
 	case game == frame.GameOver || game == frame.GameVote:
-		if q := r.Question(); q != nil {
+		if q := r.ShownQuestion(); q != nil {
 			card.showRoomQuestion(p, r, q)
 			if !q.Open {
-				args = append(args, "traitor", r.NodeAndWho(consensus.NodeID(q.Right)))
-				say(gameResult(q))
-				say("proof")
+				args = append(args, "traitor", r.NodeWithMemberName(consensus.NodeID(q.Right)))
+				addText(gameResultKey(q))
+				addText("proof")
 			}
 		}
-	case part != live.IsNode:
-		say(stage + ".all")
-	case r.Questions.Traitor:
-		say("traitor")
+	case part != live.RoleNode:
+		addText(stage + ".all")
+	case r.Questions.IsTraitor:
+		addText("traitor")
 		card.addLieSettings(p, r)
 	default:
-		say(stage + ".honest")
+		addText(stage + ".honest")
 	}
-	if part == live.IsNode && turn > 0 {
-		card.addHeardTable(p, r)
-	} else if part == live.Leads {
-		say(stage + ".lead")
+	if part == live.RoleNode && turn > 0 {
+		card.addReceivedTable(p, r)
+	} else if part == live.RoleTeacher {
+		addText(stage + ".lead")
 	}
 }
 
-// gameResult returns the key of the sentence that says who has won. The class wins if the traitor has got more votes
+// gameResultKey returns the key of the text that names the winner. The class wins if the traitor has got more votes
 // than anybody else.
-func gameResult(q *frame.Question) string {
+func gameResultKey(q *frame.Question) string {
 	var votes [256]int // by frame.Choice
 	for _, g := range q.Given {
 		votes[g.Choice]++
 	}
-	right := votes[q.Right]
+	traitorVotes := votes[q.Right]
 	votes[q.Right] = 0
-	if right > slices.Max(votes[:]) {
+	if traitorVotes > slices.Max(votes[:]) {
 		return "caught"
 	}
 	return "escaped"
 }
 
-// addHeardTable shows what the member's node has heard from each node in this turn.
-func (c *Card) addHeardTable(p *page.Page, r *live.Room) {
+// addReceivedTable shows the proposal and the vote that the member's node has received from each node in this turn.
+func (c *Card) addReceivedTable(p *page.Page, r *live.Room) {
 	s := p.Side()
 	c.Table = [][3]string{{texts.Get("game.from"), texts.Get("game.proposes"), texts.Get("game.votes")}}
-	for i, said := range s.Run.Heard(s.Cursor, r.Seat()) {
-		c.Table = append(c.Table, [3]string{r.NodeAndWho(consensus.NodeID(i + 1)), said[0], said[1]})
+	for i, received := range s.Run.ReceivedValues(s.Cursor, r.MyNode()) {
+		c.Table = append(c.Table, [3]string{r.NodeWithMemberName(consensus.NodeID(i + 1)), received[0], received[1]})
 	}
 }
 
 // addLieSettings lets the traitor choose what to tell each other node.
 func (c *Card) addLieSettings(p *page.Page, r *live.Room) {
-	lies := p.Side().Node(r.Seat()).Lies
-	for i := range r.Now.Seats {
+	lies := p.Side().Node(r.MyNode()).Lies
+	for i := range r.Status.Seats {
 		to := consensus.NodeID(i + 1)
-		if to == r.Seat() {
+		if to == r.MyNode() {
 			continue
 		}
-		s := Setting{Name: to.String(), Label: r.NodeAndWho(to), Set: func(name string) {
-			r.Betray(consensus.Lie(slices.Index(consensus.LieNames[:], name)), to)
+		s := Setting{Name: to.String(), Label: r.NodeWithMemberName(to), Set: func(name string) {
+			r.SetLie(consensus.Lie(slices.Index(consensus.LieNames[:], name)), to)
 		}}
 		for _, lie := range traitorLies {
 			s.Choices = append(s.Choices, Choice{lie.String(), texts.Get("game.tell." + lie.String()), lies.To(to) == lie})
 		}
-		c.Settings = append(c.Settings, s)
+		c.LieSettings = append(c.LieSettings, s)
 	}
 }

@@ -13,15 +13,15 @@ import (
 // Hunt offers to search for a run that shows why the disabled rules are needed.
 type Hunt struct {
 	*page.Page
-	Shown, Running, CanOpen bool
-	Start, Stall            string // the labels of the buttons that start a search; "" hides a button
-	Status                  string
-	Shortest                string // the name of the library's shortest such run; "" if there is none
+	Shown, Running, CanOpen             bool
+	SafetySearchLabel, StallSearchLabel string // the labels of the buttons that start a search; "" hides a button
+	Status                              string
+	ShortestExample                     string // the name of the library's shortest such run; "" if there is none
 
 	ExploreStatus string // the progress of the exhaustive search, or why it is not possible
 	ExploreLabel  string // the label of the button that starts or stops it, or opens its result; "" hides it
-	Explore       func() // the action of that button
-	Busy          string // "true" while orders are tried, so that a screen reader does not read each number
+	OnExplore     func() // the action of that button
+	AriaBusy      string // "true" during the exhaustive search, so that a screen reader does not read each number
 }
 
 func newHunt(p *page.Page) Hunt {
@@ -29,44 +29,44 @@ func newHunt(p *page.Page) Hunt {
 	switch s, e := p.Side(), p.Explorer.Exploration(); {
 	case e != nil:
 		c.fillExploration(e)
-	case !s.HasRun() || !p.Traits().Own:
+	case !s.HasRun() || !p.Traits().OwnsRun: // no search is offered
 	case s.HasOwnEngine():
 		c.ExploreStatus = texts.Get("every.own")
-	case s.Run.Protocol.Clocks:
+	case s.Run.Protocol.ComparesClocks:
 		c.ExploreStatus = texts.Get("every.clocks")
 	case s.Run.Protocol.IsByzantine():
 		c.ExploreStatus = texts.Get("every.gossip")
 	}
 	if h := p.Hunter.Hunt(); h != nil {
 		c.Shown, c.Running, c.CanOpen = true, h.Running, h.Script != "" && !h.Running
-		c.Shortest = p.Hunter.ShortestExample()
+		c.ShortestExample = p.Hunter.ShortestExample()
 		c.offerSearches(p)
 		c.fillProgress(p, h)
 	}
 	return c
 }
 
-// offerSearches labels the buttons that start a search, and says what it looks for. If there are several reasons to
-// search, the last one below counts.
+// offerSearches labels the buttons that start a search, and describes the goal of the search. If there are several
+// reasons to search, a later one overrides an earlier one.
 func (c *Hunt) offerSearches(p *page.Page) {
-	promise, progress, speed := p.Hunter.RulesOff()
-	if liars := view.Liars(p.Side().State()); liars.Len() > 0 && progress == nil && speed == nil {
-		c.Start, c.Status = texts.Get("hunt.start.disaster"), texts.Count("hunt.says.liars", liars.Len())
+	safetyRule, progressRule, speedRule := p.Hunter.RulesOff()
+	if liars := view.Liars(p.Side().State()); liars.Len() > 0 && progressRule == nil && speedRule == nil {
+		c.SafetySearchLabel, c.Status = texts.Get("hunt.start.disaster"), texts.Count("hunt.says.liars", liars.Len())
 	}
 	if p.Side().HasOwnEngine() {
-		c.Start, c.Stall, c.Status = texts.Get("hunt.start.own"), texts.Get("hunt.start.stalls"), texts.Get("hunt.says.own")
+		c.SafetySearchLabel, c.StallSearchLabel, c.Status = texts.Get("hunt.start.own"), texts.Get("hunt.start.stalls"), texts.Get("hunt.says.own")
 	}
 	if p.Hunter.WipesDisks() {
-		c.Start, c.Status = texts.Get("hunt.start.disaster"), texts.Get("hunt.says.wipes")
+		c.SafetySearchLabel, c.Status = texts.Get("hunt.start.disaster"), texts.Get("hunt.says.wipes")
 	}
-	if speed != nil {
-		c.Status = texts.Join(texts.Say(speed.Without), texts.Get("hunt.says.slow"))
+	if speedRule != nil {
+		c.Status = texts.Join(texts.Say(speedRule.WhenOff), texts.Get("hunt.says.slow"))
 	}
-	if progress != nil {
-		c.Stall, c.Status = texts.Get("hunt.start.stalls"), texts.Get("hunt.says.stalls")
+	if progressRule != nil {
+		c.StallSearchLabel, c.Status = texts.Get("hunt.start.stalls"), texts.Get("hunt.says.stalls")
 	}
-	if promise != nil {
-		c.Start, c.Status = texts.Get("hunt.start.breaks"), texts.Get("hunt.says.breaks", "name", texts.Say(promise.Title))
+	if safetyRule != nil {
+		c.SafetySearchLabel, c.Status = texts.Get("hunt.start.breaks"), texts.Get("hunt.says.breaks", "name", texts.Say(safetyRule.Title))
 	}
 }
 
@@ -75,32 +75,33 @@ func (c *Hunt) fillProgress(p *page.Page, h *search.Hunt) {
 	runs := strconv.FormatUint(h.Runs, 10)
 	if h.Runs > 0 {
 		kind := "breaks"
-		if h.Stalls {
+		if h.SeeksStall {
 			kind = "stalls"
 		}
 		c.Status = texts.Get("hunt.nothing."+kind, "runs", runs, "events", strconv.FormatUint(h.Events, 10))
-		if h.Covered > 0 && !h.Stalls && !p.Side().HasOwnEngine() { // an own engine names no rules
-			c.Status = texts.Join(c.Status, texts.Get("hunt.pairs", "pairs", strconv.FormatUint(h.Covered, 10)))
+		if h.RulePairs > 0 && !h.SeeksStall && !p.Side().HasOwnEngine() { // an own engine names no rules
+			c.Status = texts.Join(c.Status, texts.Get("hunt.pairs", "pairs", strconv.FormatUint(h.RulePairs, 10)))
 		}
 	}
 	switch {
-	case h.Broke > 0:
-		c.Status = texts.Get("hunt.found", "name", p.Side().Run.InvariantName(h.Broke-1), "runs", runs, "actions", strconv.Itoa(int(h.Actions)))
-	case h.Stalled != "":
-		c.Status = texts.Join(texts.Get("hunt.stalled", "runs", runs), texts.Get("stall."+strings.ReplaceAll(h.Stalled, " ", "-")))
+	case h.BrokenInvariant > 0:
+		c.Status = texts.Get("hunt.found", "name", p.Side().Run.InvariantName(h.BrokenInvariant-1),
+			"runs", runs, "actions", strconv.Itoa(int(h.Actions)))
+	case h.StallReason != "":
+		c.Status = texts.Join(texts.Get("hunt.stalled", "runs", runs), texts.Get("stall."+strings.ReplaceAll(h.StallReason, " ", "-")))
 	}
 }
 
 // fillExploration fills in the progress or the result of the exhaustive search, which tries every order of events.
 func (c *Hunt) fillExploration(e *search.Exploration) {
-	c.Busy = strconv.FormatBool(e.Running)
+	c.AriaBusy = strconv.FormatBool(e.Running)
 	states := view.FormatInt(int64(e.States))
 	switch {
 	case e.States == 0:
 		c.ExploreStatus = texts.Get("every.says")
 	case e.Script != "":
 		c.ExploreStatus = texts.Get("every.broken", "events", strconv.Itoa(int(e.Moves)))
-	case e.All:
+	case e.Exhausted:
 		c.ExploreStatus = texts.Get("every.all", "states", states)
 	default:
 		c.ExploreStatus = texts.Get("every.safe", "states", states, "events", strconv.Itoa(int(e.Depth)))
@@ -110,12 +111,12 @@ func (c *Hunt) fillExploration(e *search.Exploration) {
 	}
 	switch {
 	case e.Running:
-		c.ExploreLabel, c.Explore = texts.Get("trials.stop"), c.Explorer.Stop
+		c.ExploreLabel, c.OnExplore = texts.Get("trials.stop"), c.Explorer.Stop
 	case e.Script != "":
-		c.ExploreLabel, c.Explore = texts.Get("hunt.open"), c.Explorer.Open
+		c.ExploreLabel, c.OnExplore = texts.Get("hunt.open"), c.Explorer.Open
 	case e.States == 0:
-		c.ExploreLabel, c.Explore = texts.Get("every.start"), c.Explorer.Start
+		c.ExploreLabel, c.OnExplore = texts.Get("every.start"), c.Explorer.Start
 	case !e.Done:
-		c.ExploreLabel, c.Explore = texts.Get("every.go-on"), c.Explorer.Start
+		c.ExploreLabel, c.OnExplore = texts.Get("every.go-on"), c.Explorer.Start
 	}
 }

@@ -14,33 +14,34 @@ import (
 type Inspector struct {
 	*page.Page
 	Title, Description string
-	Chosen             bool
-	Report             string   // the lines about the trap of an own engine
-	Waits              []string // what the selected object waits for
+	HasSelection       bool
+	TrapReport         string   // describes the crash (WebAssembly trap) of an own engine
+	WaitsFor           []string // what the selected object waits for
 	Groups             []view.RowGroup
 	Lists              []PickList
 }
 
 // PickList is a list of nodes or messages that can be selected.
 type PickList struct {
-	Title, Empty string
-	Picks        []Button
+	Title    string
+	Footnote string // notes that the list is empty or shortened; "" otherwise
+	Buttons  []Button
 }
 
-// flightsShown is how many messages in flight the inspector lists.
-const flightsShown = 10
+// maxFlightsShown is how many messages in flight the inspector lists.
+const maxFlightsShown = 10
 
 func newInspector(p *page.Page) Inspector {
 	s := p.Side()
 	// The engine's previous answer is shown until its answer for this moment arrives.
 	detail := s.Detail
-	detail.After = uint32(s.Cursor.Events)
+	detail.AfterEvents = uint32(s.Cursor.Events)
 	inspection := s.Run.Inspect(s.Cursor, s.Selected, &detail)
 	c := Inspector{
-		Page: p, Title: inspection.Title, Description: inspection.Description, Chosen: inspection.Kind != view.PickNothing,
-		Report: inspection.Report, Waits: inspection.Waits, Groups: inspection.Groups,
+		Page: p, Title: inspection.Title, Description: inspection.Description, HasSelection: inspection.Kind != view.PickNothing,
+		TrapReport: inspection.TrapReport, WaitsFor: inspection.Waits, Groups: inspection.Groups,
 	}
-	if !c.Chosen {
+	if !c.HasSelection {
 		c.Lists = []PickList{nodeList(p), flightList(p, consensus.None)}
 	} else if n := s.Node(s.Selected.Node); n != nil && inspection.Kind == view.PickNode {
 		c.Lists = []PickList{flightList(p, n.ID)}
@@ -55,14 +56,17 @@ func nodeList(p *page.Page) PickList {
 	st := s.State()
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
-		button := Button{Name: "node", Label: s.Run.Name(n.ID), Aside: texts.Get("scene.down"), Do: func() { p.ChooseNode(n.ID) }}
+		button := Button{
+			Name: "node", Label: s.Run.Name(n.ID), Aside: texts.Get("scene.down"), Do: func() { p.ChooseNode(n.ID) },
+		}
 		if n.Up {
-			button.Aside = texts.Get("inspect.role", "role", s.Run.RoleName(n.Role), "termword", s.Run.TermWord(), "term", s.Run.TermText(n.Term))
+			button.Aside = texts.Get("inspect.role", "role", s.Run.RoleName(n.Role),
+				"termword", s.Run.TermWord(), "term", s.Run.TermText(n.Term))
 		}
 		if n.Up && n.Term == 0 && s.Run.LacksRoles() {
 			button.Aside = s.Run.RoleName(n.Role)
 		}
-		list.Picks = append(list.Picks, button)
+		list.Buttons = append(list.Buttons, button)
 	}
 	return list
 }
@@ -78,18 +82,18 @@ func flightList(p *page.Page, to consensus.NodeID) PickList {
 	}
 	for i := range flights {
 		f := &flights[i]
-		if i == flightsShown {
-			list.Empty = texts.Count("inspect.flights-more", len(flights)-flightsShown)
+		if i == maxFlightsShown {
+			list.Footnote = texts.Count("inspect.flights-more", len(flights)-maxFlightsShown)
 			break
 		}
 		id := f.ID
-		list.Picks = append(list.Picks, Button{
+		list.Buttons = append(list.Buttons, Button{
 			Name: "message", Label: s.Run.MessageName(f.Kind), Do: func() { p.ChooseMessage(id) },
 			Aside: texts.Get("inspect.way", "from", s.Run.Name(f.From), "to", s.Run.Name(f.To)),
 		})
 	}
 	if len(flights) == 0 {
-		list.Empty = texts.Get("inspect.flights-none")
+		list.Footnote = texts.Get("inspect.flights-none")
 	}
 	return list
 }

@@ -38,7 +38,7 @@ func (c *Inspector) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("data-shown", c.Chosen)
+			vgn.AddAttrInterface("data-shown", c.HasSelection)
 			vgn.SetInnerHTML(T("inspect.release"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
@@ -57,15 +57,15 @@ func (c *Inspector) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgn.SetInnerHTML(c.Description)
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 			EventType: "click",
-			Func:      func(event vugu.DOMEvent) { c.LookUp(c.Description) },
+			Func:      func(event vugu.DOMEvent) { c.LookUpWords(c.Description) },
 			// TODO: implement capture, etc. mostly need to decide syntax
 		})
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
-		if c.Report != "" {
+		if c.TrapReport != "" {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "pre", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "report"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "report"}}}
 			vgparent.AppendChild(vgn)
-			vgn.SetInnerHTML(c.Report)
+			vgn.SetInnerHTML(c.TrapReport)
 		}
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
@@ -76,7 +76,7 @@ func (c *Inspector) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			_ = vgparent
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			for vgiterkeyt, w := range c.Waits {
+			for vgiterkeyt, w := range c.WaitsFor {
 				var vgiterkey interface{} = vgiterkeyt
 				_ = vgiterkey
 				w := w
@@ -183,7 +183,7 @@ func (c *Inspector) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = vgparent
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						for vgiterkeyt, p := range l.Picks {
+						for vgiterkeyt, p := range l.Buttons {
 							var vgiterkey interface{} = vgiterkeyt
 							_ = vgiterkey
 							p := p
@@ -220,8 +220,8 @@ func (c *Inspector) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "empty"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("data-shown", l.Empty != "")
-					vgn.SetInnerHTML(l.Empty)
+					vgn.AddAttrInterface("data-shown", l.Footnote != "")
+					vgn.SetInnerHTML(l.Footnote)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 					vgparent.AppendChild(vgn)
 				}

@@ -14,18 +14,18 @@ import (
 // Judging offers to put the engine through the trials of the judge, and shows the report.
 type Judging struct {
 	*page.Page
-	Shown, Running bool
-	Start, Status  string // Start is the label of the button; "" hides it
-	ButtonClass    string
-	Done, All      int // the number of finished runs, and of all runs
-	Trials         []JudgedTrial
-	Faults         []JudgedFault
+	Shown, Running          bool
+	ButtonLabel, Status     string // an empty ButtonLabel hides the button
+	ButtonClass             string
+	FinishedRuns, TotalRuns int
+	Trials                  []JudgedTrial
+	Faults                  []JudgedFault
 }
 
 // JudgedTrial is a trial with its verdict.
-type JudgedTrial struct{ Name, Description, State, Verdict, Why string }
+type JudgedTrial struct{ Name, Description, State, Verdict, Reason string }
 
-// JudgedFault is a fault with its story.
+// JudgedFault is a mistake of the engine, with the events that show it (its story).
 type JudgedFault struct {
 	Fault                 *frame.Fault
 	Title, Output, Advice string
@@ -36,55 +36,58 @@ type JudgedFault struct {
 
 // JudgedLine is a line of the story of a fault.
 type JudgedLine struct {
-	At         consensus.Time
-	Time, Text string
-	Matters    bool
+	At             consensus.Time
+	TimeText, Text string
+	IsImportant    bool
 }
 
 func newJudging(p *page.Page) Judging {
-	r, ok := p.Judge.Report()
-	c := Judging{Page: p, Shown: ok, Start: texts.Get("judge.start"), Status: texts.Get("judge.says")}
-	if p.Side().HasOwnEngine() && r == nil {
+	result, isOffered := p.Judge.Report()
+	c := Judging{Page: p, Shown: isOffered, ButtonLabel: texts.Get("judge.start"), Status: texts.Get("judge.says")}
+	if p.Side().HasOwnEngine() && result == nil {
 		c.ButtonClass = "main"
 	}
-	if r == nil {
+	if result == nil {
 		return c
 	}
 	if c.Running = p.Judge.Running; c.Running {
-		c.Start = texts.Get("trials.stop")
+		c.ButtonLabel = texts.Get("trials.stop")
 	}
-	c.Done, c.All = r.Progress()
-	done, all := strconv.Itoa(c.Done), strconv.Itoa(c.All)
+	c.FinishedRuns, c.TotalRuns = result.Progress()
+	done, all := strconv.Itoa(c.FinishedRuns), strconv.Itoa(c.TotalRuns)
 	switch {
-	case r.Done() && len(r.Faults) == 0:
-		c.Start, c.Status = "", texts.Get("judge.passed", "all", all)
-	case r.Done():
-		c.Start, c.Status = "", texts.Count("judge.failed", len(r.Faults))
+	case result.Done() && len(result.Faults) == 0:
+		c.ButtonLabel, c.Status = "", texts.Get("judge.passed", "all", all)
+	case result.Done():
+		c.ButtonLabel, c.Status = "", texts.Count("judge.failed", len(result.Faults))
 	case !c.Running:
-		c.Start, c.Status = texts.Get("judge.go-on"), texts.Get("judge.stopped")
-	case c.All == 0:
+		c.ButtonLabel, c.Status = texts.Get("judge.go-on"), texts.Get("judge.stopped")
+	case c.TotalRuns == 0:
 		c.Status = texts.Get("judge.begins")
-	case c.Done == c.All:
+	case c.FinishedRuns == c.TotalRuns:
 		c.Status = texts.Get("judge.shortens")
 	default:
 		c.Status = texts.Get("judge.progress", "n", done, "all", all)
 	}
-	for i := range r.Trials {
-		t := &r.Trials[i]
+	for i := range result.Trials {
+		t := &result.Trials[i]
 		verdict, why := t.Verdict()
-		row := JudgedTrial{texts.Sentence(t.Name), texts.Sentence(t.Description), string(verdict), texts.Get("judge.verdict." + string(verdict)), texts.Sentence(why)}
+		row := JudgedTrial{
+			Name: texts.Sentence(t.Name), Description: texts.Sentence(t.Description), State: string(verdict),
+			Verdict: texts.Get("judge.verdict." + string(verdict)), Reason: texts.Sentence(why),
+		}
 		switch {
-		case verdict != report.Fails || !r.Done():
-		case t.Fault > 0:
-			row.Verdict = texts.Get("judge.fault", "n", strconv.Itoa(t.Fault))
+		case verdict != report.Fails || !result.Done(): // there is no fault to refer to
+		case t.FaultNumber > 0:
+			row.Verdict = texts.Get("judge.fault", "n", strconv.Itoa(t.FaultNumber))
 		default:
-			row.Why = texts.Get("judge.follows")
+			row.Reason = texts.Get("judge.follows")
 		}
 		c.Trials = append(c.Trials, row)
 	}
-	if r.Done() {
-		for i := range r.Faults {
-			c.Faults = append(c.Faults, newJudgedFault(&r.Faults[i], i+1))
+	if result.Done() {
+		for i := range result.Faults {
+			c.Faults = append(c.Faults, newJudgedFault(&result.Faults[i], i+1))
 		}
 	}
 	return c
@@ -103,12 +106,16 @@ func newJudgedFault(f *frame.Fault, number int) JudgedFault {
 	c := JudgedFault{Fault: f, Output: texts.Sentence(f.Output), Advice: texts.Sentence(f.Advice)}
 	c.Title = texts.Get("judge.fault.title", "n", strconv.Itoa(number), "title", texts.Sentence(f.Title))
 	for _, line := range f.Story {
-		shown := JudgedLine{line.At, strconv.Itoa(int(line.At/consensus.Millisecond)) + " ms", line.Sentence(texts.Sentence), line.Matters}
-		c.Story = append(c.Story, shown)
-		if line.Matters {
-			c.Summary = append(c.Summary, shown.Text)
+		judged := JudgedLine{
+			At: line.At, TimeText: strconv.Itoa(int(line.At/consensus.Millisecond)) + " ms",
+			Text: line.Sentence(texts.Sentence), IsImportant: line.Important,
+		}
+		c.Story = append(c.Story, judged)
+		if line.Important {
+			c.Summary = append(c.Summary, judged.Text)
 		}
 	}
-	c.At = c.Story[slices.IndexFunc(c.Story, func(l JudgedLine) bool { return l.Matters })].At // the last line is always important
+	// The search cannot fail, because the last line is always important.
+	c.At = c.Story[slices.IndexFunc(c.Story, func(l JudgedLine) bool { return l.IsImportant })].At
 	return c
 }

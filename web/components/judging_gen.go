@@ -36,8 +36,8 @@ func (c *Judging) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "judge"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("class", c.ButtonClass)
-			vgn.AddAttrInterface("hidden", c.Start == "")
-			vgn.SetInnerHTML(c.Start)
+			vgn.AddAttrInterface("hidden", c.ButtonLabel == "")
+			vgn.SetInnerHTML(c.ButtonLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.Toggle() },
@@ -58,8 +58,8 @@ func (c *Judging) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "progress", Attr: []vugu.VGAttribute(nil)}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", T("judge.start"))
-			vgn.AddAttrInterface("max", max(c.All, 1))
-			vgn.AddAttrInterface("value", c.Done)
+			vgn.AddAttrInterface("max", max(c.TotalRuns, 1))
+			vgn.AddAttrInterface("value", c.FinishedRuns)
 		}
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
@@ -139,7 +139,7 @@ func (c *Judging) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = line
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "li", Attr: []vugu.VGAttribute(nil)}
 							vgparent.AppendChild(vgn)
-							vgn.AddAttrInterface("data-matters", line.Matters)
+							vgn.AddAttrInterface("data-matters", line.IsImportant)
 							{
 								vgparent := vgn
 								_ = vgparent
@@ -157,7 +157,7 @@ func (c *Judging) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 									_ = vgparent
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "time", Attr: []vugu.VGAttribute(nil)}
 									vgparent.AppendChild(vgn)
-									vgn.SetInnerHTML(line.Time)
+									vgn.SetInnerHTML(line.TimeText)
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
 									vgparent.AppendChild(vgn)
 									vgn.SetInnerHTML(line.Text)
@@ -210,10 +210,10 @@ func (c *Judging) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.SetInnerHTML(t.Verdict)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if t.Why != "" {
+					if t.Reason != "" {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "small", Attr: []vugu.VGAttribute(nil)}
 						vgparent.AppendChild(vgn)
-						vgn.SetInnerHTML(t.Why)
+						vgn.SetInnerHTML(t.Reason)
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 					vgparent.AppendChild(vgn)

@@ -49,8 +49,8 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "empty"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "status"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-shown", c.Empty != "")
-		vgn.SetInnerHTML(c.Empty)
+		vgn.AddAttrInterface("data-shown", c.NoMatchText != "")
+		vgn.SetInnerHTML(c.NoMatchText)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "dl", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "glossary"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "glossary"}}}
@@ -86,7 +86,7 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "table", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "lexicon"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", c.Other == "")
+		vgn.AddAttrInterface("hidden", c.SecondTitle == "")
 		{
 			vgparent := vgn
 			_ = vgparent
@@ -106,10 +106,10 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "th", Attr: []vugu.VGAttribute{{Namespace: "", Key: "scope", Val: "col"}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(c.One)
+					vgn.SetInnerHTML(c.FirstTitle)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "th", Attr: []vugu.VGAttribute{{Namespace: "", Key: "scope", Val: "col"}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(c.Other)
+					vgn.SetInnerHTML(c.SecondTitle)
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
@@ -144,14 +144,14 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = vgparent
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain name"}}}
 							vgparent.AppendChild(vgn)
-							vgn.AddAttrInterface("aria-expanded", ariaBool(r.Concept == c.Explained))
+							vgn.AddAttrInterface("aria-expanded", ariaBool(r.Concept == c.ExplainedKey))
 							vgn.SetInnerHTML(r.Words[0].Name)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
-								Func:      func(event vugu.DOMEvent) { c.Explain(r.Concept) },
+								Func:      func(event vugu.DOMEvent) { c.ToggleExplanation(r.Concept) },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
-							if r.Concept == c.Explained {
+							if r.Concept == c.ExplainedKey {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute(nil)}
 								vgparent.AppendChild(vgn)
 								vgn.SetInnerHTML(r.Words[0].Description)
@@ -159,7 +159,7 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						}
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						if r.Concept != c.Explained {
+						if r.Concept != c.ExplainedKey {
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "td", Attr: []vugu.VGAttribute(nil)}
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("title", r.Words[1].Description)
@@ -167,7 +167,7 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						}
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						if r.Concept == c.Explained {
+						if r.Concept == c.ExplainedKey {
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "td", Attr: []vugu.VGAttribute(nil)}
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("title", r.Words[1].Description)

@@ -14,49 +14,49 @@ import (
 // SeatRow is a node of the room, and who runs it.
 type SeatRow struct {
 	Node                      consensus.NodeID
-	Name, Who, State          string // State: "here", "away", "gone" or "relay"
+	Name, MemberName, State   string // State: "here", "away", "gone" or "relay"
 	StateText, Aside, Summary string // Summary: the whole row as a sentence
 	IsMine                    bool
-	Acts                      []Button
+	Buttons                   []Button
 	Assignees                 []Choice // the members to whom an owner can give the node; empty for others
 }
 
 // MemberRow is a row in the list of the room's members.
 type MemberRow struct {
 	Name, State, Description string
-	Acts                     []Button
+	Buttons                  []Button
 }
 
 // seatRow returns the row of seat i.
 func seatRow(r *live.Room, i int) SeatRow {
-	s := r.Now.Seats[i]
+	seat := r.Status.Seats[i]
 	id := consensus.NodeID(i + 1)
-	row := SeatRow{Node: id, Name: id.String(), IsMine: s.Member == r.Me, Who: texts.Get("room.relay")}
-	row.State = [...]string{"relay", "here", "away", "gone"}[s.State]
+	row := SeatRow{Node: id, Name: id.String(), IsMine: seat.Member == r.MyNumber, MemberName: texts.Get("room.relay")}
+	row.State = [...]string{"relay", "here", "away", "gone"}[seat.State]
 	row.StateText = texts.Get("room.seat." + row.State)
-	if s.Member != 0 {
-		row.Who = r.NameOrYou(s.Member)
+	if seat.Member != 0 {
+		row.MemberName = r.NameOrYou(seat.Member)
 	}
 	switch {
-	case s.State == frame.SeatHere && s.Latency > 0:
-		row.Aside = formatLatency(s.Latency)
-	case s.State == frame.SeatAway:
+	case seat.State == frame.SeatHere && seat.LatencyMicros > 0:
+		row.Aside = formatLatency(seat.LatencyMicros)
+	case seat.State == frame.SeatAway:
 		row.Aside = texts.Get("room.mark-away")
-	case s.State == frame.SeatGone:
+	case seat.State == frame.SeatGone:
 		row.Aside = texts.Get("room.mark-gone")
 	}
-	if r.Now.OwnEngines {
-		row.showEngine(s)
+	if r.Status.OwnEngines {
+		row.adaptToOwnEngines(seat)
 	}
-	row.Summary = texts.Get("room.seat", "node", row.Name, "who", row.Who, "state", row.StateText)
-	if s.Latency > 0 {
-		row.Summary = texts.Join(row.Summary, texts.Get("room.latency", "time", formatLatency(s.Latency)))
+	row.Summary = texts.Get("room.seat", "node", row.Name, "who", row.MemberName, "state", row.StateText)
+	if seat.LatencyMicros > 0 {
+		row.Summary = texts.Join(row.Summary, texts.Get("room.latency", "time", formatLatency(seat.LatencyMicros)))
 	}
 	return row
 }
 
-// showEngine adapts the row to a room in which members bring their own engines, and the relay runs no node.
-func (row *SeatRow) showEngine(s frame.Seat) {
+// adaptToOwnEngines adapts the row to a room in which members bring their own engines, and the relay runs no node.
+func (row *SeatRow) adaptToOwnEngines(s frame.Seat) {
 	switch {
 	case s.State == frame.SeatRelay:
 		row.StateText = texts.Get("room.seat.no-engine")
@@ -72,32 +72,33 @@ func (row *SeatRow) showEngine(s frame.Seat) {
 	}
 }
 
-// formatLatency formats the time that a tab took to answer, given in microseconds.
-func formatLatency(us uint32) string {
-	return view.FormatSpan(max(1, (consensus.Duration(us)+500)/1000) * consensus.Millisecond)
+// formatLatency formats the time that a tab took to answer, rounded to whole milliseconds and at least 1 ms.
+func formatLatency(micros uint32) string {
+	return view.FormatSpan(max(1, (consensus.Duration(micros)+500)/1000) * consensus.Millisecond)
 }
 
-// offer adds the buttons with which this member can take, release or assign the seat.
-func (row *SeatRow) offer(r *live.Room, s frame.Seat) {
+// addButtons adds the buttons with which this member can take, release or assign the seat.
+func (row *SeatRow) addButtons(r *live.Room, s frame.Seat) {
 	add := func(name string, verb frame.Verb) {
 		button := roomButton(name, "", func() { r.SendRequest(frame.Conduct{Verb: verb, Node: row.Node}) })
 		button.Description = ""
-		if r.CrashesWithTab() && !r.Now.OwnEngines {
+		if r.CrashesWithTab() && !r.Status.OwnEngines {
 			button.Description = texts.Get("room.moves", "node", row.Name)
 		}
-		row.Acts = append(row.Acts, button)
+		row.Buttons = append(row.Buttons, button)
 	}
 	switch s.Member {
-	case 0:
+	case 0: // no member has the seat
 		add("take", frame.Claim)
-	case r.Me:
+	case r.MyNumber:
 		add("release", frame.Release)
 	}
 	if r.IsOwner() {
 		row.Assignees = append(row.Assignees, Choice{"0", texts.Get("room.to-relay"), s.Member == 0})
-		for _, member := range r.Now.Members {
-			if member.Here || member.Number == s.Member {
-				row.Assignees = append(row.Assignees, Choice{strconv.Itoa(int(member.Number)), member.Name, member.Number == s.Member})
+		for _, member := range r.Status.Members {
+			if member.Connected || member.Number == s.Member {
+				choice := Choice{strconv.Itoa(int(member.Number)), member.Name, member.Number == s.Member}
+				row.Assignees = append(row.Assignees, choice)
 			}
 		}
 	}
@@ -106,28 +107,29 @@ func (row *SeatRow) offer(r *live.Room, s frame.Seat) {
 // memberRow returns the row of a member.
 func memberRow(p *page.Page, r *live.Room, member *frame.Member) MemberRow {
 	row := MemberRow{Name: member.Name, State: "here", Description: texts.Get("room.watches")}
-	if nodes := r.Seats(member.Number); nodes.Len() > 0 {
-		row.Description = texts.Get("room.runs", "nodes", view.Members(nodes))
+	if nodes := r.NodesOf(member.Number); nodes.Len() > 0 {
+		row.Description = texts.Get("room.runs", "nodes", view.ListNodes(nodes))
 	}
-	also := func(key string) { row.Description = texts.Clauses(row.Description, texts.Get(key)) }
+	addClause := func(key string) { row.Description = texts.Clauses(row.Description, texts.Get(key)) }
 	if member.Owner {
-		also("room.is-owner")
+		addClause("room.is-owner")
 	}
-	if member.Number == r.Me {
-		also("room.is-you")
+	if member.Number == r.MyNumber {
+		addClause("room.is-you")
 	}
-	if !member.Here {
+	if !member.Connected {
 		row.State = "away"
-		also("room.is-away")
+		addClause("room.is-away")
 	}
-	if !r.IsOwner() || member.Number == r.Me || !r.IsConnected() {
+	if !r.IsOwner() || member.Number == r.MyNumber || !r.IsConnected() {
 		return row
 	}
 	number := member.Number
-	if member.Here && !member.Owner {
-		row.Acts = append(row.Acts, roomButton("appoint", "plain", func() { r.SendRequest(frame.Conduct{Verb: frame.Appoint, Member: number}) }, "who", member.Name))
+	if member.Connected && !member.Owner {
+		appoint := func() { r.SendRequest(frame.Conduct{Verb: frame.MakeOwner, Member: number}) }
+		row.Buttons = append(row.Buttons, roomButton("appoint", "plain", appoint, "who", member.Name))
 	}
-	remove := confirmedButton(p, "remove", "remove-"+strconv.Itoa(int(number)), func() {
+	remove := confirmingButton(p, "remove", "remove-"+strconv.Itoa(int(number)), func() {
 		r.SendRequest(frame.Conduct{Verb: frame.Remove, Member: number})
 	}, "who", member.Name)
 	if remove.Class == "" {
@@ -136,6 +138,6 @@ func memberRow(p *page.Page, r *live.Room, member *frame.Member) MemberRow {
 	if member.Owner && remove.Description != "" {
 		remove.Description = texts.Join(texts.Sentence(remove.Description), texts.Get("room.remove-owner"))
 	}
-	row.Acts = append(row.Acts, remove)
+	row.Buttons = append(row.Buttons, remove)
 	return row
 }

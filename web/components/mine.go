@@ -16,64 +16,64 @@ import (
 type Mine struct {
 	Shown                         bool
 	Name, Role, Term, Description string
-	State                         string // "leads", "seeks", "follows" or "down"
+	State                         string // "leads", "seeks" (a candidate), "follows" or "down"
 	Log                           []Entry
-	Mail                          []string // the messages that are on their way to the node
-	NoMail                        string
+	Inbox                         []string // the messages that are on their way to the node
+	EmptyInboxText                string
 }
 
 // Entry is a log entry of the member's node.
 type Entry struct{ Index, Term, Text, State string } // State: "committed" or ""
 
-// entriesShown is the number of log entries that Mine shows at most.
-const entriesShown = 6
-
-// mailShown is the number of incoming messages that Mine shows at most.
-const mailShown = 3
+// How many log entries and incoming messages Mine shows at most.
+const (
+	maxEntriesShown = 6
+	maxInboxShown   = 3
+)
 
 func newMine(p *page.Page, id consensus.NodeID) Mine {
 	s := p.Side()
-	run, st := &s.Run, s.State()
-	n := st.Node(id)
-	if n == nil || p.Room().Now.State == frame.Lobby { // n is nil at a moment before the machine was added
+	run, state := &s.Run, s.State()
+	node := state.Node(id)
+	if node == nil || p.Room().Status.State == frame.Lobby { // node is nil at a moment before it was added
 		return Mine{Name: id.String(), Role: texts.Get("scene.idle"), State: "down"}
 	}
 	mine := Mine{
-		Name: id.String(), Role: run.RoleName(n.Role), Term: run.TermWord() + " " + run.TermText(n.Term),
-		State: "follows", NoMail: texts.Get("play.no-mail"),
+		Name: id.String(), Role: run.RoleName(node.Role), Term: run.TermWord() + " " + run.TermText(node.Term),
+		State: "follows", EmptyInboxText: texts.Get("play.no-mail"),
 	}
-	switch role := run.Role(n.Role); {
-	case !n.Up:
+	switch role := run.Role(node.Role); {
+	case !node.Up:
 		mine.State, mine.Role = "down", texts.Get("scene.down")
-	case role.Leads:
+	case role.IsLeader:
 		mine.State = "leads"
-	case role.Seeks:
+	case role.CollectsVotes:
 		mine.State = "seeks"
 	}
-	if n.Up && n.Leader != consensus.None && n.Leader != id {
-		mine.Description = texts.Get("play.follows", "node", n.Leader.String())
+	if node.Up && node.Leader != consensus.None && node.Leader != id {
+		mine.Description = texts.Get("play.follows", "node", node.Leader.String())
 	}
-	first := max(n.Base+1, 1)
-	if n.Last() > entriesShown {
-		first = max(first, n.Last()-entriesShown+1)
+	firstIndex := max(node.SnapshotIndex+1, 1)
+	if node.LastIndex() > maxEntriesShown {
+		firstIndex = max(firstIndex, node.LastIndex()-maxEntriesShown+1)
 	}
-	for i := first; i <= n.Last(); i++ {
-		if e := n.At(i); e.Set {
+	for i := firstIndex; i <= node.LastIndex(); i++ {
+		if e := node.At(i); e.HasEntry {
 			entry := Entry{Index: strconv.Itoa(int(i)), Term: run.TermText(e.Term), Text: run.Machine.Short(run.CellCommand(e))}
 			if e.Client == consensus.None && !run.IsForged(e) {
 				entry.Text = texts.Get("scene." + view.EntryKind(e.Seq))
 			}
-			if i <= n.Commit || e.Chosen {
+			if i <= node.Commit || e.Chosen {
 				entry.State = "committed"
 			}
 			mine.Log = append(mine.Log, entry)
 		}
 	}
-	mail := slices.Clone(st.Messages)
-	slices.SortFunc(mail, func(a, b trace.Flight) int { return int(a.Due - b.Due) })
-	for i := range mail {
-		if f := &mail[i]; f.To == id && len(mine.Mail) < mailShown && !run.IsRoutine(f.ID) {
-			mine.Mail = append(mine.Mail, texts.Get("play.mail", "message", run.MessageName(f.Kind), "peer", run.Name(f.From)))
+	flights := slices.Clone(state.Messages)
+	slices.SortFunc(flights, func(a, b trace.Flight) int { return int(a.Due - b.Due) })
+	for i := range flights {
+		if f := &flights[i]; f.To == id && len(mine.Inbox) < maxInboxShown && !run.IsRoutine(f.ID) {
+			mine.Inbox = append(mine.Inbox, texts.Get("play.mail", "message", run.MessageName(f.Kind), "peer", run.Name(f.From)))
 		}
 	}
 	return mine

@@ -99,7 +99,7 @@ func (c *Mine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = vgparent
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
-				for vgiterkeyt, w := range c.Mail {
+				for vgiterkeyt, w := range c.Inbox {
 					var vgiterkey interface{} = vgiterkeyt
 					_ = vgiterkey
 					w := w
@@ -115,8 +115,8 @@ func (c *Mine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "none"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("hidden", len(c.Mail) > 0)
-			vgn.SetInnerHTML(c.NoMail)
+			vgn.AddAttrInterface("hidden", len(c.Inbox) > 0)
+			vgn.SetInnerHTML(c.EmptyInboxText)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 			vgparent.AppendChild(vgn)
 		}

@@ -32,7 +32,7 @@ func (c *Notices) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "notice"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("data-kind", n.Kind)
-			vgn.AddAttrInterface("role", n.Role)
+			vgn.AddAttrInterface("role", n.AriaRole)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "mouseenter",
 				Func:      func(event vugu.DOMEvent) { n.SetHovered(true) },
@@ -53,11 +53,11 @@ func (c *Notices) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn.SetInnerHTML(n.Text)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
-				if n.Label != "" {
+				if n.ButtonLabel != "" {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}}}
 					vgparent.AppendChild(vgn)
 					vgn.AddAttrInterface("data-do", n.Kind)
-					vgn.SetInnerHTML(n.Label)
+					vgn.SetInnerHTML(n.ButtonLabel)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
 						Func:      func(event vugu.DOMEvent) { n.Do() },

@@ -80,10 +80,10 @@ func (c *Numbers) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.SetInnerHTML(T("compare.number"))
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "th", Attr: []vugu.VGAttribute{{Namespace: "", Key: "scope", Val: "col"}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(c.One)
+					vgn.SetInnerHTML(c.FirstTitle)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "th", Attr: []vugu.VGAttribute{{Namespace: "", Key: "scope", Val: "col"}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(c.Other)
+					vgn.SetInnerHTML(c.SecondTitle)
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
@@ -119,14 +119,14 @@ func (c *Numbers) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = vgparent
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain name"}}}
 							vgparent.AppendChild(vgn)
-							vgn.AddAttrInterface("aria-expanded", ariaBool(r.Key == c.Explained))
+							vgn.AddAttrInterface("aria-expanded", ariaBool(r.Key == c.ExplainedKey))
 							vgn.SetInnerHTML(r.Name)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
-								Func:      func(event vugu.DOMEvent) { c.Explain(r.Key) },
+								Func:      func(event vugu.DOMEvent) { c.ToggleExplanation(r.Key) },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
-							if r.Key == c.Explained {
+							if r.Key == c.ExplainedKey {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute(nil)}
 								vgparent.AppendChild(vgn)
 								vgn.SetInnerHTML(r.Description)

@@ -15,27 +15,27 @@ func (c *Popover) addNodeTabs(p *page.Page) {
 	if len(p.Side().Run.Protocol.Operations) == 0 || p.Lesson() != nil {
 		return
 	}
-	faults := p.Popover.Kind == page.PopoverNode
+	showsFaults := p.Popover.Kind == page.PopoverNode
 	c.Tabs = []Button{
-		{Name: "faults", Label: texts.Get("pop.faults"), Pressed: faults, Do: func() { p.TurnPopover(page.PopoverNode) }},
-		{Name: "operate", Label: texts.Get("pop.operate"), Pressed: !faults, Do: func() { p.TurnPopover(page.PopoverOperate) }},
+		{Name: "faults", Label: texts.Get("pop.faults"), Pressed: showsFaults, Do: func() { p.ShowPopoverPage(page.PopoverNode) }},
+		{Name: "operate", Label: texts.Get("pop.operate"), Pressed: !showsFaults, Do: func() { p.ShowPopoverPage(page.PopoverOperate) }},
 	}
 }
 
-// beginOperating begins a page of the operator's menu. It reports whether the node exists at this moment.
-func (c *Popover) beginOperating(p *page.Page, word string) bool {
+// beginOperatorPage fills in the title and the tabs of a page of the operator's menu. It reports whether the
+// selected node exists at this moment.
+func (c *Popover) beginOperatorPage(p *page.Page, kind string) bool {
 	s := p.Side()
 	if c.Open = s.Node(s.Selected.Node) != nil; c.Open {
-		c.Kind, c.Title = word, page.NodeTitle(s, s.Selected.Node)
+		c.Kind, c.Title = kind, page.NodeTitle(s, s.Selected.Node)
 		c.addNodeTabs(p)
-		c.Question = questionLink(p, questionOfPage[word])
+		c.Question = questionLink(p, questionIDByPage[kind])
 	}
 	return c.Open
 }
 
-// questionOfPage says where the link below each page of operations leads: to the questions of operators, or to the
-// question about one operation.
-var questionOfPage = map[string]string{"operate": "operating", "add": "add-learner", "voters": "leave-joint"}
+// questionIDByPage holds the target of the link below each page of operations (see [QuestionLink]).
+var questionIDByPage = map[string]string{"operate": "operating", "add": "add-learner", "voters": "leave-joint"}
 
 // addOperation adds the button for an operation of the algorithm.
 func (c *Popover) addOperation(kind int, id consensus.NodeID) *Button {
@@ -48,47 +48,47 @@ func (c *Popover) addOperation(kind int, id consensus.NodeID) *Button {
 	if info.Unsafe {
 		b.Class = "danger"
 	}
-	c.Acts = append(c.Acts, b)
-	return &c.Acts[len(c.Acts)-1]
+	c.Buttons = append(c.Buttons, b)
+	return &c.Buttons[len(c.Buttons)-1]
 }
 
 // fillOperate lists what an operator can do with the selected node, and with the cluster.
 func (c *Popover) fillOperate(p *page.Page) {
-	if !c.beginOperating(p, "operate") {
+	if !c.beginOperatorPage(p, "operate") {
 		return
 	}
 	s := p.Side()
-	id, members, table := s.Selected.Node, s.Run.Members(s.State()), s.Run.Protocol.Operations
-	offer := func(wanted func(*consensus.OperationInfo) bool) {
-		for i := range table {
-			if wanted(&table[i]) && slices.Contains(table[i].For, members.Kind(id)) {
+	id, members, operations := s.Selected.Node, s.Run.Members(s.State()), s.Run.Protocol.Operations
+	addMatching := func(matches func(*consensus.OperationInfo) bool) {
+		for i := range operations {
+			if matches(&operations[i]) && slices.Contains(operations[i].AppliesTo, members.Kind(id)) {
 				c.addOperation(i, id)
 			}
 		}
 	}
-	for i := range table {
+	for i := range operations {
 		switch {
-		case len(table[i].For) == 0 && members.Joint():
+		case len(operations[i].AppliesTo) == 0 && members.IsJoint():
 			c.addOperation(i, consensus.None)
-		case table[i].Leads && members.Kind(id) != consensus.NonMember: // the refusal says why a learner cannot lead
-			to := successor(p, id, members)
+		case operations[i].MakesLeader && members.Kind(id) != consensus.NonMember: // also for a learner: the refusal explains why
+			to := transferTarget(p, id, members)
 			b := c.addOperation(i, to)
 			b.Label = texts.Get("pop.hand-over", "label", b.Label, "node", to.String())
 		}
 	}
-	c.addButton("add", "", func() { p.TurnPopover(page.PopoverAdd) }).Aside = texts.Get("pop.add.says")
-	c.addButton("voters", "", func() { p.TurnPopover(page.PopoverVoters) }).Aside = texts.Get("pop.voters.says")
-	offer(func(o *consensus.OperationInfo) bool { return o.Changes })
-	offer(func(o *consensus.OperationInfo) bool { return !o.Changes && !o.Leads })
+	c.addButton("add", "", func() { p.ShowPopoverPage(page.PopoverAdd) }).Aside = texts.Get("pop.add.says")
+	c.addButton("voters", "", func() { p.ShowPopoverPage(page.PopoverVoters) }).Aside = texts.Get("pop.voters.says")
+	addMatching(func(o *consensus.OperationInfo) bool { return o.ChangesMembers })
+	addMatching(func(o *consensus.OperationInfo) bool { return !o.ChangesMembers && !o.MakesLeader })
 }
 
-// successor returns the node to which the menu of a node offers to transfer the leadership. That is the node itself,
+// transferTarget returns the node to which the menu of a node offers to transfer the leadership. That is the node itself,
 // or the next voter if the node leads already.
-func successor(p *page.Page, id consensus.NodeID, members consensus.Membership) consensus.NodeID {
+func transferTarget(p *page.Page, id consensus.NodeID, members consensus.Membership) consensus.NodeID {
 	nodes := p.Side().State().Nodes
 	for i := range nodes {
 		n := &nodes[(int(id)+i)%len(nodes)]
-		if id == p.Side().Leader() && view.Runs(n) && members.Kind(n.ID) == consensus.Voter {
+		if id == p.Side().Leader() && view.IsRunning(n) && members.Kind(n.ID) == consensus.Voter {
 			return n.ID
 		}
 	}
@@ -97,13 +97,13 @@ func successor(p *page.Page, id consensus.NodeID, members consensus.Membership) 
 
 // fillAdd asks what a new node should be.
 func (c *Popover) fillAdd(p *page.Page) {
-	if !c.beginOperating(p, "add") {
+	if !c.beginOperatorPage(p, "add") {
 		return
 	}
-	id := p.SpareMachine()
+	id := p.SpareNode()
 	c.Title = texts.Get("pop.add.title", "node", id.String())
 	for i, o := range p.Side().Run.Protocol.Operations {
-		if slices.Contains(o.For, consensus.NonMember) {
+		if slices.Contains(o.AppliesTo, consensus.NonMember) {
 			c.addOperation(i, id)
 		}
 	}
@@ -111,7 +111,7 @@ func (c *Popover) fillAdd(p *page.Page) {
 
 // fillVoters lets the visitor choose the new voters, among the machines that exist and those that can be added.
 func (c *Popover) fillVoters(p *page.Page) {
-	if !c.beginOperating(p, "voters") {
+	if !c.beginOperatorPage(p, "voters") {
 		return
 	}
 	s := p.Side()
@@ -120,21 +120,26 @@ func (c *Popover) fillVoters(p *page.Page) {
 	existing := len(s.State().Nodes)
 	chosenNew := p.Popover.Group.Minus(consensus.FirstNodes(existing)).Len()
 	offered := existing + max(2, chosenNew+1)
-	for _, id := range consensus.FirstNodes(min(offered, scenario.MachinesMax)).Members() {
-		b := Button{Name: "voter", Label: id.String(), Class: "toggle", Pressed: p.Popover.Group.Has(id), Do: func() { p.ToggleGroup(id) }}
+	for _, id := range consensus.FirstNodes(min(offered, scenario.GrownNodesMax)).Members() {
+		b := Button{
+			Name: "voter", Label: id.String(), Class: "toggle", Pressed: p.Popover.Group.Has(id),
+			Do: func() { p.ToggleGroup(id) },
+		}
 		b.Disabled = s.State().Removed.Has(id) && !b.Pressed
 		if s.Node(id) == nil {
 			b.Label = "+" + b.Label
 		}
-		c.Acts = append(c.Acts, b)
+		c.Buttons = append(c.Buttons, b)
 	}
 	changes := p.VoterChanges()
 	b := c.addButton("change-now", "", func() { p.Operate(changes...) })
 	b.Class, b.Disabled = "main", len(changes) == 0
 	if i := s.Run.Protocol.OptionFor(consensus.LeavesJoint); i >= 0 {
 		label, description := s.Run.OptionLabel(i)
-		addSetting(c, "option", []int64{1, 0}, s.Option(i), func(v int64) (string, scenario.Action) {
-			return s.Run.FormatOption(i, v), scenario.Action{Kind: scenario.SetOption, Text: s.Run.Protocol.Options[i].Name, Value: v}
+		const on, off = 1, 0
+		addSetting(c, "option", []int64{on, off}, s.Option(i), func(v int64) (string, scenario.Action) {
+			return s.Run.FormatOption(i, v),
+				scenario.Action{Kind: scenario.SetOption, Text: s.Run.Protocol.Options[i].Name, Value: v}
 		}, "label", label, "says", description)
 	}
 }

@@ -9,31 +9,34 @@ import (
 	"parley/web/view"
 )
 
-// Loader is the dialog that takes the file of an own engine.
+// Loader is the dialog that loads an own engine: a WebAssembly file that the visitor has built.
 type Loader struct {
 	*page.Page
 	Heading, Description string
-	Status               string // says that a file is being compiled, or that it is not the file that the run needs
+	Status               string // reports that a file is being compiled, or that the run needs a different file
 	RunOtherFileLabel    string // the label of the button that runs the script with that other file; "" for none
 }
 
 func newLoader(p *page.Page) Loader {
 	c := Loader{Page: p, Heading: texts.Get("own.title"), Description: texts.Get("own.says")}
-	if needed := p.Own.Needed; needed != nil {
-		c.Heading, c.Description = texts.Get("own.needed"), texts.Get("own.needed.says", "digest", scenario.FormatFile(needed.Digest))
-		if needed.Other != 0 && p.Own.Problem == "" {
-			name := p.Player.FileName(needed.Other)
-			c.Status, c.RunOtherFileLabel = texts.Get("own.other", "name", name, "digest", scenario.FormatFile(needed.Other)), texts.Get("own.run-other")
+	if needed := p.EngineDialog.NeededFile; needed != nil {
+		c.Heading = texts.Get("own.needed")
+		c.Description = texts.Get("own.needed.says", "digest", scenario.FormatFileDigest(needed.Digest))
+		if needed.OtherDigest != 0 && p.EngineDialog.Problem == "" {
+			name := p.Player.FileName(needed.OtherDigest)
+			c.Status = texts.Get("own.other", "name", name, "digest", scenario.FormatFileDigest(needed.OtherDigest))
+			c.RunOtherFileLabel = texts.Get("own.run-other")
 		}
 	}
 	if p.HasRoomEngines() {
-		c.Heading, c.Description = texts.Get("room.bring.title"), texts.Get("room.bring.text", "node", p.Room().Seat().String())
-		if p.Room().Seat() == consensus.None {
+		c.Heading = texts.Get("room.bring.title")
+		c.Description = texts.Get("room.bring.text", "node", p.Room().MyNode().String())
+		if p.Room().MyNode() == consensus.None {
 			c.Description = texts.Get("room.bring.no-node")
 		}
 	}
-	if p.Own.Loading != "" {
-		c.Status, c.RunOtherFileLabel = texts.Get("own.loading", "name", p.Own.Loading), ""
+	if p.EngineDialog.LoadingName != "" {
+		c.Status, c.RunOtherFileLabel = texts.Get("own.loading", "name", p.EngineDialog.LoadingName), ""
 	}
 	return c
 }
@@ -45,10 +48,10 @@ type Engine struct {
 	Hunt         Hunt
 	Judging      Judging
 	HaltReason   string    // why the engine has ended the run; "" if it has not
-	Trap         view.Trap // the last trap up to the moment that is shown; its Report is "" if there is none
+	Trap         view.Trap // the last crash up to the moment that is shown; its Report is "" if there is none
 
 	Nodes        []NodeEngine // in a room whose members bring their own engines
-	NewBuildHint string       // what happens to a new build; "" if none can be chosen
+	NewBuildHint string       // explains the button that loads a new build; "" hides the button
 }
 
 // NodeEngine is the file that a node of a room runs.
@@ -60,17 +63,20 @@ type NodeEngine struct {
 
 func newEngine(p *page.Page) Engine {
 	s := p.Side()
-	c := Engine{Page: p, Name: s.Title(), Digest: texts.Get("own.digest", "digest", scenario.FormatFile(s.Run.Setup.File)), Hunt: newHunt(p), Judging: newJudging(p)}
+	c := Engine{
+		Page: p, Name: s.Title(), Digest: texts.Get("own.digest", "digest", scenario.FormatFileDigest(s.Run.Setup.File)),
+		Hunt: newHunt(p), Judging: newJudging(p),
+	}
 	if p.HasRoomEngines() {
 		c.adaptToRoom(p.Room())
 		return c
 	}
-	if p.Traits().Own {
+	if p.Traits().OwnsRun {
 		c.NewBuildHint = texts.Get("own.new-build.says")
 	}
 	c.Trap, _ = s.Run.LastTrap(s.Cursor.Events, consensus.None)
 	if s.Cursor.T >= s.Head.Time {
-		c.HaltReason = s.Halted()
+		c.HaltReason = s.HaltReason()
 	}
 	return c
 }
@@ -79,10 +85,10 @@ func newEngine(p *page.Page) Engine {
 func (c *Engine) adaptToRoom(r *live.Room) {
 	c.Digest = ""
 	var others []NodeEngine
-	for i, s := range r.Now.Seats {
-		n := NodeEngine{SeatRow: seatRow(r, i), Failure: view.TrapReport(s.Failure)}
+	for i, s := range r.Status.Seats {
+		n := NodeEngine{SeatRow: seatRow(r, i), Failure: view.TranslateTrapReport(s.Failure)}
 		if s.File.Digest != 0 {
-			n.Digest = scenario.FormatFile(s.File.Digest)[:6] // six digits distinguish builds with the same name
+			n.Digest = scenario.FormatFileDigest(s.File.Digest)[:6] // six digits distinguish builds with the same name
 		}
 		if n.IsMine {
 			c.Nodes, c.NewBuildHint = append(c.Nodes, n), texts.Get("room.new-build")

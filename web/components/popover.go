@@ -19,26 +19,26 @@ type Popover struct {
 	*page.Page
 	Open                     bool
 	Kind, Title, Description string
-	Waits                    []string // what the selected object waits for
+	WaitsFor                 []string // what the selected object waits for
 	Tabs                     []Button // the pages of a node's menu
-	Acts                     []Button
+	Buttons                  []Button
 	Sections                 []Section
 	Settings                 []Setting
 	VariantRows              []VariantRow
 	Findings                 []string // the sentences below VariantRows
 	Keys                     []page.KeyHelp
 	Question                 QuestionLink // the link below a page of operations
-	Legend                   []scene.Meaning
+	Legend                   []scene.LegendRow
 }
 
 // Section is a part of a long list of buttons.
 type Section struct {
 	Heading string
-	Acts    []Button
+	Buttons []Button
 }
 
-// nodesShown is for the template, which imports no packages.
-const nodesShown = scenario.NodesShown
+// nodesShown is the largest cluster that the form offers. The template cannot import the constant.
+const nodesShown = scenario.ShownNodesMax
 
 // Submit starts a new run with the values of the form.
 func (c *Popover) Submit(event vugu.DOMEvent) {
@@ -100,41 +100,49 @@ func newPopover(p *page.Page) Popover {
 	return c
 }
 
-// fillLegend lists what the symbols on the scene mean, and leads to the words and the keys.
+// fillLegend lists what the symbols on the scene mean, and adds buttons for the glossary and the keyboard help.
 func (c *Popover) fillLegend(p *page.Page) {
 	s := p.Scene(p.Side())
-	c.Kind, c.Title, c.Description, c.Legend = "legend", texts.Get("legend.title"), texts.Get("legend.says"), scene.Legend(&s, p.IsVisible(page.TabLogs))
+	c.Kind, c.Title, c.Description = "legend", texts.Get("legend.title"), texts.Get("legend.says")
+	c.Legend = scene.Legend(&s, p.IsPanelVisible(page.TabLogs))
 	if len(p.Futures.RiskPoints()) > 0 {
 		c.Description = texts.Join(c.Description, texts.Get("futures.curve"))
 	}
-	if p.Traits().Share {
-		c.Acts = append(c.Acts, Button{Name: "words", Label: texts.Get("legend.words"), Description: texts.Get("words.says"), Do: func() { p.LookUp("") }})
+	if p.Traits().HasShareButton {
+		c.Buttons = append(c.Buttons, Button{
+			Name: "words", Label: texts.Get("legend.words"), Description: texts.Get("words.says"), Do: func() { p.LookUpWords("") },
+		})
 	}
 	if l := p.Lesson(); l == nil || l.HasTask() {
-		c.Acts = append(c.Acts, Button{Name: "keys", Label: texts.Get("help.title"), Description: texts.Get("help.says"), Do: func() { p.OpenPopover(page.PopoverHelp) }})
+		c.Buttons = append(c.Buttons, Button{
+			Name: "keys", Label: texts.Get("help.title"), Description: texts.Get("help.says"),
+			Do: func() { p.TogglePopover(page.PopoverHelp) },
+		})
 	}
 }
 
 // seedText returns the seed of the run that is shown.
 func seedText(p *page.Page) string { return strconv.FormatUint(p.Side().Run.Setup.Seed, 10) }
 
-// addButton adds a button whose label is pop.NAME and whose explanation is pop.NAME.says.
-func (c *Popover) addButton(name, key string, do func(), args ...string) *Button {
-	c.Acts = append(c.Acts, Button{
-		Name: name, Label: texts.Get("pop."+name, args...), Description: texts.Get("pop."+name+".says", args...), Key: key, Do: do,
+// addButton adds a button whose label is the text pop.NAME and whose explanation is the text pop.NAME.says. args are the
+// names and values of their placeholders.
+func (c *Popover) addButton(name, shortcut string, do func(), args ...string) *Button {
+	c.Buttons = append(c.Buttons, Button{
+		Name: name, Label: texts.Get("pop."+name, args...), Description: texts.Get("pop."+name+".says", args...),
+		Shortcut: shortcut, Do: do,
 	})
-	return &c.Acts[len(c.Acts)-1]
+	return &c.Buttons[len(c.Buttons)-1]
 }
 
 // disableAll disables all buttons and settings that would change the run.
 func (c *Popover) disableAll(why string) {
-	if len(c.Acts) == 0 || c.Legend != nil {
+	if len(c.Buttons) == 0 || c.Legend != nil {
 		return
 	}
 	c.Description = why
 	c.disableSettings(why)
-	for i := range c.Acts {
-		if a := &c.Acts[i]; a.Name != "inspect" {
+	for i := range c.Buttons {
+		if a := &c.Buttons[i]; a.Name != "inspect" {
 			a.Disabled, a.Description = true, why
 		}
 	}
@@ -149,7 +157,7 @@ func (c *Popover) fillEntry(p *page.Page) {
 // describeSelection fills in the inspector's description of the selected object, and returns it.
 func (c *Popover) describeSelection(p *page.Page) view.Inspection {
 	inspection := p.Side().Run.Inspect(p.Side().Cursor, p.Side().Selected, nil)
-	c.Kind, c.Title, c.Description, c.Waits = "looked", inspection.Title, inspection.Description, inspection.Waits
+	c.Kind, c.Title, c.Description, c.WaitsFor = "looked", inspection.Title, inspection.Description, inspection.Waits
 	return inspection
 }
 
@@ -157,9 +165,9 @@ func (c *Popover) describeSelection(p *page.Page) view.Inspection {
 func (c *Popover) fillBranches(p *page.Page) {
 	c.Kind, c.Title, c.Description = "branches", texts.Get("acts.branches"), texts.Get("acts.branches.says")
 	for i, b := range p.Branches() {
-		c.Acts = append(c.Acts, Button{
-			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", formatSpan(b.Until)), Aside: b.LastAct,
-			Pressed: b.Shown, Do: func() { p.OpenBranch(i) },
+		c.Buttons = append(c.Buttons, Button{
+			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", formatSpan(b.Frontier)), Aside: b.LastAction,
+			Pressed: b.IsShown, Do: func() { p.OpenBranch(i) },
 		})
 	}
 }
@@ -167,15 +175,16 @@ func (c *Popover) fillBranches(p *page.Page) {
 // fillScenarios lists the scenarios of the library, in sections.
 func (c *Popover) fillScenarios(p *page.Page) {
 	c.Kind, c.Title, c.Description = "scenarios", texts.Get("acts.scenarios"), texts.Get("acts.scenarios.says")
-	c.Acts = []Button{{Name: "traces", Label: texts.Get("trace.invite"), Do: func() { p.OpenPopover(page.PopoverTraces) }}}
+	c.Buttons = []Button{{Name: "traces", Label: texts.Get("trace.invite"), Do: func() { p.TogglePopover(page.PopoverTraces) }}}
 	for _, e := range p.Library {
 		heading, label := scenarioTitles(p, e)
 		if len(c.Sections) == 0 || c.Sections[len(c.Sections)-1].Heading != heading {
 			c.Sections = append(c.Sections, Section{Heading: heading})
 		}
-		last := &c.Sections[len(c.Sections)-1]
-		last.Acts = append(last.Acts, Button{
-			Name: e.Name, Label: label, Aside: texts.Say(e.Summary), Pressed: e.Name == p.Share.Example(), Do: func() { p.OpenExample(e.Name) },
+		section := &c.Sections[len(c.Sections)-1]
+		section.Buttons = append(section.Buttons, Button{
+			Name: e.Name, Label: label, Aside: texts.Say(e.Summary),
+			Pressed: e.Name == p.Share.ExampleName(), Do: func() { p.OpenExample(e.Name) },
 		})
 	}
 }

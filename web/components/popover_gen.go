@@ -108,7 +108,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					for vgiterkeyt, w := range c.Waits {
+					for vgiterkeyt, w := range c.WaitsFor {
 						var vgiterkey interface{} = vgiterkeyt
 						_ = vgiterkey
 						w := w
@@ -210,7 +210,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn.SetInnerHTML(T("setup.same"))
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
-								Func:      func(event vugu.DOMEvent) { c.SameSeed() },
+								Func:      func(event vugu.DOMEvent) { c.RestartWithSameSeed() },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -229,7 +229,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					for vgiterkeyt, a := range c.Acts {
+					for vgiterkeyt, a := range c.Buttons {
 						var vgiterkey interface{} = vgiterkeyt
 						_ = vgiterkey
 						a := a
@@ -257,10 +257,10 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgparent.AppendChild(vgn)
 								vgn.SetInnerHTML(a.Aside)
 							}
-							if a.Key != "" {
+							if a.Shortcut != "" {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "kbd", Attr: []vugu.VGAttribute(nil)}
 								vgparent.AppendChild(vgn)
-								vgn.SetInnerHTML(a.Key)
+								vgn.SetInnerHTML(a.Shortcut)
 							}
 						}
 					}
@@ -286,7 +286,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(s.Heading)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 						vgparent.AppendChild(vgn)
-						for vgiterkeyt, a := range s.Acts {
+						for vgiterkeyt, a := range s.Buttons {
 							var vgiterkey interface{} = vgiterkeyt
 							_ = vgiterkey
 							a := a
@@ -372,7 +372,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								_ = r
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "tr", Attr: []vugu.VGAttribute(nil)}
 								vgparent.AppendChild(vgn)
-								vgn.AddAttrInterface("data-stuck", r.Stuck)
+								vgn.AddAttrInterface("data-stuck", r.IsStuck)
 								{
 									vgparent := vgn
 									_ = vgparent
@@ -397,13 +397,13 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 									vgparent.AppendChild(vgn)
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "td", Attr: []vugu.VGAttribute(nil)}
 									vgparent.AppendChild(vgn)
-									vgn.SetInnerHTML(r.Serves)
+									vgn.SetInnerHTML(r.ServedRuns)
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "td", Attr: []vugu.VGAttribute(nil)}
 									vgparent.AppendChild(vgn)
 									vgn.SetInnerHTML(r.Outage)
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "td", Attr: []vugu.VGAttribute(nil)}
 									vgparent.AppendChild(vgn)
-									vgn.SetInnerHTML(r.Leaders)
+									vgn.SetInnerHTML(r.LeaderCount)
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 									vgparent.AppendChild(vgn)
 								}

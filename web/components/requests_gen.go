@@ -58,7 +58,7 @@ func (c *Requests) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.AddAttrInterface("title", T("store.jump"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.Focused, o.Event) },
+						Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.FocusedIndex, o.Event) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{

@@ -12,8 +12,8 @@ type Results struct{ All live.Results }
 
 // formatScore formats how many answers were right.
 func formatScore(s live.Score) string {
-	if s.All == 0 {
+	if s.Total == 0 {
 		return "–"
 	}
-	return texts.Get("results.score", "n", strconv.Itoa(s.Right), "all", strconv.Itoa(s.All))
+	return texts.Get("results.score", "n", strconv.Itoa(s.Correct), "all", strconv.Itoa(s.Total))
 }

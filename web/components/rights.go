@@ -12,24 +12,24 @@ import (
 // In a live room, some members may act on their own node only. The page shows what they may do, and explains why the
 // rest is disabled.
 
-// limit reduces the toolbar to what a member may do, and adds a button for their own node.
-func (c *Acts) limit(p *page.Page, r *live.Room) {
-	c.Limited = true
-	c.CanRequest = c.CanRequest && r.Now.Rights >= frame.MayAsk
-	id := r.Seat()
+// restrictToRights reduces the toolbar to what a member may do, and adds a button for their own node.
+func (c *Acts) restrictToRights(p *page.Page, r *live.Room) {
+	c.HidesClusterFaults = true
+	c.CanRequest = c.CanRequest && r.Status.Rights >= frame.MayRequest
+	id := r.MyNode()
 	n := p.Side().Node(id)
 	if n == nil {
 		return
 	}
-	name := "pop.crash"
+	labelKey := "pop.crash"
 	if !n.Up {
-		name = "pop.restart"
+		labelKey = "pop.restart"
 	}
-	c.Mine, c.MineHint = texts.Get(name+".mine", "node", id.String()), texts.Get(name+".says", "node", id.String())
+	c.OwnNodeLabel, c.OwnNodeHint = texts.Get(labelKey+".mine", "node", id.String()), texts.Get(labelKey+".says", "node", id.String())
 }
 
-// limit disables what a member may not do, and says why.
-func (c *Popover) limit(p *page.Page, r *live.Room) {
+// restrictToRights disables the buttons and settings that a member may not use, and shows the reason.
+func (c *Popover) restrictToRights(p *page.Page, r *live.Room) {
 	s := p.Side()
 	kind, node, peer := scenario.Crash, s.Selected.Node, consensus.None
 	switch p.Popover.Kind {
@@ -44,28 +44,28 @@ func (c *Popover) limit(p *page.Page, r *live.Room) {
 	case page.PopoverPartition:
 		kind = scenario.Partition
 	case page.PopoverService:
-		kind = scenario.Turn
+		kind = scenario.SetDial
 	case page.PopoverOperate, page.PopoverAdd, page.PopoverVoters:
 		kind, node = scenario.Operate, consensus.None
-	case page.PopoverNode:
+	case page.PopoverNode: // its buttons need the right to crash the node
 	default:
 		return
 	}
-	if why := r.WhyForbidden(scenario.Action{Kind: scenario.Turn, Node: node, Peer: peer}); why != "" {
+	if why := r.WhyForbidden(scenario.Action{Kind: scenario.SetDial, Node: node, Peer: peer}); why != "" {
 		c.disableSettings(why)
 	}
-	for i := range c.Acts {
-		a, kind := &c.Acts[i], kind
-		switch a.Name {
+	for i := range c.Buttons {
+		button, buttonKind := &c.Buttons[i], kind
+		switch button.Name {
 		case "request":
-			kind = scenario.Request
+			buttonKind = scenario.Request
 		case "wipe", "destroy":
-			kind = scenario.Wipe
+			buttonKind = scenario.Wipe
 		case "lie":
-			kind = scenario.Liar
+			buttonKind = scenario.Liar
 		}
-		if why := r.WhyForbidden(scenario.Action{Kind: kind, Node: node, Peer: peer}); why != "" && a.Name != "inspect" {
-			a.Disabled, a.Description = true, why
+		if why := r.WhyForbidden(scenario.Action{Kind: buttonKind, Node: node, Peer: peer}); why != "" && button.Name != "inspect" {
+			button.Disabled, button.Description = true, why
 			c.Description = why
 		}
 	}

@@ -22,51 +22,51 @@ import (
 // Rooms is the dialog of live rooms.
 type Rooms struct {
 	*page.Page
-	Kind, Title, Description string // Kind: "create", "join", "wait", "lobby", "room", "results" or "closed"
-	AsksName                 bool   // the dialog has a field for the visitor's name
-	IsOwner                  bool   // the member is an owner of the room
-	Hurry                    bool
-	Rights                   []Choice      // what members other than owners may do
-	Asking                   []Choice      // how the room asks questions
-	FirstChoices             []Choice      // the first choices for the next run: none, or the current run again
-	Next                     []ChoiceGroup // what else can run next
-	Runs                     []Button      // the runs before this one
-	Link, Copy, QR           string
-	Code, JoinAt             string   // the code that people type to join, and the address at which they type it
-	Unreachable              string   // why phones cannot join
-	Sites                    []Choice // addresses of the server, if there are several
-	Large                    bool     // code and QR code fill the window
-	Enlarge                  string
-	Places                   []Choice // nodes to choose from when joining
-	Seats                    []SeatRow
-	Members                  []MemberRow
-	Speed                    view.Speed
-	Acts                     []Button
+	Kind, Title, Description   string // Kind: "create", "join", "wait", "lobby", "room", "results" or "closed"
+	AsksName                   bool   // the dialog has a field for the visitor's name
+	IsOwner                    bool
+	SkipsIdleTime              bool
+	Rights                     []Choice // what members other than owners may do
+	QuestionModes              []Choice
+	NextRunDefaults            []Choice      // the first choices for the next run: none, or the current run again
+	NextRunGroups              []ChoiceGroup // what else can run next
+	EarlierRuns                []Button
+	Link, CopyLabel, QRAddress string
+	JoinCode, JoinAddress      string   // the code that people type to join, and the address at which they type it
+	UnreachableReason          string   // why phones cannot join
+	Sites                      []Choice // addresses of the server, if there are several
+	IsCodeEnlarged             bool     // code and QR code fill the window
+	EnlargeLabel               string
+	SeatChoices                []Choice // nodes to choose from when joining
+	Seats                      []SeatRow
+	Members                    []MemberRow
+	Speed                      view.Speed
+	Buttons                    []Button
 }
 
 // Submit creates or joins the room when the visitor presses Enter in the name field.
 func (c *Rooms) Submit(event vugu.DOMEvent) {
 	event.PreventDefault()
-	c.SubmitRoom()
+	c.SubmitRoomDialog()
 }
 
-// Slide sets the room's speed from its slider.
-func (c *Rooms) Slide(value string) {
+// SlideSpeed sets the room's speed from its slider.
+func (c *Rooms) SlideSpeed(value string) {
 	if speed, err := strconv.Atoi(value); err == nil {
 		c.Page.Room().SetPace(view.Speed(speed))
 	}
 }
 
 func newRooms(p *page.Page) Rooms {
-	dialog, r, s := &p.Rooms, p.Room(), p.Side()
+	dialog, r, s := &p.RoomDialog, p.Room(), p.Side()
 	c := Rooms{Page: p, Kind: "create"}
 	if !dialog.Open {
 		return c
 	}
 	if r != nil {
-		c.Kind = r.Stage()
+		c.Kind = r.JoinStage()
 	}
-	if r != nil && dialog.Results {
+	if r != nil && dialog.ShowsResults {
 		c.Kind = "results"
 	}
 	c.Title = texts.Get("room.title." + c.Kind)
@@ -76,22 +76,27 @@ func newRooms(p *page.Page) Rooms {
 		if s.HasRun() && dialog.OwnEngines {
 			c.Description = texts.Get("room.says-engines", "n", strconv.Itoa(s.Run.Setup.Nodes))
 		} else if s.HasRun() {
-			c.Description = texts.Join(c.Description, texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes)))
+			setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
+			c.Description = texts.Join(c.Description, setup)
 		}
 		create := roomButton("create", "main", p.CreateRoom)
-		create.Disabled = dialog.Asking || p.Player.Phase != player.Running
-		c.Acts = append(c.Acts, create)
+		create.Disabled = dialog.IsCreating || p.Player.Phase != player.Running
+		c.Buttons = append(c.Buttons, create)
 	case "join":
-		c.Description, c.AsksName, c.Places = texts.Get("room.says-join"), true, seatChoices(r.Nodes, r.WantedSeat)
-		c.Acts = append(c.Acts, roomButton("join", "main", func() { p.JoinRoom(true) }), roomButton("watch", "", func() { p.JoinRoom(false) }))
+		c.Description, c.AsksName, c.SeatChoices = texts.Get("room.says-join"), true, seatChoices(r.NodeCount, r.WantedNode)
+		c.Buttons = append(c.Buttons,
+			roomButton("join", "main", func() { p.JoinRoom(true) }),
+			roomButton("watch", "", func() { p.JoinRoom(false) }))
 	case "results":
 		c.Description = texts.Get("results.says")
-		c.Acts = append(c.Acts, roomButton("save-results", "main", p.SaveResults), roomButton("back", "", func() { dialog.Results = false }))
+		c.Buttons = append(c.Buttons,
+			roomButton("save-results", "main", p.SaveResults),
+			roomButton("back", "", func() { dialog.ShowsResults = false }))
 	case "wait":
 		c.Description = r.StatusText()
 	case "closed":
 		c.Description = r.StatusText()
-		c.addClosedChoices(p, r)
+		c.addClosedButtons(p, r)
 		c.offerResults(p, r)
 	default:
 		c.fillForMember(p, r)
@@ -112,63 +117,64 @@ func seatChoices(nodes int, chosen consensus.NodeID) (list []Choice) {
 	return list
 }
 
-// addClosedChoices adds the buttons for a room that has closed this tab's connection. The tab still has the run so far.
-func (c *Rooms) addClosedChoices(p *page.Page, r *live.Room) {
-	code := r.Connection.Code
-	again := roomButton("again", "", func() { r.Rejoin(p.Site()) })
+// addClosedButtons adds the buttons for a room that has closed this tab's connection. The tab still has the run so far.
+func (c *Rooms) addClosedButtons(p *page.Page, r *live.Room) {
+	code := r.Connection.CloseCode
+	rejoin := roomButton("again", "", func() { r.Rejoin(p.Site()) })
 	switch code {
 	case hosting.CloseVersion:
-		c.Acts = append(c.Acts, roomButton("reload", "main", p.Reload))
-	case hosting.CloseTwice, hosting.CloseToken, hosting.CloseRemoved:
-		c.Acts = append(c.Acts, roomButton("anew", "main", p.JoinAnew))
-		if code == hosting.CloseTwice {
-			c.Acts = append(c.Acts, again)
+		c.Buttons = append(c.Buttons, roomButton("reload", "main", p.Reload))
+	case hosting.CloseDuplicateTab, hosting.CloseUnknownToken, hosting.CloseRemoved:
+		c.Buttons = append(c.Buttons, roomButton("anew", "main", p.JoinAsNewMember))
+		if code == hosting.CloseDuplicateTab {
+			c.Buttons = append(c.Buttons, rejoin)
 		}
-	case hosting.CloseNoRoom, hosting.CloseEnded, hosting.CloseLarge:
+	case hosting.CloseNoRoom, hosting.CloseEnded, hosting.CloseRunTooLarge: // there is no room to rejoin
 	default:
-		again.Class = "main"
-		c.Acts = append(c.Acts, again)
+		rejoin.Class = "main"
+		c.Buttons = append(c.Buttons, rejoin)
 	}
-	stay := "playground"
-	if r.Phase == player.Running && p.Side().Head.Events > 0 && !r.Now.OwnEngines {
-		stay = "keep"
+	leaveName := "playground"
+	if r.Phase == player.Running && p.Side().Head.EventCount > 0 && !r.Status.OwnEngines {
+		leaveName = "keep"
 	}
-	c.Acts = append(c.Acts, roomButton(stay, "", p.LeaveRoom))
-	if code == hosting.CloseNoRoom || code == hosting.CloseEnded || code == hosting.CloseLarge {
-		c.Acts = append(c.Acts, roomButton("another", "", p.CreateAnother))
+	c.Buttons = append(c.Buttons, roomButton(leaveName, "", p.LeaveRoom))
+	if code == hosting.CloseNoRoom || code == hosting.CloseEnded || code == hosting.CloseRunTooLarge {
+		c.Buttons = append(c.Buttons, roomButton("another", "", p.CreateAnotherRoom))
 	}
 }
 
 // fillForMember fills in the dialog for a member of the room.
 func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 	c.Description, c.AsksName = r.StatusText(), true
-	c.Link, c.Copy = p.RoomAddress(), texts.Get("share.copy")
-	if p.Rooms.Copied {
-		c.Copy = texts.Get("share.copied")
+	c.Link, c.CopyLabel = p.RoomAddress(), texts.Get("share.copy")
+	if p.RoomDialog.AddressCopied {
+		c.CopyLabel = texts.Get("share.copied")
 	}
-	c.invite(p, r)
-	for i := range r.Now.Seats {
+	c.fillInvitation(p, r)
+	for i := range r.Status.Seats {
 		row := seatRow(r, i)
 		if r.IsConnected() {
-			row.offer(r, r.Now.Seats[i])
+			row.addButtons(r, r.Status.Seats[i])
 		}
 		c.Seats = append(c.Seats, row)
 	}
-	for i := range r.Now.Members {
-		c.Members = append(c.Members, memberRow(p, r, &r.Now.Members[i]))
+	for i := range r.Status.Members {
+		c.Members = append(c.Members, memberRow(p, r, &r.Status.Members[i]))
 	}
-	c.Speed, c.Hurry = view.SpeedOf(r.Now.Pace), r.Now.Hurry
-	if r.Now.State == frame.Lobby && r.IsOwner() && r.Questions.Asking != frame.AsksNever && !r.Now.OwnEngines {
+	c.Speed, c.SkipsIdleTime = view.SpeedOf(r.Status.Pace), r.Status.SkipIdle
+	asksQuestions := r.Questions.Mode != frame.AsksNever && !r.Status.OwnEngines
+	if r.Status.State == frame.Lobby && r.IsOwner() && asksQuestions {
 		c.Description = texts.Join(c.Description, texts.Get("room.asking.lobby"))
 	}
 	if c.IsOwner = r.IsOwner(); c.IsOwner {
 		c.offerRuns(p)
 		c.offerSettings(r)
 	}
-	for _, e := range r.Now.Runs {
+	for _, e := range r.Status.EarlierRuns {
 		number := strconv.Itoa(int(e.Number))
 		label := texts.Get("room.earlier", "n", number, "title", texts.Say(e.Title))
-		c.Runs = append(c.Runs, Button{Name: number, Label: label, Do: func() { p.OpenEarlier(e.Number) }})
+		c.EarlierRuns = append(c.EarlierRuns, Button{Name: number, Label: label, Do: func() { p.OpenEarlierRun(e.Number) }})
 	}
 	c.addMemberButtons(p, r)
 }
@@ -176,41 +182,43 @@ func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 // addMemberButtons adds the buttons at the bottom of a member's dialog.
 func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	if r.WhyCannotPlay() == "" {
-		c.Acts = append(c.Acts, playButtons(r)...)
+		c.Buttons = append(c.Buttons, playButtons(r)...)
 	}
 	c.offerResults(p, r)
-	c.Acts = append(c.Acts, roomButton("wall", "", p.ShowWall))
-	leave := confirmedButton(p, "leave", "leave", p.LeaveRoom)
-	if own := r.Seats(r.Me); p.Rooms.Confirming == "leave" && own.Len() > 0 && r.CrashesWithTab() {
-		leave.Label = texts.Get("room.sure-leave-node", "nodes", view.Members(own))
+	c.Buttons = append(c.Buttons, roomButton("wall", "", p.ShowWall))
+	leave := confirmingButton(p, "leave", "leave", p.LeaveRoom)
+	if ownNodes := r.NodesOf(r.MyNumber); p.RoomDialog.ConfirmKey == "leave" && ownNodes.Len() > 0 && r.CrashesWithTab() {
+		leave.Label = texts.Get("room.sure-leave-node", "nodes", view.ListNodes(ownNodes))
 	}
-	if r.Now.OwnEngines && leave.Class == "" {
+	if r.Status.OwnEngines && leave.Class == "" {
 		leave.Description = texts.Get("room.leave.engines")
 	}
-	c.Acts = append(c.Acts, leave)
+	c.Buttons = append(c.Buttons, leave)
 	if c.IsOwner {
 		if link := p.OwnersAddress(); link != "" {
-			c.Acts = append(c.Acts, roomButton("owners-link", "", func() { p.CopyRoom(link) }))
+			c.Buttons = append(c.Buttons, roomButton("owners-link", "", func() { p.CopyRoomAddress(link) }))
 		}
-		c.Acts = append(c.Acts, confirmedButton(p, "end", "end", func() { r.SendRequest(frame.Conduct{Verb: frame.End}) }))
+		c.Buttons = append(c.Buttons, confirmingButton(p, "end", "end", func() { r.SendRequest(frame.Conduct{Verb: frame.End}) }))
 	}
 }
 
 // offerResults adds the button that shows the results, once there are any.
 func (c *Rooms) offerResults(p *page.Page, r *live.Room) {
 	if len(r.Results) > 0 {
-		c.Acts = append(c.Acts, roomButton("results", "", p.ShowResults))
+		c.Buttons = append(c.Buttons, roomButton("results", "", p.ShowResults))
 	}
 }
 
 // offerRuns lists what can run in the room next: the same once more, a lesson, a scenario, or another algorithm.
 func (c *Rooms) offerRuns(p *page.Page) {
-	c.FirstChoices = []Choice{{Title: texts.Get("room.next-choose"), Chosen: true}, {Name: page.SameAgain, Title: texts.Get("room.next-same")}}
-	if now := &p.Room().Now; now.State == frame.Lobby && now.Title != "" { // the next run has been chosen already
-		c.FirstChoices = []Choice{{Title: texts.Say(now.Title), Chosen: true}}
+	c.NextRunDefaults = []Choice{
+		{Title: texts.Get("room.next-choose"), Chosen: true}, {Name: page.NextSameRun, Title: texts.Get("room.next-same")},
 	}
-	if p.Player.Tolerant != "" {
-		c.FirstChoices = append(c.FirstChoices, Choice{Name: page.NextGame, Title: texts.Get("game.offer")})
+	if now := &p.Room().Status; now.State == frame.Lobby && now.Title != "" { // the next run has been chosen already
+		c.NextRunDefaults = []Choice{{Title: texts.Say(now.Title), Chosen: true}}
+	}
+	if p.Player.ByzantineAlgorithm != "" {
+		c.NextRunDefaults = append(c.NextRunDefaults, Choice{Name: page.NextGame, Title: texts.Get("game.offer")})
 	}
 	for _, part := range lesson.Parts {
 		g := ChoiceGroup{Title: texts.Get("learn.part." + part)}
@@ -219,49 +227,50 @@ func (c *Rooms) offerRuns(p *page.Page) {
 		}
 		for _, l := range p.Lessons {
 			if l.Part == part {
-				g.Choices = append(g.Choices, Choice{Name: page.NextLesson + l.Name, Title: l.Title})
+				g.Choices = append(g.Choices, Choice{Name: page.NextLessonPrefix + l.Name, Title: l.Title})
 			}
 		}
-		c.Next = append(c.Next, g)
+		c.NextRunGroups = append(c.NextRunGroups, g)
 	}
-	scenarios, algorithms := ChoiceGroup{Title: texts.Get("learn.scenarios")}, ChoiceGroup{Title: texts.Get("room.next-algorithms")}
+	scenarios := ChoiceGroup{Title: texts.Get("learn.scenarios")}
+	algorithms := ChoiceGroup{Title: texts.Get("room.next-algorithms")}
 	for _, e := range p.Library {
 		scenarios.Choices = append(scenarios.Choices, Choice{Name: e.Name, Title: texts.Say(e.Title)})
 	}
-	for _, name := range p.Player.Offered {
-		if name != scenario.EngineOf(p.Side().Script) { // the current algorithm is offered as SameAgain
-			algorithms.Choices = append(algorithms.Choices, Choice{Name: page.NextAlgorithm + name, Title: player.AlgorithmTitle(name)})
+	for _, name := range p.Player.OfferedAlgorithms {
+		if name != scenario.EngineOf(p.Side().Script) { // the current algorithm is offered as NextSameRun
+			algorithms.Choices = append(algorithms.Choices, Choice{Name: page.NextAlgorithmPrefix + name, Title: player.AlgorithmTitle(name)})
 		}
 	}
 	if !p.HasRoomEngines() {
 		algorithms.Choices = append(algorithms.Choices, Choice{Name: page.NextEngines, Title: texts.Get("room.own-engines")})
 	}
-	c.Next = slices.DeleteFunc(append(c.Next, scenarios, algorithms), func(g ChoiceGroup) bool { return len(g.Choices) == 0 })
+	c.NextRunGroups = slices.DeleteFunc(append(c.NextRunGroups, scenarios, algorithms), func(g ChoiceGroup) bool { return len(g.Choices) == 0 })
 }
 
-// invite shows how others join: by a short code or a QR code, at an address that phones reach.
-func (c *Rooms) invite(p *page.Page, r *live.Room) {
+// fillInvitation shows how others join: by a short code or a QR code, at an address that phones reach.
+func (c *Rooms) fillInvitation(p *page.Page, r *live.Room) {
 	if why := p.Share.WhyUnreachable(); why != "" {
 		if r.IsOwner() { // only an owner can fix that
-			c.Unreachable = why
+			c.UnreachableReason = why
 		}
 		return
 	}
-	c.QR = c.Link
-	c.JoinAt, c.Code = joinAt(p, r)
+	c.QRAddress = c.Link
+	c.JoinAddress, c.JoinCode = joinAddressAndCode(p, r)
 	if len(p.Share.Sites) > 1 {
 		for _, site := range p.Share.Sites {
 			c.Sites = append(c.Sites, Choice{site, site, site == p.Share.Site()})
 		}
 	}
-	c.Large, c.Enlarge = p.Rooms.Large, texts.Get("room.large")
-	if c.Large {
-		c.Enlarge = texts.Get("room.small")
+	c.IsCodeEnlarged, c.EnlargeLabel = p.RoomDialog.ShowsLargeCode, texts.Get("room.large")
+	if c.IsCodeEnlarged {
+		c.EnlargeLabel = texts.Get("room.small")
 	}
 }
 
-// joinAt returns the address and the code that people type to join.
-func joinAt(p *page.Page, r *live.Room) (address, code string) {
+// joinAddressAndCode returns the address and the code that people type to join. The code is split for easier reading.
+func joinAddressAndCode(p *page.Page, r *live.Room) (address, code string) {
 	_, host, _ := strings.Cut(p.Share.Site(), "://")
 	code = frame.Code(r.ID)
 	return host + "/join", code[:3] + " " + code[3:]
@@ -271,10 +280,10 @@ func joinAt(p *page.Page, r *live.Room) (address, code string) {
 func (c *Rooms) offerSettings(r *live.Room) {
 	for i := range frame.MayAct + 1 {
 		n := strconv.Itoa(int(i))
-		c.Rights = append(c.Rights, Choice{n, texts.Get("room.rights." + n), i == r.Now.Rights})
+		c.Rights = append(c.Rights, Choice{n, texts.Get("room.rights." + n), i == r.Status.Rights})
 	}
-	for i := frame.AsksNever; i <= frame.AsksObeys; i++ {
+	for i := frame.AsksNever; i <= frame.AsksAndObeys; i++ {
 		n := strconv.Itoa(int(i))
-		c.Asking = append(c.Asking, Choice{n, texts.Get("room.asking." + n), i == r.Questions.Asking})
+		c.QuestionModes = append(c.QuestionModes, Choice{n, texts.Get("room.asking." + n), i == r.Questions.Mode})
 	}
 }

@@ -19,18 +19,18 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	var vgn *vugu.VGNode
 	vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "sharing"}}}
 	vgout.Out = append(vgout.Out, vgn) // root for output
-	vgn.AddAttrInterface("data-shown", c.Page.Rooms.Open)
+	vgn.AddAttrInterface("data-shown", c.Page.RoomDialog.Open)
 	{
 		vgparent := vgn
 		_ = vgparent
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
-		if c.Page.Rooms.Open {
+		if c.Page.RoomDialog.Open {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "rooming"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "share rooming"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "dialog"}, vugu.VGAttribute{Namespace: "", Key: "tabindex", Val: "-1"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", c.Title)
 			vgn.AddAttrInterface("data-kind", c.Kind)
-			vgn.AddAttrInterface("data-large", c.Large)
+			vgn.AddAttrInterface("data-large", c.IsCodeEnlarged)
 			vgn.AddAttrInterface("data-owns", c.IsOwner)
 			{
 				vgparent := vgn
@@ -55,7 +55,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.AddAttrInterface("title", T("pop.close"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.ToggleRooms() },
+						Func:      func(event vugu.DOMEvent) { c.ToggleRoomDialog() },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -70,7 +70,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "wrong"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-wrong"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "alert"}}}
 				vgparent.AppendChild(vgn)
-				vgn.SetInnerHTML(c.Page.Rooms.Problem)
+				vgn.SetInnerHTML(c.Page.RoomDialog.Problem)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "form", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "named"}, vugu.VGAttribute{Namespace: "", Key: "novalidate", Val: ""}}}
@@ -93,9 +93,9 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "text"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-name"}, vugu.VGAttribute{Namespace: "", Key: "maxlength", Val: "64"}, vugu.VGAttribute{Namespace: "", Key: "autocomplete", Val: "nickname"}, vugu.VGAttribute{Namespace: "", Key: "spellcheck", Val: "false"}, vugu.VGAttribute{Namespace: "", Key: "aria-describedby", Val: "room-name-wrong"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("aria-invalid", ariaBool(c.Page.Rooms.Name.Problem != ""))
+					vgn.AddAttrInterface("aria-invalid", ariaBool(c.Page.RoomDialog.Name.Problem != ""))
 					{
-						b, err := vjson.Marshal(c.Page.Rooms.Name.Text)
+						b, err := vjson.Marshal(c.Page.RoomDialog.Name.Text)
 						if err != nil {
 							panic(err)
 						}
@@ -103,7 +103,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					}
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "input",
-						Func:      func(event vugu.DOMEvent) { c.Rooms.Name.Edit(event.PropString("target", "value")) },
+						Func:      func(event vugu.DOMEvent) { c.RoomDialog.Name.Edit(event.PropString("target", "value")) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -115,22 +115,22 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "wrong"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-name-wrong"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "alert"}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(c.Page.Rooms.Name.Problem)
+					vgn.SetInnerHTML(c.Page.RoomDialog.Name.Problem)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if len(c.Places) > 0 {
+					if len(c.SeatChoices) > 0 {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "label", Attr: []vugu.VGAttribute{{Namespace: "", Key: "for", Val: "room-seat"}}}
 						vgparent.AppendChild(vgn)
 						vgn.SetInnerHTML(T("room.seat-to-run"))
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if len(c.Places) > 0 {
+					if len(c.SeatChoices) > 0 {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "select", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "room-seat"}}}
 						vgparent.AppendChild(vgn)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "change",
-							Func:      func(event vugu.DOMEvent) { c.Room().ChooseSeat(event.PropString("target", "value")) },
+							Func:      func(event vugu.DOMEvent) { c.Room().SetWantedNode(event.PropString("target", "value")) },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 						{
@@ -138,7 +138,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = vgparent
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 							vgparent.AppendChild(vgn)
-							for vgiterkeyt, o := range c.Places {
+							for vgiterkeyt, o := range c.SeatChoices {
 								var vgiterkey interface{} = vgiterkeyt
 								_ = vgiterkey
 								o := o
@@ -173,7 +173,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "checkbox"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-runs"}}}
 					vgparent.AppendChild(vgn)
 					{
-						b, err := vjson.Marshal(c.RunsNode())
+						b, err := vjson.Marshal(c.CreatorRunsNode())
 						if err != nil {
 							panic(err)
 						}
@@ -181,7 +181,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					}
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "change",
-						Func:      func(event vugu.DOMEvent) { c.SetRunsNode(event.PropBool("target", "checked")) },
+						Func:      func(event vugu.DOMEvent) { c.SetCreatorRunsNode(event.PropBool("target", "checked")) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
@@ -199,7 +199,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "checkbox"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-engines"}}}
 					vgparent.AppendChild(vgn)
 					{
-						b, err := vjson.Marshal(c.Page.Rooms.OwnEngines)
+						b, err := vjson.Marshal(c.Page.RoomDialog.OwnEngines)
 						if err != nil {
 							panic(err)
 						}
@@ -207,7 +207,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					}
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "change",
-						Func:      func(event vugu.DOMEvent) { c.Page.Rooms.OwnEngines = event.PropBool("target", "checked") },
+						Func:      func(event vugu.DOMEvent) { c.Page.RoomDialog.OwnEngines = event.PropBool("target", "checked") },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
@@ -226,12 +226,12 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "wrong"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-unreachable"}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(c.Unreachable)
+					vgn.SetInnerHTML(c.UnreachableReason)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "joins"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("data-shown", c.QR != "")
+					vgn.AddAttrInterface("data-shown", c.QRAddress != "")
 					{
 						vgparent := vgn
 						_ = vgparent
@@ -244,7 +244,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "room-join-at"}}}
 						vgparent.AppendChild(vgn)
-						vgn.SetInnerHTML(c.JoinAt)
+						vgn.SetInnerHTML(c.JoinAddress)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}, vugu.VGAttribute{Namespace: "", Key: "data-shown", Val: ""}}}
@@ -254,12 +254,12 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "room-code"}}}
 						vgparent.AppendChild(vgn)
-						vgn.SetInnerHTML(c.Code)
+						vgn.SetInnerHTML(c.JoinCode)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-large"}}}
 						vgparent.AppendChild(vgn)
-						vgn.SetInnerHTML(c.Enlarge)
+						vgn.SetInnerHTML(c.EnlargeLabel)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
 							Func:      func(event vugu.DOMEvent) { c.ToggleLargeCode() },
@@ -273,8 +273,8 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "room-qr"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "qr"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "img"}}}
 					vgparent.AppendChild(vgn)
 					vgn.AddAttrInterface("aria-label", T("room.qr-says"))
-					vgn.AddAttrInterface("data-qr", c.QR)
-					vgn.AddAttrInterface("hidden", c.QR == "")
+					vgn.AddAttrInterface("data-qr", c.QRAddress)
+					vgn.AddAttrInterface("hidden", c.QRAddress == "")
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "copied"}, vugu.VGAttribute{Namespace: "", Key: "data-row", Val: "room"}}}
@@ -303,10 +303,10 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-copy"}}}
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("aria-label", T("room.copy"))
-						vgn.SetInnerHTML(c.Copy)
+						vgn.SetInnerHTML(c.CopyLabel)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
-							Func:      func(event vugu.DOMEvent) { c.CopyRoom(c.Link) },
+							Func:      func(event vugu.DOMEvent) { c.CopyRoomAddress(c.Link) },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -422,7 +422,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = vgparent
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						for vgiterkeyt, o := range c.Asking {
+						for vgiterkeyt, o := range c.QuestionModes {
 							var vgiterkey interface{} = vgiterkeyt
 							_ = vgiterkey
 							o := o
@@ -454,7 +454,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.AddAttrInterface("title", T("room.next.says"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "change",
-						Func:      func(event vugu.DOMEvent) { c.LoadNext(event.PropString("target", "value")) },
+						Func:      func(event vugu.DOMEvent) { c.LoadNextRun(event.PropString("target", "value")) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{
@@ -462,7 +462,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = vgparent
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						for vgiterkeyt, o := range c.FirstChoices {
+						for vgiterkeyt, o := range c.NextRunDefaults {
 							var vgiterkey interface{} = vgiterkeyt
 							_ = vgiterkey
 							o := o
@@ -481,7 +481,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						}
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						for vgiterkeyt, g := range c.Next {
+						for vgiterkeyt, g := range c.NextRunGroups {
 							var vgiterkey interface{} = vgiterkeyt
 							_ = vgiterkey
 							g := g
@@ -532,7 +532,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					}
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "input",
-						Func:      func(event vugu.DOMEvent) { c.Slide(event.PropString("target", "value")) },
+						Func:      func(event vugu.DOMEvent) { c.SlideSpeed(event.PropString("target", "value")) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -551,7 +551,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("title", T("dials.hurry.says"))
 						{
-							b, err := vjson.Marshal(c.Hurry)
+							b, err := vjson.Marshal(c.SkipsIdleTime)
 							if err != nil {
 								panic(err)
 							}
@@ -611,7 +611,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgn.SetInnerHTML(s.Name)
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "who"}}}
 								vgparent.AppendChild(vgn)
-								vgn.SetInnerHTML(s.Who)
+								vgn.SetInnerHTML(s.MemberName)
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "aside"}}}
 								vgparent.AppendChild(vgn)
 								vgn.SetInnerHTML(s.Aside)
@@ -624,7 +624,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 									_ = vgparent
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                        "}
 									vgparent.AppendChild(vgn)
-									for vgiterkeyt, a := range s.Acts {
+									for vgiterkeyt, a := range s.Buttons {
 										var vgiterkey interface{} = vgiterkeyt
 										_ = vgiterkey
 										a := a
@@ -724,7 +724,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								{
 									vgparent := vgn
 									_ = vgparent
-									for vgiterkeyt, a := range o.Acts {
+									for vgiterkeyt, a := range o.Buttons {
 										var vgiterkey interface{} = vgiterkeyt
 										_ = vgiterkey
 										a := a
@@ -773,7 +773,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "files earlier"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", len(c.Runs) > 0)
+				vgn.AddAttrInterface("data-shown", len(c.EarlierRuns) > 0)
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -784,7 +784,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.SetInnerHTML(T("room.runs-before"))
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					for vgiterkeyt, a := range c.Runs {
+					for vgiterkeyt, a := range c.EarlierRuns {
 						var vgiterkey interface{} = vgiterkeyt
 						_ = vgiterkey
 						a := a
@@ -812,7 +812,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					for vgiterkeyt, a := range c.Acts {
+					for vgiterkeyt, a := range c.Buttons {
 						var vgiterkey interface{} = vgiterkeyt
 						_ = vgiterkey
 						a := a

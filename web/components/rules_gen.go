@@ -43,11 +43,11 @@ func (c *Rules) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = r
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "li", Attr: []vugu.VGAttribute(nil)}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-lit", r.Lit)
+				vgn.AddAttrInterface("data-lit", r.AppliesNow)
 				vgn.AddAttrInterface("data-off", r.Off)
 				vgn.AddAttrInterface("data-rule", r.Key)
-				vgn.AddAttrInterface("data-top", c.Page.Rules.Top.Has(r.ID))
-				vgn.AddAttrInterface("data-unused", r.Unused)
+				vgn.AddAttrInterface("data-top", c.Page.Rules.TopRules.Has(r.ID))
+				vgn.AddAttrInterface("data-unused", r.IsUnused)
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -55,12 +55,12 @@ func (c *Rules) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain name"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("aria-expanded", ariaBool(r.Open))
+					vgn.AddAttrInterface("aria-expanded", ariaBool(r.IsExpanded))
 					vgn.AddAttrInterface("title", r.Description)
 					vgn.SetInnerHTML(r.Name)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.Page.Rules.Toggle(r.ID) },
+						Func:      func(event vugu.DOMEvent) { c.Page.Rules.ToggleText(r.ID) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "checkbox"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "switch"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "switch"}}}
@@ -82,7 +82,7 @@ func (c *Rules) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if r.Replay != "" {
+					if r.ReplayLabel != "" {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "replay"}}}
 						vgparent.AppendChild(vgn)
 						{
@@ -92,13 +92,13 @@ func (c *Rules) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgparent.AppendChild(vgn)
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute(nil)}
 							vgparent.AppendChild(vgn)
-							vgn.SetInnerHTML(r.Since)
+							vgn.SetInnerHTML(r.SwitchedNote)
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 							vgparent.AppendChild(vgn)
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "main"}, vugu.VGAttribute{Namespace: "", Key: "data-do", Val: "replay"}}}
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("title", T("rules.replay.says"))
-							vgn.SetInnerHTML(r.Replay)
+							vgn.SetInnerHTML(r.ReplayLabel)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
 								Func:      func(event vugu.DOMEvent) { c.Replay.Start(r.ID, false) },
@@ -106,7 +106,7 @@ func (c *Rules) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							})
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 							vgparent.AppendChild(vgn)
-							if r.CanBeside {
+							if r.CanCompareReplay {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-do", Val: "beside"}}}
 								vgparent.AppendChild(vgn)
 								vgn.AddAttrInterface("title", T("rules.beside.says"))
@@ -123,42 +123,42 @@ func (c *Rules) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if r.Open {
+					if r.IsExpanded {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute(nil)}
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("title", T("words.look"))
 						vgn.SetInnerHTML(r.Description)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
-							Func:      func(event vugu.DOMEvent) { c.LookUp(r.Description) },
+							Func:      func(event vugu.DOMEvent) { c.LookUpWords(r.Description) },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if r.Open {
+					if r.IsExpanded {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "without"}}}
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("data-fixed", !r.Switchable)
-						vgn.SetInnerHTML(r.Without)
+						vgn.SetInnerHTML(r.EffectWhenOff)
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if r.Open && r.Unused {
+					if r.IsExpanded && r.IsUnused {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute(nil)}
 						vgparent.AppendChild(vgn)
-						vgn.SetInnerHTML(r.Needs)
+						vgn.SetInnerHTML(r.EnableHint)
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if r.Open {
+					if r.IsExpanded {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "source"}}}
 						vgparent.AppendChild(vgn)
 						vgn.SetInnerHTML(r.Source)
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if r.Open && r.Question.Label != "" {
+					if r.IsExpanded && r.Question.Label != "" {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute(nil)}
 						vgparent.AppendChild(vgn)
 						{

@@ -12,39 +12,39 @@ import (
 // Screen is the root component, which contains everything that is shown.
 type Screen struct {
 	*page.Page
-	Mode         string // "lesson", "task" (of a lesson) or ""
-	Quiz         bool
-	Part         string   // the live.Part of this tab in a room that asks questions
-	WallLogs     bool     // the wall shows the logs too
-	Panel        page.Tab // the panel beside the scene; "" for none
-	Partners     []Choice // the algorithms with which the first run can be compared
-	PartnersHint string   // the tooltip of that list
+	Mode          string // "lesson", "task" (of a lesson) or ""
+	HasQuizLayout bool
+	RoomPart      string   // the live.Role of this tab in a room that asks questions
+	WallShowsLogs bool     // the wall is a room's view for a projector
+	Panel         page.Tab // the panel beside the scene; "" for none
+	Partners      []Choice // the algorithms with which the first run can be compared
+	PartnersHint  string   // the tooltip of that list
 
-	Top       Top
-	Bar       Bar
-	Card      Card
-	Mine      Mine
-	Acts      Acts
-	Popover   Popover
-	Notices   []Notice
-	Why       Why
-	Inspect   Inspector
-	Trace     Trace
-	Engine    Engine
-	Rules     []RuleRow
-	Hunt      Hunt
-	Judging   Judging
-	Code      []view.CodeBlock
-	MoreRules string // the button below the rules and the pseudocode; "" for none
-	Commands  Commands
-	Clients   Clients
-	Compare   Numbers
-	Words     Lexicon
-	Dials     Dials
-	Time      Transport
-	Sharing   Sharing
-	Room      Rooms
-	Loader    Loader
+	Top            Top
+	Bar            Bar
+	Card           Card
+	Mine           Mine
+	Acts           Acts
+	Popover        Popover
+	Notices        []Notice
+	Why            Why
+	Inspector      Inspector
+	Trace          Trace
+	Engine         Engine
+	Rules          []RuleRow
+	Hunt           Hunt
+	Judging        Judging
+	Code           []view.CodeBlock
+	MoreRulesLabel string // of the button below the rules and the pseudocode; "" hides it
+	Commands       Commands
+	Clients        Clients
+	Comparison     Numbers
+	Lexicon        Lexicon
+	Dials          Dials
+	Transport      Transport
+	Sharing        Sharing
+	Room           Rooms
+	Loader         Loader
 }
 
 // omitEmpty returns the value of an attribute, or nil if it is empty. Vugu omits an attribute only if its value is nil.
@@ -55,29 +55,29 @@ func omitEmpty(value string) any {
 	return value
 }
 
-var phases = [...]string{"waiting", "opening", "running", "lost"} // by player.Phase
+var phaseNames = [...]string{"waiting", "opening", "running", "lost"} // by player.Phase
 
 // Show returns the components for the current state of the page. It does not fill in those that are hidden.
 func Show(p *page.Page) Screen {
-	panel := p.Panel()
-	if r := p.Room(); panel == page.TabInspect && p.Player.Phase == player.Running && (r == nil || !r.Now.Game.Secret()) {
+	panel := p.VisibleTab()
+	if r := p.Room(); panel == page.TabInspect && p.Player.Phase == player.Running && (r == nil || !r.Status.Game.IsSecret()) {
 		s := p.Side()
-		s.Examine(s.Selected.Node, s.Selected.Message) // the answer is shown with the next render
+		s.RequestDetail(s.Selected.Node, s.Selected.Message) // the worker's reply is shown with the next render
 	}
 	for _, s := range p.Player.Sides {
 		if s.HasRun() && p.Player.Phase == player.Running {
-			s.Judge()
+			s.RequestVerdict()
 		}
 	}
 	c := Screen{
 		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: newNotices(p), Why: Why{Page: p},
-		Time: newTransport(p), Sharing: newSharing(p), Room: newRooms(p), Loader: newLoader(p), Bar: Bar{Page: p},
+		Transport: newTransport(p), Sharing: newSharing(p), Room: newRooms(p), Loader: newLoader(p), Bar: Bar{Page: p},
 	}
 	c.Acts.OpenMenu = c.Popover.Kind
 	if p.Side().HasRun() {
 		c.showPanels(p, panel)
 	}
-	if p.Player.Comparing() {
+	if p.Player.IsComparing() {
 		c.adaptToComparison(p)
 	}
 	if r := p.Room(); r != nil {
@@ -98,10 +98,10 @@ func Show(p *page.Page) Screen {
 func Loading(p *page.Page) Screen {
 	p.Narrow = true // a phone has more tabs, which the style sheet hides elsewhere
 	c := Show(p)
-	c.Top.CanCompare, c.Top.CanRoom, c.Top.CanShare = true, true, true
+	c.Top.CanCompare, c.Top.CanOpenRoom, c.Top.CanShare = true, true, true
 	c.Acts.CanRequest, c.Acts.CanCrash, c.Acts.CanSplit, c.Acts.CanQuiz = true, true, true, true
 	c.Acts.Caption, c.Why.Notice = texts.Get("acts.hint"), texts.Get("page.about")
-	// A list is as wide as its longest choice.
+	// A list is as wide as its longest choice. These placeholders give the lists their final width.
 	c.Top.Algorithms = []Choice{{Title: "Raft"}, {Title: "No consensus"}}
 	c.Top.Machines = []Choice{{Title: "Key-value store"}, {Title: "Coordination service"}}
 	return c
@@ -109,27 +109,29 @@ func Loading(p *page.Page) Screen {
 
 // showPanels fills in the visible panels beside the scene.
 func (c *Screen) showPanels(p *page.Page, panel page.Tab) {
-	panels := p.Narrow || !p.Fold.Panels
-	if p.Narrow && panel == page.TabDials || !p.Narrow && !p.Fold.Drawer {
+	panelsVisible := p.Narrow || !p.Fold.Panels
+	dialsInTab := p.Narrow && panel == page.TabDials
+	dialsInDrawer := !p.Narrow && !p.Fold.Drawer
+	if dialsInTab || dialsInDrawer {
 		c.Dials = newDials(p)
 	}
-	if !p.Narrow && panels || panel == page.TabWhy {
+	if !p.Narrow && panelsVisible || panel == page.TabWhy {
 		c.Why = newWhy(p)
 	}
-	if !panels {
+	if !panelsVisible {
 		return
 	}
 	c.Panel = panel
 	if panel == page.TabCode || p.ShowsCode() {
 		s := p.Side()
-		c.Code = s.Run.Code(s.Cursor, s.Run.AppliedRules(s.Cursor, s.Selected.Node), p.Rules.All)
+		c.Code = s.Run.Pseudocode(s.Cursor, s.Run.LastFiredRules(s.Cursor, s.Selected.Node), p.Rules.ShowsUnused)
 	}
 	if panel == page.TabCode || panel == page.TabRules {
-		c.MoreRules = moreRules(p)
+		c.MoreRulesLabel = moreRulesLabel(p)
 	}
 	switch panel {
 	case page.TabInspect:
-		c.Inspect = newInspector(p)
+		c.Inspector = newInspector(p)
 	case page.TabEngine:
 		c.Engine = newEngine(p)
 	case page.TabTrace:
@@ -141,9 +143,9 @@ func (c *Screen) showPanels(p *page.Page, panel page.Tab) {
 	case page.TabClients:
 		c.Clients = newClients(p)
 	case page.TabCompare:
-		c.Compare = newNumbers(p)
-	case page.TabWords:
-		c.Words = newLexicon(p)
+		c.Comparison = newNumbers(p)
+	case page.TabGlossary:
+		c.Lexicon = newLexicon(p)
 	}
 }
 
@@ -155,12 +157,12 @@ func tabIndex(chosen bool) int {
 	return -1
 }
 
-// foldLabel returns the label of the button that folds or unfolds a part. part is the key of its title.
-func foldLabel(folded bool, part string) string {
+// foldLabel returns the label of the button that folds or unfolds a part of the page.
+func foldLabel(folded bool, titleKey string) string {
 	if folded {
-		return texts.Get("page.unfold", "part", texts.Get(part))
+		return texts.Get("page.unfold", "part", texts.Get(titleKey))
 	}
-	return texts.Get("page.fold", "part", texts.Get(part))
+	return texts.Get("page.fold", "part", texts.Get(titleKey))
 }
 
 // T returns a text of the catalogue.
@@ -181,9 +183,10 @@ type ChoiceGroup struct {
 	Choices []Choice
 }
 
-// Button is a button of a list that depends on the state of the run or room.
+// Button is an item of a list of buttons that is computed from the state of the run or room. Aside is a second, smaller
+// text beside the label, and Description is the tooltip.
 type Button struct {
-	Name, Label, Aside, Description, Key, Class string
-	Pressed, Disabled                           bool
-	Do                                          func()
+	Name, Label, Aside, Description, Shortcut, Class string
+	Pressed, Disabled                                bool
+	Do                                               func()
 }

@@ -19,16 +19,16 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	var vgn *vugu.VGNode
 	vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "app"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "page"}}}
 	vgout.Out = append(vgout.Out, vgn) // root for output
-	vgn.AddAttrInterface("data-comparing", c.Player.Comparing())
+	vgn.AddAttrInterface("data-comparing", c.Player.IsComparing())
 	vgn.AddAttrInterface("data-lesson", c.Mode != "")
-	vgn.AddAttrInterface("data-logs", c.WallLogs)
-	vgn.AddAttrInterface("data-look", c.Player.Focused)
+	vgn.AddAttrInterface("data-logs", c.WallShowsLogs)
+	vgn.AddAttrInterface("data-look", c.Player.FocusedIndex)
 	vgn.AddAttrInterface("data-mode", c.Mode)
-	vgn.AddAttrInterface("data-phase", phases[c.Player.Phase])
-	vgn.AddAttrInterface("data-play", omitEmpty(c.Part))
-	vgn.AddAttrInterface("data-quiz", c.Quiz)
-	vgn.AddAttrInterface("data-tab", string(c.Page.Panel()))
-	vgn.AddAttrInterface("data-traced", c.Side().Traced)
+	vgn.AddAttrInterface("data-phase", phaseNames[c.Player.Phase])
+	vgn.AddAttrInterface("data-play", omitEmpty(c.RoomPart))
+	vgn.AddAttrInterface("data-quiz", c.HasQuizLayout)
+	vgn.AddAttrInterface("data-tab", string(c.Page.VisibleTab()))
+	vgn.AddAttrInterface("data-traced", c.Side().IsTrace)
 	{
 		vgparent := vgn
 		_ = vgparent
@@ -171,7 +171,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn.SetInnerHTML(T("own.invite"))
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
-								Func:      func(event vugu.DOMEvent) { c.ToggleOwn() },
+								Func:      func(event vugu.DOMEvent) { c.ToggleEngineDialog() },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
 						}
@@ -430,7 +430,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.AddAttrInterface("aria-label", c.PartnersHint)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "change",
-							Func:      func(event vugu.DOMEvent) { c.ChooseBeside(event.PropString("target", "value")) },
+							Func:      func(event vugu.DOMEvent) { c.SetSecondAlgorithm(event.PropString("target", "value")) },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 						{
@@ -481,9 +481,9 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = t
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "tab"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "tab"}, vugu.VGAttribute{Namespace: "", Key: "aria-controls", Val: "panel"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-selected", ariaBool(t == c.Page.Panel()))
+						vgn.AddAttrInterface("aria-selected", ariaBool(t == c.Page.VisibleTab()))
 						vgn.AddAttrInterface("id", "tab-"+string(t))
-						vgn.AddAttrInterface("tabindex", tabIndex(t == c.Page.Panel()))
+						vgn.AddAttrInterface("tabindex", tabIndex(t == c.Page.VisibleTab()))
 						vgn.SetInnerHTML(T("tab." + string(t)))
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
@@ -498,7 +498,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "panel"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "panel"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "tabpanel"}, vugu.VGAttribute{Namespace: "", Key: "tabindex", Val: "0"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("aria-label", T("tab."+string(c.Page.Panel())))
+				vgn.AddAttrInterface("aria-label", T("tab."+string(c.Page.VisibleTab())))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "mouseleave",
 					Func:      func(event vugu.DOMEvent) { c.ArrangeRules() },
@@ -537,7 +537,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					if c.Panel == "inspect" {
 						{
-							var vgcomp vugu.Builder = &c.Inspect
+							var vgcomp vugu.Builder = &c.Inspector
 							if vgcomp != nil {
 								vgin.BuildEnv.WireComponent(vgcomp)
 								vgout.Components = append(vgout.Components, vgcomp)
@@ -614,14 +614,14 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 					vgparent.AppendChild(vgn)
-					if c.MoreRules != "" {
+					if c.MoreRulesLabel != "" {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "more-rules"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("aria-expanded", ariaBool(c.Page.Rules.All))
-						vgn.SetInnerHTML(c.MoreRules)
+						vgn.AddAttrInterface("aria-expanded", ariaBool(c.Page.Rules.ShowsUnused))
+						vgn.SetInnerHTML(c.MoreRulesLabel)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
-							Func:      func(event vugu.DOMEvent) { c.Page.Rules.ToggleAll() },
+							Func:      func(event vugu.DOMEvent) { c.Page.Rules.ToggleUnused() },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 					}
@@ -655,7 +655,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					if c.Panel == "compare" {
 						{
-							var vgcomp vugu.Builder = &c.Compare
+							var vgcomp vugu.Builder = &c.Comparison
 							if vgcomp != nil {
 								vgin.BuildEnv.WireComponent(vgcomp)
 								vgout.Components = append(vgout.Components, vgcomp)
@@ -668,7 +668,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					if c.Panel == "words" {
 						{
-							var vgcomp vugu.Builder = &c.Words
+							var vgcomp vugu.Builder = &c.Lexicon
 							if vgcomp != nil {
 								vgin.BuildEnv.WireComponent(vgcomp)
 								vgout.Components = append(vgout.Components, vgcomp)
@@ -702,7 +702,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		{
-			var vgcomp vugu.Builder = &c.Time
+			var vgcomp vugu.Builder = &c.Transport
 			if vgcomp != nil {
 				vgin.BuildEnv.WireComponent(vgcomp)
 				vgout.Components = append(vgout.Components, vgcomp)
@@ -714,7 +714,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "unseen"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "status"}, vugu.VGAttribute{Namespace: "", Key: "aria-live", Val: "polite"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "spoken"}}}
 		vgparent.AppendChild(vgn)
-		vgn.SetInnerHTML(c.Player.Spoken)
+		vgn.SetInnerHTML(c.Player.Announcement)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		{

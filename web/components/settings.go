@@ -10,7 +10,7 @@ import (
 	"parley/web/view"
 )
 
-// Setting is a value of one node or link in the small panel, with the values that it can be set to.
+// Setting is a value of one node or link in the popover, with the values that it can be set to.
 type Setting struct {
 	Name, Label, Description string
 	Choices                  []Choice
@@ -18,49 +18,53 @@ type Setting struct {
 	Set                      func(choice string)
 }
 
-// clockChoice is what the panel can set a clock to: an offset in nanoseconds, and a drift in parts per million.
+// clockChoice is a setting for a node's clock.
 type clockChoice struct {
-	offset int64
-	drift  int32
+	offsetNanos int64
+	driftPPM    int32
 }
 
 var clockChoices = []clockChoice{
-	{}, {offset: 100e6}, {offset: 1e9}, {offset: 10e9}, {offset: -100e6}, {offset: -1e9}, {offset: -10e9},
-	{drift: 10_000}, {drift: scenario.DriftMax}, {drift: -10_000}, {drift: -scenario.DriftMax},
+	{}, {offsetNanos: 100e6}, {offsetNanos: 1e9}, {offsetNanos: 10e9}, {offsetNanos: -100e6}, {offsetNanos: -1e9}, {offsetNanos: -10e9},
+	{driftPPM: 10_000}, {driftPPM: scenario.DriftMax}, {driftPPM: -10_000}, {driftPPM: -scenario.DriftMax},
 }
 
 // addNodeSettings adds the settings of a node: its latency to the others, its disk, and its clock.
 func (c *Popover) addNodeSettings(id consensus.NodeID) {
 	n := c.Side().Node(id)
 	if len(c.Side().State().Nodes) > 1 {
-		c.addDial("distance", scenario.Latency, id, consensus.None)
+		c.addDialSetting("distance", scenario.Latency, id, consensus.None)
 	}
-	c.addDial("disk", scenario.DiskTime, id, consensus.None)
-	addSetting(c, "clock", clockChoices, clockChoice{int64(n.Offset), n.Drift}, func(choice clockChoice) (string, scenario.Action) {
-		return view.FormatSkew(consensus.Duration(choice.offset), choice.drift), scenario.Action{Kind: scenario.SetClock, Node: id, Value: choice.offset, Drift: choice.drift}
+	c.addDialSetting("disk", scenario.DiskTime, id, consensus.None)
+	current := clockChoice{int64(n.ClockOffset), n.ClockDriftPPM}
+	addSetting(c, "clock", clockChoices, current, func(choice clockChoice) (string, scenario.Action) {
+		return view.FormatSkew(consensus.Duration(choice.offsetNanos), choice.driftPPM),
+			scenario.Action{Kind: scenario.SetClock, Node: id, Value: choice.offsetNanos, Drift: choice.driftPPM}
 	}, "node", id.String())
 }
 
 // addLinkSettings adds the dials of both directions of a link.
 func (c *Popover) addLinkSettings(a, b consensus.NodeID) {
 	for _, d := range [...]scenario.Dial{scenario.Latency, scenario.Jitter, scenario.LossRate} {
-		c.addDial("way", d, a, b)
-		c.addDial("way", d, b, a)
+		c.addDialSetting("way", d, a, b)
+		c.addDialSetting("way", d, b, a)
 	}
 }
 
-// addDial adds the setting for a dial of a link, or of a node if to is None.
-func (c *Popover) addDial(name string, d scenario.Dial, from, to consensus.NodeID) {
+// addDialSetting adds the setting for a dial of a link, or of a node if to is None.
+func (c *Popover) addDialSetting(name string, d scenario.Dial, from, to consensus.NodeID) {
 	label, description := view.DialLabel(d)
 	current := c.Side().Run.Dial(c.Side().State(), d, from, to)
 	addSetting(c, name, dialStops(d), current, func(value int64) (string, scenario.Action) {
-		return view.FormatDial(d, value), scenario.Action{Kind: scenario.Turn, Dial: d, Node: from, Peer: to, Value: value}
+		return view.FormatDial(d, value), scenario.Action{Kind: scenario.SetDial, Dial: d, Node: from, Peer: to, Value: value}
 	}, "node", from.String(), "peer", to.String(), "dial", label, "says", description)
 }
 
 // addSetting adds a setting whose label is pop.NAME and whose explanation is pop.NAME.says. It offers some values and
 // the current one. describe returns the title of a value, and the action that sets it. Lessons have no settings.
-func addSetting[T comparable](c *Popover, name string, values []T, current T, describe func(T) (string, scenario.Action), args ...string) {
+func addSetting[T comparable](
+	c *Popover, name string, values []T, current T, describe func(T) (string, scenario.Action), args ...string,
+) {
 	p := c.Page
 	if p.Lesson() != nil {
 		return
@@ -75,11 +79,11 @@ func addSetting[T comparable](c *Popover, name string, values []T, current T, de
 		s.Choices = append(s.Choices, Choice{Name: strconv.Itoa(i), Title: title, Chosen: value == current})
 		actions = append(actions, action)
 	}
-	s.Set = func(choice string) { p.Adjust(actions[stopOf(actions, choice)]) }
+	s.Set = func(choice string) { p.ActInPopover(actions[parseIndex(actions, choice)]) }
 	c.Settings = append(c.Settings, s)
 }
 
-// disableSettings disables all settings, and says why.
+// disableSettings disables all settings, and shows the reason in their tooltips.
 func (c *Popover) disableSettings(why string) {
 	for i := range c.Settings {
 		c.Settings[i].Disabled, c.Settings[i].Description = true, why

@@ -19,17 +19,17 @@ func (c *Sharing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	var vgn *vugu.VGNode
 	vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "sharing"}}}
 	vgout.Out = append(vgout.Out, vgn) // root for output
-	vgn.AddAttrInterface("data-shown", c.Share.Open)
+	vgn.AddAttrInterface("data-shown", c.Share.IsOpen)
 	{
 		vgparent := vgn
 		_ = vgparent
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
-		if c.Share.Open {
+		if c.Share.IsOpen {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "sharing"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "share"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "dialog"}, vugu.VGAttribute{Namespace: "", Key: "tabindex", Val: "-1"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", c.Heading)
-			vgn.AddAttrInterface("data-lesson", c.Lesson)
+			vgn.AddAttrInterface("data-lesson", c.SharesLesson)
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -68,8 +68,8 @@ func (c *Sharing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "needs"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "share-needs"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", c.NeedsFile == "")
-				vgn.SetInnerHTML(c.NeedsFile)
+				vgn.AddAttrInterface("hidden", c.EngineFileNote == "")
+				vgn.SetInnerHTML(c.EngineFileNote)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "wrong"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "share-unreachable"}}}
@@ -148,7 +148,7 @@ func (c *Sharing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "textarea", Attr: []vugu.VGAttribute{{Namespace: "", Key: "readonly", Val: ""}, vugu.VGAttribute{Namespace: "", Key: "spellcheck", Val: "false"}}}
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("id", "share-"+r.Name)
-							vgn.AddAttrInterface("rows", r.Lines)
+							vgn.AddAttrInterface("rows", r.LineCount)
 							{
 								b, err := vjson.Marshal(r.Text)
 								if err != nil {
@@ -162,7 +162,7 @@ func (c *Sharing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("aria-label", r.CopyHint)
 							vgn.AddAttrInterface("data-copy", r.Name)
-							vgn.SetInnerHTML(r.Copy)
+							vgn.SetInnerHTML(r.CopyLabel)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
 								Func:      func(event vugu.DOMEvent) { c.Share.Copy(r.Name, r.Text) },
@@ -191,18 +191,18 @@ func (c *Sharing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "make-short"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("hidden", c.Short == "")
-					vgn.SetInnerHTML(c.Short)
+					vgn.AddAttrInterface("hidden", c.ShortLinkLabel == "")
+					vgn.SetInnerHTML(c.ShortLinkLabel)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.Share.MakeShort() },
+						Func:      func(event vugu.DOMEvent) { c.Share.MakeShortLink() },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "wrong"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "no-short"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "alert"}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(c.Share.ShortError)
+					vgn.SetInnerHTML(c.Share.ShortLinkError)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 					vgparent.AppendChild(vgn)
 				}
@@ -210,14 +210,14 @@ func (c *Sharing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "coded"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.QR != "")
+				vgn.AddAttrInterface("data-shown", c.QRAddress != "")
 				{
 					vgparent := vgn
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "qr"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "qr"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "img"}}}
 					vgparent.AppendChild(vgn)
 					vgn.AddAttrInterface("aria-label", T("share.qr.says"))
-					vgn.AddAttrInterface("data-qr", c.QR)
+					vgn.AddAttrInterface("data-qr", c.QRAddress)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute(nil)}
 					vgparent.AppendChild(vgn)
 					{
@@ -229,10 +229,10 @@ func (c *Sharing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-copy", Val: "qr"}}}
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("aria-label", T("share.qr.copy.says"))
-						vgn.SetInnerHTML(c.CopyQR)
+						vgn.SetInnerHTML(c.CopyQRLabel)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
-							Func:      func(event vugu.DOMEvent) { c.Share.Copy("qr", c.QR) },
+							Func:      func(event vugu.DOMEvent) { c.Share.Copy("qr", c.QRAddress) },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 					}
@@ -251,16 +251,16 @@ func (c *Sharing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "draft"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("disabled", !c.Share.HasLink || c.NeedsFile != "")
+					vgn.AddAttrInterface("disabled", !c.Share.HasLink || c.EngineFileNote != "")
 					vgn.SetInnerHTML(T("draft.open"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.Share.Draft(c.Traits().Own) },
+						Func:      func(event vugu.DOMEvent) { c.Share.OpenFigureEditor(c.Traits().OwnsRun) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}, vugu.VGAttribute{Namespace: "", Key: "data-shown", Val: ""}}}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(c.Figures)
+					vgn.SetInnerHTML(c.FigureEditorHint)
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
@@ -316,13 +316,13 @@ func (c *Sharing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "h3", Attr: []vugu.VGAttribute(nil)}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", !c.Traits().Own)
+				vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun)
 				vgn.SetInnerHTML(T("share.open-file"))
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "files"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", !c.Traits().Own)
+				vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun)
 				{
 					vgparent := vgn
 					_ = vgparent

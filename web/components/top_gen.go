@@ -32,7 +32,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "select", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "algorithm"}}}
 		vgparent.AppendChild(vgn)
 		vgn.AddAttrInterface("aria-label", T("top.algorithm"))
-		vgn.AddAttrInterface("hidden", c.Fixed)
+		vgn.AddAttrInterface("hidden", c.IsAlgorithmFixed)
 		vgn.AddAttrInterface("title", T("top.algorithm"))
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 			EventType: "change",
@@ -69,7 +69,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "select", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "system"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "wide-only"}}}
 		vgparent.AppendChild(vgn)
 		vgn.AddAttrInterface("aria-label", T("store.machine"))
-		vgn.AddAttrInterface("hidden", c.Fixed)
+		vgn.AddAttrInterface("hidden", c.IsAlgorithmFixed)
 		vgn.AddAttrInterface("title", T("store.machine"))
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 			EventType: "change",
@@ -105,23 +105,23 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "a", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "learn"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "icon i-learn"}, vugu.VGAttribute{Namespace: "", Key: "href", Val: "/learn"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", !c.Traits().Own)
+		vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun)
 		vgn.AddAttrInterface("title", T("learn.says"))
 		vgn.SetInnerHTML(T("learn.title"))
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "a", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "questions"}, vugu.VGAttribute{Namespace: "", Key: "href", Val: "/why"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", !c.Traits().Own || c.Lesson() != nil)
+		vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun || c.Lesson() != nil)
 		vgn.AddAttrInterface("title", T("top.questions.says"))
 		vgn.SetInnerHTML(T("top.questions"))
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "icon i-compare"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "compare"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("aria-pressed", ariaBool(c.Player.Comparing()))
+		vgn.AddAttrInterface("aria-pressed", ariaBool(c.Player.IsComparing()))
 		vgn.AddAttrInterface("disabled", !c.CanCompare)
-		vgn.AddAttrInterface("hidden", !c.Traits().Own)
+		vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun)
 		vgn.AddAttrInterface("title", c.CompareHint)
 		vgn.SetInnerHTML(T("compare.title"))
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -138,7 +138,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgn.SetInnerHTML(c.Headline)
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 			EventType: "click",
-			Func:      func(event vugu.DOMEvent) { c.LookUp(c.Headline) },
+			Func:      func(event vugu.DOMEvent) { c.LookUpWords(c.Headline) },
 			// TODO: implement capture, etc. mostly need to decide syntax
 		})
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
@@ -171,20 +171,20 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "icon i-room"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("aria-expanded", ariaBool(c.Rooms.Open))
-		vgn.AddAttrInterface("disabled", !c.CanRoom)
+		vgn.AddAttrInterface("aria-expanded", ariaBool(c.RoomDialog.Open))
+		vgn.AddAttrInterface("disabled", !c.CanOpenRoom)
 		vgn.AddAttrInterface("title", c.RoomHint)
 		vgn.SetInnerHTML(T("room.button"))
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 			EventType: "click",
-			Func:      func(event vugu.DOMEvent) { c.ToggleRooms() },
+			Func:      func(event vugu.DOMEvent) { c.ToggleRoomDialog() },
 			// TODO: implement capture, etc. mostly need to decide syntax
 		})
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "icon i-share"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "share"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("aria-expanded", ariaBool(c.Share.Open))
+		vgn.AddAttrInterface("aria-expanded", ariaBool(c.Share.IsOpen))
 		vgn.AddAttrInterface("disabled", !c.CanShare)
 		vgn.AddAttrInterface("title", T("share.says-button"))
 		vgn.SetInnerHTML(T("share.button"))
@@ -197,12 +197,12 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "explore"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", c.Explore == "")
+		vgn.AddAttrInterface("hidden", c.LessonSwitchLabel == "")
 		vgn.AddAttrInterface("title", T("learn.explore.says"))
-		vgn.SetInnerHTML(c.Explore)
+		vgn.SetInnerHTML(c.LessonSwitchLabel)
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 			EventType: "click",
-			Func:      func(event vugu.DOMEvent) { c.LeaveOrReturn() },
+			Func:      func(event vugu.DOMEvent) { c.ToggleLesson() },
 			// TODO: implement capture, etc. mostly need to decide syntax
 		})
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
@@ -263,7 +263,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "select", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "language"}, vugu.VGAttribute{Namespace: "", Key: "aria-label", Val: "Language / 语言"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("disabled", c.Room() != nil && c.Room().Me != 0)
+				vgn.AddAttrInterface("disabled", c.Room() != nil && c.Room().MyNumber != 0)
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -311,8 +311,8 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain icon i-theme"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "theme"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-label", c.Theme)
-			vgn.AddAttrInterface("title", c.Theme)
+			vgn.AddAttrInterface("aria-label", c.ThemeLabel)
+			vgn.AddAttrInterface("title", c.ThemeLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.ToggleTheme() },

@@ -14,54 +14,55 @@ import (
 // Transport is the bar that controls time: play, step, scrub and speed.
 type Transport struct {
 	*page.Page
-	Play, PlayHint, Icon string
-	Now                  string
-	Speed                view.Speed
-	SpeedText            string
-	SpeedOff             bool
-	AtEnd                bool   // the cursor follows the latest moment
-	ToEnd, AtEndHint     string // the label and the tooltip of the button that jumps to the latest moment
-	Curve                string // explains the curve of futures; "": there is none
-	Seed                 string // "" in a live room
-	Pace, PaceHint       string // how fast a figure plays, "" for none
+	PlayLabel, PlayHint, PlayIcon string
+	TimeText                      string
+	Speed                         view.Speed
+	SpeedHint                     string
+	SpeedDisabled                 bool
+	AtEnd                         bool   // the cursor follows the latest moment
+	ToEndLabel, ToEndHint         string // of the button that jumps to the latest moment
+	RiskCurveHint                 string // explains the curve of the risk that a promise breaks; "" if there is no curve
+	SeedLabel                     string // "" in a live room
+	PaceLabel, PaceHint           string // how fast a figure plays, "" for none
 }
 
 // The default and the maximum of the slider for the speed.
 const speedDefault, speedMax = int(view.SpeedDefault), int(view.SpeedMax)
 
-// Slide sets the speed from its slider.
-func (c *Transport) Slide(value string) {
+// SlideSpeed sets the speed from its slider.
+func (c *Transport) SlideSpeed(value string) {
 	if speed, err := strconv.Atoi(value); err == nil {
 		c.SetSpeed(view.Speed(speed))
 	}
 }
 
 // AskNewRun opens the panel that starts a new run.
-func (c *Transport) AskNewRun() { c.OpenPopover(page.PopoverNew) }
+func (c *Transport) AskNewRun() { c.TogglePopover(page.PopoverNew) }
 
 func newTransport(p *page.Page) Transport {
 	c := Transport{
-		Page: p, Play: texts.Get("time.play"), PlayHint: texts.Get("time.play.says"), Icon: "i-play", Now: p.Side().Run.FormatTime(p.Player.T()),
-		Speed: p.Player.Speed, SpeedText: texts.Get("time.speed.says"),
-		AtEnd: p.Live() && p.Player.Phase == player.Running && p.Side().Head.State == frame.Going,
-		ToEnd: texts.Get("time.live"), AtEndHint: texts.Get("time.live.says"),
+		Page: p, PlayLabel: texts.Get("time.play"), PlayHint: texts.Get("time.play.says"), PlayIcon: "i-play",
+		TimeText: p.Side().Run.FormatTime(p.Player.T()),
+		Speed:    p.Player.Speed, SpeedHint: texts.Get("time.speed.says"),
+		AtEnd:      p.IsLive() && p.Player.Phase == player.Running && p.Side().Head.State == frame.Running,
+		ToEndLabel: texts.Get("time.live"), ToEndHint: texts.Get("time.live.says"),
 	}
-	if s := p.Side(); s.Traced && !s.Run.Source.Growing {
-		c.ToEnd, c.AtEndHint = texts.Get("time.end"), texts.Get("time.end.says")
+	if s := p.Side(); s.IsTrace && !s.Run.Source.Growing {
+		c.ToEndLabel, c.ToEndHint = texts.Get("time.end"), texts.Get("time.end.says")
 	}
 	if f := p.Figure(); f != nil {
-		c.Pace = f.Pace()
-		c.PaceHint = texts.Get("time.pace.now", "speed", c.Pace)
+		c.PaceLabel = f.SpeedLabel()
+		c.PaceHint = texts.Get("time.pace.now", "speed", c.PaceLabel)
 	}
-	if p.Side().HasRun() && p.Traits().Own && !p.Side().Traced {
-		c.Seed = texts.Get("time.seed", "seed", seedText(p))
+	if p.Side().HasRun() && p.Traits().OwnsRun && !p.Side().IsTrace {
+		c.SeedLabel = texts.Get("time.seed", "seed", seedText(p))
 	}
 	if len(p.Futures.RiskPoints()) > 0 {
 		decisive, _ := p.Futures.DecisiveMoment()
-		c.Curve = texts.Join(texts.Get("futures.curve"), decisive)
+		c.RiskCurveHint = texts.Join(texts.Get("futures.curve"), decisive)
 	}
 	if p.Player.Playing {
-		c.Play, c.PlayHint, c.Icon = texts.Get("time.pause"), texts.Get("time.pause.says"), "i-pause"
+		c.PlayLabel, c.PlayHint, c.PlayIcon = texts.Get("time.pause"), texts.Get("time.pause.says"), "i-pause"
 	}
 	return c
 }
@@ -70,9 +71,9 @@ func newTransport(p *page.Page) Transport {
 // look at the past, play and speed apply to them alone.
 func (c *Transport) adaptToRoom(r *live.Room) {
 	c.AtEnd = !r.LooksBack && r.Phase == player.Running
-	c.AtEndHint = texts.Get("room.live-says")
+	c.ToEndHint = texts.Get("room.live-says")
 	why := r.WhyCannotPlay()
-	switch playing := r.Now.State == frame.Playing; {
+	switch playing := r.Status.State == frame.Playing; {
 	case r.LooksBack && r.Playing:
 		c.PlayHint = texts.Get("room.pause-own")
 	case r.LooksBack:
@@ -89,8 +90,8 @@ func (c *Transport) adaptToRoom(r *live.Room) {
 	if r.LooksBack || !r.Synced {
 		return
 	}
-	c.Speed, c.SpeedText = view.SpeedOf(r.Now.Pace), texts.Get("room.speed-all")
+	c.Speed, c.SpeedHint = view.SpeedOf(r.Status.Pace), texts.Get("room.speed-all")
 	if why := r.WhyOwnersOnly(); why != "" {
-		c.SpeedOff, c.SpeedText = true, why
+		c.SpeedDisabled, c.SpeedHint = true, why
 	}
 }

@@ -45,8 +45,8 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "play"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-label", c.Play)
-			vgn.AddAttrInterface("class", "main icon play "+c.Icon)
+			vgn.AddAttrInterface("aria-label", c.PlayLabel)
+			vgn.AddAttrInterface("class", "main icon play "+c.PlayIcon)
 			vgn.AddAttrInterface("title", c.PlayHint)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
@@ -69,12 +69,12 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "pace"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", c.PaceHint)
-			vgn.AddAttrInterface("hidden", c.Pace == "")
+			vgn.AddAttrInterface("hidden", c.PaceLabel == "")
 			vgn.AddAttrInterface("title", T("time.pace"))
-			vgn.SetInnerHTML(c.Pace)
+			vgn.SetInnerHTML(c.PaceLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.Figure().NextPace() },
+				Func:      func(event vugu.DOMEvent) { c.Figure().CycleSpeed() },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -88,14 +88,14 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "now"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "now"}}}
 				vgparent.AppendChild(vgn)
-				vgn.SetInnerHTML(c.Now)
+				vgn.SetInnerHTML(c.TimeText)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "run-seed"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("hidden", c.Seed == "")
+				vgn.AddAttrInterface("hidden", c.SeedLabel == "")
 				vgn.AddAttrInterface("title", T("time.seed.says"))
-				vgn.SetInnerHTML(c.Seed)
+				vgn.SetInnerHTML(c.SeedLabel)
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
 					Func:      func(event vugu.DOMEvent) { c.AskNewRun() },
@@ -111,7 +111,7 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "scrub"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("title", c.Curve)
+		vgn.AddAttrInterface("title", c.RiskCurveHint)
 		{
 			vgparent := vgn
 			_ = vgparent
@@ -122,7 +122,7 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.SetInnerHTML(vugu.HTML(""))
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			if c.Traits().Own && c.Player.Skipping() {
+			if c.Traits().OwnsRun && c.Player.IsSkipping() {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "skipping"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "skipping"}}}
 				vgparent.AppendChild(vgn)
 				vgn.SetInnerHTML(T("time.skipping"))
@@ -143,9 +143,9 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", T("time.speed"))
 			vgn.AddAttrInterface("aria-valuetext", c.Speed.String())
-			vgn.AddAttrInterface("disabled", c.SpeedOff)
+			vgn.AddAttrInterface("disabled", c.SpeedDisabled)
 			vgn.AddAttrInterface("max", speedMax)
-			vgn.AddAttrInterface("title", c.SpeedText)
+			vgn.AddAttrInterface("title", c.SpeedHint)
 			vgn.AddAttrInterface("value", speedDefault)
 			{
 				b, err := vjson.Marshal(int(c.Speed))
@@ -156,7 +156,7 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			}
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "input",
-				Func:      func(event vugu.DOMEvent) { c.Slide(event.PropString("target", "value")) },
+				Func:      func(event vugu.DOMEvent) { c.SlideSpeed(event.PropString("target", "value")) },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -169,8 +169,8 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "live icon i-live"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "live"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-pressed", ariaBool(c.AtEnd))
-			vgn.AddAttrInterface("title", c.AtEndHint)
-			vgn.SetInnerHTML(c.ToEnd)
+			vgn.AddAttrInterface("title", c.ToEndHint)
+			vgn.SetInnerHTML(c.ToEndLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.GoLive() },

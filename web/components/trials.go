@@ -13,72 +13,73 @@ import (
 	"parley/web/view"
 )
 
-// Outages shows why clients waited after a fault, in two runs, and how long they wait with other seeds.
+// Outages shows why clients waited after a fault, in two runs. A trial repeats both runs with another seed.
 type Outages struct {
 	*page.Page
-	Shown bool // there was a fault
-	Bars  []BarOfParts
-	Parts []PartRow
+	Shown  bool // there was a fault
+	Bars   []OutageBar
+	Phases []PhaseRow
 
-	Plots                 []PlotView // empty if no seeds were tried
-	Running               bool
-	StartLabel, Progress  string // the label of the button that starts the trials; their progress
-	Done, Total           int
-	Begin, End            string // the times at the edges of the plots
-	RulesOff              string // says which rules are off in the trials
-	Picked                int
-	PickedText, OpenLabel string
+	Plots                       []PlotView // empty if no seeds were tried
+	Running                     bool
+	StartLabel, ProgressText    string
+	FinishedTrials, TotalTrials int
+	AxisMin, AxisMax            string // the times at the edges of the plots
+	RulesOffText                string
+	PickedTrial                 int
+	PickedText, OpenLabel       string
 }
 
-// BarOfParts is the outage of one side, drawn as a bar with one part for each phase.
-type BarOfParts struct {
+// OutageBar is the outage of one side, drawn as a bar with one segment for each phase.
+type OutageBar struct {
 	Title, Total string
-	Parts        []PartView
+	Segments     []PhaseSegment
 }
 
-// PartView is a part of a bar. X and Width are percentages of the whole width.
-type PartView struct{ Kind, X, Width string }
+// PhaseSegment is a segment of a bar. X and Width are percentages of the whole width.
+type PhaseSegment struct{ Kind, X, Width string }
 
-// PartRow names a part, with its time on both sides.
-type PartRow struct{ Kind, Name, Description, A, B string }
+// PhaseRow names a phase, with its duration on both sides.
+type PhaseRow struct{ Kind, Name, Description, FirstDuration, SecondDuration string }
 
 // PlotView shows the distribution of the outages of one side.
 type PlotView struct {
 	view.Plot
-	Title, Description, Dots, Size string
-	Chosen                         []view.Dot // the dot that is picked, if the plot has it
+	Title, Description, DotsPath, ViewBox string
+	PickedDots                            []view.Dot // the dot that is picked, if the plot has it
 }
 
-// outageParts name the phases of an outage. Their texts have the keys outage.NAME.
-var outageParts = [...]string{"notice", "elect", "find", "commit"}
+// outagePhases name the phases of an outage. Their texts have the keys outage.NAME.
+var outagePhases = [...]string{"notice", "elect", "find", "commit"}
 
-func newOutages(p *page.Page, titles [2]string, x, y *view.Metrics) Outages {
-	c := Outages{Page: p, Shown: x.Fault >= 0 && y.Fault >= 0, RulesOff: rulesOff(p.Player)}
-	both := [2]view.Outage{x.LastOutage(), y.LastOutage()}
-	longest := max(both[0].Total(), both[1].Total(), 1)
-	for i, part := range outageParts {
-		if both[0].Parts[i]+both[1].Parts[i] == 0 {
+func newOutages(p *page.Page, titles [2]string, first, second *view.Metrics) Outages {
+	c := Outages{Page: p, Shown: first.FaultAt >= 0 && second.FaultAt >= 0, RulesOffText: describeRulesOff(p.Player)}
+	outages := [2]view.Outage{first.LastOutage(), second.LastOutage()}
+	longest := max(outages[0].Total(), outages[1].Total(), 1)
+	for i, phase := range outagePhases {
+		if outages[0].Parts[i]+outages[1].Parts[i] == 0 {
 			continue
 		}
-		c.Parts = append(c.Parts, PartRow{
-			Kind: part, Name: texts.Get("outage." + part), Description: texts.Get("outage." + part + ".says"),
-			A: partSpan(both[0].Parts[i]), B: partSpan(both[1].Parts[i]),
+		c.Phases = append(c.Phases, PhaseRow{
+			Kind: phase, Name: texts.Get("outage." + phase), Description: texts.Get("outage." + phase + ".says"),
+			FirstDuration: formatPhaseDuration(outages[0].Parts[i]), SecondDuration: formatPhaseDuration(outages[1].Parts[i]),
 		})
 	}
-	for side := range both {
-		o := &both[side]
-		bar := BarOfParts{Title: titles[side], Total: texts.Get("outage.open")}
+	for side := range outages {
+		o := &outages[side]
+		bar := OutageBar{Title: titles[side], Total: texts.Get("outage.open")}
 		if o.Served {
 			bar.Total = formatSpan(o.Total())
 		}
-		var at consensus.Duration
+		var offset consensus.Duration
 		for i, d := range o.Parts {
 			if d > 0 {
-				bar.Parts = append(bar.Parts, PartView{
-					Kind: outageParts[i], X: formatPercent(float64(at) / float64(longest)), Width: formatPercent(float64(d) / float64(longest)),
+				bar.Segments = append(bar.Segments, PhaseSegment{
+					Kind: outagePhases[i],
+					X:    formatPercent(float64(offset) / float64(longest)), Width: formatPercent(float64(d) / float64(longest)),
 				})
 			}
-			at += d
+			offset += d
 		}
 		c.Bars = append(c.Bars, bar)
 	}
@@ -86,8 +87,8 @@ func newOutages(p *page.Page, titles [2]string, x, y *view.Metrics) Outages {
 	return c
 }
 
-// partSpan formats the duration of a phase, which is 0 if the phase did not occur.
-func partSpan(d consensus.Duration) string {
+// formatPhaseDuration formats the duration of a phase, which is 0 if the phase did not occur.
+func formatPhaseDuration(d consensus.Duration) string {
 	if d == 0 {
 		return texts.Get("metric.none")
 	}
@@ -95,26 +96,61 @@ func partSpan(d consensus.Duration) string {
 }
 
 // addTrials adds the progress of the trials, and a plot of the results for each side.
-func (c *Outages) addTrials(t *search.TrialResults, titles [2]string) {
-	c.Running, c.Done, c.Total = t.Running, t.Done(), search.SeedsMax
-	total := strconv.Itoa(c.Total)
+func (c *Outages) addTrials(results *search.TrialResults, titles [2]string) {
+	c.Running, c.FinishedTrials, c.TotalTrials = results.Running, results.SeedsDone(), search.SeedsMax
+	total := strconv.Itoa(c.TotalTrials)
 	switch {
 	case c.Running:
-		c.Progress = texts.Get("trials.progress", "n", strconv.Itoa(c.Done), "all", total)
-	case c.Done == 0:
+		c.ProgressText = texts.Get("trials.progress", "n", strconv.Itoa(c.FinishedTrials), "all", total)
+	case c.FinishedTrials == 0:
 		c.StartLabel = texts.Get("trials.run", "all", total)
-	case c.Done < c.Total:
-		c.StartLabel = texts.Get("trials.go-on", "n", strconv.Itoa(c.Done))
+	case c.FinishedTrials < c.TotalTrials:
+		c.StartLabel = texts.Get("trials.go-on", "n", strconv.Itoa(c.FinishedTrials))
 	}
-	if c.Done == 0 {
+	if c.FinishedTrials == 0 {
 		return
 	}
-	both := [2][]view.Outage{t.Outages(0)[:c.Done], t.Outages(1)[:c.Done]}
-	shortest, longest := consensus.Duration(-1), consensus.Duration(0)
-	for _, all := range both {
-		for i := range all {
-			if all[i].Served {
-				wait := all[i].Total()
+	bySide := [2][]view.Outage{results.Outages(0)[:c.FinishedTrials], results.Outages(1)[:c.FinishedTrials]}
+	shortest, longest := outageRange(bySide)
+	c.AxisMin, c.AxisMax, c.PickedTrial = formatSpan(max(0, shortest)), formatSpan(longest), min(results.PickedIndex, c.FinishedTrials-1)
+	for side, outages := range bySide {
+		plot := PlotView{
+			Plot: view.NewPlot(outages, shortest, longest), Title: titles[side],
+			ViewBox: "0 0 " + strconv.Itoa(view.PlotWidth) + " " + strconv.Itoa(view.PlotHeight),
+		}
+		plot.Description = texts.Get("trials.none", "side", plot.Title)
+		if plot.MedianTime >= 0 {
+			plot.Description = texts.Get("trials.spread", "side", plot.Title,
+				"median", formatSpan(plot.MedianTime), "low", formatSpan(plot.LowTime), "high", formatSpan(plot.HighTime))
+		}
+		if plot.UnservedRuns > 0 && plot.MedianTime >= 0 {
+			plot.Description = texts.Join(plot.Description, texts.Count("trials.missing", plot.UnservedRuns))
+		}
+		var dots []byte // an SVG path: a line of length 0 with round ends looks like a dot
+		for i, d := range plot.Plot.Dots {
+			if d.Y > 0 {
+				dots = append(dots, "M"+strconv.Itoa(d.X)+" "+strconv.Itoa(d.Y)+"h0"...)
+			}
+			if d.Y > 0 && i == c.PickedTrial {
+				plot.PickedDots = []view.Dot{d}
+			}
+		}
+		plot.DotsPath = string(dots)
+		c.Plots = append(c.Plots, plot)
+	}
+	seed := strconv.Itoa(c.PickedTrial + 1)
+	c.PickedText = texts.Get("trials.seed", "seed", seed,
+		"one", formatClientWait(results.Runs[0][c.PickedTrial]), "other", formatClientWait(results.Runs[1][c.PickedTrial]))
+	c.OpenLabel = texts.Get("trials.open", "seed", seed)
+}
+
+// outageRange returns the shortest and the longest outage that has ended. shortest is -1 if none has ended.
+func outageRange(bySide [2][]view.Outage) (shortest, longest consensus.Duration) {
+	shortest = -1
+	for _, outages := range bySide {
+		for i := range outages {
+			if outages[i].Served {
+				wait := outages[i].Total()
 				longest = max(longest, wait)
 				if shortest < 0 || wait < shortest {
 					shortest = wait
@@ -122,52 +158,28 @@ func (c *Outages) addTrials(t *search.TrialResults, titles [2]string) {
 			}
 		}
 	}
-	c.Begin, c.End, c.Picked = formatSpan(max(0, shortest)), formatSpan(longest), min(t.Picked, c.Done-1)
-	for side, all := range both {
-		plot := PlotView{Plot: view.NewPlot(all, shortest, longest), Title: titles[side], Size: "0 0 " + strconv.Itoa(view.PlotWidth) + " " + strconv.Itoa(view.PlotHeight)}
-		plot.Description = texts.Get("trials.none", "side", plot.Title)
-		if plot.Mid >= 0 {
-			plot.Description = texts.Get("trials.spread", "side", plot.Title, "median", formatSpan(plot.Mid), "low", formatSpan(plot.Low), "high", formatSpan(plot.High))
-		}
-		if plot.Missing > 0 && plot.Mid >= 0 {
-			plot.Description = texts.Join(plot.Description, texts.Count("trials.missing", plot.Missing))
-		}
-		var dots []byte // an SVG path: a line of length 0 with round ends looks like a dot
-		for i, d := range plot.Plot.Dots {
-			if d.Y > 0 {
-				dots = append(dots, "M"+strconv.Itoa(d.X)+" "+strconv.Itoa(d.Y)+"h0"...)
-			}
-			if d.Y > 0 && i == c.Picked {
-				plot.Chosen = []view.Dot{d}
-			}
-		}
-		plot.Dots = string(dots)
-		c.Plots = append(c.Plots, plot)
-	}
-	seed := strconv.Itoa(c.Picked + 1)
-	c.PickedText = texts.Get("trials.seed", "seed", seed, "one", servedAfter(t.Runs[0][c.Picked]), "other", servedAfter(t.Runs[1][c.Picked]))
-	c.OpenLabel = texts.Get("trials.open", "seed", seed)
+	return shortest, longest
 }
 
-// servedAfter formats how long clients waited in a trial. They may never have been served.
-func servedAfter(f frame.Tried) string {
-	if f.Served < 0 {
+// formatClientWait formats how long clients waited in a trial. They may never have been served.
+func formatClientWait(trial frame.Tried) string {
+	if trial.UntilAnswer < 0 {
 		return texts.Get("metric.none")
 	}
-	return formatSpan(f.Served)
+	return formatSpan(trial.UntilAnswer)
 }
 
 // OpenDot opens the run whose dot was clicked.
-func (c *Outages) OpenDot(p *PlotView, event vugu.DOMEvent) {
-	if wide := event.PropFloat64("target", "clientWidth"); wide > 0 {
-		scale := view.PlotWidth / wide
-		c.Page.OpenTrial(p.Nearest(event.PropFloat64("offsetX")*scale, event.PropFloat64("offsetY")*scale))
+func (c *Outages) OpenDot(plot *PlotView, event vugu.DOMEvent) {
+	if width := event.PropFloat64("target", "clientWidth"); width > 0 {
+		scale := view.PlotWidth / width
+		c.Page.OpenTrial(plot.Nearest(event.PropFloat64("offsetX")*scale, event.PropFloat64("offsetY")*scale))
 	}
 }
 
-// Pick selects the seed that the slider points to.
-func (c *Outages) Pick(value string) {
+// PickTrial selects the seed that the slider points to.
+func (c *Outages) PickTrial(value string) {
 	if i, err := strconv.Atoi(value); err == nil {
-		c.Page.Trials.Pick(i - 1)
+		c.Page.Trials.Pick(i - 1) // seeds begin at 1
 	}
 }

@@ -6,69 +6,73 @@ import (
 	"parley/web/view"
 )
 
-// verdict says how many acknowledged writes each side has lost, and which side answered clients sooner after the last
-// fault. a and b are the titles of the sides.
-func verdict(a, b string, x, y view.Metrics) string {
-	if x.Gone+y.Gone == 0 {
-		return compareRecovery(a, b, x, y)
+// comparisonVerdict describes how many acknowledged writes each side has lost, and which side answered clients sooner
+// after the last fault.
+func comparisonVerdict(xTitle, yTitle string, x, y view.Metrics) string {
+	if x.LostWrites+y.LostWrites == 0 {
+		return compareRecovery(xTitle, yTitle, x, y)
 	}
-	lost := texts.Join(texts.Count("compare.lost", x.Gone, "side", a), texts.Count("compare.lost", y.Gone, "side", b))
-	return texts.Join(lost, compareRecovery(a, b, x, y))
+	lost := texts.Join(texts.Count("compare.lost", x.LostWrites, "side", xTitle), texts.Count("compare.lost", y.LostWrites, "side", yTitle))
+	return texts.Join(lost, compareRecovery(xTitle, yTitle, x, y))
 }
 
-// compareRecovery says which side answered clients sooner after the last fault, and why.
-func compareRecovery(a, b string, x, y view.Metrics) string {
+// compareRecovery describes which side answered clients sooner after the last fault, and why. In the metrics, a
+// negative time means that the event has not occurred.
+func compareRecovery(xTitle, yTitle string, x, y view.Metrics) string {
 	switch {
-	case x.Fault < 0 || y.Fault < 0:
+	case x.FaultAt < 0 || y.FaultAt < 0:
 		return texts.Get("compare.no-fault")
-	case x.ServedAgainIn < 0 && y.ServedAgainIn < 0:
-		return texts.Get("compare.none", "fault", formatSpan(max(x.Fault, y.Fault)))
-	case x.ServedAgainIn < 0 || y.ServedAgainIn >= 0 && y.ServedAgainIn < x.ServedAgainIn:
-		a, b, x, y = b, a, y, x
+	case x.ServedAfter < 0 && y.ServedAfter < 0:
+		return texts.Get("compare.none", "fault", formatSpan(max(x.FaultAt, y.FaultAt)))
+	case x.ServedAfter < 0 || y.ServedAfter >= 0 && y.ServedAfter < x.ServedAfter:
+		xTitle, yTitle, x, y = yTitle, xTitle, y, x // from here on, x is the faster side
 	}
-	if y.ServedAgainIn < 0 {
-		return texts.Get("compare.one", "side", a, "time", formatSpan(x.ServedAgainIn), "other", b, "fault", formatSpan(x.Fault))
+	if y.ServedAfter < 0 {
+		return texts.Get("compare.one", "side", xTitle, "time", formatSpan(x.ServedAfter), "other", yTitle,
+			"fault", formatSpan(x.FaultAt))
 	}
 	key := "compare.sooner"
-	if x.ServedAgainIn == y.ServedAgainIn {
+	if x.ServedAfter == y.ServedAfter {
 		key = "compare.equal"
 	}
-	return texts.Join(texts.Get(key, "side", a, "other", b,
-		"time", formatSpan(x.ServedAgainIn), "othertime", formatSpan(y.ServedAgainIn), "by", formatSpan(y.ServedAgainIn-x.ServedAgainIn)), texts.Join(explainGap(a, b, &x, &y), noiseNote(&x, &y)))
+	result := texts.Get(key, "side", xTitle, "other", yTitle, "time", formatSpan(x.ServedAfter),
+		"othertime", formatSpan(y.ServedAfter), "by", formatSpan(y.ServedAfter-x.ServedAfter))
+	return texts.Join(result, texts.Join(explainGap(xTitle, yTitle, &x, &y), noiseNote(&x, &y)))
 }
 
 // noiseNote returns a warning if the difference is small enough to be chance, and "" otherwise.
 func noiseNote(x, y *view.Metrics) string {
-	if gap := y.ServedAgainIn - x.ServedAgainIn; gap == 0 || gap > max(x.Chance, y.Chance) {
+	if gap := y.ServedAfter - x.ServedAfter; gap == 0 || gap > max(x.ElectionNoise, y.ElectionNoise) {
 		return ""
 	}
 	return texts.Get("compare.chance")
 }
 
-// explainGap says why x answered a client sooner than y. The time has two parts: until the client asked the node that
+// explainGap explains why x answered a client sooner than y. The time has two parts: until the client asked the node that
 // served it, and from there to the answer. The part that differs more is the reason. A client that asked late either
 // found no leader before, or had not tried the right node yet.
-func explainGap(side, other string, x, y *view.Metrics) string {
-	gap := y.ServedAgainIn - x.ServedAgainIn
+func explainGap(xTitle, yTitle string, x, y *view.Metrics) string {
+	gap := y.ServedAfter - x.ServedAfter
 	if gap == 0 {
 		return ""
 	}
-	leads := x.LeaderAfter >= 0
+	xHasLeader := x.LeaderAfter >= 0
+	bothAskedLeader := xHasLeader && y.LeaderAfter >= 0 && x.LeaderAfter <= x.LastSentAfter && y.LeaderAfter <= y.LastSentAfter
 	key := "compare.why-way-any"
-	switch late := y.AskedAfter-x.AskedAfter > gap/2; {
-	case late && y.LeaderAfter > x.AskedAfter && leads:
+	switch yAskedLate := y.LastSentAfter-x.LastSentAfter > gap/2; {
+	case yAskedLate && y.LeaderAfter > x.LastSentAfter && xHasLeader:
 		key = "compare.why-leader"
-	case late && y.LeaderAfter > x.AskedAfter:
+	case yAskedLate && y.LeaderAfter > x.LastSentAfter:
 		key = "compare.why-any"
-	case late:
+	case yAskedLate:
 		key = "compare.why-asked"
-	case leads && y.LeaderAfter >= 0 && x.LeaderAfter <= x.AskedAfter && y.LeaderAfter <= y.AskedAfter:
+	case bothAskedLeader:
 		key = "compare.why-way"
 	}
-	return texts.Get(key, "side", side, "other", other,
+	return texts.Get(key, "side", xTitle, "other", yTitle,
 		"leader", formatSpan(max(0, x.LeaderAfter)), "otherleader", formatSpan(max(0, y.LeaderAfter)),
-		"asked", formatSpan(x.AskedAfter), "otherasked", formatSpan(y.AskedAfter),
-		"served", formatSpan(x.ServedAgainIn-x.AskedAfter), "otherserved", formatSpan(y.ServedAgainIn-y.AskedAfter))
+		"asked", formatSpan(x.LastSentAfter), "otherasked", formatSpan(y.LastSentAfter),
+		"served", formatSpan(x.ServedAfter-x.LastSentAfter), "otherserved", formatSpan(y.ServedAfter-y.LastSentAfter))
 }
 
 // formatSpan formats a duration, rounded to a tenth of a millisecond.

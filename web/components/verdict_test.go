@@ -12,7 +12,7 @@ import (
 func TestVerdictsGiveTheReason(t *testing.T) {
 	const ms = consensus.Millisecond
 	after := func(leader, asked, served consensus.Duration) *view.Metrics {
-		return &view.Metrics{LeaderAfter: leader, AskedAfter: asked, ServedAgainIn: served}
+		return &view.Metrics{LeaderAfter: leader, LastSentAfter: asked, ServedAfter: served}
 	}
 	const none = -1
 	for name, c := range map[string]struct {

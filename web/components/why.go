@@ -14,7 +14,7 @@ import (
 // The numbers of lines that the feed shows at once.
 const (
 	feedLines         = 18 // about events up to the cursor
-	feedAhead         = 3  // about later events, when the cursor is in the past
+	feedLinesAhead    = 3  // about later events, when the cursor is in the past
 	feedLinesCompared = 10 // in place of feedLines when runs are compared: their lines are longer
 )
 
@@ -28,50 +28,51 @@ type Why struct {
 
 // FeedRow is a line of the feed.
 type FeedRow struct {
-	Side, Event                                  int
-	SideTitle                                    string // names the side when runs are compared
-	Class, Timing, Time, Text, Rule, Description string
+	Side, Event                              int
+	SideTitle                                string // names the side when runs are compared
+	Timing                                   string // "now", "later" or "", relative to the cursor
+	Class, Time, Text, RuleName, Description string
 }
 
-// ShowLine shows the moment after the event of a line. The lines stay where they are.
+// ShowLine shows the moment after the event of a line. It pins the feed, so that the lines do not move.
 func (c *Why) ShowLine(line FeedRow) {
 	c.JumpToEvent(line.Side, line.Event)
-	later := 0
+	laterCount := 0
 	for _, l := range c.Lines {
 		if l.Event >= c.Player.Sides[l.Side].Cursor.Events {
-			later++
+			laterCount++
 		}
 	}
-	c.Page.PinFeed(later)
+	c.Page.PinFeed(laterCount)
 }
 
 func newWhy(p *page.Page) Why {
-	size := feedLines
-	if p.Player.Comparing() {
-		size = feedLinesCompared
+	pageSize := feedLines
+	if p.Player.IsComparing() {
+		pageSize = feedLinesCompared
 	}
 	// One extra line shows whether older lines exist.
-	q := view.FeedQuery{Before: size + 1, After: max(feedAhead, p.PinnedLines()), Level: p.Player.Level, Until: p.Player.Frontier}
+	query := view.FeedQuery{LinesBefore: pageSize + 1, LinesAfter: max(feedLinesAhead, p.PinnedLines()), Level: p.Player.Level, Until: p.Player.Frontier}
 	if p.FeedPagesBack > 0 {
-		q.Before, q.After = size*(p.FeedPagesBack+1)+1, 0
+		query.LinesBefore, query.LinesAfter = pageSize*(p.FeedPagesBack+1)+1, 0
 	}
-	lines := mergedFeed(p, q)
+	lines := mergedFeed(p, query)
 	c := Why{Page: p}
 	if p.Narrow && p.OffersFirstLesson() {
 		c.Notice = texts.Get("page.about") // a phone has no space for this text beside the ring
 	}
-	before := 0
-	for before < len(lines) && !lines[before].After {
-		before++
+	pastCount := 0
+	for pastCount < len(lines) && !lines[pastCount].AfterCursor {
+		pastCount++
 	}
-	ahead := min(len(lines)-before, q.After)
-	lines = lines[:before+ahead]
-	if more := before - (q.Before - 1); more > 0 {
+	futureCount := min(len(lines)-pastCount, query.LinesAfter)
+	lines = lines[:pastCount+futureCount]
+	if excess := pastCount - (query.LinesBefore - 1); excess > 0 {
 		c.HasOlder = true
-		lines = lines[more:]
+		lines = lines[excess:]
 	}
 	if p.FeedPagesBack > 0 {
-		lines = lines[:max(0, len(lines)-size*p.FeedPagesBack)]
+		lines = lines[:max(0, len(lines)-pageSize*p.FeedPagesBack)]
 	}
 	if len(lines) == 0 && p.Player.Phase == player.Running {
 		c.Notice = texts.Get(leaderlessKey(p.Side(), "why.empty"))
@@ -103,8 +104,8 @@ func mergedFeed(p *page.Page, q view.FeedQuery) []sideLine {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b sideLine) int {
-		if a.After != b.After {
-			if b.After {
+		if a.AfterCursor != b.AfterCursor {
+			if b.AfterCursor {
 				return -1
 			}
 			return 1
@@ -115,15 +116,18 @@ func mergedFeed(p *page.Page, q view.FeedQuery) []sideLine {
 }
 
 func newFeedRow(p *page.Page, l *sideLine) FeedRow {
-	line := FeedRow{Side: l.side.Number, Event: l.Event, Class: l.Class.String(), Time: l.Time, Text: l.Text, Rule: l.RuleName, SideTitle: p.Player.SideTitle(l.side)}
+	line := FeedRow{
+		Side: l.side.Number, Event: l.Event, Class: l.Class.String(), Time: l.Time, Text: l.Text,
+		RuleName: l.RuleName, SideTitle: p.Player.SideTitle(l.side),
+	}
 	switch {
-	case l.After:
+	case l.AfterCursor:
 		line.Timing = "later"
-	case l.Now:
+	case l.InCurrentStep:
 		line.Timing = "now"
 	}
-	if l.Count > 1 {
-		line.Text = texts.Join(line.Text, texts.Get("why.times", "n", strconv.Itoa(l.Count)))
+	if l.MergedLines > 1 {
+		line.Text = texts.Join(line.Text, texts.Get("why.times", "n", strconv.Itoa(l.MergedLines)))
 	}
 	line.Description = texts.Get("why.jump")
 	if l.Rule != 0 {

@@ -12,40 +12,40 @@ import (
 
 // Renderer shows a component in an element of the page. It needs dom.js.
 type Renderer struct {
-	tree  Tree
-	build *vugu.BuildEnv
-	apply js.Value
-	env   vugu.EventEnv
+	tree         Tree
+	buildEnv     *vugu.BuildEnv
+	applyChanges js.Value // the function of dom.js that takes the result of Tree.Update
+	eventEnv     vugu.EventEnv
 }
 
-// New returns a renderer for the children of an element. It calls handled each time that a handler of a
+// New returns a renderer for the children of an element. It calls afterEvent each time that a handler of a
 // component has run. The caller then decides when to render.
-func New(element js.Value, handled func()) (*Renderer, error) {
+func New(element js.Value, afterEvent func()) (*Renderer, error) {
 	// There is one goroutine, so components that lock the environment never wait.
-	r := &Renderer{env: vugu.NewEventEnvImpl(new(sync.RWMutex), nil)}
+	r := &Renderer{eventEnv: vugu.NewEventEnvImpl(new(sync.RWMutex), nil)}
 	var err error
-	if r.build, err = vugu.NewBuildEnv(r.env); err != nil {
+	if r.buildEnv, err = vugu.NewBuildEnv(r.eventEnv); err != nil {
 		return nil, err
 	}
-	r.apply = js.Global().Call("parleyDOM", element, callback.Func(func(args []js.Value) {
-		number, e, current := args[0].Int(), args[1], args[2]
-		r.tree.Handle(number, e.Get("type").String(), newEvent(r.env, e, current))
-		handled()
+	r.applyChanges = js.Global().Call("parleyDOM", element, callback.Func(func(args []js.Value) {
+		nodeID, e, currentTarget := args[0].Int(), args[1], args[2]
+		r.tree.Handle(nodeID, e.Get("type").String(), newEvent(r.eventEnv, e, currentTarget))
+		afterEvent()
 	}))
 	return r, nil
 }
 
-// Render builds a component and changes the page accordingly. It must run in a callback (package callback):
-// events that it causes are handled afterwards.
+// Render builds a component and changes the page accordingly. It must run in a callback (package callback),
+// so that the browser events which the changes cause are handled after it returns.
 func (r *Renderer) Render(component vugu.Builder) {
-	r.apply.Invoke(r.tree.Update(component, r.build.RunBuild(component)))
+	r.applyChanges.Invoke(r.tree.Update(component, r.buildEnv.RunBuild(component)))
 }
 
 // event is a DOMEvent that reads the browser's event directly. Vugu's implementation cannot be used, because it
 // needs the script of domrender.
 type event struct {
 	vugu.DOMEvent
-	live, current js.Value
+	native, currentTarget js.Value
 }
 
 // The properties of an event and of its target that handlers can read with Prop.
@@ -54,15 +54,15 @@ var (
 	targetProperties = [...]string{"id", "name", "value", "checked", "clientWidth"}
 )
 
-func newEvent(env vugu.EventEnv, live, current js.Value) event {
+func newEvent(env vugu.EventEnv, native, currentTarget js.Value) event {
 	summary := map[string]any{}
-	copyProperties(summary, live, eventProperties[:])
-	if target := live.Get("target"); target.Truthy() {
+	copyProperties(summary, native, eventProperties[:])
+	if target := native.Get("target"); target.Truthy() {
 		properties := map[string]any{}
 		copyProperties(properties, target, targetProperties[:])
 		summary["target"] = properties
 	}
-	return event{vugu.NewDOMEvent(env, summary), live, current}
+	return event{vugu.NewDOMEvent(env, summary), native, currentTarget}
 }
 
 // copyProperties copies the named properties of an object to a map, if they are strings, numbers or booleans.
@@ -79,8 +79,8 @@ func copyProperties(to map[string]any, object js.Value, names []string) {
 	}
 }
 
-func (e event) JSEvent() vugujs.Value              { return vugujs.Value(e.live) }
-func (e event) JSEventTarget() vugujs.Value        { return vugujs.Value(e.live.Get("target")) }
-func (e event) JSEventCurrentTarget() vugujs.Value { return vugujs.Value(e.current) }
-func (e event) PreventDefault()                    { e.live.Call("preventDefault") }
-func (e event) StopPropagation()                   { e.live.Call("stopPropagation") }
+func (e event) JSEvent() vugujs.Value              { return vugujs.Value(e.native) }
+func (e event) JSEventTarget() vugujs.Value        { return vugujs.Value(e.native.Get("target")) }
+func (e event) JSEventCurrentTarget() vugujs.Value { return vugujs.Value(e.currentTarget) }
+func (e event) PreventDefault()                    { e.native.Call("preventDefault") }
+func (e event) StopPropagation()                   { e.native.Call("stopPropagation") }

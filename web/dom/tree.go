@@ -21,24 +21,24 @@ import (
 	"github.com/vugu/vugu"
 )
 
-// Tree is what was rendered last. The zero value is an empty page.
+// Tree holds the nodes of the last rendering. The zero value is an empty page.
 type Tree struct {
-	root       node // its children are what the root component has rendered
-	nodes      map[int]*node
-	lastNumber int     // the last number that was given to a node
-	removed    []*node // the nodes that the last rendering removed
-	results    *vugu.BuildResults
-	changes    []byte
+	root         node // its children are what the root component has rendered
+	nodesByID    map[int]*node
+	lastID       int
+	removed      []*node // the nodes that the last rendering removed
+	buildResults *vugu.BuildResults
+	changesJSON  []byte
 }
 
 // node is an element or a text that was rendered.
 type node struct {
-	number    int // identifies it in the changes; numbers are not used again
-	component any // the component whose outermost node this is, or nil
-	vg        *vugu.VGNode
-	children  []*node
-	index     int  // its position among its siblings
-	kept      bool // the current rendering reuses it
+	id           int // identifies the node to dom.js; it is never reused, and is not the attribute id
+	component    any // the component whose outermost node this is, or nil
+	vg           *vugu.VGNode
+	children     []*node
+	siblingIndex int
+	isReused     bool // set by matchNodes, and cleared by updateChildren
 }
 
 // wantedNode is a node that the components ask for.
@@ -50,38 +50,38 @@ type wantedNode struct {
 // Update returns the changes that make the page show what a component has built, as a JSON array.
 func (t *Tree) Update(component vugu.Builder, results *vugu.BuildResults) string {
 	for _, n := range t.removed {
-		delete(t.nodes, n.number)
+		delete(t.nodesByID, n.id)
 	}
-	if t.nodes == nil {
-		t.nodes = map[int]*node{}
+	if t.nodesByID == nil {
+		t.nodesByID = map[int]*node{}
 	}
-	t.removed, t.results, t.changes = t.removed[:0], results, t.changes[:0]
-	t.updateChildren(&t.root, t.collect(nil, component, &vugu.VGNode{Component: component}))
-	return "[" + strings.TrimPrefix(string(t.changes), ",") + "]"
+	t.removed, t.buildResults, t.changesJSON = t.removed[:0], results, t.changesJSON[:0]
+	t.updateChildren(&t.root, t.appendWanted(nil, component, &vugu.VGNode{Component: component}))
+	return "[" + strings.TrimPrefix(string(t.changesJSON), ",") + "]"
 }
 
 // Handle calls the handlers that an element has for a type of event. An element that the last rendering has
 // removed still has them, because the removal itself causes events.
-func (t *Tree) Handle(number int, event string, e vugu.DOMEvent) {
-	if n := t.nodes[number]; n != nil {
+func (t *Tree) Handle(nodeID int, eventType string, e vugu.DOMEvent) {
+	if n := t.nodesByID[nodeID]; n != nil {
 		for _, h := range n.vg.DOMEventHandlerSpecList {
-			if h.EventType == event {
+			if h.EventType == eventType {
 				h.Func(e)
 			}
 		}
 	}
 }
 
-// collect appends the nodes of the page that a node of Vugu's tree stands for.
-func (t *Tree) collect(list []wantedNode, component any, vg *vugu.VGNode) []wantedNode {
+// appendWanted appends the elements and texts that a node of Vugu's tree renders. It expands components and templates.
+func (t *Tree) appendWanted(list []wantedNode, component any, vg *vugu.VGNode) []wantedNode {
 	switch {
 	case vg.Component != nil:
-		for _, n := range t.results.ResultFor(vg.Component).Out {
-			list = t.collect(list, vg.Component, n)
+		for _, n := range t.buildResults.ResultFor(vg.Component).Out {
+			list = t.appendWanted(list, vg.Component, n)
 		}
 	case vg.IsTemplate():
 		for n := vg.FirstChild; n != nil; n = n.NextSibling {
-			list = t.collect(list, nil, n)
+			list = t.appendWanted(list, nil, n)
 		}
 	case vg.Type == vugu.ElementNode || vg.Type == vugu.TextNode && !isIndentation(vg.Data):
 		list = append(list, wantedNode{component, vg})
@@ -94,56 +94,56 @@ func isIndentation(text string) bool {
 	return strings.Contains(text, "\n") && strings.TrimSpace(text) == ""
 }
 
-// updateChildren makes the children of a node those that are wanted.
+// updateChildren removes, creates, updates and moves the children of a node until they match want.
 func (t *Tree) updateChildren(parent *node, want []wantedNode) {
-	found := match(parent.children, want)
+	reusable := matchNodes(parent.children, want)
 	for _, n := range parent.children {
-		if !n.kept {
-			t.addChange("remove", n.number)
-			t.forget(n)
+		if !n.isReused {
+			t.addChange("remove", n.id)
+			t.forgetNode(n)
 		}
 	}
 	children := parent.children[:0]
 	if len(want) > cap(children) {
 		children = make([]*node, 0, len(want))
 	}
-	previous, furthest := 0, -1
+	previousID, maxOldIndex := 0, -1
 	for i, w := range want {
-		n := found[i]
-		stays := n != nil && n.index > furthest
+		n := reusable[i]
+		isInPlace := n != nil && n.siblingIndex > maxOldIndex
 		if n == nil {
-			n = t.create(w)
+			n = t.createNode(w)
 		} else {
-			t.update(n, w.vg)
-			furthest = max(furthest, n.index)
+			t.updateNode(n, w.vg)
+			maxOldIndex = max(maxOldIndex, n.siblingIndex)
 		}
-		if !stays {
-			t.addChange("place", n.number, parent.number, previous)
+		if !isInPlace {
+			t.addChange("place", n.id, parent.id, previousID)
 		}
-		n.index, n.kept = i, false
-		previous = n.number
+		n.siblingIndex, n.isReused = i, false
+		previousID = n.id
 		children = append(children, n)
 	}
 	clear(children[len(children):cap(children)])
 	parent.children = children
 }
 
-// match returns the rendered node that can be reused for each wanted node, or nil. Both must belong to the same
+// matchNodes returns the rendered node that can be reused for each wanted node, or nil. Both must belong to the same
 // component and have the same tag and id. A node with the same class is preferred.
-func match(rendered []*node, want []wantedNode) []*node {
+func matchNodes(rendered []*node, want []wantedNode) []*node {
 	found := make([]*node, len(want))
-	for _, class := range [...]string{"class", ""} {
-		first := 0
+	for _, extraKey := range [...]string{"class", ""} { // the second pass ignores the class
+		firstFree := 0
 		for i, w := range want {
-			for first < len(rendered) && rendered[first].kept {
-				first++
+			for firstFree < len(rendered) && rendered[firstFree].isReused {
+				firstFree++
 			}
-			for _, n := range rendered[first:] {
+			for _, n := range rendered[firstFree:] {
 				if found[i] != nil {
 					break
 				}
-				if !n.kept && n.component == w.component && canUpdate(n.vg, w.vg, class) {
-					found[i], n.kept = n, true
+				if !n.isReused && n.component == w.component && canUpdate(n.vg, w.vg, extraKey) {
+					found[i], n.isReused = n, true
 				}
 			}
 		}
@@ -151,12 +151,13 @@ func match(rendered []*node, want []wantedNode) []*node {
 	return found
 }
 
-// canUpdate reports whether node a can be updated to node b. class names an attribute that must be equal too, or is "".
-func canUpdate(a, b *vugu.VGNode, class string) bool {
+// canUpdate reports whether node a can be updated to node b. extraKey names an attribute that must be equal in
+// addition to id, or is "".
+func canUpdate(a, b *vugu.VGNode, extraKey string) bool {
 	if a.Type != b.Type || a.Type == vugu.TextNode {
 		return a.Type == b.Type
 	}
-	for _, key := range [...]string{"id", class} {
+	for _, key := range [...]string{"id", extraKey} {
 		v, _ := attribute(a, "", key)
 		if w, _ := attribute(b, "", key); v != w {
 			return false
@@ -184,100 +185,100 @@ func innerHTML(vg *vugu.VGNode) string {
 	return *vg.InnerHTML
 }
 
-// forget makes dom.js drop a removed node and its descendants. Their handlers are kept until the next rendering.
-func (t *Tree) forget(n *node) {
-	t.addChange("forget", n.number)
+// forgetNode makes dom.js drop a removed node and its descendants. Their handlers are kept until the next rendering.
+func (t *Tree) forgetNode(n *node) {
+	t.addChange("forget", n.id)
 	t.removed = append(t.removed, n)
 	for _, c := range n.children {
-		t.forget(c)
+		t.forgetNode(c)
 	}
 }
 
-// create makes a node with everything in it.
-func (t *Tree) create(w wantedNode) *node {
-	t.lastNumber++
-	n := &node{number: t.lastNumber, component: w.component, vg: &vugu.VGNode{Type: w.vg.Type}}
-	t.nodes[n.number] = n
+// createNode creates a node and its descendants.
+func (t *Tree) createNode(w wantedNode) *node {
+	t.lastID++
+	n := &node{id: t.lastID, component: w.component, vg: &vugu.VGNode{Type: w.vg.Type}}
+	t.nodesByID[n.id] = n
 	if w.vg.Type == vugu.TextNode {
-		t.addChange("text", n.number)
+		t.addChange("text", n.id)
 	} else {
-		t.addChange("element", n.number, w.vg.Namespace, w.vg.Data)
+		t.addChange("element", n.id, w.vg.Namespace, w.vg.Data)
 	}
-	t.update(n, w.vg)
+	t.updateNode(n, w.vg)
 	return n
 }
 
-// update changes a rendered node to match a node of Vugu's tree.
-func (t *Tree) update(n *node, vg *vugu.VGNode) {
-	was := n.vg
+// updateNode changes a rendered node to match a node of Vugu's tree.
+func (t *Tree) updateNode(n *node, vg *vugu.VGNode) {
+	old := n.vg
 	n.vg = vg
 	if vg.Type == vugu.TextNode {
-		if vg.Data != was.Data {
-			t.addChange("write", n.number, vg.Data)
+		if vg.Data != old.Data {
+			t.addChange("write", n.id, vg.Data)
 		}
 		return
 	}
-	t.updateAttributes(n, was)
-	t.updateHandlers(n, was)
+	t.updateAttributes(n, old)
+	t.updateHandlers(n, old)
 	if vg.InnerHTML != nil {
 		t.updateChildren(n, nil)
 	}
-	if now := innerHTML(vg); now != innerHTML(was) {
-		t.addChange("fill", n.number, now)
+	if html := innerHTML(vg); html != innerHTML(old) {
+		t.addChange("fill", n.id, html)
 	}
 	if vg.InnerHTML == nil {
 		var want []wantedNode
 		for c := vg.FirstChild; c != nil; c = c.NextSibling {
-			want = t.collect(want, nil, c)
+			want = t.appendWanted(want, nil, c)
 		}
 		t.updateChildren(n, want)
 	}
 	// A visitor can change properties too, so dom.js compares each with its value on the page. They are set last,
 	// because a select element needs its options before its value.
 	for _, p := range vg.Prop {
-		t.addChange("property", n.number, p.Key, vjson.RawMessage(p.JSONVal))
+		t.addChange("property", n.id, p.Key, vjson.RawMessage(p.JSONVal))
 	}
 }
 
 // updateAttributes sets the attributes that are new or changed, and removes those that are gone.
-func (t *Tree) updateAttributes(n *node, was *vugu.VGNode) {
+func (t *Tree) updateAttributes(n *node, old *vugu.VGNode) {
 	for _, a := range n.vg.Attr {
-		now, _ := attribute(n.vg, a.Namespace, a.Key)
-		if before, had := attribute(was, a.Namespace, a.Key); !had || before != now {
-			t.addChange("set", n.number, a.Namespace, a.Key, now)
+		value, _ := attribute(n.vg, a.Namespace, a.Key)
+		if oldValue, had := attribute(old, a.Namespace, a.Key); !had || oldValue != value {
+			t.addChange("set", n.id, a.Namespace, a.Key, value)
 		}
 	}
-	for _, a := range was.Attr {
+	for _, a := range old.Attr {
 		if _, has := attribute(n.vg, a.Namespace, a.Key); !has {
-			t.addChange("unset", n.number, a.Namespace, a.Key)
+			t.addChange("unset", n.id, a.Namespace, a.Key)
 		}
 	}
 }
 
 // updateHandlers changes which events the browser reports. [Tree.Handle] finds the handlers themselves.
-func (t *Tree) updateHandlers(n *node, was *vugu.VGNode) {
+func (t *Tree) updateHandlers(n *node, old *vugu.VGNode) {
 	for _, h := range n.vg.DOMEventHandlerSpecList {
-		if !hasHandler(was, h.EventType) {
-			t.addChange("listen", n.number, h.EventType)
+		if !hasHandler(old, h.EventType) {
+			t.addChange("listen", n.id, h.EventType)
 		}
 	}
-	for _, h := range was.DOMEventHandlerSpecList {
+	for _, h := range old.DOMEventHandlerSpecList {
 		if !hasHandler(n.vg, h.EventType) {
-			t.addChange("unlisten", n.number, h.EventType)
+			t.addChange("unlisten", n.id, h.EventType)
 		}
 	}
 }
 
 // hasHandler reports whether an element has a handler for a type of event.
-func hasHandler(vg *vugu.VGNode, event string) bool {
-	return slices.ContainsFunc(vg.DOMEventHandlerSpecList, func(h vugu.DOMEventHandlerSpec) bool { return h.EventType == event })
+func hasHandler(vg *vugu.VGNode, eventType string) bool {
+	return slices.ContainsFunc(vg.DOMEventHandlerSpecList, func(h vugu.DOMEventHandlerSpec) bool { return h.EventType == eventType })
 }
 
-// addChange adds a change: its name, the number of the node, and other values.
-func (t *Tree) addChange(name string, number int, values ...any) {
-	b := append(t.changes, `,["`...)
+// addChange adds a change: its name, the ID of the node, and other values.
+func (t *Tree) addChange(name string, nodeID int, values ...any) {
+	b := append(t.changesJSON, `,["`...)
 	b = append(append(b, name...), `",`...)
-	b = strconv.AppendInt(b, int64(number), 10)
+	b = strconv.AppendInt(b, int64(nodeID), 10)
 	for _, v := range values {
 		text, err := vjson.Marshal(v)
 		if err != nil {
@@ -285,5 +286,5 @@ func (t *Tree) addChange(name string, number int, values ...any) {
 		}
 		b = append(append(b, ','), text...)
 	}
-	t.changes = append(b, ']')
+	t.changesJSON = append(b, ']')
 }

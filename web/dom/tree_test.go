@@ -56,7 +56,7 @@ func TestNothingStaysInMemory(t *testing.T) {
 		t.Errorf("%d nodes were made, and %d forgotten: %s", n, m, gone)
 	}
 	tree.Update(component, build.RunBuild(component))
-	if len(tree.nodes) != 0 {
-		t.Errorf("%d nodes are kept", len(tree.nodes))
+	if len(tree.nodesByID) != 0 {
+		t.Errorf("%d nodes are kept", len(tree.nodesByID))
 	}
 }

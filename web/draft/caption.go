@@ -18,32 +18,33 @@ const momentsMax = 24
 // commitGap is the minimum time between an offered commit and the moment before it. It is about one message latency.
 const commitGap = 10 * consensus.Millisecond
 
-// moments returns the moments that deserve a caption, in the order of time: elections, faults, repairs and commits.
-// Each has a sentence that describes it.
-func (d *Draft) moments() (all []scenario.Marker) {
+// notableMoments returns the moments that deserve a caption, in the order of time: elections, faults, repairs and
+// commits. Each has a sentence that describes it.
+func (d *Draft) notableMoments() (markers []scenario.Marker) {
 	timeline := d.run.Timeline(momentsMax, view.Scale{}, d.original.End)
-	slices.SortFunc(timeline.Marks, func(a, b view.TimelineMark) int { return cmp.Compare(a.Event, b.Event) })
+	slices.SortFunc(timeline.Marks, func(a, b view.TimelineMark) int { return cmp.Compare(a.FirstEvent, b.FirstEvent) })
 	for _, mark := range timeline.Marks {
-		at := roundUp(d.run.Event(mark.Event).T)
-		if mark.Mark == view.MarkCommit && (len(all) > 0 && at-all[len(all)-1].At < commitGap || d.beforeAnyRequest(mark.Event)) {
+		at := roundUp(d.run.Event(mark.FirstEvent).T)
+		isTooClose := len(markers) > 0 && at-markers[len(markers)-1].At < commitGap
+		if mark.Mark == view.MarkCommit && (isTooClose || d.isBeforeAnyRequest(mark.FirstEvent)) {
 			continue
 		}
-		if (len(all) == 0 || all[len(all)-1].At != at) && at <= d.original.End {
-			all = append(all, scenario.Marker{At: at, Caption: d.run.Sentence(mark.Event)})
+		if (len(markers) == 0 || markers[len(markers)-1].At != at) && at <= d.original.End {
+			markers = append(markers, scenario.Marker{At: at, Caption: d.run.Sentence(mark.FirstEvent)})
 		}
 	}
-	return all
+	return markers
 }
 
-// beforeAnyRequest reports whether no client has sent a command before an event. A commit there means nothing
+// isBeforeAnyRequest reports whether no client has sent a command before an event. A commit there means nothing
 // to readers.
-func (d *Draft) beforeAnyRequest(event int) bool {
+func (d *Draft) isBeforeAnyRequest(event int) bool {
 	clients := d.run.State(event).Clients
 	return len(clients) > 0 && !slices.ContainsFunc(clients, func(c trace.ClientState) bool { return c.Seq > 0 })
 }
 
-// includes reports whether a moment is in the time range of the figure.
-func (d *Draft) includes(at consensus.Time) bool {
+// isInTimeRange reports whether a moment is in the time range of the figure.
+func (d *Draft) isInTimeRange(at consensus.Time) bool {
 	from, until := d.timeRange()
 	return at >= from && at <= until
 }
@@ -65,75 +66,81 @@ func (d *Draft) insertCaption(caption scenario.Marker) int {
 	return i
 }
 
-// removeCaption returns caption n and takes it out of the list.
-func (d *Draft) removeCaption(n int) scenario.Marker {
-	caption := d.captions[n]
-	d.captions = slices.Delete(slices.Clone(d.captions), n, n+1)
+// takeCaption removes a caption from the list and returns it.
+func (d *Draft) takeCaption(index int) scenario.Marker {
+	caption := d.captions[index]
+	d.captions = slices.Delete(slices.Clone(d.captions), index, index+1)
 	return caption
 }
 
-// addCaption adds a caption at a moment of the preview, given in nanoseconds. Its first text describes the latest
-// event.
+// addCaption adds a caption at a moment of the preview, given in nanoseconds. Its initial text describes the
+// latest event.
 func (d *Draft) addCaption(_ int, ns string) error {
 	t, _ := strconv.ParseInt(ns, 10, 64)
 	caption := scenario.Marker{At: min(max(0, roundUp(consensus.Time(t))), d.original.End)}
-	if last := d.run.Feed(d.run.Moment(caption.At), view.FeedQuery{Before: 1}); len(last) > 0 {
+	if last := d.run.Feed(d.run.Moment(caption.At), view.FeedQuery{LinesBefore: 1}); len(last) > 0 {
 		caption.Caption = last[0].Text
 	}
-	d.focus = captionID(d.insertCaption(caption))
+	d.focusFieldID = captionID(d.insertCaption(caption))
 	return d.validate()
 }
 
-// captionID returns the ID of the text field of caption n.
-func captionID(n int) string { return "draft-caption-" + strconv.Itoa(n) }
+// captionID returns the ID of the text field of a caption.
+func captionID(index int) string { return "draft-caption-" + strconv.Itoa(index) }
 
-// suggestCaptions adds a caption at each moment of the figure that has none.
+// suggestCaptions adds a caption at each notable moment of the figure that has none.
 func (d *Draft) suggestCaptions(int, string) error {
-	for _, caption := range d.moments() {
-		if d.includes(caption.At) && !slices.ContainsFunc(d.captions, func(o scenario.Marker) bool { return o.At == caption.At }) {
+	for _, caption := range d.notableMoments() {
+		if d.isInTimeRange(caption.At) && !slices.ContainsFunc(d.captions, func(o scenario.Marker) bool { return o.At == caption.At }) {
 			d.insertCaption(caption)
 		}
 	}
 	return d.validate()
 }
 
-// editCaption replaces the text of caption n, and returns an error if the text is not valid.
-func (d *Draft) editCaption(n int, text string) error {
-	if n >= len(d.captions) || text == texts.Say(d.captions[n].Caption) {
+// editCaption replaces the text of a caption, and returns an error if the text is not valid.
+func (d *Draft) editCaption(index int, text string) error {
+	if index >= len(d.captions) || text == texts.Say(d.captions[index].Caption) {
 		return nil // a caption that comes with Parley keeps its translations
 	}
-	caption := d.removeCaption(n)
+	caption := d.takeCaption(index)
 	caption.Caption = text
 	d.insertCaption(caption)
 	return d.validate()
 }
 
-// deleteCaption deletes caption n, and moves the preview to its moment.
-func (d *Draft) deleteCaption(n int, _ string) error {
-	if n < len(d.captions) {
-		d.previewMoment = scenario.FormatSpan(d.removeCaption(n).At)
+// deleteCaption deletes a caption, and moves the preview to its moment.
+func (d *Draft) deleteCaption(index int, _ string) error {
+	if index < len(d.captions) {
+		d.previewMoment = scenario.FormatSpan(d.takeCaption(index).At)
 	}
 	return nil
 }
 
-// moveCaption moves a caption to the next step of the story, or to the one before.
-func (d *Draft) moveCaption(n int, later bool) error {
-	if n >= len(d.captions) {
+// The directions of moveCaption.
+const (
+	moveEarlier = false
+	moveLater   = true
+)
+
+// moveCaption moves a caption to the next or the previous stop of the cursor at the level view.Story.
+func (d *Draft) moveCaption(index int, later bool) error {
+	if index >= len(d.captions) {
 		return nil
 	}
-	from := d.captions[n].At
-	to, events := from, d.run.Moment(from).Events
+	from := d.captions[index].At
+	to, position := from, d.run.Moment(from).Events
 	for to == from {
-		next := d.run.PrevStop(events, view.Story)
+		next := d.run.PrevStop(position, view.Story)
 		if later {
-			next = d.run.NextStop(events, view.Story)
+			next = d.run.NextStop(position, view.Story)
 		}
-		if to = roundUp(d.run.At(next).T); next == events || to > d.original.End {
+		if to = roundUp(d.run.At(next).T); next == position || to > d.original.End {
 			return nil
 		}
-		events = next
+		position = next
 	}
-	caption := d.removeCaption(n)
+	caption := d.takeCaption(index)
 	caption.At = to
 	d.insertCaption(caption)
 	return nil

@@ -19,22 +19,22 @@ import (
 // Draft is a figure that an author makes of a run.
 type Draft struct {
 	site     string // "https://parley.example"
-	example  string // the name of the scenario that the run is; "" if it is none
+	example  string // the name of the run's scenario if it comes with Parley; otherwise ""
 	run      *view.Run
 	original replay.Recording // the recording with which the editor was opened
 
-	figure           // the current state
-	history []figure // the state before each change, the latest last
+	figure             // the current state
+	undoStack []figure // the state before each change, the latest last
 
-	phone         bool   // the preview is as narrow as a phone
-	form          string // the form of the snippet: one of snippet.Forms, or scriptForm
-	copied        string // the ID of the field that was copied last, if nothing was changed since
+	phonePreview  bool   // the preview is as narrow as a phone
+	snippetForm   string // one of snippet.Forms, or scriptForm
+	copiedFieldID string // the field that was copied last; the next edit resets it to ""
 	shortID       string // the ID of the short link, "" if there is none
-	shortCode     string // the code of the full link for which shortID was made
-	savedHTML     string // the HTML for an article that came with the file that was saved last
+	shortenedCode string // the code of the full link for which shortID was made
+	savedHTML     string // the HTML that embeds the last saved file in an article
 	savedAddress  string // the address of that file
 	previewMoment string // the moment that the preview jumps to, written as in snippet.Look; "" for the beginning
-	focus         string // the ID of the field that gets the focus; "" leaves the focus where it is
+	focusFieldID  string // "" leaves the focus where it is
 	problem       string // why the last edit was refused
 }
 
@@ -45,7 +45,7 @@ type figure struct {
 	look     snippet.Look
 }
 
-// New returns a figure that shows a run from the beginning to the end. code is the link of the run, and
+// New returns a draft that shows a run from the beginning to the end. code is the link of the run, and
 // example the name of the scenario if it comes with Parley. An error is a sentence without a full stop.
 func New(site, code, example string, run *view.Run) (*Draft, error) {
 	rec, err := replay.ReadLink(code)
@@ -53,78 +53,82 @@ func New(site, code, example string, run *view.Run) (*Draft, error) {
 		return nil, err
 	}
 	return &Draft{
-		site: site, example: example, run: run, original: rec, form: snippet.Forms[0],
+		site: site, example: example, run: run, original: rec, snippetForm: snippet.Forms[0],
 		figure: figure{title: rec.Script.Title, captions: rec.Script.Markers, look: snippet.Look{View: library.Parts(example)}},
 	}, nil
 }
 
-// changes are the edits of the title, the captions and the time range, by name. n is the index of a caption.
-var changes = map[string]func(d *Draft, n int, value string) error{
+// editsByName holds the edits of the title, the captions and the time range. n is the index of a caption.
+var editsByName = map[string]func(d *Draft, n int, value string) error{
 	"title":   (*Draft).setTitle,
 	"caption": (*Draft).editCaption,
-	"earlier": func(d *Draft, n int, _ string) error { return d.moveCaption(n, false) },
-	"later":   func(d *Draft, n int, _ string) error { return d.moveCaption(n, true) },
+	"earlier": func(d *Draft, n int, _ string) error { return d.moveCaption(n, moveEarlier) },
+	"later":   func(d *Draft, n int, _ string) error { return d.moveCaption(n, moveLater) },
 	"delete":  (*Draft).deleteCaption,
 	"add":     (*Draft).addCaption,
 	"suggest": (*Draft).suggestCaptions,
-	"from":    func(d *Draft, _ int, value string) error { return d.set("t", momentAttribute(value)) },
-	"to":      func(d *Draft, _ int, value string) error { return d.set("until", momentAttribute(value)) },
+	"from":    func(d *Draft, _ int, value string) error { return d.setAttribute("t", momentAttribute(value)) },
+	"to":      func(d *Draft, _ int, value string) error { return d.setAttribute("until", momentAttribute(value)) },
 }
 
-// Do applies an edit of the form. what is the name of the edit, and may be followed by a space and an argument. If the
-// edit is refused, the form shows why. draft.js also reports results through Do: "short" has the ID of a short link,
-// "refused" the server's reason for making none, "saved" the HTML for a saved file, and "copied" the ID of a field.
-// "uncopied" means that copying failed.
-func (d *Draft) Do(what, value string) {
-	name, argument, _ := strings.Cut(what, " ")
-	n, _ := strconv.Atoi(argument)
-	d.focus, d.copied = "", ""
+// Do applies an edit of the form. edit is its name, which may be followed by a space and an argument. If the
+// edit is refused, the form shows why. draft.js also reports results through Do, with these names and values:
+//
+//	short      the ID of a short link
+//	refused    the reason why the server made no short link
+//	saved      the HTML that embeds a saved file
+//	copied     the ID of the field that was copied
+//	uncopied   no value; copying failed
+func (d *Draft) Do(edit, value string) {
+	name, argument, _ := strings.Cut(edit, " ")
+	captionIndex, _ := strconv.Atoi(argument)
+	d.focusFieldID, d.copiedFieldID = "", ""
 	if name != "copied" {
 		d.problem = ""
 	}
 	old := d.figure
 	var err error
-	switch change := changes[name]; {
-	case change != nil:
-		err = change(d, n, value)
-	case name == "undo" && len(d.history) > 0:
-		d.figure, d.history = d.history[len(d.history)-1], d.history[:len(d.history)-1]
+	switch applyEdit := editsByName[name]; {
+	case applyEdit != nil:
+		err = applyEdit(d, captionIndex, value)
+	case name == "undo" && len(d.undoStack) > 0:
+		d.figure, d.undoStack = d.undoStack[len(d.undoStack)-1], d.undoStack[:len(d.undoStack)-1]
 		return
 	case name == "part":
 		d.setPart(argument, value != "")
-	case name == "show" && n < len(d.captions):
-		d.previewMoment = scenario.FormatSpan(d.captions[n].At)
+	case name == "show" && captionIndex < len(d.captions):
+		d.previewMoment = scenario.FormatSpan(d.captions[captionIndex].At)
 	case name == "phone":
-		d.phone = value != ""
+		d.phonePreview = value != ""
 	case name == "form":
-		d.form = value
+		d.snippetForm = value
 	case name == "short":
-		d.shortID, d.shortCode = value, d.Code()
+		d.shortID, d.shortenedCode = value, d.Code()
 	case name == "saved":
 		d.savedHTML, d.savedAddress = value, d.OfflineAddress()
 	case name == "copied":
-		d.copied = value
+		d.copiedFieldID = value
 	case name == "refused":
 		d.problem = cmp.Or(texts.Sentence(value), texts.Get("share.short-failed"))
 	case name == "uncopied":
 		d.problem = texts.Get("share.not-copied")
 	default:
-		err = d.set(name, value)
+		err = d.setAttribute(name, value)
 	}
 	if err != nil {
 		d.figure, d.problem = old, texts.Error(err)
-	} else if !d.equals(&old) {
-		d.history = append(d.history, old)
+	} else if !d.figureEquals(&old) {
+		d.undoStack = append(d.undoStack, old)
 	}
 }
 
-// equals reports whether the figure equals an earlier state.
-func (d *Draft) equals(old *figure) bool {
+// figureEquals reports whether the figure equals an earlier state.
+func (d *Draft) figureEquals(old *figure) bool {
 	return d.title == old.title && d.look == old.look && slices.Equal(d.captions, old.captions)
 }
 
-// set sets an attribute. The preview goes to the moment that was chosen.
-func (d *Draft) set(name, value string) error {
+// setAttribute sets an attribute of the look. If it is an end of the time range, the preview moves to that moment.
+func (d *Draft) setAttribute(name, value string) error {
 	for _, a := range d.look.Fields() {
 		if a.Name == name {
 			*a.Value = value
@@ -163,16 +167,16 @@ func roundUp(t consensus.Time) consensus.Time {
 	return (t + grain - 1) / grain * grain
 }
 
-// shows reports whether the figure has a part: one of scenario.Views.
-func (d *Draft) shows(part string) bool {
+// showsPart reports whether the figure has a part: one of scenario.Views.
+func (d *Draft) showsPart(part string) bool {
 	return slices.Contains(strings.Split(d.look.View, ","), part) || d.look.View == "" && part == scenario.Views[0]
 }
 
 // setPart shows or hides a part. A figure without parts shows the first of scenario.Views.
-func (d *Draft) setPart(part string, on bool) {
+func (d *Draft) setPart(part string, visible bool) {
 	var list []string
 	for _, p := range scenario.Views {
-		if p == part && on || p != part && d.shows(p) {
+		if (p == part && visible) || (p != part && d.showsPart(p)) {
 			list = append(list, p)
 		}
 	}

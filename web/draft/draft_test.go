@@ -65,8 +65,8 @@ func TestCaptionsStayInTheOrderOfTimeAndWithinTheRun(t *testing.T) {
 			t.Fatalf("after %s the captions are at %q, want %q", c.what, got, c.want)
 		}
 	}
-	if text := d.captions[2].Caption; d.Focus() != captionID(2) || !strings.HasPrefix(text, "N1 crashes") {
-		t.Errorf("the new caption says %q, and %s has the focus", text, d.Focus())
+	if text := d.captions[2].Caption; d.FocusFieldID() != captionID(2) || !strings.HasPrefix(text, "N1 crashes") {
+		t.Errorf("the new caption says %q, and %s has the focus", text, d.FocusFieldID())
 	}
 	if d.Do("show 0", ""); d.PreviewMoment() != "11ms" {
 		t.Errorf("the preview shows %s", d.PreviewMoment())

@@ -30,9 +30,9 @@ func (d *Draft) Code() string {
 func (d *Draft) address() (address, id string) {
 	code := d.Code()
 	switch {
-	case d.example != "" && d.equals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look}):
+	case d.example != "" && d.figureEquals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look}):
 		return d.site + "/s/" + d.example, d.example
-	case d.shortID != "" && d.shortCode == code:
+	case d.shortID != "" && d.shortenedCode == code:
 		return d.site + "/s/" + d.shortID, d.shortID
 	}
 	return d.site + "/#" + code, ""
@@ -42,7 +42,7 @@ func (d *Draft) address() (address, id string) {
 // must have the run.
 func (d *Draft) HasCompleteSnippet() bool {
 	_, id := d.address()
-	return id != "" || d.form == scriptForm
+	return id != "" || d.snippetForm == scriptForm
 }
 
 // OfflineAddress returns the address of the figure as a page that needs no server, "" if this server does not have the run.
@@ -54,21 +54,21 @@ func (d *Draft) OfflineAddress() string {
 	return "/s/" + id + ".html" + d.query("")
 }
 
-// query returns the attributes as the query of an address. first is a parameter to put before them, or "". The values
+// query returns the attributes as the query of an address. firstParam is put before them, and may be "". The values
 // of attributes need no escaping.
-func (d *Draft) query(first string) string {
-	all := first
+func (d *Draft) query(firstParam string) string {
+	params := firstParam
 	for _, a := range d.look.Attributes() {
-		all += "&" + a.Name + "=" + a.Value
+		params += "&" + a.Name + "=" + a.Value
 	}
-	if all = strings.TrimPrefix(all, "&"); all == "" {
+	if params = strings.TrimPrefix(params, "&"); params == "" {
 		return ""
 	}
-	return "?" + all
+	return "?" + params
 }
 
-// Preview returns the address of the figure on this site.
-func (d *Draft) Preview() string {
+// PreviewAddress returns the address of the figure on this site.
+func (d *Draft) PreviewAddress() string {
 	if _, id := d.address(); id != "" {
 		return "/embed" + d.query("s="+id)
 	}
@@ -83,39 +83,41 @@ func (d *Draft) displayTitle() string {
 	return texts.Say(d.title)
 }
 
-// id returns the ID of the figure's element, which is made of the first four ASCII words of the title.
-func (d *Draft) id() string {
+// elementID returns the ID of the figure's element, which is made of the first ASCII words of the title.
+func (d *Draft) elementID() string {
+	const wordsMax = 4
 	words := strings.FieldsFunc(strings.ToLower(d.title), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
 	if words == nil {
 		return "run"
 	}
-	return strings.Join(words[:min(len(words), 4)], "-")
+	return strings.Join(words[:min(len(words), wordsMax)], "-")
 }
 
 // Snippet returns what the author puts into the article.
 func (d *Draft) Snippet() string {
-	if d.form == scriptForm {
+	if d.snippetForm == scriptForm {
 		rec := d.recording()
 		return rec.Text()
 	}
 	page, id := d.address()
 	f := snippet.Figure{
-		Site: d.site, Title: d.displayTitle(), Address: page, IframeAddress: d.site + d.Preview(), ID: d.id(),
-		Attributes: append(d.look.Attributes(), snippet.Attribute{Name: "height", Value: d.heights()}),
+		Site: d.site, Title: d.displayTitle(), Address: page, IframeAddress: d.site + d.PreviewAddress(), ID: d.elementID(),
+		Attributes: append(d.look.Attributes(), snippet.Attribute{Name: "height", Value: d.heightAttribute()}),
 	}
 	if id != "" {
 		f.Picture = page + ".svg" + d.query("width=640")
 	}
-	return f.Snippet(d.form)
+	return f.Snippet(d.snippetForm)
 }
 
-// Links returns links for the text around the figure: one for each caption within its time range.
-func (d *Draft) Links() string {
-	all := ""
+// CaptionLinks returns links for the text around the figure: one for each caption within its time range.
+func (d *Draft) CaptionLinks() string {
+	links := ""
 	for i, caption := range d.captions {
-		if d.includes(caption.At) {
-			all += markup("<a href=\"#{id}\" data-parley-goto=\"{id}#m{n}\">{text}</a>\n", "id", d.id(), "n", strconv.Itoa(i+1), "text", texts.Say(caption.Caption))
+		if d.isInTimeRange(caption.At) {
+			links += fillHTML("<a href=\"#{id}\" data-parley-goto=\"{id}#m{n}\">{text}</a>\n",
+				"id", d.elementID(), "n", strconv.Itoa(i+1), "text", texts.Say(caption.Caption))
 		}
 	}
-	return all
+	return links
 }

@@ -27,12 +27,12 @@ type Story struct {
 // Journal returns the journal of the run up to a moment. script is the text of the recording. The
 // last line has the digest of the journal.
 func Journal(run *view.Run, script string, until consensus.Time) []byte {
-	n := run.Before(until)
+	eventCount := run.CountEventsUntil(until)
 	w := journal.NewWriter(run.Protocol, run.Text)
 	b := w.Begin(nil, script)
 	var digest trace.Digest
 	violations := 0
-	for i := range n {
+	for i := range eventCount {
 		e := run.Event(i)
 		if e.Kind == trace.Violation {
 			violations++
@@ -46,15 +46,16 @@ func Journal(run *view.Run, script string, until consensus.Time) []byte {
 // commandsMax is the largest number of commands that are listed after a sentence.
 const commandsMax = 3
 
-// sentence returns the sentence about an event. If the event appends or commits entries, their commands follow in
+// describeEvent returns the sentence about an event. If the event appends or commits entries, their commands follow in
 // brackets. The trace has those entries right before the event.
-func sentence(run *view.Run, i int) string {
+func describeEvent(run *view.Run, i int) string {
 	var commands []string
-	last := run.Event(i)
+	described := run.Event(i)
 	for k := i; k >= 0 && len(commands) <= commandsMax; k-- {
 		e := run.Event(k)
-		client, seq, ok := entryOf(run, k)
-		if e.Node != last.Node || e.T != last.T || !ok && k != i {
+		client, seq, ok := requestOf(run, k)
+		isSameStep := e.Node == described.Node && e.T == described.T
+		if !isSameStep || (!ok && k != i) {
 			break
 		}
 		if command := run.Command(client, seq); ok && client != consensus.None && command != "" {
@@ -71,8 +72,9 @@ func sentence(run *view.Run, i int) string {
 	return texts.Get("list.aside", "before", run.Sentence(i), "aside", strings.Join(commands, ", "))
 }
 
-// entryOf returns the client and the number of the request that event i appends or commits. ok is false for other events.
-func entryOf(run *view.Run, i int) (client consensus.NodeID, seq uint32, ok bool) {
+// requestOf returns the client and the number of the request that event i appends or commits. ok is false for other
+// events.
+func requestOf(run *view.Run, i int) (client consensus.NodeID, seq uint32, ok bool) {
 	switch e := run.Event(i); e.Kind {
 	case trace.Entry:
 		return e.Peer, e.B, true
@@ -88,7 +90,8 @@ func entryOf(run *view.Run, i int) (client consensus.NodeID, seq uint32, ok bool
 // oneLine replaces line breaks and other control characters with spaces.
 func oneLine(text string) string {
 	return strings.Map(func(c rune) rune {
-		if c < ' ' || c == 0x7f {
+		const asciiDelete = 0x7f
+		if c < ' ' || c == asciiDelete {
 			return ' '
 		}
 		return c
@@ -98,7 +101,7 @@ func oneLine(text string) string {
 // String returns the range as "12.3 ms – 1.2 s".
 func (r Range) String() string { return view.FormatTime(r.From) + " – " + view.FormatTime(r.Until) }
 
-// events returns the events of a time range, as a half-open range of their numbers.
-func (r Range) events(run *view.Run) (first, end int) {
-	return run.Before(r.From - 1), run.Before(r.Until)
+// eventRange returns the events of a time range, as a half-open range of their numbers.
+func (r Range) eventRange(run *view.Run) (first, end int) {
+	return run.CountEventsUntil(r.From - 1), run.CountEventsUntil(r.Until)
 }

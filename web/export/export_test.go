@@ -61,7 +61,7 @@ func run(t testing.TB, script string, length consensus.Time) (*view.Run, *trace.
 			log.Append(events[i])
 		}
 	}
-	for i := range w.Texts() {
+	for i := range w.TextCount() {
 		log.AddText(w.Text(uint32(i)))
 	}
 	run, err := load(w.Protocol(), w.Machine(), s.Setup, log)
@@ -333,8 +333,8 @@ func TestJournalOfAPageIsReadBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := j.Check(); err != nil || j.Log.Len() != run.Before(until) {
-			t.Errorf("until %v: %v, %d events of %d", until, err, j.Log.Len(), run.Before(until))
+		if err := j.Check(); err != nil || j.Log.Len() != run.CountEventsUntil(until) {
+			t.Errorf("until %v: %v, %d events of %d", until, err, j.Log.Len(), run.CountEventsUntil(until))
 		}
 		if until == 500*ms && j.Digest != w.Digest() {
 			t.Errorf("the digest is %v, want %v", j.Digest, w.Digest())
@@ -343,7 +343,7 @@ func TestJournalOfAPageIsReadBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a, b := run.State(run.Before(until)), again.State(again.Len())
+		a, b := run.State(run.CountEventsUntil(until)), again.State(again.Len())
 		if len(a.Messages) != len(b.Messages) || a.Nodes[0].Term != b.Nodes[0].Term || a.Nodes[1].Commit != b.Nodes[1].Commit {
 			t.Errorf("until %v the page would show something else", until)
 		}
@@ -461,7 +461,7 @@ func TestMermaidCrossesOnlyWhatIsLostWithinItsRange(t *testing.T) {
 
 func TestTheServiceOutsideTheClusterIsExported(t *testing.T) {
 	s, _ := library.Script("raft-lock-fenced", registry.Known())
-	run, log, _, _ := run(t, s.String(), s.For)
+	run, log, _, _ := run(t, s.String(), s.Duration)
 	i := slices.IndexFunc(log.Events(0, log.Len()), func(e trace.Event) bool { return e.Kind == trace.Served })
 	r := export.Range{From: log.At(i).T - 50*ms, Until: log.At(i).T}
 	if text := string(export.Mermaid(run, r, export.Story{})); !strings.Contains(text, "participant Service as ") || !strings.Contains(text, ")Service: ") {

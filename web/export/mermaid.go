@@ -18,13 +18,13 @@ const MermaidMax = 400
 // lost. Notes describe changes, and show the author's captions. After MermaidMax messages and notes
 // the diagram ends with a note that says so. See mermaid.js.org/syntax/sequenceDiagram.
 func Mermaid(run *view.Run, r Range, story Story) []byte {
-	first, end := r.events(run)
-	m := mermaid{run: run}
+	first, end := r.eventRange(run)
+	m := mermaidWriter{run: run}
 	title := run.Protocol.Title + ", " + r.String()
 	if story.Title != "" {
 		title = texts.Say(story.Title)
 	}
-	m.begin(title, run.NodesAfter(end), run.State(first))
+	m.writeHeader(title, run.NodesAfter(end), run.State(first))
 	markers := story.Markers
 	for len(markers) > 0 && markers[0].At < r.From {
 		markers = markers[1:]
@@ -32,79 +32,80 @@ func Mermaid(run *view.Run, r Range, story Story) []byte {
 	writeCaptions := func(until consensus.Time) {
 		for ; len(markers) > 0 && markers[0].At <= until; markers = markers[1:] {
 			if text := texts.Say(markers[0].Caption); text != "" {
-				m.writeLine("    Note over ", m.allNodes, ": ", escaped(text))
+				m.writeLine("    Note over ", m.allNodes, ": ", escapeMermaid(text))
 			}
 		}
 	}
-	count := 0
+	itemCount := 0
 	for i := first; i < end; i++ {
 		e := run.Event(i)
 		writeCaptions(e.T - 1)
-		send := e.Kind == trace.Send
-		if !send && !m.needsNote(e) {
+		isSend := e.Kind == trace.Send
+		if !isSend && !m.needsNote(e) {
 			continue
 		}
-		if count++; count > MermaidMax {
-			m.writeLine("    Note over ", m.allNodes, ": ", escaped("… "+view.FormatTime(e.T)+" – "+view.FormatTime(r.Until)))
-			return m.b
+		if itemCount++; itemCount > MermaidMax {
+			m.writeLine("    Note over ", m.allNodes, ": ", escapeMermaid("… "+view.FormatTime(e.T)+" – "+view.FormatTime(r.Until)))
+			return m.output
 		}
-		if send {
+		if isSend {
 			m.writeMessage(e, r.Until)
 		} else {
-			m.writeNote(e, sentence(run, i))
+			m.writeNote(e, describeEvent(run, i))
 		}
 	}
 	writeCaptions(r.Until)
-	return m.b
+	return m.output
 }
 
-// mermaid writes a sequence diagram.
-type mermaid struct {
-	run       *view.Run
-	b         []byte
-	allNodes  string          // the first and the last node, for notes over all of them
-	committed consensus.Index // the highest index that a node knows to be committed
+// mermaidWriter writes a sequence diagram.
+type mermaidWriter struct {
+	run           *view.Run
+	output        []byte
+	allNodes      string          // the first and the last node, for notes over all of them
+	highestCommit consensus.Index // the highest index that a node knows to be committed
 }
 
 // writeLine writes the parts as one line.
-func (m *mermaid) writeLine(parts ...string) {
+func (m *mermaidWriter) writeLine(parts ...string) {
 	for _, p := range parts {
-		m.b = append(m.b, p...)
+		m.output = append(m.output, p...)
 	}
-	m.b = append(m.b, '\n')
+	m.output = append(m.output, '\n')
 }
 
-// begin writes the title and the participants. st is the state at the beginning of the time range.
-func (m *mermaid) begin(title string, nodes int, st *trace.State) {
+// writeHeader writes the title and the participants. st is the state at the beginning of the time range.
+func (m *mermaidWriter) writeHeader(title string, nodeCount int, st *trace.State) {
 	m.writeLine("sequenceDiagram")
-	m.writeLine("    title ", escaped(title))
-	for i := range nodes {
+	m.writeLine("    title ", escapeMermaid(title))
+	for i := range nodeCount {
 		m.writeLine("    participant ", consensus.NodeID(i+1).String())
 	}
 	for i := range st.Clients {
 		m.writeLine("    actor ", consensus.Client(i+1).String())
 	}
 	if exists, _ := m.run.HasService(st); exists {
-		m.writeLine("    participant ", participant(consensus.Service), " as ", escaped(m.run.ServiceName()))
+		m.writeLine("    participant ", participantName(consensus.Service), " as ", escapeMermaid(m.run.ServiceName()))
 	}
 	m.allNodes = "N1"
-	if nodes > 1 {
-		m.allNodes += ",N" + strconv.Itoa(nodes)
+	if nodeCount > 1 {
+		m.allNodes += ",N" + strconv.Itoa(nodeCount)
 	}
 	for i := range st.Nodes {
-		m.committed = max(m.committed, st.Nodes[i].Commit)
+		m.highestCommit = max(m.highestCommit, st.Nodes[i].Commit)
 	}
 }
 
-// needsNote reports whether an event gets a note. Only the first commit of an index does, so it updates committed.
-func (m *mermaid) needsNote(e *trace.Event) bool {
+// needsNote reports whether an event gets a note. Only the first commit of an index gets one. To recognise it,
+// needsNote updates highestCommit.
+func (m *mermaidWriter) needsNote(e *trace.Event) bool {
 	switch e.Kind {
 	case trace.Role:
 		role := m.run.Role(e.Sub)
-		return role.Leads || role.Seeks
+		return role.IsLeader || role.CollectsVotes
 	case trace.Commit, trace.Chosen:
-		if at := consensus.Index(e.A); at > m.committed {
-			m.committed = at
+		if index := consensus.Index(e.A); index > m.highestCommit {
+			m.highestCommit = index
 			return true
 		}
 		return false
@@ -114,13 +115,13 @@ func (m *mermaid) needsNote(e *trace.Event) bool {
 		trace.Pause, trace.Wake, trace.Served, trace.Liar, trace.Lie, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
 		return true
 	case trace.Partition:
-		return e.Sub == 0
+		return e.Sub == 0 // a partition has one event for each group, and only the first gets a note
 	}
 	return false
 }
 
 // writeMessage writes the arrow of a Send.
-func (m *mermaid) writeMessage(e *trace.Event, until consensus.Time) {
+func (m *mermaidWriter) writeMessage(e *trace.Event, until consensus.Time) {
 	arrow := "-)"
 	text := m.run.MessageName(e.Sub)
 	if e.Flags&consensus.FlagReply != 0 {
@@ -129,17 +130,17 @@ func (m *mermaid) writeMessage(e *trace.Event, until consensus.Time) {
 	if consensus.MessageKind(e.Sub) >= consensus.KindEngine {
 		text = texts.Clauses(text, m.run.TermWord()+" "+m.run.TermText(e.Term))
 	}
-	if _, ended := m.run.Message(e.ID); ended >= 0 {
-		if end := m.run.Event(ended); end.Kind == trace.Loss && end.T <= until {
+	if _, endIndex := m.run.MessageEvents(e.ID); endIndex >= 0 {
+		if end := m.run.Event(endIndex); end.Kind == trace.Loss && end.T <= until {
 			arrow = arrow[:len(arrow)-1] + "x"
 			text = texts.Get("list.aside", "before", text, "aside", m.run.CauseText(trace.Cause(end.Rule), e.Peer))
 		}
 	}
-	m.writeLine("    ", participant(e.Node), arrow, participant(e.Peer), ": ", escaped(text))
+	m.writeLine("    ", participantName(e.Node), arrow, participantName(e.Peer), ": ", escapeMermaid(text))
 }
 
-// participant returns one word for a node, a client, or the service outside the cluster.
-func participant(id consensus.NodeID) string {
+// participantName returns one word for a node, a client, or the service outside the cluster.
+func participantName(id consensus.NodeID) string {
 	if id == consensus.Service {
 		return "Service"
 	}
@@ -147,21 +148,21 @@ func participant(id consensus.NodeID) string {
 }
 
 // writeNote writes a note over the node or link of an event, or else over all nodes.
-func (m *mermaid) writeNote(e *trace.Event, text string) {
+func (m *mermaidWriter) writeNote(e *trace.Event, text string) {
 	over := m.allNodes
 	switch {
 	case e.Node == consensus.None:
 	case e.Kind == trace.Cut || e.Kind == trace.Heal:
 		over = e.Node.String() + "," + e.Peer.String()
 	default:
-		over = participant(e.Node)
+		over = participantName(e.Node)
 	}
-	m.writeLine("    Note over ", over, ": ", escaped(view.FormatTime(e.T)+" · "+text))
+	m.writeLine("    Note over ", over, ": ", escapeMermaid(view.FormatTime(e.T)+" · "+text))
 }
 
-// escaped returns a text for a Mermaid diagram. It writes everything that could be taken for
-// syntax or HTML as entity codes.
-func escaped(text string) string {
+// escapeMermaid returns a text as one line, with entity codes for all characters that Mermaid could read as syntax
+// or HTML.
+func escapeMermaid(text string) string {
 	b := make([]byte, 0, len(text)+8)
 	for _, c := range []byte(oneLine(text)) {
 		switch c {

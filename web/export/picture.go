@@ -14,30 +14,31 @@ const (
 	SizeMax = 4000.
 )
 
-// bounded returns the size with both sides between SizeMin and SizeMax.
-func (s Size) bounded() Size {
+// clamped returns the size with both sides between SizeMin and SizeMax.
+func (s Size) clamped() Size {
 	return Size{max(SizeMin, min(s.W, SizeMax)), max(SizeMin, min(s.H, SizeMax))}
 }
 
 // describePicture returns the title and the colours of a picture.
-func describePicture(s *view.Scene, scheme scene.Scheme, when string) scene.Picture {
-	return scene.Picture{Title: s.Run.Protocol.Title + ", " + when, Scheme: scheme}
+func describePicture(s *view.Scene, scheme scene.Scheme, timeLabel string) scene.Picture {
+	return scene.Picture{Title: s.Run.Protocol.Title + ", " + timeLabel, Scheme: scheme}
 }
 
 // Picture returns a part of the page ("ring", "logs" or "diagram") as a standalone SVG file. The ring and the logs show the
 // scene's moment, and the diagram shows the scene's time range.
 func Picture(part string, s view.Scene, size Size, scheme scene.Scheme) []byte {
-	size = size.bounded()
-	when := s.Run.FormatTime(s.Cursor.T)
+	size = size.clamped()
+	timeLabel := s.Run.FormatTime(s.Cursor.T)
 	if part == "diagram" {
-		when = Range{s.Left, s.Left + s.Span}.String()
+		timeLabel = Range{s.DiagramStart, s.DiagramStart + s.DiagramSpan}.String()
 	}
-	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, when))
+	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, timeLabel))
 }
 
-// Moving returns the cluster over a time range as a standalone SVG file that moves without a
+// MovingPicture returns the cluster over a time range as a standalone SVG file that moves without a
 // script. The error is a sentence without a full stop.
-func Moving(s view.Scene, r Range, size Size, scheme scene.Scheme) ([]byte, error) {
-	size = size.bounded()
-	return scene.RingMoving(s, size.W, size.H, scene.Moving{Picture: describePicture(&s, scheme, r.String()), From: r.From, Until: r.Until})
+func MovingPicture(s view.Scene, r Range, size Size, scheme scene.Scheme) ([]byte, error) {
+	size = size.clamped()
+	picture := describePicture(&s, scheme, r.String())
+	return scene.AnimateRing(s, size.W, size.H, scene.MovingPicture{Picture: picture, From: r.From, Until: r.Until})
 }

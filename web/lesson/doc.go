@@ -3,7 +3,7 @@
 // checks them with it.
 //
 //	lesson.go        a lesson and its steps; parse.go: reading them from lesson.txt
-//	text.go          en.txt and zh.txt: what the steps say
+//	text.go          en.txt and zh.txt: the texts of the steps
 //	files.go         a lesson in one file, as the page downloads it
 //	fact.go          facts: "n2 is leader", "a client got 1"
 //	judge.go         whether a fact is true at a moment of a run

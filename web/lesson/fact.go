@@ -25,52 +25,52 @@ func (f *Fact) String() string { return f.text }
 
 // clause is a part of a fact between "and" and "or".
 type clause struct {
-	or      bool // it follows the word "or"
-	not     bool // it is negated
-	who     subject
-	verb    *verb
-	object  string             // a name, a command or an answer; "" for any
-	peer    consensus.NodeID   // voted for, received from, sent to; None: any
-	count   int                // the number of votes
-	lasting consensus.Duration // how long it must have been true
+	followsOr   bool
+	negated     bool
+	subject     subject
+	verb        *verb
+	object      string             // a name, a command or an answer; "" for any
+	peer        consensus.NodeID   // voted for, received from, sent to; None: any
+	voteCount   int                // for verbVotes
+	minDuration consensus.Duration // how long the clause must have been true
 }
 
-// subject is the subject of a clause.
+// subject says which nodes or clients a clause is about: "n2", "a client", "3 nodes", "all nodes", "no node".
 type subject struct {
-	id      consensus.NodeID // None: count nodes or clients
-	clients bool             // it is about clients, not nodes
-	count   int              // at least this number; 0: all
-	none    bool             // "no node" or "no client"
+	id       consensus.NodeID // None: the subject is a number of nodes or clients
+	isClient bool             // false: the subject is one or more nodes
+	minCount int              // 0: all nodes or clients
+	isNone   bool             // "no node" or "no client"
 }
 
 // verb is a word that a clause can have after its subject.
 type verb struct {
-	name    string
-	object  string // what must follow the verb, for error messages; "" for nothing
-	peer    string // the word before a node: "voted for n2"
-	isEvent bool   // the clause is about an event since the step began, and not about the current state
-	client  bool   // its subject is a client
+	name         string
+	objectHint   string // what must follow the verb, for error messages; "" for nothing
+	preposition  string // the word before a node: "voted for n2"
+	isEvent      bool   // the clause is about an event since the step began, and not about the current state
+	isForClients bool   // false: the subject must be a node
 }
 
 // verbs are the verbs for nodes and clients. judge.go evaluates them.
 var verbs = []verb{
-	{name: "is", object: "a role, up or down"},
-	{name: "has", object: "a command in quotation marks, or a number of votes"},
-	{name: "committed", object: "a command in quotation marks"},
+	{name: "is", objectHint: "a role, up or down"},
+	{name: "has", objectHint: "a command in quotation marks, or a number of votes"},
+	{name: "committed", objectHint: "a command in quotation marks"},
 	{name: "crashed", isEvent: true},
 	{name: "restarted", isEvent: true},
-	{name: "voted", peer: "for", isEvent: true},
-	{name: "accepted", peer: "from", isEvent: true},
-	{name: "refused", peer: "from", isEvent: true},
-	{name: "sent", object: "the name of a message", peer: "to", isEvent: true},
-	{name: "received", object: "the name of a message", peer: "from", isEvent: true},
-	{name: "used", object: "a rule", isEvent: true},
-	{name: "asked", object: "a command in quotation marks", isEvent: true, client: true},
-	{name: "got", object: "an answer in quotation marks", peer: "from", isEvent: true, client: true},
-	{name: "gave-up", isEvent: true, client: true},
-	{name: "waits", client: true},
-	{name: "paused", isEvent: true, client: true},
-	{name: "woke", isEvent: true, client: true},
+	{name: "voted", preposition: "for", isEvent: true},
+	{name: "accepted", preposition: "from", isEvent: true},
+	{name: "refused", preposition: "from", isEvent: true},
+	{name: "sent", objectHint: "the name of a message", preposition: "to", isEvent: true},
+	{name: "received", objectHint: "the name of a message", preposition: "from", isEvent: true},
+	{name: "used", objectHint: "a rule", isEvent: true},
+	{name: "asked", objectHint: "a command in quotation marks", isEvent: true, isForClients: true},
+	{name: "got", objectHint: "an answer in quotation marks", preposition: "from", isEvent: true, isForClients: true},
+	{name: "gave-up", isEvent: true, isForClients: true},
+	{name: "waits", isForClients: true},
+	{name: "paused", isEvent: true, isForClients: true},
+	{name: "woke", isEvent: true, isForClients: true},
 }
 
 // verbVotes is "has 3 votes": exactly this number of votes or promises have arrived.
@@ -78,13 +78,13 @@ var verbVotes = verb{name: "votes"}
 
 // The verbs of clauses whose subject is neither a node nor a client.
 var (
-	verbPassed = verb{name: "passed", isEvent: true} // "50ms passed"
-	verbBroke  = verb{name: "broke", isEvent: true}  // "raft.election-safety broke"
-	verbServed = verb{name: "served", isEvent: true} // "an old write was refused"
-	verbWorks  = verb{name: "works"}                 // "everything works"
-	verbLinked = verb{name: "linked"}                // "all links work", "a link is cut"
-	verbLost   = verb{name: "lost"}                  // "a write was lost"
-	verbWrong  = verb{name: "wrong"}                 // "an answer was wrong"
+	verbPassed      = verb{name: "passed", isEvent: true} // "50ms passed"
+	verbBroke       = verb{name: "broke", isEvent: true}  // "raft.election-safety broke"
+	verbOldWrite    = verb{name: "served", isEvent: true} // "an old write was refused"
+	verbAllWorks    = verb{name: "works"}                 // "everything works"
+	verbLinksWork   = verb{name: "linked"}                // "all links work", "a link is cut"
+	verbWriteLost   = verb{name: "lost"}                  // "a write was lost"
+	verbWrongAnswer = verb{name: "wrong"}                 // "an answer was wrong"
 )
 
 // errNoFact is the error for an empty fact or clause.
@@ -97,7 +97,7 @@ func ParseFact(text string) (*Fact, error) {
 		return nil, err
 	}
 	f := &Fact{text: text}
-	or := false
+	followsOr := false
 	for len(words) > 0 {
 		end := 0
 		for end < len(words) && words[end] != "and" && words[end] != "or" {
@@ -107,12 +107,12 @@ func ParseFact(text string) (*Fact, error) {
 		if err != nil {
 			return nil, err
 		}
-		c.or = or
+		c.followsOr = followsOr
 		f.clauses = append(f.clauses, c)
 		if end == len(words) {
 			return f, nil
 		}
-		or = words[end] == "or"
+		followsOr = words[end] == "or"
 		words = words[end+1:]
 	}
 	return nil, errNoFact
@@ -139,18 +139,18 @@ func splitWords(text string) (words []string, err error) {
 func parseClause(words []string) (c clause, err error) {
 	if n := len(words); n > 2 && words[n-2] == "for" {
 		if span, err := scenario.ParseSpan(words[n-1]); err == nil { // otherwise it may be "voted for n2"
-			c.lasting, words = span, words[:n-2]
+			c.minDuration, words = span, words[:n-2]
 		}
 	}
 	if len(words) == 2 && words[1] == "passed" {
 		c.verb = &verbPassed
-		c.lasting, err = scenario.ParseSpan(words[0])
+		c.minDuration, err = scenario.ParseSpan(words[0])
 		return c, err
 	}
 	if c.parseFixedPhrase(words) {
 		return c, nil
 	}
-	if words, err = c.who.parse(words); err != nil {
+	if words, err = c.subject.parse(words); err != nil {
 		return c, err
 	}
 	if words, err = c.parseVerb(c.parseNot(words)); err != nil {
@@ -160,19 +160,20 @@ func parseClause(words []string) (c clause, err error) {
 	return c, err
 }
 
-// parseFixedPhrase reads a clause whose subject is neither a node nor a client. It reports whether the words are one.
+// parseFixedPhrase reads a clause whose subject is neither a node nor a client. It reports whether the words form
+// such a clause.
 func (c *clause) parseFixedPhrase(words []string) bool {
 	switch line := strings.Join(words, " "); {
 	case line == "everything works":
-		c.verb = &verbWorks
+		c.verb = &verbAllWorks
 	case line == "all links work", line == "a link is cut":
-		c.verb, c.not = &verbLinked, words[0] == "a"
+		c.verb, c.negated = &verbLinksWork, words[0] == "a"
 	case line == "a write was lost":
-		c.verb = &verbLost
+		c.verb = &verbWriteLost
 	case line == "an answer was wrong", line == "no answer was wrong":
-		c.verb, c.not = &verbWrong, words[0] == "no"
+		c.verb, c.negated = &verbWrongAnswer, words[0] == "no"
 	case line == "an old write was taken", line == "an old write was refused":
-		c.verb, c.object = &verbServed, words[len(words)-1]
+		c.verb, c.object = &verbOldWrite, words[len(words)-1]
 	case line == "an invariant broke":
 		c.verb = &verbBroke
 	case len(words) == 2 && words[1] == "broke":
@@ -184,7 +185,7 @@ func (c *clause) parseFixedPhrase(words []string) bool {
 // parseNot reads an optional "not", and returns the words after it.
 func (c *clause) parseNot(words []string) []string {
 	if len(words) > 0 && words[0] == "not" {
-		c.not = !c.not
+		c.negated = !c.negated
 		return words[1:]
 	}
 	return words
@@ -206,7 +207,7 @@ func (c *clause) parseVerb(words []string) ([]string, error) {
 	}
 	var known []string
 	for i := range verbs {
-		if verbs[i].client != c.who.clients {
+		if verbs[i].isForClients != c.subject.isClient {
 			continue
 		}
 		if verbs[i].name == name {
@@ -220,26 +221,26 @@ func (c *clause) parseVerb(words []string) ([]string, error) {
 
 // parseObject reads the words after the verb: the object and the other node.
 func (c *clause) parseObject(words []string) (err error) {
-	if n := len(words); c.verb.peer != "" && n > 1 && words[n-2] == c.verb.peer {
-		if c.peer = nodeID(words[n-1]); c.peer == consensus.None {
-			return errors.New("write a node after \"" + c.verb.peer + "\", such as n2")
+	if n := len(words); c.verb.preposition != "" && n > 1 && words[n-2] == c.verb.preposition {
+		if c.peer = parseNodeID(words[n-1]); c.peer == consensus.None {
+			return errors.New("write a node after \"" + c.verb.preposition + "\", such as n2")
 		}
 		words = words[:n-2]
 	}
 	if len(words) == 2 && c.verb.name == "has" && (words[1] == "votes" || words[1] == "promises") {
-		if c.count, err = strconv.Atoi(words[0]); err != nil {
+		if c.voteCount, err = strconv.Atoi(words[0]); err != nil {
 			return errors.New("write a number before \"" + words[1] + "\"")
 		}
 		c.verb, words = &verbVotes, nil
 	}
-	if len(words) > 0 && c.verb.object != "" {
+	if len(words) > 0 && c.verb.objectHint != "" {
 		c.object, words = strings.TrimPrefix(words[0], `"`), words[1:]
 	}
 	switch {
 	case len(words) > 0:
 		return errors.New("\"" + strings.TrimPrefix(words[0], `"`) + "\" is one word too many after \"" + c.verb.name + "\"")
-	case c.object == "" && c.verb.object != "" && !c.verb.isEvent:
-		return errors.New("\"" + c.verb.name + "\" must be followed by " + c.verb.object)
+	case c.object == "" && c.verb.objectHint != "" && !c.verb.isEvent:
+		return errors.New("\"" + c.verb.name + "\" must be followed by " + c.verb.objectHint)
 	}
 	return nil
 }
@@ -249,8 +250,8 @@ func (s *subject) parse(words []string) ([]string, error) {
 	if len(words) == 0 {
 		return nil, errNoFact
 	}
-	if s.id = nodeID(words[0]); s.id != consensus.None {
-		s.clients = s.id.IsClient()
+	if s.id = parseNodeID(words[0]); s.id != consensus.None {
+		s.isClient = s.id.IsClient()
 		return words[1:], nil
 	}
 	n, err := strconv.Atoi(words[0])
@@ -258,27 +259,28 @@ func (s *subject) parse(words []string) ([]string, error) {
 	case words[0] == "a":
 		n = 1
 	case words[0] == "no":
-		n, s.none = 1, true
+		n, s.isNone = 1, true
 	case words[0] == "all":
 		n = 0
 	case err != nil || n < 1:
-		return nil, errors.New("a fact begins with a node or a client: n2, c1, a node, 3 nodes, all nodes, no node, a client, not " + strings.TrimPrefix(words[0], `"`))
+		return nil, errors.New("a fact begins with a node or a client: n2, c1, a node, 3 nodes, all nodes, no node, a client, not " +
+			strings.TrimPrefix(words[0], `"`))
 	}
-	s.count = n
+	s.minCount = n
 	if len(words) > 1 {
 		switch words[1] {
 		case "node", "nodes":
 			return words[2:], nil
 		case "client", "clients":
-			s.clients = true
+			s.isClient = true
 			return words[2:], nil
 		}
 	}
 	return nil, errors.New("\"" + words[0] + "\" must be followed by node, nodes, client or clients")
 }
 
-// nodeID reads n2 or c1; None for anything else.
-func nodeID(word string) consensus.NodeID {
+// parseNodeID reads a name such as n2 or c1. It returns None for anything else.
+func parseNodeID(word string) consensus.NodeID {
 	if len(word) < 2 {
 		return consensus.None
 	}
@@ -296,11 +298,11 @@ func nodeID(word string) consensus.NodeID {
 // Fits returns an error if the fact names a node, role, message, rule or invariant that the run does not have. The
 // error is a sentence without a full stop.
 func (f *Fact) Fits(run *view.Run) error {
-	p := run.Protocol
+	protocol := run.Protocol
 	st := run.State(run.Len()) // machines can be added during a run
 	for i := range f.clauses {
 		c := &f.clauses[i]
-		for _, id := range []consensus.NodeID{c.who.id, c.peer} {
+		for _, id := range []consensus.NodeID{c.subject.id, c.peer} {
 			if id != consensus.None && st.Node(id) == nil && st.Client(id) == nil {
 				return errors.New("the run has no " + id.String())
 			}
@@ -311,20 +313,20 @@ func (f *Fact) Fits(run *view.Run) error {
 			continue
 		case c.verb.name == "is":
 			names = []string{"up", "down"}
-			for i := range p.Roles {
-				names = append(names, p.Roles[i].Name)
+			for i := range protocol.Roles {
+				names = append(names, protocol.Roles[i].Name)
 			}
 		case c.verb.name == "sent" || c.verb.name == "received":
-			for i := range p.Messages {
-				names = append(names, p.Messages[i].Name)
+			for i := range protocol.Messages {
+				names = append(names, protocol.Messages[i].Name)
 			}
 		case c.verb.name == "used":
-			for i := range p.Rules {
-				names = append(names, p.Rules[i].ID)
+			for i := range protocol.Rules {
+				names = append(names, protocol.Rules[i].ID)
 			}
 		case c.verb == &verbBroke:
-			for i := range p.Invariants {
-				names = append(names, p.Invariants[i].ID)
+			for i := range protocol.Invariants {
+				names = append(names, protocol.Invariants[i].ID)
 			}
 		default:
 			continue

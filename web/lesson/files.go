@@ -12,7 +12,8 @@ import (
 // Files are the files of a lesson, by name: lesson.txt, run.txt, en.txt.
 type Files map[string]string
 
-// Languages returns the languages of the texts: the files whose names have two letters.
+// Languages returns the sorted codes of the lesson's languages. A file such as en.txt, whose name has two letters
+// before ".txt", holds the texts of one language.
 func (f Files) Languages() (codes []string) {
 	for name := range f {
 		if code, ok := strings.CutSuffix(name, ".txt"); ok && len(code) == 2 {
@@ -27,34 +28,34 @@ func (f Files) Languages() (codes []string) {
 // line. Authors do not write it.
 const NextFile = "next"
 
-// MomentsFile is the file of a bundle that holds the times of the questions in unchanged runs. Each question has a
-// line with the name of its run and its time. Authors do not write it.
+// MomentsFile is the file of a bundle that holds the time of each question, as long as the reader does not change
+// the run. Each line has the name of a run and a time. Authors do not write it.
 const MomentsFile = "moments"
 
 // Moments returns the time at which each Predict step begins, and 0 for all other steps.
 func (f Files) Moments(steps []Step) []consensus.Time {
-	all := make([]consensus.Time, len(steps))
+	times := make([]consensus.Time, len(steps))
 	lines := strings.Split(f[MomentsFile], "\n")
 	for i := range steps {
 		for n, line := range lines {
-			if at, found := strings.CutPrefix(line, steps[i].Run+" "); found && steps[i].Kind == Predict {
-				all[i], _ = scenario.ParseSpan(at)
+			if span, found := strings.CutPrefix(line, steps[i].Run+" "); found && steps[i].Kind == Predict {
+				times[i], _ = scenario.ParseSpan(span)
 				lines[n] = "" // each line belongs to one step
 				break
 			}
 		}
 	}
-	return all
+	return times
 }
 
-// fileMark begins the line before each file in a bundle.
-const fileMark = "=== "
+// fileHeaderPrefix begins the line before each file in a bundle.
+const fileHeaderPrefix = "=== "
 
 // Bundle returns the files in one text. The page downloads a lesson in this form.
 func Bundle(files Files) string {
 	var b strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		b.WriteString(fileMark + name + "\n" + strings.TrimRight(files[name], "\n") + "\n")
+		b.WriteString(fileHeaderPrefix + name + "\n" + strings.TrimRight(files[name], "\n") + "\n")
 	}
 	return b.String()
 }
@@ -62,7 +63,7 @@ func Bundle(files Files) string {
 // Unbundle reads what Bundle returns.
 func Unbundle(text string) Files {
 	files := Files{}
-	for _, part := range strings.Split("\n"+text, "\n"+fileMark)[1:] {
+	for _, part := range strings.Split("\n"+text, "\n"+fileHeaderPrefix)[1:] {
 		name, body, _ := strings.Cut(part, "\n")
 		files[name] = body
 	}

@@ -10,17 +10,17 @@ import (
 
 // Judge follows a run from the beginning of a step and evaluates a fact about it.
 type Judge struct {
-	run   *view.Run
-	fact  *Fact
-	from  view.Cursor    // the beginning of the step
-	next  int            // the first event that the judge has not read yet
-	now   consensus.Time // the judge has read the run up to this moment
-	forks int            // the value of Run.Forks when the judge began
+	run          *view.Run
+	fact         *Fact
+	stepStart    view.Cursor
+	nextEvent    int            // the first event that the judge has not read yet
+	now          consensus.Time // the judge has read the run up to this moment
+	forksAtReset int            // if Run.Forks differs from this, the trace has changed
 
-	actors    []idSet          // by clause: the nodes and clients that have had its event in this step
+	actors    []idSet          // by clause: the nodes and clients that had a matching event in this step
 	trueSince []consensus.Time // by clause: since when it has been true; -1: it is false
-	// Who is the last node or client that made a clause true, or None.
-	Who consensus.NodeID
+	// LastActor is the last node or client that made a clause true, or None.
+	LastActor consensus.NodeID
 }
 
 // idSet is a set of nodes and clients, with one bit for each NodeID.
@@ -30,61 +30,70 @@ func (s *idSet) add(id consensus.NodeID)      { s[id/64] |= 1 << (id % 64) }
 func (s *idSet) has(id consensus.NodeID) bool { return s[id/64]&(1<<(id%64)) != 0 }
 
 // NewJudge returns a judge of a fact for a step that begins at a moment.
-func NewJudge(run *view.Run, fact *Fact, from view.Cursor) *Judge {
-	j := &Judge{run: run, fact: fact, from: from}
+func NewJudge(run *view.Run, fact *Fact, stepStart view.Cursor) *Judge {
+	j := &Judge{run: run, fact: fact, stepStart: stepStart}
 	j.reset()
 	return j
 }
 
-// reset resets the judge to the beginning of the step.
+// reset moves the judge back to the beginning of the step.
 func (j *Judge) reset() {
-	j.next, j.now, j.forks = j.from.Events, j.from.T, j.run.Forks()
+	j.nextEvent, j.now, j.forksAtReset = j.stepStart.Events, j.stepStart.T, j.run.Forks()
 	j.actors = make([]idSet, len(j.fact.clauses))
 	j.trueSince = make([]consensus.Time, len(j.fact.clauses))
 	for i := range j.trueSince {
 		j.trueSince[i] = -1
 	}
-	if j.from == (view.Cursor{}) { // the nodes start at this moment
-		for ; j.hasEventBy(0); j.next++ {
-			j.observe(j.run.Event(j.next))
+	if j.stepStart == (view.Cursor{}) { // the nodes start at this moment
+		for ; j.hasEventBy(0); j.nextEvent++ {
+			j.recordActor(j.run.Event(j.nextEvent))
 		}
 	}
 	j.updateClauses()
 }
 
-// When returns the first moment, at most t, at which the fact is true.
-func (j *Judge) When(t consensus.Time) (consensus.Time, bool) { return j.follow(t, true) }
+// FirstTrueTime returns the first moment up to t at which the fact is true, and whether there is such a moment.
+func (j *Judge) FirstTrueTime(t consensus.Time) (consensus.Time, bool) {
+	return j.advanceTo(t, stopAtFirstTrue)
+}
 
-// At reports whether the fact is true at t.
-func (j *Judge) At(t consensus.Time) bool {
-	_, isTrue := j.follow(t, false)
+// IsTrueAt reports whether the fact is true at t.
+func (j *Judge) IsTrueAt(t consensus.Time) bool {
+	_, isTrue := j.advanceTo(t, stopAtEndTime)
 	return isTrue
 }
 
-// follow advances to t, and returns the moment reached and whether the fact is true then. If stopWhenTrue is set,
-// it ends as soon as the fact is true.
-func (j *Judge) follow(t consensus.Time, stopWhenTrue bool) (consensus.Time, bool) {
-	if j.forks != j.run.Forks() {
+// The values of the parameter stopWhenTrue of advanceTo.
+const (
+	stopAtFirstTrue = true
+	stopAtEndTime   = false
+)
+
+// advanceTo reads the run up to t, and returns the moment reached and whether the fact is true then. If stopWhenTrue
+// is set, it ends as soon as the fact is true.
+func (j *Judge) advanceTo(t consensus.Time, stopWhenTrue bool) (consensus.Time, bool) {
+	if j.forksAtReset != j.run.Forks() {
 		j.reset()
 	}
 	for {
-		isTrue := j.holds()
-		if stopWhenTrue && isTrue || j.now >= t && !j.hasEventBy(t) {
+		isTrue := j.factHolds()
+		reachedEnd := j.now >= t && !j.hasEventBy(t)
+		if (stopWhenTrue && isTrue) || reachedEnd {
 			return j.now, isTrue
 		}
 		// Go to the next event, or to the moment at which a clause has been true for long enough.
-		next := t
-		if j.next < j.run.Len() {
-			next = min(next, j.run.Event(j.next).T)
+		nextTime := t
+		if j.nextEvent < j.run.Len() {
+			nextTime = min(nextTime, j.run.Event(j.nextEvent).T)
 		}
 		for i := range j.fact.clauses {
 			if end, ok := j.durationEnd(i); ok && end > j.now {
-				next = min(next, end)
+				nextTime = min(nextTime, end)
 			}
 		}
-		j.now = max(j.now, next)
-		for ; j.hasEventBy(j.now); j.next++ {
-			j.observe(j.run.Event(j.next))
+		j.now = max(j.now, nextTime)
+		for ; j.hasEventBy(j.now); j.nextEvent++ {
+			j.recordActor(j.run.Event(j.nextEvent))
 		}
 		j.updateClauses()
 	}
@@ -92,7 +101,7 @@ func (j *Judge) follow(t consensus.Time, stopWhenTrue bool) (consensus.Time, boo
 
 // hasEventBy reports whether the next event is at t or before it.
 func (j *Judge) hasEventBy(t consensus.Time) bool {
-	return j.next < j.run.Len() && j.run.Event(j.next).T <= t
+	return j.nextEvent < j.run.Len() && j.run.Event(j.nextEvent).T <= t
 }
 
 // durationEnd returns the moment at which clause i will have been true for long enough. The second result is false if the
@@ -100,18 +109,19 @@ func (j *Judge) hasEventBy(t consensus.Time) bool {
 func (j *Judge) durationEnd(i int) (consensus.Time, bool) {
 	c := &j.fact.clauses[i]
 	if c.verb == &verbPassed {
-		return j.from.T + c.lasting, true
+		return j.stepStart.T + c.minDuration, true
 	}
-	return j.trueSince[i] + c.lasting, j.trueSince[i] >= 0 && c.lasting > 0
+	return j.trueSince[i] + c.minDuration, j.trueSince[i] >= 0 && c.minDuration > 0
 }
 
-// updateClauses notes which clauses are true now.
+// updateClauses updates trueSince for the current moment.
 func (j *Judge) updateClauses() {
 	for i := range j.fact.clauses {
 		c := &j.fact.clauses[i]
+		demandsAbsence := c.verb.isEvent && (c.negated || c.subject.isNone)
 		switch isTrue := j.clauseHolds(i); {
-		case !isTrue && c.verb.isEvent && c.lasting > 0 && (c.not || c.who.none):
-			// "no client got for 1s" means: not in the last second.
+		case !isTrue && demandsAbsence && c.minDuration > 0:
+			// "no client got for 1s" is about the last second, so each matching event restarts the period.
 			j.actors[i], j.trueSince[i] = idSet{}, j.now
 		case !isTrue:
 			j.trueSince[i] = -1
@@ -121,21 +131,21 @@ func (j *Judge) updateClauses() {
 	}
 }
 
-// holds reports whether the whole fact is true now. "and" binds more strongly than "or".
-func (j *Judge) holds() bool {
-	someGroup, all := false, true
+// factHolds reports whether the whole fact is true now. "and" joins clauses to groups, and "or" separates the groups.
+func (j *Judge) factHolds() bool {
+	earlierGroupHolds, groupHolds := false, true
 	for i := range j.fact.clauses {
-		if j.fact.clauses[i].or {
-			someGroup, all = someGroup || all, true
+		if j.fact.clauses[i].followsOr {
+			earlierGroupHolds, groupHolds = earlierGroupHolds || groupHolds, true
 		}
 		end, _ := j.durationEnd(i)
-		all = all && j.trueSince[i] >= 0 && j.now >= end
+		groupHolds = groupHolds && j.trueSince[i] >= 0 && j.now >= end
 	}
-	return someGroup || all
+	return earlierGroupHolds || groupHolds
 }
 
-// observe records the node or client of an event in each clause that the event matches.
-func (j *Judge) observe(e *trace.Event) {
+// recordActor records the node or client of an event in each clause that the event matches.
+func (j *Judge) recordActor(e *trace.Event) {
 	for i := range j.fact.clauses {
 		if c := &j.fact.clauses[i]; c.verb.isEvent && j.matchesEvent(c, e) {
 			j.actors[i].add(e.Node)
@@ -178,7 +188,7 @@ func (j *Judge) matchesEvent(c *clause, e *trace.Event) bool {
 		return e.Kind == trace.Wake
 	case "served":
 		if c.object == "taken" {
-			return e.Kind == trace.Served && e.Sub == trace.ServedLost
+			return e.Kind == trace.Served && e.Sub == trace.ServedStale
 		}
 		return e.Kind == trace.Served && e.Sub == trace.ServedRefused
 	case "broke":
@@ -187,16 +197,18 @@ func (j *Judge) matchesEvent(c *clause, e *trace.Event) bool {
 	return false
 }
 
-// followsBoot reports whether the next event belongs to the start of a node, which only repeats what is on its disk.
+// followsBoot reports whether the next event belongs to the start of a node. Such events only repeat what is on
+// the disk of the node.
 func (j *Judge) followsBoot() bool {
-	first, _ := j.run.Block(j.next)
+	first, _ := j.run.Block(j.nextEvent)
 	return first > 0 && j.run.Event(first-1).Kind == trace.Boot
 }
 
 // isMessage reports whether an event is about a message of that name. "" matches any message between nodes.
 func (j *Judge) isMessage(name string, e *trace.Event) bool {
 	info := j.run.MessageInfo(e.Sub)
-	return name == "" && e.Node.IsNode() && e.Peer.IsNode() || info != nil && info.Name == name
+	isBetweenNodes := e.Node.IsNode() && e.Peer.IsNode()
+	return (name == "" && isBetweenNodes) || (info != nil && info.Name == name)
 }
 
 // clauseHolds reports whether clause i is true now. It ignores for how long the clause must be true.
@@ -205,68 +217,68 @@ func (j *Judge) clauseHolds(i int) bool {
 	switch c.verb {
 	case &verbPassed:
 		return true
-	case &verbBroke, &verbServed:
+	case &verbBroke, &verbOldWrite:
 		return j.actors[i] != idSet{}
-	case &verbLost, &verbWrong:
-		wrong, lost := j.run.CountWrongAnswers(j.from.Events, j.next)
-		return (lost > 0 || c.verb == &verbWrong && wrong > 0) != c.not
+	case &verbWriteLost, &verbWrongAnswer:
+		wrong, lost := j.run.CountWrongAnswers(j.stepStart.Events, j.nextEvent)
+		return (lost > 0 || c.verb == &verbWrongAnswer && wrong > 0) != c.negated
 	}
-	st := j.run.State(j.next)
+	st := j.run.State(j.nextEvent)
 	switch c.verb {
-	case &verbWorks:
-		isFaulty := func(n trace.Node) bool { return !view.Runs(&n) && !st.Removed.Has(n.ID) }
-		return networkIntact(st) && st.Off == 0 && !slices.ContainsFunc(st.Nodes, isFaulty)
-	case &verbLinked:
-		return networkIntact(st) != c.not
+	case &verbAllWorks:
+		isFaulty := func(n trace.Node) bool { return !view.IsRunning(&n) && !st.Removed.Has(n.ID) }
+		return isNetworkIntact(st) && st.RulesOff == 0 && !slices.ContainsFunc(st.Nodes, isFaulty)
+	case &verbLinksWork:
+		return isNetworkIntact(st) != c.negated
 	}
 	return j.holdsForSubject(i, st)
 }
 
-// holdsForSubject reports whether clause i is true of its node or client, or of enough of them. It updates Who.
+// holdsForSubject reports whether clause i is true of its node or client, or of enough of them. It updates LastActor.
 func (j *Judge) holdsForSubject(i int, st *trace.State) bool {
 	c := &j.fact.clauses[i]
-	if c.who.id != consensus.None {
-		isTrue := j.holdsFor(i, st, c.who.id) != c.not
-		if isTrue && !c.not {
-			j.Who = c.who.id
+	if c.subject.id != consensus.None {
+		isTrue := j.holdsForID(i, st, c.subject.id) != c.negated
+		if isTrue && !c.negated {
+			j.LastActor = c.subject.id
 		}
 		return isTrue
 	}
-	first, total, count := consensus.Client(1), len(st.Clients), 0
-	if !c.who.clients {
-		first, total = 1, len(st.Nodes)
+	firstID, total, matchCount := consensus.Client(1), len(st.Clients), 0
+	if !c.subject.isClient {
+		firstID, total = 1, len(st.Nodes)
 	}
 	for k := range total {
-		if id := first + consensus.NodeID(k); j.holdsFor(i, st, id) != c.not {
-			count++
-			if !c.who.none && !c.not {
-				j.Who = id
+		if id := firstID + consensus.NodeID(k); j.holdsForID(i, st, id) != c.negated {
+			matchCount++
+			if !c.subject.isNone && !c.negated {
+				j.LastActor = id
 			}
 		}
 	}
 	switch {
-	case c.who.none:
-		return count == 0
-	case c.who.count == 0:
-		return count == total
+	case c.subject.isNone:
+		return matchCount == 0
+	case c.subject.minCount == 0:
+		return matchCount == total
 	}
-	return count >= c.who.count
+	return matchCount >= c.subject.minCount
 }
 
-// networkIntact reports whether the network has neither a partition nor a link that is cut.
-func networkIntact(st *trace.State) bool {
+// isNetworkIntact reports whether the network has neither a partition nor a link that is cut.
+func isNetworkIntact(st *trace.State) bool {
 	hasCut := func(cuts consensus.NodeSet) bool { return cuts.Len() > 0 }
 	return len(st.Groups) == 0 && !slices.ContainsFunc(st.Cuts[:], hasCut)
 }
 
-// holdsFor reports whether clause i is true of one node or client. It ignores a "not".
-func (j *Judge) holdsFor(i int, st *trace.State, id consensus.NodeID) bool {
+// holdsForID reports whether clause i is true of one node or client. It ignores a "not".
+func (j *Judge) holdsForID(i int, st *trace.State, id consensus.NodeID) bool {
 	c := &j.fact.clauses[i]
 	if c.verb.isEvent {
 		return j.actors[i].has(id)
 	}
 	if client := st.Client(id); client != nil {
-		return client.Busy // "waits"
+		return client.HasRequest // "waits" is the only verb about the state of a client
 	}
 	n := st.Node(id)
 	if n == nil {
@@ -274,12 +286,12 @@ func (j *Judge) holdsFor(i int, st *trace.State, id consensus.NodeID) bool {
 	}
 	switch c.verb.name {
 	case "votes":
-		return n.Tally.Len() == c.count
+		return n.Tally.Len() == c.voteCount
 	case "has":
 		return j.lastIndexOf(n, c.object) > 0
 	case "committed":
-		at := j.lastIndexOf(n, c.object)
-		return at > 0 && (at <= n.Commit || n.At(at).Chosen)
+		index := j.lastIndexOf(n, c.object)
+		return index > 0 && (index <= n.Commit || n.At(index).Chosen)
 	}
 	switch c.object {
 	case "up":
@@ -292,8 +304,8 @@ func (j *Judge) holdsFor(i int, st *trace.State, id consensus.NodeID) bool {
 
 // lastIndexOf returns the index of the last entry with a command, 0 if there is none.
 func (j *Judge) lastIndexOf(n *trace.Node, command string) consensus.Index {
-	for i := n.Last(); i > n.Base; i-- {
-		if e := n.At(i); e.Set && e.Client != consensus.None && j.run.CellCommand(e) == command {
+	for i := n.LastIndex(); i > n.SnapshotIndex; i-- {
+		if e := n.At(i); e.HasEntry && e.Client != consensus.None && j.run.CellCommand(e) == command {
 			return i
 		}
 	}

@@ -25,7 +25,7 @@ func TestAJudgeFollowsAFork(t *testing.T) {
 		if err := run.Add(0, []trace.Event{crash}, 0, nil); err != nil {
 			t.Fatal(err)
 		}
-		if got := judge.At(10); got != (crash.Node == 1) {
+		if got := judge.IsTrueAt(10); got != (crash.Node == 1) {
 			t.Errorf("only %v has crashed, and %q is %t", crash.Node, fact, got)
 		}
 	}
@@ -51,7 +51,7 @@ func checkPeriods(t *testing.T, script string, begin consensus.Time, periods map
 	for text, want := range periods {
 		judge, got, wasTrue := judgeOf(t, run, text, from), "", false
 		for at := begin; at <= end.T; at += ms {
-			isTrue := judge.At(at)
+			isTrue := judge.IsTrueAt(at)
 			if isTrue && !wasTrue {
 				got += fmt.Sprintf(" %d-", at/ms)
 			} else if wasTrue && !isTrue {
@@ -62,7 +62,7 @@ func checkPeriods(t *testing.T, script string, begin consensus.Time, periods map
 		if got = strings.TrimSpace(got); got != want {
 			t.Errorf("%s: true at %q, want %q", text, got, want)
 		}
-		if first, ok := judgeOf(t, run, text, from).When(end.T); ok != (want != "") || ok && !strings.HasPrefix(want, fmt.Sprintf("%d-", first/ms)) {
+		if first, ok := judgeOf(t, run, text, from).FirstTrueTime(end.T); ok != (want != "") || ok && !strings.HasPrefix(want, fmt.Sprintf("%d-", first/ms)) {
 			t.Errorf("%s: first true at %v (%t), want %q", text, first, ok, want)
 		}
 	}
@@ -196,10 +196,10 @@ func TestEachBrokenPromiseHasItsOwnFact(t *testing.T) {
 		run, end := play(t, script)
 		var got []string
 		for _, text := range facts {
-			if judgeOf(t, run, text, view.Cursor{}).At(end.T) {
+			if judgeOf(t, run, text, view.Cursor{}).IsTrueAt(end.T) {
 				got = append(got, text)
 			}
-			if later := judgeOf(t, run, text, end).At(end.T); later != (text == "no answer was wrong") {
+			if later := judgeOf(t, run, text, end).IsTrueAt(end.T); later != (text == "no answer was wrong") {
 				t.Errorf("%s: in a step that begins at the end, %q is %t", name, text, later)
 			}
 		}

@@ -4,13 +4,13 @@ import "strings"
 
 // Lesson is a lesson or a challenge in one language.
 type Lesson struct {
-	Name      string // the name of its folder: "leader-crash"
-	Number    int    // its place in the course; challenges have their own numbers
-	Challenge bool
-	Part      string // its part of the course: one of Parts
-	Read      string // the URL of further reading; "" for none
-	Steps     []Step
-	Text      Text
+	Name        string // the name of its folder: "leader-crash"
+	Number      int    // its place in the course; challenges have their own numbers
+	IsChallenge bool
+	Part        string // its part of the course: one of Parts
+	ReadingURL  string // further reading; "" for none
+	Steps       []Step
+	Text        Text
 }
 
 // How long a reader needs on average, in seconds.
@@ -25,7 +25,7 @@ const (
 // Minutes returns how long the lesson takes, in the language of its texts.
 func (l *Lesson) Minutes() int {
 	seconds := 0.
-	read := func(text string) {
+	addReadingTime := func(text string) {
 		for word := range strings.FieldsSeq(text) {
 			seconds += max(secondsPerWord, float64(countChinese(word))*secondsPerCharacter)
 		}
@@ -33,11 +33,11 @@ func (l *Lesson) Minutes() int {
 	for i := range l.Steps {
 		t := &l.Steps[i].Text
 		seconds += secondsPerStep
-		read(strings.Join(append([]string{t.Title, t.Question, t.Done}, t.Paragraphs...), " "))
+		addReadingTime(strings.Join(append([]string{t.Title, t.Question, t.SolvedText}, t.Paragraphs...), " "))
 		for j, a := range t.Answers {
-			read(a.Text)
+			addReadingTime(a.Text)
 			if j == 0 {
-				read(a.Why) // a reader sees only one explanation
+				addReadingTime(a.Why) // a reader sees only one explanation
 			}
 		}
 		switch l.Steps[i].Kind {
@@ -52,7 +52,7 @@ func (l *Lesson) Minutes() int {
 
 // countChinese returns the number of Chinese characters in a text.
 func countChinese(text string) (count int) {
-	const firstChinese = 0x2e80
+	const firstChinese = 0x2e80 // the beginning of the CJK blocks of Unicode
 	for _, r := range text {
 		if r >= firstChinese {
 			count++
@@ -72,7 +72,7 @@ type Kind string
 
 // The kinds of steps.
 const (
-	Tell    Kind = "tell"    // the reader reads
+	Tell    Kind = "tell"    // a text that the reader only reads
 	Predict Kind = "predict" // a question; the run shows which answer is right
 	Do      Kind = "do"      // a task on the live cluster
 	Decide  Kind = "decide"  // the reader answers a request in the place of a node
@@ -80,23 +80,23 @@ const (
 
 // Step is a step of a lesson.
 type Step struct {
-	ID       string // its section in the texts
-	Kind     Kind
-	Run      string   // the file of its run, without .txt
-	Plain    bool     // nodes show their names instead of their terms, for lessons that do not explain terms
-	When     *Fact    // the step begins when this becomes true after the step before; nil: at the same moment
-	Until    *Fact    // Predict: the run plays until this is true; then the answer can be seen
-	Goal     *Fact    // Do: the task is solved when this is true
-	Answers  []Answer // Predict
-	Solution []Line   // Do: lines of a script; "at +20ms" is 20 ms after the beginning of the step
-	Buttons  []string // Do: the buttons below the cluster that the task needs; nil: all
-	Show     []string // parts of the page that are visible from now on; nil: as before
-	Text     Section
-	Line     int // its first line in lesson.txt
+	ID           string // its section in the texts
+	Kind         Kind
+	Run          string   // the file of its run, without .txt
+	Simplified   bool     // nodes show their names instead of their terms, for lessons that do not explain terms
+	When         *Fact    // the step begins when this becomes true after the step before; nil: at the same moment
+	Until        *Fact    // Predict: the run plays until this is true; then the answer can be seen
+	Goal         *Fact    // Do: the task is solved when this is true
+	Answers      []Answer // Predict
+	Solution     []Line   // Do: lines of a script; "at +20ms" is 20 ms after the beginning of the step
+	Buttons      []string // Do: the buttons below the cluster that the task needs; nil: all
+	VisibleParts []string // the parts of the page from this step on; nil: as in the step before
+	Text         Section
+	Line         int // its first line in lesson.txt
 }
 
-// Facts returns the facts of the step, each with its line in lesson.txt.
-func (s *Step) Facts() map[*Fact]int {
+// FactLines returns the facts of the step, each with its line in lesson.txt.
+func (s *Step) FactLines() map[*Fact]int {
 	facts := map[*Fact]int{}
 	for _, f := range []*Fact{s.When, s.Until, s.Goal} {
 		if f != nil {
@@ -119,14 +119,14 @@ type Line struct {
 
 // Answer is an answer of a Predict step.
 type Answer struct {
-	Key   string // names its text in the step's section
-	Right bool
-	Fact  *Fact // true at the end of the step if the answer is right; nil for a wrong answer that the run cannot check
-	Line  int
+	Key     string // names its text in the step's section
+	IsRight bool
+	Fact    *Fact // true at the end of the step if the answer is right; nil for a wrong answer that the run cannot check
+	Line    int
 }
 
-// Shown are the parts of the page that a step can show. The cluster is always visible.
-var Shown = []string{"logs", "diagram", "clients", "rules", "code", "store"}
+// ShowableParts are the parts of the page that a step can show. The cluster is always visible.
+var ShowableParts = []string{"logs", "diagram", "clients", "rules", "code", "store"}
 
-// Buttons are the buttons below the cluster that a task can name, as the page calls them.
+// Buttons are the buttons below the cluster that a task can name, by their names in the page.
 var Buttons = []string{"request", "duel", "crash-leader", "minority", "partition", "heal", "restart-all"}

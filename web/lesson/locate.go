@@ -7,63 +7,63 @@ import (
 
 // Place holds the times of a step in its run, and the answer that the run gives.
 type Place struct {
-	From  consensus.Time // the end of the step before
-	At    consensus.Time // the beginning of the step
-	Until consensus.Time // Predict and Decide: when the answer can be seen; otherwise At
-	Right string         // Predict: the key of the answer that is right
-	True  []string       // Predict: the keys of all answers whose facts are true
-	Asked Request        // Decide: the request that the reader answers
+	PreviousEnd consensus.Time // the End of the step before; for the first step, its own Start
+	Start       consensus.Time
+	End         consensus.Time // Predict and Decide: when the answer can be seen; otherwise Start
+	RightKey    string         // Predict: the key of the answer that is right
+	TrueKeys    []string       // Predict: the keys of all answers whose facts are true
+	Request     Request        // Decide: the request that the reader answers
 
-	nodeBefore, nodeAfter consensus.NodeID // what {node} means before and after the answer
+	nodeBeforeAnswer, nodeAfterAnswer consensus.NodeID // the values of the placeholder {node}
 }
 
 // Locate finds the places of the steps in a run that is computed up to end. It stops at the first step that the run
 // does not reach. unreached then names the line that failed: "when", "until" or "decide". It is "" if all steps are
 // reached.
 func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, unreached string) {
-	var t consensus.Time
+	var previousEnd consensus.Time
 	for i := range steps {
-		s := &steps[i]
-		p := Place{From: t, At: t}
-		begin := run.Moment(t)
+		step := &steps[i]
+		place := Place{PreviousEnd: previousEnd, Start: previousEnd}
+		begin := run.Moment(previousEnd)
 		if i == 0 {
 			begin = view.Cursor{}
 		}
-		if s.When != nil {
-			j := NewJudge(run, s.When, begin)
-			at, ok := j.When(end)
+		if step.When != nil {
+			judge := NewJudge(run, step.When, begin)
+			at, ok := judge.FirstTrueTime(end)
 			if !ok {
 				return places, "when"
 			}
-			p.At, p.nodeBefore = at, j.Who
+			place.Start, place.nodeBeforeAnswer = at, judge.LastActor
 		}
 		if i == 0 {
-			p.From = p.At // the run is opened there
+			place.PreviousEnd = place.Start // the page opens the run at the first step
 		}
-		p.Until = p.At
-		switch s.Kind {
+		place.End = place.Start
+		switch step.Kind {
 		case Predict:
-			if s.Until == nil {
+			if step.Until == nil {
 				return places, "until"
 			}
-			j := NewJudge(run, s.Until, run.Moment(p.At))
-			at, ok := j.When(end)
+			judge := NewJudge(run, step.Until, run.Moment(place.Start))
+			at, ok := judge.FirstTrueTime(end)
 			if !ok {
 				return places, "until"
 			}
-			p.Until, p.nodeAfter = at, j.Who
-			p.judgeAnswers(s, run)
+			place.End, place.nodeAfterAnswer = at, judge.LastActor
+			place.judgeAnswers(step, run)
 		case Decide:
 			// The step's fact may be the arrival of the request itself. So the search includes this moment.
-			request, ok := NextRequest(run, run.Before(p.At-1))
-			if !ok || request.Answered > end {
+			request, ok := NextRequest(run, run.CountEventsUntil(place.Start-1))
+			if !ok || request.AnsweredAt > end {
 				return places, "decide"
 			}
-			p.Asked, p.At, p.Until = request, max(p.From, request.Before()), request.Answered
-			p.nodeBefore, p.nodeAfter = request.Node, request.Node
+			place.Request, place.Start, place.End = request, max(place.PreviousEnd, request.JustBeforeArrival()), request.AnsweredAt
+			place.nodeBeforeAnswer, place.nodeAfterAnswer = request.Node, request.Node
 		}
-		places = append(places, p)
-		t = p.Until
+		places = append(places, place)
+		previousEnd = place.End
 	}
 	return places, ""
 }
@@ -71,11 +71,11 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 // judgeAnswers finds the answers that are true.
 func (p *Place) judgeAnswers(s *Step, run *view.Run) {
 	for _, a := range s.Answers {
-		if a.Fact != nil && NewJudge(run, a.Fact, run.Moment(p.At)).At(p.Until) {
-			p.True = append(p.True, a.Key)
+		if a.Fact != nil && NewJudge(run, a.Fact, run.Moment(p.Start)).IsTrueAt(p.End) {
+			p.TrueKeys = append(p.TrueKeys, a.Key)
 		}
 	}
-	if len(p.True) > 0 {
-		p.Right = p.True[0]
+	if len(p.TrueKeys) > 0 {
+		p.RightKey = p.TrueKeys[0]
 	}
 }

@@ -27,9 +27,9 @@ const stepsFile = "lesson.txt"
 // Parse reads a lesson in a language, or in English if the lesson does not have that language. It returns as much of
 // the lesson as it could read, and all mistakes.
 func Parse(name string, files Files, lang string) (*Lesson, []Mistake) {
-	r := reader{lesson: &Lesson{Name: name}, run: "run", file: stepsFile}
+	r := parser{lesson: &Lesson{Name: name}, runName: "run", fileName: stepsFile}
 	for line := range strings.Lines(files[stepsFile]) {
-		r.line++
+		r.lineNumber++
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 			r.readLine(line)
 		}
@@ -43,55 +43,58 @@ func Parse(name string, files Files, lang string) (*Lesson, []Mistake) {
 	return r.lesson, r.mistakes
 }
 
-// reader reads the files of a lesson.
-type reader struct {
-	lesson   *Lesson
-	run      string // the name of the current run
-	plain    bool   // the current run is plain: see Step.Plain
-	file     string // the file that is being read
-	line     int    // the line for which mistakes are reported
-	mistakes []Mistake
+// parser reads the files of a lesson.
+type parser struct {
+	lesson     *Lesson
+	runName    string // the run of the steps that follow
+	simplified bool   // the value of Step.Simplified for the steps that follow
+	fileName   string // the file that is being read
+	lineNumber int    // the line for which mistakes are reported
+	mistakes   []Mistake
 }
 
-// report records a mistake in the current line.
-func (r *reader) report(why string) { r.mistakes = append(r.mistakes, Mistake{r.file, r.line, why}) }
+// reportMistake records a mistake in the current line.
+func (r *parser) reportMistake(why string) {
+	r.mistakes = append(r.mistakes, Mistake{r.fileName, r.lineNumber, why})
+}
 
 // readLine reads a line of lesson.txt.
-func (r *reader) readLine(line string) {
+func (r *parser) readLine(line string) {
 	word, rest, _ := strings.Cut(line, " ")
 	rest = strings.TrimSpace(rest)
 	l := r.lesson
 	switch word {
 	case "lesson", "challenge":
 		number, part, _ := strings.Cut(rest, " ")
-		l.Number, l.Part, l.Challenge = r.readNumber(number), strings.TrimSpace(part), word == "challenge"
-		if l.Challenge {
+		l.Number, l.Part, l.IsChallenge = r.readNumber(number), strings.TrimSpace(part), word == "challenge"
+		if l.IsChallenge {
 			l.Part = Challenges
 		}
 		if !slices.Contains(Parts, l.Part) {
-			r.report("write the number and the part of the course: \"lesson 4 raft\"; the parts are " + strings.Join(Parts[:len(Parts)-1], ", "))
+			r.reportMistake("write the number and the part of the course: \"lesson 4 raft\"; the parts are " +
+				strings.Join(Parts[:len(Parts)-1], ", "))
 		}
 	case "plain":
-		r.plain = true
+		r.simplified = true
 	case "read":
-		l.Read = rest
+		l.ReadingURL = rest
 		if !strings.HasPrefix(rest, "https://") {
-			r.report("write an address after \"read\": read https://raft.github.io/raft.pdf")
+			r.reportMistake("write an address after \"read\": read https://raft.github.io/raft.pdf")
 		}
 	case "run":
-		r.run, r.plain = strings.TrimSuffix(rest, ".txt"), false
+		r.runName, r.simplified = strings.TrimSuffix(rest, ".txt"), false
 	case "tell", "predict", "do", "decide":
 		if rest == "" || strings.Contains(rest, " ") {
-			r.report("a step has a name of one word: \"" + word + " crash\"")
+			r.reportMistake("a step has a name of one word: \"" + word + " crash\"")
 		}
 		if slices.ContainsFunc(l.Steps, func(s Step) bool { return s.ID == rest }) {
-			r.report("there is already a step " + rest)
+			r.reportMistake("there is already a step " + rest)
 		}
 		r.checkLastStep()
-		l.Steps = append(l.Steps, Step{ID: rest, Kind: Kind(word), Run: r.run, Plain: r.plain, Line: r.line})
+		l.Steps = append(l.Steps, Step{ID: rest, Kind: Kind(word), Run: r.runName, Simplified: r.simplified, Line: r.lineNumber})
 	default:
 		if len(l.Steps) == 0 {
-			r.report("the first line is \"lesson 4 raft\"; a step follows it, for example \"tell start\"")
+			r.reportMistake("the first line is \"lesson 4 raft\"; a step follows it, for example \"tell start\"")
 			return
 		}
 		r.readStepLine(&l.Steps[len(l.Steps)-1], word, rest)
@@ -99,41 +102,41 @@ func (r *reader) readLine(line string) {
 }
 
 // readStepLine reads a line that belongs to a step. word is its first word.
-func (r *reader) readStepLine(s *Step, word, rest string) {
+func (r *parser) readStepLine(step *Step, word, rest string) {
 	switch {
 	case word == "when":
-		s.When = r.readFact(rest)
+		step.When = r.readFact(rest)
 	case word == "show":
-		s.Show = strings.Fields(rest)
-		for _, part := range s.Show {
-			if !slices.Contains(Shown, part) && part != "nothing" {
-				r.report("a step can show " + strings.Join(Shown, ", ") + " or nothing, not " + part)
+		step.VisibleParts = strings.Fields(rest)
+		for _, part := range step.VisibleParts {
+			if !slices.Contains(ShowableParts, part) && part != "nothing" {
+				r.reportMistake("a step can show " + strings.Join(ShowableParts, ", ") + " or nothing, not " + part)
 			}
 		}
-	case word == "until" && s.Kind == Predict:
-		s.Until = r.readFact(rest)
-	case (word == "right" || word == "wrong") && s.Kind == Predict:
-		key, fact, given := strings.Cut(rest, ":")
-		a := Answer{Key: strings.TrimSpace(key), Right: word == "right", Line: r.line}
-		if given {
+	case word == "until" && step.Kind == Predict:
+		step.Until = r.readFact(rest)
+	case (word == "right" || word == "wrong") && step.Kind == Predict:
+		key, fact, hasFact := strings.Cut(rest, ":")
+		a := Answer{Key: strings.TrimSpace(key), IsRight: word == "right", Line: r.lineNumber}
+		if hasFact {
 			a.Fact = r.readFact(strings.TrimSpace(fact))
-		} else if a.Right {
-			r.report("the run judges the right answer: write what is true then, \"right " + a.Key + ": n4 is leader\"")
+		} else if a.IsRight {
+			r.reportMistake("the run judges the right answer: write what is true then, \"right " + a.Key + ": n4 is leader\"")
 		}
-		s.Answers = append(s.Answers, a)
-	case word == "goal" && s.Kind == Do:
-		s.Goal = r.readFact(rest)
-	case word == "buttons" && s.Kind == Do:
-		s.Buttons = strings.Fields(rest)
-		for _, b := range s.Buttons {
+		step.Answers = append(step.Answers, a)
+	case word == "goal" && step.Kind == Do:
+		step.Goal = r.readFact(rest)
+	case word == "buttons" && step.Kind == Do:
+		step.Buttons = strings.Fields(rest)
+		for _, b := range step.Buttons {
 			if !slices.Contains(Buttons, b) && b != "none" {
-				r.report("a task can have the buttons " + strings.Join(Buttons, ", ") + " or none, not " + b)
+				r.reportMistake("a task can have the buttons " + strings.Join(Buttons, ", ") + " or none, not " + b)
 			}
 		}
-	case word == "solution" && s.Kind == Do:
-		s.Solution = append(s.Solution, Line{rest, r.line})
+	case word == "solution" && step.Kind == Do:
+		step.Solution = append(step.Solution, Line{rest, r.lineNumber})
 	default:
-		r.report("a step of the kind " + string(s.Kind) + " has no line \"" + word + "\"; it has " + allowedLines[s.Kind])
+		r.reportMistake("a step of the kind " + string(step.Kind) + " has no line \"" + word + "\"; it has " + allowedLines[step.Kind])
 	}
 }
 
@@ -146,48 +149,50 @@ var allowedLines = map[Kind]string{
 }
 
 // checkLastStep checks the last step once all its lines are read.
-func (r *reader) checkLastStep() {
+func (r *parser) checkLastStep() {
 	if len(r.lesson.Steps) == 0 {
 		return
 	}
 	s := &r.lesson.Steps[len(r.lesson.Steps)-1]
-	line := r.line
-	r.line = s.Line
-	right := 0
+	savedLine := r.lineNumber
+	r.lineNumber = s.Line
+	rightCount := 0
 	for _, a := range s.Answers {
-		if a.Right {
-			right++
+		if a.IsRight {
+			rightCount++
 		}
 	}
+	const answersMin, answersMax = 2, 4
+	answerCountOK := len(s.Answers) >= answersMin && len(s.Answers) <= answersMax
 	switch {
-	case s.Kind == Predict && (right != 1 || len(s.Answers) < 2 || len(s.Answers) > 4):
-		r.report("a question has two to four answers, and one of them is right")
+	case s.Kind == Predict && (rightCount != 1 || !answerCountOK):
+		r.reportMistake("a question has two to four answers, and one of them is right")
 	case s.Kind == Predict && s.Until == nil:
-		r.report("add a line \"until\" that says when the run has shown the answer")
+		r.reportMistake("add a line \"until\" that says when the run has shown the answer")
 	case s.Kind == Do && s.Goal == nil:
-		r.report("add a line \"goal\" that says what the reader has to reach")
+		r.reportMistake("add a line \"goal\" that says what the reader has to reach")
 	case s.Kind == Do && len(s.Solution) == 0:
-		r.report("a task needs a solution that the test can play: \"solution at +10ms crash n1\"")
+		r.reportMistake("a task needs a solution that the test can play: \"solution at +10ms crash n1\"")
 	}
-	r.line = line
+	r.lineNumber = savedLine
 }
 
 // readFact parses a fact of the current line. It reports a mistake and returns nil if the fact is malformed.
-func (r *reader) readFact(text string) *Fact {
+func (r *parser) readFact(text string) *Fact {
 	f, err := ParseFact(text)
 	if err != nil {
-		r.report(err.Error())
+		r.reportMistake(err.Error())
 		return nil
 	}
-	f.Line = r.line
+	f.Line = r.lineNumber
 	return f
 }
 
 // readNumber parses the number of a lesson, and reports a mistake if it is out of range.
-func (r *reader) readNumber(word string) int {
+func (r *parser) readNumber(word string) int {
 	n, err := strconv.Atoi(word)
 	if err != nil || n < 1 || n > 99 {
-		r.report("write a number from 1 to 99, not \"" + word + "\"")
+		r.reportMistake("write a number from 1 to 99, not \"" + word + "\"")
 	}
 	return n
 }

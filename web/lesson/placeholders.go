@@ -12,23 +12,23 @@ import (
 
 // Values are the numbers and names from a run that fill the placeholders of a text.
 type Values struct {
-	Run           *view.Run
-	Since, Now    consensus.Time            // the period that {elapsed} and {messages} are about; all other values are taken at Now
-	Node          consensus.NodeID          // the node that {node} names
-	Actions, Best int                       // the actions with which the reader has solved a task, and the fewest known
-	Steps         map[string]consensus.Time // when the steps of the run begin
+	Run                          *view.Run
+	Since, Now                   consensus.Time            // the period of {elapsed} and {messages}; other values are taken at Now
+	Node                         consensus.NodeID          // the node that {node} names
+	ActionCount, BestActionCount int                       // of the reader's solution of a task, and of the shortest known one
+	StepStarts                   map[string]consensus.Time // by Step.ID
 }
 
 // ValuesAt returns the values for the text of a step. If answered is set, it returns those for the explanations
 // that follow the answer. steps and places belong to run.
 func ValuesAt(run *view.Run, steps []Step, places []Place, step int, answered bool) Values {
 	p := &places[step]
-	v := Values{Run: run, Since: p.From, Now: p.At, Node: p.nodeBefore, Steps: map[string]consensus.Time{}}
+	v := Values{Run: run, Since: p.PreviousEnd, Now: p.Start, Node: p.nodeBeforeAnswer, StepStarts: map[string]consensus.Time{}}
 	if answered {
-		v.Since, v.Now, v.Node = p.At, p.Until, p.nodeAfter
+		v.Since, v.Now, v.Node = p.Start, p.End, p.nodeAfterAnswer
 	}
 	for i := range places[:step+1] {
-		v.Steps[steps[i].ID] = places[i].At
+		v.StepStarts[steps[i].ID] = places[i].Start
 	}
 	return v
 }
@@ -43,7 +43,7 @@ func (v *Values) Fill(text string) (filled string, unknown []string) {
 			return b.String() + text, unknown
 		}
 		b.WriteString(before)
-		value, ok := v.value(name)
+		value, ok := v.lookup(name)
 		if !ok {
 			value = "{" + name + "}"
 			unknown = append(unknown, name)
@@ -65,10 +65,10 @@ func BlankPlaceholders(text string) string {
 	}
 }
 
-// value returns the value of a placeholder.
-func (v *Values) value(name string) (string, bool) {
-	n := v.Run.Before(v.Now)
-	st := v.Run.State(n)
+// lookup returns the value of a placeholder, and whether it has one.
+func (v *Values) lookup(name string) (string, bool) {
+	eventCount := v.Run.CountEventsUntil(v.Now)
+	st := v.Run.State(eventCount)
 	term, leader := v.Run.Leader(st)
 	switch name {
 	case "node":
@@ -78,45 +78,45 @@ func (v *Values) value(name string) (string, bool) {
 	case "term":
 		return v.Run.TermText(term), true
 	case "time":
-		return formatSpan(v.Now), true
+		return formatRoundedSpan(v.Now), true
 	case "elapsed":
-		return formatSpan(v.Now - v.Since), true
+		return formatRoundedSpan(v.Now - v.Since), true
 	case "nodes":
 		return strconv.Itoa(len(st.Nodes)), true
 	case "majority":
 		return strconv.Itoa(v.Run.Members(st).Voters.Len()/2 + 1), true
 	case "messages":
-		sent := 0
-		for i := v.Run.Before(v.Since); i < n; i++ {
+		sentCount := 0
+		for i := v.Run.CountEventsUntil(v.Since); i < eventCount; i++ {
 			if e := v.Run.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
-				sent++
+				sentCount++
 			}
 		}
-		return strconv.Itoa(sent), true
+		return strconv.Itoa(sentCount), true
 	case "answer":
-		for i := n - 1; i >= 0; i-- {
+		for i := eventCount - 1; i >= 0; i-- {
 			if e := v.Run.Event(i); e.Kind == trace.Answer {
 				return texts.Answer(v.Run.Text(e.D)), true
 			}
 		}
 		return "", false
 	case "actions":
-		return strconv.Itoa(v.Actions), v.Best > 0
+		return strconv.Itoa(v.ActionCount), v.BestActionCount > 0
 	case "best":
-		return strconv.Itoa(v.Best), v.Best > 0
+		return strconv.Itoa(v.BestActionCount), v.BestActionCount > 0
 	}
 	if id, ok := strings.CutPrefix(name, "since "); ok {
-		at, known := v.Steps[id]
-		return formatSpan(v.Now - at), known
+		at, known := v.StepStarts[id]
+		return formatRoundedSpan(v.Now - at), known
 	}
-	if i := v.Run.OptionNamed(name); i >= 0 {
+	if i := v.Run.OptionIndex(name); i >= 0 {
 		return v.Run.FormatOption(i, v.Run.Option(st, i)), true
 	}
 	return "", false
 }
 
-// formatSpan writes a duration in whole milliseconds, or with a tenth below 10 ms.
-func formatSpan(d consensus.Duration) string {
+// formatRoundedSpan formats a duration, rounded to whole milliseconds. Below 10 ms, it keeps one decimal.
+func formatRoundedSpan(d consensus.Duration) string {
 	unit := consensus.Millisecond
 	if d < 10*consensus.Millisecond {
 		unit /= 10

@@ -10,7 +10,7 @@ import (
 // leg may be left once that is reached.
 func TestPlayLegs(t *testing.T) {
 	const end = 10 * consensus.Millisecond
-	legs := []Leg{{To: end, Real: consensus.Second}}
+	legs := []Leg{{To: end, RealTime: consensus.Second}}
 	for short := range consensus.Duration(500) {
 		at, left := PlayLegs(legs, 0, consensus.Second-short)
 		if at > end || at == end && len(left) > 0 || at < end && len(left) == 0 {
@@ -29,8 +29,8 @@ func TestTimeThatIsLeftGoesToTheNextLeg(t *testing.T) {
 }
 
 func TestLongLegsAreShortenedInProportion(t *testing.T) {
-	legs := []Leg{{Real: WaitMax}, {Real: 3 * WaitMax}}
-	if shortenLegs(legs); legs[0].Real != WaitMax/4 || legs[1].Real != 3*WaitMax/4 {
+	legs := []Leg{{RealTime: WaitMax}, {RealTime: 3 * WaitMax}}
+	if shortenLegs(legs); legs[0].RealTime != WaitMax/4 || legs[1].RealTime != 3*WaitMax/4 {
 		t.Errorf("the legs are %v", legs)
 	}
 }

@@ -12,10 +12,10 @@ import (
 
 // Question is a question in words, as a lesson, the quiz and a live room ask it.
 type Question struct {
-	Text    string      // "" if the run has not come to the question
-	Facts   [][3]string // a table of what the reader needs to know; the first row is the header
-	Options []Option
-	Right   string // the key of the right option; "" until the run has shown it
+	Text     string      // "" if the run has not reached the question
+	Table    [][3]string // what the reader needs to know; the first row is the header
+	Options  []Option
+	RightKey string // the key of the right option; "" until the run has shown it
 }
 
 // Option is an answer that a question offers.
@@ -40,61 +40,64 @@ func YesOrNo(why string) []Option {
 }
 
 // StepQuestion returns the question of a Predict or Decide step. The steps and places are those of its run. revealed
-// says that the run has shown the answer.
+// is true once the run has shown the answer.
 func StepQuestion(run *view.Run, steps []Step, places []Place, step int, revealed bool) Question {
-	fill := func(text string, after bool) string {
-		values := ValuesAt(run, steps, places, step, after)
+	const beforeAnswer, afterAnswer = false, true
+	fill := func(text string, answered bool) string {
+		values := ValuesAt(run, steps, places, step, answered)
 		text, _ = values.Fill(text)
 		return text
 	}
 	text, place := &steps[step].Text, &places[step]
 	if steps[step].Kind == Decide {
-		q := place.Asked.Question(run, "", revealed)
+		q := place.Request.Question(run, "", revealed)
 		if revealed && text.Why != "" {
-			q.Options = YesOrNo(fill(text.Why, true))
+			q.Options = YesOrNo(fill(text.Why, afterAnswer))
 		}
 		return q
 	}
-	q := Question{Text: fill(text.Question, false)}
+	q := Question{Text: fill(text.Question, beforeAnswer)}
 	for _, a := range text.Answers { // not in the order of lesson.txt, which often begins with the right answer
-		o := Option{Key: a.Key, Text: fill(a.Text, false)}
+		o := Option{Key: a.Key, Text: fill(a.Text, beforeAnswer)}
 		if revealed {
-			o.Why, q.Right = fill(a.Why, true), place.Right
+			o.Why, q.RightKey = fill(a.Why, afterAnswer), place.RightKey
 		}
 		q.Options = append(q.Options, o)
 	}
 	return q
 }
 
-// Question asks how the node answers the request. who is the name of the person who is asked, or ""
-// for the reader. revealed says that the run has shown the answer.
-func (r *Request) Question(run *view.Run, who string, revealed bool) Question {
-	sent, _ := run.Message(r.Message)
-	if sent < 0 || run.MessageInfo(run.Event(sent).Sub) == nil {
+// Question returns a question about how the node answers the request. personName is the person who is asked, or ""
+// for the reader. revealed is true once the run has shown the answer.
+func (r *Request) Question(run *view.Run, personName string, revealed bool) Question {
+	sendIndex, _ := run.MessageEvents(r.MessageID)
+	if sendIndex < 0 || run.MessageInfo(run.Event(sendIndex).Sub) == nil {
 		return Question{}
 	}
-	e := run.Event(sent)
-	kind, _, _ := strings.Cut(strings.ToLower(run.MessageInfo(e.Sub).Name), " ")
-	address, column := texts.Get("decide.you", "node", r.Node.String()), texts.Get("decide.mine")
-	if who != "" {
-		address, column = texts.Get("play.asked", "who", who), r.Node.String()
+	e := run.Event(sendIndex)
+	messageName, _, _ := strings.Cut(strings.ToLower(run.MessageInfo(e.Sub).Name), " ")
+	introduction, nodeHeading := texts.Get("decide.you", "node", r.Node.String()), texts.Get("decide.mine")
+	if personName != "" {
+		introduction, nodeHeading = texts.Get("play.asked", "who", personName), r.Node.String()
 	}
-	asked := texts.Or("decide."+run.Protocol.Name+"."+kind, texts.Get("decide.any"),
+	questionText := texts.Or("decide."+run.Protocol.Name+"."+messageName, texts.Get("decide.any"),
 		"peer", r.Peer.String(), "message", run.MessageName(e.Sub), "term", run.TermText(e.Term))
-	q := Question{Text: texts.Join(address, asked), Options: YesOrNo("")}
-	q.Facts = append([][3]string{{texts.Get("decide.node"), column, r.Peer.String()}}, r.facts(run, e, kind == "requestvote")...)
+	q := Question{Text: texts.Join(introduction, questionText), Options: YesOrNo("")}
+	header := [3]string{texts.Get("decide.node"), nodeHeading, r.Peer.String()}
+	q.Table = append([][3]string{header}, r.comparisonRows(run, e, messageName == "requestvote")...)
 	if revealed {
-		q.Options, q.Right = YesOrNo(r.Reasons(run)), r.Right()
+		q.Options, q.RightKey = YesOrNo(r.Explanation(run)), r.RightKey()
 	}
 	return q
 }
 
-// facts compares the node with the sender of the request: their terms, their logs, and perhaps their votes.
-func (r *Request) facts(run *view.Run, send *trace.Event, withVotes bool) [][3]string {
-	st := run.State(run.Before(r.Before()))
+// comparisonRows compares the node with the sender of the request: their terms, their logs, and, if withVotes is set,
+// their votes.
+func (r *Request) comparisonRows(run *view.Run, send *trace.Event, withVotes bool) [][3]string {
+	st := run.State(run.CountEventsUntil(r.JustBeforeArrival()))
 	node, peer := st.Node(r.Node), st.Node(r.Peer)
 	rows := [][3]string{{view.Label(run.TermWord()), run.TermText(node.Term), run.TermText(send.Term)}}
-	if run.Protocol.Slots {
+	if run.Protocol.HasSlots {
 		return rows
 	}
 	vote := func(n *trace.Node) string {
@@ -104,10 +107,10 @@ func (r *Request) facts(run *view.Run, send *trace.Event, withVotes bool) [][3]s
 		return n.Vote.String()
 	}
 	lastEntry := func(n *trace.Node) string {
-		if n.Last() == 0 {
+		if n.LastIndex() == 0 {
 			return texts.Get("decide.empty")
 		}
-		return texts.Get("decide.entry", "index", strconv.Itoa(int(n.Last())), "term", run.TermText(n.At(n.Last()).Term))
+		return texts.Get("decide.entry", "index", strconv.Itoa(int(n.LastIndex())), "term", run.TermText(n.At(n.LastIndex()).Term))
 	}
 	if withVotes {
 		rows = append(rows, [3]string{texts.Get("decide.vote", "term", run.TermText(send.Term)), vote(node), vote(peer)})

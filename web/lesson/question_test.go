@@ -23,7 +23,7 @@ at 60ms timeout n3
 `
 
 // describe writes a question with its table and its right answer.
-func describe(q Question) string { return fmt.Sprint(q.Text, " ", q.Facts[1:], " ", q.Right) }
+func describe(q Question) string { return fmt.Sprint(q.Text, " ", q.Table[1:], " ", q.RightKey) }
 
 func TestADecideStepAsksAboutTheNextRequest(t *testing.T) {
 	run, end := play(t, election)
@@ -32,7 +32,7 @@ func TestADecideStepAsksAboutTheNextRequest(t *testing.T) {
 		"en.txt":  "== first\n> {node} is free.\n== second\n",
 	}, "zh")
 	places, unreached := Locate(l.Steps, run, end.T)
-	if unreached != "" || places[0].At != 11*ms-1 || places[1].At != 70*ms-1 || places[1].Until != 70*ms {
+	if unreached != "" || places[0].Start != 11*ms-1 || places[1].Start != 70*ms-1 || places[1].End != 70*ms {
 		t.Fatalf("the steps are at %+v; %q is not reached", places, unreached)
 	}
 	for step, want := range [][2]string{
@@ -40,7 +40,7 @@ func TestADecideStepAsksAboutTheNextRequest(t *testing.T) {
 		{"[[Term 1 2] [Vote in term 2 nobody N3] [Last entry 1, term 1 empty]] no", "N2 does not vote for N3 in term 2"},
 	} {
 		open, revealed := StepQuestion(run, l.Steps, places, step, false), StepQuestion(run, l.Steps, places, step, true)
-		if open.Right+open.Options[0].Why != "" || !strings.HasSuffix(describe(revealed), want[0]) || !strings.HasPrefix(revealed.Options[0].Why, want[1]) {
+		if open.RightKey+open.Options[0].Why != "" || !strings.HasSuffix(describe(revealed), want[0]) || !strings.HasPrefix(revealed.Options[0].Why, want[1]) {
 			t.Errorf("step %d asks %+v, and then %s: %s", step, open, describe(revealed), revealed.Options[0].Why)
 		}
 	}
@@ -61,10 +61,10 @@ func TestEachRequestIsFoundWithItsOwnAnswer(t *testing.T) {
 			continue
 		}
 		found++
-		sent, _ := run.Message(next.Message)
-		asked, reply := run.Event(sent), run.Event(next.reply)
-		same, answered := RequestOf(run, next.Message)
-		if !answered || same.reply != next.reply || same.Yes != next.Yes || reply.Kind != trace.Send || run.IsRoutine(reply.ID) ||
+		sent, _ := run.MessageEvents(next.MessageID)
+		asked, reply := run.Event(sent), run.Event(next.replyEvent)
+		same, answered := RequestOf(run, next.MessageID)
+		if !answered || same.replyEvent != next.replyEvent || same.Accepted != next.Accepted || reply.Kind != trace.Send || run.IsRoutine(reply.ID) ||
 			asked.Node != reply.Peer || asked.Peer != reply.Node || asked.Flags&consensus.FlagReply != 0 {
 			t.Fatalf("after %d events the request is %+v, and by its number %+v", i, next, same)
 		}
@@ -87,8 +87,8 @@ func TestWhoMakesAFactTrueAndWhen(t *testing.T) {
 		if fact, err := ParseFact(text); err == nil {
 			j := NewJudge(run, fact, view.Cursor{})
 			got = "never"
-			if at, ok := j.When(end.T); ok {
-				got = fmt.Sprintf("%d %v", at/ms, j.Who)
+			if at, ok := j.FirstTrueTime(end.T); ok {
+				got = fmt.Sprintf("%d %v", at/ms, j.LastActor)
 			}
 		}
 		if got != want {
@@ -103,10 +103,10 @@ func TestLegsCoverTheirStretchWithinTheLongestWait(t *testing.T) {
 		legs, ok := PlanLegs(run, 5*ms, end.T)
 		at, total := 5*ms, consensus.Duration(0)
 		for _, l := range legs {
-			if l.From != at || l.To <= at || l.Real <= 0 {
+			if l.From != at || l.To <= at || l.RealTime <= 0 {
 				t.Fatalf("at %d the leg is %+v", at, l)
 			}
-			at, total = l.To, total+l.Real
+			at, total = l.To, total+l.RealTime
 		}
 		if at != end.T || total > WaitMax || ok != followable {
 			t.Errorf("%sthe legs end at %d and take %d; a reader can follow: %t", script, at, total, ok)

@@ -26,12 +26,12 @@ func ScriptLength(script string) consensus.Time {
 
 // TruncateScript returns a script without its markers and without the actions after a moment. A task begins with
 // this script, because the reader acts from that moment on.
-func TruncateScript(script string, at consensus.Time) string {
+func TruncateScript(script string, until consensus.Time) string {
 	var b strings.Builder
 	for line := range strings.Lines(script) {
 		words := strings.Fields(line)
 		if len(words) > 2 && words[0] == "at" {
-			if t, err := scenario.ParseSpan(words[1]); err == nil && t > at || words[2] == "mark" {
+			if t, err := scenario.ParseSpan(words[1]); (err == nil && t > until) || words[2] == "mark" {
 				continue
 			}
 		}
@@ -42,22 +42,22 @@ func TruncateScript(script string, at consensus.Time) string {
 
 // ResolveSolutionLine turns a line of a solution into a line of a script, for a step that begins at a moment. For a step
 // at 100 ms, "at +20ms crash n1" becomes "at 120ms crash n1".
-func ResolveSolutionLine(line string, at consensus.Time) (string, error) {
+func ResolveSolutionLine(line string, stepStart consensus.Time) (string, error) {
 	words := strings.SplitN(line, " ", 3)
 	if len(words) < 3 || words[0] != "at" || !strings.HasPrefix(words[1], "+") {
 		return "", errors.New("a line of a solution begins with the time since the beginning of the step: at +20ms crash n1")
 	}
-	after, err := scenario.ParseSpan(words[1][1:])
-	if err == nil && after == 0 {
+	delay, err := scenario.ParseSpan(words[1][1:])
+	if err == nil && delay == 0 {
 		err = errors.New("the reader needs some time: write at +1ms instead of at +0ms")
 	}
-	return "at " + scenario.FormatSpan(at+after) + " " + words[2], err
+	return "at " + scenario.FormatSpan(stepStart+delay) + " " + words[2], err
 }
 
 // Escape encodes lines of a script for the fragment of a URL. "at 20ms cut n1 > n2" becomes at_20ms_cut_n1_%3E_n2,
 // and semicolons separate the lines.
 func Escape(script string) string {
-	const digits = "0123456789ABCDEF"
+	const hexDigits = "0123456789ABCDEF"
 	var b strings.Builder
 	for i := range len(script) {
 		switch c := script[i]; {
@@ -68,7 +68,7 @@ func Escape(script string) string {
 		case c >= '0' && c <= '9', c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c == '.', c == '-', c == ':':
 			b.WriteByte(c)
 		default:
-			b.Write([]byte{'%', digits[c>>4], digits[c&15]})
+			b.Write([]byte{'%', hexDigits[c>>4], hexDigits[c&0xf]})
 		}
 	}
 	return b.String()

@@ -50,7 +50,7 @@ func TestARunEndsWhatPlainBegan(t *testing.T) {
 	l, _ := Parse("a", Files{stepsFile: "challenge 3\ntell a\nplain\ntell b\nrun other.txt\ntell c\n"}, "en")
 	got := fmt.Sprint(l.Number, " ", l.Part)
 	for _, s := range l.Steps {
-		got += fmt.Sprint(", ", s.Run, " ", s.Plain)
+		got += fmt.Sprint(", ", s.Run, " ", s.Simplified)
 	}
 	if want := "3 challenges, run false, run true, other false"; got != want {
 		t.Errorf("the lesson is %q, want %q", got, want)
@@ -60,7 +60,7 @@ func TestARunEndsWhatPlainBegan(t *testing.T) {
 func TestMinutes(t *testing.T) {
 	for want, step := range map[int]Step{
 		1: {Kind: Tell},
-		2: {Kind: Do, Text: Section{Done: strings.Repeat("word ", 150)}},
+		2: {Kind: Do, Text: Section{SolvedText: strings.Repeat("word ", 150)}},
 		3: {Kind: Tell, Text: Section{Title: strings.Repeat("字", 900)}},
 		4: {Kind: Predict, Text: Section{Answers: []AnswerText{{Why: strings.Repeat("word ", 570)}, {Why: strings.Repeat("word ", 570)}}}},
 	} {

@@ -13,29 +13,35 @@ import (
 
 // Bounds of a story.
 const (
-	storySteps     = 9                          // steps before the end
-	stallSteps     = 5                          // steps of a run that gets stuck; later steps would only repeat them
-	storyLines     = 500                        // lines of the feed from which the steps are chosen
-	storySentences = 4                          // sentences in a step
-	storyStepGap   = 15 * consensus.Millisecond // a longer pause between events begins a new step
+	storyStepsMax    = 9                          // steps before the end
+	stallStepsMax    = 5                          // steps of a run that gets stuck; later steps would only repeat them
+	feedLinesMax     = 500                        // lines of the feed from which the steps are chosen
+	stepSentencesMax = 4                          // sentences in a step
+	storyStepGap     = 15 * consensus.Millisecond // a longer pause between events begins a new step
+)
+
+// Whether a story includes the attempts of nodes to become leader.
+const (
+	includeAttempts = true
+	omitAttempts    = false
 )
 
 // Outcome is the subject of a story: a run that a search found, and how it ends.
 type Outcome struct {
-	Script string
-	End    view.Cursor
-	Broken view.Breach // the promise that breaks at the end; the zero value: none
-	Stall  string      // why the cluster makes no progress at the end; "": it does
+	Script      string
+	End         view.Cursor
+	Breach      view.Breach // the promise (a safety property) that breaks at the end; the zero value if none does
+	StallReason string      // why the cluster makes no progress at the end; "" if it makes progress
 }
 
 // breaksPromise reports whether a promise breaks at the end of the run.
-func (o *Outcome) breaksPromise() bool { return o.Broken.Name != "" }
+func (o *Outcome) breaksPromise() bool { return o.Breach.Name != "" }
 
 // topic identifies what a sentence is about, so that a story does not repeat it.
 type topic struct {
-	node, peer consensus.NodeID
-	rule       consensus.RuleID
-	outcome    uint8
+	node, peer  consensus.NodeID
+	rule        consensus.RuleID
+	ruleOutcome uint8
 }
 
 // topicOf returns the topic of an event.
@@ -45,76 +51,79 @@ func topicOf(e *trace.Event) topic { return topic{e.Node, e.Peer, e.Rule, e.Sub}
 // that is off would have made a difference. It also returns the cursor of each step, because many events can have
 // the same time.
 func Story(run *view.Run, outcome Outcome) (Files, []view.Cursor) {
-	steps := collectSteps(run, &outcome, true)
+	steps := collectSteps(run, &outcome, includeAttempts)
 	switch n := len(steps); {
-	case outcome.Stall != "":
-		steps = steps[:min(n, stallSteps)]
-	case n > storySteps: // too long: leave out the attempts to lead
-		steps = collectSteps(run, &outcome, false)
-		steps = steps[max(0, len(steps)-storySteps):]
+	case outcome.StallReason != "":
+		steps = steps[:min(n, stallStepsMax)]
+	case n > storyStepsMax:
+		steps = collectSteps(run, &outcome, omitAttempts)
+		steps = steps[max(0, len(steps)-storyStepsMax):]
 	}
-	head, first := firstStep(run, &outcome)
+	header, first := firstStep(run, &outcome)
 	steps = slices.Insert(steps, 0, first)
-	broken := texts.Join(outcome.Broken.Text, describeConflict(run, &outcome))
+	breachText := texts.Join(outcome.Breach.Text, describeConflict(run, &outcome))
 	switch n := len(steps); {
-	case outcome.Stall != "":
-		sentences := []string{texts.Get("stall." + outcome.Stall), texts.Get("story.warning")}
-		steps = append(steps, storyStep{at: outcome.End, title: texts.Get("story.stall"), sentences: sentences})
-	case n > 1 && steps[n-1].at.T == outcome.End.T && steps[n-1].weight != weightMissedRule:
-		steps[n-1].add(outcome.End, broken, texts.Get("story.broken", "name", outcome.Broken.Name), weightTop)
+	case outcome.StallReason != "":
+		sentences := []string{texts.Get("stall." + outcome.StallReason), texts.Get("story.warning")}
+		steps = append(steps, storyStep{end: outcome.End, title: texts.Get("story.stall"), sentences: sentences})
+	case n > 1 && steps[n-1].end.T == outcome.End.T && steps[n-1].titleWeight != weightMissedRule:
+		// The promise breaks at the time of the last step, so that step also describes the breach.
+		steps[n-1].addSentence(outcome.End, breachText, texts.Get("story.broken", "name", outcome.Breach.Name), weightBreach)
 	default:
-		steps = append(steps, storyStep{at: outcome.End, title: texts.Get("story.broken", "name", outcome.Broken.Name), sentences: []string{broken}})
+		title := texts.Get("story.broken", "name", outcome.Breach.Name)
+		steps = append(steps, storyStep{end: outcome.End, title: title, sentences: []string{breachText}})
 	}
 
-	plan, text, cursors := printSteps(steps)
-	return Files{stepsFile: plan, "run.txt": outcome.Script, texts.Language() + ".txt": head + text}, cursors
+	stepsText, sections, cursors := formatSteps(steps)
+	return Files{stepsFile: stepsText, "run.txt": outcome.Script, texts.Language() + ".txt": header + sections}, cursors
 }
 
-// printSteps returns the contents of lesson.txt, the sections of the texts, and the cursor of each step.
-func printSteps(steps []storyStep) (string, string, []view.Cursor) {
-	var plan, text strings.Builder
-	plan.WriteString("lesson 1 raft\n")
-	at := make([]view.Cursor, len(steps))
+// formatSteps returns the contents of lesson.txt, the sections of the texts, and the cursor of each step.
+func formatSteps(steps []storyStep) (stepsText, sectionsText string, cursors []view.Cursor) {
+	var stepLines, sections strings.Builder
+	stepLines.WriteString("lesson 1 raft\n")
+	cursors = make([]view.Cursor, len(steps))
 	for i, s := range steps {
 		name := "s" + strconv.Itoa(i)
-		gap := s.at.T - at[max(0, i-1)].T
-		plan.WriteString("\ntell " + name + "\n  when " + strconv.FormatInt(int64(gap), 10) + "ns passed\n")
+		gap := s.end.T - cursors[max(0, i-1)].T
+		stepLines.WriteString("\ntell " + name + "\n  when " + strconv.FormatInt(int64(gap), 10) + "ns passed\n")
 		if i == 0 {
-			plan.WriteString("  show logs\n")
+			stepLines.WriteString("  show logs\n")
 		}
-		at[i] = s.at
-		text.WriteString("\n== " + name + "\n# " + s.title + "\n" + strings.Join(s.sentences, "\n") + "\n")
+		cursors[i] = s.end
+		sections.WriteString("\n== " + name + "\n# " + s.title + "\n" + strings.Join(s.sentences, "\n") + "\n")
 	}
-	return plan.String(), text.String(), at
+	return stepLines.String(), sections.String(), cursors
 }
 
-// firstStep returns the header of the lesson's texts, and the first step. That step names the rules that are off and matter here.
-func firstStep(run *view.Run, outcome *Outcome) (head string, first storyStep) {
-	off, others := missedRule(run, outcome)
-	if title, lie := firstLie(run, outcome); off.Name == "" && title != "" {
+// firstStep returns the header of the lesson's texts, and the first step. That step names the rules that are off
+// and affect the outcome. If no rule is off, it describes the first lie, if there is one.
+func firstStep(run *view.Run, outcome *Outcome) (header string, first storyStep) {
+	disabledRule, otherRules := mainDisabledRule(run, outcome)
+	if title, lie := firstLie(run, outcome); disabledRule.Name == "" && title != "" {
 		return "title: " + texts.Get("story.liar", "lie", title) + "\nabout: " + lie + "\nlearned: " + texts.Get("story.liar.learned") + "\n",
-			storyStep{title: title, sentences: []string{lie, texts.Get("story.liar.watch", "name", outcome.Broken.Name)}}
+			storyStep{title: title, sentences: []string{lie, texts.Get("story.liar.watch", "name", outcome.Breach.Name)}}
 	}
-	if off.Name == "" {
+	if disabledRule.Name == "" {
 		return "title: " + texts.Get("story.way") + "\nabout: " + texts.Get("story.way") + "\nlearned: " + texts.Get("story.other") + "\n",
 			storyStep{title: texts.Get("story.start"), sentences: []string{texts.Get("story.shortest")}}
 	}
-	first = storyStep{title: texts.Get("story.off"), sentences: []string{texts.Get("story.rule", "name", off.Name, "says", off.Description)}}
-	if off.Source != "" {
-		first.sentences = append(first.sentences, texts.Get("story.source", "source", off.Source))
+	first = storyStep{title: texts.Get("story.off"), sentences: []string{texts.Get("story.rule", "name", disabledRule.Name, "says", disabledRule.Description)}}
+	if disabledRule.Source != "" {
+		first.sentences = append(first.sentences, texts.Get("story.source", "source", disabledRule.Source))
 	}
 	switch {
-	case outcome.Stall != "":
+	case outcome.StallReason != "":
 		first.sentences = append(first.sentences, texts.Get("story.watch-stall"))
 	case outcome.breaksPromise():
-		first.sentences = append(first.sentences, texts.Get("story.watch", "name", outcome.Broken.Name))
+		first.sentences = append(first.sentences, texts.Get("story.watch", "name", outcome.Breach.Name))
 	}
-	if len(others) > 0 {
-		first.sentences = append(first.sentences, texts.Get("story.others", "names", view.List(others)))
+	if len(otherRules) > 0 {
+		first.sentences = append(first.sentences, texts.Get("story.others", "names", view.List(otherRules)))
 	}
-	without := texts.Get("wait.without", "without", off.Without)
-	return "title: " + texts.Get("story.title", "rule", off.Name) + "\nabout: " + without + "\nread: " + off.Source + "\n" +
-		"learned: " + texts.Join(without, texts.Get("story.learned", "says", off.Description)) + "\n", first
+	consequence := texts.Get("wait.without", "without", disabledRule.EffectWhenOff)
+	return "title: " + texts.Get("story.title", "rule", disabledRule.Name) + "\nabout: " + consequence + "\nread: " + disabledRule.Source + "\n" +
+		"learned: " + texts.Join(consequence, texts.Get("story.learned", "says", disabledRule.Description)) + "\n", first
 }
 
 // firstLie returns the title of the first lie that a node is set to tell, and a sentence about it. Both are "" if no node lies.

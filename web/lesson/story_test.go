@@ -32,7 +32,7 @@ func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 	must(t, w.Schedule(script.Actions))
 	w.RunUntil(script.End(), 0)
 	_, events := w.Drain()
-	texts := make([]string, w.Texts())
+	texts := make([]string, w.TextCount())
 	for i := range texts {
 		texts[i] = w.Text(uint32(i))
 	}
@@ -40,10 +40,10 @@ func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 	run.Open(w.Protocol(), w.Machine(), script.Setup)
 	must(t, run.Add(0, events, 0, texts))
 	var judges jury.Jury
-	for question, progress, more := run.Unjudged(); more; question, progress, more = run.Unjudged() {
-		verdict, err := judges.Hear(question)
+	for question, progress, more := run.NextJudgeCommand(); more; question, progress, more = run.NextJudgeCommand() {
+		verdict, err := judges.JudgeMoments(question)
 		must(t, err)
-		run.Judged(verdict, progress)
+		run.StoreVerdict(verdict, progress)
 	}
 	return run, run.Moment(script.End())
 }
@@ -52,9 +52,9 @@ func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 // sentence of a step. If no promise breaks, the story is about a stall.
 func outline(t *testing.T, script string) string {
 	run, end := play(t, script)
-	outcome := Outcome{Script: script, End: end, Stall: "no-leader"}
-	if broken, ok := run.Broken(); ok {
-		outcome = Outcome{Script: script, End: run.At(broken.Event + 1), Broken: broken}
+	outcome := Outcome{Script: script, End: end, StallReason: "no-leader"}
+	if broken, ok := run.FirstBreach(); ok {
+		outcome = Outcome{Script: script, End: run.At(broken.Event + 1), Breach: broken}
 	}
 	files, cursors := Story(run, outcome)
 	l, _ := Parse("", files, "en")
@@ -64,10 +64,10 @@ func outline(t *testing.T, script string) string {
 	}
 	text := l.Text.Title
 	for i, step := range l.Steps {
-		if places[i].At != cursors[i].T || i < len(l.Steps)-1 && len(run.Violations(cursors[i], 1)) > 0 {
-			t.Errorf("step %d begins at %v, and shows %+v", i, places[i].At, cursors[i])
+		if places[i].Start != cursors[i].T || i < len(l.Steps)-1 && len(run.Violations(cursors[i], 1)) > 0 {
+			t.Errorf("step %d begins at %v, and shows %+v", i, places[i].Start, cursors[i])
 		}
-		text += "\n" + scenario.FormatSpan(places[i].At) + " " + step.Text.Title + " " + strings.Repeat(".", len(step.Text.Paragraphs))
+		text += "\n" + scenario.FormatSpan(places[i].Start) + " " + step.Text.Title + " " + strings.Repeat(".", len(step.Text.Paragraphs))
 	}
 	return text
 }

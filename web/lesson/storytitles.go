@@ -20,13 +20,14 @@ const (
 	weightLeader                // a node leads: a new step begins
 	weightLie                   // a node lies
 	weightMissedRule            // a rule that is off would have made a difference
-	weightTop                   // the promise breaks
+	weightBreach                // the promise breaks
 )
 
 // titleOf returns a title for a line of the feed, and its weight: 0 if a story may leave the line
-// out. If withAttempts is set, attempts to lead have a weight too. missed says that a rule that is off mattered here.
-func titleOf(run *view.Run, l view.Line, withAttempts, missed bool) (title string, weight int) {
-	e := run.Event(l.Event)
+// out. If withAttempts is set, attempts to lead have a weight too. isDecisiveMiss is true if a rule that is off
+// would have changed the outcome here.
+func titleOf(run *view.Run, line view.Line, withAttempts, isDecisiveMiss bool) (title string, weight int) {
+	e := run.Event(line.Event)
 	node := e.Node.String()
 	switch e.Kind {
 	case trace.Crash, trace.WriteLost:
@@ -46,17 +47,17 @@ func titleOf(run *view.Run, l view.Line, withAttempts, missed bool) (title strin
 	case trace.Heal:
 		return texts.Get("story.heal"), weightMinor
 	case trace.Rule:
-		if !missed && run.Protocol.IsByzantine() { // such an algorithm has no elections, so its decisions get the titles
-			return blockTitle(run, e)
+		if !isDecisiveMiss && run.Protocol.IsByzantine() { // such an algorithm has no elections, so its decisions get the titles
+			return decisionTitle(run, e)
 		}
-		role, term := roleAfter(run, l.Event)
+		role, term := roleAfter(run, line.Event)
 		switch {
-		case missed:
+		case isDecisiveMiss:
 			return texts.Get("story.missing"), weightMissedRule
-		case role.Leads:
+		case role.IsLeader:
 			return strings.TrimSuffix(run.LeaderSentence(e.Node, term), texts.Get("list.stop")), weightLeader
-		case ruleMissed(run, l.Event): // the rule is off, but that had no effect
-		case withAttempts && (role.Seeks || becameCandidate(run, l.Event)):
+		case isRuleMissed(run, line.Event): // the rule is off, but that had no effect
+		case withAttempts && (role.CollectsVotes || becameCandidate(run, line.Event)):
 			key := "story.seeks"
 			if run.Protocol.Leaderless {
 				key = "story.prepares"
@@ -67,18 +68,19 @@ func titleOf(run *view.Run, l view.Line, withAttempts, missed bool) (title strin
 	return "", 0
 }
 
-// blockTitle returns a title for a rule of an algorithm that tolerates liars, and its weight.
-func blockTitle(run *view.Run, e *trace.Event) (title string, weight int) {
-	if decides, _ := run.Protocol.Rule(run.Protocol.Byzantine.Decides); e.Rule == decides {
+// decisionTitle returns a title and its weight if e is the rule by which a Byzantine algorithm decides a value.
+// Otherwise the weight is 0.
+func decisionTitle(run *view.Run, e *trace.Event) (title string, weight int) {
+	if decides, _ := run.Protocol.Rule(run.Protocol.Byzantine.DecisionRule); e.Rule == decides {
 		return texts.Get("story.decides", "node", e.Node.String()), weightVote
 	}
 	return "", 0
 }
 
-// ruleMissed reports whether a rule that is off would have made a difference.
-func ruleMissed(run *view.Run, event int) bool {
+// isRuleMissed reports whether a rule that is off would have made a difference at an event.
+func isRuleMissed(run *view.Run, event int) bool {
 	e := run.Event(event)
-	return e.Kind == trace.Rule && run.State(event).Off.Has(e.Rule) && run.Protocol.Rules[e.Rule-1].Misses(e.Sub)
+	return e.Kind == trace.Rule && run.State(event).RulesOff.Has(e.Rule) && run.Protocol.Rules[e.Rule-1].IsDecisive(e.Sub)
 }
 
 // minorTitle returns a title for a line to which titleOf gives no weight.
@@ -89,7 +91,7 @@ func minorTitle(run *view.Run, event int) string {
 		key = "story.answer"
 	case removesEntries(run, event):
 		key = "story.removes"
-	case notedBefore(run, event, trace.Commit):
+	case occursBeforeRule(run, event, trace.Commit):
 		key = "story.commits"
 	}
 	return texts.Get(key, "node", run.Event(event).Node.String())
@@ -100,11 +102,11 @@ func minorTitle(run *view.Run, event int) string {
 func roleAfter(run *view.Run, event int) (role consensus.RoleInfo, term consensus.Term) {
 	e := run.Event(event)
 	for i := event + 1; i < run.Len() && run.Event(i).T == e.T; i++ {
-		switch r := run.Event(i); {
-		case r.Kind == trace.Rule || r.Kind == trace.Deliver || r.Kind == trace.TimerFire || r.Kind == trace.Write:
+		switch next := run.Event(i); {
+		case next.Kind == trace.Rule || next.Kind == trace.Deliver || next.Kind == trace.TimerFire || next.Kind == trace.Write:
 			return role, 0 // the next rule, or the next step of a node
-		case r.Kind == trace.Role && r.Node == e.Node:
-			return run.Role(r.Sub), cmp.Or(e.Term, run.State(i + 1).Nodes[e.Node-1].Term)
+		case next.Kind == trace.Role && next.Node == e.Node:
+			return run.Role(next.Sub), cmp.Or(e.Term, run.State(i + 1).Nodes[e.Node-1].Term)
 		}
 	}
 	return role, 0
@@ -114,17 +116,17 @@ func roleAfter(run *view.Run, event int) (role consensus.RoleInfo, term consensu
 func becameCandidate(run *view.Run, event int) bool {
 	e := run.Event(event)
 	for i := event - 1; i >= 0 && run.Event(i).Kind != trace.Rule && run.Event(i).T == e.T; i-- {
-		if r := run.Event(i); r.Kind == trace.Role && r.Node == e.Node {
-			return run.Role(r.Sub).Seeks
+		if earlier := run.Event(i); earlier.Kind == trace.Role && earlier.Node == e.Node {
+			return run.Role(earlier.Sub).CollectsVotes
 		}
 	}
 	return false
 }
 
-// changesLog reports whether a rule added, removed or committed entries. Engines note what they add and
-// commit before the rule, and what they remove after it.
+// changesLog reports whether a rule added, removed or committed entries. In the trace, Entry and Commit events come
+// before the Rule event, and a Truncate event comes after it.
 func changesLog(run *view.Run, event int) bool {
-	return removesEntries(run, event) || notedBefore(run, event, trace.Entry) || notedBefore(run, event, trace.Commit)
+	return removesEntries(run, event) || occursBeforeRule(run, event, trace.Entry) || occursBeforeRule(run, event, trace.Commit)
 }
 
 // removesEntries reports whether a node truncates its log right after a Rule event.
@@ -132,12 +134,16 @@ func removesEntries(run *view.Run, event int) bool {
 	return event+1 < run.Len() && run.Event(event+1).Kind == trace.Truncate
 }
 
-// notedBefore reports whether a node has an event of a kind between a Rule event and the previous rule at the same
-// time.
-func notedBefore(run *view.Run, event int, kind trace.Kind) bool {
+// occursBeforeRule reports whether a node has an event of a kind between a Rule event and the previous rule at the
+// same time.
+func occursBeforeRule(run *view.Run, event int, kind trace.Kind) bool {
 	e := run.Event(event)
-	for i := event - 1; i >= 0 && run.Event(i).Kind != trace.Rule && run.Event(i).T == e.T && run.Event(i).Node == e.Node; i-- {
-		if run.Event(i).Kind == kind {
+	for i := event - 1; i >= 0; i-- {
+		earlier := run.Event(i)
+		if earlier.Kind == trace.Rule || earlier.T != e.T || earlier.Node != e.Node {
+			break
+		}
+		if earlier.Kind == kind {
 			return true
 		}
 	}

@@ -8,11 +8,11 @@ import (
 
 // Text holds the texts about a whole lesson, in one language.
 type Text struct {
-	File    string // "en.txt"
-	Title   string
-	About   string // what the reader will understand, for the catalogue
-	Learned string // the summary at the end of the lesson, in one sentence
-	Read    string // the section of the paper
+	File         string // "en.txt"
+	Title        string
+	About        string // what the reader will understand, for the catalogue
+	Summary      string // one sentence for the end of the lesson
+	PaperSection string // what to read about the subject
 }
 
 // Section holds the texts of a step. Paragraphs can have **bold** words and {placeholders}.
@@ -21,20 +21,20 @@ type Section struct {
 	Title      string
 	Paragraphs []string
 	Question   string
-	Why        string // Decide: explains the right answer; "": the rule that the node used explains it
+	Why        string // Decide: explains the right answer; if "", the description of the node's rule is used
 	Answers    []AnswerText
 	Hints      []string
-	Done       string // shown when the task is solved
+	SolvedText string // Do: shown when the task is solved
 }
 
 // AnswerText holds the texts of an answer.
 type AnswerText struct {
 	Key, Text string
-	Why       string // the sentence that explains it
+	Why       string // the sentence that explains why the answer is right or wrong
 	Line      int
 }
 
-// Answer returns the text of an answer.
+// Answer returns the texts of the answer with a key. They are empty if the section has no such answer.
 func (s *Section) Answer(key string) AnswerText {
 	for _, a := range s.Answers {
 		if a.Key == key {
@@ -44,70 +44,70 @@ func (s *Section) Answer(key string) AnswerText {
 	return AnswerText{Key: key}
 }
 
-// readTexts reads a file of texts into the steps of the lesson.
-func (r *reader) readTexts(file, text string) (t Text) {
-	r.file, r.line = file, 0
-	t.File = file
+// readTexts reads a file of texts. It stores each section in its step, and returns the texts before the first section.
+func (r *parser) readTexts(file, text string) (header Text) {
+	r.fileName, r.lineNumber = file, 0
+	header.File = file
 	if text == "" {
-		r.report("the file is missing")
-		return t
+		r.reportMistake("the file is missing")
+		return header
 	}
 	sections := map[string]*Section{}
-	var s *Section
+	var section *Section
 	for line := range strings.Lines(text) {
-		r.line++
+		r.lineNumber++
 		line = strings.TrimSpace(line)
 		switch id, isSection := strings.CutPrefix(line, "== "); {
 		case line == "":
 		case isSection:
 			if id = strings.TrimSpace(id); sections[id] != nil {
-				r.report("there are two sections " + id)
+				r.reportMistake("there are two sections " + id)
 			}
-			s = &Section{Line: r.line}
-			sections[id] = s
-		case s == nil:
-			r.readHeaderLine(&t, line)
+			section = &Section{Line: r.lineNumber}
+			sections[id] = section
+		case section == nil:
+			r.readHeaderLine(&header, line)
 		default:
-			r.readSectionLine(s, line)
+			r.readSectionLine(section, line)
 		}
 	}
-	r.checkHeader(&t)
+	r.checkHeader(&header)
 	r.assignSections(sections)
-	return t
+	return header
 }
 
 // checkHeader reports the lines that are missing before the first section.
-func (r *reader) checkHeader(t *Text) {
-	r.line = 0
-	for _, head := range []struct{ name, text string }{{"title", t.Title}, {"about", t.About}, {"learned", t.Learned}, {"read", t.Read}} {
+func (r *parser) checkHeader(t *Text) {
+	r.lineNumber = 0
+	for _, head := range []struct{ name, text string }{{"title", t.Title}, {"about", t.About}, {"learned", t.Summary}, {"read", t.PaperSection}} {
 		if head.text == "" {
-			r.report("the line \"" + head.name + ":\" is missing")
+			r.reportMistake("the line \"" + head.name + ":\" is missing")
 		}
 	}
 }
 
 // assignSections gives each step its section. It reports steps without a section, and sections without a step.
-func (r *reader) assignSections(sections map[string]*Section) {
+func (r *parser) assignSections(sections map[string]*Section) {
 	for i := range r.lesson.Steps {
 		step := &r.lesson.Steps[i]
 		section := sections[step.ID]
 		delete(sections, step.ID)
 		if section == nil {
-			r.line = 0
-			r.report("the section of the step " + step.ID + " is missing: \"== " + step.ID + "\"")
+			r.lineNumber = 0
+			r.reportMistake("the section of the step " + step.ID + " is missing: \"== " + step.ID + "\"")
 			continue
 		}
 		step.Text = *section
 		r.checkSection(step)
 	}
 	for _, id := range slices.Sorted(maps.Keys(sections)) {
-		r.line = sections[id].Line
-		r.report("lesson.txt has no step " + id)
+		r.lineNumber = sections[id].Line
+		r.reportMistake("lesson.txt has no step " + id)
 	}
 }
 
 // readHeaderLine reads a line before the first section.
-func (r *reader) readHeaderLine(t *Text, line string) {
+func (r *parser) readHeaderLine(t *Text, line string) {
 	name, text, _ := strings.Cut(line, ":")
 	text = strings.TrimSpace(text)
 	switch name {
@@ -116,16 +116,16 @@ func (r *reader) readHeaderLine(t *Text, line string) {
 	case "about":
 		t.About = text
 	case "learned":
-		t.Learned = text
+		t.Summary = text
 	case "read":
-		t.Read = text
+		t.PaperSection = text
 	default:
-		r.report("only the lines title:, about:, learned: and read: may come before the first section")
+		r.reportMistake("only the lines title:, about:, learned: and read: may come before the first section")
 	}
 }
 
 // readSectionLine reads a line of a section.
-func (r *reader) readSectionLine(s *Section, line string) {
+func (r *parser) readSectionLine(s *Section, line string) {
 	mark, text := line[:1], strings.TrimSpace(line[1:])
 	switch mark {
 	case "#":
@@ -135,10 +135,10 @@ func (r *reader) readSectionLine(s *Section, line string) {
 	case "!":
 		s.Hints = append(s.Hints, text)
 	case "=":
-		s.Done = text
+		s.SolvedText = text
 	case "-":
 		key, description, _ := strings.Cut(text, ":")
-		s.Answers = append(s.Answers, AnswerText{Key: key, Text: strings.TrimSpace(description), Line: r.line})
+		s.Answers = append(s.Answers, AnswerText{Key: key, Text: strings.TrimSpace(description), Line: r.lineNumber})
 	case ">":
 		switch n := len(s.Answers); {
 		case n > 0 && s.Answers[n-1].Why == "":
@@ -146,7 +146,7 @@ func (r *reader) readSectionLine(s *Section, line string) {
 		case n == 0 && s.Why == "":
 			s.Why = text
 		default:
-			r.report("a line with > explains the answer before it, once")
+			r.reportMistake("a line with > explains the answer before it, once")
 		}
 	default:
 		s.Paragraphs = append(s.Paragraphs, line)
@@ -154,33 +154,33 @@ func (r *reader) readSectionLine(s *Section, line string) {
 }
 
 // checkSection reports what a step needs and its section does not have.
-func (r *reader) checkSection(step *Step) {
-	t := &step.Text
-	r.line = t.Line
-	if t.Title == "" {
-		r.report("the title is missing: \"# N3 has crashed\"")
+func (r *parser) checkSection(step *Step) {
+	section := &step.Text
+	r.lineNumber = section.Line
+	if section.Title == "" {
+		r.reportMistake("the title is missing: \"# N3 has crashed\"")
 	}
-	if t.Why != "" && step.Kind != Decide {
-		r.report("a line with > explains the answer before it")
+	if section.Why != "" && step.Kind != Decide {
+		r.reportMistake("a line with > explains the answer before it")
 	}
-	if step.Kind == Predict && t.Question == "" {
-		r.report("the question is missing: \"? Who will be the next leader?\"")
+	if step.Kind == Predict && section.Question == "" {
+		r.reportMistake("the question is missing: \"? Who will be the next leader?\"")
 	}
-	if step.Kind == Do && (len(t.Hints) == 0 || t.Done == "") {
-		r.report("a task needs a hint, \"! Crash the leader.\", and what is said when it is solved, \"= N4 leads now.\"")
+	if step.Kind == Do && (len(section.Hints) == 0 || section.SolvedText == "") {
+		r.reportMistake("a task needs a hint, \"! Crash the leader.\", and what is said when it is solved, \"= N4 leads now.\"")
 	}
-	if len(t.Paragraphs) == 0 && step.Kind != Predict && step.Kind != Decide {
-		r.report("the text is missing")
+	if len(section.Paragraphs) == 0 && step.Kind != Predict && step.Kind != Decide {
+		r.reportMistake("the text is missing")
 	}
 	for _, a := range step.Answers {
-		if text := t.Answer(a.Key); text.Text == "" || text.Why == "" {
-			r.report("the answer " + a.Key + " needs its text and an explanation: \"- " + a.Key + ": N4\" and \"> Its timer ran out first.\"")
+		if text := section.Answer(a.Key); text.Text == "" || text.Why == "" {
+			r.reportMistake("the answer " + a.Key + " needs its text and an explanation: \"- " + a.Key + ": N4\" and \"> Its timer ran out first.\"")
 		}
 	}
-	for _, a := range t.Answers {
+	for _, a := range section.Answers {
 		if !slices.ContainsFunc(step.Answers, func(b Answer) bool { return a.Key == b.Key }) {
-			r.line = a.Line
-			r.report("the step " + step.ID + " has no answer " + a.Key)
+			r.lineNumber = a.Line
+			r.reportMistake("the step " + step.ID + " has no answer " + a.Key)
 		}
 	}
 }

@@ -15,23 +15,23 @@ import (
 func (r *Room) IsConnected() bool { return r.Synced && r.Connection.State == frame.Connected }
 
 // SendRequest sends a request to the relay. Without a connection it shows a notice instead.
-func (r *Room) SendRequest(f frame.Conduct) {
+func (r *Room) SendRequest(request frame.Conduct) {
 	if r.IsConnected() {
-		r.Sides[0].Send(f)
+		r.Sides[0].Send(request)
 	} else {
 		r.Fail(r.StatusText())
 	}
 }
 
 // sendAsOwner sends a request that only an owner may make. Other members get a notice instead.
-func (r *Room) sendAsOwner(f frame.Frame) {
+func (r *Room) sendAsOwner(request frame.Frame) {
 	switch why := r.WhyOwnersOnly(); {
 	case !r.IsConnected():
 		r.Fail(r.StatusText())
 	case why != "":
 		r.Fail(why)
 	default:
-		r.Sides[0].Send(f)
+		r.Sides[0].Send(request)
 	}
 }
 
@@ -45,52 +45,53 @@ func (r *Room) SetPlaying(playing bool) {
 }
 
 // SetPace sets how fast the room's time runs, for everybody.
-func (r *Room) SetPace(s view.Speed) {
-	s = max(0, min(s, view.SpeedMax))
-	r.sendAsOwner(frame.Conduct{Verb: frame.SetPace, Value: uint64(s.Virtual(consensus.Second))})
+func (r *Room) SetPace(speed view.Speed) {
+	speed = max(0, min(speed, view.SpeedMax))
+	r.sendAsOwner(frame.Conduct{Verb: frame.SetPace, Value: uint64(speed.VirtualDuration(consensus.Second))})
 }
 
 // AssignNode gives a node to a member. If no member has that number, the node returns to the relay.
 func (r *Room) AssignNode(node consensus.NodeID, memberNumber string) {
-	for _, member := range r.Now.Members {
+	for _, member := range r.Status.Members {
 		if strconv.Itoa(int(member.Number)) == memberNumber {
-			r.SendRequest(frame.Conduct{Verb: frame.Give, Node: node, Member: member.Number})
+			r.SendRequest(frame.Conduct{Verb: frame.GiveSeat, Node: node, Member: member.Number})
 			return
 		}
 	}
 	r.SendRequest(frame.Conduct{Verb: frame.Release, Node: node})
 }
 
-// requestSeat asks for the node that the visitor chose when joining, or else for the first free one. If the move
-// would crash a running node, it asks only for a node that the visitor chose.
-func (r *Room) requestSeat() {
-	if r.Now.Game > frame.GameLobby { // the game has assigned all nodes
+// requestNode asks for the node that the visitor chose when joining, or else for the first free one. If moving a node
+// to this tab would crash it, requestNode asks only for a node that the visitor chose.
+func (r *Room) requestNode() {
+	if r.Status.Game > frame.GameLobby { // the game has assigned all nodes
 		return
 	}
-	if i := int(r.WantedSeat) - 1; i >= 0 && i < len(r.Now.Seats) {
-		holder := r.Now.Seats[i].Member
+	if i := int(r.WantedNode) - 1; i >= 0 && i < len(r.Status.Seats) {
+		holder := r.Status.Seats[i].Member
 		if holder == 0 {
-			r.SendRequest(frame.Conduct{Verb: frame.Claim, Node: r.WantedSeat})
+			r.SendRequest(frame.Conduct{Verb: frame.Claim, Node: r.WantedNode})
 			return
 		}
-		r.showNote(texts.Get("room.seat-taken", "node", r.WantedSeat.String(), "who", r.NameOf(holder)))
+		r.showNote(texts.Get("room.seat-taken", "node", r.WantedNode.String(), "who", r.NameOf(holder)))
 		if r.CrashesWithTab() {
 			return // A second notice would hide this one.
 		}
 	}
+	hasFreeNode := slices.ContainsFunc(r.Status.Seats, func(s frame.Seat) bool { return s.Member == 0 })
 	switch {
-	case !slices.ContainsFunc(r.Now.Seats, func(s frame.Seat) bool { return s.Member == 0 }):
-		if r.Now.Lesson == "" { // a lesson has a part for everybody, and the note would cover its text
+	case !hasFreeNode:
+		if r.Status.Lesson == "" { // in a lesson, members without a node take part too, and the note would cover its text
 			r.showNote(texts.Get("room.all-taken"))
 		}
-	case r.CrashesWithTab() && !r.Now.OwnEngines: // with own engines, a free node is down already
+	case r.CrashesWithTab() && !r.Status.OwnEngines: // with own engines, a free node is down already
 		r.showNote(texts.Get("room.late"))
 	default:
 		r.SendRequest(frame.Conduct{Verb: frame.Claim})
 	}
 }
 
-// showNote shows a notice with information.
+// showNote shows a notice that informs, as opposed to an error.
 func (r *Room) showNote(text string) {
-	r.Notify(player.Notice{Kind: player.NoticeNote, Text: text})
+	r.Notify(player.Notice{Kind: player.NoticeInfo, Text: text})
 }

@@ -1,12 +1,14 @@
-// Package live is the page's side of a live room. The World of such a run is at a relay, and its nodes run in
-// the tabs of the members. The page shows it from a trace, like any other run.
+// Package live is the page's side of a live room. The World of the room's run is at a relay, and its nodes run in
+// the tabs of the members. The page shows the run from its trace, like any other run.
 //
 //	room.go      this tab's copy of the room's state, and joining it
 //	tokens.go    the tokens with which a tab returns to its place
-//	follow.go    the cursor follows the relay, or the viewer looks back
+//	follow.go    the cursor, which follows the relay or shows the past
 //	rights.go    what this member may do
-//	conduct.go   requests to the relay; load.go: those for other runs
-//	question.go  what the room asks; results.go: what the class has answered
+//	conduct.go   requests to the relay
+//	load.go      requests that start another run, or fetch an earlier one
+//	question.go  the questions that the room asks
+//	results.go   the answers that the class has given
 //	game.go      the game "Who is it?"
 //	sentences.go the state of the room in sentences
 package live

@@ -14,45 +14,46 @@ const (
 	// followLag is how far behind the relay the cursor is kept, in real time: two of its
 	// reports may be late.
 	followLag = 120 * consensus.Millisecond
-	// followTime is the real time in which the cursor corrects most of a difference from that lag.
-	followTime = 250 * consensus.Millisecond
+	// lagCorrectionTime is the real time in which the cursor corrects most of a difference from that lag.
+	lagCorrectionTime = 250 * consensus.Millisecond
 )
 
-// head returns the time that the relay has reached.
-func (r *Room) head() consensus.Time { return r.Sides[0].Head.Time }
+// relayTime returns the time that the relay has reached.
+func (r *Room) relayTime() consensus.Time { return r.Sides[0].Head.Time }
 
 // Tick lets the cursor follow the relay, or replays the past for this viewer alone.
-func (r *Room) Tick(real consensus.Duration) {
+func (r *Room) Tick(elapsed consensus.Duration) {
 	if r.Phase != player.Running {
 		return
 	}
-	r.tickQuestions(real)
+	r.tickQuestions(elapsed)
 	r.Frontier = max(r.Frontier, r.T())
 	if r.LooksBack {
-		r.Frontier = max(r.Frontier, r.head())
+		r.Frontier = max(r.Frontier, r.relayTime())
 		if r.Playing {
-			r.replay(real)
+			r.playPast(elapsed)
 		}
 		return
 	}
-	gap := r.head() - r.T()
+	gap := r.relayTime() - r.T()
 	switch {
 	case gap <= 0:
 		return
 	case !r.ReducedMotion:
 		// Floating point is needed, because a pace times a time can exceed 64 bits.
-		pace := float64(r.Now.Pace) / float64(consensus.Second)
-		move := pace*float64(real) + (float64(gap)-pace*float64(followLag))*float64(real)/float64(followTime)
+		pace := float64(r.Status.Pace) / float64(consensus.Second)
+		excessLag := float64(gap) - pace*float64(followLag)
+		move := pace*float64(elapsed) + excessLag*float64(elapsed)/float64(lagCorrectionTime)
 		gap = min(gap, max(consensus.Time(move), 1))
-	case r.WaitsForStep(real):
+	case r.WaitsForStep(elapsed):
 		return
 	}
 	r.Show(r.T() + gap)
 }
 
-// replay plays the past. When it reaches the time of the room, it follows the room again.
-func (r *Room) replay(real consensus.Duration) {
-	if t := r.T() + max(r.VirtualSpan(real), 1); t < r.head() {
+// playPast advances the cursor through the past. When the cursor reaches the relay's time, it follows the relay again.
+func (r *Room) playPast(elapsed consensus.Duration) {
+	if t := r.T() + max(r.VirtualSpan(elapsed), 1); t < r.relayTime() {
 		r.Show(t)
 	} else {
 		r.GoLive()
@@ -64,62 +65,68 @@ func (r *Room) handleHead() {
 	s := r.Sides[0]
 	switch {
 	case r.Phase == player.Running && r.LooksBack:
-		r.Frontier = max(r.Frontier, r.head())
+		r.Frontier = max(r.Frontier, r.relayTime())
 	case r.Phase == player.Running:
-		if r.T() >= r.head() { // show actions that were done while the run is paused
-			from := s.Cursor.Events
-			if r.Show(r.head()); s.Cursor.Events > from {
-				r.Spoken = s.Run.Announcement(from, s.Cursor.Events)
+		if r.T() >= r.relayTime() { // show actions that were done while the run is paused
+			eventsBefore := s.Cursor.Events
+			if r.Show(r.relayTime()); s.Cursor.Events > eventsBefore {
+				r.Announcement = s.Run.Announcement(eventsBefore, s.Cursor.Events)
 			}
 		}
 	case s.HasRun() && r.Phase != player.Lost:
-		r.Phase, r.LooksBack, r.News = player.Running, false, ""
-		r.Playing = r.Now.State == frame.Playing
-		r.Show(r.head())
-		r.Follow, r.Urgent = true, true
-		if r.playBackPending {
-			r.playBackPending = false
-			r.PlayBack()
+		r.Phase = player.Running
+		r.LooksBack, r.LastActionText = false, ""
+		r.Playing = r.Status.State == frame.Playing
+		r.Show(r.relayTime())
+		r.FollowsCursor, r.NeedsRenderNow = true, true
+		if r.replayPending {
+			r.replayPending = false
+			r.PlayFromStart()
 		}
 	}
 }
 
-// updateFollowing must be called after the viewer has moved the cursor. At the relay's head, the viewer follows the room again.
-// At any earlier moment, they look back.
+// updateFollowing must be called after the viewer has moved the cursor. At the relay's time, the cursor follows the
+// relay again. At any earlier moment, the viewer looks back.
 func (r *Room) updateFollowing() {
 	if r.Phase != player.Running {
 		return
 	}
 	s := r.Sides[0]
-	if r.T() >= r.head() && s.Cursor.Events >= int(s.Head.Events) {
-		r.LooksBack, r.Playing = false, r.Now.State == frame.Playing
+	if r.T() >= r.relayTime() && s.Cursor.Events >= int(s.Head.EventCount) {
+		r.LooksBack, r.Playing = false, r.Status.State == frame.Playing
 	} else if !r.LooksBack {
-		r.lookBack()
+		r.stopFollowing()
 	}
-	r.Frontier = max(r.Frontier, r.head())
+	r.Frontier = max(r.Frontier, r.relayTime())
 }
 
-// lookBack stops following the relay.
-func (r *Room) lookBack() {
+// stopFollowing leaves the cursor where it is while the room's run goes on.
+func (r *Room) stopFollowing() {
 	r.LooksBack, r.Playing = true, false
-	r.Spoken = texts.Get("room.looks-back")
+	r.Announcement = texts.Get("room.looks-back")
 }
 
 // Live reports whether the cursor follows the relay.
-func (r *Room) Live() bool { return !r.LooksBack }
+func (r *Room) IsLive() bool { return !r.LooksBack }
 
 // Moves reports whether the next animation frame changes the picture, because the cursor moves or the time for answers
 // runs down.
-func (r *Room) Moves() bool {
-	return r.Phase == player.Running && (r.Questions.Left > 1 || r.LooksBack && r.Playing || !r.LooksBack && r.T() < r.head())
+func (r *Room) IsAnimating() bool {
+	if r.Phase != player.Running {
+		return false
+	}
+	countsDown := r.Questions.MillisLeft > countdownMinMillis
+	playsPast := r.LooksBack && r.Playing
+	return countsDown || playsPast || !r.LooksBack && r.T() < r.relayTime()
 }
 
 // End returns the time that the room's run has reached.
-func (r *Room) End() consensus.Time { return r.head() }
+func (r *Room) End() consensus.Time { return r.relayTime() }
 
 // GoLive follows the relay again.
 func (r *Room) GoLive() {
-	r.Frontier = r.head()
+	r.Frontier = r.relayTime()
 	r.Player.GoLive()
 	r.updateFollowing()
 }
@@ -138,9 +145,9 @@ func (r *Room) JumpToEvent(side, i int) {
 
 // Step advances the room to its next interesting event. A step back, or a step in the past, moves only this
 // viewer.
-func (r *Room) Step(n int) {
-	if r.LooksBack || n < 0 {
-		r.Walk(n)
+func (r *Room) Step(steps int) {
+	if r.LooksBack || steps < 0 {
+		r.TryStep(steps)
 		r.updateFollowing()
 	} else if why := r.WhyCannotPlay(); why != "" {
 		r.Fail(why)
@@ -152,14 +159,15 @@ func (r *Room) Step(n int) {
 // Toggle plays or pauses. It does so for everybody if this member follows the room and is an owner. Otherwise it
 // affects this viewer alone.
 func (r *Room) Toggle() {
-	switch why, playing := r.WhyCannotPlay(), r.Now.State == frame.Playing; {
+	why, playing := r.WhyCannotPlay(), r.Status.State == frame.Playing
+	switch {
 	case r.Phase != player.Running:
 	case r.LooksBack:
 		r.Playing = !r.Playing
 	case why == "":
 		r.SetPlaying(!playing)
 	case playing:
-		r.lookBack()
+		r.stopFollowing()
 	default:
 		r.Fail(why)
 	}
@@ -180,7 +188,7 @@ func (r *Room) SetHurry(on bool) {
 		r.Player.SetHurry(on)
 		return
 	}
-	request := frame.Conduct{Verb: frame.SetHurry}
+	request := frame.Conduct{Verb: frame.SetSkipIdle}
 	if on {
 		request.Value = 1
 	}

@@ -29,7 +29,7 @@ func open(t *testing.T, r *Room) {
 	if err := s.Run.Add(0, []trace.Event{{T: 10, Kind: trace.Crash, Node: 1}, {T: 20, Kind: trace.Invoke, Node: consensus.Client(1), B: 1}}, 0, nil); err != nil {
 		t.Fatal(err)
 	}
-	r.Receive(frame.Head{Time: 30, Events: 2})
+	r.Receive(frame.Head{Time: 30, EventCount: 2})
 }
 
 func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
@@ -42,10 +42,10 @@ func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
 		want string
 	}{
 		{"the run opens", func() { open(t, r) }, "at 30 of 30, live, playing"},
-		{"the relay goes on", func() { r.Receive(frame.Head{Time: 40, Events: 2}) }, "at 30 of 30, live, playing, moving"},
+		{"the relay goes on", func() { r.Receive(frame.Head{Time: 40, EventCount: 2}) }, "at 30 of 30, live, playing, moving"},
 		{"time passes", func() { r.Tick(consensus.Second) }, "at 40 of 40, live, playing"},
 		{"a jump back", func() { r.JumpTo(5) }, "at 5 of 40"},
-		{"the room plays on", func() { r.Receive(class()); r.Receive(frame.Head{Time: 50, Events: 2}) }, "at 5 of 50"},
+		{"the room plays on", func() { r.Receive(class()); r.Receive(frame.Head{Time: 50, EventCount: 2}) }, "at 5 of 50"},
 		{"a step", func() { r.Step(1) }, "at 10 of 50"},
 		{"play", r.Toggle, "at 10 of 50, playing, moving"},
 		{"a jump while it plays", func() { r.JumpTo(15) }, "at 15 of 50, playing, moving"},
@@ -53,12 +53,12 @@ func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
 		{"the room pauses", func() { r.Receive(paused) }, "at 50 of 50, live"},
 		{"a step back", func() { r.Step(-1) }, "at 20 of 50"},
 		{"back to the room", r.GoLive, "at 50 of 50, live"},
-		{"playback", r.PlayBack, "at 0 of 50, playing, moving"},
+		{"playback", r.PlayFromStart, "at 0 of 50, playing, moving"},
 		{"another run opens", func() { r.Frontier = 0; open(t, r) }, "at 30 of 30, live"},
 	} {
 		c.do()
 		got := fmt.Sprintf("at %d of %d", r.T(), r.Frontier)
-		for i, is := range []bool{r.Live(), r.Playing, r.Moves()} {
+		for i, is := range []bool{r.IsLive(), r.Playing, r.IsAnimating()} {
 			if is {
 				got += []string{", live", ", playing", ", moving"}[i]
 			}
@@ -71,7 +71,7 @@ func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
 func TestAGameIsPlayedBackOnce(t *testing.T) {
 	r, link := joined(anna, storage{})
 	over := class()
-	r.Now.Game, over.Game = frame.GameVote, frame.GameOver
+	r.Status.Game, over.Game = frame.GameVote, frame.GameOver
 	r.Receive(over)
 	for _, playsBack := range []bool{true, false} {
 		open(t, r)
@@ -85,27 +85,27 @@ func TestAGameIsPlayedBackOnce(t *testing.T) {
 func TestAnActionInAPausedRoomIsShownAndSpoken(t *testing.T) {
 	r, _ := joined(cleo, storage{})
 	open(t, r)
-	r.Spoken = ""
-	r.Receive(frame.Head{Time: 30, Events: 2})
-	expect(t, "spoken without an action", r.Spoken, "")
+	r.Announcement = ""
+	r.Receive(frame.Head{Time: 30, EventCount: 2})
+	expect(t, "spoken without an action", r.Announcement, "")
 	s := r.Sides[0]
 	_ = s.Run.Add(2, []trace.Event{{T: 30, Kind: trace.Crash, Node: 3}}, 0, nil)
-	r.Receive(frame.Head{Time: 30, Events: 3})
-	expect(t, "spoken", r.Spoken, s.Run.Sentence(2))
+	r.Receive(frame.Head{Time: 30, EventCount: 3})
+	expect(t, "spoken", r.Announcement, s.Run.Sentence(2))
 }
 
 func TestAMemberWithoutANodeGetsAnIdleClient(t *testing.T) {
 	for me, want := range map[uint32]consensus.NodeID{0: consensus.None, ben: consensus.None, cleo: consensus.Client(2), 4: consensus.Client(2)} {
 		r, _ := joined(me, storage{})
 		open(t, r)
-		expect(t, "the client", r.Client(), want)
+		expect(t, "the client", r.NextClient(), want)
 	}
 }
 
 func TestLeavingForgetsThePlaceAndFreesNodesOnlyInTheLobby(t *testing.T) {
 	kept := storage{}
 	r, link := joined(ben, kept)
-	r.Sides[0].Ready = true
+	r.Sides[0].WorkerReady = true
 	r.Join("https://parley.example")
 	r.Receive(frame.Joined{Member: ben, Token: "token"})
 	r.Leave()
@@ -116,7 +116,7 @@ func TestLeavingForgetsThePlaceAndFreesNodesOnlyInTheLobby(t *testing.T) {
 }
 
 func TestATabKeepsItsOwnToken(t *testing.T) {
-	r := New(player.New([]player.Link{new(relay)}), storage{keptRoom + "abc": "own", keptPlaces: "abc other"}, "abc")
+	r := New(player.New([]player.Link{new(relay)}), storage{tabTokenPrefix + "abc": "own", memberTokenList: "abc other"}, "abc")
 	r.BorrowToken()
 	expect(t, "the token", r.Token, "own")
 }
@@ -139,20 +139,20 @@ func TestNamesLoseInvisibleCharacters(t *testing.T) {
 		state := class()
 		state.Members[1].Name = "B" + string(c) + "en"
 		r.Receive(state)
-		expect(t, "the name", r.NodeAndWho(2)+", "+r.NodeAndWho(4), "N2 Ben, N4")
+		expect(t, "the name", r.NodeWithMemberName(2)+", "+r.NodeWithMemberName(4), "N2 Ben, N4")
 	}
 	expect(t, "visible characters", CheckName("~¡字\u2070😀"), "")
 }
 
 func TestALostConnectionAllowsNothing(t *testing.T) {
 	r, link := joined(cleo, storage{})
-	r.Receive(frame.Questions{Asking: frame.AsksOn, List: []frame.Question{{Number: 1, Kind: frame.WhoLeads, Open: true}}})
+	r.Receive(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{{Number: 1, Kind: frame.WhoLeads, Open: true}}})
 	r.Joining = true
-	r.Receive(frame.Line{State: frame.Lost, Again: 1000})
-	r.Reply(1)
-	r.AskEarlierRun(1, nil)
+	r.Receive(frame.Line{State: frame.Lost, RetryMillis: 1000})
+	r.AnswerQuestion(1)
+	r.RequestRunLink(1, nil)
 	lost := texts.Count("room.lost", 1)
-	expect(t, "the state", []any{len(link.sent), r.Joining, r.Spoken, r.WhyCannotPlay(), r.WhyCannotAct()}, []any{0, true, lost, lost, lost})
+	expect(t, "the state", []any{len(link.sent), r.Joining, r.Announcement, r.WhyCannotPlay(), r.WhyCannotAct()}, []any{0, true, lost, lost, lost})
 }
 
 func TestTheCursorSettlesALittleBehindTheRelay(t *testing.T) {
@@ -160,10 +160,10 @@ func TestTheCursorSettlesALittleBehindTheRelay(t *testing.T) {
 	for _, pace := range []consensus.Duration{consensus.Second / 100, consensus.Second, 100 * consensus.Second} {
 		r, _ := joined(cleo, storage{})
 		open(t, r)
-		r.Now.Pace = uint64(pace)
+		r.Status.Pace = uint64(pace)
 		perReport := pace / (consensus.Second / report)
 		for range 100 {
-			r.Receive(frame.Head{Time: r.End() + perReport, Events: 2})
+			r.Receive(frame.Head{Time: r.End() + perReport, EventCount: 2})
 			r.Tick(report)
 		}
 		if lag := r.End() - r.T(); lag < perReport || lag > 3*perReport {
@@ -172,7 +172,7 @@ func TestTheCursorSettlesALittleBehindTheRelay(t *testing.T) {
 		for range 100 {
 			r.Tick(report)
 		}
-		expect(t, "without reports it arrives and rests", []any{r.T(), r.Moves()}, []any{r.End(), false})
+		expect(t, "without reports it arrives and rests", []any{r.T(), r.IsAnimating()}, []any{r.End(), false})
 	}
 }
 
@@ -181,13 +181,13 @@ func TestAGuestPausesOnlyForThemselves(t *testing.T) {
 	open(t, r)
 	r.Toggle()
 	r.SetSpeed(view.SpeedMax)
-	r.Receive(frame.Head{Time: 40, Events: 2})
+	r.Receive(frame.Head{Time: 40, EventCount: 2})
 	r.Tick(consensus.Second)
-	expect(t, "the state", []any{r.T(), r.Live(), r.Playing, r.Speed, r.Spoken, len(link.sent)},
+	expect(t, "the state", []any{r.T(), r.IsLive(), r.Playing, r.Speed, r.Announcement, len(link.sent)},
 		[]any{consensus.Time(30), false, false, view.Speed(view.SpeedMax), texts.Get("room.looks-back"), 0})
-	r.Now.Rights = frame.MayWatch
+	r.Status.Rights = frame.MayWatch
 	expect(t, "why they cannot try something in a copy", r.WhyCannotAct(), "")
-	r.Now.Game = frame.GameVote
+	r.Status.Game = frame.GameVote
 	expect(t, "why not during a game", r.WhyCannotAct(), texts.Get("game.no-acts"))
 }
 
@@ -195,10 +195,10 @@ func TestAnEarlierEventOfTheLatestMomentIsThePast(t *testing.T) {
 	r, _ := joined(cleo, storage{})
 	open(t, r)
 	_ = r.Sides[0].Run.Add(2, []trace.Event{{T: 30, Kind: trace.Crash, Node: 2}, {T: 30, Kind: trace.Crash, Node: 3}}, 0, nil)
-	r.Receive(frame.Head{Time: 30, Events: 4})
+	r.Receive(frame.Head{Time: 30, EventCount: 4})
 	for event, live := range []bool{false, false, false, true} {
 		r.JumpToEvent(0, event)
-		expect(t, fmt.Sprint("live at event ", event), r.Live(), live)
+		expect(t, fmt.Sprint("live at event ", event), r.IsLive(), live)
 	}
 }
 
@@ -208,23 +208,23 @@ func TestOnlyARunThatHasArrivedIsShown(t *testing.T) {
 	r.Receive(frame.Head{Time: 30})
 	r.Tick(consensus.Second)
 	r.Toggle()
-	expect(t, "before the run", []any{r.Phase, r.T(), r.Moves(), len(link.sent)}, []any{player.Opening, consensus.Time(0), false, 0})
-	r.News, r.LooksBack, r.Follow = "about the run before", true, false
+	expect(t, "before the run", []any{r.Phase, r.T(), r.IsAnimating(), len(link.sent)}, []any{player.Opening, consensus.Time(0), false, 0})
+	r.LastActionText, r.LooksBack, r.FollowsCursor = "about the run before", true, false
 	open(t, r)
-	expect(t, "with the run", []any{r.Phase, r.News, r.Live(), r.Follow}, []any{player.Running, "", true, true})
+	expect(t, "with the run", []any{r.Phase, r.LastActionText, r.IsLive(), r.FollowsCursor}, []any{player.Running, "", true, true})
 	r.Phase = player.Lost
-	r.Receive(frame.Head{Time: 40, Events: 2})
+	r.Receive(frame.Head{Time: 40, EventCount: 2})
 	expect(t, "without the worker", r.Phase, player.Lost)
 }
 
 func TestTheCountdownIsDrawnOnceASecond(t *testing.T) {
 	r, _ := joined(cleo, storage{})
 	open(t, r)
-	r.Receive(frame.Questions{Left: 2500})
+	r.Receive(frame.Questions{MillisLeft: 2500})
 	for _, want := range []string{"3 false true", "2 true true", "2 false true", "2 false true", "1 true true", "1 false true", "1 false false"} {
-		r.Urgent = false
+		r.NeedsRenderNow = false
 		r.Tick(360 * consensus.Millisecond)
-		expect(t, "seconds, drawn, moving", fmt.Sprint(r.SecondsLeft(), r.Urgent, r.Moves()), want)
+		expect(t, "seconds, drawn, moving", fmt.Sprint(r.SecondsLeft(), r.NeedsRenderNow, r.IsAnimating()), want)
 	}
 	r.Receive(frame.Questions{})
 	r.Tick(consensus.Second)

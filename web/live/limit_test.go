@@ -7,16 +7,16 @@ import (
 
 type storage map[string]string
 
-func (s storage) Keep(key, value string) { s[key] = value }
-func (s storage) Kept(key string) string { return s[key] }
+func (s storage) Store(key, value string) { s[key] = value }
+func (s storage) Load(key string) string  { return s[key] }
 
 func TestTheKeysOfTwentyRoomsAreKept(t *testing.T) {
 	kept := storage{}
 	for n := range 21 {
-		KeepKey(kept, "room"+strconv.Itoa(n), "key"+strconv.Itoa(n))
+		StoreOwnerKey(kept, "room"+strconv.Itoa(n), "key"+strconv.Itoa(n))
 	}
 	for id, want := range map[string]string{"room0": "", "room1": "key1", "room20": "key20"} {
-		if got := listedToken(kept, keptKeys, id); got != want {
+		if got := findToken(kept, ownerKeyList, id); got != want {
 			t.Errorf("the key of %s is %q, want %q", id, got, want)
 		}
 	}
@@ -25,7 +25,7 @@ func TestTheKeysOfTwentyRoomsAreKept(t *testing.T) {
 func TestFiveHundredResultsAreKept(t *testing.T) {
 	r := &Room{storage: storage{}}
 	for n := range uint32(501) {
-		r.Record(Result{Number: n})
+		r.RecordResult(Result{Number: n})
 	}
 	if len(r.Results) != 500 || r.Results[0].Number != 1 {
 		t.Errorf("%d results are kept, from number %d on", len(r.Results), r.Results[0].Number)

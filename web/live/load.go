@@ -5,8 +5,8 @@ import (
 	"parley/web/player"
 )
 
-// Load starts another run for everybody, if this member is an owner. script is a script, the address of a scenario or a
-// recording, or the text of a recording.
+// Load starts another run for everybody, if this member is an owner. script is the text of a script or a recording,
+// or the address of a scenario or a recording.
 func (r *Room) Load(script string) { r.sendAsOwner(frame.Load{Script: script}) }
 
 // LoadLesson starts the run of a lesson for everybody. Each member's page shows the texts of the lesson.
@@ -16,16 +16,16 @@ func (r *Room) LoadLesson(name, script string) {
 
 // Restart starts the current run again from its beginning.
 func (r *Room) Restart() {
-	if r.Now.Game != frame.NoGame {
+	if r.Status.Game != frame.NoGame {
 		r.NewGame()
 	} else {
-		r.LoadLesson(r.Now.Lesson, r.Sides[0].Script)
+		r.LoadLesson(r.Status.Lesson, r.Sides[0].Script)
 	}
 }
 
-// AskEarlierRun asks for a link to an earlier run of the room.
-func (r *Room) AskEarlierRun(number uint32, done func(frame.Link)) {
+// RequestRunLink asks the relay for a link to an earlier run of the room, and passes the link to done.
+func (r *Room) RequestRunLink(runNumber uint32, done func(frame.Link)) {
 	if r.IsConnected() {
-		player.Ask(r.Sides[0], frame.GetRun{Number: number}, done, r.Fail)
+		player.Ask(r.Sides[0], frame.GetRun{Number: runNumber}, done, r.Fail)
 	}
 }

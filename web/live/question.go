@@ -7,49 +7,54 @@ import (
 	"parley/consensus/frame"
 )
 
-// Concerns reports whether a question is for this tab's member.
-func (r *Room) Concerns(q *frame.Question) bool {
-	return r.concerns(q, r.Me)
+// IsForMe reports whether a question is for this tab's member.
+func (r *Room) IsForMe(q *frame.Question) bool {
+	return r.isForMember(q, r.MyNumber)
 }
 
-// concerns reports whether a question is for a member. Predictions are for the members without a node.
-func (r *Room) concerns(q *frame.Question, member uint32) bool {
-	own := r.Seats(member)
+// isForMember reports whether a question is for a member. Predictions are for the members without a node.
+func (r *Room) isForMember(q *frame.Question, member uint32) bool {
+	nodes := r.NodesOf(member)
 	switch q.Kind {
 	case frame.ToNode:
-		return own.Has(q.Node)
+		return nodes.Has(q.Node)
 	case frame.OfLesson, frame.WhoLies:
 		return true
 	}
-	return own == consensus.NodeSet{}
+	return nodes == consensus.NodeSet{}
 }
 
-// AwaitedNames returns the people whose answers the run waits for: first the nodes with the names of their members, then the
+// awaitsAnswer reports whether a question is open, is for a member, and has no answer from that member.
+func (r *Room) awaitsAnswer(q *frame.Question, member uint32) bool {
+	return q.Open && r.isForMember(q, member) && ChoiceOf(q, member) == 0
+}
+
+// AwaitedNames returns the members whose answers the run waits for: first those with a node ("N3 Ada"), then the
 // others. Owners without a node need not answer.
-func (r *Room) AwaitedNames() (who []string) {
-	var others []string
-	for i := range r.Now.Members {
-		m := &r.Now.Members[i]
+func (r *Room) AwaitedNames() (nodeNames []string) {
+	var otherNames []string
+	for i := range r.Status.Members {
+		m := &r.Status.Members[i]
 		for j := range r.Questions.List {
 			q := &r.Questions.List[j]
-			if !m.Here || m.Excused || !q.Open || !r.concerns(q, m.Number) || ChoiceOf(q, m.Number) != 0 {
+			if !m.Connected || m.Excused || !r.awaitsAnswer(q, m.Number) {
 				continue
 			}
 			if q.Kind == frame.ToNode {
-				who = append(who, r.NodeAndWho(q.Node))
-			} else if !m.Owner && !slices.Contains(others, m.Name) {
-				others = append(others, m.Name)
+				nodeNames = append(nodeNames, r.NodeWithMemberName(q.Node))
+			} else if !m.Owner && !slices.Contains(otherNames, m.Name) {
+				otherNames = append(otherNames, m.Name)
 			}
 		}
 	}
-	return append(who, others...)
+	return append(nodeNames, otherNames...)
 }
 
 // ChoiceOf returns what a member has answered, 0 for nothing.
 func ChoiceOf(q *frame.Question, member uint32) frame.Choice {
-	for _, g := range q.Given {
-		if g.Member == member {
-			return g.Choice
+	for _, answer := range q.Given {
+		if answer.Member == member {
+			return answer.Choice
 		}
 	}
 	return 0
@@ -58,98 +63,117 @@ func ChoiceOf(q *frame.Question, member uint32) frame.Choice {
 // isForEverybody reports whether a question is for the whole class.
 func isForEverybody(q frame.Question) bool { return q.Kind != frame.ToNode }
 
-// Question returns the question that this tab shows, or nil. A question that this member still has to answer comes
-// first, then the latest one. The wall and the teacher prefer questions for the whole class.
-func (r *Room) Question() *frame.Question {
-	var last *frame.Question
-	overview := !r.Part().AnswersQuestions()
+// ShownQuestion returns the question that this tab shows, or nil. A question that this member still has to answer
+// comes first, then the latest open one, then the latest one. The wall and the teacher prefer questions for the whole class.
+func (r *Room) ShownQuestion() *frame.Question {
+	var best *frame.Question
+	isAnswering := r.Role().AnswersQuestions()
 	for i := range r.Questions.List {
 		q := &r.Questions.List[i]
-		if overview && q.Kind == frame.ToNode && slices.ContainsFunc(r.Questions.List, isForEverybody) {
+		if !isAnswering && q.Kind == frame.ToNode && slices.ContainsFunc(r.Questions.List, isForEverybody) {
 			continue
 		}
-		if !overview && !r.Concerns(q) && !r.IsOwner() { // an owner with a node also sees the questions for others
+		if isAnswering && !r.IsForMe(q) && !r.IsOwner() { // an owner with a node also sees the questions for others
 			continue
 		}
-		if !overview && r.Concerns(q) && q.Open && ChoiceOf(q, r.Me) == 0 {
+		if isAnswering && r.awaitsAnswer(q, r.MyNumber) {
 			return q
 		}
-		if last == nil || q.Open && !last.Open || q.Open == last.Open && q.Number > last.Number {
-			last = q
+		if best == nil || takesPrecedence(q, best) {
+			best = q
 		}
 	}
-	return last
+	return best
 }
 
-// Reply answers the question that is shown.
-func (r *Room) Reply(c frame.Choice) {
-	if q := r.Question(); q != nil && q.Open && r.IsConnected() {
+// takesPrecedence orders questions: open ones before closed ones, and later ones before earlier ones.
+func takesPrecedence(q, other *frame.Question) bool {
+	if q.Open != other.Open {
+		return q.Open
+	}
+	return q.Number > other.Number
+}
+
+// AnswerQuestion answers the question that is shown.
+func (r *Room) AnswerQuestion(c frame.Choice) {
+	if q := r.ShownQuestion(); q != nil && q.Open && r.IsConnected() {
 		r.Sides[0].Send(frame.Choose{Question: q.Number, Choice: c})
 	}
 }
 
 // SetAsking sets how the room asks questions.
-func (r *Room) SetAsking(a frame.Asking) {
-	r.sendAsOwner(frame.Conduct{Verb: frame.SetAsking, Value: uint64(a)})
+func (r *Room) SetAsking(a frame.QuestionMode) {
+	r.sendAsOwner(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(a)})
 }
 
-// Part is the role of a tab in a room that asks questions.
-type Part string
+// Role is the function of a tab in a room that asks questions.
+type Role string
 
-// The parts. Owners without a node lead the class.
+// The roles. An owner without a node is a teacher.
 const (
-	NoPart    Part = "" // the room asks nothing, or the owner has not begun the run
-	IsWall    Part = "wall"
-	Leads     Part = "lead"
-	IsNode    Part = "node"
-	IsStudent Part = "student" // without a node
+	RoleNone    Role = ""     // the room asks nothing, or the owner has not begun the run
+	RoleWall    Role = "wall" // the view for the projector
+	RoleTeacher Role = "lead"
+	RoleNode    Role = "node"
+	RolePupil   Role = "student" // without a node
 )
 
 // AnswersQuestions reports whether the member answers questions.
-func (p Part) AnswersQuestions() bool { return p == IsNode || p == IsStudent }
+func (r Role) AnswersQuestions() bool { return r == RoleNode || r == RolePupil }
 
-// Part returns the role of this tab.
-func (r *Room) Part() Part {
+// Role returns the role of this tab.
+func (r *Room) Role() Role {
+	asksNothing := r.Questions.Mode == frame.AsksNever && r.Status.Game == frame.NoGame
 	switch {
-	case r.Wall:
-		return IsWall
-	case r.Now.Game != frame.NoGame && r.IsOwner():
-		return Leads
-	case !r.Synced || r.Now.OwnEngines || r.Questions.Asking == frame.AsksNever && r.Now.Game == frame.NoGame:
-		return NoPart
-	case r.Seat() != consensus.None:
-		return IsNode
+	case r.IsWall:
+		return RoleWall
+	case r.Status.Game != frame.NoGame && r.IsOwner():
+		return RoleTeacher
+	case !r.Synced || r.Status.OwnEngines || asksNothing:
+		return RoleNone
+	case r.MyNode() != consensus.None:
+		return RoleNode
 	case !r.IsOwner():
-		return IsStudent
-	case r.Now.State == frame.Lobby:
-		return NoPart
+		return RolePupil
+	case r.Status.State == frame.Lobby:
+		return RoleNone
 	}
-	return Leads
+	return RoleTeacher
 }
 
-// Client returns the client that sends this member's next request, and prefers an idle one. It returns None if the run
-// has no clients, or if the member runs a node.
-func (r *Room) Client() consensus.NodeID {
+// NextClient returns the client that sends this member's next request, and prefers an idle one. It returns None if the
+// run has no clients, or if the member runs a node.
+func (r *Room) NextClient() consensus.NodeID {
 	clients := r.Sides[0].State().Clients
-	if len(clients) == 0 || r.Me == 0 || r.Seat() != consensus.None {
+	if len(clients) == 0 || r.MyNumber == 0 || r.MyNode() != consensus.None {
 		return consensus.None
 	}
-	first := int(r.Me) % len(clients)
+	first := int(r.MyNumber) % len(clients)
 	for i := range clients {
-		if n := (first + i) % len(clients); !clients[n].Busy {
+		if n := (first + i) % len(clients); !clients[n].HasRequest {
 			return consensus.Client(n + 1)
 		}
 	}
 	return consensus.Client(first + 1)
 }
 
-// SecondsLeft returns the remaining time for answers, rounded up to whole seconds.
-func (r *Room) SecondsLeft() int { return int(r.Questions.Left+999) / 1000 }
+const (
+	millisPerSecond = 1000
+	// countdownMinMillis is where the countdown for answers stops, because only the relay closes a question.
+	countdownMinMillis = 1
+)
 
-// tickQuestions counts down the time for answers. It stops at 1 ms, because only the relay closes a question.
-func (r *Room) tickQuestions(real consensus.Duration) {
-	if left := r.Questions.Left; left > 0 {
-		r.Questions.Left = left - min(left-1, uint32(real/consensus.Millisecond))
-		r.Urgent = r.Urgent || r.Questions.Left/1000 != left/1000
+func secondsRoundedUp(millis uint32) int {
+	return int((millis + millisPerSecond - 1) / millisPerSecond)
+}
+
+// SecondsLeft returns the remaining time for answers, rounded up to whole seconds.
+func (r *Room) SecondsLeft() int { return secondsRoundedUp(r.Questions.MillisLeft) }
+
+// tickQuestions counts down the time for answers.
+func (r *Room) tickQuestions(elapsed consensus.Duration) {
+	if left := r.Questions.MillisLeft; left > 0 {
+		r.Questions.MillisLeft = left - min(left-countdownMinMillis, uint32(elapsed/consensus.Millisecond))
+		r.NeedsRenderNow = r.NeedsRenderNow || r.Questions.MillisLeft/millisPerSecond != left/millisPerSecond
 	}
 }

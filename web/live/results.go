@@ -16,7 +16,7 @@ type Results []Result
 type Result struct {
 	Run, Number uint32 // identify the question in the room
 	Question    string
-	Right       string // "" while the run has not shown the right answer
+	RightAnswer string // "" while the run has not shown the right answer
 	Answers     []Answer
 }
 
@@ -27,7 +27,7 @@ type Answer struct {
 }
 
 // Score counts the answers to questions whose right answer is known.
-type Score struct{ Right, All int }
+type Score struct{ Correct, Total int }
 
 // Pupil is a member who has answered at least once.
 type Pupil struct {
@@ -37,39 +37,43 @@ type Pupil struct {
 }
 
 const (
-	// keptResults holds the results of the last room that had any: its ID, and a line for each question.
-	keptResults = "results"
+	// resultsStorageKey stores the results of the last room that had any: its ID, and a line for each question.
+	resultsStorageKey = "results"
 	// resultsMax is how many questions are kept. The oldest are dropped.
 	resultsMax = 500
+
+	// A stored line has the fields of the question, followed by those of each answer.
+	fieldsPerQuestion = 4
+	fieldsPerAnswer   = 3
 )
 
 // Find returns the result of a question, or nil.
 func (all Results) Find(run, number uint32) *Result {
-	if i := slices.IndexFunc(all, func(q Result) bool { return q.Run == run && q.Number == number }); i >= 0 {
+	if i := slices.IndexFunc(all, func(result Result) bool { return result.Run == run && result.Number == number }); i >= 0 {
 		return &all[i]
 	}
 	return nil
 }
 
-// Record adds the result of a question, or only its right answer if the question is recorded already.
-func (r *Room) Record(q Result) {
-	switch old := r.Results.Find(q.Run, q.Number); {
+// RecordResult adds the result of a question, or only its right answer if the question is recorded already.
+func (r *Room) RecordResult(result Result) {
+	switch old := r.Results.Find(result.Run, result.Number); {
 	case old == nil:
-		r.Results = append(r.Results[max(0, len(r.Results)+1-resultsMax):], q)
-	case old.Right == q.Right:
+		r.Results = append(r.Results[max(0, len(r.Results)+1-resultsMax):], result)
+	case old.RightAnswer == result.RightAnswer:
 		return
 	default:
-		old.Right = q.Right
+		old.RightAnswer = result.RightAnswer
 	}
-	r.storage.Keep(keptResults, r.ID+"\n"+r.Results.encode())
+	r.storage.Store(resultsStorageKey, r.ID+"\n"+r.Results.encode())
 }
 
 // encode writes a line for each question, with tabs between its fields. Names and texts have no control characters.
 func (all Results) encode() string {
 	var b strings.Builder
-	for _, q := range all {
-		fields := []string{strconv.Itoa(int(q.Run)), strconv.Itoa(int(q.Number)), q.Question, q.Right}
-		for _, a := range q.Answers {
+	for _, result := range all {
+		fields := []string{strconv.Itoa(int(result.Run)), strconv.Itoa(int(result.Number)), result.Question, result.RightAnswer}
+		for _, a := range result.Answers {
 			fields = append(fields, strconv.Itoa(int(a.Member)), a.Name, a.Text)
 		}
 		b.WriteString(strings.Join(fields, "\t") + "\n")
@@ -77,59 +81,59 @@ func (all Results) encode() string {
 	return b.String()
 }
 
-// decodeResults reads what Record has kept, if it belongs to the room with this ID.
-func decodeResults(kept, id string) (all Results) {
-	lines, ok := strings.CutPrefix(kept, id+"\n")
+// decodeResults reads what RecordResult has stored, if it belongs to the room with this ID.
+func decodeResults(stored, roomID string) (all Results) {
+	lines, ok := strings.CutPrefix(stored, roomID+"\n")
 	if !ok {
 		return nil
 	}
-	number := func(s string) uint32 {
+	parseNumber := func(s string) uint32 {
 		n, _ := strconv.Atoi(s)
 		return uint32(n)
 	}
 	for line := range strings.SplitSeq(lines, "\n") {
 		fields := strings.Split(line, "\t")
-		if len(fields) < 4 {
+		if len(fields) < fieldsPerQuestion {
 			continue
 		}
-		q := Result{Run: number(fields[0]), Number: number(fields[1]), Question: fields[2], Right: fields[3]}
-		for a := fields[4:]; len(a) >= 3; a = a[3:] {
-			q.Answers = append(q.Answers, Answer{number(a[0]), a[1], a[2]})
+		result := Result{Run: parseNumber(fields[0]), Number: parseNumber(fields[1]), Question: fields[2], RightAnswer: fields[3]}
+		for rest := fields[fieldsPerQuestion:]; len(rest) >= fieldsPerAnswer; rest = rest[fieldsPerAnswer:] {
+			result.Answers = append(result.Answers, Answer{Member: parseNumber(rest[0]), Name: rest[1], Text: rest[2]})
 		}
-		all = append(all, q)
+		all = append(all, result)
 	}
 	return all
 }
 
 // add counts an answer, if the right one is known.
-func (s *Score) add(text, right string) {
-	if right == "" {
+func (s *Score) add(answer, rightAnswer string) {
+	if rightAnswer == "" {
 		return
 	}
-	s.All++
-	if text == right {
-		s.Right++
+	s.Total++
+	if answer == rightAnswer {
+		s.Correct++
 	}
 }
 
 // Score returns how many answers to the question were right.
-func (q *Result) Score() (s Score) {
-	for _, a := range q.Answers {
-		s.add(a.Text, q.Right)
+func (r *Result) Score() (s Score) {
+	for _, a := range r.Answers {
+		s.add(a.Text, r.RightAnswer)
 	}
 	return s
 }
 
-// Pupils returns everybody who has answered, sorted by the names that they had last.
+// Pupils returns everybody who has answered, sorted by their latest names.
 func (all Results) Pupils() (pupils []Pupil) {
-	for _, q := range all {
-		for _, a := range q.Answers {
+	for _, result := range all {
+		for _, a := range result.Answers {
 			i := slices.IndexFunc(pupils, func(p Pupil) bool { return p.Member == a.Member })
 			if i < 0 {
 				i, pupils = len(pupils), append(pupils, Pupil{Member: a.Member})
 			}
 			pupils[i].Name = a.Name
-			pupils[i].add(a.Text, q.Right)
+			pupils[i].add(a.Text, result.RightAnswer)
 		}
 	}
 	slices.SortFunc(pupils, func(a, b Pupil) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
@@ -139,18 +143,18 @@ func (all Results) Pupils() (pupils []Pupil) {
 // CSV returns a table with a row for each pupil and a column for each question. Its second row has the right answers.
 // It begins with a byte order mark, without which spreadsheets misread names that are not ASCII.
 func (all Results) CSV() string {
-	head := []string{texts.Get("results.name"), texts.Get("results.right"), texts.Get("results.answered")}
-	right := []string{texts.Get("results.right-answer"), "", ""}
-	for _, q := range all {
-		head, right = append(head, q.Question), append(right, q.Right)
+	header := []string{texts.Get("results.name"), texts.Get("results.right"), texts.Get("results.answered")}
+	rightAnswers := []string{texts.Get("results.right-answer"), "", ""}
+	for _, result := range all {
+		header, rightAnswers = append(header, result.Question), append(rightAnswers, result.RightAnswer)
 	}
-	table := "\ufeff" + csvRow(head) + csvRow(right)
+	table := "\ufeff" + csvRow(header) + csvRow(rightAnswers)
 	for _, p := range all.Pupils() {
-		row := []string{p.Name, strconv.Itoa(p.Right), strconv.Itoa(p.All)}
-		for _, q := range all {
+		row := []string{p.Name, strconv.Itoa(p.Correct), strconv.Itoa(p.Total)}
+		for _, result := range all {
 			text := ""
-			if i := slices.IndexFunc(q.Answers, func(a Answer) bool { return a.Member == p.Member }); i >= 0 {
-				text = q.Answers[i].Text
+			if i := slices.IndexFunc(result.Answers, func(a Answer) bool { return a.Member == p.Member }); i >= 0 {
+				text = result.Answers[i].Text
 			}
 			row = append(row, text)
 		}
@@ -159,18 +163,18 @@ func (all Results) CSV() string {
 	return table
 }
 
-// formulaStarts are the characters with which a formula begins in a spreadsheet.
-const formulaStarts = "=+-@＝＋－＠"
+// formulaPrefixes are the characters with which a formula begins in a spreadsheet.
+const formulaPrefixes = "=+-@＝＋－＠"
 
-// csvRow writes a line of CSV. Pupils choose their names, so an apostrophe turns what could be a formula into text. That
-// also holds after a semicolon, where spreadsheets in many countries begin a new cell. Package encoding/csv would
-// add fmt to the page's download.
+// csvRow writes a line of CSV. Pupils choose their own names, so a name could be a formula. An apostrophe before it makes
+// it plain text. The same is done after a semicolon, where spreadsheets in many countries begin a new cell.
+// Package encoding/csv is not used, because it would add fmt to the page's download.
 func csvRow(cells []string) string {
 	quoted := make([]string, len(cells))
 	for i, cell := range cells {
 		parts := strings.Split(cell, ";")
 		for j, part := range parts {
-			if strings.IndexAny(strings.TrimLeft(part, ` "`), formulaStarts) == 0 {
+			if strings.IndexAny(strings.TrimLeft(part, ` "`), formulaPrefixes) == 0 {
 				parts[j] = "'" + part
 			}
 		}

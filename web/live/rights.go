@@ -7,13 +7,13 @@ import (
 	"parley/web/texts"
 )
 
-// The relay enforces who may do what (frame.Rights). The page says beforehand why something is not allowed.
+// The relay enforces who may do what (frame.Rights). The page checks too, so that it can give the reason in advance.
 
-// member returns a member, nil if there is none with that number.
-func (r *Room) member(number uint32) *frame.Member {
-	for i := range r.Now.Members {
-		if r.Now.Members[i].Number == number {
-			return &r.Now.Members[i]
+// findMember returns the member with a number, or nil.
+func (r *Room) findMember(number uint32) *frame.Member {
+	for i := range r.Status.Members {
+		if r.Status.Members[i].Number == number {
+			return &r.Status.Members[i]
 		}
 	}
 	return nil
@@ -21,14 +21,14 @@ func (r *Room) member(number uint32) *frame.Member {
 
 // IsOwner reports whether this tab's member is an owner.
 func (r *Room) IsOwner() bool {
-	m := r.member(r.Me)
+	m := r.findMember(r.MyNumber)
 	return r.Synced && m != nil && m.Owner
 }
 
-// Owner returns the number of the owner whom the page names to others. It prefers an owner who is connected.
-func (r *Room) Owner() (number uint32) {
-	for _, m := range r.Now.Members {
-		if m.Owner && m.Here {
+// OwnerNumber returns the member number of the owner whose name appears in notices. It prefers a connected owner.
+func (r *Room) OwnerNumber() (number uint32) {
+	for _, m := range r.Status.Members {
+		if m.Owner && m.Connected {
 			return m.Number
 		}
 		if m.Owner && number == 0 {
@@ -38,47 +38,48 @@ func (r *Room) Owner() (number uint32) {
 	return number
 }
 
-// WhyOwnersOnly says why only an owner may do something, or "" if this member is an owner.
+// WhyOwnersOnly returns the notice that only an owner may do something, or "" if this member is an owner.
 func (r *Room) WhyOwnersOnly() string {
 	if !r.IsOwner() {
-		return texts.Get("room.owner-only", "who", r.NameOf(r.Owner()))
+		return texts.Get("room.owner-only", "who", r.NameOf(r.OwnerNumber()))
 	}
 	return ""
 }
 
-// WhyCannotPlay says why this member may not play or pause the room, "" if they may.
+// WhyCannotPlay returns why this member may not play or pause the room, "" if they may.
 func (r *Room) WhyCannotPlay() string {
-	if !r.IsConnected() || !r.IsOwner() && r.Now.State == frame.Lobby {
+	if !r.IsConnected() || !r.IsOwner() && r.Status.State == frame.Lobby {
 		return r.StatusText()
 	}
 	return r.WhyOwnersOnly()
 }
 
-// WhyCannotAct says why this member cannot act on the room's run at all now, or "" if they can. It also returns "" while
-// the viewer looks back, because an action then offers a fork and leaves the room's run alone.
+// WhyCannotAct returns why this member cannot act on the room's run at all now, or "" if they can. It also returns ""
+// while the viewer looks back, because an action then offers a fork and leaves the room's run alone.
 func (r *Room) WhyCannotAct() string {
+	mayOnlyWatch := r.Status.Rights == frame.MayWatch || r.Status.Rights == frame.MayControlNode && r.MyNode() == consensus.None
 	switch {
-	case r.Now.Game.Secret():
+	case r.Status.Game.IsSecret():
 		return texts.Get("game.no-acts")
 	case r.LooksBack:
 		return ""
 	case !r.IsConnected():
 		return r.StatusText()
-	case !r.IsOwner() && (r.Now.Rights == frame.MayWatch || r.Now.Rights == frame.MayNode && r.Seat() == consensus.None):
-		return texts.Get("room.not-allowed", "who", r.NameOf(r.Owner()))
-	case r.Now.State == frame.Lobby:
+	case !r.IsOwner() && mayOnlyWatch:
+		return texts.Get("room.not-allowed", "who", r.NameOf(r.OwnerNumber()))
+	case r.Status.State == frame.Lobby:
 		return texts.Get("room.not-started")
 	}
 	return ""
 }
 
-// WhyForbidden says why this member may not do an action, "" if they may.
+// WhyForbidden returns why this member may not do an action, "" if they may.
 func (r *Room) WhyForbidden(a scenario.Action) string {
-	switch own := r.Seats(r.Me); {
-	case r.IsOwner() || r.Now.Rights.Allows(&a, own):
+	switch myNodes := r.NodesOf(r.MyNumber); {
+	case r.IsOwner() || r.Status.Rights.Allows(&a, myNodes):
 		return ""
-	case own.Len() > 0 && r.Now.Rights >= frame.MayNode:
-		return texts.Get("room.own-only", "who", r.NameOf(r.Owner()))
+	case myNodes.Len() > 0 && r.Status.Rights >= frame.MayControlNode:
+		return texts.Get("room.own-only", "who", r.NameOf(r.OwnerNumber()))
 	}
-	return texts.Get("room.not-allowed", "who", r.NameOf(r.Owner()))
+	return texts.Get("room.not-allowed", "who", r.NameOf(r.OwnerNumber()))
 }

@@ -30,8 +30,8 @@ const anna, ben, cleo = 1, 2, 3
 
 func class() frame.Room {
 	return frame.Room{
-		Run: 1, State: frame.Playing, Seats: []frame.Seat{{}, {Member: ben}, {}},
-		Members: []frame.Member{{Number: anna, Name: "Anna", Here: true, Owner: true}, {Number: ben, Name: "Ben", Here: true}, {Number: cleo, Name: "Cleo", Here: true}},
+		RunNumber: 1, State: frame.Playing, Seats: []frame.Seat{{}, {Member: ben}, {}},
+		Members: []frame.Member{{Number: anna, Name: "Anna", Connected: true, Owner: true}, {Number: ben, Name: "Ben", Connected: true}, {Number: cleo, Name: "Cleo", Connected: true}},
 	}
 }
 
@@ -54,13 +54,13 @@ func TestWhoMayAct(t *testing.T) {
 	}{
 		{anna, frame.MayWatch, "", "", ""},
 		{ben, frame.MayWatch, ownersOnly, ownersOnly, ownersOnly},
-		{ben, frame.MayNode, "", ownNodeOnly, ""},
-		{cleo, frame.MayNode, ownersOnly, ownersOnly, ownersOnly},
-		{cleo, frame.MayAsk, "", ownersOnly, ownersOnly},
+		{ben, frame.MayControlNode, "", ownNodeOnly, ""},
+		{cleo, frame.MayControlNode, ownersOnly, ownersOnly, ownersOnly},
+		{cleo, frame.MayRequest, "", ownersOnly, ownersOnly},
 		{cleo, frame.MayAct, "", "", ""},
 	} {
 		r, _ := joined(c.me, storage{})
-		r.Now.Rights = c.rights
+		r.Status.Rights = c.rights
 		crash := func(id consensus.NodeID) string {
 			return r.WhyForbidden(scenario.Action{Kind: scenario.Crash, Node: id})
 		}
@@ -69,7 +69,7 @@ func TestWhoMayAct(t *testing.T) {
 		}
 	}
 	r, _ := joined(anna, storage{})
-	if r.Now.State = frame.Lobby; r.WhyCannotAct() != texts.Get("room.not-started") || r.WhyCannotPlay() != "" {
+	if r.Status.State = frame.Lobby; r.WhyCannotAct() != texts.Get("room.not-started") || r.WhyCannotPlay() != "" {
 		t.Errorf("in the lobby the owner reads %q and %q", r.WhyCannotAct(), r.WhyCannotPlay())
 	}
 }
@@ -80,9 +80,9 @@ func TestOthersAreSentToAnOwnerWhoIsHere(t *testing.T) {
 		want              uint32
 	}{{true, true, anna}, {false, true, ben}, {false, false, anna}} {
 		r, _ := joined(cleo, storage{})
-		r.Now.Members[0].Here, r.Now.Members[1].Here, r.Now.Members[1].Owner = c.annaHere, c.benHere, true
-		if r.Owner() != c.want {
-			t.Errorf("%+v: the owner is member %d", c, r.Owner())
+		r.Status.Members[0].Connected, r.Status.Members[1].Connected, r.Status.Members[1].Owner = c.annaHere, c.benHere, true
+		if r.OwnerNumber() != c.want {
+			t.Errorf("%+v: the owner is member %d", c, r.OwnerNumber())
 		}
 	}
 }
@@ -93,26 +93,26 @@ func TestWhatTheRelayIsAskedFor(t *testing.T) {
 		do   func(*Room)
 		want frame.Frame // nil: a notice says why nothing is sent
 	}{
-		"give":             {anna, func(r *Room) { r.AssignNode(1, "3") }, frame.Conduct{Verb: frame.Give, Node: 1, Member: cleo}},
+		"give":             {anna, func(r *Room) { r.AssignNode(1, "3") }, frame.Conduct{Verb: frame.GiveSeat, Node: 1, Member: cleo}},
 		"give to nobody":   {anna, func(r *Room) { r.AssignNode(2, "0") }, frame.Conduct{Verb: frame.Release, Node: 2}},
-		"hurry":            {anna, func(r *Room) { r.SetHurry(true) }, frame.Conduct{Verb: frame.SetHurry, Value: 1}},
-		"no hurry":         {anna, func(r *Room) { r.SetHurry(false) }, frame.Conduct{Verb: frame.SetHurry}},
+		"hurry":            {anna, func(r *Room) { r.SetHurry(true) }, frame.Conduct{Verb: frame.SetSkipIdle, Value: 1}},
+		"no hurry":         {anna, func(r *Room) { r.SetHurry(false) }, frame.Conduct{Verb: frame.SetSkipIdle}},
 		"speed":            {anna, func(r *Room) { r.SetSpeed(99) }, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Second)}},
 		"pause":            {anna, (*Room).Toggle, frame.Conduct{Verb: frame.Pause}},
-		"play":             {anna, func(r *Room) { r.Now.State = frame.Paused; r.Toggle() }, frame.Conduct{Verb: frame.Play}},
-		"a guest plays":    {ben, func(r *Room) { r.Now.State = frame.Paused; r.Toggle() }, nil},
+		"play":             {anna, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, frame.Conduct{Verb: frame.Play}},
+		"a guest plays":    {ben, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, nil},
 		"a guest's speed":  {ben, func(r *Room) { r.SetSpeed(1) }, nil},
-		"a guest's quiz":   {ben, func(r *Room) { r.SetAsking(frame.AsksOn) }, nil},
+		"a guest's quiz":   {ben, func(r *Room) { r.SetAsking(frame.AsksWithoutWaiting) }, nil},
 		"load offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Load("nodes 3") }, nil},
 		"give offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.AssignNode(1, "3") }, nil},
 		"a step":           {anna, func(r *Room) { r.Step(1) }, frame.Conduct{Verb: frame.Step}},
 		"a guest's step":   {ben, func(r *Room) { r.Step(1) }, nil},
 		"a guest's game":   {ben, (*Room).NewGame, nil},
-		"the game goes on": {anna, func(r *Room) { r.Now.Game = frame.GameDealt; r.AdvanceGame() }, frame.Conduct{Verb: frame.GameOn}},
-		"a lie":            {ben, func(r *Room) { r.Betray(consensus.Invent, 3) }, frame.NewActLine(scenario.NewLiar(2, consensus.Invent, consensus.SetOf(3)))},
-		"a lesson again":   {anna, func(r *Room) { r.Now.Lesson, r.Sides[0].Script = "stop", "nodes 3"; r.Restart() }, frame.Load{Script: "nodes 3", Lesson: "stop"}},
-		"an earlier run":   {ben, func(r *Room) { r.AskEarlierRun(7, nil) }, frame.GetRun{Number: 7}},
-		"leave the lobby":  {ben, func(r *Room) { r.Now.State = frame.Lobby; r.Leave() }, frame.Conduct{Verb: frame.Release, Node: 2}},
+		"the game goes on": {anna, func(r *Room) { r.Status.Game = frame.GameTraitorChosen; r.AdvanceGame() }, frame.Conduct{Verb: frame.NextGameStage}},
+		"a lie":            {ben, func(r *Room) { r.SetLie(consensus.Invent, 3) }, frame.NewActLine(scenario.NewLiar(2, consensus.Invent, consensus.SetOf(3)))},
+		"a lesson again":   {anna, func(r *Room) { r.Status.Lesson, r.Sides[0].Script = "stop", "nodes 3"; r.Restart() }, frame.Load{Script: "nodes 3", Lesson: "stop"}},
+		"an earlier run":   {ben, func(r *Room) { r.RequestRunLink(7, nil) }, frame.GetRun{Number: 7}},
+		"leave the lobby":  {ben, func(r *Room) { r.Status.State = frame.Lobby; r.Leave() }, frame.Conduct{Verb: frame.Release, Node: 2}},
 	} {
 		r, link := joined(c.me, storage{})
 		c.do(r)
@@ -126,7 +126,7 @@ func TestWhichQuestionATabShows(t *testing.T) {
 	closed := frame.Question{Number: 9, Kind: frame.WhoLeads}
 	forClass := frame.Question{Number: 2, Kind: frame.WhoLeads, Open: true}
 	forBen := frame.Question{Number: 3, Kind: frame.ToNode, Node: 2, Open: true}
-	answered := frame.Question{Number: 4, Kind: frame.OfLesson, Open: true, Given: []frame.Given{{Member: ben, Choice: 1}}}
+	answered := frame.Question{Number: 4, Kind: frame.OfLesson, Open: true, Given: []frame.MemberAnswer{{Member: ben, Choice: 1}}}
 	for _, c := range []struct {
 		me    uint32
 		asked []frame.Question
@@ -146,9 +146,9 @@ func TestWhichQuestionATabShows(t *testing.T) {
 		{cleo, []frame.Question{closed, forClass}, 2},
 	} {
 		r, _ := joined(c.me, storage{})
-		r.Receive(frame.Questions{Asking: frame.AsksWaits, List: c.asked})
+		r.Receive(frame.Questions{Mode: frame.AsksAndWaits, List: c.asked})
 		got := uint32(0)
-		if q := r.Question(); q != nil {
+		if q := r.ShownQuestion(); q != nil {
 			got = q.Number
 		}
 		if got != c.want {
@@ -160,10 +160,10 @@ func TestWhichQuestionATabShows(t *testing.T) {
 func TestWhoHasYetToAnswer(t *testing.T) {
 	for want, change := range map[string]func(r *Room){
 		"[N2 Ben Ben Cleo]": func(*Room) {},
-		"[N2 Ben Ben]":      func(r *Room) { r.Now.Members[2].Here = false },
-		"[Cleo]":            func(r *Room) { r.Now.Members[1].Excused = true },
+		"[N2 Ben Ben]":      func(r *Room) { r.Status.Members[2].Connected = false },
+		"[Cleo]":            func(r *Room) { r.Status.Members[1].Excused = true },
 		"[Ben Cleo]":        func(r *Room) { r.Questions.List[2].Open = false },
-		"[N2 Ben Cleo]":     func(r *Room) { r.Questions.List[1].Given = []frame.Given{{Member: ben, Choice: 1}} },
+		"[N2 Ben Cleo]":     func(r *Room) { r.Questions.List[1].Given = []frame.MemberAnswer{{Member: ben, Choice: 1}} },
 	} {
 		r, _ := joined(anna, storage{})
 		r.Questions.List = []frame.Question{{Kind: frame.WhoLeads, Open: true}, {Kind: frame.OfLesson, Open: true}, {Kind: frame.ToNode, Node: 2, Open: true}}
@@ -175,21 +175,21 @@ func TestWhoHasYetToAnswer(t *testing.T) {
 
 func TestQuestionsEndWithTheirRun(t *testing.T) {
 	r, _ := joined(cleo, storage{})
-	r.Receive(frame.Questions{Asking: frame.AsksWaits, List: []frame.Question{{Kind: frame.WhoLeads}}})
+	r.Receive(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{{Kind: frame.WhoLeads}}})
 	next := class()
-	for next.Run = 1; next.Run <= 2; next.Run++ {
-		if r.Receive(next); (r.Question() != nil) != (next.Run == 1) {
-			t.Errorf("run %d has the question %v", next.Run, r.Question())
+	for next.RunNumber = 1; next.RunNumber <= 2; next.RunNumber++ {
+		if r.Receive(next); (r.ShownQuestion() != nil) != (next.RunNumber == 1) {
+			t.Errorf("run %d has the question %v", next.RunNumber, r.ShownQuestion())
 		}
 	}
 }
 
 func TestOnlyTheRelayEndsTheTimeForAnswers(t *testing.T) {
 	r, _ := joined(cleo, storage{})
-	r.Questions.Left = 1500
+	r.Questions.MillisLeft = 1500
 	for _, want := range []uint32{500, 1, 1} {
-		if r.tickQuestions(consensus.Second); r.Questions.Left != want {
-			t.Errorf("%d ms are left, want %d", r.Questions.Left, want)
+		if r.tickQuestions(consensus.Second); r.Questions.MillisLeft != want {
+			t.Errorf("%d ms are left, want %d", r.Questions.MillisLeft, want)
 		}
 	}
 }
@@ -197,16 +197,16 @@ func TestOnlyTheRelayEndsTheTimeForAnswers(t *testing.T) {
 func TestThePartOfEachMember(t *testing.T) {
 	for _, c := range []struct {
 		me     uint32
-		asking frame.Asking
+		asking frame.QuestionMode
 		state  frame.RoomState
-		want   Part
+		want   Role
 	}{
-		{anna, frame.AsksOn, frame.Playing, Leads}, {anna, frame.AsksOn, frame.Lobby, NoPart}, {ben, frame.AsksOn, frame.Lobby, IsNode},
-		{cleo, frame.AsksOn, frame.Lobby, IsStudent}, {ben, frame.AsksNever, frame.Playing, NoPart},
+		{anna, frame.AsksWithoutWaiting, frame.Playing, RoleTeacher}, {anna, frame.AsksWithoutWaiting, frame.Lobby, RoleNone}, {ben, frame.AsksWithoutWaiting, frame.Lobby, RoleNode},
+		{cleo, frame.AsksWithoutWaiting, frame.Lobby, RolePupil}, {ben, frame.AsksNever, frame.Playing, RoleNone},
 	} {
 		r, _ := joined(c.me, storage{})
-		if r.Questions.Asking, r.Now.State = c.asking, c.state; r.Part() != c.want {
-			t.Errorf("%+v: the part is %q", c, r.Part())
+		if r.Questions.Mode, r.Status.State = c.asking, c.state; r.Role() != c.want {
+			t.Errorf("%+v: the part is %q", c, r.Role())
 		}
 	}
 }
@@ -224,15 +224,15 @@ func TestWhenTheKeyOfARoomIsForgotten(t *testing.T) {
 	}{
 		"a guest is removed":  {without(ben), "key", "token"},
 		"an owner is removed": {without(anna), "", "token"},
-		"this tab is removed": {frame.Line{State: frame.Closed, Code: hosting.CloseRemoved}, "", ""},
-		"the token is stale":  {frame.Line{State: frame.Closed, Code: hosting.CloseToken}, "key", ""},
-		"a second tab":        {frame.Line{State: frame.Closed, Code: hosting.CloseTwice}, "key", "token"},
+		"this tab is removed": {frame.Line{State: frame.Closed, CloseCode: hosting.CloseRemoved}, "", ""},
+		"the token is stale":  {frame.Line{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}, "key", ""},
+		"a second tab":        {frame.Line{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}, "key", "token"},
 	} {
-		kept := storage{keptKeys: "xyz other abc key"}
+		kept := storage{ownerKeyList: "xyz other abc key"}
 		r, _ := joined(cleo, kept)
 		r.Receive(c.received)
 		again := New(r.Player, kept, "abc")
-		if again.BorrowToken(); again.Key != c.key || again.Token != c.token || listedToken(kept, keptKeys, "xyz") != "other" {
+		if again.BorrowToken(); again.OwnerKey != c.key || again.Token != c.token || findToken(kept, ownerKeyList, "xyz") != "other" {
 			t.Errorf("%s: the browser keeps %v", name, kept)
 		}
 	}
@@ -240,40 +240,42 @@ func TestWhenTheKeyOfARoomIsForgotten(t *testing.T) {
 
 func TestTheBrowserKeepsThePlaceOfItsFirstTab(t *testing.T) {
 	kept := storage{}
-	KeepToken(kept, "abc", "first")
-	KeepToken(kept, "abc", "second")
-	removeToken(kept, keptPlaces, "abc", "second")
-	if got := listedToken(kept, keptPlaces, "abc"); got != "first" || kept[keptRoom+"abc"] != "second" {
+	StoreToken(kept, "abc", "first")
+	StoreToken(kept, "abc", "second")
+	removeToken(kept, memberTokenList, "abc", "second")
+	if got := findToken(kept, memberTokenList, "abc"); got != "first" || kept[tabTokenPrefix+"abc"] != "second" {
 		t.Errorf("the browser keeps %v", kept)
 	}
 }
 
 func TestFramesOfAnEarlierRunAreNotAccepted(t *testing.T) {
 	r, _ := joined(cleo, storage{})
-	if r.Accepts(0) {
+	if r.AcceptsFrame(0) {
 		t.Error("a frame is accepted before the tab has joined")
 	}
-	if r.joinRequest = 5; !r.Accepts(0) || r.Accepts(4) || !r.Accepts(5) {
+	if r.joinRequest = 5; !r.AcceptsFrame(0) || r.AcceptsFrame(4) || !r.AcceptsFrame(5) {
 		t.Error("the frames that are accepted do not begin with the answer to Join")
 	}
 }
 
 func TestWhatTheRoomSaysAboutItself(t *testing.T) {
 	for want, change := range map[string]func(r *Room){
-		"Too busy.":                            func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: closeTryLater, Why: "Too busy."} },
-		texts.Count("room.lost", 1):            func(r *Room) { r.Connection = frame.Line{State: frame.Lost, Again: 1000} },
-		texts.Count("room.lost", 2):            func(r *Room) { r.Connection = frame.Line{State: frame.Lost, Again: 1001} },
-		texts.Get("room.closed.1006"):          func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: 1006, Why: "EOF"} },
-		texts.Get("room.closed.1013"):          func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: closeTryLater} },
+		"Too busy.": func(r *Room) {
+			r.Connection = frame.Line{State: frame.Closed, CloseCode: closeTryLater, Why: "Too busy."}
+		},
+		texts.Count("room.lost", 1):            func(r *Room) { r.Connection = frame.Line{State: frame.Lost, RetryMillis: 1000} },
+		texts.Count("room.lost", 2):            func(r *Room) { r.Connection = frame.Line{State: frame.Lost, RetryMillis: 1001} },
+		texts.Get("room.closed.1006"):          func(r *Room) { r.Connection = frame.Line{State: frame.Closed, CloseCode: 1006, Why: "EOF"} },
+		texts.Get("room.closed.1013"):          func(r *Room) { r.Connection = frame.Line{State: frame.Closed, CloseCode: closeTryLater} },
 		texts.Get("room.closed.4002"):          func(r *Room) { r.Receive(frame.Wanted{}) },
-		texts.Get("room.closed"):               func(r *Room) { r.Connection = frame.Line{State: frame.Closed, Code: 77} },
+		texts.Get("room.closed"):               func(r *Room) { r.Connection = frame.Line{State: frame.Closed, CloseCode: 77} },
 		texts.Get("room.connecting"):           func(r *Room) { r.Synced = false },
-		texts.Get("room.lobby", "who", "Anna"): func(r *Room) { r.Now.State = frame.Lobby },
-		texts.Get("room.lobby-owner"):          func(r *Room) { r.Me, r.Now.State = anna, frame.Lobby },
-		texts.Get("room.paused"):               func(r *Room) { r.Me, r.Now.State = anna, frame.Paused },
-		texts.Get("room.over"):                 func(r *Room) { r.Now.State = frame.Over },
-		texts.Get("room.waits"):                func(r *Room) { r.Questions.Left = 1 },
-		texts.Get("room.looks-back"):           func(r *Room) { r.Now.State, r.LooksBack = frame.Paused, true },
+		texts.Get("room.lobby", "who", "Anna"): func(r *Room) { r.Status.State = frame.Lobby },
+		texts.Get("room.lobby-owner"):          func(r *Room) { r.MyNumber, r.Status.State = anna, frame.Lobby },
+		texts.Get("room.paused"):               func(r *Room) { r.MyNumber, r.Status.State = anna, frame.Paused },
+		texts.Get("room.over"):                 func(r *Room) { r.Status.State = frame.Over },
+		texts.Get("room.waits"):                func(r *Room) { r.Questions.MillisLeft = 1 },
+		texts.Get("room.looks-back"):           func(r *Room) { r.Status.State, r.LooksBack = frame.Paused, true },
 	} {
 		r, _ := joined(cleo, storage{})
 		if change(r); r.StatusText() != want {
@@ -285,9 +287,9 @@ func TestWhatTheRoomSaysAboutItself(t *testing.T) {
 func TestOnlyTheActionsOfOthersAreSpoken(t *testing.T) {
 	for member, want := range map[uint32]string{ben: "Ben: heal", cleo: ""} {
 		r, _ := joined(cleo, storage{})
-		r.Spoken = ""
-		if r.Receive(frame.Did{Member: member, Line: "at 1s heal"}); r.Spoken != want {
-			t.Errorf("%q is spoken, want %q", r.Spoken, want)
+		r.Announcement = ""
+		if r.Receive(frame.Did{Member: member, Line: "at 1s heal"}); r.Announcement != want {
+			t.Errorf("%q is spoken, want %q", r.Announcement, want)
 		}
 	}
 }
@@ -301,9 +303,9 @@ func TestTheLongestName(t *testing.T) {
 func TestResultsBelongToMembersAndToTheirRoom(t *testing.T) {
 	kept := storage{}
 	r, _ := joined(anna, kept)
-	r.Record(Result{Run: 1, Number: 1, Answers: []Answer{{ben, "Ben", "yes"}, {cleo, "ada", "no"}}})
-	r.Record(Result{Run: 2, Number: 1, Right: "no", Answers: []Answer{{ben, "Bob", "yes"}, {4, "Bob", "no"}}})
-	r.Record(Result{Run: 1, Number: 1, Right: "yes"})
+	r.RecordResult(Result{Run: 1, Number: 1, Answers: []Answer{{ben, "Ben", "yes"}, {cleo, "ada", "no"}}})
+	r.RecordResult(Result{Run: 2, Number: 1, RightAnswer: "no", Answers: []Answer{{ben, "Bob", "yes"}, {4, "Bob", "no"}}})
+	r.RecordResult(Result{Run: 1, Number: 1, RightAnswer: "yes"})
 	if got := fmt.Sprint(New(r.Player, kept, "abc").Results.Pupils()); got != "[{3 ada {0 1}} {2 Bob {1 2}} {4 Bob {1 1}}]" {
 		t.Errorf("the pupils are %s", got)
 	}
@@ -332,11 +334,11 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 		"a full room":              {0, func(f *frame.Room) { f.Seats = full }, nil, texts.Get("room.all-taken")},
 		"a full lesson":            {0, func(f *frame.Room) { f.Seats, f.Lesson = full, "stop" }, nil, ""},
 		"before a game":            {1, func(f *frame.Room) { f.Game = frame.GameLobby }, first, ""},
-		"during a game":            {1, func(f *frame.Room) { f.Game = frame.GameDealt }, nil, ""},
+		"during a game":            {1, func(f *frame.Room) { f.Game = frame.GameTraitorChosen }, nil, ""},
 	} {
 		link, state := new(relay), class()
 		r := New(player.New([]player.Link{link}), storage{}, "abc")
-		r.WantsNode, r.WantedSeat = true, c.place
+		r.WantsNode, r.WantedNode = true, c.place
 		c.change(&state)
 		r.Receive(frame.Joined{Member: cleo})
 		r.Receive(state)
@@ -353,23 +355,23 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 
 // A tab that has borrowed the token of another one asks for a name if the token is in use or stale. It forgets only a stale one.
 func TestABorrowedToken(t *testing.T) {
-	for line, listed := range map[frame.Line]string{{State: frame.Closed, Code: hosting.CloseTwice}: "token", {State: frame.Closed, Code: hosting.CloseToken}: ""} {
-		kept := storage{keptPlaces: "abc token", keptKeys: "abc key"}
+	for line, listed := range map[frame.Line]string{{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}: "token", {State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: ""} {
+		kept := storage{memberTokenList: "abc token", ownerKeyList: "abc key"}
 		r := New(player.New([]player.Link{new(relay)}), kept, "abc")
 		r.BorrowToken()
 		r.Joining = true
 		r.Receive(line)
-		if r.Stage() != "join" || r.Token != "" || r.Key != "key" || listedToken(kept, keptPlaces, "abc") != listed {
-			t.Errorf("after the code %d the stage is %s, and the browser keeps %v", line.Code, r.Stage(), kept)
+		if r.JoinStage() != "join" || r.Token != "" || r.OwnerKey != "key" || findToken(kept, memberTokenList, "abc") != listed {
+			t.Errorf("after the code %d the stage is %s, and the browser keeps %v", line.CloseCode, r.JoinStage(), kept)
 		}
 	}
 }
 
 func TestOnlyANewKeyEndsTheOldPlace(t *testing.T) {
 	for key, token := range map[string]string{"old": "token", "new": ""} {
-		kept := storage{keptPlaces: "abc token", keptRoom + "abc": "token", keptKeys: "abc old"}
-		KeepKey(kept, "abc", key)
-		if kept[keptRoom+"abc"] != token || listedToken(kept, keptPlaces, "abc") != token || kept[keptKeys] != "abc "+key {
+		kept := storage{memberTokenList: "abc token", tabTokenPrefix + "abc": "token", ownerKeyList: "abc old"}
+		StoreOwnerKey(kept, "abc", key)
+		if kept[tabTokenPrefix+"abc"] != token || findToken(kept, memberTokenList, "abc") != token || kept[ownerKeyList] != "abc "+key {
 			t.Errorf("with the %s key the browser keeps %v", key, kept)
 		}
 	}
@@ -379,22 +381,22 @@ func TestAGameIsPlayedBackOnlyForThoseWhoSawItEnd(t *testing.T) {
 	for before, want := range map[frame.Game]bool{frame.GameVote: true, frame.GameOver: false, frame.NoGame: false} {
 		r, _ := joined(cleo, storage{})
 		over := class()
-		r.Now.Game, over.Game = before, frame.GameOver
+		r.Status.Game, over.Game = before, frame.GameOver
 		r.Receive(over)
-		if r.Receive(over); r.playBackPending != want {
-			t.Errorf("after stage %d it is played back: %t", before, r.playBackPending)
+		if r.Receive(over); r.replayPending != want {
+			t.Errorf("after stage %d it is played back: %t", before, r.replayPending)
 		}
 	}
 }
 
 func TestResultsAsATable(t *testing.T) {
 	all := Results{
-		{Question: "Who?", Right: "N1", Answers: []Answer{{ben, `Ben "B"`, "N1"}, {cleo, "=1;+2", "N2"}}},
+		{Question: "Who?", RightAnswer: "N1", Answers: []Answer{{ben, `Ben "B"`, "N1"}, {cleo, "=1;+2", "N2"}}},
 		{Question: "And then?", Answers: []Answer{{ben, `Ben "B"`, "yes"}}},
 	}
 	_, rows, _ := strings.Cut(all.CSV(), `,"Who?","And then?"`+"\r\n")
 	want := `"` + texts.Get("results.right-answer") + `","","","N1",""` + "\r\n" + `"'=1;'+2","0","1","N2",""` + "\r\n" + `"Ben ""B""","1","1","N1","yes"` + "\r\n"
-	if rows != want || all[0].Score() != (Score{Right: 1, All: 2}) {
+	if rows != want || all[0].Score() != (Score{Correct: 1, Total: 2}) {
 		t.Errorf("the table is\n%swant\n%s", rows, want)
 	}
 }
@@ -405,7 +407,7 @@ func TestAWallIsNotCountedInAnyLanguage(t *testing.T) {
 		texts.Use(language, texts.File(language))
 		r, _ := joined(anna, storage{})
 		state := class()
-		state.Members = append(state.Members, frame.Member{Number: 4, Name: WallName, Here: true}, frame.Member{Number: 5, Name: "Away"})
+		state.Members = append(state.Members, frame.Member{Number: 4, Name: WallName, Connected: true}, frame.Member{Number: 5, Name: "Away"})
 		if r.Receive(state); r.PresentCount() != 2 || r.NameOf(4) != texts.Get("room.wall") {
 			t.Errorf("%s: %d people are there, and the wall is called %q", language, r.PresentCount(), r.NameOf(4))
 		}
@@ -415,8 +417,8 @@ func TestAWallIsNotCountedInAnyLanguage(t *testing.T) {
 func TestTheStagesOfJoining(t *testing.T) {
 	link, lobby := new(relay), class()
 	lobby.State = frame.Lobby
-	r := New(player.New([]player.Link{link}), storage{keptKeys: "abc key"}, "abc")
-	r.Name = "Anna"
+	r := New(player.New([]player.Link{link}), storage{ownerKeyList: "abc key"}, "abc")
+	r.VisitorName = "Anna"
 	const site = "http://parley.example"
 	for _, c := range []struct {
 		name string
@@ -425,17 +427,17 @@ func TestTheStagesOfJoining(t *testing.T) {
 	}{
 		{"the page opens", func() {}, "join"},
 		{"the worker is not ready", func() { r.Join(site) }, "wait"},
-		{"the site is not known", func() { r.Sides[0].Ready = true; r.Join("") }, "wait"},
+		{"the site is not known", func() { r.Sides[0].WorkerReady = true; r.Join("") }, "wait"},
 		{"it asks", func() { r.Join(site) }, "wait"},
 		{"it is a member", func() { r.Receive(frame.Joined{Member: anna, Token: "token"}) }, "join"},
 		{"the lobby", func() { r.Receive(lobby) }, "lobby, connected, owner"},
 		{"the run", func() { r.Receive(class()); open(t, r) }, "room, connected, owner"},
-		{"the end", func() { r.Receive(frame.Line{State: frame.Closed, Code: 1006}) }, "closed, owner"},
+		{"the end", func() { r.Receive(frame.Line{State: frame.Closed, CloseCode: 1006}) }, "closed, owner"},
 		{"it asks again", func() { r.Rejoin(site) }, "wait"},
 		{"it is back", func() { r.Receive(frame.Joined{Member: anna, Token: "token"}); r.Receive(class()) }, "room, connected, owner"},
 	} {
 		c.do()
-		got := r.Stage()
+		got := r.JoinStage()
 		if r.IsConnected() {
 			got += ", connected"
 		}
@@ -452,11 +454,11 @@ func TestTheStagesOfJoining(t *testing.T) {
 }
 
 func TestOnlyANodeOfTheRoomCanBeChosen(t *testing.T) {
-	r := &Room{Nodes: 3}
+	r := &Room{NodeCount: 3}
 	for name, want := range map[string]consensus.NodeID{"N1": 1, "N3": 3, "N4": consensus.None, "": consensus.None} {
-		r.ChooseSeat("N2")
-		r.ChooseSeat(name)
-		expect(t, "the node for "+name, r.WantedSeat, want)
+		r.SetWantedNode("N2")
+		r.SetWantedNode(name)
+		expect(t, "the node for "+name, r.WantedNode, want)
 	}
 }
 
@@ -465,9 +467,9 @@ func TestOnlyAChangeOfTheRoomsStateIsSpokenAndDrawnAtOnce(t *testing.T) {
 	paused := class()
 	paused.State = frame.Paused
 	for _, want := range []string{texts.Get("room.paused"), ""} {
-		r.Spoken, r.Urgent = "", false
+		r.Announcement, r.NeedsRenderNow = "", false
 		r.Receive(paused)
-		expect(t, "spoken and drawn", []any{r.Spoken, r.Urgent}, []any{want, want != ""})
+		expect(t, "spoken and drawn", []any{r.Announcement, r.NeedsRenderNow}, []any{want, want != ""})
 	}
 }
 
@@ -479,7 +481,7 @@ func TestAWallExcusesItselfFromAnswering(t *testing.T) {
 	}{{cleo, true, false, []frame.Frame{frame.Choose{}}}, {cleo, true, true, nil}, {anna, true, false, nil}, {cleo, false, false, nil}} {
 		r, link := joined(c.me, storage{})
 		state := class()
-		r.Wall, state.Members[c.me-1].Excused = c.wall, c.excused
+		r.IsWall, state.Members[c.me-1].Excused = c.wall, c.excused
 		r.Receive(state)
 		expect(t, fmt.Sprintf("%+v", c), link.sent, c.want)
 	}
@@ -487,14 +489,14 @@ func TestAWallExcusesItselfFromAnswering(t *testing.T) {
 
 func TestAnOwnerWithANodeAnswersOnlyOpenQuestionsAndTheirOwnFirst(t *testing.T) {
 	r, link := joined(ben, storage{})
-	r.Now.Members[ben-1].Owner = true
+	r.Status.Members[ben-1].Owner = true
 	forClass, forBen := frame.Question{Number: 5, Kind: frame.WhoLeads, Open: true}, frame.Question{Number: 3, Kind: frame.ToNode, Node: 2, Open: true}
-	r.Receive(frame.Questions{Asking: frame.AsksOn, List: []frame.Question{forClass, forBen}})
-	r.Reply(2)
+	r.Receive(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{forClass, forBen}})
+	r.AnswerQuestion(2)
 	r.Questions.List[1].Open = false
-	expect(t, "the question after their own", r.Question().Number, 5)
+	expect(t, "the question after their own", r.ShownQuestion().Number, 5)
 	r.Questions.List[0].Open = false
-	r.Reply(1)
+	r.AnswerQuestion(1)
 	expect(t, "the answers", link.sent, []frame.Frame{frame.Choose{Question: 3, Choice: 2}})
 }
 
@@ -502,28 +504,28 @@ func TestPartsInGamesAndWithOwnEngines(t *testing.T) {
 	for _, c := range []struct {
 		me     uint32
 		change func(*Room)
-		want   Part
+		want   Role
 	}{
-		{ben, func(r *Room) { r.Wall = true }, IsWall},
-		{ben, func(r *Room) { r.Now.OwnEngines = true }, NoPart},
-		{ben, func(r *Room) { r.Synced = false }, NoPart},
-		{ben, func(r *Room) { r.Now.Game, r.Questions.Asking = frame.GameDealt, frame.AsksNever }, IsNode},
-		{anna, func(r *Room) { r.Now.Game, r.Now.Seats[0].Member = frame.GameDealt, anna }, Leads},
-		{anna, func(r *Room) { r.Now.Seats[0].Member = anna }, IsNode},
+		{ben, func(r *Room) { r.IsWall = true }, RoleWall},
+		{ben, func(r *Room) { r.Status.OwnEngines = true }, RoleNone},
+		{ben, func(r *Room) { r.Synced = false }, RoleNone},
+		{ben, func(r *Room) { r.Status.Game, r.Questions.Mode = frame.GameTraitorChosen, frame.AsksNever }, RoleNode},
+		{anna, func(r *Room) { r.Status.Game, r.Status.Seats[0].Member = frame.GameTraitorChosen, anna }, RoleTeacher},
+		{anna, func(r *Room) { r.Status.Seats[0].Member = anna }, RoleNode},
 	} {
 		r, _ := joined(c.me, storage{})
-		r.Questions.Asking = frame.AsksOn
+		r.Questions.Mode = frame.AsksWithoutWaiting
 		c.change(r)
-		expect(t, fmt.Sprint("the part of member ", c.me), r.Part(), c.want)
+		expect(t, fmt.Sprint("the part of member ", c.me), r.Role(), c.want)
 	}
 }
 
 func TestAKeyThatIsRefusedIsNotTriedAgain(t *testing.T) {
-	for code, want := range map[frame.Line]string{{State: frame.Closed, Code: hosting.CloseToken}: "", {State: frame.Closed, Code: 1006}: "key"} {
-		kept := storage{keptKeys: "abc key"}
+	for code, want := range map[frame.Line]string{{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: "", {State: frame.Closed, CloseCode: 1006}: "key"} {
+		kept := storage{ownerKeyList: "abc key"}
 		r := New(player.New([]player.Link{new(relay)}), kept, "abc")
 		r.Receive(code)
-		expect(t, "the key of the tab and of the browser", []string{r.Key, listedToken(kept, keptKeys, "abc")}, []string{want, want})
+		expect(t, "the key of the tab and of the browser", []string{r.OwnerKey, findToken(kept, ownerKeyList, "abc")}, []string{want, want})
 	}
 }
 
@@ -541,8 +543,8 @@ func TestAnAcceptedActionEndsTheNoticeAboutARefusedOne(t *testing.T) {
 func TestAQuestionWithoutAnswersIsKept(t *testing.T) {
 	kept := storage{}
 	r, _ := joined(anna, kept)
-	r.Record(Result{Run: 1, Number: 2, Question: "Who?", Right: "N1"})
-	r.Record(Result{Run: 1, Number: 3, Question: "Why?", Answers: []Answer{{ben, "Ben", "yes"}}})
+	r.RecordResult(Result{Run: 1, Number: 2, Question: "Who?", RightAnswer: "N1"})
+	r.RecordResult(Result{Run: 1, Number: 3, Question: "Why?", Answers: []Answer{{ben, "Ben", "yes"}}})
 	expect(t, "the results of the next visit", New(r.Player, kept, "abc").Results, r.Results)
 	expect(t, "their number", len(r.Results), 2)
 }

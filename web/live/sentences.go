@@ -16,7 +16,7 @@ const closeTryLater = 1013
 
 // NameOf returns the name of a member.
 func (r *Room) NameOf(member uint32) string {
-	if m := r.member(member); m != nil {
+	if m := r.findMember(member); m != nil {
 		return m.Name
 	}
 	return texts.Get("room.somebody")
@@ -24,16 +24,16 @@ func (r *Room) NameOf(member uint32) string {
 
 // NameOrYou returns the name of a member, or "You" for this tab's member.
 func (r *Room) NameOrYou(member uint32) string {
-	if member == r.Me {
+	if member == r.MyNumber {
 		return texts.Get("room.you")
 	}
 	return r.NameOf(member)
 }
 
-// NodeAndWho returns a node with the name of the member who runs it: "N3 Ada".
-func (r *Room) NodeAndWho(id consensus.NodeID) string {
-	if i := int(id) - 1; i >= 0 && i < len(r.Now.Seats) && r.Now.Seats[i].Member != 0 {
-		return id.String() + " " + r.NameOf(r.Now.Seats[i].Member)
+// NodeWithMemberName returns the names of a node and of the member who runs it: "N3 Ada".
+func (r *Room) NodeWithMemberName(id consensus.NodeID) string {
+	if i := int(id) - 1; i >= 0 && i < len(r.Status.Seats) && r.Status.Seats[i].Member != 0 {
+		return id.String() + " " + r.NameOf(r.Status.Seats[i].Member)
 	}
 	return id.String()
 }
@@ -54,11 +54,19 @@ func cleanName(name string) string {
 
 // isInvisible reports whether a rune is invisible, or changes how other characters are shown.
 func isInvisible(r rune) bool {
-	return r < ' ' || r >= 0x7f && r <= 0x9f || r == 0xad || r == 0x200b || r == 0x200e || r == 0x200f ||
-		r >= 0x2028 && r <= 0x202e || r >= 0x2060 && r <= 0x206f || r == 0xfeff || r >= 0xfff9 && r <= 0xfffd
+	switch {
+	case r < ' ', r >= 0x7f && r <= 0x9f: // control characters
+	case r == 0xad, r == 0x200b, r == 0xfeff: // soft hyphen, zero-width space, byte order mark
+	case r == 0x200e, r == 0x200f, r >= 0x2028 && r <= 0x202e: // direction controls, line and paragraph separators
+	case r >= 0x2060 && r <= 0x206f: // word joiner, invisible operators, direction isolates
+	case r >= 0xfff9 && r <= 0xfffd: // annotation and replacement characters
+	default:
+		return false
+	}
+	return true
 }
 
-// CheckName says what is wrong with the name that a visitor has typed, or "" if it is valid.
+// CheckName returns what is wrong with the name that a visitor has typed, or "" if it is valid.
 func CheckName(name string) string {
 	switch {
 	case name == "":
@@ -71,22 +79,28 @@ func CheckName(name string) string {
 	return ""
 }
 
-// describeAction says what somebody did to the run.
-func (r *Room) describeAction(f frame.Did) string {
-	words := strings.Fields(f.Line)
-	if len(words) > 2 && words[0] == "at" {
+// describeAction returns a sentence about an action on the run, and about its cause.
+func (r *Room) describeAction(action frame.Did) string {
+	words := strings.Fields(action.Line)
+	if len(words) > 2 && words[0] == "at" { // drop the time: "at 2s crash n3"
 		words = words[2:]
 	}
 	if len(words) == 0 {
 		return ""
 	}
-	if f.Why == frame.Wish {
-		return texts.Get("room.did", "who", r.NameOrYou(f.Member), "line", strings.Join(words, " "))
+	if action.Why == frame.MemberRequest {
+		return texts.Get("room.did", "who", r.NameOrYou(action.Member), "line", strings.Join(words, " "))
 	}
-	if f.Why == frame.Against {
-		return texts.Get("room.did-against", "who", r.NameOrYou(f.Member))
+	if action.Why == frame.RuleOverridden {
+		return texts.Get("room.did-against", "who", r.NameOrYou(action.Member))
 	}
-	key := [...]string{"", "room.did-gone", "room.did-back", "room.did-moved", "room.did-wrong", frame.NewFile: "room.did-file"}[f.Why]
+	key := [...]string{
+		frame.TabGone:      "room.did-gone",
+		frame.TabBack:      "room.did-back",
+		frame.SeatMoved:    "room.did-moved",
+		frame.BadTabAnswer: "room.did-wrong",
+		frame.NewFile:      "room.did-file",
+	}[action.Why]
 	return texts.Get(key, "node", strings.ToUpper(words[len(words)-1]))
 }
 
@@ -94,26 +108,26 @@ func (r *Room) describeAction(f frame.Did) string {
 func (r *Room) StatusText() string {
 	switch {
 	case r.Connection.State == frame.Closed:
-		if r.Connection.Why != "" && r.Connection.Code == closeTryLater {
+		if r.Connection.Why != "" && r.Connection.CloseCode == closeTryLater {
 			return texts.Sentence(r.Connection.Why)
 		}
-		return texts.Or("room.closed."+strconv.Itoa(int(r.Connection.Code)), texts.Get("room.closed"))
+		return texts.Or("room.closed."+strconv.Itoa(int(r.Connection.CloseCode)), texts.Get("room.closed"))
 	case r.Connection.State == frame.Lost:
-		return texts.Count("room.lost", int((r.Connection.Again+999)/1000))
+		return texts.Count("room.lost", secondsRoundedUp(r.Connection.RetryMillis))
 	case !r.Synced || r.Connection.State == frame.Connecting:
 		return texts.Get("room.connecting")
-	case r.Now.State == frame.Lobby && r.IsOwner():
+	case r.Status.State == frame.Lobby && r.IsOwner():
 		return texts.Get("room.lobby-owner")
-	case r.Now.State == frame.Lobby:
-		return texts.Get("room.lobby", "who", r.NameOf(r.Owner()))
+	case r.Status.State == frame.Lobby:
+		return texts.Get("room.lobby", "who", r.NameOf(r.OwnerNumber()))
 	case r.LooksBack && r.Phase == player.Running:
 		return texts.Get("room.looks-back")
-	case r.Now.State == frame.Paused:
+	case r.Status.State == frame.Paused:
 		return texts.Get("room.paused")
-	case r.Now.State == frame.Over:
+	case r.Status.State == frame.Over:
 		return texts.Get("room.over")
-	case r.Questions.Left > 0:
+	case r.Questions.MillisLeft > 0:
 		return texts.Get("room.waits")
 	}
-	return texts.Get("room.playing", "speed", view.SpeedOf(r.Now.Pace).String())
+	return texts.Get("room.playing", "speed", view.SpeedOf(r.Status.Pace).String())
 }

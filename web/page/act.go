@@ -12,27 +12,27 @@ import (
 )
 
 // Act applies an action at the moment that is shown. In the past, that discards the later events. Undo restores them.
-func (p *Page) Act(a scenario.Action) { p.act(a, Act{}) }
+func (p *Page) Act(a scenario.Action) { p.actWithOptions(a, Act{}) }
 
-// Adjust is Act for a setting in the small panel, which stays open.
-func (p *Page) Adjust(a scenario.Action) { p.act(a, Act{KeepsPopover: true}) }
+// ActInPopover is like Act, but leaves the popover open.
+func (p *Page) ActInPopover(a scenario.Action) { p.actWithOptions(a, Act{KeepsPopover: true}) }
 
-// act is Act with options. In a comparison it applies the action to both runs, unless the action makes sense for one
-// algorithm only.
-func (p *Page) act(a scenario.Action, act Act) {
+// actWithOptions applies an action. In a comparison it applies the action to both runs, unless the action makes sense
+// for one algorithm only.
+func (p *Page) actWithOptions(a scenario.Action, options Act) {
 	if player.IsAlgorithmAction(a.Kind) {
-		act.Note = p.focusedOnlyNote
+		options.Note = p.focusedOnlyNote
 	}
-	p.doEach(act, func(s *player.Side) (scenario.Action, bool) {
+	p.actOnEachSide(options, func(s *player.Side) (scenario.Action, bool) {
 		return a, s == p.Side() || !player.IsAlgorithmAction(a.Kind) && hasEffect(s, a)
 	})
 }
 
-// doEach applies to each side the action that actionFor returns for it. The action happens at the moment that is shown,
-// or at its own moment if that is later.
-func (p *Page) doEach(act Act, actionFor func(*player.Side) (scenario.Action, bool)) {
-	act.actionFor = actionFor
-	act.Command = func(s *player.Side) frame.Frame {
+// actOnEachSide applies to each side the action that actionFor returns for it, unless actionFor returns false. The
+// action happens at the moment that is shown, or at its own moment if that is later.
+func (p *Page) actOnEachSide(options Act, actionFor func(*player.Side) (scenario.Action, bool)) {
+	options.actionFor = actionFor
+	options.Command = func(s *player.Side) frame.Frame {
 		a, ok := actionFor(s)
 		if !ok {
 			return nil
@@ -40,16 +40,16 @@ func (p *Page) doEach(act Act, actionFor func(*player.Side) (scenario.Action, bo
 		a.At = max(a.At, s.Cursor.T)
 		if !p.HasActed && a.Kind != scenario.Request {
 			p.HasActed = true
-			p.storage.Keep(keptHasActed, "yes")
+			p.storage.Store(storageKeyHasActed, "yes")
 		}
 		return frame.NewActLine(a)
 	}
-	p.Do(act)
+	p.ApplyAct(options)
 }
 
-// ActLine is Act for an action in the words of a script, without its moment: "crash n3".
+// ActLine is like Act, but takes the action as a line of a script without a time: "crash n3".
 func (p *Page) ActLine(text string) {
-	p.Do(Act{Command: func(s *player.Side) frame.Frame {
+	p.ApplyAct(Act{Command: func(s *player.Side) frame.Frame {
 		if player.IsAlgorithmLine(text) && s != p.Side() {
 			return nil
 		}
@@ -59,33 +59,33 @@ func (p *Page) ActLine(text string) {
 
 // hasEffect reports whether an action changes anything on a side. For example, crashing a node that is down does not.
 func hasEffect(s *player.Side, a scenario.Action) bool {
-	n := s.Node(a.Node)
-	named := consensus.SetOf(a.Node, a.Peer)
+	node := s.Node(a.Node)
+	namedNodes := consensus.SetOf(a.Node, a.Peer)
 	for _, group := range a.Groups {
-		named = named.Union(group)
+		namedNodes = namedNodes.Union(group)
 	}
-	if slices.ContainsFunc(named.Members(), func(id consensus.NodeID) bool { return s.Node(id) == nil }) {
+	if slices.ContainsFunc(namedNodes.Members(), func(id consensus.NodeID) bool { return s.Node(id) == nil }) {
 		return false // the action names a node that only the other side has
 	}
 	switch a.Kind {
 	case scenario.Crash:
-		return n != nil && n.Up
+		return node != nil && node.Up
 	case scenario.Restart:
-		return n != nil && !n.Up && !s.State().Removed.Has(n.ID)
+		return node != nil && !node.Up && !s.State().Removed.Has(node.ID)
 	case scenario.Wipe, scenario.Remove:
-		return n != nil && !s.State().Removed.Has(n.ID)
+		return node != nil && !s.State().Removed.Has(node.ID)
 	case scenario.Pause, scenario.Wake:
-		if n != nil {
-			return n.Up && n.Pause.Running() == (a.Kind == scenario.Wake)
+		if node != nil {
+			return node.Up && node.Pause.Running() == (a.Kind == scenario.Wake)
 		}
-		c := s.State().Client(a.Node)
-		return c != nil && c.Pause.Running() == (a.Kind == scenario.Wake)
+		client := s.State().Client(a.Node)
+		return client != nil && client.Pause.Running() == (a.Kind == scenario.Wake)
 	}
 	return true
 }
 
-// send sends the commands of an act.
-func (p *Page) send(a Act) {
+// sendAct sends the command of an act to the worker of each side.
+func (p *Page) sendAct(a Act) {
 	for _, s := range p.Player.Sides {
 		if f := a.Command(s); f != nil {
 			s.Request(player.Request{Command: f, OnRefusal: a.OnRefusal})
@@ -97,27 +97,27 @@ func (p *Page) send(a Act) {
 }
 
 // handleActed adds a confirmed action to the script. If the action has changed the past, a notice offers to undo it.
-func (p *Page) handleActed(s *player.Side, at consensus.Time, f frame.Acted) {
-	p.Player.Drop(player.NoticeWrong, player.NoticeNote)
+func (p *Page) handleActed(s *player.Side, at consensus.Time, acted frame.Acted) {
+	p.Player.Drop(player.NoticeError, player.NoticeInfo)
 	p.Player.DropMarkersAfter(at)
-	if p.quiz != nil && at < p.quiz.Request.Answered { // the request may now get another answer, or not be sent
+	if p.quiz != nil && at < p.quiz.Request.AnsweredAt { // the request may now get another answer, or not be sent
 		p.dropQuestion()
 	}
-	if p.forkAt(at) {
-		if at < p.requests.since {
+	if p.forkIfPastChanged(at) {
+		if at < p.requests.notBefore {
 			p.requests = requestQueue{} // the waiting requests belong to the branch that the visitor has left
 		}
 		p.Player.Notify(player.Notice{
 			Kind: player.NoticeFork, Text: texts.Get("notice.fork", "time", view.FormatTime(at)),
-			Label: texts.Get("notice.undo"), Do: p.Undo,
+			Label: texts.Get("notice.undo"), OnClick: p.Undo,
 		})
 	}
 	p.Player.Frontier = min(p.Player.Frontier, max(at, p.Player.T()))
 	if p.actNotice != "" {
-		p.Player.Notify(player.Notice{Kind: player.NoticeNote, Text: p.actNotice})
+		p.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: p.actNotice})
 	}
-	p.Player.Urgent = true
-	s.Script = player.WithAction(s.Script, at, f.Line)
+	p.Player.NeedsRenderNow = true
+	s.Script = player.WithAction(s.Script, at, acted.Line)
 }
 
 // CrashOrRestart crashes a node that is up and restarts one that is down.
@@ -136,7 +136,7 @@ func (p *Page) CrashOrRestart(id consensus.NodeID) {
 // CrashLeader crashes the node that leads.
 func (p *Page) CrashLeader() {
 	note := ""
-	p.doEach(Act{Note: func() string { return note }}, func(s *player.Side) (scenario.Action, bool) {
+	p.actOnEachSide(Act{Note: func() string { return note }}, func(s *player.Side) (scenario.Action, bool) {
 		id := s.Leader()
 		if id != consensus.None {
 			note = texts.Join(note, texts.Get("compare.crashed", "side", s.Title(), "node", id.String()))
@@ -149,8 +149,9 @@ func (p *Page) CrashLeader() {
 func (p *Page) CanRestartAll() bool {
 	for _, s := range p.Player.Sides {
 		st := s.State()
+		hasStarted := s.Cursor.Events > 0 // all nodes are down before the first event
 		for i := range st.Nodes {
-			if n := &st.Nodes[i]; !n.Up && s.Cursor.Events > 0 && !st.Removed.Has(n.ID) { // all nodes are down before the first event
+			if n := &st.Nodes[i]; hasStarted && !n.Up && !st.Removed.Has(n.ID) {
 				return true
 			}
 		}
@@ -162,23 +163,23 @@ func (p *Page) CanRestartAll() bool {
 func (p *Page) RestartAll() {
 	for i := range p.Side().State().Nodes {
 		restart := scenario.Action{Kind: scenario.Restart, Node: consensus.NodeID(i + 1)}
-		p.doEach(Act{}, func(s *player.Side) (scenario.Action, bool) { return restart, hasEffect(s, restart) })
+		p.actOnEachSide(Act{}, func(s *player.Side) (scenario.Action, bool) { return restart, hasEffect(s, restart) })
 	}
 }
 
-// TimeOut expires the timer that is drawn around a node, or else any of its timers that runs.
-func (p *Page) TimeOut(id consensus.NodeID) {
+// ExpireTimer expires the timer that is drawn around a node, or else any running timer of the node.
+func (p *Page) ExpireTimer(id consensus.NodeID) {
 	s := p.Side()
 	n := s.Node(id)
 	if n == nil || !n.Up {
 		return
 	}
-	t, ok := s.RunningTimer(n)
+	timer, ok := s.RunningTimer(n)
 	if !ok {
 		p.Player.Fail(texts.Get("notice.no-timer", "node", id.String()))
 		return
 	}
-	p.Act(scenario.Action{Kind: scenario.Timeout, Node: id, Timer: t})
+	p.Act(scenario.Action{Kind: scenario.Timeout, Node: id, Timer: timer})
 }
 
 // CanHeal reports whether the network is partitioned or a link is cut.
@@ -204,10 +205,10 @@ func (p *Page) Partition(groups ...consensus.NodeSet) {
 	p.Act(scenario.Action{Kind: scenario.Partition, Groups: groups})
 }
 
-// SplitBy partitions the cluster by a preset.
-func (p *Page) SplitBy(by player.Split) {
-	if g := p.Side().Groups(by); g != nil {
-		p.Partition(g...)
+// PartitionBy partitions the cluster by a preset.
+func (p *Page) PartitionBy(preset player.Split) {
+	if groups := p.Side().Groups(preset); groups != nil {
+		p.Partition(groups...)
 	}
 }
 
@@ -237,17 +238,17 @@ func (p *Page) Isolate(id consensus.NodeID) {
 	p.Partition(groups...) // all other nodes form one more group
 }
 
-// Drop drops a message in flight.
-func (p *Page) Drop(id uint32) { p.Act(scenario.Action{Kind: scenario.Drop, Message: id}) }
+// DropMessage drops a message in flight.
+func (p *Page) DropMessage(id uint32) { p.Act(scenario.Action{Kind: scenario.Drop, Message: id}) }
 
-// Duplicate sends a copy of a message in flight.
-func (p *Page) Duplicate(id uint32) { p.Act(scenario.Action{Kind: scenario.Copy, Message: id}) }
+// DuplicateMessage sends a copy of a message in flight.
+func (p *Page) DuplicateMessage(id uint32) { p.Act(scenario.Action{Kind: scenario.Copy, Message: id}) }
 
-// MessageDelay is the time by which Delay holds a message back.
+// MessageDelay is the time by which DelayMessage holds a message back.
 const MessageDelay = 50 * consensus.Millisecond
 
-// Delay lets a message in flight arrive later.
-func (p *Page) Delay(id uint32) {
+// DelayMessage lets a message in flight arrive later.
+func (p *Page) DelayMessage(id uint32) {
 	p.Act(scenario.Action{Kind: scenario.Hold, Message: id, Value: int64(MessageDelay)})
 }
 
@@ -267,7 +268,7 @@ func (p *Page) SetFencing(on bool) {
 	if on {
 		v = scenario.ServiceFenced
 	}
-	p.Act(scenario.Action{Kind: scenario.Turn, Dial: scenario.Service, Value: v})
+	p.Act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Service, Value: v})
 }
 
 // SwitchRule switches a rule off or on again.
@@ -280,7 +281,7 @@ func (p *Page) SwitchRule(id consensus.RuleID, off bool) {
 	if off {
 		kind = scenario.SwitchOff
 	}
-	recordings := p.Replay.recordings()
+	recordings := p.Replay.scriptsToReplay()
 	p.Act(scenario.Action{Kind: kind, Text: protocol.Rules[id-1].ID})
-	p.Replay.beforeSwitches, p.Rules.Open = recordings, id
+	p.Replay.originalScripts, p.Rules.OpenRule = recordings, id
 }

@@ -11,18 +11,22 @@ import (
 	"parley/web/texts"
 )
 
+// The parts of a room's address: "r/ID", "r/ID#owner=KEY", or "r/ID#wall" for the view on a projector.
+const (
+	roomAddressPrefix = "r/"
+	ownerKeySeparator = "#owner="
+	wallSuffix        = "#wall"
+)
+
+// newHistoryEntry is an argument of Outside.ShowAddress: the browser's current history entry is not replaced.
+const newHistoryEntry = false
+
 // roomAddress returns the address of a room on this site.
-func roomAddress(id string) string { return "r/" + id }
+func roomAddress(id string) string { return roomAddressPrefix + id }
 
-// ownerKeyMark separates the address of a room from the owner's key.
-const ownerKeyMark = "#owner="
-
-// wallMark follows the address of a room in the tab that shows the wall.
-const wallMark = "#wall"
-
-// RoomOf returns the ID of the room in an address, or "" if the address is not that of a room.
-func RoomOf(address string) string {
-	id, ok := strings.CutPrefix(address, "r/")
+// RoomIDOf returns the ID of the room in an address, or "" if the address is not that of a room.
+func RoomIDOf(address string) string {
+	id, ok := strings.CutPrefix(address, roomAddressPrefix)
 	if !ok {
 		return ""
 	}
@@ -31,21 +35,22 @@ func RoomOf(address string) string {
 }
 
 // TakeOwnerKey stores the owner's key from the address of a room. It returns the address without the key, because the
-// address bar may be visible in a lecture hall. It also notes whether the address is that of the room's wall.
+// address bar may be visible in a lecture hall. It also records whether the address is that of the room's wall.
 func (p *Page) TakeOwnerKey(address string) string {
-	p.opensAsWall = strings.HasSuffix(address, wallMark)
-	room, key, ok := strings.Cut(address, ownerKeyMark)
-	if id := RoomOf(room); ok && id != "" && key != "" && len(key) <= frame.TokenMax && !strings.ContainsAny(key, " \t\n") {
-		live.KeepKey(p.storage, id, key)
+	p.opensAsWall = strings.HasSuffix(address, wallSuffix)
+	room, key, ok := strings.Cut(address, ownerKeySeparator)
+	isValidKey := key != "" && len(key) <= frame.TokenMax && !strings.ContainsAny(key, " \t\n")
+	if id := RoomIDOf(room); ok && id != "" && isValidKey {
+		live.StoreOwnerKey(p.storage, id, key)
 		return room
 	}
 	return address
 }
 
-// StartWith notes the address with which the page was opened: the part of a link after #, or "". It is called before
+// StartWith records the address with which the page was opened: the part of a link after #, or "". It is called before
 // there is a worker. Without an address, the page continues the run that was kept for this tab (see HasNoAddress).
 func (p *Page) StartWith(address string) {
-	if id := RoomOf(address); id != "" {
+	if id := RoomIDOf(address); id != "" {
 		p.EnterRoom(id)
 		return
 	}
@@ -53,31 +58,31 @@ func (p *Page) StartWith(address string) {
 		p.EnterLesson(address)
 		return
 	}
-	if IsTrace(address) {
-		p.readTrace(address[len(traceAddress):])
+	if IsTraceAddress(address) {
+		p.readTrace(address[len(traceAddressPrefix):])
 		return
 	}
-	kept, changed := p.storage.Kept(share.KeptAddress), p.storage.Kept(share.KeptChanged) != ""
+	storedAddress, runWasChanged := p.storage.Load(share.AddressKey), p.storage.Load(share.ChangedKey) != ""
 	if address == "" {
-		if changed && kept != "" {
-			p.Share.Origin = &share.Origin{Address: kept, Changed: true}
+		if runWasChanged && storedAddress != "" {
+			p.Share.Origin = &share.Origin{Address: storedAddress, ChangedBeforeReload: true}
 		}
 		return
 	}
 	p.pendingOrigin = &share.Origin{Address: address}
-	if address == kept && !changed && p.storage.Kept(keptScript) != "" { // a reload
-		p.Player.Goal = p.keptGoal()
+	if address == storedAddress && !runWasChanged && p.storage.Load(storageKeyScript) != "" { // a reload
+		p.Player.Goal = p.loadGoal()
 	}
 }
 
 // HasNoAddress reports whether the visitor's run has no address, because it is new or has been changed. The address bar
 // must then be cleared.
 func (p *Page) HasNoAddress() bool {
-	showsServersTrace := p.Reading.address != "" && (p.Reading.Waiting || p.Side().Traced)
-	if showsServersTrace || !p.showsOwnRun() || p.pendingOrigin != nil {
+	showsTraceFromServer := p.TraceLoad.address != "" && (p.TraceLoad.AwaitsPart || p.Side().IsTrace)
+	if showsTraceFromServer || !p.showsOwnRun() || p.pendingOrigin != nil {
 		return false
 	}
-	return p.Share.Origin == nil || p.Share.Origin.File || p.Share.Changed()
+	return p.Share.Origin == nil || p.Share.Origin.IsFile || p.Share.IsRunChanged()
 }
 
 // OpenAddress opens the run of an address, in place of the one that is shown.
@@ -88,26 +93,26 @@ func (p *Page) OpenText(text string) {
 	switch {
 	case len(text) > frame.RecordingMax:
 		p.RefuseTrace(texts.Get("link.file.large"))
-	case !p.loadInRoom(text) && p.mayReplace():
-		p.openOrigin(&share.Origin{Address: strings.TrimRight(text, "\n") + "\n", File: true})
+	case !p.loadInRoom(text) && p.checkCanReplace():
+		p.openOrigin(&share.Origin{Address: strings.TrimRight(text, "\n") + "\n", IsFile: true})
 	}
 }
 
 // OpenExample opens a scenario that comes with Parley, at its own address.
 func (p *Page) OpenExample(name string) {
-	if name == "" || p.Player.Phase != player.Running || p.loadInRoom("s="+name) || !p.mayReplace() {
+	if name == "" || p.Player.Phase != player.Running || p.loadInRoom("s="+name) || !p.checkCanReplace() {
 		return
 	}
 	if p.outside != nil {
-		p.outside.Show("#s="+name, false)
+		p.outside.ShowAddress("#s="+name, newHistoryEntry)
 	}
 	p.OpenAddress("s=" + name)
 }
 
 // BackToOrigin opens the link or file again, without the visitor's changes.
 func (p *Page) BackToOrigin() {
-	if o := p.Share.Origin; p.Share.Changed() && p.Player.Phase == player.Running {
-		p.openOrigin(&share.Origin{Address: o.Address, File: o.File})
+	if o := p.Share.Origin; p.Share.IsRunChanged() && p.Player.Phase == player.Running {
+		p.openOrigin(&share.Origin{Address: o.Address, IsFile: o.IsFile})
 	}
 }
 
@@ -115,7 +120,7 @@ func (p *Page) BackToOrigin() {
 // which the visitor had changed, or which had no address. Otherwise it opens the address.
 func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier consensus.Time) {
 	inRoom := p.Room() != nil
-	if id := RoomOf(address); id != "" {
+	if id := RoomIDOf(address); id != "" {
 		p.EnterRoom(id)
 		return
 	}
@@ -126,10 +131,10 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 	case IsLesson(address):
 		p.EnterLesson(address)
 		return
-	case IsTrace(address):
-		p.readTrace(address[len(traceAddress):])
+	case IsTraceAddress(address):
+		p.readTrace(address[len(traceAddressPrefix):])
 		return
-	case script == "" && address == "" && p.Side().Traced:
+	case script == "" && address == "" && p.Side().IsTrace:
 		p.CloseTrace()
 		return
 	case script == "" && address != "":
@@ -148,46 +153,46 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 		script, p.Player.Goal = defaultScript(), nil
 	}
 	if address != "" {
-		p.Share.Origin = &share.Origin{Address: address, Changed: true}
+		p.Share.Origin = &share.Origin{Address: address, ChangedBeforeReload: true}
 	}
-	p.open(p.Player.Sides[0], script)
+	p.openScript(p.Player.Sides[0], script)
 }
 
 // HistoryEntry returns the arguments with which RestoreHistoryEntry restores the run. The script is "" if the run is
 // that of its address.
 func (p *Page) HistoryEntry() (origin, script string, cursor, frontier consensus.Time) {
-	if o := p.Share.Origin; (o == nil || p.Share.Changed()) && !p.Side().Traced {
+	if o := p.Share.Origin; (o == nil || p.Share.IsRunChanged()) && !p.Side().IsTrace {
 		script = p.Player.Sides[0].Script
-		if o != nil && !o.File {
+		if o != nil && !o.IsFile {
 			origin = o.Address
 		}
 	}
 	return origin, script, p.Player.T(), p.Player.Frontier
 }
 
-// ToggleShare opens the dialog that offers the run to others, or closes it.
+// ToggleShare opens the dialog for sharing the run, or closes it.
 func (p *Page) ToggleShare() {
-	if l := p.Lesson(); l != nil && !p.Share.Open && l.Plan != nil && l.Name != "" {
+	if l := p.Lesson(); l != nil && !p.Share.IsOpen && l.Plan != nil && l.Name != "" {
 		p.Share.OfferLesson(share.Lesson{Address: l.address(), Title: l.Plan.Text.Title})
 		return
 	}
-	if p.Share.Open || p.Player.Phase != player.Running || !p.Traits().Share {
-		p.Share.Open = false
+	if p.Share.IsOpen || p.Player.Phase != player.Running || !p.Traits().HasShareButton {
+		p.Share.IsOpen = false
 		return
 	}
 	p.Pause()
 	p.Player.RoundCursor() // the link contains the current moment
-	p.Popover, p.Rooms.Open = Popover{}, false
-	p.closeOwn()
-	p.Share.Offer(p.End(), p.Traits().Own)
+	p.Popover, p.RoomDialog.Open = Popover{}, false
+	p.closeEngineDialog()
+	p.Share.Offer(p.End(), p.Traits().OwnsRun)
 }
 
 // SetRunTitle sets the title that was typed, and makes the link again.
-func (p *Page) SetRunTitle(text string) { p.Share.SetTitle(text, p.End(), p.Traits().Own) }
+func (p *Page) SetRunTitle(text string) { p.Share.SetTitle(text, p.End(), p.Traits().OwnsRun) }
 
-// Pause stops the run where it is, if it is the visitor's own.
+// Pause pauses the run, if the visitor owns it.
 func (p *Page) Pause() {
-	if p.Player.Playing && p.Traits().Own {
+	if p.Player.Playing && p.Traits().OwnsRun {
 		p.TogglePlay()
 	}
 }

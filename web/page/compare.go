@@ -9,101 +9,100 @@ import (
 // compareWith opens the run of a script beside the first one.
 func (p *Page) compareWith(script string) {
 	p.Player.AddSecond(script)
-	p.enter(comparison{playground{p}}, p.Player)
+	p.enterMode(comparison{playground{p}}, p.Player)
 }
 
-// nameSides gives titles to two runs of the same algorithm. The titles say which run has more rules off, or which
+// setSideTitles gives titles to two runs of the same algorithm. The titles show which run has more rules off, or which
 // options are on in one run only.
-func (p *Page) nameSides() {
-	if !p.Player.Comparing() {
+func (p *Page) setSideTitles() {
+	if !p.Player.IsComparing() {
 		return
 	}
 	a, b := p.Player.Sides[0], p.Player.Sides[1]
-	a.Variant, b.Variant = nil, nil
+	a.VariantOptions, b.VariantOptions = nil, nil
 	if !a.HasRun() || !b.HasRun() || a.Run.Protocol.Name != b.Run.Protocol.Name {
 		return
 	}
-	for i, o := range a.Run.Protocol.Options {
-		switch one, other := a.Run.Option(a.Run.State(0), i), b.Run.Option(b.Run.State(0), i); {
-		case o.Unit == "on" && one > other:
-			a.Variant = append(a.Variant, o.Label)
-		case o.Unit == "on" && one < other:
-			b.Variant = append(b.Variant, o.Label)
+	for i, option := range a.Run.Protocol.Options {
+		valueA, valueB := a.Run.Option(a.Run.State(0), i), b.Run.Option(b.Run.State(0), i)
+		switch isSwitch := option.Unit == "on"; {
+		case isSwitch && valueA > valueB:
+			a.VariantOptions = append(a.VariantOptions, option.Label)
+		case isSwitch && valueA < valueB:
+			b.VariantOptions = append(b.VariantOptions, option.Label)
 		}
 	}
-	if len(a.Run.Setup.Off) == len(b.Run.Setup.Off) {
+	if len(a.Run.Setup.RulesOff) == len(b.Run.Setup.RulesOff) {
 		return
 	}
 	a.TitleKey, b.TitleKey = "compare.rule-on", "compare.rule-off"
-	if len(a.Run.Setup.Off) > len(b.Run.Setup.Off) {
+	if len(a.Run.Setup.RulesOff) > len(b.Run.Setup.RulesOff) {
 		a.TitleKey, b.TitleKey = b.TitleKey, a.TitleKey
 	}
 }
 
 // endComparison ends a comparison, if there is one. The first run stays.
 func (p *Page) endComparison() {
-	if p.Player.Comparing() {
+	if p.Player.IsComparing() {
 		p.FocusSide(0)
 		p.Trials.Stop()
 		p.Player.DropSecond()
-		p.Side().Variant = nil
-		p.enter(playground{p}, p.Player)
-		p.keepScripts()
+		p.Side().VariantOptions = nil
+		p.enterMode(playground{p}, p.Player)
+		p.storeScripts()
 	}
 }
 
 // FocusSide chooses the side that the inspector, the rules and the settings show.
 func (p *Page) FocusSide(side int) {
-	if side >= len(p.Player.Sides) || side == p.Player.Focused {
+	if side >= len(p.Player.Sides) || side == p.Player.FocusedIndex {
 		return
 	}
-	p.Player.Focused = side
-	p.Popover, p.Rules.Open = Popover{}, 0
+	p.Player.FocusedIndex = side
+	p.Popover, p.Rules.OpenRule = Popover{}, 0
 	if s := p.Side(); s.HasRun() {
 		p.Forms.reset(s.Run.Setup, s.Run.Protocol)
 		p.ArrangeRules()
 	}
 }
 
-// Partner returns the algorithm that Compare opens beside the run. Usually that is the first algorithm offered. If the
-// run already has the first one, it is the second. But a state machine other than the default gets the last algorithm,
-// which shows what the machine loses without consensus. And a run with liars gets the algorithm that tolerates them.
-func (p *Page) Partner() string {
-	all, run := p.Player.Offered, &p.Side().Run
+// SecondAlgorithm returns the algorithm with which ToggleCompare compares the run, or "" if there is none.
+func (p *Page) SecondAlgorithm() string {
+	offered, run := p.Player.OfferedAlgorithms, &p.Side().Run
 	switch {
-	case len(all) < 2:
+	case len(offered) < 2:
 		return ""
-	case hasLiars(p.Side()) && !run.Protocol.IsByzantine() && p.Player.Tolerant != "":
-		return p.Player.Tolerant
-	case run.Protocol.Name != all[0]:
-		return all[0]
+	case hasLiars(p.Side()) && !run.Protocol.IsByzantine() && p.Player.ByzantineAlgorithm != "":
+		return p.Player.ByzantineAlgorithm // the algorithm that tolerates liars
+	case run.Protocol.Name != offered[0]:
+		return offered[0]
 	case run.Machine.Name != scenario.Defaults().Machine:
-		return all[len(all)-1]
+		return offered[len(offered)-1] // the last algorithm has no consensus, and shows what the state machine loses without it
 	}
-	return all[1]
+	return offered[1]
 }
 
 // ToggleCompare begins or ends a comparison. The second algorithm gets the same nodes, seed, dials and actions.
 func (p *Page) ToggleCompare() {
-	if p.Player.Phase != player.Running || !p.mayReplace() {
+	if p.Player.Phase != player.Running || !p.checkCanReplace() {
 		return
 	}
-	if p.Player.Comparing() {
+	if p.Player.IsComparing() {
 		p.endComparison()
 		return
 	}
-	if other := p.Partner(); other != "" {
-		p.Player.Drop(player.NoticeFork, player.NoticeNote) // they would cover the titles of the rings
-		p.openBeside(other)
+	if other := p.SecondAlgorithm(); other != "" {
+		p.Player.Drop(player.NoticeFork, player.NoticeInfo) // they would cover the titles of the rings
+		p.openSecondRun(other)
 		if p.Narrow || !p.Fold.Panels {
 			p.ShowTab(TabCompare)
 		}
 	}
 }
 
-// ChooseBeside compares the first run with that of another algorithm.
-func (p *Page) ChooseBeside(name string) {
-	if p.Player.Phase != player.Running || !p.Player.Comparing() || !p.Player.Offers(name) {
+// SetSecondAlgorithm compares the first run with that of another algorithm.
+func (p *Page) SetSecondAlgorithm(name string) {
+	if p.Player.Phase != player.Running || !p.Player.IsComparing() || !p.Player.Offers(name) {
 		return
 	}
 	for _, s := range p.Player.Sides {
@@ -112,28 +111,28 @@ func (p *Page) ChooseBeside(name string) {
 		}
 	}
 	p.endComparison()
-	p.openBeside(name)
+	p.openSecondRun(name)
 }
 
-// openBeside compares the run that is shown with another algorithm, at the same moment.
-func (p *Page) openBeside(algorithm string) {
+// openSecondRun compares the run that is shown with another algorithm, at the same moment.
+func (p *Page) openSecondRun(algorithm string) {
 	p.Player.Goal = p.Player.CurrentGoal(p.Player.Playing)
-	p.compareWith(p.scriptBeside(p.Side(), algorithm))
+	p.compareWith(p.scriptForComparison(p.Side(), algorithm))
 }
 
 // focusedOnlyNote returns the notice that an action was applied to the focused side only.
 func (p *Page) focusedOnlyNote() string { return texts.Get("compare.own", "side", p.Side().Title()) }
 
-// OpenTrial opens both runs of a seed that was tried, counted from 0, shortly before the crash.
-func (p *Page) OpenTrial(seed int) {
-	if p.Player.Phase != player.Running || !p.mayReplace() {
+// OpenTrial opens both runs of a trial, shortly before their crash. seedIndex counts from 0, and seeds count from 1.
+func (p *Page) OpenTrial(seedIndex int) {
+	if p.Player.Phase != player.Running || !p.checkCanReplace() {
 		return
 	}
-	scripts, goal := p.Trials.Open(seed)
+	scripts, goal := p.Trials.Open(seedIndex)
 	if scripts == nil {
 		return
 	}
-	p.replace(scripts)
+	p.replaceRuns(scripts)
 	p.Player.Goal = goal
-	p.offerBack(uint64(seed+1), noLiars)
+	p.announceNewRun(uint64(seedIndex+1), noLiars)
 }

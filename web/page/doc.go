@@ -1,11 +1,11 @@
 // Package page holds the state of the page: the open runs, the selection, dialogs and forms. It is plain Go without a
-// browser. Package components shows it, and package browser connects it.
+// browser. Package components renders the state, and package browser passes the browser's events to it.
 //
 // Four things change the state: a frame from a worker ([Page.Receive]), time ([Page.Tick]), the visitor (the other
 // methods), and the loss of a worker ([Page.LoseWorker]).
 //
 // The page is always in one [Mode]: the playground, a comparison, a figure in an article, a lesson or a live room. To
-// add one, write a type that embeds playground, and override what is different.
+// add a mode, write a type that embeds playground, and override what is different.
 //
 //	mode.go      the interface, the playground and the comparison
 //	figure*.go   the page inside an article
@@ -16,7 +16,9 @@
 //
 //	page.go      the state, and frames from workers
 //	window.go    the time range of the diagram, and what the scene shows
-//	open.go      opening and replacing runs; newrun.go: new ones; link.go: those of links and files
+//	open.go      opening and replacing runs
+//	newrun.go    new runs
+//	link.go      runs from links and files
 //	trace.go     traces from files, which have no World
 //	address.go   the address bar, Back, and sharing
 //	compare.go   a second run beside the first
@@ -27,9 +29,10 @@
 //	undo.go      Undo, Redo and branches
 //	storage.go   the state that survives a reload
 //
-//	act.go        actions on the cluster; request.go: requests of clients
+//	act.go        actions on the cluster
+//	request.go    requests of clients
 //	operate.go    what an operator does: members, handovers, presets and cures
-//	selection.go  what is selected, and the small panel beside it
+//	selection.go  what is selected, and the popover beside it
 //	feed.go       which lines the feed shows
 //	liar.go       nodes that lie
 //	alarm.go      the notice of a broken invariant

@@ -2,22 +2,24 @@ package page
 
 import "parley/web/view"
 
-// backMax is the number of earlier pages that the feed offers.
-const backMax = 24
+// feedPagesBackMax is the number of earlier pages that the feed offers.
+const feedPagesBackMax = 24
 
-// TurnFeed shows earlier lines of the feed, or later ones when by is negative.
-func (p *Page) TurnFeed(by int) { p.FeedPagesBack = max(0, min(p.FeedPagesBack+by, backMax)) }
+// TurnFeedPage shows earlier lines of the feed, or later ones when pagesBack is negative.
+func (p *Page) TurnFeedPage(pagesBack int) {
+	p.FeedPagesBack = max(0, min(p.FeedPagesBack+pagesBack, feedPagesBackMax))
+}
 
 // clickedLine is a line of the feed that was clicked.
 type clickedLine struct {
-	cursor view.Cursor // the cursor of the focused side after the click
-	later  int         // how many lines of later events the feed keeps, so that the line does not move
+	cursor     view.Cursor // the cursor of the focused side after the click
+	laterLines int         // how many lines of later events the feed keeps, so that the line does not move
 }
 
-// PinFeed keeps the lines of the feed in place after a click on one of them, as long as its moment is shown. later is the
-// number of lines about later events.
-func (p *Page) PinFeed(later int) {
-	p.FeedPagesBack, p.clickedLine = 0, clickedLine{p.Side().Cursor, later}
+// PinFeed keeps the lines of the feed in place after a click on one of them, as long as that line's moment is shown.
+// laterLines is the number of lines about later events.
+func (p *Page) PinFeed(laterLines int) {
+	p.FeedPagesBack, p.clickedLine = 0, clickedLine{cursor: p.Side().Cursor, laterLines: laterLines}
 }
 
 // PinnedLines returns how many lines of later events the feed keeps, 0 when no line was clicked.
@@ -25,7 +27,7 @@ func (p *Page) PinnedLines() int {
 	if p.clickedLine.cursor != p.Side().Cursor {
 		return 0
 	}
-	return p.clickedLine.later
+	return p.clickedLine.laterLines
 }
 
 // ShowRoutineEvents chooses whether the feed and the step buttons include routine events.

@@ -24,51 +24,54 @@ type Figure struct {
 	OnFail func(why string)  // gets the reason why there is nothing to show; may be nil
 
 	player         *player.Player
-	code           string // the author's run, as a link without #
-	send           func(Message)
+	authorLink     string // the author's run, as a link without #
+	sendToArticle  func(Message)
 	authorScript   string // the author's run as a script, once it is open
 	pacer          *pacer
-	start          *view.NamedMoment // where the figure begins; nil: at view.Run.FigureStart
-	begin          view.Cursor       // the cursor at which the figure begins, once it is known
-	until          *view.NamedMoment // where playing stops
-	edited         bool              // the reader has changed the run
-	opensPaused    bool              // the article sought a moment before the run was open, so it opens paused
-	playsAfterSeek bool              // it plays when it has reached the moment that is sought
-	seek           *view.NamedMoment // the moment that is sought; nil: none
+	startMoment    *view.NamedMoment // nil: the figure begins at view.Run.FigureStart
+	startCursor    view.Cursor       // where the figure begins, once that is known
+	stopMoment     *view.NamedMoment // where playing stops; may be nil
+	editedByReader bool              // the reader has changed the run
+	opensPaused    bool              // the article sent "seek" before the run was open
+	playsAfterSeek bool              // the run plays once it has reached seekTarget
+	seekTarget     *view.NamedMoment // nil: no seek is in progress
 
 	// The state that was last reported to the article.
-	ready         bool
-	lastTime      Message // the last message of type "time"
-	marker        int     // -1: none
-	verdict       frame.VerdictState
-	lastViolation int // the last violation's event + 1
+	readySent            bool
+	lastTimeMessage      Message
+	lastMarker           int // may be noMarker
+	lastVerdict          frame.VerdictState
+	lastViolationPlusOne int // identifies the violation's event; 0: none
 }
 
-// Views returns the parts that the figure shows.
-func (f *Figure) Views() []string { return partsOf(f.Look.View) }
+// noMarker is the index of a marker when there is none.
+const noMarker = -1
+
+// Parts returns the parts that the figure shows.
+func (f *Figure) Parts() []string { return parseFigureParts(f.Look.View) }
 
 // ShowsCode reports whether the page is a figure that shows the pseudocode. A figure can show it below another panel.
 func (p *Page) ShowsCode() bool {
 	f := p.Figure()
-	return f != nil && slices.Contains(f.Views(), "pseudocode")
+	return f != nil && slices.Contains(f.Parts(), "pseudocode")
 }
 
 // EnterFigure turns the page into a figure. code is the link of the run, without the #. send sends messages to the article.
 func (p *Page) EnterFigure(code string, look snippet.Look, send func(Message)) *Figure {
-	f := &Figure{playground: playground{p}, player: p.Player, code: code, Look: look, send: send, marker: -1}
-	f.pacer = &pacer{Player: p.Player, figure: f, marker: -1}
-	p.enter(f, f.pacer)
-	p.SetSpeed(speedOf(look.Speed))
+	f := &Figure{playground: playground{p}, player: p.Player, authorLink: code, Look: look, sendToArticle: send, lastMarker: noMarker}
+	f.pacer = &pacer{Player: p.Player, figure: f, lastMarker: noMarker}
+	p.enterMode(f, f.pacer)
+	p.SetSpeed(parseSpeed(look.Speed))
 	p.Fold, p.Tab = Folds{Drawer: true}, TabCode
-	p.showParts(look.View)
+	p.showFigureParts(look.View)
 	p.SetTheme(look.Theme)
 	p.HasActed = true // the author's captions replace the hints
-	p.Player.OnFail = f.fail
+	p.Player.OnFail = f.sendError
 	return f
 }
 
-// Traits says that the reader owns the run.
-func (f *Figure) Traits() Traits { return Traits{Own: true} }
+// Traits returns the features of a figure: the reader owns the run.
+func (f *Figure) Traits() Traits { return Traits{OwnsRun: true} }
 
 // Mode returns what the reader may do: "watch" or "play".
 func (f *Figure) Mode() string {
@@ -78,92 +81,98 @@ func (f *Figure) Mode() string {
 	return "watch"
 }
 
-// Do carries out an act of the reader, unless the figure is only for watching.
-func (f *Figure) Do(a Act) {
-	if f.Mode() == "play" {
-		f.playground.Do(a)
+// readerMayAct reports whether the reader may change the run, and not only watch it.
+func (f *Figure) readerMayAct() bool { return f.Mode() == "play" }
+
+// ApplyAct carries out an act of the reader, unless the figure is only for watching.
+func (f *Figure) ApplyAct(a Act) {
+	if f.readerMayAct() {
+		f.playground.ApplyAct(a)
 	}
 }
 
-// Begin opens the author's run. If that fails, it opens no other.
-func (f *Figure) Begin(s *player.Side, why string) {
+// OpenFirstRun opens the author's run. If why is not empty, opening has failed: Begin passes why to OnFail and opens no run.
+func (f *Figure) OpenFirstRun(s *player.Side, why string) {
 	switch {
 	case why == "" && s.Script != "":
-		f.playground.Begin(s, "")
+		f.playground.OpenFirstRun(s, "")
 		return
-	case why == "" && f.code != "":
-		f.page.pendingOrigin = &share.Origin{Address: f.code}
-		f.page.openPending()
+	case why == "" && f.authorLink != "":
+		f.page.pendingOrigin = &share.Origin{Address: f.authorLink}
+		f.page.openPendingOrigin()
 		return
 	case why == "":
 		why = texts.Get("figure.nothing")
-		f.fail(why)
+		f.sendError(why)
 	}
 	if f.OnFail != nil {
 		f.OnFail(why)
 	}
 }
 
-// Take handles a frame from the worker.
-func (f *Figure) Take(s *player.Side, received frame.Frame, number uint32) {
-	request, valid := s.MatchRequest(received, number)
+// HandleFrame handles a frame from the worker.
+func (f *Figure) HandleFrame(s *player.Side, received frame.Frame, requestNumber uint32) {
+	request, valid := s.MatchRequest(received, requestNumber)
 	if !valid {
 		return
 	}
 	phase, goal := f.player.Phase, f.player.Goal
-	f.page.handleFrame(s, received, request)
+	f.page.handleRunFrame(s, received, request)
 	switch received := received.(type) {
 	case frame.Linked:
 		f.player.Goal = goal // the figure, not the link, decides the first moment
 	case frame.Opened:
 		f.handleOpened(s)
 	case frame.Head:
-		f.player.Stops.Activity = 0
-		if f.until != nil && s.Run.Includes(*f.until, s.Head.Time) {
-			f.player.Stops.Activity = s.Run.Cursor(*f.until).T
+		f.player.Stops.ActivityEnd = 0
+		if f.stopMoment != nil && s.Run.Includes(*f.stopMoment, s.Head.Time) {
+			f.player.Stops.ActivityEnd = s.Run.Cursor(*f.stopMoment).T
 		}
 		if phase != player.Running && f.player.Phase == player.Running {
 			f.showStart()
 		}
 		f.continueSeek()
 	case frame.Acted:
-		f.handleActed(received, request.Moment())
+		f.handleActed(received, request.ActionTime())
 	}
 }
 
 // handleOpened resets the figure for a run that was opened. The first run is the author's, and supplies the defaults.
 func (f *Figure) handleOpened(s *player.Side) {
-	f.seek, f.lastViolation, f.marker = nil, 0, -1
-	f.edited = f.authorScript != "" && s.Script != f.authorScript
-	o := f.page.Share.Origin
-	if o != nil && !f.edited && f.player.Goal == nil {
+	f.seekTarget, f.lastViolationPlusOne, f.lastMarker = nil, 0, noMarker
+	f.editedByReader = f.authorScript != "" && s.Script != f.authorScript
+	origin := f.page.Share.Origin
+	if origin != nil && !f.editedByReader && f.player.Goal == nil {
 		// The author's whole run is computed at once, so that the reader can drag the timeline.
-		f.player.Goal = &player.Goal{Frontier: o.Linked.End, Playing: true, Opening: true}
+		f.player.Goal = &player.Goal{Frontier: origin.Linked.End, Playing: true, AtOpening: true}
 	}
 	if f.authorScript != "" {
 		return
 	}
 	f.authorScript = s.Script
-	f.start, f.until = f.parseMoment(f.Look.T), f.parseMoment(f.Look.Until)
-	if o == nil {
+	f.startMoment, f.stopMoment = f.parseMoment(f.Look.T), f.parseMoment(f.Look.Until)
+	if origin == nil {
 		return
 	}
 	// The author's link supplies what the figure's own address leaves out.
-	if f.Look.T == "" && o.Linked.Timed {
-		f.start = &view.NamedMoment{T: o.Linked.At, Event: -1}
+	if f.Look.T == "" && origin.Linked.HasAt {
+		f.startMoment = momentAtTime(origin.Linked.At)
 	}
 	switch {
 	case f.Look.Until != "":
-	case o.Linked.Until > 0:
-		f.until = &view.NamedMoment{T: o.Linked.Until, Event: -1}
-	case f.Mode() == "watch": // then nothing is left to do after the end of the run
-		f.until = &view.NamedMoment{T: o.Linked.End, Event: -1}
+	case origin.Linked.Until > 0:
+		f.stopMoment = momentAtTime(origin.Linked.Until)
+	case !f.readerMayAct(): // the reader has nothing to do after the end of the run
+		f.stopMoment = momentAtTime(origin.Linked.End)
 	}
 	if f.Look.View == "" {
-		f.Look.View = strings.Join(o.Linked.View, ",")
+		f.Look.View = strings.Join(origin.Linked.View, ",")
 	}
-	f.page.showParts(f.Look.View)
+	f.page.showFigureParts(f.Look.View)
 }
+
+// momentAtTime returns a moment that is named by its time, and not by an event.
+func momentAtTime(t consensus.Time) *view.NamedMoment { return &view.NamedMoment{T: t, Event: -1} }
 
 // parseMoment parses a moment that the address or the article names. If the text is not valid, it reports the error and
 // returns nil.
@@ -182,19 +191,20 @@ func (f *Figure) parseMoment(text string) *view.NamedMoment {
 // showStart moves to the first moment of the figure, as soon as the opened run can be shown.
 func (f *Figure) showStart() {
 	switch {
-	case f.edited:
+	case f.editedByReader:
 		return
-	case f.start != nil:
+	case f.startMoment != nil:
 		f.player.Playing, f.playsAfterSeek = false, !f.opensPaused
-		f.seek = f.start
+		f.seekTarget = f.startMoment
 	default:
 		s := f.player.Sides[0]
-		if start := s.Run.FigureStart(f.player.Markers); f.player.Stops.Activity == 0 || start.T < f.player.Stops.Activity {
+		start, end := s.Run.FigureStart(f.player.Markers), f.player.Stops.ActivityEnd
+		if end == 0 || start.T < end {
 			f.player.ShowAt(s, start)
 		}
-		f.page.placeWindow()
+		f.page.resetWindow()
 	}
-	f.begin = f.player.Sides[0].Cursor
+	f.startCursor = f.player.Sides[0].Cursor
 }
 
 const (
@@ -204,31 +214,31 @@ const (
 	seekMax = 60 * consensus.Second
 )
 
-// continueSeek advances the run towards the moment that is sought, and shows that once it is computed.
+// continueSeek advances the run towards seekTarget, and shows that moment once it is computed.
 func (f *Figure) continueSeek() {
-	if f.seek == nil || f.player.Phase != player.Running {
+	if f.seekTarget == nil || f.player.Phase != player.Running {
 		return
 	}
 	s := f.player.Sides[0]
-	if s.Run.Includes(*f.seek, s.Head.Time) || s.Head.State != frame.Going {
-		if f.seek.Event >= s.Run.Len() {
+	if s.Run.Includes(*f.seekTarget, s.Head.Time) || s.Head.State != frame.Running {
+		if f.seekTarget.Event >= s.Run.Len() {
 			f.reportMissingEvent(s)
 			return
 		}
-		at := s.Run.Cursor(*f.seek)
-		at.T = min(at.T, s.Head.Time)
-		f.seek = nil
-		f.player.Follow, f.player.Urgent = true, true
-		f.player.ShowAt(s, at)
+		cursor := s.Run.Cursor(*f.seekTarget)
+		cursor.T = min(cursor.T, s.Head.Time)
+		f.seekTarget = nil
+		f.player.FollowsCursor, f.player.NeedsRenderNow = true, true
+		f.player.ShowAt(s, cursor)
 		f.player.Playing = f.playsAfterSeek
 		if f.playsAfterSeek {
-			f.begin, f.playsAfterSeek = at, false
+			f.startCursor, f.playsAfterSeek = cursor, false
 		}
 		return
 	}
 	until := s.Head.Time + seekStep
-	if f.seek.Event < 0 {
-		until = f.seek.T
+	if f.seekTarget.Event < 0 { // the target is a time
+		until = f.seekTarget.T
 	} else if s.Head.Time > f.player.Frontier+seekMax {
 		f.reportMissingEvent(s)
 		return
@@ -236,40 +246,40 @@ func (f *Figure) continueSeek() {
 	s.Advance(until)
 }
 
-// reportMissingEvent says that the event that is looked for does not exist.
+// reportMissingEvent reports that the run does not have the event of seekTarget, and ends the seek.
 func (f *Figure) reportMissingEvent(s *player.Side) {
-	sought, last := "e"+strconv.Itoa(f.seek.Event), "e"+strconv.Itoa(s.Run.Len()-1)
+	sought, last := "e"+strconv.Itoa(f.seekTarget.Event), "e"+strconv.Itoa(s.Run.Len()-1)
 	f.player.Fail(texts.Get("figure.no-event", "event", sought, "last", last, "time", view.FormatTime(s.Head.Time)))
-	f.seek, f.playsAfterSeek = nil, false
+	f.seekTarget, f.playsAfterSeek = nil, false
 }
 
 // handleActed reports a confirmed action of the reader to the article, and offers to return to the author's run.
-func (f *Figure) handleActed(a frame.Acted, at consensus.Time) {
-	f.send(Message{"type": "action", "line": a.Line, "t": int64(at), "forked": a.Forked})
-	f.edited = true
+func (f *Figure) handleActed(acted frame.Acted, at consensus.Time) {
+	f.sendToArticle(Message{"type": "action", "line": acted.Line, "t": int64(at), "forked": acted.Forked})
+	f.editedByReader = true
 	if f.OnEdit != nil {
 		f.makeLink(f.OnEdit)
 	}
 	f.player.Notify(player.Notice{
 		Kind: player.NoticeFork, Text: texts.Get("figure.own"),
-		Label: texts.Get("figure.back"), Do: f.BackToAuthor,
+		Label: texts.Get("figure.back"), OnClick: f.RestoreAuthorRun,
 	})
 }
 
 // makeLink makes a link of the run up to the latest moment that was shown.
-func (f *Figure) makeLink(then func(code string)) {
-	f.page.Share.AskLink(f.player.Frontier, func(l frame.Link) { then(l.Code) }, nil)
+func (f *Figure) makeLink(done func(code string)) {
+	f.page.Share.RequestLink(f.player.Frontier, func(l frame.Link) { done(l.Code) }, nil)
 }
 
-// BackToAuthor shows the author's run again, as the figure began.
-func (f *Figure) BackToAuthor() {
+// RestoreAuthorRun discards the reader's changes and opens the author's run again.
+func (f *Figure) RestoreAuthorRun() {
 	if f.authorScript == "" {
 		return
 	}
-	f.edited = false
+	f.editedByReader = false
 	f.player.Drop(player.NoticeFork)
 	if f.OnEdit != nil {
-		f.OnEdit(f.code)
+		f.OnEdit(f.authorLink)
 	}
-	f.page.open(f.player.Sides[0], f.authorScript)
+	f.page.openScript(f.player.Sides[0], f.authorScript)
 }

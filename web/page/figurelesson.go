@@ -12,25 +12,28 @@ import (
 // FramedLesson is a lesson in an article. It understands the commands of a [Figure] and sends the same
 // messages; its steps take the place of markers.
 type FramedLesson struct {
-	page     *Page
-	send     func(Message)
-	ready    bool
-	step     int     // the step that was reported last, counted from 1; -1 after a failure
-	lastTime Message // the last message of type "time"
+	page            *Page
+	sendToArticle   func(Message)
+	readySent       bool
+	lastStep        int // the step that was reported last, counted from 1, or stepAfterFailure
+	lastTimeMessage Message
 }
 
-// EnterFramedLesson turns the page into a lesson in an article. name is, for example, "leader-crash", or "leader-crash/3" to
-// begin at the third step. send sends messages to the article.
+// stepAfterFailure is the value of FramedLesson.lastStep once the lesson's failure has been reported.
+const stepAfterFailure = -1
+
+// EnterFramedLesson turns the page into a lesson in an article. name is, for example, "leader-crash", or
+// "leader-crash/3" to begin at the third step. send sends messages to the article.
 func (p *Page) EnterFramedLesson(name string, send func(Message)) *FramedLesson {
 	p.EnterLesson(lessonPath + name)
-	return &FramedLesson{page: p, send: send}
+	return &FramedLesson{page: p, sendToArticle: send}
 }
 
-// Command carries out a command of the article, whose argument is value.
+// Command carries out a command from the article. value is the argument of the command.
 func (f *FramedLesson) Command(name, value string) {
 	l := f.page.Lesson()
 	if l == nil || l.Phase != player.Running {
-		f.fail(texts.Get("figure.not-yet"))
+		f.sendError(texts.Get("figure.not-yet"))
 		return
 	}
 	switch name {
@@ -39,53 +42,53 @@ func (f *FramedLesson) Command(name, value string) {
 	case "pause":
 		l.Playing = false
 	case "seek", "step":
-		n, err := strconv.Atoi(strings.TrimPrefix(value, "m"))
-		if name == "step" {
-			n += l.Current + 1
+		step, err := strconv.Atoi(strings.TrimPrefix(value, "m")) // "m3" names marker 3, which here is step 3
+		if name == "step" {                                       // the value is relative to the current step
+			step += l.StepIndex + 1
 		}
-		if err != nil || n < 1 || n > len(l.Plan.Steps)+1 {
-			f.fail(texts.Get("figure.lesson-steps", "n", strconv.Itoa(len(l.Plan.Steps))))
+		if err != nil || step < 1 || step > len(l.Plan.Steps)+1 {
+			f.sendError(texts.Get("figure.lesson-steps", "n", strconv.Itoa(len(l.Plan.Steps))))
 			return
 		}
-		l.GoTo(n - 1)
+		l.GoTo(step - 1)
 	default:
-		f.fail(texts.Get("figure.lesson-only"))
+		f.sendError(texts.Get("figure.lesson-only"))
 	}
 }
 
 // Report sends the article a message for each change since the last call.
 func (f *FramedLesson) Report() {
 	l := f.page.Lesson()
-	if l == nil || l.Failure != "" && f.step < 0 {
+	if l == nil || l.Failure != "" && f.lastStep == stepAfterFailure {
 		return
 	}
 	if l.Failure != "" {
-		f.step = -1
-		f.fail(l.Failure)
+		f.lastStep = stepAfterFailure
+		f.sendError(l.Failure)
 		return
 	}
 	if l.Phase != player.Running {
 		return
 	}
 	s := l.Sides[0]
-	if !f.ready {
-		f.ready = true
-		f.send(Message{
+	if !f.readySent {
+		f.readySent = true
+		f.sendToArticle(Message{
 			"type": "ready", "title": l.Plan.Text.Title, "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
 			"markers": len(l.Plan.Steps), "end": int64(l.Frontier), "view": "ring", "mode": "play",
 			"height": scene.LessonHeights,
 		})
 	}
-	now := Message{"type": "time", "t": int64(l.T()), "events": s.Cursor.Events, "playing": l.Playing}
-	if f.lastTime["t"] != now["t"] || f.lastTime["playing"] != now["playing"] {
-		f.lastTime = now
-		f.send(now)
+	timeMessage := Message{"type": "time", "t": int64(l.T()), "events": s.Cursor.Events, "playing": l.Playing}
+	if f.lastTimeMessage["t"] != timeMessage["t"] || f.lastTimeMessage["playing"] != timeMessage["playing"] {
+		f.lastTimeMessage = timeMessage
+		f.sendToArticle(timeMessage)
 	}
-	if step := l.Current + 1; step != f.step && step <= len(l.Plan.Steps) {
-		f.step = step
-		f.send(Message{"type": "marker", "marker": step, "caption": l.Fill(l.Plan.Steps[l.Current].Text.Title), "t": int64(l.T())})
+	if step := l.StepIndex + 1; step != f.lastStep && step <= len(l.Plan.Steps) {
+		f.lastStep = step
+		caption := l.Fill(l.Plan.Steps[l.StepIndex].Text.Title)
+		f.sendToArticle(Message{"type": "marker", "marker": step, "caption": caption, "t": int64(l.T())})
 	}
 }
 
-// fail reports an error to the article.
-func (f *FramedLesson) fail(why string) { f.send(Message{"type": "error", "text": why}) }
+func (f *FramedLesson) sendError(why string) { f.sendToArticle(Message{"type": "error", "text": why}) }

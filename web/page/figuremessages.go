@@ -15,16 +15,15 @@ import (
 // strings, ints, int64s or bools.
 type Message = map[string]any
 
-// fail reports an error to the article.
-func (f *Figure) fail(why string) { f.send(Message{"type": "error", "text": why}) }
+func (f *Figure) sendError(why string) { f.sendToArticle(Message{"type": "error", "text": why}) }
 
-// stepsMax is how many steps one command may take.
-const stepsMax = 1000
+// commandStepsMax is how many steps one command may take.
+const commandStepsMax = 1000
 
-// Command carries out a command of the article, whose argument is value.
+// Command carries out a command from the article. value is the argument of the command.
 func (f *Figure) Command(name, value string) {
 	if f.player.Phase != player.Running && name != "seek" {
-		f.fail(texts.Get("figure.not-yet"))
+		f.sendError(texts.Get("figure.not-yet"))
 		return
 	}
 	switch name {
@@ -35,38 +34,42 @@ func (f *Figure) Command(name, value string) {
 	case "pause":
 		f.player.Playing = false
 	case "seek":
-		if f.authorScript == "" {
-			f.Look.T, f.opensPaused = value, true // the figure begins there
+		if f.authorScript == "" { // the run is not open yet
+			f.Look.T, f.opensPaused = value, true // the figure will begin at that moment
 		} else if moment := f.parseMoment(value); moment != nil {
-			f.player.Playing, f.playsAfterSeek, f.seek = false, false, moment
+			f.player.Playing, f.playsAfterSeek = false, false
+			f.seekTarget = moment
 			f.continueSeek()
 		}
 	case "step":
-		n, err := strconv.Atoi(value)
-		if err != nil || n < -stepsMax || n > stepsMax {
-			f.fail(texts.Get("figure.steps", "n", strconv.Itoa(stepsMax)))
+		steps, err := strconv.Atoi(value)
+		if err != nil || steps < -commandStepsMax || steps > commandStepsMax {
+			f.sendError(texts.Get("figure.steps", "n", strconv.Itoa(commandStepsMax)))
 			return
 		}
-		f.page.Step(n)
+		f.page.Step(steps)
 	case "act":
-		if f.Mode() != "play" {
-			f.fail(texts.Get("figure.watching"))
+		if !f.readerMayAct() {
+			f.sendError(texts.Get("figure.watching"))
 			return
 		}
 		f.page.ActLine(value)
 	case "link":
-		f.makeLink(func(code string) { f.send(Message{"type": "link", "code": code}) })
+		f.makeLink(func(code string) { f.sendToArticle(Message{"type": "link", "code": code}) })
 	}
 }
 
 // Title returns the author's title of the run, or its headline.
 func (f *Figure) Title() string {
-	if o := f.page.Share.Origin; o != nil && o.Title != "" {
-		return texts.Say(o.Title)
+	if origin := f.page.Share.Origin; origin != nil && origin.Title != "" {
+		return texts.Say(origin.Title)
 	}
 	s := f.player.Sides[0]
 	return s.Run.Headline(s.Cursor)
 }
+
+// verdictWords are the values of "state" in a "verdict" message, indexed by frame.VerdictState.
+var verdictWords = [...]string{"", "equal", "differs", "stopped"}
 
 // Report sends the article a message for each change since the last call.
 func (f *Figure) Report() {
@@ -74,34 +77,35 @@ func (f *Figure) Report() {
 		return
 	}
 	s := f.player.Sides[0]
-	if !f.ready {
-		f.ready = true
-		parts := scene.FigureOf(&s.Run, f.player.Markers, f.Look.View, f.Mode() == "play")
-		f.send(Message{
+	if !f.readySent {
+		f.readySent = true
+		parts := scene.FigureOf(&s.Run, f.player.Markers, f.Look.View, f.readerMayAct())
+		f.sendToArticle(Message{
 			"type": "ready", "title": f.Title(), "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
-			"markers": len(f.player.Markers), "end": int64(f.player.Frontier), "view": strings.Join(f.Views(), ","), "mode": f.Mode(),
-			"height": parts.Heights(),
+			"markers": len(f.player.Markers), "end": int64(f.player.Frontier), "view": strings.Join(f.Parts(), ","),
+			"mode": f.Mode(), "height": parts.Heights(),
 		})
 	}
-	if o := f.page.Share.Origin; o != nil && o.Verdict.State != f.verdict {
-		if f.verdict = o.Verdict.State; f.verdict != frame.Checking {
-			f.send(Message{"type": "verdict", "state": [...]string{"", "equal", "differs", "stopped"}[f.verdict], "t": int64(o.Verdict.SameUntil)})
+	if origin := f.page.Share.Origin; origin != nil && origin.Verdict.State != f.lastVerdict {
+		if f.lastVerdict = origin.Verdict.State; f.lastVerdict != frame.Checking {
+			f.sendToArticle(Message{"type": "verdict", "state": verdictWords[f.lastVerdict], "t": int64(origin.Verdict.SameUntil)})
 		}
 	}
-	now := Message{"type": "time", "t": int64(f.player.T()), "events": s.Cursor.Events, "playing": f.player.Playing}
-	if !maps.Equal(now, f.lastTime) {
-		f.lastTime = now
-		f.send(now)
+	timeMessage := Message{"type": "time", "t": int64(f.player.T()), "events": s.Cursor.Events, "playing": f.player.Playing}
+	if !maps.Equal(timeMessage, f.lastTimeMessage) {
+		f.lastTimeMessage = timeMessage
+		f.sendToArticle(timeMessage)
 	}
-	if i := f.CaptionMarker(); i != f.marker {
-		f.marker = i
+	if i := f.CaptionMarker(); i != f.lastMarker {
+		f.lastMarker = i
 		if i >= 0 {
-			f.send(Message{"type": "marker", "marker": i + 1, "caption": texts.Say(f.player.Markers[i].Caption), "t": int64(f.player.Markers[i].At)})
+			marker := f.player.Markers[i]
+			f.sendToArticle(Message{"type": "marker", "marker": i + 1, "caption": texts.Say(marker.Caption), "t": int64(marker.At)})
 		}
 	}
-	if violations := s.Run.Violations(s.Cursor, 1); len(violations) > 0 && f.lastViolation != violations[0].Event+1 {
+	if violations := s.Run.Violations(s.Cursor, 1); len(violations) > 0 && f.lastViolationPlusOne != violations[0].Event+1 {
 		v := violations[0]
-		f.lastViolation = v.Event + 1
-		f.send(Message{"type": "violation", "name": v.Name, "text": v.Text, "t": int64(v.T), "event": v.Event})
+		f.lastViolationPlusOne = v.Event + 1
+		f.sendToArticle(Message{"type": "violation", "name": v.Name, "text": v.Text, "t": int64(v.T), "event": v.Event})
 	}
 }

@@ -19,132 +19,144 @@ type pacer struct {
 	*player.Player
 	figure *Figure
 
-	legs       []lesson.Leg
-	at, to     consensus.Time     // the current moment on the legs, and their end
-	marker     int                // the marker that was reached last; -1: none
-	captionAge consensus.Duration // how long its caption has been shown
-	restLeft   consensus.Duration // how much longer a looping figure waits here
-	sinceFrame consensus.Duration // real time since the last picture, when motion is reduced
+	legs              []lesson.Leg       // the stretches up to the next stop, each with its own speed
+	position, legsEnd consensus.Time     // the current moment on the legs, and their end
+	lastMarker        int                // the marker that was reached last, or noMarker
+	captionAge        consensus.Duration // how long its caption has been shown
+	loopPauseLeft     consensus.Duration // how much longer a looping figure waits here
+	sinceFrame        consensus.Duration // real time since the last picture, when motion is reduced
 }
 
 const (
-	// readTime is the time that a reader needs for one byte of a caption. A Chinese character has three bytes.
-	readTime = 50 * consensus.Millisecond
-	// restTime is how long a figure that loops shows its end.
-	restTime = 2 * consensus.Second
+	// readingTimePerByte is the time that a reader needs for one byte of a caption.
+	// A Chinese character has three bytes.
+	readingTimePerByte = 50 * consensus.Millisecond
+	// loopPauseMin is the shortest time for which a looping figure waits at a stop.
+	loopPauseMin = 2 * consensus.Second
 )
 
 // speedFactorMax is the largest factor for the speed that an address may name.
 const speedFactorMax = 1000
 
-// speedOf returns the speed of a figure that an address names: "2" is twice as fast as usual.
-func speedOf(text string) view.Speed {
-	if v, err := strconv.ParseFloat(text, 64); err == nil && v > 0 && v <= speedFactorMax {
-		return view.SpeedOf(uint64(v*float64(view.SpeedDefault.Virtual(consensus.Second)) + .5))
+// parseSpeed returns the speed of a figure that an address names: "2" is twice as fast as usual.
+func parseSpeed(text string) view.Speed {
+	if factor, err := strconv.ParseFloat(text, 64); err == nil && factor > 0 && factor <= speedFactorMax {
+		return view.SpeedOf(uint64(factor*float64(view.SpeedDefault.VirtualDuration(consensus.Second)) + .5))
 	}
 	return view.SpeedDefault
 }
 
 // speedFactor returns how much faster than usual the figure plays.
 func (p *pacer) speedFactor() float64 {
-	return float64(p.Speed.Virtual(consensus.Second)) / float64(view.SpeedDefault.Virtual(consensus.Second))
+	return float64(p.Speed.VirtualDuration(consensus.Second)) / float64(view.SpeedDefault.VirtualDuration(consensus.Second))
 }
 
-// Pace says how fast the figure plays: "2×".
-func (f *Figure) Pace() string { return strconv.FormatFloat(f.pacer.speedFactor(), 'g', 2, 64) + "×" }
+// SpeedLabel returns how fast the figure plays: "2×".
+func (f *Figure) SpeedLabel() string {
+	return strconv.FormatFloat(f.pacer.speedFactor(), 'g', 2, 64) + "×"
+}
 
-// NextPace switches to the next higher speed that the button offers. After the highest speed comes the lowest.
-func (f *Figure) NextPace() {
+// CycleSpeed switches to the next higher speed that the button offers. After the highest speed comes the lowest.
+func (f *Figure) CycleSpeed() {
 	for _, name := range scene.FigureSpeeds {
-		if v := speedOf(name); v > f.player.Speed {
-			f.player.SetSpeed(v)
+		if speed := parseSpeed(name); speed > f.player.Speed {
+			f.player.SetSpeed(speed)
 			return
 		}
 	}
-	f.player.SetSpeed(speedOf(scene.FigureSpeeds[0]))
+	f.player.SetSpeed(parseSpeed(scene.FigureSpeeds[0]))
 }
 
-// Tick plays the run towards its next stop. There it pauses, or rests and goes on if the figure loops.
-func (p *pacer) Tick(real consensus.Duration) {
-	f, t, loops := p.figure, p.T(), p.figure.Look.Loop != ""
-	if p.Phase != player.Running || !p.Playing || f.edited {
-		p.Player.Tick(real)
+// Tick plays the run towards its next stop. There it pauses. A looping figure waits for a while and continues.
+func (p *pacer) Tick(elapsed consensus.Duration) {
+	f, now := p.figure, p.T()
+	if p.Phase != player.Running || !p.Playing || f.editedByReader {
+		p.Player.Tick(elapsed)
 		return
 	}
-	if t != p.at { // the reader has moved to another moment
-		p.legs, p.restLeft = nil, 0
-		p.reach(t)
+	if now != p.position { // the reader has moved to another moment
+		p.legs, p.loopPauseLeft = nil, 0
+		p.setPosition(now)
 	}
-	p.captionAge += real
-	if p.restLeft > 0 {
-		p.restLeft -= real
+	p.captionAge += elapsed
+	if p.loopPauseLeft > 0 {
+		p.loopPauseLeft -= elapsed
 		return
 	}
-	s, to := p.Sides[0], p.nextStop(t)
+	side, stop := p.Sides[0], p.nextStop(now)
 	switch {
-	case loops && (to < 0 || t == p.Stops.Activity):
-		p.ShowAt(s, f.begin)
+	case f.isLooping() && (stop == noStop || now == p.Stops.ActivityEnd):
+		p.ShowAt(side, f.startCursor)
 		return
-	case to < 0:
-		p.Player.Tick(real)
-		p.at = p.T()
+	case stop == noStop:
+		p.Player.Tick(elapsed)
+		p.position = p.T()
 		return
-	case s.Head.Time < to && s.Head.State == frame.Going:
-		s.Advance(to)
+	case side.Head.Time < stop && side.Head.State == frame.Running:
+		side.Advance(stop)
 		return
 	}
 	if p.ReducedMotion {
-		if p.sinceFrame += real; p.WaitsForStep(real) {
+		if p.sinceFrame += elapsed; p.WaitsForStep(elapsed) {
 			return
 		}
-		real, p.sinceFrame = p.sinceFrame, 0
+		elapsed, p.sinceFrame = p.sinceFrame, 0
 	}
-	if p.legs == nil || p.to != to {
-		p.to = to
-		p.legs, _ = lesson.PlanLegs(&s.Run, t, to)
+	if p.legs == nil || p.legsEnd != stop {
+		p.legsEnd = stop
+		p.legs, _ = lesson.PlanLegs(&side.Run, now, stop)
 	}
-	p.at, p.legs = lesson.PlayLegs(p.legs, t, consensus.Duration(float64(real)*p.speedFactor()))
-	p.Show(p.at)
-	if p.legs != nil {
-		return
+	p.position, p.legs = lesson.PlayLegs(p.legs, now, consensus.Duration(float64(elapsed)*p.speedFactor()))
+	p.Show(p.position)
+	if p.legs == nil {
+		p.pauseAtStop()
 	}
-	p.reach(p.at)
-	p.Playing, p.Urgent = loops, true
-	if loops {
-		p.restLeft = restTime
-		if p.marker >= 0 {
-			p.restLeft = max(restTime, p.readingTime())
+}
+
+func (f *Figure) isLooping() bool { return f.Look.Loop != "" }
+
+// pauseAtStop pauses at the stop that was just reached. A looping figure only waits until the caption can have been read.
+func (p *pacer) pauseAtStop() {
+	p.setPosition(p.position)
+	p.Playing, p.NeedsRenderNow = p.figure.isLooping(), true
+	if p.figure.isLooping() {
+		p.loopPauseLeft = loopPauseMin
+		if p.lastMarker >= 0 {
+			p.loopPauseLeft = max(loopPauseMin, p.readingTime())
 		}
 	}
 }
 
-// nextStop returns the next moment at which playing stops, which is a marker or the end. It returns -1 if there is
-// none.
+const noStop consensus.Time = -1
+
+// nextStop returns the next moment at which playing stops, which is a marker or the end, or else noStop.
 func (p *pacer) nextStop(t consensus.Time) consensus.Time {
-	next := consensus.Time(-1)
+	next := noStop
 	if i := p.AdjacentMarker(1); i >= 0 {
 		next = p.Markers[i].At
 	}
 	for _, stop := range p.Stops.All() {
-		if stop > t && (next < 0 || stop < next) {
+		if stop > t && (next == noStop || stop < next) {
 			next = stop
 		}
 	}
-	if next < 0 && p.figure.Look.Loop != "" && t < p.Frontier {
+	if next == noStop && p.figure.isLooping() && t < p.Frontier {
 		next = p.Frontier
 	}
 	return next
 }
 
-// reach moves to a moment, and notes which marker is at that moment.
-func (p *pacer) reach(t consensus.Time) { p.at, p.marker, p.captionAge = t, p.markerAt(t), 0 }
+// setPosition records the current moment and the marker at that moment, whose caption is then new.
+func (p *pacer) setPosition(t consensus.Time) {
+	p.position, p.lastMarker, p.captionAge = t, p.markerAt(t), 0
+}
 
-// markerAt returns the marker at a moment, -1 for none. At the end of the figure, it returns the last marker
+// markerAt returns the marker at a moment, or noMarker. At the end of the figure, it returns the last marker
 // since the beginning.
 func (p *pacer) markerAt(t consensus.Time) int {
-	from, found := t, -1
-	if t == p.Stops.Activity {
-		from = min(t, p.figure.begin.T)
+	from, found := t, noMarker
+	if t == p.Stops.ActivityEnd {
+		from = min(t, p.figure.startCursor.T)
 	}
 	for i := range p.Markers {
 		if at := p.Markers[i].At; at >= from && at <= t {
@@ -156,13 +168,13 @@ func (p *pacer) markerAt(t consensus.Time) int {
 
 // readingTime returns the time that a reader needs for the caption of the current marker.
 func (p *pacer) readingTime() consensus.Duration {
-	return readTime * consensus.Duration(len(texts.Say(p.Markers[p.marker].Caption)))
+	return readingTimePerByte * consensus.Duration(len(texts.Say(p.Markers[p.lastMarker].Caption)))
 }
 
-// Toggle plays or pauses. From the end it plays from the beginning.
+// Toggle plays or pauses. At the end of the figure, it starts again from the beginning.
 func (p *pacer) Toggle() {
-	if end := p.Stops.Activity; !p.Playing && end > 0 && p.T() == end {
-		p.ShowAt(p.Sides[0], p.figure.begin)
+	if end := p.Stops.ActivityEnd; !p.Playing && end > 0 && p.T() == end {
+		p.ShowAt(p.Sides[0], p.figure.startCursor)
 	}
 	p.Player.Toggle()
 }
@@ -186,12 +198,12 @@ func (p *Page) Figure() *Figure {
 func (f *Figure) CaptionMarker() int {
 	p := f.pacer
 	switch {
-	case f.edited:
+	case f.editedByReader:
 		return p.PausedMarker()
-	case !p.Playing, p.T() != p.at: // it was moved since the last tick
+	case !p.Playing, p.T() != p.position: // the cursor was moved since the last tick
 		return p.markerAt(p.T())
-	case p.marker >= 0 && p.marker < len(p.Markers) && p.captionAge < p.readingTime():
-		return p.marker
+	case p.lastMarker >= 0 && p.lastMarker < len(p.Markers) && p.captionAge < p.readingTime():
+		return p.lastMarker
 	}
-	return -1
+	return noMarker
 }

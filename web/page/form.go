@@ -10,25 +10,25 @@ import (
 	"parley/web/view"
 )
 
-// Forms are the forms of the page.
+// Forms holds what the visitor has typed into the forms for settings and for commands.
 type Forms struct {
 	Nodes, Seed view.Field // the size and the seed of a new run; an empty seed asks for a random one
 	Dials       [len(scenario.DialTable)]view.Field
 	Options     []view.Field
 
-	Command string                 // the name of the command whose form is shown; "": the first one of the machine
-	Params  map[string]*view.Field // its parameters; see Param
-	Typed   view.Field             // a command that is typed as free text
-	Problem string                 // why the command was not sent
+	CommandName  string                 // the command whose form is shown; "": the first command of the state machine
+	Params       map[string]*view.Field // its parameters; see Param
+	TypedCommand view.Field             // a command that is typed as free text
+	Problem      string                 // why the command was not sent
 }
 
-// AnyCommand is chosen in place of a command to type one.
-const AnyCommand = "*"
+// FreeTextCommand is the value of Forms.CommandName when the visitor types the whole command as free text.
+const FreeTextCommand = "*"
 
 // reset fills the forms for a run.
 func (f *Forms) reset(setup scenario.Setup, protocol *consensus.Protocol) {
-	*f = Forms{Command: f.Command, Params: f.Params, Typed: f.Typed}
-	f.Nodes.Text = strconv.Itoa(min(setup.Nodes, scenario.NodesShown))
+	*f = Forms{CommandName: f.CommandName, Params: f.Params, TypedCommand: f.TypedCommand}
+	f.Nodes.Text = strconv.Itoa(min(setup.Nodes, scenario.ShownNodesMax))
 	if protocol != nil {
 		f.Options = make([]view.Field, len(protocol.Options))
 	}
@@ -36,104 +36,108 @@ func (f *Forms) reset(setup scenario.Setup, protocol *consensus.Protocol) {
 
 // applyField handles a typed value. If problem is not empty, it shows that beside the field. Otherwise it applies
 // the action, provided that the value has changed.
-func (p *Page) applyField(f *view.Field, text, problem string, changed bool, a scenario.Action) {
+func (p *Page) applyField(field *view.Field, text, problem string, changed bool, action scenario.Action) {
 	if problem != "" {
-		*f = view.Field{Text: text, Dirty: true, Problem: problem}
+		*field = view.Field{Text: text, Dirty: true, Problem: problem}
 		return
 	}
-	*f = view.Field{}
+	*field = view.Field{}
 	if changed {
-		p.act(a, Act{OnRefusal: refusalShownAt(f)})
+		p.actWithOptions(action, Act{OnRefusal: showRefusalAt(field)})
 	}
 }
 
-// refusalShownAt returns a function that shows a refusal beside a field.
-func refusalShownAt(f *view.Field) func(why string) { return func(why string) { f.Problem = why } }
+// showRefusalAt returns a function that shows a refusal beside a field.
+func showRefusalAt(f *view.Field) func(why string) { return func(why string) { f.Problem = why } }
 
 // TurnDial sets a dial to what was typed.
 func (p *Page) TurnDial(d scenario.Dial, text string) {
-	v, problem := view.ParseDial(d, text)
-	p.applyField(&p.Forms.Dials[d], text, problem, v != p.Side().Dial(d), scenario.Action{Kind: scenario.Turn, Dial: d, Value: v})
+	value, problem := view.ParseDial(d, text)
+	action := scenario.Action{Kind: scenario.SetDial, Dial: d, Value: value}
+	p.applyField(&p.Forms.Dials[d], text, problem, value != p.Side().Dial(d), action)
 }
 
 // SetOption sets an option of the algorithm to what was typed.
 func (p *Page) SetOption(i int, text string) {
 	s := p.Side()
-	v, problem := s.Run.ParseOption(i, text)
-	p.applyField(&p.Forms.Options[i], text, problem, v != s.Option(i), scenario.Action{Kind: scenario.SetOption, Text: s.Run.Protocol.Options[i].Name, Value: v})
+	value, problem := s.Run.ParseOption(i, text)
+	action := scenario.Action{Kind: scenario.SetOption, Text: s.Run.Protocol.Options[i].Name, Value: value}
+	p.applyField(&p.Forms.Options[i], text, problem, value != s.Option(i), action)
 }
 
-// Command returns the command whose form is shown, nil if any can be typed.
-func (p *Page) Command() *consensus.CommandInfo {
-	all := p.Side().Run.Machine.Commands
-	for i := range all {
-		if all[i].Name == p.Forms.Command {
-			return &all[i]
+// ChosenCommand returns the command whose form is shown, or nil if the command is typed as free text.
+func (p *Page) ChosenCommand() *consensus.CommandInfo {
+	commands := p.Side().Run.Machine.Commands
+	for i := range commands {
+		if commands[i].Name == p.Forms.CommandName {
+			return &commands[i]
 		}
 	}
-	if p.Forms.Command == AnyCommand || len(all) == 0 {
+	if p.Forms.CommandName == FreeTextCommand || len(commands) == 0 {
 		return nil
 	}
-	return &all[0]
+	return &commands[0]
 }
 
 // ChooseCommand shows the form of a command.
-func (p *Page) ChooseCommand(name string) { p.Forms.Command, p.Forms.Problem = name, "" }
+func (p *Page) ChooseCommand(name string) { p.Forms.CommandName, p.Forms.Problem = name, "" }
 
 // Param returns the field of a parameter. Commands share the fields of parameters that have the
 // same name and example: you can write a key and then read it.
 func (f *Forms) Param(param *consensus.ParamInfo) *view.Field {
-	name := param.Name + " " + param.Word + " " + param.Example
-	field := f.Params[name]
+	key := param.Name + " " + param.Keyword + " " + param.Example
+	field := f.Params[key]
 	if field == nil {
 		field = &view.Field{}
-		if param.Word == "" {
+		if param.Keyword == "" {
 			field.Text = param.Example
 		}
 		if f.Params == nil {
 			f.Params = map[string]*view.Field{}
 		}
-		f.Params[name] = field
+		f.Params[key] = field
 	}
 	return field
 }
 
 // CommandLine returns the command of the form as a client sends it.
 func (p *Page) CommandLine() string {
-	c := p.Command()
-	if c == nil {
-		return strings.TrimSpace(p.Forms.Typed.Text)
+	command := p.ChosenCommand()
+	if command == nil {
+		return strings.TrimSpace(p.Forms.TypedCommand.Text)
 	}
-	values := make([]string, len(c.Params))
-	for i := range c.Params {
-		values[i] = strings.TrimSpace(p.Forms.Param(&c.Params[i]).Text)
+	values := make([]string, len(command.Params))
+	for i := range command.Params {
+		values[i] = strings.TrimSpace(p.Forms.Param(&command.Params[i]).Text)
 	}
-	return c.Line(values)
+	return command.Format(values)
 }
 
 // SendCommand lets a client send the command of the form to the selected node. The form checks each parameter. The
 // state machine refuses other mistakes, and the form shows its reason.
 func (p *Page) SendCommand() {
-	f, valid := &p.Forms, true
-	if c := p.Command(); c != nil {
-		for i := range c.Params {
-			param := &c.Params[i]
-			field := f.Param(param)
+	forms, valid := &p.Forms, true
+	if command := p.ChosenCommand(); command != nil {
+		for i := range command.Params {
+			param := &command.Params[i]
+			field := forms.Param(param)
 			field.Problem = view.ParamProblem(param, strings.TrimSpace(field.Text))
 			valid = valid && field.Problem == ""
 		}
 	}
 	line := p.CommandLine()
-	switch f.Problem = ""; {
+	forms.Problem = ""
+	switch {
 	case line == "":
-		f.Problem = texts.Get("store.command-empty")
+		forms.Problem = texts.Get("store.command-empty")
 	case len(line) > consensus.CommandMax:
-		f.Problem = texts.Get("form.word-long", "what", texts.Get("store.command-name"), "max", strconv.Itoa(consensus.CommandMax))
+		limit := strconv.Itoa(consensus.CommandMax)
+		forms.Problem = texts.Get("form.word-long", "what", texts.Get("store.command-name"), "max", limit)
 	case valid:
 		node := p.Side().Selected.Node
 		if !node.IsNode() {
 			node = consensus.None
 		}
-		p.sendCommand(line, node, func(why string) { f.Problem = why })
+		p.sendCommand(line, node, func(why string) { forms.Problem = why })
 	}
 }

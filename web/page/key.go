@@ -9,8 +9,8 @@ import (
 	"parley/web/texts"
 )
 
-// Key is a key that was pressed while no field had the focus. "Undo" and "Redo" also stand for
-// the key combinations of the visitor's system.
+// Key is a key that was pressed while no field had the focus. The system's key combinations for undo and redo
+// arrive under the names "Undo" and "Redo".
 type Key struct {
 	Name  string // "ArrowLeft", " ", "c"
 	Shift bool
@@ -27,9 +27,10 @@ type shortcut struct {
 	browserNames string // the names of the key in a browser's events, separated by spaces; "" for a row of the help only
 	helpLabel    string // how the help shows the key; "" if another row of the help covers it
 	helpTextID   string // the explanation is the text "keys."+helpTextID
-	do           func(p *Page, shift bool)
+	run          func(p *Page, shift bool)
 }
 
+// shortcuts is in the order of the help. PressKey handles the digits itself.
 var shortcuts = []shortcut{
 	{"Space", "Space", "play", func(p *Page, _ bool) { p.TogglePlay() }},
 	{"ArrowRight", "← →", "step", func(p *Page, shift bool) { p.Step(arrowSteps(shift)) }},
@@ -43,18 +44,18 @@ var shortcuts = []shortcut{
 	{"- _", "", "", func(p *Page, _ bool) { p.SetSpeed(p.Player.Speed - 1) }},
 	{"", "1 … 9", "node", nil},
 	{"c C", "c", "crash", func(p *Page, _ bool) { p.CrashOrRestart(p.selectedNodeOrLeader()) }},
-	{"t T", "t", "timeout", func(p *Page, _ bool) { p.TimeOut(p.selectedNodeOrLeader()) }},
-	{"r R", "r", "request", func(p *Page, _ bool) { p.Request(p.Side().Selected.Node) }},
-	{"x X", "x", "cut", func(p *Page, _ bool) { p.pressCut() }},
-	{"p P", "p", "partition", func(p *Page, _ bool) { p.OpenPopover(PopoverPartition) }},
+	{"t T", "t", "timeout", func(p *Page, _ bool) { p.ExpireTimer(p.selectedNodeOrLeader()) }},
+	{"r R", "r", "request", func(p *Page, _ bool) { p.SendWrite(p.Side().Selected.Node) }},
+	{"x X", "x", "cut", func(p *Page, _ bool) { p.handleCutKey() }},
+	{"p P", "p", "partition", func(p *Page, _ bool) { p.TogglePopover(PopoverPartition) }},
 	{"h H", "h", "heal", func(p *Page, _ bool) { p.Heal() }},
 	{"m M", "m", "message", func(p *Page, shift bool) { p.cycleMessage(!shift) }},
-	{"d D Delete", "d", "drop", func(p *Page, _ bool) { p.dropSelected() }},
+	{"d D Delete", "d", "drop", func(p *Page, _ bool) { p.dropSelectedMessage() }},
 	{"z Z Undo", "z", "undo", func(p *Page, _ bool) { p.Undo() }},
 	{"y Y Redo", "y", "redo", func(p *Page, _ bool) { p.Redo() }},
-	{"n N", "n", "new", func(p *Page, _ bool) { p.OpenPopover(PopoverNew) }},
+	{"n N", "n", "new", func(p *Page, _ bool) { p.TogglePopover(PopoverNew) }},
 	{"s S", "s", "share", func(p *Page, _ bool) { p.ToggleShare() }},
-	{"Escape", "Esc", "dismiss", func(p *Page, _ bool) { p.escape() }},
+	{"Escape", "Esc", "dismiss", func(p *Page, _ bool) { p.handleEscapeKey() }},
 	{"?", "?", "help", func(p *Page, _ bool) { p.ToggleLegend() }},
 }
 
@@ -67,18 +68,18 @@ func arrowSteps(shift bool) int {
 }
 
 // KeyHelpRows returns the table of keys that the help shows.
-func KeyHelpRows() (list []KeyHelp) {
+func KeyHelpRows() (rows []KeyHelp) {
 	for _, k := range shortcuts {
 		if k.helpTextID != "" {
-			list = append(list, KeyHelp{k.helpLabel, texts.Get("keys." + k.helpTextID)})
+			rows = append(rows, KeyHelp{k.helpLabel, texts.Get("keys." + k.helpTextID)})
 		}
 	}
-	return list
+	return rows
 }
 
-// Press handles a key, and reports whether the key has a meaning.
-func (p *Page) Press(k Key) bool {
-	if l := p.Lesson(); l != nil && (l.press(k.Name) || !l.HasTask()) {
+// PressKey handles a key, and reports whether the key has a meaning.
+func (p *Page) PressKey(k Key) bool {
+	if l := p.Lesson(); l != nil && (l.handleKey(k.Name) || !l.HasTask()) {
 		return true
 	}
 	name := k.Name
@@ -86,39 +87,38 @@ func (p *Page) Press(k Key) bool {
 		name = "Space"
 	}
 	if len(name) == 1 && name[0] >= '1' && name[0] <= '9' {
-		p.pressNode(consensus.NodeID(name[0] - '0'))
+		p.handleDigitKey(consensus.NodeID(name[0] - '0'))
 		return true
 	}
 	for _, key := range shortcuts {
 		if slices.Contains(strings.Fields(key.browserNames), name) {
-			key.do(p, k.Shift)
+			key.run(p, k.Shift)
 			return true
 		}
 	}
 	return false
 }
 
-// pressNode handles a digit key. It selects the node, or takes it as the other end of a link if the popover asks
-// for one.
-func (p *Page) pressNode(id consensus.NodeID) {
+// handleDigitKey selects a node. If the popover asks for the other end of a link, the node becomes that end.
+func (p *Page) handleDigitKey(id consensus.NodeID) {
 	if p.Popover.Kind == PopoverLinkTo && p.Side().Node(id) != nil && id != p.Popover.From {
-		p.ChooseLinkTo(id)
+		p.ChooseLinkEnd(id)
 	} else {
 		p.ChooseNode(id)
 	}
 }
 
-// escape closes the topmost dialog or panel. If none is open, it clears the selection.
-func (p *Page) escape() {
+// handleEscapeKey closes the topmost dialog or panel. If none is open, it clears the selection.
+func (p *Page) handleEscapeKey() {
 	switch {
-	case p.Own.Open:
-		p.ToggleOwn()
-	case p.Share.Open:
+	case p.EngineDialog.Open:
+		p.ToggleEngineDialog()
+	case p.Share.IsOpen:
 		p.ToggleShare()
-	case p.Rooms.Large:
+	case p.RoomDialog.ShowsLargeCode:
 		p.ToggleLargeCode()
-	case p.Rooms.Open:
-		p.ToggleRooms()
+	case p.RoomDialog.Open:
+		p.ToggleRoomDialog()
 	case p.Popover.Kind == PopoverNone && !p.Narrow && !p.Fold.Drawer:
 		p.ToggleFold("drawer")
 	default:
@@ -126,10 +126,9 @@ func (p *Page) escape() {
 	}
 }
 
-// dropSelected drops the selected message.
-func (p *Page) dropSelected() {
+func (p *Page) dropSelectedMessage() {
 	if id := p.Side().Selected.Message; id != 0 {
-		p.Drop(id)
+		p.DropMessage(id)
 	}
 }
 
@@ -141,13 +140,13 @@ func (p *Page) selectedNodeOrLeader() consensus.NodeID {
 	return p.Side().Leader()
 }
 
-// pressCut cuts or heals the selected link, or asks which one.
-func (p *Page) pressCut() {
-	if l := p.Side().Selected.Link; l != [2]consensus.NodeID{} {
-		p.ToggleLink(l[0], l[1])
+// handleCutKey cuts or heals the selected link. If no link is selected, it asks the visitor to choose one.
+func (p *Page) handleCutKey() {
+	if link := p.Side().Selected.Link; link != [2]consensus.NodeID{} {
+		p.ToggleLink(link[0], link[1])
 	} else if id := p.selectedNodeOrLeader(); id != consensus.None {
-		p.Popover.X, p.Popover.Y = -1, -1
-		p.AskLinkTo(id)
+		p.Popover.X, p.Popover.Y = -1, -1 // a key has no position on the screen
+		p.AskForLinkEnd(id)
 	}
 }
 

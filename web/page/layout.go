@@ -11,43 +11,48 @@ import (
 // Tab is the panel that is shown beside or, on a narrow screen, below the scene.
 type Tab string
 
-// The tabs. On a wide screen, the last four are separate panels.
+// The tabs. On a wide screen, TabWhy, TabLogs, TabDiagram and TabDials are separate panels.
 const (
-	TabInspect Tab = "inspect"
-	TabRules   Tab = "rules"
-	TabCode    Tab = "code"
-	TabStore   Tab = "store"
-	TabClients Tab = "clients"
-	TabCompare Tab = "compare" // the metrics of two runs
-	TabWords   Tab = "words"   // what each word means, and what it is called in the other of two runs
-	TabTrace   Tab = "trace"   // the verdicts on a trace from a file, and what it lacks
-	TabEngine  Tab = "engine"  // an own engine, in place of the rules and the code
-	TabWhy     Tab = "why"
-	TabLogs    Tab = "logs"
-	TabDiagram Tab = "diagram"
-	TabDials   Tab = "dials"
+	TabInspect  Tab = "inspect"
+	TabRules    Tab = "rules"
+	TabCode     Tab = "code"
+	TabStore    Tab = "store"
+	TabClients  Tab = "clients"
+	TabCompare  Tab = "compare" // the metrics of two runs
+	TabGlossary Tab = "words"   // the terms of the algorithm; in a comparison, also those of the other algorithm
+	TabTrace    Tab = "trace"   // the verdicts on a trace from a file, and what it lacks
+	TabEngine   Tab = "engine"  // an engine that the visitor has loaded, in place of the rules and the code
+	TabWhy      Tab = "why"     // the feed of events
+	TabLogs     Tab = "logs"
+	TabDiagram  Tab = "diagram"
+	TabDials    Tab = "dials"
 )
 
 // restorableTabs are the tabs that are chosen again after a reload.
-var restorableTabs = []Tab{TabInspect, TabRules, TabCode, TabEngine, TabStore, TabClients, TabCompare, TabWords, TabWhy, TabLogs, TabDiagram, TabDials}
+var restorableTabs = []Tab{
+	TabInspect, TabRules, TabCode, TabEngine, TabStore, TabClients, TabCompare, TabGlossary,
+	TabWhy, TabLogs, TabDiagram, TabDials,
+}
 
-// Folds says what is folded away.
+// Folds records which parts of the page are folded away (true) or open (false).
 type Folds struct{ Drawer, Panels, Logs, Diagram, Room bool }
 
-// fold is a part of the page that can be folded away.
-type fold struct {
+// foldablePart links the name of a part of the page to its field in Folds.
+type foldablePart struct {
 	name   string
 	folded *bool
 }
 
-func (f *Folds) parts() [5]fold {
-	return [5]fold{{"drawer", &f.Drawer}, {"panels", &f.Panels}, {"logs", &f.Logs}, {"diagram", &f.Diagram}, {"room", &f.Room}}
+func (f *Folds) foldableParts() [5]foldablePart {
+	return [5]foldablePart{
+		{"drawer", &f.Drawer}, {"panels", &f.Panels}, {"logs", &f.Logs}, {"diagram", &f.Diagram}, {"room", &f.Room},
+	}
 }
 
 // String returns the value of html[data-fold], which is also the form in which the folds are stored.
 func (f Folds) String() string {
 	var words []string
-	for _, part := range f.parts() {
+	for _, part := range f.foldableParts() {
 		if *part.folded {
 			words = append(words, part.name)
 		}
@@ -58,55 +63,55 @@ func (f Folds) String() string {
 	return strings.Join(words, " ")
 }
 
-// ReadFolds reads the words of html[data-fold].
-func ReadFolds(words string) (f Folds) {
-	for _, part := range f.parts() {
+// ParseFolds parses the words of html[data-fold].
+func ParseFolds(words string) (f Folds) {
+	for _, part := range f.foldableParts() {
 		*part.folded = slices.Contains(strings.Fields(words), part.name)
 	}
 	return f
 }
 
-// Layout says which parts of the page are visible, and in which theme.
+// Layout records which parts of the page are visible, and in which theme.
 type Layout struct {
-	Tab     Tab
-	Fold    Folds
-	Narrow  bool // one panel at a time
-	Dark    bool
-	Theme   string // "light", "dark", or "" to follow the system
-	OnTheme func(theme string)
+	Tab           Tab
+	Fold          Folds
+	Narrow        bool // the screen has space for only one panel at a time
+	Dark          bool
+	Theme         string // "light", "dark", or "" to follow the system
+	OnThemeChange func(theme string)
 
 	systemIsDark bool // the system prefers the dark theme
-	storage      player.Keeper
+	storage      player.Storage
 }
 
 // restore reads the tab and the theme of an earlier visit from the storage.
-func (l *Layout) restore(keep player.Keeper) {
-	l.storage = keep
+func (l *Layout) restore(storage player.Storage) {
+	l.storage = storage
 	l.Fold = Folds{Drawer: true}
-	if t := Tab(keep.Kept(keptTab)); slices.Contains(restorableTabs, t) {
+	if t := Tab(storage.Load(storageKeyTab)); slices.Contains(restorableTabs, t) {
 		l.Tab = t
 	}
-	l.SetTheme(keep.Kept(keptTheme))
+	l.SetTheme(storage.Load(storageKeyTheme))
 }
 
 // ShowTab shows a panel.
 func (l *Layout) ShowTab(t Tab) {
 	l.Tab = t
 	l.Fold.Panels = false
-	l.storage.Keep(keptTab, string(t))
+	l.storage.Store(storageKeyTab, string(t))
 }
 
 // ToggleFold folds a part of the page away or back: "drawer", "panels", "logs", "diagram", "room".
 func (l *Layout) ToggleFold(name string) {
-	for _, part := range l.Fold.parts() {
+	for _, part := range l.Fold.foldableParts() {
 		if part.name == name {
 			*part.folded = !*part.folded
 		}
 	}
-	l.storage.Keep(keptFold, l.Fold.String())
+	l.storage.Store(storageKeyFold, l.Fold.String())
 }
 
-// SetSystemDark notes whether the system prefers the dark theme.
+// SetSystemDark records whether the system prefers the dark theme.
 func (l *Layout) SetSystemDark(dark bool) {
 	l.systemIsDark = dark
 	l.SetTheme(l.Theme)
@@ -131,14 +136,14 @@ func (l *Layout) ToggleTheme() {
 		theme = ""
 	}
 	l.SetTheme(theme)
-	l.storage.Keep(keptTheme, theme)
-	if l.OnTheme != nil {
-		l.OnTheme(theme)
+	l.storage.Store(storageKeyTheme, theme)
+	if l.OnThemeChange != nil {
+		l.OnThemeChange(theme)
 	}
 }
 
-// partsOf returns the known parts in a list with commas, in their order on the page. The default is the ring.
-func partsOf(list string) []string {
+// parseFigureParts returns the known parts in a comma-separated list, in their order on the page. The default is the ring.
+func parseFigureParts(list string) []string {
 	words := strings.Split(list, ",")
 	named := slices.DeleteFunc(slices.Clone(scenario.Views), func(part string) bool { return !slices.Contains(words, part) })
 	if len(named) == 0 {
@@ -147,8 +152,8 @@ func partsOf(list string) []string {
 	return named
 }
 
-// showParts shows the parts in a list with commas, and folds the others away.
-func (l *Layout) showParts(list string) {
+// showFigureParts shows the parts in a comma-separated list, and folds the others away.
+func (l *Layout) showFigureParts(list string) {
 	shows := func(part string) bool { return slices.Contains(strings.Split(list, ","), part) }
 	l.Fold.Logs, l.Fold.Diagram = !shows("logs"), !shows("diagram")
 	l.Fold.Panels = !shows("feed") && !shows("inspector") && !shows("pseudocode")
@@ -160,27 +165,27 @@ func (l *Layout) showParts(list string) {
 	}
 }
 
-// Panel returns the tab that is shown beside the scene. On a wide screen that is never one of the tabs that are
-// separate panels there.
-func (p *Page) Panel() Tab {
-	tab := p.chosenPanel()
-	switch own := p.Side().HasOwnEngine(); {
-	case own && (tab == TabRules || tab == TabCode):
+// VisibleTab returns the tab that is shown beside the scene. On a wide screen it never returns a tab that has a
+// separate panel.
+func (p *Page) VisibleTab() Tab {
+	tab := p.chosenTab()
+	switch hasOwnEngine := p.Side().HasOwnEngine(); {
+	case hasOwnEngine && (tab == TabRules || tab == TabCode):
 		return TabEngine
-	case !own && tab == TabEngine:
+	case !hasOwnEngine && tab == TabEngine:
 		return TabCode
 	}
 	return tab
 }
 
-// chosenPanel returns the tab that the visitor has chosen, or a default if that tab is not available now.
-func (p *Page) chosenPanel() Tab {
-	switch traced := p.Side().Traced; {
+// chosenTab returns the tab that the visitor has chosen, or a default if that tab is not available now.
+func (p *Page) chosenTab() Tab {
+	switch traced := p.Side().IsTrace; {
 	case traced && !slices.Contains(p.traceTabs(), p.Tab):
 		return TabTrace
 	case !traced && p.Tab == TabTrace:
 		return TabInspect
-	case p.Tab == TabCompare && !p.Player.Comparing():
+	case p.Tab == TabCompare && !p.Player.IsComparing():
 		return TabInspect
 	case p.Narrow && p.Tab == "":
 		return TabWhy
@@ -194,44 +199,44 @@ func (p *Page) chosenPanel() Tab {
 	return p.Tab
 }
 
-// Tabs returns the panels that the visitor can choose for the run, in the order of the tab list.
+// Tabs returns the tabs that the visitor can choose for the run, in the order of the tab list.
 func (p *Page) Tabs() []Tab {
-	if p.Side().Traced {
+	if p.Side().IsTrace {
 		return p.traceTabs()
 	}
-	all := []Tab{TabInspect, TabStore, TabClients, TabRules, TabCode, TabWords}
+	tabs := []Tab{TabInspect, TabStore, TabClients, TabRules, TabCode, TabGlossary}
 	if p.Side().HasOwnEngine() {
-		all = []Tab{TabEngine, TabInspect, TabStore, TabClients, TabWords}
+		tabs = []Tab{TabEngine, TabInspect, TabStore, TabClients, TabGlossary}
 	}
 	if p.Narrow {
-		all = slices.Concat([]Tab{TabWhy, TabLogs, TabDiagram}, all, []Tab{TabDials})
+		tabs = slices.Concat([]Tab{TabWhy, TabLogs, TabDiagram}, tabs, []Tab{TabDials})
 	}
-	if p.Player.Comparing() {
-		all = slices.Insert(all, 0, TabCompare)
+	if p.Player.IsComparing() {
+		tabs = slices.Insert(tabs, 0, TabCompare)
 	}
-	return all
+	return tabs
 }
 
 // traceTabs returns the tabs that have something to show about a trace from a file.
 func (p *Page) traceTabs() []Tab {
-	all, run := []Tab{TabTrace, TabInspect}, &p.Side().Run
+	tabs, run := []Tab{TabTrace, TabInspect}, &p.Side().Run
 	if p.Narrow {
-		all = []Tab{TabTrace, TabWhy, TabLogs, TabDiagram, TabInspect}
+		tabs = []Tab{TabTrace, TabWhy, TabLogs, TabDiagram, TabInspect}
 	}
 	if run.Setup.Clients > 0 {
-		all = append(all, TabClients)
+		tabs = append(tabs, TabClients)
 	}
-	if !run.Source.Real && run.Setup.File == 0 {
-		all = append(all, TabCode)
+	if !run.Source.FromLogs && run.Setup.File == 0 {
+		tabs = append(tabs, TabCode)
 	}
-	return append(all, TabWords)
+	return append(tabs, TabGlossary)
 }
 
-// IsVisible reports whether TabLogs or TabDiagram is visible.
-func (p *Page) IsVisible(t Tab) bool {
+// IsPanelVisible reports whether the panel of t is visible. t must be TabLogs or TabDiagram.
+func (p *Page) IsPanelVisible(t Tab) bool {
 	switch {
 	case p.Narrow && p.Lesson() == nil:
-		return p.Panel() == t
+		return p.VisibleTab() == t
 	case t == TabLogs:
 		return !p.Fold.Logs
 	}

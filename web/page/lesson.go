@@ -13,38 +13,38 @@ import (
 )
 
 // Lesson is the page as a lesson. The run goes from step to step, and a card explains each step.
-// In a task the reader acts on a run of their own, which begins at the step.
+// In a task the reader acts on a run of their own, which begins at the step. A story is a lesson without files: it
+// explains a run that a search has found.
 type Lesson struct {
 	playground
 	*player.Player // moves the run of a task; Lesson itself moves the run between two steps
 
-	Name     string         // the name of the lesson's folder; "" for a story
-	Plan     *lesson.Lesson // nil while it is loading
-	Failure  string         // why the lesson cannot be shown; "" if it can
-	Current  int            // the step that the card shows, from 0; len(Plan.Steps) is the end
-	Revealed bool           // the run has shown the answer of this step, or the task is solved
-	Hints    int            // how many hints of the task are open
-	Actions  int            // how many actions the reader has used in the task
-	Chosen   map[int]string // what the reader answered, by step: the key of an answer, "yes" or "no"
-	Solution string         // a solution from the address: "for" and a time, then one line for each action
-	Copied   bool           // the reader has copied a link to the solution
+	Name           string         // the name of the lesson's folder; "" for a story
+	Plan           *lesson.Lesson // nil while it is loading
+	Failure        string         // why the lesson cannot be shown; "" if it can
+	StepIndex      int            // the step that the card shows, from 0; len(Plan.Steps) is the end
+	AnswerRevealed bool           // the run has shown the answer of this step, or the task is solved
+	HintsShown     int            // in the current task
+	ActionsUsed    int            // in the current task
+	AnswerByStep   map[int]string // the key of the reader's answer, "yes" or "no"
+	Solution       string         // a solution from the address: "for" and a time, then one line for each action
+	SolutionCopied bool           // the reader has copied the solution's link
 
-	files      lesson.Files
-	locatedRun string         // the name of the open run once its steps are located; otherwise ""
-	firstStep  int            // the index of the first step of that run
-	places     []lesson.Place // where the steps of that run begin, from firstStep on
-	legs       []lesson.Leg   // the legs that remain while the run plays to the next step
-	onArrival  func()         // is called at the end of the last leg
-	judging    bool           // the run that was opened is being judged
-	spokenUpTo int            // the number of events that were announced to a screen reader
-	task       *task          // the task that the reader works on; may be nil
-	folds      Folds          // the folds of the playground, to restore on leaving
-	ownHistory []version      // in a story: the undo history of the visitor's own run
-	brokenAt   consensus.Time // in a story: when a promise breaks; 0 if none does
-	moments    []view.Cursor  // in a story: the moment of each step
+	files             lesson.Files
+	locatedRun        string         // the name of the open run once its steps are located; otherwise ""
+	firstStep         int            // the index of the first step of that run
+	stepPlaces        []lesson.Place // where the steps of that run begin, from firstStep on
+	legs              []lesson.Leg   // the stretches of time that are left to play until the next step
+	onArrival         func()         // is called at the end of the last leg
+	awaitsVerdict     bool           // the worker is checking the clients' answers in the opened run
+	announcedEvents   int            // how many events a screen reader has been given
+	task              *task          // the task that the reader works on; may be nil
+	playgroundFolds   Folds          // restored when the lesson is left
+	playgroundHistory []version      // in a story: the undo history of the visitor's own run
+	violationTime     consensus.Time // in a story: when an invariant is broken; 0 if none is
+	stepCursors       []view.Cursor  // in a story: the moment of each step
 }
 
-// isStory reports whether the lesson explains a run that a search has found. Such a lesson has no name.
 func (l *Lesson) isStory() bool { return l.Name == "" }
 
 // lessonFolds hides the parts of the page that a lesson shows only when a step asks for them.
@@ -53,12 +53,12 @@ var lessonFolds = Folds{Drawer: true, Panels: true, Logs: true, Diagram: true}
 // lessonPath begins the address of a lesson.
 const lessonPath = "learn/"
 
-// AnswerShown is recorded as the answer of a reader who let the run show the right one.
+// AnswerShown is recorded in place of an answer when the reader asks to see the right answer.
 const AnswerShown = "shown"
 
-// keptLesson, followed by the name of a lesson, is the storage key of the visitor's progress. The value is the number
-// of a step, or "done". The catalogue of lessons reads it.
-const keptLesson = "lesson."
+// lessonProgressPrefix, followed by the name of a lesson, is the storage key of the visitor's progress. The value is
+// the number of a step, or "done". The catalogue of lessons reads it.
+const lessonProgressPrefix = "lesson."
 
 // Lesson returns the open lesson, or nil if the page is in another mode.
 func (p *Page) Lesson() *Lesson {
@@ -76,8 +76,8 @@ func (p *Page) EnterLesson(address string) {
 	name, step, _ := strings.Cut(strings.TrimPrefix(address, lessonPath), "/")
 	solution = lesson.Unescape(solution)
 	if l := p.Lesson(); l != nil && l.Name == name && l.Plan != nil {
-		l.Current, l.Solution = stepIndex(step), solution
-		l.GoTo(l.Current)
+		l.StepIndex, l.Solution = parseStepIndex(step), solution
+		l.GoTo(l.StepIndex)
 		return
 	}
 	if p.pausedLesson != nil && p.pausedLesson.Name == name && solution == "" {
@@ -87,21 +87,21 @@ func (p *Page) EnterLesson(address string) {
 	l := p.newLesson(name)
 	l.Solution = solution
 	if step == "" {
-		step = p.storage.Kept(keptLesson + name)
+		step = p.storage.Load(lessonProgressPrefix + name)
 	}
-	p.outside.Lesson(name, func(text, why string) {
+	p.outside.FetchLesson(name, func(text, why string) {
 		if p.Mode == l {
-			l.handleFiles(text, why, stepIndex(step))
+			l.handleFiles(text, why, parseStepIndex(step))
 		}
 	})
 }
 
-// newLesson enters a lesson that has no steps yet. The story of a run that was found has no name.
+// newLesson enters a lesson that has no steps yet. name is "" for a story.
 func (p *Page) newLesson(name string) *Lesson {
 	p.leaveRun()
 	p.pendingOrigin, p.Share.Origin = nil, nil
-	l := &Lesson{playground: playground{p}, Player: p.Player, Name: name, Chosen: map[int]string{}, folds: p.Fold}
-	p.enter(l, l)
+	l := &Lesson{playground: playground{p}, Player: p.Player, Name: name, AnswerByStep: map[int]string{}, playgroundFolds: p.Fold}
+	p.enterMode(l, l)
 	l.resetPage()
 	return l
 }
@@ -113,8 +113,8 @@ const firstLesson = "two-copies"
 // or begun a lesson.
 func (p *Page) OffersFirstLesson() bool {
 	_, inPlayground := p.Mode.(playground)
-	isNewVisitor := !p.HasActed && p.storage.Kept(keptHasLearned) == ""
-	isDefaultRun := !p.Side().Traced && p.ownSide() == nil && p.Share.Origin == nil
+	isNewVisitor := !p.HasActed && p.storage.Load(storageKeyBeganLesson) == ""
+	isDefaultRun := !p.Side().IsTrace && p.ownEngineSide() == nil && p.Share.Origin == nil
 	return inPlayground && isNewVisitor && isDefaultRun
 }
 
@@ -124,15 +124,15 @@ func (p *Page) StartLearning() { p.openLesson(firstLesson) }
 // openLesson opens a lesson at an address of its own.
 func (p *Page) openLesson(name string) {
 	address := lessonPath + name + "/1"
-	p.outside.Show(address, false)
+	p.outside.ShowAddress(address, newHistoryEntry)
 	p.EnterLesson(address)
 }
 
 // ToggleFullScreen enters or leaves full-screen mode.
-func (p *Page) ToggleFullScreen() { p.outside.Enlarge() }
+func (p *Page) ToggleFullScreen() { p.outside.ToggleFullScreen() }
 
-// stepIndex converts the number of a step in an address, which counts from 1, to an index.
-func stepIndex(text string) int {
+// parseStepIndex converts the number of a step in an address, which counts from 1, to an index.
+func parseStepIndex(text string) int {
 	n, _ := strconv.Atoi(text)
 	return max(0, n-1)
 }
@@ -143,57 +143,58 @@ func (l *Lesson) resetPage() {
 	p.history, p.Popover, p.pausedLesson = history{}, Popover{}, nil
 	p.Fold = lessonFolds
 	l.SetSpeed(view.SpeedDefault)
-	l.Hurry, l.Urgent = true, true
+	l.Hurry, l.NeedsRenderNow = true, true
 }
 
 // handleFiles handles the fetched files of the lesson, or the reason why they are missing, and goes to a step.
-func (l *Lesson) handleFiles(text, why string, step int) {
-	l.Urgent = true
-	if l.files = lesson.Unbundle(text); why == "" && l.files["lesson.txt"] == "" {
+func (l *Lesson) handleFiles(bundle, why string, step int) {
+	l.NeedsRenderNow = true
+	if l.files = lesson.Unbundle(bundle); why == "" && l.files["lesson.txt"] == "" {
 		why = texts.Get("learn.none")
 	}
 	if l.Failure = why; why != "" {
 		return
 	}
-	l.Plan, _ = planOf(l.Name, text)
-	l.Current = min(step, len(l.Plan.Steps))
+	l.Plan, _ = parseLessonBundle(l.Name, bundle)
+	l.StepIndex = min(step, len(l.Plan.Steps))
 	l.showParts()
-	if l.Sides[0].Ready {
-		l.GoTo(l.Current)
+	if l.Sides[0].WorkerReady {
+		l.GoTo(l.StepIndex)
 	}
 }
 
-// Traits says that the reader owns the run.
-func (l *Lesson) Traits() Traits { return Traits{Own: true} }
+// Traits returns the features of a lesson: the reader owns the run.
+func (l *Lesson) Traits() Traits { return Traits{OwnsRun: true} }
 
-// Begin opens the run of the step, once the worker is ready and the lesson is loaded.
-func (l *Lesson) Begin(s *player.Side, why string) {
+// OpenFirstRun opens the run of the step, once the worker is ready and the lesson is loaded.
+func (l *Lesson) OpenFirstRun(s *player.Side, why string) {
 	switch {
 	case why != "":
 		l.Failure = why
 	case l.Plan == nil:
 	case s.Script != "":
-		l.page.open(s, s.Script) // the worker is ready now
+		l.page.openScript(s, s.Script) // the worker is ready now
 	default:
-		l.GoTo(l.Current)
+		l.GoTo(l.StepIndex)
 	}
 }
 
-// Take handles a frame from the worker. When a run has been opened and judged, it shows the step.
-func (l *Lesson) Take(s *player.Side, f frame.Frame, number uint32) {
-	opening := l.Phase != player.Running
-	l.playground.Take(s, f, number)
+// HandleFrame handles a frame from the worker. When a run has been opened and judged, it shows the step.
+func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32) {
+	wasOpening := l.Phase != player.Running
+	l.playground.HandleFrame(s, f, requestNumber)
 	if _, ok := f.(frame.Acted); ok && l.task != nil {
-		l.Actions, l.legs = l.usedActions(), nil
+		l.ActionsUsed, l.legs = l.usedActions(), nil
 	}
-	if l.Plan == nil || l.Phase != player.Running && !l.judging || !opening {
+	isOpen := l.Phase == player.Running || l.awaitsVerdict
+	if l.Plan == nil || !wasOpening || !isOpen {
 		return
 	}
 	// The worker must first check the answers that clients got, because steps can depend on the result.
-	_, _, l.judging = s.Run.Unjudged()
-	if l.judging {
+	_, _, l.awaitsVerdict = s.Run.NextJudgeCommand()
+	if l.awaitsVerdict {
 		l.Phase = player.Opening
-		s.Judge()
+		s.RequestVerdict()
 		return
 	}
 	l.Phase = player.Running
@@ -202,23 +203,34 @@ func (l *Lesson) Take(s *player.Side, f frame.Frame, number uint32) {
 
 // handleOpened starts the task in the run that was opened, or else locates the steps in it and shows the current one.
 func (l *Lesson) handleOpened(s *player.Side) {
-	l.Urgent = true
-	if l.Current == len(l.Plan.Steps) {
+	l.NeedsRenderNow = true
+	if l.StepIndex == len(l.Plan.Steps) {
 		return
 	}
 	if t := l.task; t != nil {
 		t.judge = l.newJudge(s)
-		l.Actions = l.usedActions()
+		l.ActionsUsed = l.usedActions()
 		if t.showsSolution {
-			l.demonstrate(s)
+			l.playSolution(s)
 			return
 		}
-		if l.checkGoal(); l.Solution != "" && !l.Revealed && !l.Playing {
+		l.checkGoal()
+		if l.Solution != "" && !l.AnswerRevealed && !l.Playing {
 			l.Fail(texts.Get("learn.unsolved"))
 		}
 		return
 	}
-	l.locatedRun, l.firstStep = l.Plan.Steps[l.Current].Run, l.Current
+	l.locateSteps(s)
+	if l.StepIndex-l.firstStep >= len(l.stepPlaces) {
+		l.Failure = texts.Get("learn.broken")
+		return
+	}
+	l.GoTo(l.StepIndex)
+}
+
+// locateSteps finds where each step begins in the open run, for the consecutive steps that share the current step's run.
+func (l *Lesson) locateSteps(s *player.Side) {
+	l.locatedRun, l.firstStep = l.Plan.Steps[l.StepIndex].Run, l.StepIndex
 	for l.firstStep > 0 && l.Plan.Steps[l.firstStep-1].Run == l.locatedRun {
 		l.firstStep--
 	}
@@ -226,16 +238,11 @@ func (l *Lesson) handleOpened(s *player.Side) {
 	for end < len(l.Plan.Steps) && l.Plan.Steps[end].Run == l.locatedRun {
 		end++
 	}
-	l.places, _ = lesson.Locate(l.Plan.Steps[l.firstStep:end], &s.Run, lesson.ScriptLength(l.files[l.locatedRun+".txt"]))
-	if l.Current-l.firstStep >= len(l.places) {
-		l.Failure = texts.Get("learn.broken")
-		return
-	}
-	l.GoTo(l.Current)
+	l.stepPlaces, _ = lesson.Locate(l.Plan.Steps[l.firstStep:end], &s.Run, lesson.ScriptLength(l.files[l.locatedRun+".txt"]))
 }
 
-// Explore opens the playground at the moment that is shown. BackToLesson leads back.
-func (l *Lesson) Explore() {
+// OpenPlayground opens the playground at the moment that is shown. BackToLesson returns to the lesson.
+func (l *Lesson) OpenPlayground() {
 	if l.Phase != player.Running {
 		return
 	}
@@ -244,7 +251,7 @@ func (l *Lesson) Explore() {
 	if l.isStory() {
 		l.page.offerUndo(texts.Get("story.explore"))
 	}
-	l.page.outside.Show("", false)
+	l.page.outside.ShowAddress("", newHistoryEntry)
 }
 
 // exitLesson switches to the playground if a lesson is open. It keeps the run. After a story, Undo leads to the
@@ -254,11 +261,12 @@ func (p *Page) exitLesson() {
 	if l == nil {
 		return
 	}
-	l.legs, l.locatedRun, l.task, l.Playing = nil, "", nil, false
-	p.enter(playground{p}, p.Player)
-	p.Fold = l.folds
+	l.legs, l.task = nil, nil
+	l.locatedRun, l.Playing = "", false
+	p.enterMode(playground{p}, p.Player)
+	p.Fold = l.playgroundFolds
 	if l.isStory() {
-		p.history.past = l.ownHistory
+		p.history.undoStack = l.playgroundHistory
 	} else if l.Plan != nil {
 		p.pausedLesson = l
 	}
@@ -274,7 +282,7 @@ func (p *Page) BackToLesson() {
 		return
 	}
 	p.leaveRun()
-	p.enter(l, l)
+	p.enterMode(l, l)
 	l.resetPage()
-	l.GoTo(l.Current)
+	l.GoTo(l.StepIndex)
 }

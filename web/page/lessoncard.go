@@ -11,17 +11,18 @@ import (
 
 // showParts shows the parts of the page that the steps so far have asked for.
 func (l *Lesson) showParts() {
-	p, shown := l.page, []string(nil)
-	for i := range l.Plan.Steps[:min(l.Current+1, len(l.Plan.Steps))] {
-		if s := l.Plan.Steps[i].Show; s != nil || p.Narrow && !l.isStory() { // a narrow screen has room for them in this step only
-			shown = s
+	p, parts := l.page, []string(nil)
+	for i := range l.Plan.Steps[:min(l.StepIndex+1, len(l.Plan.Steps))] {
+		// A narrow screen has little space, so it does not keep the parts of earlier steps.
+		if requested := l.Plan.Steps[i].VisibleParts; requested != nil || p.Narrow && !l.isStory() {
+			parts = requested
 		}
 	}
-	if p.Narrow && l.Current == len(l.Plan.Steps) {
-		shown = nil
+	if p.Narrow && l.StepIndex == len(l.Plan.Steps) {
+		parts = nil
 	}
 	p.Fold = lessonFolds
-	for _, part := range shown {
+	for _, part := range parts {
 		switch part {
 		case "logs":
 			p.Fold.Logs = false
@@ -34,44 +35,48 @@ func (l *Lesson) showParts() {
 	}
 }
 
-// speak announces the new events and the text of the step to a screen reader.
-func (l *Lesson) speak() {
+// announceText announces the new events and the text of the step to a screen reader.
+func (l *Lesson) announceText() {
 	s := l.Sides[0]
 	speech := ""
-	if l.Phase == player.Running && l.spokenUpTo < s.Cursor.Events {
-		speech = s.Run.Announcement(l.spokenUpTo, s.Cursor.Events) + " "
+	if l.Phase == player.Running && l.announcedEvents < s.Cursor.Events {
+		speech = s.Run.Announcement(l.announcedEvents, s.Cursor.Events) + " "
 	}
-	l.spokenUpTo = s.Cursor.Events
-	if l.Current < len(l.Plan.Steps) {
-		text := &l.Plan.Steps[l.Current].Text
+	l.announcedEvents = s.Cursor.Events
+	if l.StepIndex < len(l.Plan.Steps) {
+		text := &l.Plan.Steps[l.StepIndex].Text
 		speech += l.Fill(strings.Join(append([]string{text.Title + "."}, append(text.Paragraphs, text.Question)...), " "))
 	}
-	l.Spoken = strings.ReplaceAll(speech, "**", "")
+	l.Announcement = strings.ReplaceAll(speech, "**", "")
 }
 
-// Fill replaces the placeholders in a text of this step by what was true when the step began.
-func (l *Lesson) Fill(text string) string { return l.fill(text, false) }
+// Fill replaces the placeholders in a text of this step with the values from the beginning of the step.
+func (l *Lesson) Fill(text string) string { return l.fillPlaceholders(text, false /* revealed */) }
 
-// Explain is Fill for a text that is read once the answer can be seen, or the task is solved.
-func (l *Lesson) Explain(text string) string { return l.fill(text, true) }
+// FillRevealed is Fill for a text that is read once the answer can be seen, or the task is solved.
+func (l *Lesson) FillRevealed(text string) string {
+	return l.fillPlaceholders(text, true /* revealed */)
+}
 
-// fill replaces the placeholders in a text. after selects the values from after the answer or the solution.
-func (l *Lesson) fill(text string, after bool) string {
+// fillPlaceholders replaces the placeholders in a text. If revealed is true, it uses the values from after the answer
+// or the solution.
+func (l *Lesson) fillPlaceholders(text string, revealed bool) string {
 	if l.Place() == nil {
 		return lesson.BlankPlaceholders(text)
 	}
-	steps := l.Plan.Steps[l.firstStep : l.firstStep+len(l.places)]
-	v := lesson.ValuesAt(&l.Sides[0].Run, steps, l.places, l.Current-l.firstStep, after)
-	if l.task != nil && after {
-		v.Now, v.Node, v.Actions, v.Best = l.T(), l.task.judge.Who, l.Actions, len(steps[l.Current-l.firstStep].Solution)
+	steps := l.Plan.Steps[l.firstStep : l.firstStep+len(l.stepPlaces)]
+	values := lesson.ValuesAt(&l.Sides[0].Run, steps, l.stepPlaces, l.StepIndex-l.firstStep, revealed)
+	if l.task != nil && revealed {
+		values.Now, values.Node = l.T(), l.task.judge.LastActor
+		values.ActionCount, values.BestActionCount = l.ActionsUsed, len(steps[l.StepIndex-l.firstStep].Solution)
 	}
-	filled, _ := v.Fill(text)
+	filled, _ := values.Fill(text)
 	return filled
 }
 
-// IsPlain reports whether the ring labels nodes with their names instead of their terms.
-func (l *Lesson) IsPlain() bool {
-	return l.Plan != nil && l.Plan.Steps[min(l.Current, len(l.Plan.Steps)-1)].Plain
+// HasPlainLabels reports whether the ring labels nodes with their names instead of their terms.
+func (l *Lesson) HasPlainLabels() bool {
+	return l.Plan != nil && l.Plan.Steps[min(l.StepIndex, len(l.Plan.Steps)-1)].Simplified
 }
 
 // NextLesson returns the name and the title of the next lesson, "" if there is none.
@@ -82,31 +87,31 @@ func (l *Lesson) NextLesson() (name, title string) {
 
 // AwaitsAnswer reports whether the step waits for an answer.
 func (l *Lesson) AwaitsAnswer() bool {
-	if l.Place() == nil || l.Revealed || l.IsMoving() {
+	if l.Place() == nil || l.AnswerRevealed || l.IsMoving() {
 		return false
 	}
-	kind := l.Plan.Steps[l.Current].Kind
+	kind := l.Plan.Steps[l.StepIndex].Kind
 	return kind == lesson.Predict || kind == lesson.Decide
 }
 
-// answer records the reader's answer. The run then plays on and shows which answer is right.
-func (l *Lesson) answer(key string) {
-	if l.Phase != player.Running || l.legs != nil || l.Revealed {
+// submitAnswer records the reader's answer. The run then plays on and shows which answer is right.
+func (l *Lesson) submitAnswer(key string) {
+	if l.Phase != player.Running || l.legs != nil || l.AnswerRevealed {
 		return
 	}
-	l.Chosen[l.Current] = key
-	l.playTo(l.place(l.Current).Until, func() {
-		l.Revealed, l.Urgent = true, true
+	l.AnswerByStep[l.StepIndex] = key
+	l.playTo(l.placeOfStep(l.StepIndex).End, func() {
+		l.AnswerRevealed, l.NeedsRenderNow = true, true
 		q := l.Question()
 		verdict := texts.Get("learn.right")
-		if key != q.Right {
-			verdict = texts.Get("learn.answer", "answer", q.Option(q.Right).Text)
+		if key != q.RightKey {
+			verdict = texts.Get("learn.answer", "answer", q.Option(q.RightKey).Text)
 		}
-		l.Spoken = texts.Join(verdict, cmp.Or(q.Option(key).Why, q.Option(q.Right).Why))
+		l.Announcement = texts.Join(verdict, cmp.Or(q.Option(key).Why, q.Option(q.RightKey).Why))
 	})
 }
 
 // Question returns the question of this step.
 func (l *Lesson) Question() lesson.Question {
-	return lesson.StepQuestion(&l.Sides[0].Run, l.Plan.Steps[l.firstStep:], l.places, l.Current-l.firstStep, l.Revealed)
+	return lesson.StepQuestion(&l.Sides[0].Run, l.Plan.Steps[l.firstStep:], l.stepPlaces, l.StepIndex-l.firstStep, l.AnswerRevealed)
 }

@@ -11,45 +11,46 @@ import (
 	"parley/web/texts"
 )
 
-// linkEventsMax is the number of events after which the run of a link is shown, even if it is longer.
+// linkEventsMax limits how many events of a link's run are computed before the run is shown.
 const linkEventsMax = 200_000
 
 // openOrigin begins to open a link or a file.
-func (p *Page) openOrigin(o *share.Origin) {
+func (p *Page) openOrigin(origin *share.Origin) {
 	if p.Player.Phase == player.Lost {
 		return // the visitor must press "Start again" first
 	}
 	p.StopReading()
 	if p.Player.Phase == player.Running {
-		p.Keep()
+		p.StoreRun()
 		p.rememberRun()
 	}
 	p.leaveRun()
 	s := p.Player.Sides[0]
 	p.previousTrace = nil
-	if s.Traced {
-		p.previousTrace = &savedTrace{append(p.Share.Frames(s), frame.Append(nil, 0, s.Head)), p.Player.CurrentGoal(false)}
+	if s.IsTrace {
+		frames := append(p.Share.EncodeRun(s), frame.Append(nil, 0, s.Head))
+		p.previousTrace = &savedTrace{frames, p.Player.CurrentGoal(false /* playing */)}
 	}
-	p.pendingOrigin, p.Player.Goal = o, nil
-	if s.Ready {
-		p.openPending()
+	p.pendingOrigin, p.Player.Goal = origin, nil
+	if s.WorkerReady {
+		p.openPendingOrigin()
 	}
 }
 
-// openPending asks the worker to open the link or file.
-func (p *Page) openPending() {
+// openPendingOrigin asks the worker to open the link or file.
+func (p *Page) openPendingOrigin() {
 	s := p.Player.Sides[0]
 	p.Player.Reset(s)
-	p.Own.lookedFor[0] = 0
+	p.EngineDialog.searchedDigests[0] = 0
 	s.Request(player.Request{Command: frame.OpenLink{Link: p.pendingOrigin.Address}, OnRefusal: p.handleRefusedLink})
 }
 
-// handleRefusedLink says why a link or file cannot be opened, and returns to the run that was open before.
+// handleRefusedLink reports why a link or file cannot be opened, and returns to the run that was open before.
 func (p *Page) handleRefusedLink(why string) {
-	s, o := p.Player.Sides[0], p.pendingOrigin
+	s, origin := p.Player.Sides[0], p.pendingOrigin
 	p.pendingOrigin, p.Player.Goal = nil, nil
 	key := "link.refused"
-	if o.File {
+	if origin.IsFile {
 		key = "link.refused-file"
 	}
 	why = texts.Get(key, "why", why)
@@ -57,38 +58,39 @@ func (p *Page) handleRefusedLink(why string) {
 	case p.previousTrace != nil:
 		p.restoreTrace(p.previousTrace)
 	case s.HasRun():
-		p.Player.Goal = p.Player.CurrentGoal(false)
-		p.open(s, s.Script)
+		p.Player.Goal = p.Player.CurrentGoal(false /* playing */)
+		p.openScript(s, s.Script)
 	default:
 		p.Share.Origin = nil
-		p.Begin(s, why)
+		p.OpenFirstRun(s, why)
 	}
 	p.Player.Fail(why)
 }
 
 // handleLinked handles the worker's description of a link. The run follows in later frames.
-func (p *Page) handleLinked(f frame.Linked) {
-	o := p.pendingOrigin
-	if o == nil {
+func (p *Page) handleLinked(linked frame.Linked) {
+	origin := p.pendingOrigin
+	if origin == nil {
 		if p.Share.Origin != nil {
-			p.Share.Origin.Linked = f
+			p.Share.Origin.Linked = linked
 		}
 		return
 	}
-	p.Share.Origin, p.pendingOrigin, p.previousTrace = o, nil, nil
-	o.Linked = f
+	p.Share.Origin, p.pendingOrigin, p.previousTrace = origin, nil, nil
+	origin.Linked = linked
 	p.Player.OpeningEventsMax = linkEventsMax
 	if p.Player.Goal == nil {
-		p.Player.Goal = &player.Goal{Cursor: f.At, Frontier: max(f.End, f.At), Playing: !f.Timed, Opening: !f.Timed}
+		p.Player.Goal = &player.Goal{Cursor: linked.At, Frontier: max(linked.End, linked.At), Playing: !linked.HasAt, AtOpening: !linked.HasAt}
 	}
-	if len(f.View) > 0 {
-		p.showParts(strings.Join(f.View, ","))
+	if len(linked.View) > 0 {
+		p.showFigureParts(strings.Join(linked.View, ","))
 	}
-	if p.Narrow && (strings.HasPrefix(o.Address, "s=") || slices.Contains(f.View, "logs")) {
+	isScenario := strings.HasPrefix(origin.Address, "s=")
+	if p.Narrow && (isScenario || slices.Contains(linked.View, "logs")) {
 		p.Tab = TabLogs // the captions of a scenario replace the feed
 	}
-	if namesFoundRun(o.Address) {
-		p.foundRun = &foundRun{Found: search.Found{Broken: true}}
+	if namesFoundRun(origin.Address) {
+		p.foundRun = &foundRun{Found: search.Found{BreaksPromise: true}}
 	}
 }
 

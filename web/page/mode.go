@@ -10,35 +10,36 @@ import (
 // Mode is the mode of the page: the playground, a comparison, a figure in an article, a lesson or a live room. A new
 // mode embeds [playground] and overrides what it does differently.
 type Mode interface {
-	// Traits says which features this mode has.
+	// Traits returns the features of this mode.
 	Traits() Traits
-	// Begin opens the first run of the mode. It is called when the worker of a side is ready. It is also called when a
-	// run could not be opened and no other is open. In that case why has the reason.
-	Begin(s *player.Side, why string)
-	// Take handles a frame from the worker of a side; number is the request that it answers.
-	Take(s *player.Side, f frame.Frame, number uint32)
-	// Do applies an act to the run, or says why that cannot be done.
-	Do(a Act)
+	// OpenFirstRun is called when the worker of a side is ready. It is also called when a run could not be opened and no
+	// other run is open. In that case why has the reason.
+	OpenFirstRun(s *player.Side, why string)
+	// HandleFrame handles a frame from the worker of a side. The number identifies the request that the frame answers.
+	HandleFrame(s *player.Side, f frame.Frame, number uint32)
+	// ApplyAct applies an act to the run, or reports why that cannot be done.
+	ApplyAct(a Act)
 }
 
-// Traits says which features a mode has.
+// Traits lists the features of a mode.
 type Traits struct {
-	Own                  bool // the visitor owns the run: it is stored, and can be undone or replaced
-	Compare, Room, Share bool // these buttons are available
+	OwnsRun bool // the run is the visitor's: it is stored, and can be undone or replaced
+
+	HasCompareButton, HasRoomButton, HasShareButton bool
 }
 
 // Act is a change of the run. It is applied to each side on which it has an effect.
 type Act struct {
-	Command   func(*player.Side) frame.Frame // the command for a side; nil: nothing is done there
+	Command   func(*player.Side) frame.Frame // returns the command for a side, or nil to skip that side
 	OnRefusal func(why string)               // gets the reason for a refusal; nil: a notice shows it
 	Note      func() string                  // returns a notice about the act in a comparison; may be nil
 
-	actionFor func(*player.Side) (scenario.Action, bool) // the action of a side; nil if the act was given as a line
+	actionFor func(*player.Side) (scenario.Action, bool) // the action of a side; nil if the act was given as script text
 
-	KeepsPopover bool // the small panel stays open
+	KeepsPopover bool
 }
 
-// fail says why the act cannot be done.
+// fail reports why the act cannot be done.
 func (a *Act) fail(p *Page, why string) {
 	if a.OnRefusal != nil {
 		a.OnRefusal(why)
@@ -47,67 +48,69 @@ func (a *Act) fail(p *Page, why string) {
 	}
 }
 
-// enter changes the mode. time moves the cursor in the new mode.
-func (p *Page) enter(mode Mode, time player.Time) {
+// enterMode changes the mode. time moves the cursor in the new mode.
+func (p *Page) enterMode(mode Mode, time player.Playback) {
 	p.endQuiz()
-	p.Mode, p.Time = mode, time
+	p.Mode, p.Playback = mode, time
 }
 
 // playground is the mode with one run, which the visitor owns.
 type playground struct{ page *Page }
 
 func (mode playground) Traits() Traits {
-	return Traits{Own: true, Compare: true, Room: true, Share: true}
+	return Traits{OwnsRun: true, HasCompareButton: true, HasRoomButton: true, HasShareButton: true}
 }
 
-// Begin opens the run that was open, or the one that was kept for this tab, or a new one.
-func (mode playground) Begin(s *player.Side, _ string) {
+// OpenFirstRun opens the run that was open, or the one that was stored for this tab, or a new one.
+func (mode playground) OpenFirstRun(s *player.Side, _ string) {
 	p := mode.page
-	if s.Traced && p.Player.Phase == player.Running { // it was opened while the worker was loading
+	if s.IsTrace && p.Player.Phase == player.Running { // it was opened while the worker was loading
 		return
 	}
 	if p.pendingOrigin != nil && s.Number == 0 {
-		p.openPending()
+		p.openPendingOrigin()
 		return
 	}
 	if s.Script == "" && s.Number == 0 {
-		s.Script = p.restoreKept()
+		s.Script = p.restoreRun()
 	}
 	if s.Script == "" {
 		p.Player.Goal, s.Script = nil, defaultScript()
 	}
-	p.open(s, s.Script)
+	p.openScript(s, s.Script)
 }
 
-func (mode playground) Take(s *player.Side, f frame.Frame, number uint32) {
-	if request, valid := s.MatchRequest(f, number); valid {
-		mode.page.handleFrame(s, f, request)
+func (mode playground) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32) {
+	if request, valid := s.MatchRequest(f, requestNumber); valid {
+		mode.page.handleRunFrame(s, f, request)
 	}
 }
 
-func (mode playground) Do(a Act) {
+func (mode playground) ApplyAct(a Act) {
 	p := mode.page
 	switch {
 	case p.Player.Phase != player.Running:
 		return
-	case p.Side().Traced:
+	case p.Side().IsTrace:
 		p.Player.Fail(texts.Get("trace.only"))
 		return
 	}
 	p.Player.RoundCursor()
-	p.rememberAct()
-	p.forgetRun()
-	p.send(a)
+	p.saveUndoPoint()
+	p.cancelStoryAndReplay()
+	p.sendAct(a)
 	p.actNotice = ""
 }
 
 // comparison is the mode with two runs that get the same actions.
 type comparison struct{ playground }
 
-func (c comparison) Traits() Traits { return Traits{Own: true, Compare: true, Share: true} }
+func (c comparison) Traits() Traits {
+	return Traits{OwnsRun: true, HasCompareButton: true, HasShareButton: true}
+}
 
-func (c comparison) Do(a Act) {
-	c.playground.Do(a)
+func (c comparison) ApplyAct(a Act) {
+	c.playground.ApplyAct(a)
 	if a.Note != nil {
 		c.page.actNotice = a.Note()
 	}

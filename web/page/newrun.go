@@ -15,7 +15,7 @@ import (
 // seedMax is the largest seed that the page chooses, so that people can say it aloud.
 const seedMax = 99_999
 
-// noLiars stands for a new run that takes over no liars from the previous one.
+// noLiars is the empty set, for a new run in which no node keeps lying.
 var noLiars consensus.NodeSet
 
 // newSeed returns a seed that differs from that of the current run. Its randomness comes from the times between
@@ -33,33 +33,33 @@ func (p *Page) newSeed() uint64 {
 // defaultSetup returns the setup of a clean cluster: every rule is on, and all settings have their
 // defaults.
 func (p *Page) defaultSetup(algorithm, machine string, nodes int, seed uint64) scenario.Setup {
-	s := scenario.Defaults()
+	setup := scenario.Defaults()
 	for i := range p.Player.Machines {
 		if info := &p.Player.Machines[i]; info.Name == machine && info.Service.Name != "" {
-			s.Dials[scenario.Service] = scenario.ServiceOpen
+			setup.Dials[scenario.Service] = scenario.ServiceOpen
 		}
 	}
-	s.Engine, s.File = scenario.SplitAlgorithm(algorithm)
-	s.Machine, s.Nodes, s.Seed = machine, nodes, seed
-	s.Clients = max(s.Clients, search.ClientsMin)
-	return s
+	setup.Engine, setup.File = scenario.SplitAlgorithm(algorithm)
+	setup.Machine, setup.Nodes, setup.Seed = machine, nodes, seed
+	setup.Clients = max(setup.Clients, search.ClientsMin)
+	return setup
 }
 
 // NewRun starts a run of a clean cluster with the size and the seed from the form, and with the current dials. If the
 // form has no seed, it chooses one. Undo returns to the previous run.
 func (p *Page) NewRun() {
-	f := &p.Forms
-	nodes, err := strconv.Atoi(strings.TrimSpace(f.Nodes.Text))
-	if err != nil || nodes < 1 || nodes > scenario.NodesShown {
-		f.Nodes.Problem = texts.Get("form.nodes-wrong", "max", strconv.Itoa(scenario.NodesShown))
+	form := &p.Forms
+	nodes, err := strconv.Atoi(strings.TrimSpace(form.Nodes.Text))
+	if err != nil || nodes < 1 || nodes > scenario.ShownNodesMax {
+		form.Nodes.Problem = texts.Get("form.nodes-wrong", "max", strconv.Itoa(scenario.ShownNodesMax))
 	}
 	var seed uint64
-	if typed := strings.TrimSpace(f.Seed.Text); typed == "" {
+	if typed := strings.TrimSpace(form.Seed.Text); typed == "" {
 		seed = p.newSeed()
 	} else if seed, err = strconv.ParseUint(typed, 10, 64); err != nil {
-		f.Seed.Problem = texts.Get("form.seed-wrong")
+		form.Seed.Problem = texts.Get("form.seed-wrong")
 	}
-	if f.Nodes.Problem == "" && f.Seed.Problem == "" {
+	if form.Nodes.Problem == "" && form.Seed.Problem == "" {
 		p.beginRuns(seed, noLiars, func(s *player.Side) string {
 			fresh := p.defaultSetup(s.Algorithm(), s.Run.Machine.Name, nodes, seed)
 			fresh.Dials = s.Setup().Dials
@@ -68,8 +68,8 @@ func (p *Page) NewRun() {
 	}
 }
 
-// SameSeed begins the run again with the same seed, size and settings, but without its actions.
-func (p *Page) SameSeed() {
+// RestartWithSameSeed begins the run again with the same seed, size and settings, but without its actions.
+func (p *Page) RestartWithSameSeed() {
 	p.beginRuns(p.Side().Run.Setup.Seed, noLiars, func(s *player.Side) string {
 		setup := s.Setup()
 		return setup.Text()
@@ -77,22 +77,23 @@ func (p *Page) SameSeed() {
 }
 
 // ChooseAlgorithm begins a run of another algorithm on a clean cluster. Nodes that lie keep lying. In a comparison it
-// replaces the first run. If the second one has that algorithm, the two change places.
+// replaces the first run. If the second run already has that algorithm, the two runs swap algorithms.
 func (p *Page) ChooseAlgorithm(name string) {
-	if p.Player.Phase != player.Running && p.Traits().Own {
+	if p.Player.Phase != player.Running && p.Traits().OwnsRun {
 		p.pendingChoice = func() { p.ChooseAlgorithm(name) }
 		return
 	}
-	if name == ChooseOwn {
-		p.ToggleOwn()
+	if name == OwnEngineChoice {
+		p.ToggleEngineDialog()
 		return
 	}
-	first := p.Player.Sides[0]
-	before := first.Algorithm()
-	if !first.HasRun() || name == before && !first.Traced || !p.Player.Offers(name) {
+	firstSide := p.Player.Sides[0]
+	oldAlgorithm := firstSide.Algorithm()
+	isAlreadyRunning := name == oldAlgorithm && !firstSide.IsTrace
+	if !firstSide.HasRun() || isAlreadyRunning || !p.Player.Offers(name) {
 		return
 	}
-	seed, liars := p.newSeed(), view.Liars(first.State())
+	seed, liars := p.newSeed(), view.Liars(firstSide.State())
 	if _, file := scenario.SplitAlgorithm(name); file != 0 {
 		liars = noLiars
 	}
@@ -102,10 +103,10 @@ func (p *Page) ChooseAlgorithm(name string) {
 		case s.Number == 0:
 			algorithm = name
 		case algorithm == name:
-			algorithm = before
+			algorithm = oldAlgorithm
 		}
 		fresh := p.defaultSetup(algorithm, s.Run.Machine.Name, p.defaultNodes(algorithm), seed)
-		if !hasLiars(s) || fresh.File != 0 { // Parley cannot change what an own engine says
+		if !hasLiars(s) || fresh.File != 0 { // Parley cannot make an own engine lie
 			return fresh.Text()
 		}
 		fresh.Nodes = max(fresh.Nodes, len(s.State().Nodes))
@@ -115,14 +116,14 @@ func (p *Page) ChooseAlgorithm(name string) {
 
 // ChooseMachine begins a run of another state machine, on a clean cluster.
 func (p *Page) ChooseMachine(name string) {
-	if p.Player.Phase != player.Running && p.Traits().Own {
+	if p.Player.Phase != player.Running && p.Traits().OwnsRun {
 		p.pendingChoice = func() { p.ChooseMachine(name) }
 		return
 	}
 	if s := p.Side(); !s.HasRun() || name == s.Run.Machine.Name {
 		return
 	}
-	p.Forms.Command, p.Forms.Params = "", nil
+	p.Forms.CommandName, p.Forms.Params = "", nil
 	seed := p.newSeed()
 	p.beginRuns(seed, noLiars, func(s *player.Side) string {
 		fresh := p.defaultSetup(s.Algorithm(), name, p.defaultNodes(s.Algorithm()), seed)
@@ -134,29 +135,29 @@ func (p *Page) ChooseMachine(name string) {
 }
 
 // beginRuns opens a new run on each side, in place of what is open. liars are the nodes that still lie there.
-func (p *Page) beginRuns(seed uint64, liars consensus.NodeSet, script func(*player.Side) string) {
+func (p *Page) beginRuns(seed uint64, liars consensus.NodeSet, scriptFor func(*player.Side) string) {
 	if p.Player.Phase != player.Running {
 		return
 	}
 	var scripts []string
 	for _, s := range p.Player.Sides {
-		if text := script(s); len(scripts) == 0 || text != scripts[0] { // two equal runs end the comparison
+		if text := scriptFor(s); len(scripts) == 0 || text != scripts[0] { // two equal runs end the comparison
 			scripts = append(scripts, text)
 		}
 	}
-	if p.loadInRoom(scripts[0]) || !p.mayReplace() {
+	if p.loadInRoom(scripts[0]) || !p.checkCanReplace() {
 		return
 	}
-	p.replace(scripts)
-	p.offerBack(seed, liars)
+	p.replaceRuns(scripts)
+	p.announceNewRun(seed, liars)
 }
 
-// offerBack shows a notice that a new run was opened, with a button that returns to the previous one. The notice
+// announceNewRun shows a notice that a new run was opened, with a button that returns to the previous one. The notice
 // names the nodes that still lie.
-func (p *Page) offerBack(seed uint64, liars consensus.NodeSet) {
+func (p *Page) announceNewRun(seed uint64, liars consensus.NodeSet) {
 	text := texts.Get("notice.new-run", "seed", strconv.FormatUint(seed, 10))
 	if liars.Len() > 0 {
-		text = texts.Join(text, texts.Count("notice.still-lies", liars.Len(), "names", view.Members(liars)))
+		text = texts.Join(text, texts.Count("notice.still-lies", liars.Len(), "names", view.ListNodes(liars)))
 	}
 	p.offerUndo(text)
 }

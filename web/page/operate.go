@@ -9,14 +9,14 @@ import (
 	"parley/web/view"
 )
 
-// TurnPopover shows another page of a node's menu, in the same place.
-func (p *Page) TurnPopover(kind PopoverKind) {
+// ShowPopoverPage shows another page of a node's menu, in the same place.
+func (p *Page) ShowPopoverPage(kind PopoverKind) {
 	s := p.Side()
 	p.Popover = Popover{Kind: kind, X: p.Popover.X, Y: p.Popover.Y, Group: s.Run.Members(s.State()).Voters}
 }
 
-// Operate asks the cluster for some operations together. It first adds the machines that they name, if those do not
-// exist yet. If the cluster refuses, the menu opens again and says why.
+// Operate sends several operations to the cluster as one request. It first adds the nodes that they name, if those do not
+// exist yet. If the cluster refuses, the menu opens again and shows the reason.
 func (p *Page) Operate(operations ...consensus.Operation) {
 	s, menu := p.Side(), p.Popover
 	menu.Problem = ""
@@ -29,21 +29,22 @@ func (p *Page) Operate(operations ...consensus.Operation) {
 			}
 		}
 	}
-	machines := consensus.NodeID(len(s.State().Nodes))
+	nodeCount := consensus.NodeID(len(s.State().Nodes))
 	for _, o := range operations {
-		for ; machines < o.Node; machines++ {
-			p.act(scenario.Action{Kind: scenario.Add, Node: machines + 1}, act)
+		for ; nodeCount < o.Node; nodeCount++ {
+			p.actWithOptions(scenario.Action{Kind: scenario.Add, Node: nodeCount + 1}, act)
 		}
 	}
-	p.act(scenario.NewOperate(s.Run.Protocol, operations...), act)
+	p.actWithOptions(scenario.NewOperate(s.Run.Protocol, operations...), act)
 }
 
-// SpareMachine returns the machine for a new member: one that was added and has never got an entry, or else the next.
-func (p *Page) SpareMachine() consensus.NodeID {
+// SpareNode returns the node that can become a new member: a running non-member with an empty log, or else the next
+// unused ID.
+func (p *Page) SpareNode() consensus.NodeID {
 	st := p.Side().State()
 	members := p.Side().Run.Members(st)
 	for i := range st.Nodes {
-		if n := &st.Nodes[i]; n.Up && n.Last() == 0 && members.Kind(n.ID) == consensus.NonMember {
+		if n := &st.Nodes[i]; n.Up && n.LastIndex() == 0 && members.Kind(n.ID) == consensus.NonMember {
 			return n.ID
 		}
 	}
@@ -51,58 +52,63 @@ func (p *Page) SpareMachine() consensus.NodeID {
 }
 
 // VoterChanges returns the operations that change the voters to the nodes chosen in the menu.
-func (p *Page) VoterChanges() (all []consensus.Operation) {
+func (p *Page) VoterChanges() (operations []consensus.Operation) {
 	run := &p.Side().Run
 	members, chosen := run.Members(p.Side().State()), p.Popover.Group
-	for _, id := range chosen.Minus(members.Voters).Union(members.Voters.Minus(chosen)).Members() {
-		makes := consensus.NonMember
+	added, removed := chosen.Minus(members.Voters), members.Voters.Minus(chosen)
+	for _, id := range added.Union(removed).Members() {
+		newKind := consensus.NonMember
 		if chosen.Has(id) {
-			makes = consensus.Voter
+			newKind = consensus.Voter
 		}
-		kind := slices.IndexFunc(run.Protocol.Operations, func(o consensus.OperationInfo) bool {
-			return o.Changes && o.Makes == makes && slices.Contains(o.For, members.Kind(id))
+		operationIndex := slices.IndexFunc(run.Protocol.Operations, func(o consensus.OperationInfo) bool {
+			return o.ChangesMembers && o.NewKind == newKind && slices.Contains(o.AppliesTo, members.Kind(id))
 		})
-		if kind >= 0 {
-			all = append(all, consensus.Operation{Kind: uint8(kind), Node: id})
+		if operationIndex >= 0 {
+			operations = append(operations, consensus.Operation{Kind: uint8(operationIndex), Node: id})
 		}
 	}
-	return all
+	return operations
 }
 
-// SetOptions gives options of the algorithm new values, by their indexes in its table. The small panel stays open.
+// SetOptions sets the algorithm's options. values is indexed like its table of options. The popover stays open.
 func (p *Page) SetOptions(values []int64) {
 	for _, a := range p.Side().Run.OptionChanges(p.Side().State(), values) {
-		p.Adjust(a)
+		p.ActInPopover(a)
 	}
 	clear(p.Forms.Options)
 }
 
-// Cure returns an option or operation that solves a problem of the visitor's own run. ok is false if there is none, or if
-// the visitor has closed the notice about it.
-func (p *Page) Cure() (cure view.Cure, ok bool) {
+// SuggestedCure returns an option or operation that solves a problem of the visitor's own run. ok is false if there
+// is none, or if the visitor has closed the notice about it.
+func (p *Page) SuggestedCure() (cure view.Cure, ok bool) {
 	s := p.Side()
-	if !p.Traits().Compare || p.Player.Phase != player.Running || p.Player.Comparing() || s.Traced || p.Quiz() != nil {
+	isSingleSimulation := p.Traits().HasCompareButton && !p.Player.IsComparing() && !s.IsTrace
+	if !isSingleSimulation || p.Player.Phase != player.Running || p.Quiz() != nil {
 		return cure, false
 	}
 	if p.Player.AdjacentMarker(1) >= 0 { // the author's next caption may be about the cure
 		return cure, false
 	}
 	cure, ok = s.Run.Cure(s.Cursor)
-	return cure, ok && !slices.Contains(p.declinedCures, cure.Trouble)
+	return cure, ok && !slices.Contains(p.declinedCures, cure.Problem)
 }
 
 // DeclineCure closes the notice about a cure, for as long as this run is open.
-func (p *Page) DeclineCure(cure view.Cure) { p.declinedCures = append(p.declinedCures, cure.Trouble) }
+func (p *Page) DeclineCure(cure view.Cure) { p.declinedCures = append(p.declinedCures, cure.Problem) }
 
-// ApplyCure switches an option on just before it is needed, and plays the same faults from there.
+// ApplyCure switches an option on just before it is needed, and plays the same faults from there. If the cure is an
+// operation, it sends that operation instead.
 func (p *Page) ApplyCure(cure view.Cure) {
-	if cure.Since == nil {
+	if cure.HelpsSince == nil {
 		p.Operate(cure.Operation)
 		return
 	}
 	p.Player.RoundCursor()
-	s, since := p.Side(), cure.Since()
-	st := s.Run.State(s.Run.Before(since))
-	p.replace([]string{player.WithEarlierActions(s.Script, since, s.Run.OptionChanges(st, s.Run.OptionsWith(st, cure.Option, 1)))})
+	s, since := p.Side(), cure.HelpsSince()
+	st := s.Run.State(s.Run.CountEventsUntil(since))
+	const optionOn = 1
+	changes := s.Run.OptionChanges(st, s.Run.OptionsWith(st, cure.Option, optionOn))
+	p.replaceRuns([]string{player.WithEarlierActions(s.Script, since, changes)})
 	p.Player.Goal = &player.Goal{Cursor: since, Frontier: since, Playing: true}
 }

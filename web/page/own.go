@@ -11,125 +11,130 @@ import (
 	"parley/web/texts"
 )
 
-// EngineFiles keeps the files of own engines in the browser, by their digests. It sends them to no server.
+// An own engine is a consensus engine that the visitor has written and compiled to a WebAssembly file.
+
+// EngineFiles stores the files of own engines in the browser, by their digests. It never sends them to a server.
 type EngineFiles interface {
-	// GiveEngine gives a file to all workers of the page, also to those that start later.
-	GiveEngine(digest uint64, name string, file []byte)
-	// KeepEngine keeps a file that was given, for later visits.
-	KeepEngine(digest uint64)
-	// FindEngine looks for a file that was kept, and gives it to all workers. The name is "" if there is none.
+	// SendEngine sends a file to all workers of the page, also to those that start later.
+	SendEngine(digest uint64, name string, file []byte)
+	// StoreEngine stores a file that was passed to SendEngine, for later visits.
+	StoreEngine(digest uint64)
+	// FindEngine looks for a stored file, and sends it to all workers. The name is "" if there is none.
 	FindEngine(digest uint64, done func(name string))
-	// ExampleEngine fetches the engine that comes with the site. The file is empty if that fails.
-	ExampleEngine(done func(name string, file []byte))
+	// FetchExampleEngine fetches the engine that comes with the site. The file is empty if that fails.
+	FetchExampleEngine(done func(name string, file []byte))
 	// IsExample reports whether a digest is that of the example. FindEngine always finds that file.
 	IsExample(digest uint64) bool
 }
 
-// OwnEngines is the dialog that takes the file of an own engine.
-type OwnEngines struct {
-	Open    bool
-	Loading string      // the name of the file that is being compiled; "" for none
-	Problem string      // why the last file was refused
-	Needed  *NeededFile // the run that waits for its file; nil: none
+// EngineDialog is the dialog in which the visitor supplies the file of an own engine.
+type EngineDialog struct {
+	Open        bool
+	LoadingName string      // the name of the file that is being compiled; "" for none
+	Problem     string      // why the last file was refused
+	NeededFile  *NeededFile // nil unless a run waits for its file
 
-	lookedFor [2]uint64 // by side: the file that was looked for since its run began to open
+	searchedDigests [2]uint64 // by side: the file that was looked for since its run began to open
 }
 
-// NeededFile is a run whose file the browser does not have.
+// NeededFile describes an engine file that the browser does not have, and the run that waits for it.
 type NeededFile struct {
-	Digest uint64
-	Other  uint64 // the file that the visitor has given instead; 0: none
+	Digest      uint64
+	OtherDigest uint64 // the file that the visitor has given instead; 0: none
 
-	script string
-	until  consensus.Time // the end of the run; 0: not known
-	open   func()
+	script  string
+	runEnd  consensus.Time // 0: not known
+	openRun func()
 }
 
-// ChooseOwn is the entry of the list of algorithms that opens the dialog.
-const ChooseOwn = scenario.OwnEngine
+// OwnEngineChoice is the entry of the list of algorithms that opens the dialog.
+const OwnEngineChoice = scenario.OwnEngine
 
-// ToggleOwn opens the dialog, or closes it. Closing it abandons a run that waits for its file.
-func (p *Page) ToggleOwn() {
-	if p.Own.Open {
-		p.closeOwn()
+// ToggleEngineDialog opens the dialog, or closes it. Closing it abandons a run that waits for its file.
+func (p *Page) ToggleEngineDialog() {
+	if p.EngineDialog.Open {
+		p.closeEngineDialog()
 	} else {
-		p.Own.Open, p.Share.Open, p.Rooms.Open, p.Popover = true, false, false, Popover{}
+		p.EngineDialog.Open, p.Share.IsOpen, p.RoomDialog.Open, p.Popover = true, false, false, Popover{}
 	}
 }
 
-// closeOwn closes the dialog, and forgets its state.
-func (p *Page) closeOwn() { p.Own = OwnEngines{lookedFor: p.Own.lookedFor} }
+// closeEngineDialog closes the dialog, and forgets its state.
+func (p *Page) closeEngineDialog() {
+	p.EngineDialog = EngineDialog{searchedDigests: p.EngineDialog.searchedDigests}
+}
 
 // OpenExampleEngine runs the engine that comes with the site.
 func (p *Page) OpenExampleEngine() {
-	p.outside.ExampleEngine(func(name string, file []byte) {
+	p.outside.FetchExampleEngine(func(name string, file []byte) {
 		if len(file) == 0 {
-			p.Own.Problem = texts.Get("own.no-example")
+			p.EngineDialog.Problem = texts.Get("own.no-example")
 			return
 		}
 		p.OpenEngine(name, file)
 	})
 }
 
-// RunsExample reports whether the first side runs the engine that comes with the site.
-func (p *Page) RunsExample() bool { return p.outside.IsExample(p.Player.Sides[0].Run.Setup.File) }
+// RunsExampleEngine reports whether the first side runs the engine that comes with the site.
+func (p *Page) RunsExampleEngine() bool { return p.outside.IsExample(p.Player.Sides[0].Run.Setup.File) }
 
-// OpenEngine runs the file of an own engine. If a run waits for a file, it opens that run. If an own engine runs, the
-// file is a new build of it, and gets the same script. In a room with own engines, it runs this tab's nodes.
+// OpenEngine loads the file of an own engine. If a run waits for the file, that run is opened. If an own engine is already
+// running, the file counts as a new build and replays the same script. In a room with own engines, the file runs this
+// tab's nodes.
 func (p *Page) OpenEngine(name string, file []byte) {
-	if p.Player.Phase != player.Running && p.Traits().Own {
+	if p.Player.Phase != player.Running && p.Traits().OwnsRun {
 		p.pendingChoice = func() { p.OpenEngine(name, file) }
 		return
 	}
 	if p.HasRoomEngines() {
-		p.Rooms.Open = false
-		p.loadEngine(name, file, p.bringEngine)
+		p.RoomDialog.Open = false
+		p.loadEngine(name, file, p.reportEngineFile)
 		return
 	}
-	if !p.mayReplace() {
+	if !p.checkCanReplace() {
 		return
 	}
 	p.loadEngine(name, file, func(digest uint64) {
 		if l := p.Lesson(); l != nil {
-			l.Explore()
+			l.OpenPlayground()
 		}
-		switch needed := p.Own.Needed; {
+		switch needed := p.EngineDialog.NeededFile; {
 		case needed != nil && needed.Digest == digest:
-			needed.open()
+			needed.openRun()
 		case needed != nil:
-			needed.Other = digest
-		case p.ownSide() != nil:
-			p.Replay.startWithFile(p.scripts(), p.ownSide().Number, digest, p.Player.Frontier)
+			needed.OtherDigest = digest
+		case p.ownEngineSide() != nil:
+			p.Replay.startWithFile(p.scripts(), p.ownEngineSide().Number, digest, p.Player.Frontier)
 		default:
 			p.ChooseAlgorithm(scenario.OwnAlgorithm(digest))
-			p.showEngine()
+			p.showEngineTab()
 		}
 	})
 }
 
-// loadEngine gives a file to all workers, and lets the first one compile it. It calls then if the file is an engine.
-// Otherwise the dialog says why it is not.
-func (p *Page) loadEngine(name string, file []byte, then func(digest uint64)) {
+// loadEngine sends a file to all workers, and lets the first one compile it. It calls onLoaded if the file is an engine.
+// Otherwise the dialog shows the reason.
+func (p *Page) loadEngine(name string, file []byte, onLoaded func(digest uint64)) {
 	digest := consensus.FileDigest(file)
-	p.outside.GiveEngine(digest, name, file)
-	p.Own.Open, p.Own.Loading, p.Own.Problem, p.Share.Open = true, name, "", false
+	p.outside.SendEngine(digest, name, file)
+	p.EngineDialog.Open, p.EngineDialog.LoadingName, p.EngineDialog.Problem, p.Share.IsOpen = true, name, "", false
 	player.Ask(p.Player.Sides[0], frame.LoadFile{Digest: digest}, func(frame.LoadFile) {
-		p.outside.KeepEngine(digest)
+		p.outside.StoreEngine(digest)
 		p.Player.AddFile(digest, name)
-		if p.Own.Loading == name { // otherwise the visitor has closed the dialog, or given another file
-			p.Own.Open, p.Own.Loading = p.Own.Needed != nil, ""
-			then(digest)
+		if p.EngineDialog.LoadingName == name { // otherwise the visitor has closed the dialog, or given another file
+			p.EngineDialog.Open, p.EngineDialog.LoadingName = p.EngineDialog.NeededFile != nil, ""
+			onLoaded(digest)
 		}
 	}, func(why string) { p.RefuseEngine(name, why) })
 }
 
-// RefuseEngine says why a file is not an engine.
+// RefuseEngine shows in the dialog why a file is not an engine.
 func (p *Page) RefuseEngine(name, why string) {
-	p.Own.Open, p.Own.Loading, p.Own.Problem = true, "", texts.Get("own.refused", "name", name, "why", why)
+	p.EngineDialog.Open, p.EngineDialog.LoadingName, p.EngineDialog.Problem = true, "", texts.Get("own.refused", "name", name, "why", why)
 }
 
-// ownSide returns the side that runs an own engine, or nil.
-func (p *Page) ownSide() *player.Side {
+// ownEngineSide returns the side that runs an own engine, or nil.
+func (p *Page) ownEngineSide() *player.Side {
 	for _, s := range p.Player.Sides {
 		if s.HasOwnEngine() {
 			return s
@@ -138,32 +143,32 @@ func (p *Page) ownSide() *player.Side {
 	return nil
 }
 
-// showEngine shows the tab about the own engine, if that covers nothing else.
-func (p *Page) showEngine() {
+// showEngineTab shows the tab about the own engine, except on a narrow screen, where it would cover other parts.
+func (p *Page) showEngineTab() {
 	if !p.Narrow {
 		p.Tab = TabEngine
 	}
 }
 
-// RunOtherFile runs the script that waits for a file with the one that the visitor has given instead.
+// RunOtherFile runs the waiting script with the file that the visitor has supplied in place of the needed one.
 func (p *Page) RunOtherFile() {
-	if n := p.Own.Needed; n != nil && n.Other != 0 && p.Player.Phase == player.Running {
-		p.Replay.startWithFile([]string{n.script}, 0, n.Other, n.until)
+	if needed := p.EngineDialog.NeededFile; needed != nil && needed.OtherDigest != 0 && p.Player.Phase == player.Running {
+		p.Replay.startWithFile([]string{needed.script}, 0, needed.OtherDigest, needed.runEnd)
 	}
 }
 
-// findFile handles the refusal of a run whose file the worker does not have. If the browser has kept the file, the
+// findFile handles the refusal of a run whose file the worker does not have. If the browser has stored the file, the
 // request is sent again. Otherwise the dialog asks for the file.
 func (p *Page) findFile(s *player.Side, refused frame.Refused, request player.Request) {
-	digest, lookedFor := scenario.FileOf(refused.Script), &p.Own.lookedFor[s.Number]
-	if *lookedFor == digest {
+	digest, searchedDigest := scenario.FileDigestOf(refused.Script), &p.EngineDialog.searchedDigests[s.Number]
+	if *searchedDigest == digest {
 		p.askForFile(refused, request)
 		return
 	}
-	*lookedFor = digest
+	*searchedDigest = digest
 	p.outside.FindEngine(digest, func(name string) {
 		switch {
-		case *lookedFor != digest || s.Busy() || p.Player.Phase == player.Running: // another run was opened meanwhile
+		case *searchedDigest != digest || s.IsBusy() || p.Player.Phase == player.Running: // another run was opened meanwhile
 		case name == "":
 			p.askForFile(refused, request)
 		default:
@@ -175,46 +180,47 @@ func (p *Page) findFile(s *player.Side, refused frame.Refused, request player.Re
 
 // askForFile cancels the request that opens a run, and asks the visitor for its file.
 func (p *Page) askForFile(refused frame.Refused, request player.Request) {
-	origin, goal, needed := p.pendingOrigin, p.Player.Goal, p.Own.Needed
-	request.Take(refused)
+	origin, goal, needed := p.pendingOrigin, p.Player.Goal, p.EngineDialog.NeededFile
+	request.Dispatch(refused)
 	p.Player.List = nil // the dialog replaces the notices
 	if needed == nil {  // otherwise the page has just tried to return to the stored run, which lacks a file too
-		needed = &NeededFile{Digest: scenario.FileOf(refused.Script), script: refused.Script, until: refused.Until, open: func() {
+		needed = &NeededFile{Digest: scenario.FileDigestOf(refused.Script), script: refused.Script, runEnd: refused.Until, openRun: func() {
 			if origin != nil {
-				p.openOrigin(&share.Origin{Address: origin.Address, File: origin.File})
+				p.openOrigin(&share.Origin{Address: origin.Address, IsFile: origin.IsFile})
 				return
 			}
-			p.replace([]string{refused.Script})
+			p.replaceRuns([]string{refused.Script})
 			p.Player.Goal = goal
 		}}
 	}
-	p.Own.Open, p.Own.Needed, p.Player.Playing = true, needed, false
+	p.EngineDialog.Open, p.EngineDialog.NeededFile, p.Player.Playing = true, needed, false
 }
 
 // showMistake shows the end of a run of an own engine that a search has found. Such a run gets no story, because a story
-// explains rules. Its author needs the inspector instead.
-func (p *Page) showMistake(f *foundRun) {
+// explains rules. The engine's author needs the inspector instead.
+func (p *Page) showMistake(found *foundRun) {
 	p.foundRun = nil
-	p.FocusSide(f.side)
-	p.Player.Frontier = max(p.Player.Frontier, f.End)
+	p.FocusSide(found.side)
+	p.Player.Frontier = max(p.Player.Frontier, found.End)
 	text := texts.Get("own.found")
-	if broken, ok := p.Side().Run.Broken(); ok && f.Broken {
+	if broken, ok := p.Side().Run.FirstBreach(); ok && found.BreaksPromise {
 		p.Player.Frontier = max(p.Player.Frontier, broken.T)
-		p.JumpToEvent(f.side, broken.Event)
+		p.JumpToEvent(found.side, broken.Event)
 	} else {
-		p.JumpTo(f.End)
-		text = texts.Join(texts.Get("own.found-stall"), texts.Get("stall."+f.Stalled))
+		p.JumpTo(found.End)
+		text = texts.Join(texts.Get("own.found-stall"), texts.Get("stall."+found.StallReason))
 	}
 	notice := player.Notice{Text: text}
-	if f.side == 0 { // a link has the first run
-		notice.Label, notice.Do = texts.Get("own.get-link"), p.ToggleShare
+	if found.side == 0 { // a link holds only the run of the first side
+		notice.Label, notice.OnClick = texts.Get("own.get-link"), p.ToggleShare
 	}
 	p.Player.Notify(notice)
 }
 
-// withFile returns a script for another file of an own engine. It has no title and no captions, because
+// withEngineFile returns a script for another file of an own engine. It has no title and no captions, because
 // they describe another run.
-func withFile(script string, digest uint64) string {
-	old := scenario.OwnAlgorithm(scenario.FileOf(script))
-	return strings.Replace(player.WithoutTitle(player.WithRules(script, nil)), "engine "+old, "engine "+scenario.OwnAlgorithm(digest), 1)
+func withEngineFile(script string, digest uint64) string {
+	old := scenario.OwnAlgorithm(scenario.FileDigestOf(script))
+	bare := player.WithoutTitle(player.WithRules(script, nil))
+	return strings.Replace(bare, "engine "+old, "engine "+scenario.OwnAlgorithm(digest), 1)
 }

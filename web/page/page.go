@@ -16,57 +16,57 @@ import (
 type Outside interface {
 	share.Outside
 	EngineFiles
-	// Lesson fetches the files of a lesson, or a sentence that says why there are none.
-	Lesson(name string, done func(files, why string))
-	// Enlarge enters or leaves full-screen mode.
-	Enlarge()
+	// FetchLesson fetches the files of a lesson, or a sentence that says why there are none.
+	FetchLesson(name string, done func(files, why string))
+	// ToggleFullScreen enters or leaves full-screen mode.
+	ToggleFullScreen()
 	// CreateRoom asks the server for a live room with the setup of a script and returns its
 	// ID and its owner's token, or a sentence that says why there is none.
 	CreateRoom(script string, done func(id, token, why string))
-	// Awake sets whether the screen is kept from going to sleep.
-	Awake(on bool)
-	// Open opens an address of this site, "#…", in another tab and reports whether the
+	// SetKeepAwake sets whether the screen is kept from going to sleep.
+	SetKeepAwake(on bool)
+	// OpenTab opens an address of this site, "#…", in another tab and reports whether the
 	// browser allowed that.
-	Open(address string) bool
+	OpenTab(address string) bool
 	// Reload loads the page again.
 	Reload()
 	// ChooseFile lets the visitor choose a file to open.
 	ChooseFile()
-	// ReadTrace reads the trace that the server has under a name, or with "" the last one again. The frames of the part
-	// that begins at a time go to ReceiveTrace.
+	// ReadTrace reads the server's trace with the given name, or the last trace again if name is "". It passes the
+	// frames of the part that begins at from to ReceiveTrace.
 	ReadTrace(name string, from consensus.Time)
-	// StopTrace ends that.
+	// StopTrace cancels ReadTrace.
 	StopTrace()
 }
 
 // Page is the state of the page: the open runs, the selection, dialogs and forms.
 type Page struct {
-	Mode        // the playground, a comparison, a figure, a lesson or a live room
-	player.Time // moves the cursor: the player, or a live room
-	Layout      // which parts are visible
+	Mode            // the playground, a comparison, a figure, a lesson or a live room
+	player.Playback // moves the cursor: the player, or a live room
+	Layout          // which parts are visible
 
-	Player      *player.Player   // the runs that are open
-	Share       *share.Share     // the origin of the run, and the dialog that shares it
-	Rooms       Rooms            // the dialog of live rooms
-	Own         OwnEngines       // the dialog of own engines
-	Rules       RuleList         // the list of the algorithm's rules
-	NamedByLink string           // the rule or option that the link of the run names; "" for none
-	Replay      Replay           // replays the same faults with other rules
-	Workers     *search.Workers  // the workers for searches
-	Hunter      *search.Hunter   // looks for a run that shows what a rule is for
-	Explorer    *search.Explorer // tries every order of events
-	Judge       *search.Judge    // puts the engine through trials
-	Futures     *search.Futures  // tries other continuations of a run that breaks a promise
-	Trials      *search.Trials   // repeats a comparison with other seeds
-	Variants    search.Variants  // tries variants of the algorithms under partial connectivity
+	Player       *player.Player // the runs that are open
+	Share        *share.Share   // the origin of the run, and the dialog that shares it
+	RoomDialog   RoomDialog
+	EngineDialog EngineDialog
+	Rules        RuleList         // the list of the algorithm's rules
+	NamedByLink  string           // the rule or option that the link of the run names; "" for none
+	Replay       Replay           // replays the same faults with other rules
+	Workers      *search.Workers  // the workers for searches
+	Hunter       *search.Hunter   // looks for a run that shows what a rule is for
+	Explorer     *search.Explorer // tries every order of events
+	Judge        *search.Judge    // puts the engine through trials
+	Futures      *search.Futures  // tries other continuations of a run that breaks a promise
+	Trials       *search.Trials   // repeats a comparison with other seeds
+	Variants     search.Variants  // tries variants of the algorithms under partial connectivity
 
-	Reading       Reading // a trace from a file
+	TraceLoad     TraceLoad // the progress of reading a trace from a file
 	Popover       Popover
 	Forms         Forms
 	FeedPagesBack int         // how many pages the feed is turned back from the cursor
 	clickedLine   clickedLine // the line of the feed that was clicked last
-	Explained     string      // the key of the metric or the words that are explained, "" for none
-	WordFilter    string      // what was typed to find a word
+	ExplainedKey  string      // the metric or glossary row whose explanation is open; "" for none
+	WordFilter    string      // the text that filters the glossary
 	Library       []frame.LibraryEntry
 
 	// Lessons lists the lessons that a room can run. It is nil until the list is requested, and after a failed request.
@@ -76,24 +76,24 @@ type Page struct {
 	HasActed    bool   // the visitor has injected a fault, so hints are no longer shown
 	SeesCluster bool   // in a room that asks questions, a member with a node sees the whole cluster
 
-	outside       Outside // nil in figures
-	storage       player.Keeper
-	window        scene.Window
-	pendingOrigin *share.Origin      // the link or file that is being opened
-	pendingChoice func()             // a choice that was made before the first run was open, and is applied then
-	previousTrace *savedTrace        // the trace to return to if that link is refused
-	requests      requestQueue       // the requests that wait for an idle client
-	history       history            // what Undo and Redo lead to
-	foundRun      *foundRun          // the result of a search that is open and waits for its story; may be nil
-	actNotice     string             // the notice to show when the last act is confirmed
-	pausedLesson  *Lesson            // the playground was opened from this lesson; nil: from none
-	quiz          *Quiz              // nil: there is none
-	roomSizes     map[string]int     // by room: its number of nodes, known before it is entered
-	opensAsWall   bool               // this tab was opened as the wall of a room
-	storedValues  map[string]string  // the values that were stored last, by key
-	sinceKept     consensus.Duration // real time since the cursor was last stored
-	entropy       uint64             // the source of new seeds
-	speedSpan     consensus.Time     // the span of the diagram that the speed asked for last
+	outside           Outside // nil in figures
+	storage           player.Storage
+	window            scene.Window
+	pendingOrigin     *share.Origin      // the link or file that is being opened
+	pendingChoice     func()             // applies a choice that the visitor made while a run was still opening
+	previousTrace     *savedTrace        // the trace to return to if that link is refused
+	requests          requestQueue       // the requests that wait for an idle client
+	history           history            // the versions for Undo and Redo
+	foundRun          *foundRun          // the result of a search that is open and waits for its story; may be nil
+	actNotice         string             // the notice to show when the last act is confirmed
+	pausedLesson      *Lesson            // the lesson from which the playground was opened; may be nil
+	quiz              *Quiz              // nil: there is none
+	roomSizes         map[string]int     // by room: its number of nodes, known before it is entered
+	opensAsWall       bool               // this tab was opened as the wall of a room
+	storedValues      map[string]string  // the values that were stored last, by key
+	sinceCursorStored consensus.Duration // in real time
+	entropy           uint64             // the source of new seeds
+	lastWantedSpan    consensus.Time     // the diagram's span that suits the speed, without the visitor's zoom
 
 	alarms        [2]alarm // by side
 	declinedCures []string // the troubles whose cures the visitor does not want to see
@@ -101,18 +101,21 @@ type Page struct {
 
 // New returns a page whose first worker is still loading. links has the links to the workers of the two sides, followed
 // by at least one link to a worker for searches.
-func New(links []player.Link, keep player.Keeper) *Page {
+func New(links []player.Link, storage player.Storage) *Page {
 	runPlayer := player.New(links)
-	p := &Page{Player: runPlayer, Share: share.New(runPlayer, keep), storage: keep, storedValues: map[string]string{}, window: scene.Window{Span: spanDefault}}
+	p := &Page{
+		Player: runPlayer, Share: share.New(runPlayer, storage),
+		storage: storage, storedValues: map[string]string{}, window: scene.Window{Span: spanDefault},
+	}
 	p.Replay.page = p
-	isOwnRun := func() bool { return p.Traits().Own }
+	isOwnRun := func() bool { return p.Traits().OwnsRun }
 	p.Workers = search.NewWorkers(runPlayer, links)
-	p.Hunter = search.NewHunter(p.Workers, isOwnRun, p.openFound)
-	p.Explorer = search.NewExplorer(p.Workers, isOwnRun, p.openFound)
+	p.Hunter = search.NewHunter(p.Workers, isOwnRun, p.openFoundRun)
+	p.Explorer = search.NewExplorer(p.Workers, isOwnRun, p.openFoundRun)
 	p.Judge = search.NewJudge(p.Workers, isOwnRun)
 	p.Futures, p.Trials = search.NewFutures(runPlayer), search.NewTrials(runPlayer)
-	p.enter(playground{p}, runPlayer)
-	p.restoreChoices()
+	p.enterMode(playground{p}, runPlayer)
+	p.restorePreferences()
 	p.Forms.reset(scenario.Defaults(), nil)
 	return p
 }
@@ -134,57 +137,57 @@ const tickMax = 100 * consensus.Millisecond
 // TogglePlay plays or pauses. A scenario that has ended plays again from its beginning, because a minute without any event
 // may follow its end.
 func (p *Page) TogglePlay() {
-	if end := p.Share.End(); p.Share.Example() != "" && end > 0 && !p.Player.Playing && p.Player.T() >= end {
+	if end := p.Share.StopTime(); p.Share.ExampleName() != "" && end > 0 && !p.Player.Playing && p.Player.T() >= end {
 		p.Player.Show(p.Side().Run.Opening().T)
 	}
-	p.Time.Toggle()
+	p.Playback.Toggle()
 }
 
-// Tick advances the page by a real time.
-func (p *Page) Tick(real consensus.Duration) {
-	p.Player.Stops.Origin = p.Share.End()
-	p.entropy = consensus.Mix(p.entropy + uint64(real))
-	p.fadeNotices(min(real, tickMax))
-	p.followFound()
-	p.Replay.follow()
-	p.sendRequests()
+// Tick advances the page by the real time that has elapsed.
+func (p *Page) Tick(elapsed consensus.Duration) {
+	p.Player.Stops.LinkEnd = p.Share.StopTime()
+	p.entropy = consensus.Mix(p.entropy + uint64(elapsed))
+	p.fadeNotices(min(elapsed, tickMax))
+	p.pollFoundRun()
+	p.Replay.trackOutcome()
+	p.sendQueuedRequest()
 	p.Futures.Tick()
-	p.Time.Tick(min(real, tickMax))
+	p.Playback.Tick(min(elapsed, tickMax))
 	p.tickQuiz()
-	if p.sinceKept += real; p.sinceKept >= keepEvery && p.Player.Playing {
-		p.Keep()
+	if p.sinceCursorStored += elapsed; p.sinceCursorStored >= storeInterval && p.Player.Playing {
+		p.StoreRun()
 	}
 }
 
 // Side returns the side that has the focus.
 func (p *Page) Side() *player.Side { return p.Player.Side() }
 
-// Receive handles a frame that came from the worker of a side, or from one that searches; number is the request it
-// answers.
-func (p *Page) Receive(side int, f frame.Frame, number uint32) {
-	if side >= search.FirstWorker {
-		p.Workers.Receive(side, f, number)
+// Receive handles a frame from the worker of a side, or from a search worker. requestNumber identifies the request
+// that the frame answers.
+func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
+	if worker >= search.FirstWorker {
+		p.Workers.Receive(worker, f, requestNumber)
 		return
 	}
-	if side >= len(p.Player.Sides) {
+	if worker >= len(p.Player.Sides) {
 		return
 	}
-	s := p.Player.Sides[side]
-	if s.RepeatsRecord(f, number) {
+	s := p.Player.Sides[worker]
+	if s.RepeatsRecord(f, requestNumber) {
 		return
 	}
-	p.Player.Changed, p.Player.Moved = true, true
+	p.Player.NeedsRender, p.Player.NeedsRedraw = true, true
 	switch f := f.(type) {
 	case frame.Ready:
 		p.Player.HandleReady(s, f)
-		p.Begin(s, "")
+		p.OpenFirstRun(s, "")
 	case frame.Failed:
 		p.LoseSideWorker("stopped")
 	default:
-		p.Take(s, f, number)
+		p.HandleFrame(s, f, requestNumber)
 	}
-	p.sendRequests()
-	p.keepScripts()
+	p.sendQueuedRequest()
+	p.storeScripts()
 	if p.Player.Phase == player.Running {
 		p.receiveEarlyFrames()
 	}
@@ -197,25 +200,25 @@ func (p *Page) PlayAhead(record []byte) {
 	}
 }
 
-// ContinueFrom continues the first run from the animated picture that was shown while the page was loading. at is the
-// picture's current moment, and seen is the latest one that the visitor has seen. Both are real times since the picture
-// began.
-func (p *Page) ContinueFrom(seen, at consensus.Duration, playing bool) {
+// ContinueFrom continues the first run from the animated picture that was shown while the page was loading. current
+// is the picture's moment, and latestSeen is the latest one that the visitor has seen. Both are real times since the
+// picture began.
+func (p *Page) ContinueFrom(latestSeen, current consensus.Duration, playing bool) {
 	if p.Player.Phase == player.Running {
 		opening := p.Player.T()
-		p.Player.Show(opening + view.SpeedDefault.Virtual(seen))
-		p.Player.Show(opening + view.SpeedDefault.Virtual(at))
+		p.Player.Show(opening + view.SpeedDefault.VirtualDuration(latestSeen))
+		p.Player.Show(opening + view.SpeedDefault.VirtualDuration(current))
 		p.Player.Playing = playing
 	}
 }
 
-// handleFrame handles a frame that is about the run that is open, or being opened.
-func (p *Page) handleFrame(s *player.Side, f frame.Frame, request player.Request) {
-	if refused, ok := f.(frame.Refused); ok && refused.Script != "" && p.outside != nil && p.Traits().Own {
+// handleRunFrame handles a frame that is about the run that is open, or being opened.
+func (p *Page) handleRunFrame(s *player.Side, f frame.Frame, request player.Request) {
+	if refused, ok := f.(frame.Refused); ok && refused.Script != "" && p.outside != nil && p.Traits().OwnsRun {
 		p.findFile(s, refused, request)
 		return
 	}
-	if request.Take(f) {
+	if request.Dispatch(f) {
 		return
 	}
 	switch f := f.(type) {
@@ -231,11 +234,11 @@ func (p *Page) handleFrame(s *player.Side, f frame.Frame, request player.Request
 		if p.Player.ReceiveHead(s, f, request.Command) {
 			p.showOpenedRun()
 		}
-		if p.Narrow { // a phone shows only the top of the list, and has no pointer that could leave the panel
+		if p.Narrow { // a phone shows only the top rules, and it has no mouse to trigger the sorting
 			p.ArrangeRules()
 		}
 	case frame.Acted:
-		p.handleActed(s, request.Moment(), f)
+		p.handleActed(s, request.ActionTime(), f)
 	case frame.Linked:
 		p.handleLinked(f)
 	}
@@ -248,11 +251,11 @@ func (p *Page) showOpenedRun() {
 		choice()
 		return
 	}
-	p.Player.Playing = p.Player.Playing && p.Own.Needed == nil // another run waits for its file
-	p.placeWindow()
+	p.Player.Playing = p.Player.Playing && p.EngineDialog.NeededFile == nil // another run waits for its file
+	p.resetWindow()
 	p.showNamedByLink()
 	p.Share.Verify()
-	if p.Library == nil && p.Traits().Share {
+	if p.Library == nil && p.Traits().HasShareButton {
 		p.Library = []frame.LibraryEntry{}
 		player.Ask(p.Player.Sides[0], frame.GetLibrary{}, func(l frame.Library) { p.Library = l.Entries }, nil)
 	}
@@ -260,14 +263,14 @@ func (p *Page) showOpenedRun() {
 
 // ReportMalformed reports a frame that could not be decoded.
 func (p *Page) ReportMalformed(err error) {
-	p.Player.Changed = true
+	p.Player.NeedsRender = true
 	p.Player.Fail(texts.Get("notice.malformed", "why", texts.Error(err)))
 }
 
 // LoseWorker handles the loss of a worker. The text with the key "lost."+why gives the reason.
-func (p *Page) LoseWorker(number int, why string) {
-	if number >= search.FirstWorker {
-		p.Workers.Lose(number, why)
+func (p *Page) LoseWorker(worker int, why string) {
+	if worker >= search.FirstWorker {
+		p.Workers.HandleLoss(worker, why)
 	} else {
 		p.LoseSideWorker(why)
 	}
@@ -275,17 +278,17 @@ func (p *Page) LoseWorker(number int, why string) {
 
 // LoseSideWorker handles the loss of the worker of a side, with why as in LoseWorker. It stores the recording first.
 func (p *Page) LoseSideWorker(why string) {
-	p.Keep()
+	p.StoreRun()
 	p.Player.Phase, p.LossReason = player.Lost, why
-	p.Player.Urgent = true
+	p.Player.NeedsRenderNow = true
 	for _, s := range p.Player.Sides {
-		s.Forget()
+		s.DropRequests()
 	}
 }
 
 // StartAgain replaces the workers and opens the run again where it was.
 func (p *Page) StartAgain() {
-	if p.Traits().Own && p.Side().HasRun() {
+	if p.Traits().OwnsRun && p.Side().HasRun() {
 		p.Player.Goal = p.Player.CurrentGoal(p.Player.Playing)
 	}
 	p.Player.Restart()

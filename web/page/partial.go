@@ -7,13 +7,19 @@ import (
 	"parley/web/view"
 )
 
-// partialCuts returns the cuts of a fault on a side. It returns nil without a leader and two more voters.
+const (
+	partialVotersMin   = 3                          // a fault of partial connectivity needs a leader and two more voters
+	writeMessageDelays = 5                          // enough for a request, its redirection, and the sending of its entry
+	variantLeadIn      = 20 * consensus.Millisecond // how long before the fault the run of a variant begins to play
+)
+
+// partialCuts returns the actions that cut the links for a fault on a side, or nil if the fault is not possible there.
 func partialCuts(s *player.Side, fault scenario.PartialFault) []scenario.Action {
 	voters, leader := s.Run.Quorums(s.State()).Voters(), s.Leader()
-	if !voters.Has(leader) || voters.Len() < 3 || s.Leaderless() {
+	if !voters.Has(leader) || voters.Len() < partialVotersMin || s.IsLeaderless() {
 		return nil
 	}
-	lag := 5 * (s.Dial(scenario.Latency) + s.Dial(scenario.Jitter)) // a request, a redirection, and the entry on its way
+	lag := writeMessageDelays * (s.Dial(scenario.Latency) + s.Dial(scenario.Jitter))
 	return fault.Cuts(voters, leader, s.Cursor.T, consensus.Duration(lag)+consensus.Millisecond)
 }
 
@@ -24,11 +30,11 @@ func (p *Page) CanCutPartly() bool { return partialCuts(p.Side(), scenario.Chain
 func (p *Page) CutPartly(fault scenario.PartialFault) {
 	p.Player.RoundCursor()
 	if fault == scenario.ConstrainedElection {
-		p.Request(p.Side().Leader())
+		p.SendWrite(p.Side().Leader())
 	}
 	for _, side := range p.Player.Sides {
 		for _, cut := range partialCuts(side, fault) {
-			p.doEach(Act{}, func(s *player.Side) (scenario.Action, bool) {
+			p.actOnEachSide(Act{}, func(s *player.Side) (scenario.Action, bool) {
 				return cut, s == side && !s.State().Cuts[cut.Node].Has(cut.Peer)
 			})
 		}
@@ -37,26 +43,26 @@ func (p *Page) CutPartly(fault scenario.PartialFault) {
 
 // ShowVariants opens the table of variants for a fault.
 func (p *Page) ShowVariants(fault scenario.PartialFault) {
-	p.Popover = Popover{Kind: PopoverVariants, X: -1, Y: -1}
+	p.Popover = Popover{Kind: PopoverVariants, X: noPosition, Y: noPosition}
 	p.Variants.Show(p.Player.Sides[0], fault)
 }
 
-// variantSpeed is 1/20 of real time. The variants differ only after several election timeouts, which would take a minute
-// at the default speed.
+// variantSpeed is the speed level that plays at 1/20 of real time. The variants differ only after several election
+// timeouts, which would take a minute at the default speed.
 const variantSpeed view.Speed = 7
 
-// OpenVariant plays the run of a variant from just before the fault, beside the first variant. The first one itself
-// plays beside the last.
+// OpenVariant plays the run of a variant from just before the fault, beside the first variant. If i is the first
+// variant, it plays beside the last one.
 func (p *Page) OpenVariant(i int) {
-	all := p.Variants.Results()
-	if p.Player.Phase != player.Running || i >= len(all) || !p.mayReplace() {
+	variants := p.Variants.Results()
+	if p.Player.Phase != player.Running || i >= len(variants) || !p.checkCanReplace() {
 		return
 	}
 	if i == 0 {
-		i = len(all) - 1
+		i = len(variants) - 1
 	}
-	p.replace([]string{all[0].First.Script, all[i].First.Script})
+	p.replaceRuns([]string{variants[0].FirstRun.Script, variants[i].FirstRun.Script})
 	p.SetSpeed(max(p.Player.Speed, variantSpeed))
-	at := all[i].At - 20*consensus.Millisecond
-	p.Player.Goal = &player.Goal{Cursor: at, Frontier: at, Playing: true}
+	start := variants[i].FaultTime - variantLeadIn
+	p.Player.Goal = &player.Goal{Cursor: start, Frontier: start, Playing: true}
 }

@@ -9,27 +9,29 @@ import (
 
 // Quiz asks the visitor to answer the requests of the running cluster in the place of its nodes.
 type Quiz struct {
-	Request  lesson.Request
-	Asking   bool   // the run is paused at the request; otherwise it is on its way there
-	Chosen   string // "yes" or "no"; "": nothing yet
-	Revealed bool   // the run has shown the answer
-	Right    int    // the number of right answers
-	All      int    // the number of answers
+	Request      lesson.Request
+	IsAsking     bool   // the run is paused at the request; otherwise it is on its way there
+	ChosenAnswer string // "yes" or "no"; "": nothing yet
+	Revealed     bool   // the run has shown the answer
+	RightAnswers int
+	TotalAnswers int
 }
 
 // Quiz returns the quiz that is running, or nil.
 func (p *Page) Quiz() *Quiz { return p.quiz }
 
-// CanQuiz reports whether the page offers a quiz. That needs a single run in the playground, and an algorithm whose
+// CanStartQuiz reports whether the page offers a quiz. That needs a single run in the playground, and an algorithm whose
 // nodes answer requests with yes or no.
-func (p *Page) CanQuiz() bool {
+func (p *Page) CanStartQuiz() bool {
 	s := p.Side()
-	return p.Traits().Compare && !p.Player.Comparing() && !s.Traced && !s.HasOwnEngine() && !s.Run.Protocol.IsByzantine()
+	isSingleSimulation := p.Traits().HasCompareButton && !p.Player.IsComparing() && !s.IsTrace
+	return isSingleSimulation && !s.HasOwnEngine() && !s.Run.Protocol.IsByzantine()
 }
 
 // ToggleQuiz begins a quiz, or ends it.
 func (p *Page) ToggleQuiz() {
-	if p.quiz != nil || p.Player.Phase != player.Running || p.Player.Comparing() || p.Side().Traced {
+	canBegin := p.Player.Phase == player.Running && !p.Player.IsComparing() && !p.Side().IsTrace
+	if p.quiz != nil || !canBegin {
 		p.endQuiz()
 		return
 	}
@@ -41,21 +43,21 @@ func (p *Page) ToggleQuiz() {
 // endQuiz ends the quiz, if one is running.
 func (p *Page) endQuiz() {
 	if p.quiz != nil {
-		p.quiz, p.Player.Stops.Activity = nil, 0
+		p.quiz, p.Player.Stops.ActivityEnd = nil, 0
 	}
 }
 
 // dropQuestion forgets the question of the quiz, if there is one. The score stays.
 func (p *Page) dropQuestion() {
 	if q := p.quiz; q != nil {
-		*q = Quiz{Right: q.Right, All: q.All}
+		*q = Quiz{RightAnswers: q.RightAnswers, TotalAnswers: q.TotalAnswers}
 	}
 }
 
 // seekQuestion lets the run play on to the next request.
 func (p *Page) seekQuestion() {
 	p.dropQuestion()
-	p.Player.Playing, p.Player.Follow = true, true
+	p.Player.Playing, p.Player.FollowsCursor = true, true
 	p.tickQuiz()
 }
 
@@ -65,28 +67,28 @@ func (p *Page) tickQuiz() {
 	if q == nil || p.Player.Phase != player.Running {
 		return
 	}
-	p.Player.Stops.Activity = 0
-	if !q.Asking {
+	p.Player.Stops.ActivityEnd = 0
+	if !q.IsAsking {
 		// The World is computed ahead, so the answer is known before the request arrives. The visitor
 		// may have changed the run meanwhile, so the question is looked for again.
 		next, ok := lesson.NextRequest(&p.Side().Run, p.Side().Cursor.Events)
 		if !ok {
 			return
 		}
-		q.Request, p.Player.Stops.Activity = next, next.Before()
-		if p.Player.T() >= next.Before() {
-			q.Asking, p.Player.Playing, p.Player.Urgent = true, false, true
-			p.Player.Spoken = texts.Get("decide.you", "node", next.Node.String())
+		q.Request, p.Player.Stops.ActivityEnd = next, next.JustBeforeArrival()
+		if p.Player.T() >= next.JustBeforeArrival() {
+			q.IsAsking, p.Player.Playing, p.Player.NeedsRenderNow = true, false, true
+			p.Player.Announcement = texts.Get("decide.you", "node", next.Node.String())
 		}
 		return
 	}
-	if q.Chosen != "" && !q.Revealed {
-		p.Player.Stops.Activity = q.Request.Answered
-		if p.Player.T() >= q.Request.Answered {
-			q.Revealed, p.Player.Playing, p.Player.Urgent = true, false, true
-			q.All++
-			if q.Chosen == q.Request.Right() {
-				q.Right++
+	if q.ChosenAnswer != "" && !q.Revealed {
+		p.Player.Stops.ActivityEnd = q.Request.AnsweredAt
+		if p.Player.T() >= q.Request.AnsweredAt {
+			q.Revealed, p.Player.Playing, p.Player.NeedsRenderNow = true, false, true
+			q.TotalAnswers++
+			if q.ChosenAnswer == q.Request.RightKey() {
+				q.RightAnswers++
 			}
 		}
 	}
@@ -95,18 +97,18 @@ func (p *Page) tickQuiz() {
 // Answer handles the visitor's answer to the question of a lesson, a room or the quiz.
 func (p *Page) Answer(key string) {
 	if l := p.Lesson(); l != nil {
-		l.answer(key)
+		l.submitAnswer(key)
 	} else if r := p.Room(); r != nil {
-		r.Reply(choiceOf(key))
-	} else if q := p.quiz; q != nil && q.Asking && q.Chosen == "" {
-		q.Chosen, p.Player.Playing = key, true
+		r.AnswerQuestion(parseChoiceKey(key))
+	} else if q := p.quiz; q != nil && q.IsAsking && q.ChosenAnswer == "" {
+		q.ChosenAnswer, p.Player.Playing = key, true
 		p.tickQuiz()
 	}
 }
 
-// GoOn handles the main button of the card. It goes to the next step of a lesson or the next question of the quiz. In a
-// room it does the member's action.
-func (p *Page) GoOn() {
+// PressCardNext handles the main button of the card. It goes to the next step of a lesson or the next question of the quiz.
+// In a room it does the member's action.
+func (p *Page) PressCardNext() {
 	if l := p.Lesson(); l != nil {
 		l.Advance()
 	} else if p.Room() != nil {
@@ -116,15 +118,16 @@ func (p *Page) GoOn() {
 	}
 }
 
-// GoBack handles the back button of the card. It goes to the previous step of a lesson, or ends the quiz. In a room it
-// leaves the wall, or switches between the member's node and the cluster.
-func (p *Page) GoBack() {
+// PressCardBack handles the back button of the card. It goes to the previous step of a lesson, or ends the quiz.
+// In a room it plays a finished game back, leaves the wall (the projector's view), or switches between the member's node
+// and the cluster.
+func (p *Page) PressCardBack() {
 	if l := p.Lesson(); l != nil {
-		l.Retreat()
-	} else if r := p.Room(); r != nil && r.Now.Game == frame.GameOver && !r.Wall {
-		r.PlayBack()
+		l.StepBack()
+	} else if r := p.Room(); r != nil && r.Status.Game == frame.GameOver && !r.IsWall {
+		r.PlayFromStart()
 	} else if r != nil {
-		r.Wall, p.SeesCluster = false, !p.SeesCluster && !r.Wall
+		r.IsWall, p.SeesCluster = false, !p.SeesCluster && !r.IsWall
 	} else {
 		p.endQuiz()
 	}

@@ -12,30 +12,30 @@ import (
 
 // Replay begins a run again with the same faults and other rules, or another file of an own engine, and shows the outcome.
 type Replay struct {
-	page           *Page
-	beforeSwitches []string     // the recordings before rules were switched; nil unless the last act switched a rule
-	current        *replayState // nil: the run that is open is not a replay
+	page            *Page
+	originalScripts []string     // the scripts before rules were switched; nil unless the last act switched a rule
+	current         *replayState // nil: the run that is open is not a replay
 }
 
 // replayState is the state of a replay.
 type replayState struct {
-	side      int    // the side that was changed
-	change    string // what was changed, as a part of the keys of texts: "on" or "off" for a rule, or "file"
-	announced bool   // a notice has said whether a promise breaks
-	reached   bool   // the run has reached the violation
+	side             int    // the side that was changed
+	changeKey        string // what was changed, as a part of the keys of texts: "on" or "off" for a rule, or "file"
+	outcomeAnnounced bool
+	violationReached bool
 }
 
 // replayAhead is how far a replay is computed beyond the latest moment that the visitor has seen.
 const replayAhead = 2 * consensus.Second
 
-// forget ends the replay. It is called when the run is changed or replaced.
-func (r *Replay) forget() { r.beforeSwitches, r.current = nil, nil }
+// cancel ends the replay. It is called when the run is changed or replaced.
+func (r *Replay) cancel() { r.originalScripts, r.current = nil, nil }
 
-// recordings returns the recordings as they were before the latest switches of rules. They include the later actions
-// that a switch in the past has discarded.
-func (r *Replay) recordings() []string {
-	if r.beforeSwitches != nil {
-		return r.beforeSwitches
+// scriptsToReplay returns the scripts as they were before the visitor last switched rules. Switching a rule in the past
+// discards the later actions, but these scripts still have them.
+func (r *Replay) scriptsToReplay() []string {
+	if r.originalScripts != nil {
+		return r.originalScripts
 	}
 	return r.page.scripts()
 }
@@ -45,85 +45,87 @@ func (r *Replay) recordings() []string {
 func (r *Replay) CanStart(rule consensus.RuleID) bool {
 	p := r.page
 	s := p.Side()
-	if p.Player.Phase != player.Running || !p.Traits().Own || s.Traced || rule == 0 || int(rule) > len(s.Run.Protocol.Rules) {
+	isOwnSimulation := p.Player.Phase == player.Running && p.Traits().OwnsRun && !s.IsTrace
+	if !isOwnSimulation || rule == 0 || int(rule) > len(s.Run.Protocol.Rules) {
 		return false
 	}
-	offAtStart := slices.Contains(s.Run.Setup.Off, s.Run.Protocol.Rules[rule-1].ID)
-	return offAtStart != s.State().Off.Has(rule) && player.HasFaults(r.recordings()[s.Number])
+	offAtStart := slices.Contains(s.Run.Setup.RulesOff, s.Run.Protocol.Rules[rule-1].ID)
+	return offAtStart != s.State().RulesOff.Has(rule) && player.HasFaults(r.scriptsToReplay()[s.Number])
 }
 
 // Start runs the same faults again from the beginning, with the current rules. The run stops when a promise breaks. If
-// beside is true, the original run is shown beside the replay.
-func (r *Replay) Start(rule consensus.RuleID, beside bool) {
+// besideOriginal is true, the original run is shown beside the replay.
+func (r *Replay) Start(rule consensus.RuleID, besideOriginal bool) {
 	p := r.page
-	if !r.CanStart(rule) || !p.mayReplace() {
+	if !r.CanStart(rule) || !p.checkCanReplace() {
 		return
 	}
-	s, scripts := p.Side(), slices.Clone(r.recordings())
-	state := &replayState{side: s.Number, change: "on"}
-	if s.State().Off.Has(rule) {
-		state.change = "off"
+	s, scripts := p.Side(), slices.Clone(r.scriptsToReplay())
+	state := &replayState{side: s.Number, changeKey: "on"}
+	if s.State().RulesOff.Has(rule) {
+		state.changeKey = "off"
 	}
-	changed := player.WithRules(scripts[s.Number], s.Setup().Off)
-	if beside && len(scripts) == 1 {
-		scripts, state.side = []string{player.WithRules(scripts[0], s.Run.Setup.Off), changed}, 1
+	changed := player.WithRules(scripts[s.Number], s.Setup().RulesOff)
+	if besideOriginal && len(scripts) == 1 {
+		scripts, state.side = []string{player.WithRules(scripts[0], s.Run.Setup.RulesOff), changed}, 1
 	} else {
 		scripts[s.Number] = changed
 	}
-	ahead := p.Player.Frontier
-	for _, earlier := range p.history.past {
-		ahead = max(ahead, earlier.at.Frontier)
+	latestSeen := p.Player.Frontier
+	for _, earlier := range p.history.undoStack {
+		latestSeen = max(latestSeen, earlier.goal.Frontier)
 	}
-	p.replace(scripts)
-	p.Player.Goal = &player.Goal{Playing: true, Ahead: min(ahead+replayAhead, scenario.RunMax)}
+	p.replaceRuns(scripts)
+	p.Player.Goal = &player.Goal{Playing: true, ComputeUntil: min(latestSeen+replayAhead, scenario.RunMax)}
 	r.current = state
 }
 
 // startWithFile runs scripts from the beginning, with another file for the own engine of one side. The runs are
-// computed beyond the time until before they are shown.
-func (r *Replay) startWithFile(scripts []string, side int, digest uint64, until consensus.Time) {
+// computed beyond latestSeen before they are shown.
+func (r *Replay) startWithFile(scripts []string, side int, digest uint64, latestSeen consensus.Time) {
 	p := r.page
-	scripts[side] = withFile(scripts[side], digest)
-	p.replace(scripts)
-	p.Player.Goal = &player.Goal{Playing: true, Opening: true, Ahead: min(until+replayAhead, scenario.RunMax)}
-	r.current = &replayState{side: side, change: "file"}
+	scripts[side] = withEngineFile(scripts[side], digest)
+	p.replaceRuns(scripts)
+	p.Player.Goal = &player.Goal{Playing: true, AtOpening: true, ComputeUntil: min(latestSeen+replayAhead, scenario.RunMax)}
+	r.current = &replayState{side: side, changeKey: "file"}
 }
 
-// follow announces the outcome of a replay, and stops it where a promise breaks.
-func (r *Replay) follow() {
+// trackOutcome announces the outcome of a replay, and stops it where a promise breaks.
+func (r *Replay) trackOutcome() {
 	runPlayer, state := r.page.Player, r.current
 	runPlayer.Stops.Violation = 0
 	if state == nil || runPlayer.Phase != player.Running {
 		return
 	}
 	s := runPlayer.Sides[state.side]
-	broken, breaks := s.Run.Broken()
-	if breaks {
-		runPlayer.Stops.Violation = broken.T
+	breach, hasBreach := s.Run.FirstBreach()
+	if hasBreach {
+		runPlayer.Stops.Violation = breach.T
 	}
+	isAtViolation := hasBreach && runPlayer.T() >= breach.T
 	switch {
-	case !state.announced && (breaks || s.Run.AllJudged()):
-		state.announced = true
+	case !state.outcomeAnnounced && (hasBreach || s.Run.AllJudged()):
+		state.outcomeAnnounced = true
 		r.page.FocusSide(state.side)
-		runPlayer.Notify(r.notice(broken, breaks))
-	case state.announced && !state.reached && breaks && runPlayer.T() >= broken.T:
-		state.reached, runPlayer.Changed = true, true
-		runPlayer.Drop(player.NoticeNote) // the announcement
+		runPlayer.Notify(r.outcomeNotice(breach, hasBreach))
+	case state.outcomeAnnounced && !state.violationReached && isAtViolation:
+		state.violationReached, runPlayer.NeedsRender = true, true
+		runPlayer.Drop(player.NoticeInfo) // the announcement
 	}
 }
 
-// notice says whether a promise breaks in the replay, and when.
-func (r *Replay) notice(broken view.Breach, breaks bool) player.Notice {
-	side, key := r.current.side, "replay."+r.current.change
+// outcomeNotice returns the notice that reports whether a promise breaks in the replay, and when.
+func (r *Replay) outcomeNotice(breach view.Breach, hasBreach bool) player.Notice {
+	side, key := r.current.side, "replay."+r.current.changeKey
 	s := r.page.Player.Sides[side]
 	switch {
-	case !breaks && s.Halted() != "":
-		return player.Notice{Kind: player.NoticeWrong, Text: s.Halted()}
-	case !breaks:
+	case !hasBreach && s.HaltReason() != "":
+		return player.Notice{Kind: player.NoticeError, Text: s.HaltReason()}
+	case !hasBreach:
 		return player.Notice{Text: texts.Get(key+".holds", "file", s.FileName)}
 	}
 	return player.Notice{
-		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", broken.Name, "time", view.FormatSpan(broken.T)),
-		Label: texts.Get("notice.jump"), Do: func() { r.page.JumpToEvent(side, broken.Event) },
+		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", breach.Name, "time", view.FormatSpan(breach.T)),
+		Label: texts.Get("notice.jump"), OnClick: func() { r.page.JumpToEvent(side, breach.Event) },
 	}
 }

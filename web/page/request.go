@@ -15,32 +15,34 @@ const requestsMax = 99
 
 // requestQueue has the requests that wait for an idle client.
 type requestQueue struct {
-	sends []func()       // each lets a client send one request; the oldest is first
-	since consensus.Time // no request is sent before this moment, so that looking at the past does not fork the run
+	pendingSends []func()       // each lets a client send one request; the oldest is first
+	notBefore    consensus.Time // no request is sent before this moment, so that looking at the past does not fork the run
 }
 
-// Request lets an idle client send a write. The client asks node first, or chooses a node itself if node is None.
-func (p *Page) Request(node consensus.NodeID) {
-	p.whenIdle(func() {
-		p.sendFromIdleClient(func(client consensus.NodeID) string { return p.writeCommand(1, client) }, node, nil)
+// SendWrite lets an idle client send a write. The client asks node first, or chooses a node itself if node is None.
+func (p *Page) SendWrite(node consensus.NodeID) {
+	p.sendWhenIdle(func() {
+		p.sendFromIdleClient(func(client consensus.NodeID) string { return p.exampleWrite(1, client) }, node, nil)
 	})
 }
 
-// whenIdle calls send at once if a client is idle. Otherwise it queues the request.
-func (p *Page) whenIdle(send func()) {
+// sendWhenIdle queues a request until a client is idle. It calls send at once if a client is idle already, or if the
+// request cannot be queued.
+func (p *Page) sendWhenIdle(send func()) {
 	q := &p.requests
-	if !p.Traits().Own || len(p.Side().State().Clients) == 0 || len(q.sends) == requestsMax || p.hasIdleClient() && !p.Side().IsActing() {
+	canQueue := p.Traits().OwnsRun && len(p.Side().State().Clients) > 0 && len(q.pendingSends) != requestsMax
+	if !canQueue || p.hasIdleClient() && !p.Side().HasPendingAction() {
 		send()
 		return
 	}
-	q.sends, q.since = append(q.sends, send), p.Player.T()
-	if len(q.sends) == 1 && !p.hasIdleClient() {
-		p.Player.Notify(player.Notice{Kind: player.NoticeNote, Text: texts.Get("notice.request-waits")})
+	q.pendingSends, q.notBefore = append(q.pendingSends, send), p.Player.T()
+	if len(q.pendingSends) == 1 && !p.hasIdleClient() {
+		p.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: texts.Get("notice.request-waits")})
 	}
 }
 
 // RequestsWaiting returns how many requests wait for an idle client.
-func (p *Page) RequestsWaiting() int { return len(p.requests.sends) }
+func (p *Page) RequestsWaiting() int { return len(p.requests.pendingSends) }
 
 // hasIdleClient reports whether a client of the focused side can send a request.
 func (p *Page) hasIdleClient() bool { return idleClient(p.Side()) != consensus.None }
@@ -48,26 +50,27 @@ func (p *Page) hasIdleClient() bool { return idleClient(p.Side()) != consensus.N
 // idleClient returns the first client that is idle on all these sides, or None.
 func idleClient(sides ...*player.Side) consensus.NodeID {
 	for i := range sides[0].State().Clients {
-		if !slices.ContainsFunc(sides, func(s *player.Side) bool { return !s.IsIdle(i) }) {
+		if !slices.ContainsFunc(sides, func(s *player.Side) bool { return !s.IsClientIdle(i) }) {
 			return consensus.Client(i + 1)
 		}
 	}
 	return consensus.None
 }
 
-// sendRequests sends the request that has waited longest as soon as a client is idle.
-func (p *Page) sendRequests() {
+// sendQueuedRequest sends the request that has waited longest as soon as a client is idle.
+func (p *Page) sendQueuedRequest() {
 	q := &p.requests
-	if len(q.sends) > 0 && p.Player.Phase == player.Running && p.Player.T() >= q.since && !p.Side().IsActing() && p.hasIdleClient() {
-		send, pop := q.sends[0], p.Popover
-		q.sends = q.sends[1:]
+	isDue := len(q.pendingSends) > 0 && p.Player.Phase == player.Running && p.Player.T() >= q.notBefore
+	if isDue && !p.Side().HasPendingAction() && p.hasIdleClient() {
+		send, popover := q.pendingSends[0], p.Popover
+		q.pendingSends = q.pendingSends[1:]
 		send()
-		p.Popover, q.since = pop, p.Player.T() // the visitor may be using a menu
+		p.Popover, q.notBefore = popover, p.Player.T() // the visitor may be using a menu
 	}
 }
 
-// writeCommand returns a command that changes the state. Each number from 1 on gives another one.
-func (p *Page) writeCommand(number int, client consensus.NodeID) string {
+// exampleWrite returns a command that changes the state. Different numbers, from 1, give different commands.
+func (p *Page) exampleWrite(number int, client consensus.NodeID) string {
 	s := p.Side()
 	return s.Run.Machine.ExampleWrite(uint32(s.RequestCount()+number), client)
 }
@@ -75,7 +78,7 @@ func (p *Page) writeCommand(number int, client consensus.NodeID) string {
 // sendCommand lets an idle client send a command. When two runs are compared, it prefers a client that is idle
 // in both.
 func (p *Page) sendCommand(command string, node consensus.NodeID, onRefusal func(string)) {
-	p.whenIdle(func() { p.sendFromIdleClient(func(consensus.NodeID) string { return command }, node, onRefusal) })
+	p.sendWhenIdle(func() { p.sendFromIdleClient(func(consensus.NodeID) string { return command }, node, onRefusal) })
 }
 
 // sendFromIdleClient sends a command that depends on the client.
@@ -84,7 +87,7 @@ func (p *Page) sendFromIdleClient(command func(client consensus.NodeID) string, 
 	act := Act{OnRefusal: onRefusal}
 	switch {
 	case slices.ContainsFunc(p.Player.Sides, func(s *player.Side) bool { return idleClient(s) != consensus.None }):
-		p.doEach(act, func(s *player.Side) (scenario.Action, bool) {
+		p.actOnEachSide(act, func(s *player.Side) (scenario.Action, bool) {
 			id := cmp.Or(idleOnAllSides, idleClient(s))
 			return scenario.Action{Kind: scenario.Request, Node: id, Peer: node, Text: command(id)}, id != consensus.None
 		})
@@ -95,41 +98,41 @@ func (p *Page) sendFromIdleClient(command func(client consensus.NodeID) string, 
 	}
 }
 
-// Duel lets two nodes propose different values at once, each for an idle client. The second client asks half a latency
+// StartDuel lets two nodes propose different values at once, each for an idle client. The second client asks half a latency
 // later, so its ballot overtakes the first between the two phases. That repeats until one of them backs off.
-func (p *Page) Duel() {
-	clients, nodes := p.duellists()
+func (p *Page) StartDuel() {
+	clients, nodes := p.duelParticipants()
 	if nodes == nil {
 		return
 	}
 	s := p.Side()
-	text := [2]string{p.writeCommand(1, clients[0]), p.writeCommand(2, clients[1])}
+	commands := [2]string{p.exampleWrite(1, clients[0]), p.exampleWrite(2, clients[1])}
 	p.Player.RoundCursor() // round first, so that both requests count from the same moment
-	at, apart := p.Player.T(), consensus.Time(s.Dial(scenario.Latency)/2)
+	at, gap := p.Player.T(), consensus.Time(s.Dial(scenario.Latency)/2)
 	for n := range 2 {
 		p.Act(scenario.Action{
-			At: at + consensus.Time(n)*apart, Kind: scenario.Request,
-			Node: clients[n], Peer: nodes[n], Text: text[n],
+			At: at + consensus.Time(n)*gap, Kind: scenario.Request,
+			Node: clients[n], Peer: nodes[n], Text: commands[n],
 		})
 	}
 }
 
 // CanDuel reports whether two nodes can propose at once at the moment that is shown.
 func (p *Page) CanDuel() bool {
-	_, nodes := p.duellists()
+	_, nodes := p.duelParticipants()
 	return nodes != nil
 }
 
-// duellists returns the idle clients and the nodes that are up. It returns nil if there are fewer than two of either,
+// duelParticipants returns the idle clients and the nodes that are up. It returns nil if there are fewer than two of either,
 // or if the algorithm has a leader.
-func (p *Page) duellists() (clients, nodes []consensus.NodeID) {
+func (p *Page) duelParticipants() (clients, nodes []consensus.NodeID) {
 	s := p.Side()
-	if !s.Leaderless() {
+	if !s.IsLeaderless() {
 		return nil, nil
 	}
 	st := s.State()
 	for i := range st.Clients {
-		if s.IsIdle(i) {
+		if s.IsClientIdle(i) {
 			clients = append(clients, consensus.Client(i+1))
 		}
 	}

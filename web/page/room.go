@@ -15,11 +15,11 @@ import (
 
 // roomMode is the page in a live room, or about to enter one. The relay controls its time.
 type roomMode struct {
-	live         *live.Room
-	page         *Page
-	seatSelected bool // this tab's node has already been selected automatically
-	awake        bool // the screen is kept on
-	leaving      bool // the member is leaving, and waits for a link with which to continue alone
+	room            *live.Room
+	page            *Page
+	ownNodeSelected bool // this tab's node has already been selected automatically
+	keepsScreenOn   bool
+	isLeaving       bool // the page waits for a link with which the member continues alone
 
 	lesson roomLesson
 	engine roomEngine
@@ -28,86 +28,87 @@ type roomMode struct {
 // Room returns the live room that the page is in, or about to enter; nil: none.
 func (p *Page) Room() *live.Room {
 	if mode, ok := p.Mode.(*roomMode); ok {
-		return mode.live
+		return mode.room
 	}
 	return nil
 }
 
-// Traits says that the run can be shared, but is not the visitor's own.
-func (mode *roomMode) Traits() Traits { return Traits{Room: true, Share: true} }
+// Traits reports that the run can be shared, but is not the visitor's own.
+func (mode *roomMode) Traits() Traits { return Traits{HasRoomButton: true, HasShareButton: true} }
 
-// Begin joins the room, if the visitor wants to be in it.
-func (mode *roomMode) Begin(*player.Side, string) {
-	r := mode.live
+// OpenFirstRun joins the room, if the visitor wants to be in it.
+func (mode *roomMode) OpenFirstRun(*player.Side, string) {
+	r := mode.room
 	if r.Joining || r.Synced {
 		r.Synced = false
 		r.Join(mode.page.Site())
 	}
 }
 
-// Take handles a frame from the worker, and updates the dialog, the lesson and the results.
-func (mode *roomMode) Take(s *player.Side, f frame.Frame, number uint32) {
-	r := mode.live
-	if !r.Accepts(number) {
+// HandleFrame handles a frame from the worker, and updates the dialog, the lesson and the results.
+func (mode *roomMode) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32) {
+	room := mode.room
+	if !room.AcceptsFrame(requestNumber) {
 		return
 	}
-	p, wasSynced := mode.page, r.Synced
-	phase, state, wasClosed := r.Phase, r.Now.State, r.Connection.State == frame.Closed
-	request, _ := s.MatchRequest(f, number)
-	if !r.Receive(f) {
-		p.handleFrame(s, f, request)
+	p, wasSynced := mode.page, room.Synced
+	oldPhase, oldState, wasClosed := room.Phase, room.Status.State, room.Connection.State == frame.Closed
+	request, _ := s.MatchRequest(f, requestNumber)
+	if !room.Receive(f) {
+		p.handleRunFrame(s, f, request)
 		if _, ok := f.(frame.Opened); ok {
-			r.Phase, mode.seatSelected = player.Opening, false // until the first frame.Head arrives
+			room.Phase, mode.ownNodeSelected = player.Opening, false // until the first frame.Head arrives
 		}
 	}
 	switch {
-	case !wasClosed && r.Connection.State == frame.Closed:
-		p.openRooms()
-	case !wasSynced && r.Synced:
-		p.Rooms.Open = !r.Wall && r.Now.State == frame.Lobby && r.IsOwner()
-		p.Rooms.Name = view.Field{Text: r.NameOf(r.Me)}
-	case state == frame.Lobby && r.Now.State != frame.Lobby:
-		p.Rooms.Open = false
+	case !wasClosed && room.Connection.State == frame.Closed:
+		p.openRoomDialog()
+	case !wasSynced && room.Synced:
+		p.RoomDialog.Open = !room.IsWall && room.Status.State == frame.Lobby && room.IsOwner()
+		p.RoomDialog.Name = view.Field{Text: room.NameOf(room.MyNumber)}
+	case oldState == frame.Lobby && room.Status.State != frame.Lobby:
+		p.RoomDialog.Open = false
 	}
-	if phase != player.Running && r.Phase == player.Running {
-		p.placeWindow()
+	if oldPhase != player.Running && room.Phase == player.Running {
+		p.resetWindow()
 	}
-	mode.followLesson(f)
+	mode.updateLesson(f)
 	mode.recordResults()
 	mode.selectOwnNode()
-	mode.followEngine()
-	stillInRoom := p.Room() == r // the frame may have made the page leave the room
-	mode.keepAwake(stillInRoom && r.IsConnected() && r.Now.State == frame.Playing)
+	mode.checkEngine()
+	stillInRoom := p.Room() == room // the frame may have made the page leave the room
+	mode.keepAwake(stillInRoom && room.IsConnected() && room.Status.State == frame.Playing)
 }
 
 // keepAwake keeps the screen on while the room plays: a phone that sleeps loses its connection.
 func (mode *roomMode) keepAwake(on bool) {
-	if mode.awake != on && mode.page.outside != nil {
-		mode.awake = on
-		mode.page.outside.Awake(on)
+	if mode.keepsScreenOn != on && mode.page.outside != nil {
+		mode.keepsScreenOn = on
+		mode.page.outside.SetKeepAwake(on)
 	}
 }
 
 // selectOwnNode selects this tab's node once, when the run has started.
 func (mode *roomMode) selectOwnNode() {
-	r := mode.live
-	id := r.Seat()
-	if mode.seatSelected || id == consensus.None || r.Phase != player.Running || r.Now.State == frame.Lobby || r.Now.Game.Secret() {
+	r := mode.room
+	id := r.MyNode()
+	hasStarted := r.Phase == player.Running && r.Status.State != frame.Lobby
+	if mode.ownNodeSelected || id == consensus.None || !hasStarted || r.Status.Game.IsSecret() {
 		return
 	}
-	mode.seatSelected = true
-	if s := r.Sides[0]; s.Selected == player.Nothing {
+	mode.ownNodeSelected = true
+	if s := r.Sides[0]; s.Selected == player.NoSelection {
 		s.Selected = view.Pick{Node: id, T: -1}
 		mode.page.Tab = TabInspect
-		if r.Now.OwnEngines {
-			mode.page.showEngine()
+		if r.Status.OwnEngines {
+			mode.page.showEngineTab()
 		}
 	}
 }
 
-// Do applies an act to the room's run. A viewer who looks at the past is offered a fork instead.
-func (mode *roomMode) Do(a Act) {
-	r := mode.live
+// ApplyAct applies an act to the room's run. A viewer who looks at the past is offered a fork instead.
+func (mode *roomMode) ApplyAct(a Act) {
+	r := mode.room
 	switch why := r.WhyCannotAct(); {
 	case r.Phase != player.Running:
 		return
@@ -115,57 +116,60 @@ func (mode *roomMode) Do(a Act) {
 		a.fail(mode.page, why)
 	case !r.LooksBack && mode.whyForbidden(a) != "":
 		a.fail(mode.page, mode.whyForbidden(a))
-	case r.LooksBack && r.Now.OwnEngines:
+	case r.LooksBack && r.Status.OwnEngines:
 		a.fail(mode.page, texts.Get("room.no-fork"))
 	case r.LooksBack:
 		r.Notify(player.Notice{
 			Kind: player.NoticeFork, Text: texts.Get("room.fork", "time", view.FormatTime(r.T())),
-			Label: texts.Get("room.fork-do"), Do: mode.fork,
+			Label: texts.Get("room.fork-do"), OnClick: mode.openPrivateFork,
 		})
 	default:
 		r.RoundCursor()
-		mode.page.send(a)
+		mode.page.sendAct(a)
 	}
 	mode.page.Popover = Popover{}
 }
 
-// whyForbidden says why this member may not do an act, or "" if they may. An act that is given as a line of a script is
+// whyForbidden returns why this member may not do an act, or "" if they may. An act that is given as a line of a script is
 // checked by the relay only.
 func (mode *roomMode) whyForbidden(a Act) string {
 	if a.actionFor == nil {
 		return ""
 	}
-	if action, ok := a.actionFor(mode.live.Sides[0]); ok {
-		return mode.live.WhyForbidden(action)
+	if action, ok := a.actionFor(mode.room.Sides[0]); ok {
+		return mode.room.WhyForbidden(action)
 	}
 	return ""
 }
 
-// fork opens a private copy of the run in another tab, at the moment that is shown.
-func (mode *roomMode) fork() {
-	if at := mode.live.T(); mode.live.Phase == player.Running && mode.page.outside != nil {
-		mode.page.Share.AskLink(at, func(f frame.Link) { mode.page.openFork("#" + f.Code + "&t=" + scenario.FormatSpan(at)) }, nil)
+// openPrivateFork opens a private copy of the run in another tab, at the moment that is shown.
+func (mode *roomMode) openPrivateFork() {
+	if at := mode.room.T(); mode.room.Phase == player.Running && mode.page.outside != nil {
+		openLink := func(f frame.Link) { mode.page.openInNewTab("#" + f.Code + "&t=" + scenario.FormatSpan(at)) }
+		mode.page.Share.RequestLink(at, openLink, nil)
 	}
 }
 
-// openFork opens an address in another tab. If the browser blocks that, a notice offers to try again.
-func (p *Page) openFork(address string) {
+// openInNewTab opens an address in another tab. If the browser blocks that, a notice offers to try again.
+func (p *Page) openInNewTab(address string) {
 	p.Player.Drop(player.NoticeFork)
-	if !p.outside.Open(address) {
+	if !p.outside.OpenTab(address) {
 		p.Player.Notify(player.Notice{
 			Kind: player.NoticeFork, Text: texts.Get("room.fork-blocked"), Label: texts.Get("room.again"),
-			Do: func() { p.openFork(address) },
+			OnClick: func() { p.openInNewTab(address) },
 		})
 	}
 }
 
-// mayReplace reports whether another run can be opened in place of the one that is shown. In a
+// checkCanReplace reports whether another run can be opened in place of the one that is shown. In a
 // room that is not possible, so a notice offers to leave the room.
-func (p *Page) mayReplace() bool {
-	if p.Traits().Own {
+func (p *Page) checkCanReplace() bool {
+	if p.Traits().OwnsRun {
 		return true
 	}
-	p.Player.Notify(player.Notice{Kind: player.NoticeWrong, Text: texts.Get("room.leave-first"), Label: texts.Get("room.leave"), Do: p.LeaveRoom})
+	p.Player.Notify(player.Notice{
+		Kind: player.NoticeError, Text: texts.Get("room.leave-first"), Label: texts.Get("room.leave"), OnClick: p.LeaveRoom,
+	})
 	return false
 }
 
@@ -179,35 +183,36 @@ func (p *Page) loadInRoom(script string) bool {
 	return r != nil
 }
 
-// SetRoomSize notes how many nodes a room has, before the page enters it.
+// SetRoomSize records how many nodes a room has, before the page enters it.
 func (p *Page) SetRoomSize(id string, nodes int) { p.roomSizes = map[string]int{id: nodes} }
 
-// EnterRoom enters a live room. If this tab has no place there yet, it asks for a name first.
+// EnterRoom enters a live room. If this tab is not a member yet, it asks for a name first.
 func (p *Page) EnterRoom(id string) {
-	if p.opensAsWall && p.storage.Kept(keptWall) != id { // a new tab inherits the storage of the tab that opened it
-		p.storage.Keep(keptWall, id)
-		live.KeepToken(p.storage, id, "")
+	if p.opensAsWall && p.storage.Load(storageKeyWall) != id { // a new tab inherits the storage of the tab that opened it
+		p.storage.Store(storageKeyWall, id)
+		live.StoreToken(p.storage, id, "")
 	}
 	r := live.New(p.Player, p.storage, id)
-	if r.Wall = p.opensAsWall; !r.Wall { // the wall joins as a member of its own
+	if r.IsWall = p.opensAsWall; !r.IsWall { // the wall (the projector's view) joins as a separate member
 		r.BorrowToken()
 	}
-	p.enterRoom(r)
+	p.switchToRoom(r)
 }
 
-// enterRoom switches the page to a room. It joins at once if it needs no name from the visitor.
-func (p *Page) enterRoom(r *live.Room) {
+// switchToRoom switches the page to a room. It joins at once if it needs no name from the visitor.
+func (p *Page) switchToRoom(r *live.Room) {
 	p.leaveRun()
 	p.Player.Reset(p.Player.Sides[0])
 	p.Player.Phase, p.Player.Goal = player.Waiting, nil
 	p.pendingOrigin, p.Share.Origin, p.history, p.pausedLesson = nil, nil, history{}, nil
-	p.enter(&roomMode{live: r, page: p}, r)
-	p.openRooms()
-	r.Name, r.Nodes = p.Rooms.Name.Text, p.roomSizes[r.ID]
-	if r.Wall {
-		r.Name = live.WallName
+	p.enterMode(&roomMode{room: r, page: p}, r)
+	p.openRoomDialog()
+	r.VisitorName, r.NodeCount = p.RoomDialog.Name.Text, p.roomSizes[r.ID]
+	if r.IsWall {
+		r.VisitorName = live.WallName
 	}
-	if r.Token != "" || r.Key != "" && r.Name != "" || r.Wall {
+	isMember, isNamedOwner := r.Token != "", r.OwnerKey != "" && r.VisitorName != ""
+	if isMember || isNamedOwner || r.IsWall {
 		r.Join(p.Site())
 	}
 }
@@ -216,56 +221,56 @@ func (p *Page) enterRoom(r *live.Room) {
 func (p *Page) LeaveRoom() {
 	mode, ok := p.Mode.(*roomMode)
 	switch {
-	case !ok || mode.leaving:
-	case mode.live.Phase != player.Running || mode.live.Sides[0].Head.Events == 0:
-		p.quitRoom("")
+	case !ok || mode.isLeaving:
+	case mode.room.Phase != player.Running || mode.room.Sides[0].Head.EventCount == 0:
+		p.leaveRoomAndOpen("")
 	default:
-		mode.leaving = true
-		p.Share.AskLink(mode.live.End(), func(f frame.Link) {
+		mode.isLeaving = true
+		p.Share.RequestLink(mode.room.End(), func(f frame.Link) {
 			if f.Code == "" {
 				f.Code = f.Text
 			}
-			p.quitRoom(f.Code)
-		}, func(string) { p.quitRoom("") })
+			p.leaveRoomAndOpen(f.Code)
+		}, func(string) { p.leaveRoomAndOpen("") })
 	}
 }
 
-// releaseRoom gives up the tab's place in the room.
+// releaseRoom ends the tab's membership, and switches the page to the playground.
 func (p *Page) releaseRoom() {
 	p.Mode.(*roomMode).keepAwake(false)
 	p.Room().Leave()
-	p.closeOwn()
-	p.enter(playground{p}, p.Player)
-	p.Rooms, p.history, p.Player.List = Rooms{}, history{}, nil
+	p.closeEngineDialog()
+	p.enterMode(playground{p}, p.Player)
+	p.RoomDialog, p.history, p.Player.List = RoomDialog{}, history{}, nil
 }
 
 // addressMax is the longest link that is put into the address bar, in bytes.
 const addressMax = 100_000
 
-// quitRoom leaves the room and opens the run of a link. If link is "", it opens the script of the room.
-func (p *Page) quitRoom(link string) {
+// leaveRoomAndOpen leaves the room and opens the run of a link. If link is "", it opens the script of the room.
+func (p *Page) leaveRoomAndOpen(link string) {
 	s := p.Player.Sides[0]
-	at, end := p.Player.T(), s.Head.Time
+	cursor, end := p.Player.T(), s.Head.Time
 	p.releaseRoom()
-	if scenario.FileOf(s.Script) == scenario.FilesInTabs { // it cannot run without the others
+	if scenario.FileDigestOf(s.Script) == scenario.FilesInTabs { // the script needs the engines in the other members' tabs
 		s.Script = ""
 	}
-	file := strings.Contains(link, "\n")
+	isFile := strings.Contains(link, "\n")
 	if p.outside != nil {
 		address := ""
-		if link != "" && !file && len(link) <= addressMax {
+		if link != "" && !isFile && len(link) <= addressMax {
 			address = "#" + link
 		}
-		p.outside.Show(address, true)
+		p.outside.ShowAddress(address, true /* replace */)
 	}
 	if link != "" {
-		p.openOrigin(&share.Origin{Address: link, File: file})
-		p.Player.Goal = &player.Goal{Cursor: at, Frontier: end}
+		p.openOrigin(&share.Origin{Address: link, IsFile: isFile})
+		p.Player.Goal = &player.Goal{Cursor: cursor, Frontier: end}
 		p.history = history{}
 		return
 	}
 	p.Player.Phase, p.Player.Goal = player.Waiting, nil
-	if s.Ready {
-		p.Begin(s, "")
+	if s.WorkerReady {
+		p.OpenFirstRun(s, "")
 	}
 }

@@ -12,79 +12,79 @@ import (
 	"parley/web/view"
 )
 
-// Rooms is the state of the dialog in which a visitor creates or joins a live room, and sees its members.
-type Rooms struct {
-	Open       bool
-	Name       view.Field
-	Asking     bool   // a request for a new room is waiting for the server
-	Problem    string // why no room was created, or why nothing was copied
-	Confirming string // the key of the button that waits for a second press
-	Copied     bool
-	OwnEngines bool // the members of the new room bring their own engines
-	Large      bool // code and QR code fill the window
+// RoomDialog is the state of the dialog in which a visitor creates or joins a live room, and sees its members.
+type RoomDialog struct {
+	Open           bool
+	Name           view.Field
+	IsCreating     bool   // a request for a new room is waiting for the server
+	Problem        string // why no room was created, or why nothing was copied
+	ConfirmKey     string // the key of the button that waits for a second press
+	AddressCopied  bool
+	OwnEngines     bool // the members of the new room bring their own engines
+	ShowsLargeCode bool // the short code and the QR code fill the window
 
-	Results bool // the dialog shows the results of the class
+	ShowsResults bool // the members' answers to the room's questions
 }
 
-// openRooms opens the dialog.
-func (p *Page) openRooms() {
-	dialog := &p.Rooms
-	*dialog = Rooms{Open: true, Name: view.Field{Text: p.storage.Kept(keptName)}, OwnEngines: p.Side().HasOwnEngine()}
+func (p *Page) openRoomDialog() {
+	dialog := &p.RoomDialog
+	*dialog = RoomDialog{Open: true, Name: view.Field{Text: p.storage.Load(storageKeyName)}, OwnEngines: p.Side().HasOwnEngine()}
 	if r := p.Room(); r != nil && r.Synced {
-		dialog.Name.Text = r.NameOf(r.Me)
+		dialog.Name.Text = r.NameOf(r.MyNumber)
 	}
 	if p.Room() != nil {
-		p.listLessons()
+		p.fetchLessonTitles()
 	}
 	p.Share.FindSites(func() {})
 }
 
-// ToggleRooms opens the dialog of live rooms, or closes it. A visitor who closes it before joining
+// ToggleRoomDialog opens the dialog of live rooms, or closes it. A visitor who closes it before joining
 // returns to the playground.
-func (p *Page) ToggleRooms() {
+func (p *Page) ToggleRoomDialog() {
 	switch r := p.Room(); {
-	case !p.Rooms.Open:
-		p.Share.Open, p.Popover = false, Popover{}
-		p.closeOwn()
-		p.openRooms()
+	case !p.RoomDialog.Open:
+		p.Share.IsOpen, p.Popover = false, Popover{}
+		p.closeEngineDialog()
+		p.openRoomDialog()
 	case r != nil && !r.Synced:
-		p.quitRoom("")
+		p.leaveRoomAndOpen("")
 	default:
-		p.Rooms.Open = false
+		p.RoomDialog.Open = false
 	}
 }
 
 // RenameMember renames this tab's member to the name that was typed.
 func (p *Page) RenameMember(text string) {
-	p.Rooms.Name.Edit(text)
-	if r := p.Room(); r != nil && r.Synced && p.checkName() && p.Rooms.Name.Text != r.NameOf(r.Me) {
-		r.SendRequest(frame.Conduct{Verb: frame.Rename, Text: p.Rooms.Name.Text})
+	p.RoomDialog.Name.Edit(text)
+	if r := p.Room(); r != nil && r.Synced && p.checkName() && p.RoomDialog.Name.Text != r.NameOf(r.MyNumber) {
+		r.SendRequest(frame.Conduct{Verb: frame.Rename, Text: p.RoomDialog.Name.Text})
 	}
 }
 
-// checkName checks the name that was typed, and keeps it for other rooms.
+// checkName checks the name that was typed, and stores it for other rooms.
 func (p *Page) checkName() bool {
-	f := &p.Rooms.Name
-	f.Text = strings.TrimSpace(f.Text)
-	if f.Problem = live.CheckName(f.Text); f.Problem != "" {
+	field := &p.RoomDialog.Name
+	field.Text = strings.TrimSpace(field.Text)
+	if field.Problem = live.CheckName(field.Text); field.Problem != "" {
 		return false
 	}
-	p.storage.Keep(keptName, f.Text)
+	p.storage.Store(storageKeyName, field.Text)
 	return true
 }
 
-// classClients is the minimum number of clients in a new room, unless the room is made from a scenario or a recording.
+// roomClientsMin is the minimum number of clients in a new room, unless the room is made from a scenario or a recording.
 // The members without a node share the clients, and each client waits for one answer at a time.
-const classClients = 8
+const roomClientsMin = 8
 
 // CreateRoom asks the server for a room with the setup of the run that is shown, from its
 // beginning, and enters it.
 func (p *Page) CreateRoom() {
-	dialog := &p.Rooms
-	if p.outside == nil || p.Player.Phase != player.Running || p.Room() != nil || dialog.Asking || !p.checkName() {
+	dialog := &p.RoomDialog
+	canCreate := p.outside != nil && p.Player.Phase == player.Running && p.Room() == nil
+	if !canCreate || dialog.IsCreating || !p.checkName() {
 		return
 	}
-	if p.Side().Traced {
+	if p.Side().IsTrace {
 		dialog.Problem = texts.Get("room.no-trace")
 		return
 	}
@@ -93,18 +93,18 @@ func (p *Page) CreateRoom() {
 		setup = p.roomEnginesSetup()
 	}
 	if p.Share.Origin == nil && setup.Clients > 0 && setup.Dials[scenario.Pace] == 0 {
-		setup.Clients = max(setup.Clients, classClients)
+		setup.Clients = max(setup.Clients, roomClientsMin)
 	}
-	dialog.Asking, dialog.Problem = true, ""
+	dialog.IsCreating, dialog.Problem = true, ""
 	p.outside.CreateRoom(setup.Text(), func(id, key, why string) {
-		dialog.Asking, dialog.Problem = false, why
+		dialog.IsCreating, dialog.Problem = false, why
 		if id == "" || p.Room() != nil || !dialog.Open {
 			return
 		}
-		p.outside.Show(roomAddress(id), false)
-		live.KeepKey(p.storage, id, key)
+		p.outside.ShowAddress(roomAddress(id), false /* replace */)
+		live.StoreOwnerKey(p.storage, id, key)
 		p.EnterRoom(id)
-		p.Room().WantsNode, p.Room().JustCreated = p.RunsNode(), true
+		p.Room().WantsNode, p.Room().JustCreated = p.CreatorRunsNode(), true
 	})
 }
 
@@ -115,48 +115,48 @@ func (p *Page) SetRights(value string) {
 	}
 }
 
-// RunsNode reports whether the visitor runs a node in the rooms that they create. If not, all nodes are free for
+// CreatorRunsNode reports whether the visitor runs a node in the rooms that they create. If not, all nodes are free for
 // others.
-func (p *Page) RunsNode() bool { return p.storage.Kept(keptRunsNode) != "" }
+func (p *Page) CreatorRunsNode() bool { return p.storage.Load(storageKeyRunsNode) != "" }
 
-// SetRunsNode stores whether the visitor runs a node in the rooms that they create.
-func (p *Page) SetRunsNode(on bool) {
+// SetCreatorRunsNode stores whether the visitor runs a node in the rooms that they create.
+func (p *Page) SetCreatorRunsNode(on bool) {
 	value := ""
 	if on {
 		value = "yes"
 	}
-	p.storage.Keep(keptRunsNode, value)
+	p.storage.Store(storageKeyRunsNode, value)
 }
 
-// SubmitRoom creates or joins the room, as the main button of the dialog does.
-func (p *Page) SubmitRoom() {
+// SubmitRoomDialog creates or joins the room, as the main button of the dialog does.
+func (p *Page) SubmitRoomDialog() {
 	switch r := p.Room(); {
 	case r == nil:
 		p.CreateRoom()
-	case r.Stage() == "join":
-		p.JoinRoom(true)
+	case r.JoinStage() == "join":
+		p.JoinRoom(true /* wantsNode */)
 	}
 }
 
 // JoinRoom enters the room under the name that was typed, to run a node or to watch.
-func (p *Page) JoinRoom(node bool) {
+func (p *Page) JoinRoom(wantsNode bool) {
 	if r := p.Room(); !r.Joining && p.checkName() {
-		r.WantsNode, r.Name = node, p.Rooms.Name.Text
+		r.WantsNode, r.VisitorName = wantsNode, p.RoomDialog.Name.Text
 		r.Join(p.Site())
 	}
 }
 
-// JoinAnew enters the room as a new member, after this tab has lost its place.
-func (p *Page) JoinAnew() {
+// JoinAsNewMember enters the room as a new member, after this tab has lost its membership.
+func (p *Page) JoinAsNewMember() {
 	r := p.Room()
-	live.KeepToken(p.storage, r.ID, "")
-	p.enterRoom(live.New(p.Player, p.storage, r.ID))
+	live.StoreToken(p.storage, r.ID, "")
+	p.switchToRoom(live.New(p.Player, p.storage, r.ID))
 }
 
-// CreateAnother leaves the room, and opens the dialog that creates a new one.
-func (p *Page) CreateAnother() {
-	p.quitRoom("")
-	p.openRooms()
+// CreateAnotherRoom leaves the room, and opens the dialog that creates a new one.
+func (p *Page) CreateAnotherRoom() {
+	p.leaveRoomAndOpen("")
+	p.openRoomDialog()
 }
 
 // Reload loads the page again.
@@ -168,7 +168,7 @@ func (p *Page) Reload() {
 
 // InspectOwnNode shows this tab's node in the inspector.
 func (p *Page) InspectOwnNode() {
-	p.ChooseNode(p.Room().Seat())
+	p.ChooseNode(p.Room().MyNode())
 	p.Inspect()
 }
 
@@ -178,22 +178,22 @@ func (p *Page) RoomAddress() string { return p.Share.Site() + "/" + roomAddress(
 // OwnersAddress returns the address that makes the visitor an owner of the room on another device, or "" if they have
 // no key. The key follows the #, so the browser does not send it with the request for the page.
 func (p *Page) OwnersAddress() string {
-	if r := p.Room(); r.Key != "" {
-		return p.RoomAddress() + ownerKeyMark + r.Key
+	if r := p.Room(); r.OwnerKey != "" {
+		return p.RoomAddress() + ownerKeySeparator + r.OwnerKey
 	}
 	return ""
 }
 
 // ToggleLargeCode switches the short code and the QR code between their normal size and the whole window.
-func (p *Page) ToggleLargeCode() { p.Rooms.Large = !p.Rooms.Large }
+func (p *Page) ToggleLargeCode() { p.RoomDialog.ShowsLargeCode = !p.RoomDialog.ShowsLargeCode }
 
-// CopyRoom copies an address of the room to the clipboard.
-func (p *Page) CopyRoom(text string) {
-	p.outside.Copy(text, func(ok bool) {
-		p.Rooms.Copied, p.Player.Spoken = ok, texts.Get("share.copied")
+// CopyRoomAddress copies an address of the room to the clipboard.
+func (p *Page) CopyRoomAddress(address string) {
+	p.outside.Copy(address, func(ok bool) {
+		p.RoomDialog.AddressCopied, p.Player.Announcement = ok, texts.Get("share.copied")
 		if !ok {
-			p.Player.Spoken = texts.Get("share.not-copied")
-			p.Rooms.Problem = p.Player.Spoken
+			p.Player.Announcement = texts.Get("share.not-copied")
+			p.RoomDialog.Problem = p.Player.Announcement
 		}
 	})
 }

@@ -17,69 +17,72 @@ const keptRoomEngine = "run.engine."
 
 // roomEngine is what the page remembers about the engine of this tab's member.
 type roomEngine struct {
-	asked   bool   // the page has looked for the file, or has asked the member for it
-	failure string // the last failure that a notice has reported
+	fileRequested   bool // the page has looked for the file, or has asked the member for it
+	reportedFailure string
 }
 
 // HasRoomEngines reports whether the page is in a room whose members bring their own engines.
-func (p *Page) HasRoomEngines() bool { return p.Room() != nil && p.Room().Now.OwnEngines }
+func (p *Page) HasRoomEngines() bool { return p.Room() != nil && p.Room().Status.OwnEngines }
 
-// roomEnginesSetup returns a clean cluster for the members' own engines, with the size and the machine of the one that is shown.
+// roomEnginesSetup returns a clean cluster for the members' own engines, with the size and the state machine of the
+// current run.
 func (p *Page) roomEnginesSetup() scenario.Setup {
 	run := &p.Side().Run
 	return p.defaultSetup(scenario.OwnAlgorithm(scenario.FilesInTabs), run.Machine.Name, run.Setup.Nodes, p.newSeed())
 }
 
-// bringEngine reports to the relay which file this tab's nodes run. The workers must have that file.
-func (p *Page) bringEngine(digest uint64) {
+// reportEngineFile reports to the relay which file this tab's nodes run. The workers must have that file.
+func (p *Page) reportEngineFile(digest uint64) {
 	if r := p.Room(); r != nil {
 		name := p.Player.FileName(digest)
-		p.storage.Keep(keptRoomEngine+r.ID, scenario.OwnAlgorithm(digest))
-		r.SendRequest(frame.Conduct{Verb: frame.Bring, Value: digest, Text: strings.ToValidUTF8(name[:min(len(name), frame.NameMax)], "")})
+		p.storage.Store(keptRoomEngine+r.ID, scenario.OwnAlgorithm(digest))
+		shortName := strings.ToValidUTF8(name[:min(len(name), frame.NameMax)], "")
+		r.SendRequest(frame.Conduct{Verb: frame.UseOwnEngine, Value: digest, Text: shortName})
 	}
 }
 
-// followEngine asks a member with a node for their file, and shows a notice when their engine has failed.
-func (mode *roomMode) followEngine() {
-	p, r, e := mode.page, mode.live, &mode.engine
-	if p.Room() != r || !r.Now.OwnEngines || r.Seat() == consensus.None || r.Phase != player.Running || p.outside == nil {
+// checkEngine asks a member with a node for their file, and shows a notice when their engine has failed.
+func (mode *roomMode) checkEngine() {
+	p, r, engine := mode.page, mode.room, &mode.engine
+	runsOwnEngine := p.Room() == r && r.Status.OwnEngines && r.MyNode() != consensus.None
+	if !runsOwnEngine || r.Phase != player.Running || p.outside == nil {
 		return
 	}
-	seat := r.Now.Seats[r.Seat()-1]
-	if seat.File.Digest == 0 && !e.asked {
-		e.asked = true
-		mode.findEngine()
+	seat := r.Status.Seats[r.MyNode()-1]
+	if seat.File.Digest == 0 && !engine.fileRequested {
+		engine.fileRequested = true
+		mode.restoreEngine()
 	}
-	if seat.Failure != e.failure && seat.Failure != "" {
+	if seat.Failure != engine.reportedFailure && seat.Failure != "" {
 		p.Player.Notify(player.Notice{
-			Kind: player.NoticeWrong, Text: texts.Get("room.engine-failed", "node", r.Seat().String()),
-			Label: texts.Get("room.engine-why"), Do: func() {
-				p.Player.Drop(player.NoticeWrong)
+			Kind: player.NoticeError, Text: texts.Get("room.engine-failed", "node", r.MyNode().String()),
+			Label: texts.Get("room.engine-why"), OnClick: func() {
+				p.Player.Drop(player.NoticeError)
 				p.ShowTab(TabEngine)
 			},
 		})
 	}
-	e.failure = seat.Failure
+	engine.reportedFailure = seat.Failure
 }
 
-// findEngine brings the file that this tab had before a reload. Without one, it opens the dialog that asks for a file,
+// restoreEngine loads the file that this tab had before a reload. Without one, it opens the dialog that asks for a file,
 // unless that would cover an owner's invitation.
-func (mode *roomMode) findEngine() {
+func (mode *roomMode) restoreEngine() {
 	p := mode.page
-	ask := func() {
-		if p.Room() == mode.live && !(p.Rooms.Open && mode.live.IsOwner()) {
-			p.Own.Open, p.Rooms.Open = true, false
+	askForFile := func() {
+		if p.Room() == mode.room && !(p.RoomDialog.Open && mode.room.IsOwner()) {
+			p.EngineDialog.Open, p.RoomDialog.Open = true, false
 		}
 	}
-	_, digest := scenario.SplitAlgorithm(p.storage.Kept(keptRoomEngine + mode.live.ID))
+	_, digest := scenario.SplitAlgorithm(p.storage.Load(keptRoomEngine + mode.room.ID))
 	if digest == 0 {
-		ask()
+		askForFile()
 		return
 	}
 	p.outside.FindEngine(digest, func(name string) {
 		player.Ask(p.Player.Sides[0], frame.LoadFile{Digest: digest}, func(frame.LoadFile) {
 			p.Player.AddFile(digest, name)
-			p.bringEngine(digest)
-		}, func(string) { ask() })
+			p.reportEngineFile(digest)
+		}, func(string) { askForFile() })
 	})
 }

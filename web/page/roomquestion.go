@@ -15,54 +15,55 @@ import (
 // step, and the relay then pauses the World. Each page finds the question in the lesson, and the right answer in the
 // run.
 
-// RoomQuestion puts a question of the room into words. The keys of its options are those of ChoiceKey.
-func (p *Page) RoomQuestion(asked *frame.Question) lesson.Question {
+// RoomQuestion returns the text and the options of a question that the room asks. The keys of its options are
+// those of ChoiceKey.
+func (p *Page) RoomQuestion(roomQuestion *frame.Question) lesson.Question {
 	mode, run := p.Mode.(*roomMode), &p.Side().Run
-	var q lesson.Question
-	switch asked.Kind {
+	var question lesson.Question
+	switch roomQuestion.Kind {
 	case frame.OfLesson:
-		return mode.stepQuestion(int(asked.Index), !asked.Open)
+		return mode.stepQuestion(int(roomQuestion.Index), !roomQuestion.Open)
 	case frame.ToNode:
-		who := ""
-		if !mode.live.Part().AnswersQuestions() {
-			who = mode.live.NodeAndWho(asked.Node)
+		nodeLabel := ""
+		if !mode.room.Role().AnswersQuestions() {
+			nodeLabel = mode.room.NodeWithMemberName(roomQuestion.Node)
 		}
-		request, answered := lesson.RequestOf(run, asked.Message)
-		q = request.Question(run, who, answered)
+		request, answered := lesson.RequestOf(run, roomQuestion.Message)
+		question = request.Question(run, nodeLabel, answered)
 	case frame.WillSurvive:
-		command := run.Command(asked.Client, asked.Seq)
+		command := run.Command(roomQuestion.Client, roomQuestion.Seq)
 		if command == "" { // the run has not arrived yet
-			return q
+			return question
 		}
-		q.Text = texts.Get("play.will-survive", "node", asked.Node.String(), "command", run.Machine.Short(command))
-		q.Options = []lesson.Option{{Key: "yes", Text: texts.Get("play.survives")}, {Key: "no", Text: texts.Get("play.vanishes")}}
+		question.Text = texts.Get("play.will-survive", "node", roomQuestion.Node.String(), "command", run.Machine.Short(command))
+		question.Options = []lesson.Option{{Key: "yes", Text: texts.Get("play.survives")}, {Key: "no", Text: texts.Get("play.vanishes")}}
 	case frame.WhoLeads:
-		q = mode.whoLeads(asked.Term)
+		question = mode.leaderQuestion(roomQuestion.Term)
 	case frame.WhoLies:
-		q.Text = texts.Get("game.question")
-		for i := range mode.live.Now.Seats {
+		question.Text = texts.Get("game.question")
+		for i := range mode.room.Status.Seats {
 			id := consensus.NodeID(i + 1)
-			q.Options = append(q.Options, lesson.Option{Key: id.String(), Text: mode.live.NodeAndWho(id)})
+			question.Options = append(question.Options, lesson.Option{Key: id.String(), Text: mode.room.NodeWithMemberName(id)})
 		}
 	}
-	q.Right = ""
-	if !asked.Open && asked.Right != frame.Moot { // the relay has the answer of the node's rules, even if the node lied
-		q.Right = ChoiceKey(asked.Right)
+	question.RightKey = ""
+	if !roomQuestion.Open && roomQuestion.Right != frame.Undecidable { // the relay's answer follows the rules, even if the node lied
+		question.RightKey = ChoiceKey(roomQuestion.Right)
 	}
-	return q
+	return question
 }
 
-// whoLeads returns the question of which node will lead a term.
-func (mode *roomMode) whoLeads(term consensus.Term) lesson.Question {
-	run, key := &mode.live.Sides[0].Run, "play.who-leads"
+// leaderQuestion returns the question of which node will lead a term.
+func (mode *roomMode) leaderQuestion(term consensus.Term) lesson.Question {
+	run, key := &mode.room.Sides[0].Run, "play.who-leads"
 	if run.Protocol.Leaderless {
 		key = "play.who-proposes"
 	}
 	q := lesson.Question{Text: texts.Get(key, "termword", run.TermWord(), "term", run.TermText(term))}
-	only := run.Protocol.Proposer(term) // a ballot has one proposer
-	for i := range mode.live.Now.Seats {
-		if id := consensus.NodeID(i + 1); only == consensus.None || id == only || run.Protocol.Leaderless {
-			q.Options = append(q.Options, lesson.Option{Key: id.String(), Text: mode.live.NodeAndWho(id)})
+	proposer := run.Protocol.Proposer(term) // a ballot has one proposer
+	for i := range mode.room.Status.Seats {
+		if id := consensus.NodeID(i + 1); proposer == consensus.None || id == proposer || run.Protocol.Leaderless {
+			q.Options = append(q.Options, lesson.Option{Key: id.String(), Text: mode.room.NodeWithMemberName(id)})
 		}
 	}
 	q.Options = append(q.Options, lesson.Option{Key: "no", Text: texts.Get("play.nobody")})
@@ -71,25 +72,25 @@ func (mode *roomMode) whoLeads(term consensus.Term) lesson.Question {
 
 // stepQuestion returns the question of a step of the room's lesson, counted from 1. The answer is revealed when the
 // question is closed and the run has shown it.
-func (mode *roomMode) stepQuestion(number int, closed bool) lesson.Question {
-	if !mode.hasQuestion(number) {
+func (mode *roomMode) stepQuestion(stepNumber int, closed bool) lesson.Question {
+	if !mode.hasQuestion(stepNumber) {
 		return lesson.Question{}
 	}
-	s, steps := mode.live.Sides[0], mode.lesson.steps[:number]
+	s, steps := mode.room.Sides[0], mode.lesson.steps[:stepNumber]
 	places, _ := lesson.Locate(steps, &s.Run, s.Head.Time)
-	revealed := closed && len(places) == number
+	revealed := closed && len(places) == stepNumber
 	if !revealed {
-		places = mode.placesUpTo(number)
+		places = mode.placesUpTo(stepNumber)
 	}
-	if len(places) < number {
+	if len(places) < stepNumber {
 		return lesson.Question{}
 	}
-	q := lesson.StepQuestion(&s.Run, steps, places, number-1, revealed)
-	right := q.Right
+	q := lesson.StepQuestion(&s.Run, steps, places, stepNumber-1, revealed)
+	right := q.RightKey
 	for i := range q.Options { // the relay identifies the answers by their numbers
 		key := ChoiceKey(frame.Choice(i + 1))
 		if q.Options[i].Key == right {
-			q.Right = key
+			q.RightKey = key
 		}
 		q.Options[i].Key = key
 	}
@@ -109,8 +110,8 @@ func ChoiceKey(c frame.Choice) string {
 	return consensus.NodeID(c).String()
 }
 
-// choiceOf is the opposite of ChoiceKey.
-func choiceOf(key string) frame.Choice {
+// parseChoiceKey is the inverse of ChoiceKey.
+func parseChoiceKey(key string) frame.Choice {
 	switch key {
 	case "yes":
 		return frame.Yes
@@ -122,16 +123,16 @@ func choiceOf(key string) frame.Choice {
 }
 
 // hasQuestion reports whether a step of the lesson has a question for everybody.
-func (mode *roomMode) hasQuestion(number int) bool {
-	return number >= 1 && number <= len(mode.lesson.steps) && mode.lesson.steps[number-1].Kind == lesson.Predict
+func (mode *roomMode) hasQuestion(stepNumber int) bool {
+	return stepNumber >= 1 && stepNumber <= len(mode.lesson.steps) && mode.lesson.steps[stepNumber-1].Kind == lesson.Predict
 }
 
-// placesUpTo locates the first number steps, as far as the run has reached them. The run need not have shown the answer
+// placesUpTo locates the first stepCount steps, as far as the run has reached them. The run need not have shown the answer
 // of the last one.
-func (mode *roomMode) placesUpTo(number int) []lesson.Place {
-	steps := slices.Clone(mode.lesson.steps[:number])
-	steps[number-1].Kind = lesson.Tell
-	places, _ := lesson.Locate(steps, &mode.live.Sides[0].Run, mode.live.Sides[0].Head.Time)
+func (mode *roomMode) placesUpTo(stepCount int) []lesson.Place {
+	steps := slices.Clone(mode.lesson.steps[:stepCount])
+	steps[stepCount-1].Kind = lesson.Tell // Locate finds such a step without waiting for an answer
+	places, _ := lesson.Locate(steps, &mode.room.Sides[0].Run, mode.room.Sides[0].Head.Time)
 	return places
 }
 
@@ -140,22 +141,23 @@ func (mode *roomMode) placesUpTo(number int) []lesson.Place {
 func (mode *roomMode) poseQuestions() {
 	progress := &mode.lesson
 	due := consensus.Time(0)
-	for next := max(progress.reached, progress.posed) + 1; next <= len(progress.steps); next++ {
-		if !mode.hasQuestion(next) {
+	for stepNumber := max(progress.stepsReached, progress.lastPosedStep) + 1; stepNumber <= len(progress.steps); stepNumber++ {
+		if !mode.hasQuestion(stepNumber) {
 			continue
 		}
-		if len(mode.placesUpTo(next)) < next {
-			due = progress.moments[next-1]
+		if len(mode.placesUpTo(stepNumber)) < stepNumber {
+			due = progress.questionTimes[stepNumber-1]
 			break
 		}
-		progress.posed = next
-		mode.live.SendRequest(frame.Conduct{Verb: frame.Pose, Value: uint64(next)})
+		progress.lastPosedStep = stepNumber
+		mode.room.SendRequest(frame.Conduct{Verb: frame.AskQuestion, Value: uint64(stepNumber)})
 	}
-	if now := mode.live.Sides[0].Head.Time; due < now || due == now && mode.live.Questions.Left > 0 { // somebody has changed the run
+	now, waitsForAnswers := mode.room.Sides[0].Head.Time, mode.room.Questions.MillisLeft > 0
+	if due < now || due == now && waitsForAnswers { // the question did not come on time: somebody has changed the run
 		due = 0
 	}
 	if due != progress.questionDue {
 		progress.questionDue = due
-		mode.live.SendRequest(frame.Conduct{Verb: frame.Expect, Value: uint64(due)})
+		mode.room.SendRequest(frame.Conduct{Verb: frame.ExpectQuestion, Value: uint64(due)})
 	}
 }

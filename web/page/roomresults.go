@@ -11,45 +11,50 @@ import (
 
 // recordResults adds the closed questions of the room to its results, on the page of an owner.
 func (mode *roomMode) recordResults() {
-	r := mode.live
-	if !r.IsOwner() || r.Wall || r.Phase != player.Running {
+	room := mode.room
+	if !room.IsOwner() || room.IsWall || room.Phase != player.Running {
 		return
 	}
-	for i := range r.Questions.List {
-		q := &r.Questions.List[i]
-		if old := r.Results.Find(r.Now.Run, q.Number); q.Open || len(q.Given) == 0 || old != nil && old.Right != "" {
+	for i := range room.Questions.List {
+		q := &room.Questions.List[i]
+		recorded := room.Results.Find(room.Status.RunNumber, q.Number)
+		isComplete := recorded != nil && recorded.RightAnswer != ""
+		if q.Open || len(q.Given) == 0 || isComplete {
 			continue
 		}
 		question := mode.page.RoomQuestion(q)
 		if question.Text == "" {
 			continue // the lesson or the run is not loaded yet
 		}
-		if run := &r.Sides[0].Run; q.Kind == frame.ToNode { // the results need a wording without "you"
-			sent, _ := run.Message(q.Message)
-			e := run.Event(sent)
-			question.Text = texts.Get("play.agrees", "node", q.Node.String(), "message", run.MessageName(e.Sub), "peer", e.Node.String(), "termword", run.TermWord(), "term", run.TermText(e.Term))
+		if run := &room.Sides[0].Run; q.Kind == frame.ToNode { // the results need a wording without "you"
+			sendIndex, _ := run.MessageEvents(q.Message)
+			sendEvent := run.Event(sendIndex)
+			question.Text = texts.Get("play.agrees", "node", q.Node.String(),
+				"message", run.MessageName(sendEvent.Sub), "peer", sendEvent.Node.String(),
+				"termword", run.TermWord(), "term", run.TermText(sendEvent.Term))
 		}
-		text := func(key string) string {
-			if q.Kind == frame.WhoLeads && strings.HasPrefix(key, "N") {
+		answerText := func(key string) string {
+			if q.Kind == frame.WhoLeads && strings.HasPrefix(key, "N") { // the key is the name of a node
 				return key // omit the member's name, which may change before the right answer is known
 			}
 			return question.Option(key).Text
 		}
-		result := live.Result{Run: r.Now.Run, Number: q.Number, Question: question.Text, Right: text(question.Right)}
+		result := live.Result{Run: room.Status.RunNumber, Number: q.Number, Question: question.Text, RightAnswer: answerText(question.RightKey)}
 		for _, a := range q.Given {
-			result.Answers = append(result.Answers, live.Answer{Member: a.Member, Name: r.NameOf(a.Member), Text: text(ChoiceKey(a.Choice))})
+			answer := live.Answer{Member: a.Member, Name: room.NameOf(a.Member), Text: answerText(ChoiceKey(a.Choice))}
+			result.Answers = append(result.Answers, answer)
 		}
-		r.Record(result)
+		room.RecordResult(result)
 	}
 }
 
 // ShowResults opens the dialog of the room with the results of the class.
 func (p *Page) ShowResults() {
-	p.openRooms()
-	p.Rooms.Results = true
+	p.openRoomDialog()
+	p.RoomDialog.ShowsResults = true
 }
 
 // SaveResults offers the results as a file for a spreadsheet.
 func (p *Page) SaveResults() {
-	p.outside.Save("parley-results.csv", "text/csv", p.Room().Results.CSV())
+	p.outside.SaveFile("parley-results.csv", "text/csv", p.Room().Results.CSV())
 }

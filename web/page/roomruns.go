@@ -9,19 +9,19 @@ import (
 
 // The values of the list from which an owner chooses the next run. Any other value is the name of a scenario.
 const (
-	SameAgain     = "again"      // the current run, from its beginning
-	NextGame      = "game:"      // the game "Who is it?"
-	NextEngines   = "engines:"   // the members bring their own engines
-	NextLesson    = "lesson:"    // the prefix of the name of a lesson
-	NextAlgorithm = "algorithm:" // the prefix of the name of an algorithm
+	NextSameRun         = "again"      // the current run, from its beginning
+	NextGame            = "game:"      // the game "Who is it?"
+	NextEngines         = "engines:"   // the members bring their own engines
+	NextLessonPrefix    = "lesson:"    // followed by the name of a lesson
+	NextAlgorithmPrefix = "algorithm:" // followed by the name of an algorithm
 )
 
-// LoadNext begins another run for everybody in the room: a scenario that comes with Parley, a lesson,
-// an algorithm on a new cluster, NextGame, NextEngines or SameAgain.
-func (p *Page) LoadNext(name string) {
+// LoadNextRun begins another run for everybody in the room: a scenario that comes with Parley, a lesson,
+// an algorithm on a new cluster, NextGame, NextEngines or NextSameRun.
+func (p *Page) LoadNextRun(name string) {
 	switch r := p.Room(); name {
 	case "":
-	case SameAgain:
+	case NextSameRun:
 		r.Restart()
 	case NextGame:
 		r.NewGame()
@@ -29,9 +29,9 @@ func (p *Page) LoadNext(name string) {
 		setup := p.roomEnginesSetup()
 		r.Load(setup.Text())
 	default:
-		if name, ok := strings.CutPrefix(name, NextLesson); ok {
-			p.loadLesson(name, false)
-		} else if name, ok := strings.CutPrefix(name, NextAlgorithm); ok {
+		if name, ok := strings.CutPrefix(name, NextLessonPrefix); ok {
+			p.loadLesson(name, false /* playAtOnce */)
+		} else if name, ok := strings.CutPrefix(name, NextAlgorithmPrefix); ok {
 			p.ChooseAlgorithm(name)
 		} else {
 			r.Load("s=" + name)
@@ -39,13 +39,13 @@ func (p *Page) LoadNext(name string) {
 	}
 }
 
-// OpenEarlier opens an earlier run of the room in another tab, where it can be shared.
-func (p *Page) OpenEarlier(number uint32) {
-	p.Room().AskEarlierRun(number, func(f frame.Link) {
+// OpenEarlierRun opens an earlier run of the room in another tab, where it can be shared.
+func (p *Page) OpenEarlierRun(number uint32) {
+	p.Room().RequestRunLink(number, func(f frame.Link) {
 		if f.Code != "" {
-			p.openFork("#" + f.Code)
-		} else { // it is too long for a link
-			p.outside.Save("parley-"+strconv.Itoa(int(number))+".txt", "text/plain", f.Text)
+			p.openInNewTab("#" + f.Code)
+		} else { // the run is too long for a link
+			p.outside.SaveFile("parley-"+strconv.Itoa(int(number))+".txt", "text/plain", f.Text)
 		}
 	})
 }

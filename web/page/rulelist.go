@@ -8,27 +8,27 @@ import (
 
 // RuleList is the list of rules on the page. Rules that are off come first.
 type RuleList struct {
-	Open consensus.RuleID  // the rule whose text is shown; 0 for none
-	Top  consensus.RuleSet // the rules at the top of the list
-	All  bool              // the list and the pseudocode also show the mechanisms that the run does not use
+	OpenRule    consensus.RuleID  // the rule whose text is shown; 0 for none
+	TopRules    consensus.RuleSet // the rules at the top of the list
+	ShowsUnused bool              // the list and the pseudocode also show the mechanisms that the run does not use
 }
 
-// Toggle shows or hides the text of a rule.
-func (l *RuleList) Toggle(id consensus.RuleID) {
-	if l.Open == id {
+// ToggleText shows or hides the text of a rule.
+func (l *RuleList) ToggleText(id consensus.RuleID) {
+	if l.OpenRule == id {
 		id = 0
 	}
-	l.Open = id
+	l.OpenRule = id
 }
 
-// ToggleAll shows or hides the rules that the run does not use.
-func (l *RuleList) ToggleAll() { l.All = !l.All }
+// ToggleUnused shows or hides the rules that the run does not use.
+func (l *RuleList) ToggleUnused() { l.ShowsUnused = !l.ShowsUnused }
 
 // Order returns the rules of an algorithm in the order of the list.
 func (l *RuleList) Order(protocol *consensus.Protocol) []consensus.RuleID {
 	var top, others []consensus.RuleID
 	for i := range protocol.Rules {
-		if id := consensus.RuleID(i + 1); l.Top.Has(id) {
+		if id := consensus.RuleID(i + 1); l.TopRules.Has(id) {
 			top = append(top, id)
 		} else {
 			others = append(others, id)
@@ -40,9 +40,9 @@ func (l *RuleList) Order(protocol *consensus.Protocol) []consensus.RuleID {
 // ArrangeRules moves the rules that are off to the top of the list. It is called when the list is opened and when the
 // pointer leaves the panel, so that no switch moves just before a click.
 func (p *Page) ArrangeRules() {
-	p.Rules.Top = 0
+	p.Rules.TopRules = 0
 	if s := p.Side(); s.HasRun() {
-		p.Rules.Top = s.State().Off
+		p.Rules.TopRules = s.State().RulesOff
 	}
 }
 
@@ -52,21 +52,21 @@ func (p *Page) ShowTab(t Tab) {
 	p.ArrangeRules()
 }
 
-// showMark is near the end of a link, before the ID of a rule or the name of an option. The pages under /why have
+// showParameter ends a link, and is followed by the ID of a rule or the name of an option. The pages under /why have
 // such links.
-const showMark = "&show="
+const showParameter = "&show="
 
 // showNamedByLink opens the panel with the rule or option that the link of the run names.
 func (p *Page) showNamedByLink() {
 	p.NamedByLink = ""
-	if o := p.Share.Origin; o != nil && !o.File && !p.Share.Changed() {
-		_, p.NamedByLink, _ = strings.Cut(o.Address, showMark)
+	if origin := p.Share.Origin; origin != nil && !origin.IsFile && !p.Share.IsRunChanged() {
+		_, p.NamedByLink, _ = strings.Cut(origin.Address, showParameter)
 	}
 	run := &p.Side().Run
 	if id, ok := run.Protocol.Rule(p.NamedByLink); ok {
-		p.Rules.Open = id
+		p.Rules.OpenRule = id
 		p.ShowTab(TabRules)
-	} else if run.OptionNamed(p.NamedByLink) >= 0 {
+	} else if run.OptionIndex(p.NamedByLink) >= 0 {
 		p.Fold.Drawer, p.Tab = false, TabDials
 	}
 }

@@ -10,18 +10,21 @@ import (
 // Popover is the small panel beside the object that was clicked. It offers actions on that object.
 type Popover struct {
 	Kind  PopoverKind
-	X, Y  float64 // the position on the ring's surface, in CSS pixels; -1 if there is none
-	From  consensus.NodeID
-	Group consensus.NodeSet // PopoverPartition: the nodes of the first group; PopoverVoters: the new voters; PopoverLie: the audience
+	X, Y  float64           // the position on the ring's surface, in CSS pixels, or noPosition
+	From  consensus.NodeID  // PopoverLinkTo: the node at which the link begins; PopoverLie: the node that lies
+	Group consensus.NodeSet // PopoverPartition: the first group; PopoverVoters: the new voters; PopoverLie: the audience
 
 	Symbol  string // explains the symbol that was long-pressed
 	Problem string // why the last action in the panel was refused
 }
 
-// PopoverKind says what a Popover offers.
+// noPosition is the X and Y of a popover that is not placed beside an object.
+const noPosition = -1
+
+// PopoverKind identifies what a Popover offers.
 type PopoverKind uint8
 
-// The kinds of the small panel. PopoverNone means that it is closed.
+// The kinds of popovers. PopoverNone means that the popover is closed.
 const (
 	PopoverNone PopoverKind = iota
 	PopoverNode
@@ -46,16 +49,16 @@ const (
 	PopoverLegend // what the symbols on the scene mean
 )
 
-// HoverOn notes the object under the pointer on a side.
-func (p *Page) HoverOn(side int, pick view.Pick) {
+// HoverOnSide records the object under the pointer on a side.
+func (p *Page) HoverOnSide(side int, pick view.Pick) {
 	if side < len(p.Player.Sides) && pick != p.Player.Sides[side].Hover {
 		p.Player.Sides[side].Hover = pick
-		p.Player.Moved = true
+		p.Player.NeedsRedraw = true
 	}
 }
 
-// ChooseOn is Choose on a side, which becomes the current one.
-func (p *Page) ChooseOn(side int, pick view.Pick, x, y float64) {
+// ChooseOnSide gives a side the focus, and then calls Choose.
+func (p *Page) ChooseOnSide(side int, pick view.Pick, x, y float64) {
 	if side < len(p.Player.Sides) && p.Player.Phase == player.Running {
 		p.FocusSide(side)
 		p.Choose(pick, x, y)
@@ -68,7 +71,7 @@ func (p *Page) mirrorSelection() {
 	chosen := p.Side().Selected
 	for _, s := range p.Player.Sides {
 		if s != p.Side() {
-			s.Selected = player.Nothing
+			s.Selected = player.NoSelection
 			if chosen.Node.IsNode() && chosen.Message == 0 && chosen.Entry == 0 {
 				s.Selected = view.Pick{Node: chosen.Node, T: -1}
 			}
@@ -86,36 +89,39 @@ func (p *Page) Choose(pick view.Pick, x, y float64) {
 		p.chooseLink(p.Popover.From, pick.Node, x, y)
 		return
 	}
-	none := [2]consensus.NodeID{}
+	noLink := [2]consensus.NodeID{}
+	hasNoObject := pick.Node == consensus.None && pick.Message == 0 && pick.Entry == 0 && pick.Link == noLink
 	if pick.Event > 0 {
 		p.JumpToEvent(s.Number, pick.Event-1)
-	} else if pick.T >= 0 && pick.Node == consensus.None && pick.Message == 0 && pick.Entry == 0 && pick.Link == none {
+	} else if pick.T >= 0 && hasNoObject {
 		p.JumpTo(pick.T)
 		return
 	}
-	old := s.Selected
-	if p.Popover.Kind != PopoverNone && pick.Node == old.Node && pick.Message == old.Message && pick.Link == old.Link && pick.Entry == old.Entry {
+	previous := s.Selected
+	isSameObject := pick.Node == previous.Node && pick.Message == previous.Message &&
+		pick.Link == previous.Link && pick.Entry == previous.Entry
+	if p.Popover.Kind != PopoverNone && isSameObject {
 		p.Dismiss()
 		return
 	}
 	s.Selected = pick
 	p.Popover = Popover{}
 	switch {
-	case s.Traced: // the small panel offers acts, and a trace has none
+	case s.IsTrace: // a popover offers actions, and a trace allows none
 		if pick.Kind() != view.PickNothing {
 			p.Inspect()
 		}
 	case pick.Entry != 0:
-		p.Popover = Popover{Kind: PopoverEntry, X: -1, Y: -1}
+		p.Popover = Popover{Kind: PopoverEntry, X: noPosition, Y: noPosition}
 	case pick.Node == consensus.Service:
 		p.Popover = Popover{Kind: PopoverService, X: x, Y: y}
 	case pick.Node.IsClient():
-		p.Popover = Popover{Kind: PopoverClient, X: -1, Y: -1} // beside the client it would cover the ring
+		p.Popover = Popover{Kind: PopoverClient, X: noPosition, Y: noPosition} // so as not to cover the ring
 	case pick.Node.IsNode():
 		p.Popover = Popover{Kind: PopoverNode, X: x, Y: y}
 	case pick.Message != 0:
 		p.Popover = Popover{Kind: PopoverMessage, X: x, Y: y}
-	case pick.Link != none:
+	case pick.Link != noLink:
 		p.Popover = Popover{Kind: PopoverLink, X: x, Y: y}
 	}
 }
@@ -139,11 +145,11 @@ func (p *Page) ChooseMessage(id uint32) {
 // announceSelection announces the selected node or message to a screen reader.
 func (p *Page) announceSelection() {
 	s := p.Side()
-	p.Player.Spoken = ""
+	p.Player.Announcement = ""
 	if s.Node(s.Selected.Node) != nil {
-		p.Player.Spoken = NodeTitle(s, s.Selected.Node)
+		p.Player.Announcement = NodeTitle(s, s.Selected.Node)
 	} else if s.Selected.Message != 0 {
-		p.Player.Spoken = MessageTitle(s, s.Selected.Message)
+		p.Player.Announcement = MessageTitle(s, s.Selected.Message)
 	}
 }
 
@@ -158,23 +164,24 @@ func NodeTitle(s *player.Side, id consensus.NodeID) string {
 		return texts.Get("pop.node-down", "node", s.Run.Name(id))
 	}
 	role := s.Run.RoleName(n.Role)
-	if standing := s.Run.Standing(s.State(), n); standing != "" && !s.Run.Role(n.Role).Leads {
+	if standing := s.Run.MembershipSymbol(s.State(), n); standing != "" && !s.Run.Role(n.Role).IsLeader {
 		role = texts.Get("symbol." + standing)
 	}
-	return texts.Get("pop.node", "node", s.Run.Name(id), "role", role, "termword", s.Run.TermWord(), "term", s.Run.TermText(n.Term))
+	return texts.Get("pop.node", "node", s.Run.Name(id), "role", role,
+		"termword", s.Run.TermWord(), "term", s.Run.TermText(n.Term))
 }
 
 // MessageTitle names a message, with its sender and its receiver.
 func MessageTitle(s *player.Side, id uint32) string {
-	f := s.State().Flight(id)
-	if f == nil {
+	message := s.State().Flight(id)
+	if message == nil {
 		return texts.Get("pop.message-gone")
 	}
-	return texts.Get("pop.message", "name", s.Run.MessageName(f.Kind), "from", s.Run.Name(f.From), "to", s.Run.Name(f.To))
+	return texts.Get("pop.message", "name", s.Run.MessageName(message.Kind), "from", s.Run.Name(message.From), "to", s.Run.Name(message.To))
 }
 
-// AskLinkTo asks for the other end of a link that begins at a node.
-func (p *Page) AskLinkTo(from consensus.NodeID) {
+// AskForLinkEnd asks for the other end of a link that begins at a node.
+func (p *Page) AskForLinkEnd(from consensus.NodeID) {
 	p.Popover = Popover{Kind: PopoverLinkTo, X: p.Popover.X, Y: p.Popover.Y, From: from}
 }
 
@@ -184,18 +191,18 @@ func (p *Page) chooseLink(from, to consensus.NodeID, x, y float64) {
 	p.Popover = Popover{Kind: PopoverLink, X: x, Y: y}
 }
 
-// ChooseLinkTo selects the link that AskLinkTo has asked about, given its other end.
-func (p *Page) ChooseLinkTo(to consensus.NodeID) {
+// ChooseLinkEnd selects the link that AskForLinkEnd has asked about, given its other end.
+func (p *Page) ChooseLinkEnd(to consensus.NodeID) {
 	p.chooseLink(p.Popover.From, to, p.Popover.X, p.Popover.Y)
 }
 
-// OpenPopover opens or closes a panel that belongs to no object on the ring.
-func (p *Page) OpenPopover(kind PopoverKind) {
+// TogglePopover opens or closes a popover that belongs to no object on the ring.
+func (p *Page) TogglePopover(kind PopoverKind) {
 	if p.Popover.Kind == kind {
 		p.Popover = Popover{}
 		return
 	}
-	p.Popover = Popover{Kind: kind, X: -1, Y: -1}
+	p.Popover = Popover{Kind: kind, X: noPosition, Y: noPosition}
 	if kind == PopoverPartition {
 		if g := p.Side().Groups(player.SplitMinority); g != nil {
 			p.Popover.Group = g[0]
@@ -205,17 +212,17 @@ func (p *Page) OpenPopover(kind PopoverKind) {
 
 // ToggleLegend opens or closes the legend. It pauses a run of the visitor's own, so that the symbols stay visible.
 func (p *Page) ToggleLegend() {
-	if p.OpenPopover(PopoverLegend); p.Popover.Kind == PopoverLegend && p.Traits().Own {
+	if p.TogglePopover(PopoverLegend); p.Popover.Kind == PopoverLegend && p.Traits().OwnsRun {
 		p.Player.Playing = false
 	}
 }
 
-// LookUp shows the algorithm's terms that occur in a sentence, or all terms if the sentence is "". Figures and lessons
-// have no room for the list.
-func (p *Page) LookUp(sentence string) {
-	if p.Traits().Share {
+// LookUpWords shows the algorithm's terms that occur in a sentence, or all terms if the sentence is "". Figures and lessons
+// have no space for the list.
+func (p *Page) LookUpWords(sentence string) {
+	if p.Traits().HasShareButton {
 		p.Popover, p.WordFilter = Popover{}, sentence
-		p.ShowTab(TabWords)
+		p.ShowTab(TabGlossary)
 	}
 }
 
@@ -249,30 +256,30 @@ func (p *Page) PartitionGroups() {
 	}
 }
 
-// Dismiss closes the small panel. If that is closed, it clears the selection.
+// Dismiss closes the popover. If none is open, it clears the selection.
 func (p *Page) Dismiss() {
 	if p.Popover.Kind != PopoverNone {
 		p.Popover = Popover{}
 	} else {
-		p.Side().Selected = player.Nothing
+		p.Side().Selected = player.NoSelection
 	}
 }
 
-// Deselect clears the selection, and closes the small panel.
-func (p *Page) Deselect() { p.Side().Selected, p.Popover = player.Nothing, Popover{} }
+// Deselect clears the selection, and closes the popover.
+func (p *Page) Deselect() { p.Side().Selected, p.Popover = player.NoSelection, Popover{} }
 
-// Inspect shows the inspector, and closes the small panel.
+// Inspect shows the inspector, and closes the popover.
 func (p *Page) Inspect() {
 	p.Popover = Popover{}
 	p.ShowTab(TabInspect)
 }
 
-// Explain shows or hides the explanation of a metric or of a row of words.
-func (p *Page) Explain(key string) {
-	if p.Explained == key {
+// ToggleExplanation shows or hides the explanation of a metric or of a row of words.
+func (p *Page) ToggleExplanation(key string) {
+	if p.ExplainedKey == key {
 		key = ""
 	}
-	p.Explained = key
+	p.ExplainedKey = key
 }
 
 // FilterWords filters the list of words by a text.

@@ -10,107 +10,108 @@ import (
 	"parley/web/view"
 )
 
-// foundRun is the open result of a search. As soon as its end is known, it becomes a story, which is a lesson without a
-// name.
+// foundRun is a run that a search has found and the page has opened. Once it is computed to its end, it becomes a story:
+// a generated lesson that explains the run step by step.
 type foundRun struct {
 	search.Found
 	side int
 }
 
-// afterBreak is how far the result of a search is computed beyond the broken promise.
-const afterBreak = consensus.Second
+// spanAfterViolation is how far a found run is computed beyond the violation of a promise (an invariant).
+const spanAfterViolation = consensus.Second
 
-// openFound opens a run that was found.
-func (p *Page) openFound(f search.Found) {
-	if f.Script == "" || p.Player.Phase != player.Running || !p.mayReplace() {
+// openFoundRun opens a run that a search has found.
+func (p *Page) openFoundRun(f search.Found) {
+	if f.Script == "" || p.Player.Phase != player.Running || !p.checkCanReplace() {
 		return
 	}
-	p.Keep()
+	p.StoreRun()
 	side := p.Side().Number
 	scripts := p.scripts()
 	scripts[side] = f.Script
-	p.replace(scripts)
-	p.Player.Goal = &player.Goal{Ahead: f.End + afterBreak}
+	p.replaceRuns(scripts)
+	p.Player.Goal = &player.Goal{ComputeUntil: f.End + spanAfterViolation}
 	p.foundRun = &foundRun{f, side}
 }
 
-// followFound opens the story of the run that was found, once its end is known.
-func (p *Page) followFound() {
-	f := p.foundRun
-	if f == nil || p.Player.Phase != player.Running {
+// pollFoundRun is called on each tick. It opens the story of the found run once the outcome of that run is known.
+func (p *Page) pollFoundRun() {
+	found := p.foundRun
+	if found == nil || p.Player.Phase != player.Running {
 		return
 	}
-	run := &p.Player.Sides[f.side].Run
-	switch broken, ok := run.Broken(); {
-	case run.Setup.File != 0 && (ok || !f.Broken):
-		p.showMistake(f)
-	case !f.Broken: // a promise may break after the end
-		p.openStory(f, view.Breach{})
-	case ok:
-		p.openStory(f, broken)
+	run := &p.Player.Sides[found.side].Run
+	switch violation, isViolated := run.FirstBreach(); {
+	case run.Setup.File != 0 && (isViolated || !found.BreaksPromise):
+		p.showMistake(found)
+	case !found.BreaksPromise: // the search was not for a violation, so a later one is ignored
+		p.openStory(found, view.Breach{})
+	case isViolated:
+		p.openStory(found, violation)
 	case run.AllJudged():
 		p.foundRun = nil
-		p.FocusSide(f.side)
+		p.FocusSide(found.side)
 		p.Player.Notify(player.Notice{Text: texts.Get("replay.off.holds")})
 	}
 }
 
 // openStory opens a story, which explains step by step how a run reached its end or broke a promise.
-func (p *Page) openStory(f *foundRun, broken view.Breach) {
+func (p *Page) openStory(f *foundRun, violation view.Breach) {
 	s := p.Player.Sides[f.side]
 	p.foundRun = nil
 	p.Futures.Start("", nil)
-	outcome := lesson.Outcome{Script: s.Script, End: s.Run.Moment(f.End), Broken: broken, Stall: f.Stalled}
-	if broken.Name != "" {
-		outcome.End = view.Cursor{T: broken.T, Events: broken.Event + 1}
-		p.Futures.Start(s.Script, s.Run.RiskPoints(broken))
+	outcome := lesson.Outcome{Script: s.Script, End: s.Run.Moment(f.End), Breach: violation, StallReason: f.StallReason}
+	if violation.Name != "" {
+		outcome.End = view.Cursor{T: violation.T, Events: violation.Event + 1}
+		p.Futures.Start(s.Script, s.Run.RiskPoints(violation))
 	}
-	before := p.history.past
-	if len(before) == 0 {
-		before = append(p.keptEarlierRun(), p.keptVersion())
+	ownHistory := p.history.undoStack
+	if len(ownHistory) == 0 {
+		ownHistory = append(p.loadPreviousRun(), p.loadVersion())
 	}
 	l := p.newLesson("")
-	l.ownHistory, l.brokenAt = before, broken.T
+	l.playgroundHistory, l.violationTime = ownHistory, violation.T
 	files, moments := lesson.Story(&s.Run, outcome)
-	l.moments = moments
+	l.stepCursors = moments
 	l.handleFiles(lesson.Bundle(files), "", 0)
 }
 
-// RulesOff returns how many rules are off in the run of a story that breaks a promise; 0 in other lessons.
-func (l *Lesson) RulesOff() int {
+// DisabledRuleCount returns how many rules are off in the run of a story that breaks a promise; 0 in other lessons.
+func (l *Lesson) DisabledRuleCount() int {
 	if !l.showsViolation() {
 		return 0
 	}
-	return len(l.Sides[0].Run.Setup.Off)
+	return len(l.Sides[0].Run.Setup.RulesOff)
 }
 
-// TolerantAlgorithm returns the algorithm that tolerates the liars of a story, if they break a promise with all rules on; "" in
-// other lessons.
+// TolerantAlgorithm returns the algorithm that tolerates the liars of a story, if they break a promise with all rules
+// on; "" in other lessons.
 func (l *Lesson) TolerantAlgorithm() string {
-	if !l.showsViolation() || l.RulesOff() > 0 || !hasLiars(l.Sides[0]) || l.Sides[0].Run.Protocol.IsByzantine() {
+	if !l.showsViolation() || l.DisabledRuleCount() > 0 || !hasLiars(l.Sides[0]) || l.Sides[0].Run.Protocol.IsByzantine() {
 		return ""
 	}
-	return l.Player.Tolerant
+	return l.Player.ByzantineAlgorithm
 }
 
 // Compare ends a story, and compares its run with one that has the same faults. The second run has all rules on,
 // or an algorithm that tolerates the liars.
 func (l *Lesson) Compare() {
 	tolerant := l.TolerantAlgorithm()
-	if l.RulesOff() == 0 && tolerant == "" {
+	if l.DisabledRuleCount() == 0 && tolerant == "" {
 		return
 	}
-	p, script, from := l.page, l.Sides[0].Script, l.places[min(1, len(l.places)-1)].At
-	other := player.WithRules(script, nil)
+	p, script := l.page, l.Sides[0].Script
+	from := l.stepPlaces[min(1, len(l.stepPlaces)-1)].Start // the second step, if there is one
+	secondScript := player.WithRules(script, nil)
 	if tolerant != "" {
-		other, from = p.scriptBeside(l.Sides[0], tolerant), 0
+		secondScript, from = p.scriptForComparison(l.Sides[0], tolerant), 0
 	}
-	l.Explore()
-	p.replace([]string{script, other})
-	p.history.past = l.ownHistory
-	p.Player.Goal = &player.Goal{Cursor: from, Frontier: from, Ahead: l.brokenAt + replayAhead, Playing: true}
+	l.OpenPlayground()
+	p.replaceRuns([]string{script, secondScript})
+	p.history.undoStack = l.playgroundHistory
+	p.Player.Goal = &player.Goal{Cursor: from, Frontier: from, ComputeUntil: l.violationTime + replayAhead, Playing: true}
 	if tolerant == "" {
-		p.Replay.current = &replayState{side: 1, change: "on"}
+		p.Replay.current = &replayState{side: 1, changeKey: "on"}
 	}
 	p.offerUndo(texts.Get("story.explore"))
 }
@@ -123,25 +124,25 @@ func (l *Lesson) Leave() {
 	}
 	p.exitLesson()
 	p.Undo()
-	p.history.undone = nil // the story is not a branch of the run
-	l.Urgent = true
-	p.outside.Show("", false)
+	p.history.redoStack = nil // the story is not a branch of the run
+	l.NeedsRenderNow = true
+	p.outside.ShowAddress("", false)
 }
 
 // showsViolation reports whether the lesson is a story that breaks a promise, and its run is ready.
 func (l *Lesson) showsViolation() bool {
-	return l.brokenAt != 0 && len(l.places) > 0 && l.Phase == player.Running
+	return l.violationTime != 0 && len(l.stepPlaces) > 0 && l.Phase == player.Running
 }
 
-// OpenFault opens the run of a fault that the judge has found, and stops at a moment of it.
+// OpenFault opens the run of a fault that the judge has found, and pauses at the given moment.
 func (p *Page) OpenFault(f *frame.Fault, at consensus.Time) {
-	script, err := f.Marked(texts.Sentence)
-	if err != nil || p.Player.Phase != player.Running || !p.mayReplace() {
+	script, err := f.MarkedScript(texts.Sentence)
+	if err != nil || p.Player.Phase != player.Running || !p.checkCanReplace() {
 		return
 	}
-	p.Keep()
+	p.StoreRun()
 	scripts := p.scripts()
 	scripts[p.Side().Number] = script.String()
-	p.replace(scripts)
-	p.Player.Goal = &player.Goal{Cursor: at, Frontier: script.For, Ahead: script.For}
+	p.replaceRuns(scripts)
+	p.Player.Goal = &player.Goal{Cursor: at, Frontier: script.Duration, ComputeUntil: script.Duration}
 }

@@ -6,36 +6,36 @@ import "parley/consensus/frame"
 // answers (wasm/engine/runner.Record), so that a visitor need not wait for it. The worker gets the same commands and
 // takes over where the record ends. This works because the same script always gives the same run.
 
-// PlayAhead plays such a record if it belongs to the run that the page is opening. It passes the frames to receive as
-// if they came from the worker, which is still loading.
+// PlayAhead plays a record of the worker's first answers, if it belongs to the run that the page is opening. It passes
+// the frames to receive as if they came from the worker, which is still loading.
 func (s *Side) PlayAhead(record []byte, receive func(f frame.Frame, number uint32)) error {
-	list, err := frame.List(record)
+	frames, err := frame.ReadList(record)
 	if err != nil {
 		return err
 	}
-	var opened, lastRequest uint32
-	for _, b := range list {
+	var openRequest, lastRequest uint32
+	for _, b := range frames {
 		_, f, err := frame.Decode(b)
 		if err != nil {
 			return err
 		}
 		switch f := f.(type) {
 		case frame.Open:
-			if opened = s.openRequest(f); opened == 0 {
+			if openRequest = s.findOpenRequest(f); openRequest == 0 {
 				return nil // the page opens another run: the worker will answer
 			}
 		case frame.Advance:
 			lastRequest = s.link.Send(f)
 		default:
-			receive(f, opened)
+			receive(f, openRequest)
 		}
 	}
-	s.recordedUpTo = lastRequest
+	s.lastRecordedRequest = lastRequest
 	return nil
 }
 
-// openRequest returns the number of the request that opens a script, 0 if there is none.
-func (s *Side) openRequest(open frame.Open) uint32 {
+// findOpenRequest returns the number of the pending request with this command, 0 if there is none.
+func (s *Side) findOpenRequest(open frame.Open) uint32 {
 	for number, r := range s.pending {
 		if r.Command == open {
 			return number
@@ -45,27 +45,28 @@ func (s *Side) openRequest(open frame.Open) uint32 {
 }
 
 // IsLoading reports whether the worker is still being loaded, while the run plays from a record.
-func (s *Side) IsLoading() bool { return s.recordedUpTo != 0 }
+func (s *Side) IsLoading() bool { return s.lastRecordedRequest != 0 }
 
-// RepeatsRecord reports whether a frame of the worker only repeats what the record has said.
+// RepeatsRecord reports whether a frame of the worker was already played from the record. After the last such
+// frame, the side is no longer loading.
 func (s *Side) RepeatsRecord(f frame.Frame, number uint32) bool {
-	if _, failed := f.(frame.Failed); failed || number > s.recordedUpTo || s.recordedUpTo == 0 {
+	if _, failed := f.(frame.Failed); failed || number > s.lastRecordedRequest || s.lastRecordedRequest == 0 {
 		return false
 	}
-	if _, last := f.(frame.Head); last && number == s.recordedUpTo {
-		s.recordedUpTo = 0
+	if _, isHead := f.(frame.Head); isHead && number == s.lastRecordedRequest {
+		s.lastRecordedRequest = 0
 	}
 	return true
 }
 
-// WaitsForWorker reports whether the visitor has acted while the worker is still loading. Time then stands still until
+// WaitsForWorker reports whether the visitor has acted while the worker is still loading. Playing then stops until
 // the worker answers.
 func (p *Player) WaitsForWorker() bool {
-	return !p.allSides(func(s *Side) bool { return !s.IsLoading() || !s.IsActing() })
+	return !p.allSides(func(s *Side) bool { return !s.IsLoading() || !s.HasPendingAction() })
 }
 
-// IsActing reports whether an action waits for its answer.
-func (s *Side) IsActing() bool {
+// HasPendingAction reports whether an action waits for its answer.
+func (s *Side) HasPendingAction() bool {
 	for _, r := range s.pending {
 		if _, ok := r.Command.(frame.ActLine); ok {
 			return true

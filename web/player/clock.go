@@ -13,74 +13,74 @@ import (
 
 // These durations control how far the World is computed ahead of the cursor, and how fast quiet stretches pass.
 const (
-	// aheadMin is the minimum virtual time by which the World is computed ahead. It is long enough to see the end of a
-	// quiet stretch.
-	aheadMin = 2 * consensus.Second
-	// aheadReal is the real time for which the computed part of the run must last.
-	aheadReal = consensus.Second / 2
+	// lookaheadMin is the minimum virtual time by which the World is computed ahead. It is long enough to see the end of
+	// a quiet stretch.
+	lookaheadMin = 2 * consensus.Second
+	// lookaheadRealTime is the real time for which the computed part of the run must last.
+	lookaheadRealTime = consensus.Second / 2
 	// hurryTime is the real time in which most of a quiet stretch passes.
 	hurryTime = 350 * consensus.Millisecond
-	// openingAhead is how far a run is computed before it is shown.
-	openingAhead = consensus.Second
-	// stillTime is the real time between two steps when motion is reduced.
-	stillTime = 900 * consensus.Millisecond
+	// openingLookahead is how far a run is computed before it is shown.
+	openingLookahead = consensus.Second
+	// stepInterval is the real time between two steps when motion is reduced.
+	stepInterval = 900 * consensus.Millisecond
 )
 
 // Tick advances the run by a span of real time. It asks the worker for more events before they are needed.
-func (p *Player) Tick(real consensus.Duration) {
+func (p *Player) Tick(elapsed consensus.Duration) {
 	if p.Phase != Running || p.WaitsForWorker() {
 		return
 	}
-	defer p.AskAhead()
+	defer p.ComputeAhead()
 	if !p.Playing {
 		return
 	}
 	from := p.T()
 	if p.ReducedMotion {
-		if p.WaitsForStep(real) {
+		if p.WaitsForStep(elapsed) {
 			return
 		}
-		if !p.step(1) {
+		if !p.stepOnce(1) {
 			p.showEnd()
 		}
-		if t := p.stopAt(from, p.T()); t < p.T() {
+		if t := p.pauseAtFirstStop(from, p.T()); t < p.T() {
 			p.Show(t)
 		}
 		return
 	}
-	t := from + p.VirtualSpan(real)
-	if end, over := p.computedUntil(); t > end {
+	t := from + p.VirtualSpan(elapsed)
+	if end, ended := p.computedUntil(); t > end {
 		t = end
-		if over {
+		if ended {
 			p.pauseAtEnd()
 		}
 	}
 	if t > from {
-		p.Show(p.stopAt(from, t))
+		p.Show(p.pauseAtFirstStop(from, t))
 	}
 }
 
 // WaitsForStep lets real time pass, and reports whether it is too early for the next step. It is used when motion is
 // reduced.
-func (p *Player) WaitsForStep(real consensus.Duration) bool {
-	if p.sinceStep += real; p.sinceStep < stillTime {
+func (p *Player) WaitsForStep(elapsed consensus.Duration) bool {
+	if p.timeSinceStep += elapsed; p.timeSinceStep < stepInterval {
 		return true
 	}
-	p.sinceStep = 0
+	p.timeSinceStep = 0
 	return false
 }
 
 // computedUntil returns how far playing may go, which is the head of the slowest World. Idle Worlds
-// do not count. over is true if all Worlds are idle, or if one has reached its limit.
-func (p *Player) computedUntil() (t consensus.Time, over bool) {
-	var slowest, furthest consensus.Time = -1, 0
-	full := false
+// do not count. ended is true if all Worlds are idle, or if one has reached its limit.
+func (p *Player) computedUntil() (t consensus.Time, ended bool) {
+	var slowest, furthest consensus.Time = noTime, 0
+	reachedLimit := false
 	for _, s := range p.Sides {
 		furthest = max(furthest, s.Head.Time)
 		if s.Head.State == frame.Idle {
 			continue
 		}
-		full = full || s.Head.State.Over()
+		reachedLimit = reachedLimit || s.Head.State.IsFull()
 		if slowest < 0 || s.Head.Time < slowest {
 			slowest = s.Head.Time
 		}
@@ -88,13 +88,13 @@ func (p *Player) computedUntil() (t consensus.Time, over bool) {
 	if slowest < 0 {
 		return furthest, true
 	}
-	return slowest, full
+	return slowest, reachedLimit
 }
 
 // VirtualSpan returns the virtual time that passes in a span of real time. While no message is in
 // flight, time passes quickly, and slows down before the next event.
-func (p *Player) VirtualSpan(real consensus.Duration) consensus.Duration {
-	base := p.Speed.Virtual(real)
+func (p *Player) VirtualSpan(elapsed consensus.Duration) consensus.Duration {
+	base := p.Speed.VirtualDuration(elapsed)
 	if !p.Hurry || !p.allSides(func(s *Side) bool { return len(s.State().Messages) == 0 }) {
 		return base
 	}
@@ -104,17 +104,17 @@ func (p *Player) VirtualSpan(real consensus.Duration) consensus.Duration {
 			next = min(next, s.Run.Event(i).T)
 		}
 	}
-	return max(base, (next-p.T())*real/hurryTime)
+	return max(base, (next-p.T())*elapsed/hurryTime)
 }
 
-// Skipping reports whether a quiet period is passing quickly.
-func (p *Player) Skipping() bool {
-	if !p.Moves() || !p.Hurry || p.ReducedMotion {
+// IsSkipping reports whether a quiet stretch is passing quickly.
+func (p *Player) IsSkipping() bool {
+	if !p.IsAnimating() || !p.Hurry || p.ReducedMotion {
 		return false
 	}
 	return p.allSides(func(s *Side) bool {
 		scale := view.NewScale(s.Head.Time, &s.Run)
-		return scale.Quiet(p.T())
+		return scale.IsQuiet(p.T())
 	})
 }
 
@@ -130,21 +130,21 @@ func (s *Side) nextVisibleEvent() (event int, ok bool) {
 	return 0, false
 }
 
-// AskAhead asks the Worlds for more events when the cursor comes near the end of what they have computed.
-func (p *Player) AskAhead() {
-	ahead := max(aheadMin, p.Speed.Virtual(aheadReal))
+// ComputeAhead asks the Worlds for more events when the cursor comes near the end of what they have computed.
+func (p *Player) ComputeAhead() {
+	ahead := max(lookaheadMin, p.Speed.VirtualDuration(lookaheadRealTime))
 	for _, s := range p.Sides {
-		if s.Head.State == frame.Going && s.Head.Time < s.Cursor.T+ahead {
+		if s.Head.State == frame.Running && s.Head.Time < s.Cursor.T+ahead {
 			s.Advance(s.Cursor.T + 2*ahead)
 		}
 	}
 }
 
-// Advance asks the World to compute the run up to a time, unless such a request is already open.
+// Advance asks the World to compute the run up to a time, unless such a request is already pending.
 func (s *Side) Advance(until consensus.Time) {
-	if !s.advancing && !s.Traced {
-		s.advancing = true
-		s.Send(frame.Advance{Until: until, Events: frame.EventsMax})
+	if !s.advancePending && !s.IsTrace {
+		s.advancePending = true
+		s.Send(frame.Advance{Until: until, EventLimit: frame.EventsMax})
 	}
 }
 
@@ -157,7 +157,7 @@ func (p *Player) PausedMarker() int {
 	return p.MarkerAt(p.T())
 }
 
-// MarkerAt returns the last marker at a moment, -1 if there is none.
+// MarkerAt returns the index of the last marker at a moment, -1 if there is none.
 func (p *Player) MarkerAt(t consensus.Time) int {
 	found := -1
 	for i := range p.Markers {
@@ -168,7 +168,7 @@ func (p *Player) MarkerAt(t consensus.Time) int {
 	return found
 }
 
-// AdjacentMarker returns the next marker after the moment that is shown, or the previous one when dir is
+// AdjacentMarker returns the index of the next marker after the moment that is shown, or of the previous one when dir is
 // negative; -1 if there is none.
 func (p *Player) AdjacentMarker(dir int) int {
 	before := -1
@@ -183,13 +183,13 @@ func (p *Player) AdjacentMarker(dir int) int {
 	return before
 }
 
-// stopAt returns how far playing may go between from and t. If a marker or a stop is on the way, it pauses the run and
-// returns that moment.
-func (p *Player) stopAt(from, t consensus.Time) consensus.Time {
-	stop := t
+// pauseAtFirstStop pauses the run if a marker or a stop lies after from and not after to, and returns the moment of the
+// first one. Otherwise it returns to.
+func (p *Player) pauseAtFirstStop(from, to consensus.Time) consensus.Time {
+	stop := to
 	pauseAt := func(at consensus.Time) {
 		if at > from && at <= stop {
-			stop, p.Playing, p.Urgent = at, false, true
+			stop, p.Playing, p.NeedsRenderNow = at, false, true
 		}
 	}
 	for i := range p.Markers {
@@ -201,41 +201,41 @@ func (p *Player) stopAt(from, t consensus.Time) consensus.Time {
 	return stop
 }
 
-// pauseAtEnd stops at the head of a run in which nothing is left to happen.
+// pauseAtEnd pauses a run that has ended, and shows a notice with the reason.
 func (p *Player) pauseAtEnd() {
-	p.Playing, p.Urgent = false, true
-	key, last := "notice.quiet", frame.Idle
+	p.Playing, p.NeedsRenderNow = false, true
+	key, endState := "notice.quiet", frame.Idle
 	for _, s := range p.Sides {
-		last = max(last, s.Head.State)
+		endState = max(endState, s.Head.State)
 	}
-	if s := p.Sides[0]; s.Traced {
+	if s := p.Sides[0]; s.IsTrace {
 		key = "trace.end"
-		if s.Run.Source.Cut {
+		if s.Run.Source.Truncated {
 			key = "trace.end-of-part"
 		}
 	}
-	switch last {
+	switch endState {
 	case frame.Full:
 		key = "notice.full"
-	case frame.Heavy:
+	case frame.TooLarge:
 		key = "notice.heavy"
 	}
-	notice := Notice{Kind: NoticeNote, Text: texts.Get(key)}
+	notice := Notice{Kind: NoticeInfo, Text: texts.Get(key)}
 	for _, s := range p.Sides {
-		if why := s.Halted(); why != "" {
-			notice = Notice{Kind: NoticeWrong, Text: p.WithSideTitle(s, why)}
+		if why := s.HaltReason(); why != "" {
+			notice = Notice{Kind: NoticeError, Text: p.WithSideTitle(s, why)}
 		}
 	}
 	p.Notify(notice)
 }
 
-// Moves reports whether the next animation frame shows another moment.
-func (p *Player) Moves() bool { return p.Phase == Running && p.Playing && !p.WaitsForWorker() }
+// IsAnimating reports whether the next animation frame shows another moment.
+func (p *Player) IsAnimating() bool { return p.Phase == Running && p.Playing && !p.WaitsForWorker() }
 
 // Toggle plays or pauses.
 func (p *Player) Toggle() {
 	p.Playing = !p.Playing
-	p.sinceStep = stillTime
+	p.timeSinceStep = stepInterval
 }
 
 // SetSpeed sets how fast virtual time runs.
@@ -251,10 +251,12 @@ func (p *Player) DropMarkersAfter(after consensus.Time) {
 
 // Stops are the moments at which the page wants playing to stop. 0 means no stop.
 type Stops struct {
-	Origin    consensus.Time // the end that the link of the run names
-	Activity  consensus.Time // the end of a figure, or the next question of the quiz
-	Violation consensus.Time // the broken promise that is being replayed
+	LinkEnd     consensus.Time // the end time in the link that the run was opened from
+	ActivityEnd consensus.Time // the end of a figure, or the next question of the quiz
+	Violation   consensus.Time // the broken promise that is being replayed
 }
 
 // All returns the moments as a list.
-func (s Stops) All() [3]consensus.Time { return [...]consensus.Time{s.Origin, s.Activity, s.Violation} }
+func (s Stops) All() [3]consensus.Time {
+	return [...]consensus.Time{s.LinkEnd, s.ActivityEnd, s.Violation}
+}

@@ -24,10 +24,10 @@ func TestOnlyTimeWithoutMessagesIsSkipped(t *testing.T) {
 		p.SetHurry(c.hurry)
 		p.Show(0)
 		p.Tick(second)
-		expect(t, "while it is paused", []any{p.T(), p.Moves()}, []any{consensus.Time(0), false})
+		expect(t, "while it is paused", []any{p.T(), p.IsAnimating()}, []any{consensus.Time(0), false})
 		p.Toggle()
 		p.Tick(hurryTime / 10)
-		expect(t, "the moment", []any{p.T(), p.Frontier, p.Moves(), p.Live()}, []any{c.want, c.want, true, true})
+		expect(t, "the moment", []any{p.T(), p.Frontier, p.IsAnimating(), p.IsLive()}, []any{c.want, c.want, true, true})
 	}
 }
 
@@ -47,7 +47,7 @@ func TestReducedMotionPlaysStepByStep(t *testing.T) {
 	for _, c := range []struct {
 		real, want consensus.Time
 		playing    bool
-	}{{1, 10, true}, {stillTime - 1, 10, true}, {1, 20, true}, {stillTime, 30, false}, {1, 40, true}, {stillTime, 50, false}} {
+	}{{1, 10, true}, {stepInterval - 1, 10, true}, {1, 20, true}, {stepInterval, 30, false}, {1, 40, true}, {stepInterval, 50, false}} {
 		if !p.Playing {
 			p.Toggle()
 		}

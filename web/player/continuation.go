@@ -9,33 +9,35 @@ import (
 	"parley/consensus/trace"
 )
 
-// How much of the state a script takes over. The log lines of a script cannot hold more.
+// A script keeps only this many of the latest entries and terms, because its log lines cannot hold more.
 const (
-	entriesKept = 40
-	termsKept   = 90_000
+	scriptEntriesMax = 40
+	scriptTermsMax   = 90_000
 )
 
 // CanContinue reports whether ContinuationScript can describe the state of the side's algorithm.
 func (s *Side) CanContinue() bool {
-	p := s.Run.Protocol
-	return !p.Slots && p.TermBase == 0 && !p.IsByzantine() && !s.Run.LacksRoles()
+	protocol := s.Run.Protocol
+	return !protocol.HasSlots && protocol.TermBase == 0 && !protocol.IsByzantine() && !s.Run.LacksRoles()
 }
 
-// ContinuationScript returns a script that begins with the terms, votes, logs and faults of the moment that is shown. All nodes
-// start from their disks, and the leader is the first to time out. Only the end of long logs is kept, without commands.
+// ContinuationScript returns a script that begins with the terms, votes, logs and faults of the moment that is shown.
+// All nodes start from their disks, and the leader is the first to time out. Only the end of long logs is kept, without
+// commands.
 func (s *Side) ContinuationScript() string {
 	st, setup := s.State(), scenario.Defaults()
 	setup.Engine, setup.Nodes = s.Run.Protocol.Name, len(st.Nodes)
-	var longest consensus.Index
-	var latest consensus.Term
+	var lastIndex consensus.Index
+	var lastTerm consensus.Term
 	for i := range st.Nodes {
-		longest, latest = max(longest, st.Nodes[i].Last()), max(latest, st.Nodes[i].Term)
+		lastIndex, lastTerm = max(lastIndex, st.Nodes[i].LastIndex()), max(lastTerm, st.Nodes[i].Term)
 	}
+	firstIndex, termOffset := max(lastIndex, scriptEntriesMax)-scriptEntriesMax+1, max(lastTerm, scriptTermsMax)-scriptTermsMax
 	script, actions := setup.Text(), ""
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
-		script += logLine(st, n, max(longest, entriesKept)-entriesKept+1, max(latest, termsKept)-termsKept)
-		if !n.Up && n.Starts > 0 {
+		script += logLine(st, n, firstIndex, termOffset)
+		if !n.Up && n.BootCount > 0 {
 			actions += "at 0s crash " + scriptName(n.ID) + "\n"
 		}
 	}
@@ -55,19 +57,19 @@ func scriptName(id consensus.NodeID) string { return "n" + strconv.Itoa(int(id))
 // logLine returns the line of a script for a node's disk, with the entries from an index on. It subtracts termOffset
 // from all terms.
 func logLine(st *trace.State, n *trace.Node, from consensus.Index, termOffset consensus.Term) string {
-	number := func(t consensus.Term) string { return strconv.FormatUint(uint64(max(t, termOffset+1)-termOffset), 10) }
+	formatTerm := func(t consensus.Term) string { return strconv.FormatUint(uint64(max(t, termOffset+1)-termOffset), 10) }
 	if n.Term == 0 {
 		return ""
 	}
-	line := "log " + scriptName(n.ID) + " term " + number(n.Term)
+	line := "log " + scriptName(n.ID) + " term " + formatTerm(n.Term)
 	if st.Node(n.Vote) != nil {
 		line += " vote " + scriptName(n.Vote)
 	}
 	var entries []string
 	var term consensus.Term
-	for i := from; i <= n.Last(); i++ {
-		term = min(max(term, termAt(st, n, i)), n.Term) // terms never fall in a log
-		entries = append(entries, number(term))
+	for i := from; i <= n.LastIndex(); i++ {
+		term = min(max(term, termAt(st, n, i)), n.Term) // terms never decrease in a log
+		entries = append(entries, formatTerm(term))
 	}
 	if entries != nil {
 		line += ": " + strings.Join(entries, " | ")

@@ -1,8 +1,8 @@
 package player
 
-// Keeper stores strings so that they survive a reload of the page. Keys that begin with "run." belong to this tab, and
+// Storage stores strings so that they survive a reload of the page. Keys that begin with "run." belong to this tab, and
 // all others to the browser. A value may be lost at any time.
-type Keeper interface {
-	Keep(key, value string)
-	Kept(key string) string
+type Storage interface {
+	Store(key, value string)
+	Load(key string) string // "" if there is no value
 }

@@ -11,83 +11,83 @@ type NoticeKind uint8
 
 // The kinds of notices.
 const (
-	NoticeNote  NoticeKind = iota // information
-	NoticeFork                    // the past was changed
-	NoticeWrong                   // something could not be done
+	NoticeInfo  NoticeKind = iota // information
+	NoticeFork                    // the run was changed in the past, or replaced
+	NoticeError                   // something could not be done
 )
 
 // Notice is a message that is shown over the scene for a few seconds, or until it is dismissed or no longer true. If it
-// has a button, Label is its text and Do is its action.
+// has a button, Label is its text and OnClick is its action.
 type Notice struct {
-	Kind  NoticeKind
-	Text  string
-	Label string
-	Do    func()
-	Held  bool // the pointer is on it, so it stays
+	Kind      NoticeKind
+	Text      string
+	Label     string
+	OnClick   func()
+	IsHovered bool // the pointer is on it, so it does not age
 
 	age consensus.Duration // how long it has been shown, in real time
 }
 
-// How long a notice is shown, in real time. Errors and notices with a button stay for NoticeLong.
+// How long a notice is shown, in real time. Errors and notices with a button have the long lifetime.
 const (
-	NoticeTime = 6 * consensus.Second
-	NoticeLong = 12 * consensus.Second
+	NoticeLifetime     = 6 * consensus.Second
+	NoticeLifetimeLong = 12 * consensus.Second
 )
 
 // Notices are the notices that are shown, and the latest announcement for a screen reader.
 type Notices struct {
-	List   []Notice
-	Spoken string
-	OnFail func(text string) // is called with the text of each NoticeWrong; may be nil
+	List         []Notice
+	Announcement string
+	OnFail       func(text string) // is called with the text of each NoticeError; may be nil
 }
 
 // Notify shows a notice in place of the one of the same kind.
 func (l *Notices) Notify(n Notice) {
 	l.Drop(n.Kind)
 	l.List = append(l.List, n)
-	l.Spoken = n.Text
-	if n.Kind == NoticeWrong && l.OnFail != nil {
+	l.Announcement = n.Text
+	if n.Kind == NoticeError && l.OnFail != nil {
 		l.OnFail(n.Text)
 	}
 }
 
 // Fail shows a notice that says why something could not be done.
-func (l *Notices) Fail(text string) { l.Notify(Notice{Kind: NoticeWrong, Text: text}) }
+func (l *Notices) Fail(text string) { l.Notify(Notice{Kind: NoticeError, Text: text}) }
 
 // Drop removes the notices of some kinds.
 func (l *Notices) Drop(kinds ...NoticeKind) {
 	l.List = slices.DeleteFunc(l.List, func(n Notice) bool { return slices.Contains(kinds, n.Kind) })
 }
 
-// Fade lets real time pass for the notices, and removes those that were shown long enough.
-func (p *Player) Fade(real consensus.Duration) {
-	all := len(p.List)
+// AgeNotices lets real time pass for the notices, and removes those that were shown long enough.
+func (p *Player) AgeNotices(elapsed consensus.Duration) {
+	countBefore := len(p.List)
 	p.List = slices.DeleteFunc(p.List, func(n Notice) bool { return n.age >= n.lifetime() })
 	for i := range p.List {
-		if n := &p.List[i]; !n.Held {
-			n.age += real
+		if n := &p.List[i]; !n.IsHovered {
+			n.age += elapsed
 		}
 	}
-	p.Changed = p.Changed || len(p.List) < all
+	p.NeedsRender = p.NeedsRender || len(p.List) < countBefore
 }
 
 // lifetime returns how long the notice is shown, in real time.
 func (n *Notice) lifetime() consensus.Duration {
-	if n.Kind == NoticeWrong || n.Label != "" {
-		return NoticeLong
+	if n.Kind == NoticeError || n.Label != "" {
+		return NoticeLifetimeLong
 	}
-	return NoticeTime
+	return NoticeLifetime
 }
 
-// Fades reports whether a notice will disappear by itself.
-func (l *Notices) Fades() bool {
-	return slices.ContainsFunc(l.List, func(n Notice) bool { return !n.Held })
+// HasExpiring reports whether a notice will disappear by itself.
+func (l *Notices) HasExpiring() bool {
+	return slices.ContainsFunc(l.List, func(n Notice) bool { return !n.IsHovered })
 }
 
-// Hold keeps notice i open while the pointer is on it.
-func (l *Notices) Hold(i int, on bool) {
+// SetHovered sets whether the pointer is on notice i.
+func (l *Notices) SetHovered(i int, hovered bool) {
 	if i < len(l.List) {
-		l.List[i].Held = on
+		l.List[i].IsHovered = hovered
 	}
 }
 

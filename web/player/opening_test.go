@@ -27,43 +27,43 @@ func expect[T any](t *testing.T, what string, got, want T) {
 func TestARunIsShownWhenItHasReachedItsGoal(t *testing.T) {
 	p, link := playerOf(t, nil)
 	s := p.Side()
-	p.OpeningEventsMax, s.Ready = 100, true
+	p.OpeningEventsMax, s.WorkerReady = 100, true
 	for _, c := range []struct {
 		head  frame.Head
 		shown consensus.Time // 0: the World is asked for more
 	}{
-		{frame.Head{Time: 3*second - 1, Events: 99}, 0},
+		{frame.Head{Time: 3*second - 1, EventCount: 99}, 0},
 		{frame.Head{Time: 3 * second}, 2 * second},
-		{frame.Head{Time: second, Events: 100}, second},
+		{frame.Head{Time: second, EventCount: 100}, second},
 		{frame.Head{Time: second, State: frame.Idle}, second},
 	} {
 		earlier := s.Send(frame.Inspect{})
 		p.Open(s, "nodes 5", frame.Open{}, nil)
 		expect(t, "after Open", fmt.Sprint(p.Phase == Opening, s.IsPending(earlier), " ", s.Script), "true false nodes 5")
-		p.Goal, p.Follow, link.sent = &Goal{Cursor: 2 * second, Frontier: 3 * second}, false, nil
+		p.Goal, p.FollowsCursor, link.sent = &Goal{Cursor: 2 * second, Frontier: 3 * second}, false, nil
 		if ready := p.ReceiveHead(s, c.head, frame.Open{}); c.shown == 0 {
-			expect(t, "the requests", link.sent, []frame.Frame{frame.Advance{Until: 3 * second, Events: frame.EventsMax}})
+			expect(t, "the requests", link.sent, []frame.Frame{frame.Advance{Until: 3 * second, EventLimit: frame.EventsMax}})
 			expect(t, "ready", ready || p.ReceiveHead(s, frame.Head{Time: 3 * second}, frame.Verify{}), false)
 		} else {
-			expect(t, "the state", []any{ready, p.Phase, p.T(), p.Frontier, p.Follow, p.Playing}, []any{true, Running, c.shown, c.head.Time, true, false})
-			expect(t, "the World goes on", len(link.sent) == 1, c.head.State == frame.Going)
+			expect(t, "the state", []any{ready, p.Phase, p.T(), p.Frontier, p.FollowsCursor, p.Playing}, []any{true, Running, c.shown, c.head.Time, true, false})
+			expect(t, "the World goes on", len(link.sent) == 1, c.head.State == frame.Running)
 		}
 	}
 }
 
 func TestARunWaitsForAllWorkers(t *testing.T) {
 	p, link := playerOf(t, nil, nil)
-	p.Sides[0].Ready, p.Sides[1].Ready, p.Sides[0].arrived = true, true, true
+	p.Sides[0].WorkerReady, p.Sides[1].WorkerReady, p.Sides[0].reachedGoal = true, true, true
 	request := p.Sides[0].Send(frame.Inspect{})
 	p.Restart()
-	expect(t, "after a restart", []any{p.Phase, p.Sides[0].IsPending(request), p.Sides[0].arrived}, []any{Waiting, false, false})
+	expect(t, "after a restart", []any{p.Phase, p.Sides[0].IsPending(request), p.Sides[0].reachedGoal}, []any{Waiting, false, false})
 	p.HandleReady(p.Sides[0], frame.Ready{})
 	link.sent = nil
 	for _, s := range p.Sides {
 		p.Open(s, "", frame.Open{}, nil)
 		expect(t, "the phase and the requests", []any{p.Phase, len(link.sent)}, []any{Waiting, 1})
 	}
-	p.Focused, p.Sides[0].TitleKey = 1, "left"
+	p.FocusedIndex, p.Sides[0].TitleKey = 1, "left"
 	p.DropSecond()
 	expect(t, "without the second run", []any{p.Side().Number, p.Side().TitleKey, len(link.sent), p.WithSideTitle(p.Side(), "text")}, []any{0, "", 0, "text"})
 }
@@ -72,15 +72,15 @@ func TestAnotherRunKeepsNothingOfTheOneBefore(t *testing.T) {
 	p, _ := playerOf(t, crashes(10))
 	s := p.Side()
 	p.Show(10)
-	s.Selected.Node, s.Hover.Node, s.Detail.Node, s.TitleKey, s.Variant, s.FileName = 1, 1, 1, "left", []string{"PreVote"}, "raft.wasm"
+	s.Selected.Node, s.Hover.Node, s.Detail.Node, s.TitleKey, s.VariantOptions, s.FileName = 1, 1, 1, "left", []string{"PreVote"}, "raft.wasm"
 	s.HandleOpened(frame.Opened{Protocol: consensus.Protocol{Name: "toy"}})
-	expect(t, "the side", []any{s.Cursor.T, s.Selected, s.Hover, s.Detail, s.Title()}, []any{consensus.Time(0), Nothing, Nothing, frame.Detail{}, "toy"})
+	expect(t, "the side", []any{s.Cursor.T, s.Selected, s.Hover, s.Detail, s.Title()}, []any{consensus.Time(0), NoSelection, NoSelection, frame.Detail{}, "toy"})
 }
 
 func TestTheWorkerTakesOverWhereTheRecordEnds(t *testing.T) {
 	p, _ := playerOf(t, nil)
 	s := p.Side()
-	s.recordedUpTo = 2
+	s.lastRecordedRequest = 2
 	for i, c := range []struct {
 		frame            frame.Frame
 		request          uint32
@@ -103,7 +103,7 @@ func TestAPausedRunShowsTheConsequencesOfAnAction(t *testing.T) {
 		p.Show(10)
 		_ = s.Run.Add(0, crashes(10), 0, nil)
 		p.ReceiveHead(s, frame.Head{Time: 10}, frame.ActLine{})
-		expect(t, "after the action", []any{s.Cursor.Events, p.Spoken, len(link.sent)}, []any{1, s.Run.Sentence(0), 1})
+		expect(t, "after the action", []any{s.Cursor.Events, p.Announcement, len(link.sent)}, []any{1, s.Run.Sentence(0), 1})
 		p.ReceiveHead(s, frame.Head{Time: 10}, frame.Advance{})
 		meanwhile(p)
 		_ = s.Run.Add(1, []trace.Event{{T: 10, Kind: trace.Boot, Node: 1}}, 0, nil)
@@ -117,16 +117,16 @@ func TestAVerdictAboutADroppedBranchIsIgnored(t *testing.T) {
 	p, link := playerOf(t, request)
 	s := p.Side()
 	for i, forks := range []bool{true, false} {
-		s.Judge()
-		s.Judge()
+		s.RequestVerdict()
+		s.RequestVerdict()
 		if forks {
 			_ = s.Run.Add(1, request[1:], 0, nil)
 		}
 		r, _ := s.MatchRequest(frame.Judged{}, uint32(i+1))
-		r.Take(frame.Judged{})
+		r.Dispatch(frame.Judged{})
 		expect(t, "all answers are judged", s.Run.AllJudged(), !forks)
 	}
-	s.Judge()
+	s.RequestVerdict()
 	expect(t, "requests", len(link.sent), 2)
 }
 
@@ -134,14 +134,14 @@ func TestTheSetupOfAMomentHasItsSettingsAndLiars(t *testing.T) {
 	p, _ := playerOf(t, nil)
 	s := p.Side()
 	protocol := consensus.Protocol{Options: []consensus.OptionInfo{{Name: "a"}, {Name: "b"}}, Rules: []consensus.Rule{{ID: "one"}, {ID: "two"}}}
-	s.HandleOpened(frame.Opened{Protocol: protocol, Setup: scenario.Setup{Nodes: 3, Options: []scenario.Option{{Name: "a", Value: 1}}, Off: []string{"one"}}})
+	s.HandleOpened(frame.Opened{Protocol: protocol, Setup: scenario.Setup{Nodes: 3, Options: []scenario.Option{{Name: "a", Value: 1}}, RulesOff: []string{"one"}}})
 	_ = s.Run.Add(0, []trace.Event{
 		{Kind: trace.Dial, Sub: uint8(scenario.Latency), A: 7}, {Kind: trace.Option}, {Kind: trace.Option, Sub: 1, A: 2},
 		{Kind: trace.Switch, Rule: 1}, {Kind: trace.Switch, Rule: 2, Sub: 1}, {Kind: trace.Liar, Node: 2, Sub: uint8(consensus.Invent)},
 	}, 0, nil)
 	p.Show(0)
 	setup := s.Setup()
-	expect(t, "the setup", fmt.Sprint(setup.Dials[scenario.Latency], setup.Options, setup.Off), "7 [{b 2}] [two]")
+	expect(t, "the setup", fmt.Sprint(setup.Dials[scenario.Latency], setup.Options, setup.RulesOff), "7 [{b 2}] [two]")
 	expect(t, "the liars", s.LiarLines(), "at 0s lie n2 invent\n")
 }
 
@@ -158,7 +158,7 @@ func TestPresetsDivideTheVoters(t *testing.T) {
 
 func TestOneOwnEngineIsOffered(t *testing.T) {
 	p := playerAt(0)
-	p.Offered = []string{"raft"}
+	p.OfferedAlgorithms = []string{"raft"}
 	expect(t, "without a file", p.Algorithms(), []string{"raft"})
 	p.AddFile(1, "first.wasm")
 	p.AddFile(2, "second.wasm")

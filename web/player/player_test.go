@@ -62,14 +62,14 @@ func TestPlayingStopsAtTheFirstStopOnItsWay(t *testing.T) {
 		{0, 10, 10, Stops{}, true},
 		{0, 99, 10, Stops{}, true},
 		{10, 19, 19, Stops{}, false},
-		{10, 99, 15, Stops{Origin: 15, Activity: 16}, true},
-		{10, 99, 14, Stops{Origin: 15, Activity: 14}, true},
+		{10, 99, 15, Stops{LinkEnd: 15, ActivityEnd: 16}, true},
+		{10, 99, 14, Stops{LinkEnd: 15, ActivityEnd: 14}, true},
 		{10, 99, 13, Stops{Violation: 13}, true},
-		{30, 99, 99, Stops{Origin: 30, Activity: 100}, false},
+		{30, 99, 99, Stops{LinkEnd: 30, ActivityEnd: 100}, false},
 	} {
 		p := playerAt(c.from)
 		p.Stops = c.stops
-		if got := p.stopAt(c.from, c.to); got != c.want || p.Playing == c.pauses {
+		if got := p.pauseAtFirstStop(c.from, c.to); got != c.want || p.Playing == c.pauses {
 			t.Errorf("%+v: it goes to %d, playing: %t", c, got, p.Playing)
 		}
 	}
@@ -81,10 +81,10 @@ func TestPlayingEndsAtTheSlowestWorld(t *testing.T) {
 		until consensus.Time
 		over  bool
 	}{
-		{[2]frame.Head{{Time: 9, State: frame.Going}, {Time: 5, State: frame.Going}}, 5, false},
-		{[2]frame.Head{{Time: 9, State: frame.Going}, {Time: 5, State: frame.Idle}}, 9, false},
+		{[2]frame.Head{{Time: 9, State: frame.Running}, {Time: 5, State: frame.Running}}, 5, false},
+		{[2]frame.Head{{Time: 9, State: frame.Running}, {Time: 5, State: frame.Idle}}, 9, false},
 		{[2]frame.Head{{Time: 9, State: frame.Idle}, {Time: 5, State: frame.Idle}}, 9, true},
-		{[2]frame.Head{{Time: 5, State: frame.Full}, {Time: 9, State: frame.Going}}, 5, true},
+		{[2]frame.Head{{Time: 5, State: frame.Full}, {Time: 9, State: frame.Running}}, 5, true},
 	} {
 		p := &Player{Sides: []*Side{{Head: c.heads[0]}, {Head: c.heads[1]}}}
 		if until, over := p.computedUntil(); until != c.until || over != c.over {
@@ -110,7 +110,7 @@ func TestOneAdvanceIsOpenAtATime(t *testing.T) {
 	s.Advance(2)
 	p.ReceiveHead(s, frame.Head{}, link.sent[0])
 	s.Advance(3)
-	s.Forget()
+	s.DropRequests()
 	s.Advance(4)
 	var asked []consensus.Time
 	for _, f := range link.sent {
@@ -138,8 +138,8 @@ func TestAlgorithmsAreOfferedOnce(t *testing.T) {
 	p := playerAt(0)
 	p.HandleReady(p.Sides[0], frame.Ready{Build: "parley raft/1 raft/2 synod/1", Machines: make([]consensus.MachineInfo, 2)})
 	p.HandleReady(p.Sides[0], frame.Ready{Build: "parley synod/1"})
-	if fmt.Sprint(p.Offered) != "[raft synod]" || len(p.Machines) != 2 {
-		t.Errorf("%v and %d machines are offered", p.Offered, len(p.Machines))
+	if fmt.Sprint(p.OfferedAlgorithms) != "[raft synod]" || len(p.Machines) != 2 {
+		t.Errorf("%v and %d machines are offered", p.OfferedAlgorithms, len(p.Machines))
 	}
 }
 
@@ -153,12 +153,12 @@ func noticeTexts(p *Player) (all string) {
 func TestANoticeReplacesTheOneOfItsKind(t *testing.T) {
 	p, failures := playerAt(0), ""
 	p.OnFail = func(text string) { failures += text }
-	p.Notify(Notice{Kind: NoticeNote, Text: "a"})
+	p.Notify(Notice{Kind: NoticeInfo, Text: "a"})
 	p.Notify(Notice{Kind: NoticeFork, Text: "b"})
 	p.Fail("c")
-	p.Notify(Notice{Kind: NoticeNote, Text: "d"})
-	if noticeTexts(p) != "bcd" || p.Spoken != "d" || failures != "c" {
-		t.Errorf("the notices are %q, the failures %q, and %q is spoken", noticeTexts(p), failures, p.Spoken)
+	p.Notify(Notice{Kind: NoticeInfo, Text: "d"})
+	if noticeTexts(p) != "bcd" || p.Announcement != "d" || failures != "c" {
+		t.Errorf("the notices are %q, the failures %q, and %q is spoken", noticeTexts(p), failures, p.Announcement)
 	}
 	for _, i := range []int{3, -1, 1} {
 		p.Dismiss(i)
@@ -176,9 +176,9 @@ func TestErrorsAndButtonsStayLonger(t *testing.T) {
 	for _, c := range []struct {
 		passes consensus.Duration
 		left   string
-	}{{NoticeTime - 1, "abc"}, {1, "bc"}, {NoticeLong - NoticeTime - 1, "bc"}, {1, ""}} {
-		p.Fade(c.passes)
-		if p.Fade(0); noticeTexts(p) != c.left {
+	}{{NoticeLifetime - 1, "abc"}, {1, "bc"}, {NoticeLifetimeLong - NoticeLifetime - 1, "bc"}, {1, ""}} {
+		p.AgeNotices(c.passes)
+		if p.AgeNotices(0); noticeTexts(p) != c.left {
 			t.Errorf("the notices are %q, want %q", noticeTexts(p), c.left)
 		}
 	}

@@ -16,11 +16,15 @@ var algorithmWords = map[string]bool{
 	"add": true, "operator": true, "operator:": true,
 }
 
-// namesAlgorithm reports whether the words of a line, without its time, make sense for one algorithm only. A lie about
-// one message does, and a node that lies does not.
-func namesAlgorithm(words []string) bool {
-	return len(words) > 0 && algorithmWords[words[0]] && !(words[0] == "lie" && len(words) > 1 && nodeNumber(words[1]) > 0)
+// isAlgorithmSpecific reports whether the words of a line, without its time, make sense for one algorithm only. A lie
+// about one message does, and a node that lies does not.
+func isAlgorithmSpecific(words []string) bool {
+	isLyingNode := len(words) > 1 && words[0] == "lie" && nodeNumber(words[1]) > 0
+	return len(words) > 0 && algorithmWords[words[0]] && !isLyingNode
 }
+
+// isTimedLine reports whether the words of a line have the form "at TIME ACTION ...".
+func isTimedLine(words []string) bool { return len(words) > 2 && words[0] == "at" }
 
 // nodeNumber returns 3 for the word "n3", and 0 for a word that names no node.
 func nodeNumber(word string) int {
@@ -46,25 +50,26 @@ func WithNodes(script string, nodes int) string {
 	return b.String()
 }
 
-// OtherScript converts a script for another algorithm. It keeps the cluster, and the actions that
+// WithAlgorithm converts a script for another algorithm. It keeps the cluster, and the actions that
 // every algorithm understands. It also keeps a timeout that names no timer, because in each algorithm
 // a node tries to lead when its first timer expires.
-func OtherScript(script, engine string) string {
+func WithAlgorithm(script, engine string) string {
 	var b strings.Builder
-	added := map[string]bool{} // the other run does not have these machines
-	_, file := scenario.SplitAlgorithm(engine)
+	addedNodes := map[string]bool{} // the converted script lacks these nodes, so lines that name them are dropped
+	_, fileDigest := scenario.SplitAlgorithm(engine)
 	for line := range strings.Lines(script) {
 		words := strings.Fields(line)
-		if len(words) > 2 && words[0] == "at" {
+		if isTimedLine(words) {
 			words = words[2:]
 		}
 		switch {
 		case len(words) == 2 && words[0] == "add":
-			added[words[1]] = true
-		case slices.ContainsFunc(words, func(word string) bool { return added[strings.TrimSuffix(word, ":")] }):
+			addedNodes[words[1]] = true
+		case slices.ContainsFunc(words, func(word string) bool { return addedNodes[strings.TrimSuffix(word, ":")] }):
 		case len(words) == 2 && words[0] == "timeout":
 			b.WriteString(line)
-		case namesAlgorithm(words), file != 0 && len(words) > 0 && words[0] == "lie": // an own engine has no lies
+		case isAlgorithmSpecific(words): // dropped
+		case fileDigest != 0 && len(words) > 0 && words[0] == "lie": // dropped, because an own engine cannot lie
 		case len(words) > 1 && words[0] == "engine":
 			b.WriteString("engine " + engine + "\n")
 		default:
@@ -79,7 +84,7 @@ func OtherScript(script, engine string) string {
 func WithAction(script string, at consensus.Time, action string) string {
 	var b strings.Builder
 	for line := range strings.Lines(script) {
-		if words := strings.Fields(line); len(words) > 2 && words[0] == "at" {
+		if words := strings.Fields(line); isTimedLine(words) {
 			if t, err := scenario.ParseSpan(words[1]); err == nil && t > at {
 				continue
 			}
@@ -90,12 +95,12 @@ func WithAction(script string, at consensus.Time, action string) string {
 }
 
 // WithEarlierActions inserts actions into a script at a moment. It keeps the later actions, but not the later
-// captions, because they describe another run.
+// markers, because they describe another run.
 func WithEarlierActions(script string, at consensus.Time, actions []scenario.Action) string {
 	var before, after strings.Builder
 	for line := range strings.Lines(script) {
 		words, t := strings.Fields(line), consensus.Time(0)
-		if len(words) > 2 && words[0] == "at" {
+		if isTimedLine(words) {
 			t, _ = scenario.ParseSpan(words[1])
 		}
 		if t <= at {
@@ -115,25 +120,25 @@ func WithEarlierActions(script string, at consensus.Time, actions []scenario.Act
 func HasFaults(script string) bool {
 	for line := range strings.Lines(script) {
 		words := strings.Fields(line)
-		if len(words) > 2 && words[0] == "at" && !notFaults[words[2]] {
+		if isTimedLine(words) && !nonFaultActions[words[2]] {
 			return true
 		}
 	}
 	return false
 }
 
-// notFaults are the actions that only describe a run or change its rules.
-var notFaults = map[string]bool{"mark": true, "off": true, "on": true}
+// nonFaultActions are the actions that only describe a run or change its rules.
+var nonFaultActions = map[string]bool{"mark": true, "off": true, "on": true}
 
 // WithRules changes a script so that exactly these rules are off, from the beginning to the end.
-// It removes the captions, because they describe another run.
+// It removes the markers, because they describe another run.
 func WithRules(script string, off []string) string {
 	var setup, actions strings.Builder
 	for line := range strings.Lines(script) {
 		words := strings.Fields(line)
 		switch {
-		case len(words) > 2 && words[0] == "at":
-			if !notFaults[words[2]] {
+		case isTimedLine(words):
+			if !nonFaultActions[words[2]] {
 				actions.WriteString(line)
 			}
 		case len(words) > 0 && words[0] != "off":
@@ -157,18 +162,17 @@ func WithoutTitle(script string) string {
 	return kept.String()
 }
 
-// IsAlgorithmLine reports whether an action, in the words of a script, means something to one
-// algorithm only.
+// IsAlgorithmLine reports whether the text of an action makes sense for one algorithm only.
 func IsAlgorithmLine(text string) bool {
-	return namesAlgorithm(strings.Fields(text))
+	return isAlgorithmSpecific(strings.Fields(text))
 }
 
 // IsAlgorithmAction reports whether an action makes sense for one algorithm only, because it names a message, a timer,
 // a rule, an option or a change of members.
 func IsAlgorithmAction(k scenario.ActionKind) bool {
 	switch k {
-	case scenario.Drop, scenario.Copy, scenario.Hold, scenario.Lie, scenario.Timeout, scenario.SwitchOff, scenario.SwitchOn, scenario.SetOption,
-		scenario.Add, scenario.Operate:
+	case scenario.Drop, scenario.Copy, scenario.Hold, scenario.Lie, scenario.Timeout,
+		scenario.SwitchOff, scenario.SwitchOn, scenario.SetOption, scenario.Add, scenario.Operate:
 		return true
 	}
 	return false

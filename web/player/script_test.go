@@ -32,7 +32,7 @@ at 7s option heartbeat 30ms
 
 func TestOtherScript(t *testing.T) {
 	const want = "engine synod\nnodes 3\nat 1s crash n1\nat 2s mark Down\nat 3s timeout n2\n"
-	if got := OtherScript(faultyScript, "synod"); got != want {
+	if got := WithAlgorithm(faultyScript, "synod"); got != want {
 		t.Errorf("the script is\n%swant\n%s", got, want)
 	}
 }
@@ -76,7 +76,7 @@ func TestActionsOfOneAlgorithm(t *testing.T) {
 func TestTheOtherRunLacksAddedMachinesAndLiesAboutMessages(t *testing.T) {
 	const kept = "at 1s crash n1\nat 2s lie n2 silent\n"
 	script := kept + "at 3s add n4\nat 4s cut n1 > n4\nat 5s operator: add-voter n4\nat 6s lie 7\nat 7s request c1 via n4: set x 1\n"
-	if got := OtherScript(script, "synod"); got != kept {
+	if got := WithAlgorithm(script, "synod"); got != kept {
 		t.Errorf("the script is\n%swant\n%s", got, kept)
 	}
 }

@@ -9,8 +9,11 @@ import (
 	"parley/web/view"
 )
 
-// Nothing is the empty selection.
-var Nothing = view.Pick{T: -1}
+// noTime marks a time that is not set.
+const noTime consensus.Time = -1
+
+// NoSelection is the empty selection.
+var NoSelection = view.Pick{T: noTime}
 
 // Side is one run: its worker, its trace, and the moment that is shown.
 type Side struct {
@@ -19,28 +22,28 @@ type Side struct {
 	Script   string
 	Run      view.Run
 	Cursor   view.Cursor
-	Head     frame.Head // how far the World has come
+	Head     frame.Head // how far the World has computed the run
 	Selected view.Pick
 	Hover    view.Pick
-	Detail   frame.Detail // the worker's latest answer to Examine
-	Traced   bool         // the run is a trace from a file, which can only be watched
+	Detail   frame.Detail // the worker's latest answer to RequestDetail
+	IsTrace  bool         // the run is a trace from a file, which can only be watched
 
-	TitleKey string   // the key of its title, when it is compared with a run of the same algorithm
-	Variant  []string // the labels of the options that are on here, and off in the run that it is compared with
-	FileName string   // the file of its own engine; "" if it has none
-	Ready    bool     // the worker has started
+	TitleKey       string   // the key of its title, when it is compared with a run of the same algorithm
+	VariantOptions []string // the labels of the options that are on here, and off in the run that it is compared with
+	FileName       string   // the file of its own engine; "" if it has none
+	WorkerReady    bool     // the worker has started
 
-	examined       frame.Inspect  // what the worker was last asked about
-	examineRequest uint32         // the number of that request
-	judgeRequest   uint32         // the number of the last frame.Judge request
-	recordedUpTo   uint32         // the number of the last request that a record has answered; 0 once the worker has caught up
-	advancing      bool           // an Advance request is open
-	arrived        bool           // the run that was opened has been computed up to its goal
-	actedAt        consensus.Time // the moment of the last action, until its consequences are shown; -1: none
+	detailQuery         frame.Inspect  // the last query of RequestDetail
+	detailRequest       uint32         // the number of that request
+	verdictRequest      uint32         // the number of the last frame.Judge request
+	lastRecordedRequest uint32         // the number of the last request that a record has answered; 0 once the worker has caught up
+	advancePending      bool           // an Advance request is pending
+	reachedGoal         bool           // the run that was opened has been computed up to its goal
+	lastActionTime      consensus.Time // the moment of the last action, until its consequences are shown; or noTime
 }
 
 func newSide(link Link, number int) *Side {
-	return &Side{Worker: NewWorker(link), Number: number, actedAt: -1, Selected: Nothing, Hover: Nothing}
+	return &Side{Worker: NewWorker(link), Number: number, lastActionTime: noTime, Selected: NoSelection, Hover: NoSelection}
 }
 
 // HasRun reports whether the side has a run to show. That remains true when its worker is lost.
@@ -49,8 +52,8 @@ func (s *Side) HasRun() bool { return s.Run.Protocol != nil }
 // State returns the state of the cluster at the moment that is shown.
 func (s *Side) State() *trace.State { return s.Run.State(s.Cursor.Events) }
 
-// Title returns the name of the algorithm. If both runs of a comparison have the same algorithm, it says how this one
-// differs.
+// Title returns the name of the algorithm. If both runs of a comparison have the same algorithm, the title describes
+// how this one differs.
 func (s *Side) Title() string {
 	if s.TitleKey != "" {
 		return texts.Get(s.TitleKey)
@@ -59,7 +62,7 @@ func (s *Side) Title() string {
 		return s.FileName
 	}
 	if s.HasRun() {
-		return VariantTitle(s.Run.Protocol.Name, s.Variant)
+		return VariantTitle(s.Run.Protocol.Name, s.VariantOptions)
 	}
 	return AlgorithmTitle(scenario.EngineOf(s.Script))
 }
@@ -81,8 +84,8 @@ func (s *Side) HandleOpened(f frame.Opened) {
 	s.Run.Open(&f.Protocol, &f.Machine, f.Setup)
 	s.Script, s.FileName = f.Script, ""
 	s.Cursor = view.Cursor{}
-	s.Selected, s.Hover = Nothing, Nothing
-	s.Detail, s.examined, s.TitleKey, s.Variant = frame.Detail{}, frame.Inspect{}, "", nil
+	s.Selected, s.Hover = NoSelection, NoSelection
+	s.Detail, s.detailQuery, s.TitleKey, s.VariantOptions = frame.Detail{}, frame.Inspect{}, "", nil
 }
 
 // Node returns a node at the moment that is shown, nil if there is none.
@@ -102,7 +105,7 @@ func (s *Side) Leader() consensus.NodeID {
 	return leader
 }
 
-// ShownNode returns the node whose machine is shown: the selected one, else the leader, else the first
+// ShownNode returns the node whose state machine is shown: the selected one, else the leader, else the first
 // that is up. It returns None if all are down.
 func (s *Side) ShownNode() consensus.NodeID {
 	for _, id := range []consensus.NodeID{s.Selected.Node, s.Leader()} {
@@ -118,13 +121,13 @@ func (s *Side) ShownNode() consensus.NodeID {
 	return consensus.None
 }
 
-// Leaderless reports whether no node leads for long in this algorithm.
-func (s *Side) Leaderless() bool { return s.HasRun() && s.Run.Protocol.Leaderless }
+// IsLeaderless reports whether the algorithm has no stable leader.
+func (s *Side) IsLeaderless() bool { return s.HasRun() && s.Run.Protocol.Leaderless }
 
-// IsIdle reports whether client i, counted from 0, can send a request: it is neither busy nor paused.
-func (s *Side) IsIdle(i int) bool {
+// IsClientIdle reports whether client i, counted from 0, can send a request: it is neither busy nor paused.
+func (s *Side) IsClientIdle(i int) bool {
 	clients := s.State().Clients
-	return i < len(clients) && !clients[i].Busy && !clients[i].Pause.Running()
+	return i < len(clients) && !clients[i].HasRequest && !clients[i].Pause.Running()
 }
 
 // RequestCount returns how many commands clients have sent so far.
@@ -136,14 +139,14 @@ func (s *Side) RequestCount() int {
 	return n
 }
 
-// RunningTimer returns the running timer of a node that is drawn as an arc, or else any that runs.
+// RunningTimer returns a running timer of a node, if there is one. It prefers a timer that is drawn as an arc.
 func (s *Side) RunningTimer(n *trace.Node) (consensus.TimerID, bool) {
 	found, running := consensus.TimerID(0), false
 	for i := range n.Timers {
 		if n.Timers[i].Due == 0 {
 			continue
 		}
-		if i < len(s.Run.Protocol.Timers) && s.Run.Protocol.Timers[i].Arc {
+		if i < len(s.Run.Protocol.Timers) && s.Run.Protocol.Timers[i].DrawnAsArc {
 			return consensus.TimerID(i), true
 		}
 		if !running {
@@ -168,24 +171,24 @@ func (s *Side) Setup() scenario.Setup {
 	for d := range setup.Dials {
 		setup.Dials[d] = s.Dial(scenario.Dial(d))
 	}
-	setup.Options, setup.Off, setup.Earlier = nil, nil, scenario.Epochs{} // A new run uses the current engine.
+	setup.Options, setup.RulesOff, setup.EarlierEpochs = nil, nil, scenario.Epochs{} // A new run uses the current engine.
 	protocol := s.Run.Protocol
 	for i := range protocol.Options {
 		if v := s.Option(i); v != protocol.Options[i].Default {
 			setup.Options = append(setup.Options, scenario.Option{Name: protocol.Options[i].Name, Value: v})
 		}
 	}
-	off := s.State().Off
+	off := s.State().RulesOff
 	for i := range protocol.Rules {
 		if off.Has(consensus.RuleID(i + 1)) {
-			setup.Off = append(setup.Off, protocol.Rules[i].ID)
+			setup.RulesOff = append(setup.RulesOff, protocol.Rules[i].ID)
 		}
 	}
 	return setup
 }
 
-// LiarLines returns the lines of a script with which the nodes lie from the beginning as they do at the moment that is
-// shown.
+// LiarLines returns script lines that describe how the nodes lie at the moment that is shown. In a new run, these lines
+// make the nodes lie in the same way from the beginning.
 func (s *Side) LiarLines() (lines string) {
 	st := s.State()
 	for _, id := range view.Liars(st).Members() {

@@ -26,7 +26,7 @@ func playerOf(t *testing.T, runs ...[]trace.Event) (*Player, *recordingLink) {
 		if err := s.Run.Add(0, events, 0, nil); err != nil {
 			t.Fatal(err)
 		}
-		s.Head = frame.Head{Time: 10 * consensus.Second, State: frame.Going}
+		s.Head = frame.Head{Time: 10 * consensus.Second, State: frame.Running}
 		p.Sides = append(p.Sides, s)
 	}
 	return p, link
@@ -86,7 +86,7 @@ func TestRounding(t *testing.T) {
 }
 
 func TestEachEndOfARunHasItsNotice(t *testing.T) {
-	for state, key := range map[frame.HeadState]string{frame.Idle: "notice.quiet", frame.Full: "notice.full", frame.Heavy: "notice.heavy"} {
+	for state, key := range map[frame.HeadState]string{frame.Idle: "notice.quiet", frame.Full: "notice.full", frame.TooLarge: "notice.heavy"} {
 		p, _ := playerOf(t, nil, nil)
 		p.Sides[0].Head, p.Sides[1].Head = frame.Head{Time: 5, State: state}, frame.Head{Time: 3, State: frame.Idle}
 		p.Playing, p.Speed = true, view.SpeedDefault
@@ -101,13 +101,13 @@ func TestWhenTheWorkerIsAskedForDetails(t *testing.T) {
 	p, link := playerOf(t, crashes(10))
 	s := p.Side()
 	examine := func(node consensus.NodeID, message uint32) {
-		s.Examine(node, message)
-		s.Examine(5, 0) // while the answer is due
+		s.RequestDetail(node, message)
+		s.RequestDetail(5, 0) // while the answer is due
 		s.MatchRequest(frame.Detail{}, uint32(len(link.sent)))
 	}
 	examine(1, 0)
-	s.Examine(1, 0)
-	s.Examine(consensus.Client(1), 0)
+	s.RequestDetail(1, 0)
+	s.RequestDetail(consensus.Client(1), 0)
 	examine(2, 0)
 	p.Show(10)
 	examine(2, 0)
@@ -115,7 +115,7 @@ func TestWhenTheWorkerIsAskedForDetails(t *testing.T) {
 	examine(0, 7)
 	s.HandleOpened(frame.Opened{Setup: scenario.Setup{Nodes: 5}})
 	examine(0, 7)
-	want := []frame.Frame{frame.Inspect{Node: 1}, frame.Inspect{Node: 2}, frame.Inspect{After: 1, Node: 2}, frame.Inspect{Message: 7}, frame.Inspect{Message: 7}}
+	want := []frame.Frame{frame.Inspect{Node: 1}, frame.Inspect{Node: 2}, frame.Inspect{AfterEvents: 1, Node: 2}, frame.Inspect{Message: 7}, frame.Inspect{Message: 7}}
 	if !slices.Equal(link.sent, want) {
 		t.Errorf("the worker got %+v", link.sent)
 	}
@@ -129,9 +129,9 @@ func TestAHeldNoticeStaysWhileOthersFade(t *testing.T) {
 		held bool
 		left string
 	}{{true, "b"}, {false, ""}} {
-		p.Hold(len(p.List)-1, c.held)
-		p.Fade(NoticeLong)
-		if p.Fade(0); noticeTexts(p) != c.left || p.Fades() {
+		p.SetHovered(len(p.List)-1, c.held)
+		p.AgeNotices(NoticeLifetimeLong)
+		if p.AgeNotices(0); noticeTexts(p) != c.left || p.HasExpiring() {
 			t.Errorf("the notices are %q, want %q", noticeTexts(p), c.left)
 		}
 	}
@@ -139,8 +139,8 @@ func TestAHeldNoticeStaysWhileOthersFade(t *testing.T) {
 
 // The terms of a trace are lowered until a script can hold them, and only the end of its logs is kept.
 func TestTheScriptThatContinuesATrace(t *testing.T) {
-	events := []trace.Event{{Kind: trace.Term, Node: 1, Term: termsKept + 10}, {Kind: trace.Vote, Node: 1, Peer: 2, Term: termsKept + 10}, {Kind: trace.Term, Node: 2, Term: 3}}
-	for i := range uint32(entriesKept + 2) {
+	events := []trace.Event{{Kind: trace.Term, Node: 1, Term: scriptTermsMax + 10}, {Kind: trace.Vote, Node: 1, Peer: 2, Term: scriptTermsMax + 10}, {Kind: trace.Term, Node: 2, Term: 3}}
+	for i := range uint32(scriptEntriesMax + 2) {
 		events = append(events, trace.Event{Kind: trace.Entry, Node: 1, A: i + 1, Term: consensus.Term(10 + i)})
 	}
 	events = append(events, trace.Event{Kind: trace.Boot, Node: 3}, trace.Event{Kind: trace.Crash, Node: 3})
@@ -157,7 +157,7 @@ func TestTheScriptThatContinuesATrace(t *testing.T) {
 func TestTheShownNodeIsTheSelectedOneOrTheLeaderOrTheFirstThatIsUp(t *testing.T) {
 	p, _ := playerOf(t, nil)
 	s := p.Side()
-	s.Run.Protocol.Roles = []consensus.RoleInfo{{}, {Leads: true}}
+	s.Run.Protocol.Roles = []consensus.RoleInfo{{}, {IsLeader: true}}
 	s.Selected.Node = 4
 	for i, c := range []struct {
 		event trace.Event
@@ -185,13 +185,13 @@ func TestABusyOrPausedClientIsNotIdle(t *testing.T) {
 	for at, want := range map[consensus.Time]string{0: "true true false 0", 10: "false true false 1", 20: "false false false 1"} {
 		p.Show(at)
 		s := p.Side()
-		expect(t, "idle clients and requests", fmt.Sprint(s.IsIdle(0), s.IsIdle(1), s.IsIdle(2), s.RequestCount()), want)
+		expect(t, "idle clients and requests", fmt.Sprint(s.IsClientIdle(0), s.IsClientIdle(1), s.IsClientIdle(2), s.RequestCount()), want)
 	}
 }
 
 func TestTheTimerWithAnArcIsPreferred(t *testing.T) {
 	p, _ := playerOf(t, nil)
-	p.Side().Run.Protocol.Timers = []consensus.TimerInfo{{}, {Arc: true}}
+	p.Side().Run.Protocol.Timers = []consensus.TimerInfo{{}, {DrawnAsArc: true}}
 	for want, running := range map[string][]int{"0 false": nil, "1 true": {0, 1, 2}, "0 true": {0, 2}, "2 true": {2}} {
 		var n trace.Node
 		for _, i := range running {
@@ -204,7 +204,7 @@ func TestTheTimerWithAnArcIsPreferred(t *testing.T) {
 func TestOnlyComparedRunsHaveTitles(t *testing.T) {
 	p, _ := playerOf(t, nil, nil)
 	first, second := p.Sides[0], p.Sides[1]
-	first.Variant, second.FileName, p.Focused = []string{"Quick"}, "mine.wasm", 1
+	first.VariantOptions, second.FileName, p.FocusedIndex = []string{"Quick"}, "mine.wasm", 1
 	expect(t, "the titles", []string{p.SideTitle(first), p.SideTitle(second)}, []string{"toy + Quick", "mine.wasm"})
 	expect(t, "a sentence", p.WithSideTitle(second, "Done."), texts.Get("compare.headline", "side", "mine.wasm", "headline", "Done."))
 	p.DropSecond()

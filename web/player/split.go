@@ -9,7 +9,7 @@ import (
 // Split is a way to divide the cluster into groups.
 type Split uint8
 
-// The presets.
+// The splits that the page offers.
 const (
 	SplitMinority Split = iota // the leader and other nodes that together form the largest minority
 	SplitHalves
@@ -17,40 +17,41 @@ const (
 	SplitLeader // the leader alone
 )
 
-// Groups returns the groups of a preset; nil when it makes no sense for the cluster. It divides the voters, and puts
+// Groups returns the groups of a split; nil when it makes no sense for the cluster. It divides the voters, and puts
 // all other nodes into the last group.
-func (s *Side) Groups(by Split) []consensus.NodeSet {
+func (s *Side) Groups(split Split) []consensus.NodeSet {
 	members := s.Run.Members(s.State())
 	voters := members.Voters.Union(members.Outgoing).Members()
-	n := len(voters)
-	if n < 2 {
+	voterCount := len(voters)
+	if voterCount < 2 {
 		return nil
 	}
-	leader := max(slices.Index(voters, s.Leader()), 0)
-	parts, first := 2, 0 // first is the size of the first group; 0 means groups of equal size
-	switch by {
+	leaderIndex := max(slices.Index(voters, s.Leader()), 0)
+	groupCount, firstGroupSize := 2, 0 // a size of 0 means that all groups have the same size
+	switch split {
 	case SplitMinority:
-		first = max(1, (n-1)/2)
+		firstGroupSize = max(1, (voterCount-1)/2)
 	case SplitLeader:
-		first = 1
+		firstGroupSize = 1
 	case SplitThirds:
-		parts = 3
+		groupCount = 3
 	}
-	if parts > n {
+	if groupCount > voterCount {
 		return nil
 	}
-	groups := make([]consensus.NodeSet, parts)
-	for i := range n {
-		id := voters[(leader+i)%n] // in the order of the ring, so that groups are neighbours
+	groups := make([]consensus.NodeSet, groupCount)
+	for i := range voterCount {
+		id := voters[(leaderIndex+i)%voterCount] // in the order of the ring, so that groups are neighbours
 		switch {
-		case first == 0:
-			groups[i*parts/n].Add(id)
-		case i < first:
+		case firstGroupSize == 0:
+			groups[i*groupCount/voterCount].Add(id)
+		case i < firstGroupSize:
 			groups[0].Add(id)
 		default:
 			groups[1].Add(id)
 		}
 	}
-	groups[parts-1] = groups[parts-1].Union(consensus.FirstNodes(len(s.State().Nodes)).Minus(consensus.SetOf(voters...)))
+	nonVoters := consensus.FirstNodes(len(s.State().Nodes)).Minus(consensus.SetOf(voters...))
+	groups[groupCount-1] = groups[groupCount-1].Union(nonVoters)
 	return groups
 }

@@ -14,7 +14,7 @@ import (
 type Link interface {
 	// Send sends a command and returns its request number, which is never 0.
 	Send(f frame.Frame) uint32
-	// Restart replaces the worker with a new one. A Ready will follow.
+	// Restart replaces the worker with a new one. The new one sends frame.Ready.
 	Restart()
 	// Stop ends the worker. No more frames arrive from it.
 	Stop()
@@ -23,28 +23,29 @@ type Link interface {
 // Request is a command that was sent, and what is done with the answer.
 type Request struct {
 	Command   frame.Frame
-	Then      func(answer frame.Frame) // nil: the page handles the answer
+	OnAnswer  func(answer frame.Frame) // nil: the page handles the answer
 	OnRefusal func(why string)         // gets the reason for a refusal; nil: a notice shows it
 }
 
-// Moment returns the time of the action that the request asks for, 0 if it asks for something else.
-func (r Request) Moment() consensus.Time {
+// ActionTime returns the time of the action that the request asks for, 0 if it asks for something else.
+func (r Request) ActionTime() consensus.Time {
 	act, _ := r.Command.(frame.ActLine)
 	return act.At
 }
 
-// Take passes an answer to Then or OnRefusal. It reports false if that function is nil: then the page handles the answer.
-func (r Request) Take(answer frame.Frame) bool {
+// Dispatch passes an answer to OnAnswer or OnRefusal. It reports false if that function is nil: then the page handles the
+// answer.
+func (r Request) Dispatch(answer frame.Frame) bool {
 	if refused, ok := answer.(frame.Refused); ok {
 		if r.OnRefusal != nil {
 			r.OnRefusal(texts.Sentence(refused.Why))
 		}
 		return r.OnRefusal != nil
 	}
-	if r.Then != nil {
-		r.Then(answer)
+	if r.OnAnswer != nil {
+		r.OnAnswer(answer)
 	}
-	return r.Then != nil
+	return r.OnAnswer != nil
 }
 
 // Worker is the link to a Web Worker, with the requests that it has not answered yet.
@@ -68,15 +69,15 @@ func (w *Worker) Request(r Request) uint32 {
 
 // IsPending reports whether the answer to a request is still to come.
 func (w *Worker) IsPending(request uint32) bool {
-	_, waits := w.pending[request]
-	return waits
+	_, ok := w.pending[request]
+	return ok
 }
 
-// Busy reports whether the answer to any request is still to come.
-func (w *Worker) Busy() bool { return len(w.pending) > 0 }
+// IsBusy reports whether the answer to any request is still to come.
+func (w *Worker) IsBusy() bool { return len(w.pending) > 0 }
 
-// MatchRequest returns the request that a frame answers, and whether that request is still open. The last frame of an
-// answer closes the request.
+// MatchRequest returns the request that a frame answers, and whether that request was pending. The last frame of an
+// answer removes the request.
 func (w *Worker) MatchRequest(f frame.Frame, number uint32) (Request, bool) {
 	r, ok := w.pending[number]
 	switch f.(type) {
@@ -90,60 +91,64 @@ func (w *Worker) MatchRequest(f frame.Frame, number uint32) (Request, bool) {
 // Stop ends the worker. No more frames arrive from it.
 func (w *Worker) Stop() { w.link.Stop() }
 
-// Ask sends a command to a worker, and calls then with its answer. onRefusal gets the reason for a refusal.
+// Ask sends a command to a worker, and calls onAnswer with its answer. onRefusal gets the reason for a refusal.
 // If onRefusal is nil, a notice shows the reason.
-func Ask[Answer frame.Frame](to interface{ Request(Request) uint32 }, command frame.Frame, then func(Answer), onRefusal func(why string)) uint32 {
-	return to.Request(Request{command, func(f frame.Frame) {
+func Ask[Answer frame.Frame](
+	worker interface{ Request(Request) uint32 }, command frame.Frame, onAnswer func(Answer), onRefusal func(why string),
+) uint32 {
+	onFrame := func(f frame.Frame) {
 		if answer, ok := f.(Answer); ok {
-			then(answer)
+			onAnswer(answer)
 		}
-	}, onRefusal})
+	}
+	return worker.Request(Request{Command: command, OnAnswer: onFrame, OnRefusal: onRefusal})
 }
 
-// Judge sends the new events of clients to the worker, which checks their answers, and stores the verdict. Only one
-// such request is open at a time.
-func (s *Side) Judge() {
-	if s.IsPending(s.judgeRequest) || s.Run.Source.Real && s.Run.Machine.Name == "" {
+// RequestVerdict asks the worker to check the new answers to clients, and stores the verdict. Only one such request is
+// pending at a time.
+func (s *Side) RequestVerdict() {
+	if s.IsPending(s.verdictRequest) || s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		return
 	}
-	command, progress, more := s.Run.Unjudged()
+	command, progress, more := s.Run.NextJudgeCommand()
 	if !more {
 		return
 	}
 	forks := s.Run.Forks()
-	s.judgeRequest = Ask(s, command, func(f frame.Judged) {
+	s.verdictRequest = Ask(s, command, func(f frame.Judged) {
 		if s.Run.Forks() == forks { // otherwise it is about events that a fork has dropped
-			s.Run.Judged(f, progress)
+			s.Run.StoreVerdict(f, progress)
 		}
-	}, Ignore)
+	}, IgnoreRefusal)
 }
 
-// Ignore is a Request.OnRefusal for refusals that do not matter.
-func Ignore(string) {}
+// IgnoreRefusal is a Request.OnRefusal for refusals that do not matter.
+func IgnoreRefusal(string) {}
 
-// Forget drops all requests. Their answers are about a run that is no longer open, or will
+// DropRequests drops all requests. Their answers are about a run that is no longer open, or will
 // never come.
-func (s *Side) Forget() {
+func (s *Side) DropRequests() {
 	clear(s.pending)
-	s.advancing = false
+	s.advancePending = false
 }
 
-// Examine asks the worker for every field of a node or a message, unless it was asked for this
-// moment already. Only one such request is open at a time.
-func (s *Side) Examine(node consensus.NodeID, message uint32) {
-	query := frame.Inspect{After: uint32(s.Cursor.Events), Node: node, Message: message}
-	if s.IsPending(s.examineRequest) || s.Traced || query == s.examined || !node.IsNode() && message == 0 {
+// RequestDetail asks the worker for every field of a node or a message, unless it was asked for this
+// moment already. Only one such request is pending at a time.
+func (s *Side) RequestDetail(node consensus.NodeID, message uint32) {
+	query := frame.Inspect{AfterEvents: uint32(s.Cursor.Events), Node: node, Message: message}
+	isNewQuery := (node.IsNode() || message != 0) && query != s.detailQuery
+	if s.IsPending(s.detailRequest) || s.IsTrace || !isNewQuery {
 		return
 	}
-	s.examined = query
-	// A refusal means that the moment or the message is gone. The inspector then shows what the trace says.
-	s.examineRequest = Ask(s, query, func(d frame.Detail) { s.Detail = d }, Ignore)
+	s.detailQuery = query
+	// A refusal means that the moment or the message is gone. The inspector then shows the data of the trace.
+	s.detailRequest = Ask(s, query, func(d frame.Detail) { s.Detail = d }, IgnoreRefusal)
 }
 
-// restart replaces the worker of a side. The page opens its script when the worker is ready.
-func (p *Player) restart(s *Side) {
-	s.Forget()
-	s.Ready, s.recordedUpTo = false, 0
+// restartWorker replaces the worker of a side. The page opens its script when the worker is ready.
+func (p *Player) restartWorker(s *Side) {
+	s.DropRequests()
+	s.WorkerReady, s.lastRecordedRequest = false, 0
 	p.Phase = Waiting
 	s.link.Restart()
 }
@@ -151,8 +156,8 @@ func (p *Player) restart(s *Side) {
 // Restart replaces all workers. The page opens its runs again when they are ready.
 func (p *Player) Restart() {
 	for _, s := range p.Sides {
-		s.arrived = false
-		p.restart(s)
+		s.reachedGoal = false
+		p.restartWorker(s)
 	}
 }
 
@@ -162,10 +167,10 @@ func (p *Player) HandleReady(s *Side, f frame.Ready) {
 	if len(f.Machines) > 0 {
 		p.Machines = f.Machines
 	}
-	s.Ready, p.Tolerant = true, cmp.Or(f.Tolerant, p.Tolerant)
+	s.WorkerReady, p.ByzantineAlgorithm = true, cmp.Or(f.ByzantineAlgorithm, p.ByzantineAlgorithm)
 	for word := range strings.FieldsSeq(f.Build) {
 		if name, _, ok := strings.Cut(word, "/"); ok && !p.Offers(name) {
-			p.Offered = append(p.Offered, name)
+			p.OfferedAlgorithms = append(p.OfferedAlgorithms, name)
 		}
 	}
 }

@@ -7,15 +7,15 @@ import (
 	"parley/consensus/sweep"
 )
 
-// Form returns the fields of a sweep's inputs as HTML. Each input also has a slider from 0 to 1000, which the page keeps in step
-// with its field.
+// Form returns the fields of a sweep's inputs as HTML. Each input also has a slider from 0 to 1000, which the page keeps
+// synchronised with its field.
 func Form(s *sweep.Sweep) string {
 	var b strings.Builder
-	number := func(n sweep.Number) string { return consensus.FormatDecimal(n.Value, sweep.One) }
-	for _, in := range s.Inputs {
-		label, unit := escape(say(in.Label)), in.Max.Unit
-		b.WriteString(`<div class="input"><label><span>` + label + `</span><input type="number" step="any" required autocomplete="off" name="` + in.Name +
-			`" value="` + number(in.Value) + `" min="` + number(in.Min) + `" max="` + number(in.Max) + `" data-unit="` + unit + `"><span>` + unit +
+	formatNumber := func(n sweep.Number) string { return consensus.FormatDecimal(n.Value, sweep.One) }
+	for _, input := range s.Inputs {
+		label, unit := escape(say(input.Label)), input.Max.Unit
+		b.WriteString(`<div class="input"><label><span>` + label + `</span><input type="number" step="any" required autocomplete="off" name="` + input.Name +
+			`" value="` + formatNumber(input.Value) + `" min="` + formatNumber(input.Min) + `" max="` + formatNumber(input.Max) + `" data-unit="` + unit + `"><span>` + unit +
 			`</span></label><input type="range" max="1000" aria-label="` + label + `"></div>`)
 	}
 	return b.String()

@@ -126,8 +126,8 @@ func TestPointsStandWhereTheAxesSay(t *testing.T) {
 				near(s, vertical.read(s.CY), value)
 				near(s, s.CX, columns[a])
 			}
-			if says = "a: " + a + "\nb: " + "uv"[cell%2:][:1] + "\n" + says; s.Says != says || s.Colour != hues[series].light {
-				t.Errorf("%s: run %d says %q in %s, want %q in %s", kind, run, s.Says, s.Colour, says, hues[series].light)
+			if says = "a: " + a + "\nb: " + "uv"[cell%2:][:1] + "\n" + says; s.Says != says || s.Colour != seriesColours[series].light {
+				t.Errorf("%s: run %d says %q in %s, want %q in %s", kind, run, s.Says, s.Colour, says, seriesColours[series].light)
 			}
 		}
 		if found != 6*points || papers != 1 {
@@ -188,7 +188,7 @@ func TestFieldsOfATable(t *testing.T) {
 	var fields []string
 	for _, s := range shapesOf(t, r) {
 		if s.Run != "" {
-			fields = append(fields, strings.ReplaceAll(s.Says, "\n", " ")+map[string]string{hues[2].light: " green", hues[1].light: " red"}[s.Colour])
+			fields = append(fields, strings.ReplaceAll(s.Says, "\n", " ")+map[string]string{seriesColours[2].light: " green", seriesColours[1].light: " red"}[s.Colour])
 		}
 	}
 	want := []string{
@@ -232,8 +232,8 @@ func TestTheNumbersOfAPlot(t *testing.T) {
 
 func TestValuesInWords(t *testing.T) {
 	for want, got := range map[string]string{
-		"999 ms": format(999.4, "ms"), "1 s": format(999.5, "ms"), "12.3 s": format(12345, "ms"), "0.0123 ms": format(0.01234, "ms"),
-		"1230/s": format(1234, "/s"), "1.5 ms": formatSetting("1.5ms"), "nodes": formatSetting("nodes"), "us": formatSetting("us"),
+		"999 ms": formatValue(999.4, "ms"), "1 s": formatValue(999.5, "ms"), "12.3 s": formatValue(12345, "ms"), "0.0123 ms": formatValue(0.01234, "ms"),
+		"1230/s": formatValue(1234, "/s"), "1.5 ms": formatSetting("1.5ms"), "nodes": formatSetting("nodes"), "us": formatSetting("us"),
 	} {
 		if strings.ReplaceAll(got, "\u00a0", " ") != want {
 			t.Errorf("%q, want %q", got, want)
@@ -314,7 +314,7 @@ func TestTheLineOfMediansBreaksWhereRunsHaveNoEnd(t *testing.T) {
 	var corners []int
 	crosses := 0
 	for _, s := range shapesOf(t, r) {
-		if s.Points != "" && s.Colour == hues[0].light {
+		if s.Points != "" && s.Colour == seriesColours[0].light {
 			corners = append(corners, len(strings.Fields(s.Points))/2)
 		} else if s.Text == "×" && s.Run == "2.0" {
 			crosses++

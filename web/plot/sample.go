@@ -1,11 +1,11 @@
 // Package plot shows the results of a sweep: as a picture in SVG, as a table, and as advice in words. The page, the
-// command line and the finished pictures of the site all use it. All its texts are in the current language of package
+// command line and the pre-rendered pictures of the site all use it. All its texts are in the current language of package
 // texts.
 //
 // Where to look:
 //
 //	sample.go  the statistics of one cell
-//	svg.go     the parts of each picture: title, legend, panels and key
+//	svg.go     the parts of each picture: title, legend, panels and caption
 //	kinds.go   the four kinds of plots
 //	scale.go   axes, and numbers as text
 //	table.go   the numbers of a picture as a table
@@ -26,13 +26,14 @@ type point struct {
 	run   int
 }
 
-// sample has the values that a measure has in the finished runs of a cell, in ascending order.
+// sample holds the values of one measure in the finished runs of a cell, in ascending order. A cell is one combination
+// of the settings that a sweep varies.
 type sample []point
 
 // sampleOf returns the sample of a measure in a cell. It is empty if no run of the cell has finished.
 func sampleOf(r sweep.Results, cell, measure int) (s sample) {
 	for seed := 1; seed <= r.Seeds; seed++ {
-		run := r.RunOf(cell, seed)
+		run := r.RunNumber(cell, seed)
 		if v := r.Value(run, measure); v != sweep.Missing {
 			s = append(s, point{inUnits(v), run})
 		}
@@ -49,7 +50,7 @@ func inUnits(v int64) float64 {
 	return float64(v) / sweep.One
 }
 
-// percentile returns the run at a percentile. So each point of a plot is a run, and never a value between two.
+// percentile returns the run at a percentile. It does not interpolate, so each point of a plot is a real run.
 func (s sample) percentile(percent int) point { return s[sweep.Rank(len(s), percent)] }
 
 // mean returns the arithmetic mean. It is infinite if a run never ended.
@@ -65,8 +66,8 @@ func (s sample) nearest(v float64) point {
 	return slices.MinFunc(s, func(a, b point) int { return cmp.Compare(math.Abs(a.value-v), math.Abs(b.value-v)) })
 }
 
-// z is the number of standard deviations that hold 95% of a normal distribution.
-const z = 1.96
+// z95 is the number of standard deviations that hold 95% of a normal distribution.
+const z95 = 1.96
 
 // meanInterval returns the 95% confidence interval of the mean.
 func (s sample) meanInterval(unit string) (low, high float64) {
@@ -78,11 +79,11 @@ func (s sample) meanInterval(unit string) (low, high float64) {
 	if math.IsInf(mean, 0) {
 		return mean, mean
 	}
-	var squares float64
+	var sumOfSquares float64
 	for _, p := range s {
-		squares += (p.value - mean) * (p.value - mean)
+		sumOfSquares += (p.value - mean) * (p.value - mean)
 	}
-	margin := z * math.Sqrt(squares/max(n-1, 1)/n)
+	margin := z95 * math.Sqrt(sumOfSquares/max(n-1, 1)/n)
 	high = mean + margin
 	if unit == "%" {
 		high = min(high, 100)
@@ -92,18 +93,18 @@ func (s sample) meanInterval(unit string) (low, high float64) {
 
 // shareInterval returns Wilson's 95% confidence interval for a share of n runs. It also works for shares of 0 and 1.
 func shareInterval(share, n float64) (low, high float64) {
-	middle, margin := share+z*z/(2*n), z*math.Sqrt(share*(1-share)/n+z*z/(4*n*n))
-	high = (middle + margin) / (1 + z*z/n)
+	middle, margin := share+z95*z95/(2*n), z95*math.Sqrt(share*(1-share)/n+z95*z95/(4*n*n))
+	high = (middle + margin) / (1 + z95*z95/n)
 	if share == 0 { // rounding would not give exactly 0
 		return 0, high
 	}
-	return (middle - margin) / (1 + z*z/n), high
+	return (middle - margin) / (1 + z95*z95/n), high
 }
 
 // medianInterval returns the 95% confidence interval of the median. It assumes nothing about the distribution.
 func (s sample) medianInterval() (low, high float64) {
 	n := float64(len(s))
-	rank := max(int((n-z*math.Sqrt(n))/2)-1, 0)
+	rank := max(int((n-z95*math.Sqrt(n))/2)-1, 0)
 	return s[rank].value, s[len(s)-1-rank].value
 }
 

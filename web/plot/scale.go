@@ -10,10 +10,10 @@ import (
 
 // scale maps values to a line from 0 to 1.
 type scale struct {
-	log       bool
-	low, high float64
-	ticks     []float64
-	powers    []float64 // the ticks of a logarithmic scale that are powers of ten
+	isLog      bool
+	low, high  float64
+	ticks      []float64
+	powerTicks []float64 // the ticks of a logarithmic scale that are powers of ten
 }
 
 // newScale returns a scale with round ends that holds all finite values. A linear one begins at 0.
@@ -30,14 +30,15 @@ func newScale(values []float64, log bool) scale {
 	if log {
 		return newLogScale(low, high)
 	}
+	const stepsMax, roundingError = 5, 1e-9
 	var ticks []float64
 	step := math.Pow(10, math.Floor(math.Log10(high))-1)
-	for _, factor := range []float64{2, 2.5, 2, 2} { // the step grows to 2, 5, 10 or 20 times its size, until five steps are enough
-		if high/step > 5 {
+	for _, factor := range []float64{2, 2.5, 2, 2} { // the step grows to 2, 5, 10 or 20 times its first size
+		if high/step > stepsMax {
 			step *= factor
 		}
 	}
-	for i := range int(math.Ceil(high/step-1e-9)) + 1 {
+	for i := range int(math.Ceil(high/step-roundingError)) + 1 {
 		ticks = append(ticks, float64(i)*step)
 	}
 	return linearScale(ticks...)
@@ -59,29 +60,29 @@ func newLogScale(low, high float64) scale {
 			powers = append(powers, tick)
 		}
 	}
-	return scale{log: true, low: ticks[0], high: ticks[len(ticks)-1], ticks: ticks, powers: powers}
+	return scale{isLog: true, low: ticks[0], high: ticks[len(ticks)-1], ticks: ticks, powerTicks: powers}
 }
 
-// ticksFor returns the ticks for an axis that has room for n of them.
-func (s scale) ticksFor(n float64) []float64 {
-	if float64(len(s.ticks)) > n && len(s.powers) > 1 {
-		return s.powers
+// ticksFor returns the ticks for an axis that has space for about maxTicks of them.
+func (s scale) ticksFor(maxTicks float64) []float64 {
+	if float64(len(s.ticks)) > maxTicks && len(s.powerTicks) > 1 {
+		return s.powerTicks
 	}
 	return s.ticks
 }
 
-// place returns where a value is. Values beyond the ends are at the ends.
-func (s scale) place(v float64) float64 {
+// fraction returns the position of a value on the scale, from 0 to 1. Values outside the scale are clamped.
+func (s scale) fraction(v float64) float64 {
 	low, high := s.low, s.high
 	v = min(max(v, low), high)
-	if s.log {
+	if s.isLog {
 		return math.Log(v/low) / math.Log(high/low)
 	}
 	return (v - low) / (high - low)
 }
 
-// format returns a value with three significant digits and its unit.
-func format(v float64, unit string) string {
+// formatValue returns a value with three significant digits and its unit.
+func formatValue(v float64, unit string) string {
 	switch {
 	case math.IsInf(v, 0):
 		return texts.Say("no end")
@@ -108,5 +109,5 @@ func say(english string, args ...string) string { return texts.Fill(texts.Say(en
 
 // formatInterval returns "12 ms – 15 ms".
 func formatInterval(low, high float64, unit string) string {
-	return format(low, unit) + " – " + format(high, unit)
+	return formatValue(low, unit) + " – " + formatValue(high, unit)
 }

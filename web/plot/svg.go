@@ -13,19 +13,18 @@ import (
 type colour struct{ light, dark string }
 
 var (
-	ground = colour{"#ffffff", "#13171d"}
-	ink    = colour{"#17191d", "#e6e9ee"}
-	soft   = colour{"#565c66", "#a7aeba"}
-	grid   = colour{"#e4e4e1", "#2a313b"}
-	// hues follow those of Okabe and Ito, which colour-blind readers can tell apart.
-	hues = []colour{
+	backgroundColour = colour{"#ffffff", "#13171d"}
+	textColour       = colour{"#17191d", "#e6e9ee"}
+	mutedColour      = colour{"#565c66", "#a7aeba"}
+	gridColour       = colour{"#e4e4e1", "#2a313b"}
+	// seriesColours follow those of Okabe and Ito, which colour-blind readers can tell apart.
+	seriesColours = []colour{
 		{"#0072b2", "#56b4e9"}, {"#d55e00", "#ff8c42"}, {"#008a64", "#2fcf9f"}, {"#b8578f", "#e394c3"},
 		{"#a87b00", "#f0d442"}, {"#5b4bc4", "#a79bff"}, {"#565c66", "#a7aeba"}, {"#8a4b20", "#c9a07c"},
 	}
 )
 
-// hue returns the colour of a series.
-func hue(series int) colour { return hues[series%len(hues)] }
+func seriesColour(series int) colour { return seriesColours[series%len(seriesColours)] }
 
 // attributes returns the attributes that set currentColor. Programs that do not support light-dark use the light colour.
 func (c colour) attributes() string {
@@ -38,21 +37,23 @@ const (
 	fontSize   = 13
 	lineHeight = 18
 	tickWidth  = 54 // the space for the values left of a plot; in an article, the start button is there too
+
+	pictureWidthMin = 280
 )
 
 // picture is an SVG that is being drawn from the top down.
 type picture struct {
 	strings.Builder
 	sweep.Results
-	width    float64
-	y        float64 // the top of the space that is still free
-	hasNever bool    // a mark for runs that never ended was drawn, so the key must explain it
+	width          float64
+	y              float64 // the top of the space that is still free
+	hasEndlessMark bool    // a mark for runs that never ended was drawn, so the caption must explain it
 }
 
 // panel is one of the small plots of a picture.
 type panel struct {
 	measure     int
-	second      int // for a distribution: the value of the second axis
+	secondIndex int // for a distribution: the index on the second axis
 	left, width float64
 }
 
@@ -61,35 +62,36 @@ type panel struct {
 // Each point has the attribute data-says with its value in words. If it is a run, it also has data-run with the numbers
 // of the run and the measure: "17.0".
 func SVG(r sweep.Results, width int) string {
-	p := &picture{Results: r, width: float64(max(width, 280)), y: margin}
+	p := &picture{Results: r, width: float64(max(width, pictureWidthMin)), y: margin}
 	kind := kinds[r.Plot]
-	p.y += p.paragraph(margin, p.y, 0.88*(p.width-2*margin), say(r.Title), `font-weight="600"`) + 4 // bold letters are wider
-	if kind.legend >= 0 {
-		p.drawLegend(r.Axes[kind.legend])
+	p.y += p.drawParagraph(margin, p.y, 0.88*(p.width-2*margin), say(r.Title), `font-weight="600"`) + 4 // bold letters are wider
+	if kind.legendAxis != noAxis {
+		p.drawLegend(r.Axes[kind.legendAxis])
 	}
 	p.drawPanels(kind)
-	key := say(kind.key, "n", strconv.Itoa(p.seedsDone()))
-	if kind.legend >= 0 && p.hasPaper() {
-		key = texts.Join(key, say("◇ is the paper's value."))
+	caption := say(kind.caption, "n", strconv.Itoa(p.finishedSeeds()))
+	if kind.legendAxis != noAxis && p.hasPaperValues() {
+		caption = texts.Join(caption, say("◇ is the paper's value."))
 	}
-	if p.hasNever {
-		key = texts.Join(key, say("× stands for runs that were still waiting at their end."))
+	if p.hasEndlessMark {
+		caption = texts.Join(caption, say("× stands for runs that were still waiting at their end."))
 	}
-	p.y += p.paragraph(margin+tickWidth, p.y, p.width-2*margin-tickWidth, key, soft.attributes()) + margin
+	p.y += p.drawParagraph(margin+tickWidth, p.y, p.width-2*margin-tickWidth, caption, mutedColour.attributes()) + margin
 	w, h := pixels(p.width), pixels(float64(int(p.y)))
-	return `<svg xmlns="http://www.w3.org/2000/svg" class="plot" width="` + w + `" height="` + h + `" viewBox="0 0 ` + w + " " + h +
-		`" role="img" aria-label="` + escape(say(r.Title)+" – "+key) + `" font-family="system-ui, 'Noto Sans CJK SC', sans-serif" font-size="` + pixels(fontSize) +
-		`" fill="currentColor" style="color-scheme:light dark"><rect width="100%" height="100%" fill="currentColor"` + ground.attributes() +
-		`/><g` + ink.attributes() + ">" + p.Builder.String() + "</g></svg>\n"
+	return `<svg xmlns="http://www.w3.org/2000/svg" class="plot" width="` + w + `" height="` + h +
+		`" viewBox="0 0 ` + w + " " + h + `" role="img" aria-label="` + escape(say(r.Title)+" – "+caption) +
+		`" font-family="system-ui, 'Noto Sans CJK SC', sans-serif" font-size="` + pixels(fontSize) +
+		`" fill="currentColor" style="color-scheme:light dark"><rect width="100%" height="100%" fill="currentColor"` +
+		backgroundColour.attributes() + `/><g` + textColour.attributes() + ">" + p.Builder.String() + "</g></svg>\n"
 }
 
-// hasPaper reports whether the paper has a value for any cell.
-func (p *picture) hasPaper() bool {
-	return slices.ContainsFunc(p.Cells, func(c sweep.Cell) bool { return len(c.Paper) > 0 })
+// hasPaperValues reports whether the paper has a value for any cell.
+func (p *picture) hasPaperValues() bool {
+	return slices.ContainsFunc(p.Cells, func(c sweep.Cell) bool { return len(c.PaperValues) > 0 })
 }
 
-// seedsDone returns how many seeds the last cell with runs has finished.
-func (p *picture) seedsDone() (n int) {
+// finishedSeeds returns how many seeds the last cell with runs has finished.
+func (p *picture) finishedSeeds() (n int) {
 	for c, cell := range p.Cells {
 		if !cell.Skipped {
 			n = len(sampleOf(p.Results, c, 0))
@@ -104,40 +106,41 @@ func (p *picture) drawLegend(axis sweep.Axis) {
 		return
 	}
 	label := say(axis.Label)
-	p.text(margin, p.y+fontSize, label, soft.attributes())
-	x := margin + textWidth(label) + 12
+	p.drawText(margin, p.y+fontSize, label, mutedColour.attributes())
+	const swatchSpace, gap = 20, 12
+	x := margin + textWidth(label) + gap
 	for i, value := range axis.Values {
 		value = formatSetting(value)
-		width := 20 + textWidth(value)
+		width := swatchSpace + textWidth(value)
 		if x+width > p.width-margin {
 			x, p.y = margin, p.y+lineHeight+2
 		}
-		p.rectangle(x, p.y+6, 15, 5, hue(i).attributes())
-		p.text(x+20, p.y+fontSize, value, "")
-		x += width + 12
+		p.drawRectangle(x, p.y+6, 15, 5, seriesColour(i).attributes())
+		p.drawText(x+swatchSpace, p.y+fontSize, value, "")
+		x += width + gap
 	}
 	p.y += lineHeight + 6
 }
 
 // drawPanels draws a panel for each measure, side by side where there is room.
 func (p *picture) drawPanels(k kind) {
-	var all []panel
+	var panels []panel
 	for m := range p.Measures {
-		for second := range p.Axes[1].Values {
-			if second == 0 || k.legend == 0 { // if colours show the first axis, panels show the second
-				all = append(all, panel{measure: m, second: second})
+		for secondIndex := range p.Axes[1].Values {
+			if secondIndex == 0 || k.legendAxis == 0 { // if colours show the first axis, panels show the second
+				panels = append(panels, panel{measure: m, secondIndex: secondIndex})
 			}
 		}
 	}
-	columns := min(len(all), max(int(p.width/k.widthMin), 1))
-	if len(all) == 4 && columns == 3 { // two full rows look better
+	columns := min(len(panels), max(int(p.width/k.panelWidthMin), 1))
+	if len(panels) == 4 && columns == 3 { // two full rows look better
 		columns = 2
 	}
-	for row := range slices.Chunk(all, columns) {
+	for row := range slices.Chunk(panels, columns) {
 		top, bottom := p.y+4, p.y
-		step := (p.width - margin) / float64(columns)
+		columnWidth := (p.width - margin) / float64(columns)
 		for i, pn := range row {
-			pn.left, pn.width = margin+float64(i)*step, step-margin
+			pn.left, pn.width = margin+float64(i)*columnWidth, columnWidth-margin
 			p.y = top
 			k.draw(p, pn)
 			bottom = max(bottom, p.y)
@@ -161,46 +164,48 @@ func cellName(r sweep.Results, cell int) (name string) {
 	return name
 }
 
-// text draws a text with its baseline at y.
-func (p *picture) text(x, y float64, text, attributes string) {
+// drawText draws a text with its baseline at y.
+func (p *picture) drawText(x, y float64, text, attributes string) {
 	p.WriteString(`<text x="` + pixels(x) + `" y="` + pixels(y) + `" ` + attributes + ">" + escape(text) + "</text>")
 }
 
-// paragraph draws a text in lines of a width, from its top, and returns its height.
-func (p *picture) paragraph(x, top, width float64, text, attributes string) float64 {
+// drawParagraph draws a text that is wrapped to a width, and returns its height.
+func (p *picture) drawParagraph(x, top, width float64, text, attributes string) float64 {
 	lines := wrap(text, width)
 	for i, line := range lines {
-		p.text(x, top+fontSize+float64(i)*lineHeight, line, attributes)
+		p.drawText(x, top+fontSize+float64(i)*lineHeight, line, attributes)
 	}
 	return float64(len(lines)) * lineHeight
 }
 
-func (p *picture) rectangle(x, y, width, height float64, attributes string) {
-	p.WriteString(`<rect x="` + pixels(x) + `" y="` + pixels(y) + `" width="` + pixels(width) + `" height="` + pixels(height) + `" ` + attributes + "/>")
+func (p *picture) drawRectangle(x, y, width, height float64, attributes string) {
+	p.WriteString(`<rect x="` + pixels(x) + `" y="` + pixels(y) +
+		`" width="` + pixels(width) + `" height="` + pixels(height) + `" ` + attributes + "/>")
 }
 
-func (p *picture) dot(x, y, radius float64, attributes string) {
+func (p *picture) drawDot(x, y, radius float64, attributes string) {
 	p.WriteString(`<circle cx="` + pixels(x) + `" cy="` + pixels(y) + `" r="` + pixels(radius) + `" ` + attributes + "/>")
 }
 
-// line draws a line through points, which are given as x and y in turn.
-func (p *picture) line(attributes string, points ...float64) {
-	p.WriteString(`<polyline fill="none" stroke="currentColor" stroke-linejoin="round" points="` + coordinates(points) + `" ` + attributes + "/>")
+// drawLine draws a line through points, which are given as x and y in turn.
+func (p *picture) drawLine(attributes string, points ...float64) {
+	p.WriteString(`<polyline fill="none" stroke="currentColor" stroke-linejoin="round" points="` + coordinates(points) +
+		`" ` + attributes + "/>")
 }
 
-// area fills the shape with these corners.
-func (p *picture) area(attributes string, points ...float64) {
+// fillPolygon fills the shape with these corners.
+func (p *picture) fillPolygon(attributes string, points ...float64) {
 	p.WriteString(`<polygon points="` + coordinates(points) + `" ` + attributes + "/>")
 }
 
-// group draws shapes in a colour.
-func (p *picture) group(c colour, draw func()) {
+// withColour calls draw inside a group that has a colour.
+func (p *picture) withColour(c colour, draw func()) {
 	p.WriteString("<g" + c.attributes() + ">")
 	draw()
 	p.WriteString("</g>")
 }
 
-// coordinates formats the attribute points of a line or an area.
+// coordinates formats the attribute "points" of a line or a polygon.
 func coordinates(points []float64) string {
 	words := make([]string, len(points))
 	for i, v := range points {
@@ -218,12 +223,13 @@ var escape = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&
 // firstWideRune is the first of the characters that are as wide as they are high, such as the Chinese ones.
 const firstWideRune = 0x2e80
 
-// textWidth estimates the width of a text. The reader's font is not known, so it is generous.
+// textWidth estimates the width of a text. The reader's font is not known, so the estimate is rather too large.
 func textWidth(text string) (width float64) {
+	const narrowWidth = 0.56 * fontSize
 	for _, r := range text {
-		width += 0.56 * fontSize
+		width += narrowWidth
 		if r >= firstWideRune {
-			width += 0.44 * fontSize
+			width += fontSize - narrowWidth
 		}
 	}
 	return width
@@ -236,7 +242,8 @@ func wrap(text string, width float64) (lines []string) {
 	}
 	begin, lastBreak := 0, 0
 	for i, r := range text {
-		if r == ' ' || r >= 0x4e00 && r < 0xa000 { // not before Chinese punctuation
+		isIdeograph := r >= 0x4e00 && r < 0xa000 // this excludes Chinese punctuation
+		if r == ' ' || isIdeograph {
 			lastBreak = i
 		}
 		if lastBreak > begin && textWidth(strings.TrimSpace(text[begin:i]+string(r))) > width {

@@ -12,60 +12,60 @@ import (
 
 // Bounds of a moving picture, so that its file stays small.
 const (
-	// MovingMessages is the largest number of messages in a moving picture.
-	MovingMessages = 400
-	// MovingChanges is the largest number of changes in the look of nodes, links and clients in a moving picture.
-	MovingChanges = 1500
+	// MovingMessagesMax is the largest number of messages in a moving picture.
+	MovingMessagesMax = 400
+	// MovingChangesMax is the largest number of changes in the look of nodes, links and clients in a moving picture.
+	MovingChangesMax = 1500
 )
 
-// movingEvents is the largest number of events in the time range of a moving picture.
-const movingEvents = 100_000
+// movingEventsMax is the largest number of events in the time range of a moving picture.
+const movingEventsMax = 100_000
 
-// Moving describes a moving picture: which time range of the run it repeats, and how long one
-// repetition takes. Lasts 0 chooses a duration in which people can follow the messages.
-type Moving struct {
+// MovingPicture describes a moving picture: which time range of the run it repeats, and how long one
+// repetition takes. If Duration is 0, a duration is chosen in which people can follow the messages.
+type MovingPicture struct {
 	Picture
 	From, Until consensus.Time
-	Lasts       consensus.Duration
-	// Steered means that a page controls the playback. The picture then has its times as attributes. It has no
-	// progress bar and no still picture.
-	Steered bool
+	Duration    consensus.Duration
+	// PageControlled means that a page controls the playback. The picture then has its times as attributes,
+	// and it has no progress bar and no still picture.
+	PageControlled bool
 }
 
-// The duration of a moving picture when Lasts is 0: the time range, slowed down by a factor,
+// The duration of a moving picture when Duration is 0: the time range, slowed down by a factor,
 // within these bounds.
 const (
-	movingSlower = 25
-	movingMin    = 4 * consensus.Second
-	movingMax    = 60 * consensus.Second
+	movingSlowdown    = 25
+	movingDurationMin = 4 * consensus.Second
+	movingDurationMax = 60 * consensus.Second
 )
 
-// RingMoving returns the ring over a time range as a standalone moving picture: SVG with
+// AnimateRing returns the ring over a time range as a standalone moving picture: SVG with
 // declarative animation (SMIL), without a script. Readers who prefer reduced motion see a still
 // picture of the end. The error is a sentence without a full stop.
-func RingMoving(s view.Scene, w, h float64, m Moving) ([]byte, error) {
+func AnimateRing(s view.Scene, w, h float64, m MovingPicture) ([]byte, error) {
 	switch {
 	case s.Run.Protocol == nil:
 		return nil, errors.New("there is no run to show")
 	case m.From < 0 || m.Until <= m.From:
 		return nil, errors.New("a moving picture shows a stretch of time that ends after it begins")
-	case m.Lasts < 0 || m.Lasts > 10*movingMax:
-		return nil, phrase.Errorf("a moving picture lasts at most {1} s", int(10*movingMax/consensus.Second))
+	case m.Duration < 0 || m.Duration > 10*movingDurationMax:
+		return nil, phrase.Errorf("a moving picture lasts at most {1} s", int(10*movingDurationMax/consensus.Second))
 	}
-	if m.Lasts == 0 {
-		m.Lasts = max(movingMin, min(movingMax, (m.Until-m.From)*movingSlower))
+	if m.Duration == 0 {
+		m.Duration = max(movingDurationMin, min(movingDurationMax, (m.Until-m.From)*movingSlowdown))
 	}
 	s.Selected, s.Hover, s.Frontier = view.Pick{T: -1}, view.Pick{T: -1}, m.Until
 	var err error
 	picture := renderThemes(w, h, m.Picture, func(out *svgPrinter, dark bool) {
 		s.Dark = dark
-		a := animation{svgPrinter: out, moving: &m, scene: s, w: w, h: h}
+		a := animation{svgPrinter: out, options: &m, scene: s, w: w, h: h}
 		if !m.Transparent {
-			out.background(-w, -h, 3*w, 3*h, pageTheme(dark).Paper)
+			out.printBackground(-w, -h, 3*w, 3*h, pageTheme(dark).Paper)
 		}
-		if err = a.printMovingParts(); err == nil && !m.Steered {
-			out.text(reducedMotion + "<g class=\"still\">\n")
-			a.printShapes(a.draw(s.Run.Moment(m.Until), func(d *ring) { a.ring.Draw(d.List, w, h, d.scene) }))
+		if err = a.printMovingParts(); err == nil && !m.PageControlled {
+			out.text(reducedMotionStyle + "<g class=\"still\">\n")
+			a.printShapes(a.shapesAt(s.Run.Moment(m.Until), func(d *ring) { a.ring.Draw(d.List, w, h, d.scene) }))
 			out.text("</g>\n")
 		}
 	})
@@ -75,32 +75,32 @@ func RingMoving(s view.Scene, w, h float64, m Moving) ([]byte, error) {
 	return picture, nil
 }
 
-// reducedMotion shows the still picture in place of the moving one to readers who prefer that.
-const reducedMotion = "<style>.still{display:none}@media(prefers-reduced-motion:reduce){.live{display:none}.still{display:inline}}</style>\n"
+// reducedMotionStyle shows the still picture in place of the moving one to readers who prefer that.
+const reducedMotionStyle = "<style>.still{display:none}@media(prefers-reduced-motion:reduce){.live{display:none}.still{display:inline}}</style>\n"
 
-// animation is one theme of a moving picture.
+// animation prints a moving picture in one theme, light or dark.
 type animation struct {
 	*svgPrinter
-	moving *Moving
-	scene  view.Scene
-	w, h   float64
-	ring   Ring
+	options *MovingPicture
+	scene   view.Scene
+	w, h    float64
+	ring    Ring
 }
 
-// position returns the position of a moment in the time range, from 0 to 1.
-func (a *animation) position(t consensus.Time) float64 {
-	return clamp(float64(t-a.moving.From)/float64(a.moving.Until-a.moving.From), 0, 1)
+// fractionAt returns how much of the time range has passed at a moment, from 0 to 1.
+func (a *animation) fractionAt(t consensus.Time) float64 {
+	return clamp(float64(t-a.options.From)/float64(a.options.Until-a.options.From), 0, 1)
 }
 
-// draw returns the shapes of a part of the ring at a moment, without the arcs of timers.
-func (a *animation) draw(at view.Cursor, draw func(d *ring)) []Shape {
+// shapesAt returns the shapes of a part of the ring at a moment, without the arcs of timers.
+func (a *animation) shapesAt(at view.Cursor, drawPart func(d *ring)) []Shape {
 	var l List
 	l.Begin()
 	s := a.scene
 	s.Cursor = at
 	d := a.ring.prepare(&l, a.w, a.h, &s)
 	d.withoutArcs = true
-	draw(d)
+	drawPart(d)
 	return l.Shapes()
 }
 
@@ -108,7 +108,7 @@ func (a *animation) draw(at view.Cursor, draw func(d *ring)) []Shape {
 func (a *animation) printShapes(shapes []Shape) {
 	for i := range shapes {
 		if op := shapes[i].Op; op != OpGroup && op != OpUngroup {
-			a.shape(&shapes[i])
+			a.printShape(&shapes[i])
 		}
 	}
 }
@@ -116,25 +116,25 @@ func (a *animation) printShapes(shapes []Shape) {
 // printMovingParts prints what moves: links and walls, messages and losses, then nodes and clients.
 func (a *animation) printMovingParts() error {
 	run := a.scene.Run
-	first, end := run.Before(a.moving.From), run.Before(a.moving.Until)
-	if end-first > movingEvents {
-		return phrase.Errorf("more than {1} events are in this stretch: choose a shorter one", movingEvents)
+	first, end := run.CountEventsUntil(a.options.From), run.CountEventsUntil(a.options.Until)
+	if end-first > movingEventsMax {
+		return phrase.Errorf("more than {1} events are in this stretch: choose a shorter one", movingEventsMax)
 	}
-	flights, err := followFlights(run, a.moving.From, end)
+	flights, err := trackFlights(run, a.options.From, end)
 	if err != nil {
 		return err
 	}
-	a.ring.places = run.NodesAfter(end)
+	a.ring.nodesMin = run.NodesAfter(end)
 	layout := a.ring.Layout(a.w, a.h, run.State(end))
 	sprites := newSprites(layout)
-	if err := a.record(sprites, first, end); err != nil {
+	if err := a.recordAppearances(sprites, first, end); err != nil {
 		return err
 	}
 	a.text("<g class=\"live\"")
-	if a.moving.Steered {
+	if a.options.PageControlled {
 		ms := float64(consensus.Millisecond)
-		a.text(` data-from="`).preciseNumber(float64(a.moving.From) / ms).text(`" data-until="`).preciseNumber(float64(a.moving.Until) / ms)
-		a.text(`" data-lasts="`).preciseNumber(float64(a.moving.Lasts) / float64(consensus.Second)).text(`"`)
+		a.text(` data-from="`).preciseNumber(float64(a.options.From) / ms).text(`" data-until="`).preciseNumber(float64(a.options.Until) / ms)
+		a.text(`" data-lasts="`).preciseNumber(float64(a.options.Duration) / float64(consensus.Second)).text(`"`)
 	}
 	a.text(">\n")
 	a.printSprite(&sprites[0], layout)
@@ -144,7 +144,7 @@ func (a *animation) printMovingParts() error {
 	for i := range sprites[1:] {
 		a.printSprite(&sprites[1+i], layout)
 	}
-	if !a.moving.Steered {
+	if !a.options.PageControlled {
 		a.printProgressBar()
 	}
 	a.text("</g>\n")
@@ -152,7 +152,7 @@ func (a *animation) printMovingParts() error {
 }
 
 // printVisibility animates the visibility of the element that was just begun: it is seen between two
-// positions in the time range.
+// fractions of the time range.
 func (a *animation) printVisibility(from, until float64) {
 	if from <= 0 && until >= 1 {
 		return
@@ -172,17 +172,17 @@ func (a *animation) printVisibility(from, until float64) {
 	if until < 1 {
 		a.text(";").preciseNumber(until)
 	}
-	a.text(`"`).repeat()
+	a.text(`"`).printRepeatAndClose()
 }
 
-// repeat ends an animation element that repeats for ever.
-func (a *animation) repeat() {
-	a.text(` dur="`).preciseNumber(float64(a.moving.Lasts) / float64(consensus.Second)).text(`s" repeatCount="indefinite"/>`)
+// printRepeatAndClose ends an animation element with the attributes that make it repeat for ever.
+func (a *animation) printRepeatAndClose() {
+	a.text(` dur="`).preciseNumber(float64(a.options.Duration) / float64(consensus.Second)).text(`s" repeatCount="indefinite"/>`)
 }
 
 // preciseNumber prints a number with five decimals.
 func (a *animation) preciseNumber(v float64) *animation {
-	a.b = strconv.AppendFloat(a.b, math.Round(v*1e5)/1e5, 'f', -1, 64)
+	a.buf = strconv.AppendFloat(a.buf, math.Round(v*1e5)/1e5, 'f', -1, 64)
 	return a
 }
 
@@ -210,7 +210,7 @@ func (a *animation) printProgressBar() {
 	a.text("<rect x=\"0\"").attribute("y", a.h-3)
 	a.attribute("height", 3)
 	a.text(` width="0"`)
-	a.colour("fill", accent)
-	a.text(`><animate attributeName="width" from="0" to="`).preciseNumber(a.w).text(`"`).repeat()
+	a.printColour("fill", accent)
+	a.text(`><animate attributeName="width" from="0" to="`).preciseNumber(a.w).text(`"`).printRepeatAndClose()
 	a.text("</rect>\n")
 }

@@ -96,7 +96,7 @@ func TestMovingPictureIsTheRingAtEveryMoment(t *testing.T) {
 		from, until := c.from*consensus.Millisecond, c.until*consensus.Millisecond
 		run := real(t, c.script, until)
 		s := view.Scene{Run: run}
-		b, err := scene.RingMoving(s, w, h, scene.Moving{
+		b, err := scene.AnimateRing(s, w, h, scene.MovingPicture{
 			Picture: scene.Picture{Title: "a <b> & \"c\"", Description: "d", Scheme: scene.Light}, From: from, Until: until,
 		})
 		if err != nil {
@@ -120,13 +120,13 @@ func TestMovingPictureIsTheRingAtEveryMoment(t *testing.T) {
 		for step := 1; step < 100; step++ {
 			moment := from + (until-from)*consensus.Time(step)/100 + 137
 			u := float64(moment-from) / float64(until-from)
-			st := run.State(run.Before(moment))
+			st := run.State(run.CountEventsUntil(moment))
 			layout := ring.Layout(w, h, st)
 			var want []onItsWay
 			for i := range st.Messages {
 				f := &st.Messages[i]
 				lane, _ := layout.Lane(f.From, f.To)
-				want = append(want, onItsWay{math.Round(lane.A.X), math.Round(lane.A.Y), scene.Place(layout, st, f, scene.Progress(f, moment))})
+				want = append(want, onItsWay{math.Round(lane.From.X), math.Round(lane.From.Y), scene.Place(layout, st, f, scene.Progress(f, moment))})
 			}
 			var got []onItsWay
 			var words []string
@@ -212,23 +212,23 @@ func TestMovingPicturesAreBounded(t *testing.T) {
 	run := real(t, "engine raft\nnodes 9\nclients 2\npace 100/s", 3*consensus.Second)
 	s := view.Scene{Run: run}
 	for _, c := range []struct {
-		m    scene.Moving
+		m    scene.MovingPicture
 		want string
 	}{
-		{scene.Moving{From: 5, Until: 5}, "that ends after it begins"},
-		{scene.Moving{From: -5, Until: 5}, "that ends after it begins"},
-		{scene.Moving{Until: 5, Lasts: 4000 * consensus.Second}, "lasts at most 600 s"},
-		{scene.Moving{Until: 3 * consensus.Second}, "choose a shorter one"},
+		{scene.MovingPicture{From: 5, Until: 5}, "that ends after it begins"},
+		{scene.MovingPicture{From: -5, Until: 5}, "that ends after it begins"},
+		{scene.MovingPicture{Until: 5, Duration: 4000 * consensus.Second}, "lasts at most 600 s"},
+		{scene.MovingPicture{Until: 3 * consensus.Second}, "choose a shorter one"},
 	} {
-		b, err := scene.RingMoving(s, 640, 480, c.m)
+		b, err := scene.AnimateRing(s, 640, 480, c.m)
 		if err == nil || !strings.Contains(err.Error(), c.want) || b != nil {
 			t.Errorf("%+v: %v, want %s", c.m, err, c.want)
 		}
 	}
-	if _, err := scene.RingMoving(view.Scene{Run: new(view.Run)}, 640, 480, scene.Moving{Until: 5}); err == nil {
+	if _, err := scene.AnimateRing(view.Scene{Run: new(view.Run)}, 640, 480, scene.MovingPicture{Until: 5}); err == nil {
 		t.Error("a picture of no run")
 	}
-	b, err := scene.RingMoving(s, 640, 480, scene.Moving{From: 2 * consensus.Second, Until: 2050 * consensus.Millisecond})
+	b, err := scene.AnimateRing(s, 640, 480, scene.MovingPicture{From: 2 * consensus.Second, Until: 2050 * consensus.Millisecond})
 	if err != nil || !strings.Contains(string(b), "prefers-color-scheme") || !strings.Contains(string(b), "prefers-reduced-motion") {
 		t.Errorf("neither for both schemes nor for less motion: %v", err)
 	}
@@ -241,7 +241,7 @@ func TestMovingPicturesAreBounded(t *testing.T) {
 func TestStandalonePictures(t *testing.T) {
 	run := real(t, troubled, 1250*consensus.Millisecond)
 	moment := 1230 * consensus.Millisecond
-	s := view.Scene{Run: run, Cursor: run.Moment(moment), Frontier: moment, Left: moment - 100*consensus.Millisecond, Span: 130 * consensus.Millisecond,
+	s := view.Scene{Run: run, Cursor: run.Moment(moment), Frontier: moment, DiagramStart: moment - 100*consensus.Millisecond, DiagramSpan: 130 * consensus.Millisecond,
 		Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 	for _, name := range []string{"ring", "logs", "diagram"} {
 		for _, scheme := range []scene.Scheme{scene.Both, scene.Light, scene.Dark} {
@@ -279,10 +279,10 @@ func TestStandalonePictures(t *testing.T) {
 }
 
 // movingParts returns the root of a light moving picture, and its group of moving parts.
-func movingParts(t *testing.T, s view.Scene, m scene.Moving) (root element, live *element) {
+func movingParts(t *testing.T, s view.Scene, m scene.MovingPicture) (root element, live *element) {
 	t.Helper()
 	m.Scheme = scene.Light
-	b, err := scene.RingMoving(s, 640, 480, m)
+	b, err := scene.AnimateRing(s, 640, 480, m)
 	if err == nil {
 		err = xml.Unmarshal(b, &root)
 	}
@@ -313,10 +313,10 @@ func TestAMovingPictureShowsWhatOneThatBeginsLaterShows(t *testing.T) {
 	const from, until = 600 * consensus.Millisecond, 1400 * consensus.Millisecond
 	for _, engine := range []string{"raft", "multipaxos"} {
 		s := view.Scene{Run: real(t, strings.Replace(troubled, "engine raft", "engine "+engine, 1), until)}
-		_, whole := movingParts(t, s, scene.Moving{From: from, Until: until, Steered: true})
+		_, whole := movingParts(t, s, scene.MovingPicture{From: from, Until: until, PageControlled: true})
 		s.Selected.Node, s.Hover.Node = 1, 2 // a picture has no selection
 		for moment := from + 7_000_137; moment < until; moment += 37 * consensus.Millisecond {
-			_, part := movingParts(t, s, scene.Moving{From: moment, Until: moment + 1, Steered: true})
+			_, part := movingParts(t, s, scene.MovingPicture{From: moment, Until: moment + 1, PageControlled: true})
 			got, want := resting(t, whole, float64(moment-from)/float64(until-from)), resting(t, part, 0)
 			if len(want) == 0 || !slices.Equal(got, want) {
 				extra := slices.DeleteFunc(slices.Clone(got), func(s string) bool { return slices.Contains(want, s) })
@@ -330,7 +330,7 @@ func TestAMovingPictureShowsWhatOneThatBeginsLaterShows(t *testing.T) {
 func TestTheArcsOfAMovingPictureRunDownWithTheTimers(t *testing.T) {
 	const until = 1400 * consensus.Millisecond
 	run := real(t, troubled, until)
-	_, live := movingParts(t, view.Scene{Run: run}, scene.Moving{From: until / 2, Until: until})
+	_, live := movingParts(t, view.Scene{Run: run}, scene.MovingPicture{From: until / 2, Until: until})
 	for moment := until/2 + 7_500_000; moment < until; moment += 13 * consensus.Millisecond {
 		u := float64(moment-until/2) / float64(until/2)
 		var got, want []float64
@@ -339,7 +339,7 @@ func TestTheArcsOfAMovingPictureRunDownWithTheTimers(t *testing.T) {
 				got = append(got, at(t, &e.Children[len(e.Children)-1], "values", u))
 			}
 		}
-		nodes := run.State(run.Before(moment)).Nodes
+		nodes := run.State(run.CountEventsUntil(moment)).Nodes
 		for i := range nodes {
 			if timer, _ := run.ArcTimer(&nodes[i]); nodes[i].Up && timer.Running() {
 				want = append(want, 1-scene.Remaining(timer, moment))
@@ -355,20 +355,20 @@ func TestASteeredPictureTellsItsTimesAndHasNoStillAndNoBar(t *testing.T) {
 	const ms = consensus.Millisecond
 	s := view.Scene{Run: real(t, "nodes 3", 3000*ms)}
 	for _, c := range []struct {
-		moving scene.Moving
+		moving scene.MovingPicture
 		times  string
 	}{
-		{scene.Moving{From: 100 * ms, Until: 300 * ms}, "  "},
-		{scene.Moving{From: 100 * ms, Until: 300 * ms, Steered: true}, "100 300 5"},
-		{scene.Moving{Until: 10 * ms, Steered: true}, "0 10 4"},
-		{scene.Moving{Until: 2500 * ms, Steered: true}, "0 2500 60"},
-		{scene.Moving{Until: 10 * ms, Lasts: 600_000 * ms, Steered: true}, "0 10 600"},
+		{scene.MovingPicture{From: 100 * ms, Until: 300 * ms}, "  "},
+		{scene.MovingPicture{From: 100 * ms, Until: 300 * ms, PageControlled: true}, "100 300 5"},
+		{scene.MovingPicture{Until: 10 * ms, PageControlled: true}, "0 10 4"},
+		{scene.MovingPicture{Until: 2500 * ms, PageControlled: true}, "0 2500 60"},
+		{scene.MovingPicture{Until: 10 * ms, Duration: 600_000 * ms, PageControlled: true}, "0 10 600"},
 	} {
 		root, live := movingParts(t, s, c.moving)
 		times := live.get("data-from") + " " + live.get("data-until") + " " + live.get("data-lasts")
 		still := slices.ContainsFunc(root.Children, func(e element) bool { return e.get("class") == "still" && len(e.Children) > 0 })
 		bar := slices.ContainsFunc(live.Children, func(e element) bool { return e.XMLName.Local == "rect" })
-		if times != c.times || still == c.moving.Steered || bar == c.moving.Steered {
+		if times != c.times || still == c.moving.PageControlled || bar == c.moving.PageControlled {
 			t.Errorf("%+v: the times are %q; a still picture: %t; a bar: %t", c.moving, times, still, bar)
 		}
 	}
@@ -377,9 +377,9 @@ func TestASteeredPictureTellsItsTimesAndHasNoStillAndNoBar(t *testing.T) {
 func TestAMovingPictureHasACrossForEachLostMessage(t *testing.T) {
 	const until = 600 * consensus.Millisecond
 	run := real(t, "nodes 3\nloss 30%", until)
-	_, live := movingParts(t, view.Scene{Run: run}, scene.Moving{Until: until})
+	_, live := movingParts(t, view.Scene{Run: run}, scene.MovingPicture{Until: until})
 	losses, crosses := 0, 0
-	for i := range run.Before(until) {
+	for i := range run.CountEventsUntil(until) {
 		if run.Event(i).Kind == trace.Loss {
 			losses++
 		}
@@ -400,7 +400,7 @@ func TestAMovingPictureHasACrossForEachLostMessage(t *testing.T) {
 func TestAMovingPictureEndsAsItsStillPicture(t *testing.T) {
 	const until = 50 * consensus.Millisecond // no timer has expired yet, so there are no messages
 	run := real(t, "nodes 4\nat 10ms partition n1 | n2 n3 n4\nat 20ms crash n2\nat 30ms cut n3 > n4\nat 40ms add n5", until)
-	root, live := movingParts(t, view.Scene{Run: run}, scene.Moving{Until: until})
+	root, live := movingParts(t, view.Scene{Run: run}, scene.MovingPicture{Until: until})
 	got := resting(t, live, .999)
 	var onlyStill []string
 	for _, e := range root.Children[len(root.Children)-1].Children {

@@ -13,56 +13,56 @@ import (
 
 // Sizes of bundles.
 const (
-	bundleLines = .6 // messages per pixel of width above which they are bundled
-	bundleWidth = 7. // the smallest width of a bar, in pixels
+	linesPerPixelMax = .6 // messages per pixel of width above which they are bundled
+	barWidthMin      = 7. // in pixels
 )
 
-// received returns how many messages a node received between two events.
-func (x *Index) received(node consensus.NodeID, from, to int) int {
-	first, _ := slices.BinarySearch(x.deliveries[node-1], uint32(from))
-	end, _ := slices.BinarySearch(x.deliveries[node-1], uint32(to))
+// countReceived returns how many messages a node received between two events.
+func (x *Index) countReceived(node consensus.NodeID, fromEvent, toEvent int) int {
+	first, _ := slices.BinarySearch(x.deliveries[node-1], uint32(fromEvent))
+	end, _ := slices.BinarySearch(x.deliveries[node-1], uint32(toEvent))
 	return end - first
 }
 
 // drawBundles draws the bars. They begin at round times, so that they do not flicker while the window moves.
 func (d *diagram) drawBundles() {
-	step := tickStep(d.Span, d.w-d.gutter, bundleWidth)
-	first := max(0, d.Left) / step * step
-	right := d.right()
-	var edges []int // the number of events before each bar, and after the last one
-	for t := first; t < right+step; t += step {
-		edges = append(edges, d.run.Before(min(t, right)))
+	step := tickStep(d.Span, d.w-d.gutter, barWidthMin)
+	firstBarTime := max(0, d.Left) / step * step
+	right := d.rightEdgeTime()
+	var eventsBefore []int // the number of events before each bar, and after the last one
+	for t := firstBarTime; t < right+step; t += step {
+		eventsBefore = append(eventsBefore, d.run.CountEventsUntil(min(t, right)))
 	}
-	most := 1
-	counts := make([]int, 0, d.nodes*len(edges))
-	for node := range d.nodes {
-		for i := range len(edges) - 1 {
-			n := d.Index.received(consensus.NodeID(node+1), edges[i], edges[i+1])
+	fullScale := 1 // the number of messages for which a bar has its full height
+	counts := make([]int, 0, d.nodeLanes*len(eventsBefore))
+	for node := range d.nodeLanes {
+		for i := range len(eventsBefore) - 1 {
+			n := d.Index.countReceived(consensus.NodeID(node+1), eventsBefore[i], eventsBefore[i+1])
 			counts = append(counts, n)
-			for most < n {
-				most *= 2 // in steps, so that the bars keep their height for a while
+			for fullScale < n {
+				fullScale *= 2 // it grows in steps, so that the bars keep their height for a while
 			}
 		}
 	}
-	width := d.x(first+step) - d.x(first) - 1
-	for node := range d.nodes {
+	width := d.x(firstBarTime+step) - d.x(firstBarTime) - 1
+	for node := range d.nodeLanes {
 		id := consensus.NodeID(node + 1)
 		y, _ := d.y(id)
-		for i := range len(edges) - 1 {
-			n := counts[node*(len(edges)-1)+i]
+		for i := range len(eventsBefore) - 1 {
+			n := counts[node*(len(eventsBefore)-1)+i]
 			if n == 0 {
 				continue
 			}
-			t := first + consensus.Time(i)*step
+			t := firstBarTime + consensus.Time(i)*step
 			term := consensus.Term(0)
-			if at := d.Index.changeAt(id, t+step); at >= 0 {
-				term = d.Index.lanes[node][at].term
+			if change := d.Index.changeAt(id, t+step); change >= 0 {
+				term = d.Index.nodeChanges[node][change].term
 			}
 			fill, _ := d.termColours(term)
 			// The square root keeps the bars of followers visible beside that of the leader.
-			height := max(2, d.gap*.9*math.Sqrt(float64(n)/float64(most)))
+			height := max(2, d.laneHeight*.9*math.Sqrt(float64(n)/float64(fullScale)))
 			d.Rect(Style{Fill: fill.withAlpha(.38)}, d.x(t), y-height/2, width, height, 0)
 		}
 	}
-	d.Label(Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, Size: 10, Align: End}, d.w-6, 10, texts.Get("scene.received"))
+	d.Label(Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Align: End}, d.w-6, 10, texts.Get("scene.received"))
 }

@@ -17,7 +17,7 @@ func TestNineNodesUnderLoadStayLegible(t *testing.T) {
 	draw := func(p interface {
 		Draw(*scene.List, float64, float64, *view.Scene)
 	}, w, h float64, span consensus.Time) []scene.Shape {
-		s := view.Scene{Run: run, Cursor: run.Moment(end), Frontier: end, Left: end - span, Span: span, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+		s := view.Scene{Run: run, Cursor: run.Moment(end), Frontier: end, DiagramStart: end - span, DiagramSpan: span, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 		var list scene.List
 		list.Begin()
 		p.Draw(&list, w, h, &s)
@@ -26,8 +26,8 @@ func TestNineNodesUnderLoadStayLegible(t *testing.T) {
 	names := 0
 	for _, shape := range draw(&scene.Logs{}, 440, 124, 0) {
 		if shape.Op == scene.OpLabel && shape.Text == "N"+strconv.Itoa(names+1) {
-			if names++; shape.N[1] > 124 {
-				t.Errorf("%s stands below the logs, at %v", shape.Text, shape.N)
+			if names++; shape.Operands[1] > 124 {
+				t.Errorf("%s stands below the logs, at %v", shape.Text, shape.Operands)
 			}
 		}
 	}
@@ -42,7 +42,7 @@ func TestNineNodesUnderLoadStayLegible(t *testing.T) {
 			case scene.OpLine:
 				lines++
 			case scene.OpRect:
-				bars[shape.N[1]+shape.N[3]/2]++
+				bars[shape.Operands[1]+shape.Operands[3]/2]++
 			}
 		}
 		return lines, bars

@@ -42,10 +42,10 @@ func labelsOf(list []Shape) map[string]Shape {
 // happened.
 func TestMilestonesStandInBothDiagrams(t *testing.T) {
 	s := sceneOf(t, "work")
-	at := s.Left + s.Span/2
+	at := s.DiagramStart + s.DiagramSpan/2
 	late := s.Frontier + 1
-	ours := Diagram{Index: new(Index), Title: "Raft", Bare: true, Marks: []Milestone{{T: at, Text: "leader"}, {T: late, Text: "later"}}}
-	theirs := Diagram{Index: new(Index), Title: "Multi-Paxos", Marks: []Milestone{{T: at, Text: "leader", Theirs: true}}}
+	ours := Diagram{Index: new(Index), Title: "Raft", HideTimeAxis: true, Milestones: []Milestone{{T: at, Text: "leader"}, {T: late, Text: "later"}}}
+	theirs := Diagram{Index: new(Index), Title: "Multi-Paxos", Milestones: []Milestone{{T: at, Text: "leader", InOtherRun: true}}}
 	upper, lower := shapes(t, &ours, 900, 200, s), shapes(t, &theirs, 900, 200, s)
 	up, low := labelsOf(upper), labelsOf(lower)
 	if _, ok := up["ms"]; ok {
@@ -65,8 +65,8 @@ func TestMilestonesStandInBothDiagrams(t *testing.T) {
 	}
 	line := func(list []Shape) (x float64) {
 		for _, shape := range list {
-			if shape.Op == OpLine && shape.N[0] == shape.N[2] && shape.N[3] > 150 && (shape.Style.Width == 1.25 || shape.Style.DashOff == 4) {
-				x = shape.N[0]
+			if shape.Op == OpLine && shape.Operands[0] == shape.Operands[2] && shape.Operands[3] > 150 && (shape.Style.Width == 1.25 || shape.Style.DashOff == 4) {
+				x = shape.Operands[0]
 			}
 		}
 		return x
@@ -81,22 +81,22 @@ func TestMilestonesStandInBothDiagrams(t *testing.T) {
 // The timeline shows two runs one below the other, with the same scale.
 func TestTimelineComparesRuns(t *testing.T) {
 	s, other := sceneOf(t, "work"), sceneOf(t, "faults")
-	g := Timeline{With: []*view.Run{other.Run}}
+	g := Timeline{OtherRuns: []*view.Run{other.Run}}
 	for _, h := range []float64{24, 40, 56, 80} {
 		bars := map[float64]float64{}
 		for _, shape := range shapes(t, &g, 600, h, s) {
-			if shape.Op == OpRect && shape.N[4] == 3 {
-				bars[shape.N[1]] = shape.N[3]
+			if shape.Op == OpRect && shape.Operands[4] == 3 {
+				bars[shape.Operands[1]] = shape.Operands[3]
 			}
-			if shape.Op != OpClip && shape.Op != OpUnclip && len(shape.N) > 1 && (shape.N[1] < -12 || shape.N[1] > h+12) {
-				t.Errorf("at a height of %v something is drawn at %v: %+v", h, shape.N[1], shape)
+			if shape.Op != OpClip && shape.Op != OpUnclip && len(shape.Operands) > 1 && (shape.Operands[1] < -12 || shape.Operands[1] > h+12) {
+				t.Errorf("at a height of %v something is drawn at %v: %+v", h, shape.Operands[1], shape)
 			}
 		}
 		if len(bars) != 2 {
 			t.Errorf("at a height of %v there are bars at %v, want two", h, bars)
 		}
 	}
-	if got := g.At(12+576, &s); got != max(s.Frontier, s.Cursor.T) {
+	if got := g.MomentAt(12+576, &s); got != max(s.Frontier, s.Cursor.T) {
 		t.Errorf("the right end is %v", got)
 	}
 }
@@ -105,7 +105,7 @@ func TestTitlesStandInTheCorner(t *testing.T) {
 	s := sceneOf(t, "election")
 	list := shapes(t, &Ring{Title: "Multi-Paxos"}, 280, 300, s)
 	l, ok := labelsOf(list)["Multi-Paxos"]
-	if !ok || l.N[0] > 20 || l.N[1] > 24 {
+	if !ok || l.Operands[0] > 20 || l.Operands[1] > 24 {
 		t.Errorf("the ring's title is %+v", l)
 	}
 	for _, shape := range shapes(t, &Ring{}, 280, 300, s) {
@@ -129,7 +129,7 @@ func TestRingAtHalfWidth(t *testing.T) {
 				if _, ok := labels[n.ID.String()]; !ok {
 					t.Errorf("%s at %v: %v has no name", run, size, n.ID)
 				}
-				p, radius, _ := r.Layout(size[0], size[1], s.Run.State(s.Cursor.Events)).Of(n.ID)
+				p, radius, _ := r.Layout(size[0], size[1], s.Run.State(s.Cursor.Events)).Locate(n.ID)
 				if radius < 13 || p.X < radius || p.X > size[0]-radius {
 					t.Errorf("%s at %v: %v stands at %v with a radius of %v", run, size, n.ID, p, radius)
 				}

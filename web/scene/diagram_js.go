@@ -9,39 +9,39 @@ import (
 	"parley/web/view"
 )
 
-// redrawInterval is the longest time between two drawings while a run plays, in ms.
-const redrawInterval = 100
+// redrawIntervalMs is the longest time between two drawings while a run plays.
+const redrawIntervalMs = 100
 
 // DiagramPainter draws the space-time diagram on a surface of the page.
 type DiagramPainter struct {
 	*surface
 	Diagram
-	inputs  diagramInputs
-	marks   []Milestone // the milestones that were drawn
-	drawnAt float64     // the time of the last drawing, in ms
+	drawnInputs     diagramInputs
+	drawnMilestones []Milestone
+	drawnAtMs       float64
 }
 
 // diagramInputs holds the inputs of a drawing besides its scene and its milestones.
 type diagramInputs struct {
-	title string
-	bare  bool
-	forks int // Run.Forks
+	title        string
+	hideTimeAxis bool
+	forkCount    int // Run.Forks
 }
 
 // Paint draws a scene. It keeps the last drawing when the difference would not be seen.
 func (d *DiagramPainter) Paint(s view.Scene) {
 	now := js.Global().Get("performance").Call("now").Float()
-	inputs := diagramInputs{d.Title, d.Bare, s.Run.Forks()}
-	unchanged := d.painted && inputs == d.inputs && slices.Equal(d.Marks, d.marks)
-	if unchanged && now-d.drawnAt < redrawInterval && looksSame(&d.scene, &s, d.axes.pixel(d.ratio)) {
+	inputs := diagramInputs{d.Title, d.HideTimeAxis, s.Run.Forks()}
+	unchanged := d.hasScene && inputs == d.drawnInputs && slices.Equal(d.Milestones, d.drawnMilestones)
+	if unchanged && now-d.drawnAtMs < redrawIntervalMs && looksSame(&d.scene, &s, d.axes.timePerPixel(d.pixelRatio)) {
 		return
 	}
-	d.inputs, d.marks, d.drawnAt = inputs, append(d.marks[:0], d.Marks...), now
+	d.drawnInputs, d.drawnMilestones, d.drawnAtMs = inputs, append(d.drawnMilestones[:0], d.Milestones...), now
 	d.surface.Paint(s)
 }
 
 // NewDiagram makes a space-time diagram on a surface of the page. It calls Events.Window when a
-// visitor moves or zooms it; the page sets Scene.Left and Scene.Span accordingly.
+// visitor moves or zooms it; the page sets Scene.DiagramStart and Scene.DiagramSpan accordingly.
 func NewDiagram(element js.Value, events Events) *DiagramPainter {
 	d := &DiagramPainter{surface: newSurface(element, "pan-y", events, "canvas"), Diagram: Diagram{Index: new(Index)}}
 	d.paint = func() { d.Diagram.Draw(&d.list, d.w, d.h, &d.scene) }
@@ -52,53 +52,59 @@ func NewDiagram(element js.Value, events Events) *DiagramPainter {
 		}
 		return ""
 	}
-	d.Drag = func(from, to Point) { d.move(d.window().Pan((from.X - to.X) / d.width())) }
-	d.Pinch = func(middle Point, factor float64) { d.move(d.window().Zoom(d.fractionAt(middle), factor)) }
+	d.Drag = func(from, to Point) { d.setWindow(d.window().Pan((from.X - to.X) / d.lanesWidth())) }
+	d.Pinch = func(middle Point, factor float64) { d.setWindow(d.window().Zoom(d.fractionAt(middle), factor)) }
 	d.listen("wheel", func(e js.Value) {
-		dx, dy := wheel(e)
-		v := d.window().Zoom(d.fractionAt(d.point(e)), wheelZoom(dy))
+		dx, dy := wheelDelta(e)
+		window := d.window().Zoom(d.fractionAt(d.eventPoint(e)), wheelZoomFactor(dy))
 		if math.Abs(dx) > math.Abs(dy) || e.Get("shiftKey").Bool() {
-			v = d.window().Pan((dx + dy) / d.width())
+			window = d.window().Pan((dx + dy) / d.lanesWidth())
 		}
-		if v != d.window() { // otherwise the page scrolls
+		if window != d.window() { // otherwise the page scrolls
 			e.Call("preventDefault")
-			d.move(v)
+			d.setWindow(window)
 		}
 	})
-	zoom := func(factor float64) func() { // around the cursor, or the edge that is nearest to it
+	const zoomStep, arrowStep, pageStep = 1.5, .1, .9 // a factor, and two fractions of the window
+	zoom := func(factor float64) func() {             // around the cursor, or the edge that is nearest to it
 		return func() {
-			d.move(d.window().Zoom(clamp(float64(d.scene.Cursor.T-d.scene.Left)/float64(max(1, d.scene.Span)), 0, 1), factor))
+			d.setWindow(d.window().Zoom(clamp(float64(d.scene.Cursor.T-d.scene.DiagramStart)/float64(max(1, d.scene.DiagramSpan)), 0, 1), factor))
 		}
 	}
-	pan := func(by float64) func() { return func() { d.move(d.window().Pan(by)) } }
-	d.focusable("img", texts.Get("diagram.says"), map[string]func(){
-		"+": zoom(1.5), "=": zoom(1.5), "-": zoom(1 / 1.5), "_": zoom(1 / 1.5),
-		"ArrowLeft": pan(-.1), "ArrowRight": pan(.1), "PageUp": pan(-.9), "PageDown": pan(.9),
-		"Home": func() { d.move(Window{Span: d.window().Span}) },
-		"End":  func() { d.move(d.window().Keep(latestSeen(&d.scene))) },
+	pan := func(fraction float64) func() { return func() { d.setWindow(d.window().Pan(fraction)) } }
+	d.makeFocusable("img", texts.Get("diagram.says"), map[string]func(){
+		"+": zoom(zoomStep), "=": zoom(zoomStep), "-": zoom(1 / zoomStep), "_": zoom(1 / zoomStep),
+		"ArrowLeft": pan(-arrowStep), "ArrowRight": pan(arrowStep), "PageUp": pan(-pageStep), "PageDown": pan(pageStep),
+		"Home": func() { d.setWindow(Window{Span: d.window().Span}) },
+		"End":  func() { d.setWindow(d.window().ScrollTo(latestSeen(&d.scene))) },
 	})
 	return d
 }
 
 // window returns the time range that is shown.
-func (d *DiagramPainter) window() Window { return Window{d.scene.Left, max(d.scene.Span, SpanMin)} }
+func (d *DiagramPainter) window() Window {
+	return Window{d.scene.DiagramStart, max(d.scene.DiagramSpan, SpanMin)}
+}
 
-// width returns the width of the lanes in pixels.
-func (d *DiagramPainter) width() float64 { return max(1, d.w-d.axes.gutter) }
+// lanesWidth returns the width of the lanes in pixels.
+func (d *DiagramPainter) lanesWidth() float64 { return max(1, d.w-d.axes.gutter) }
 
 // fractionAt returns the horizontal position of a point in the window, from 0 to 1.
 func (d *DiagramPainter) fractionAt(p Point) float64 {
-	return clamp((p.X-d.axes.gutter)/d.width(), 0, 1)
+	return clamp((p.X-d.axes.gutter)/d.lanesWidth(), 0, 1)
 }
 
-// move shows another time range, and reports it to the page.
-func (d *DiagramPainter) move(v Window) {
-	d.scene.Left, d.scene.Span = v.Left, v.Span
+// setWindow shows another time range, and reports it to the page.
+func (d *DiagramPainter) setWindow(window Window) {
+	d.scene.DiagramStart, d.scene.DiagramSpan = window.Left, window.Span
 	if d.events.Window != nil {
-		d.events.Window(v.Left, v.Span)
+		d.events.Window(window.Left, window.Span)
 	}
 	d.repaint()
 }
 
-// wheelZoom converts the movement of a mouse wheel to a zoom factor.
-func wheelZoom(delta float64) float64 { return math.Exp(clamp(-delta, -240, 240) * .0025) }
+// wheelZoomFactor converts the movement of a mouse wheel to a zoom factor.
+func wheelZoomFactor(delta float64) float64 {
+	const pixelsMax, zoomPerPixel = 240, .0025
+	return math.Exp(clamp(-delta, -pixelsMax, pixelsMax) * zoomPerPixel)
+}

@@ -21,7 +21,7 @@ type drawnDiagram struct {
 // drawDiagram draws a run that was seen up to a moment. adjust may change the scene first.
 func drawDiagram(t *testing.T, run *view.Run, seen consensus.Time, adjust func(*view.Scene)) *drawnDiagram {
 	d := &drawnDiagram{Diagram: Diagram{Index: new(Index)}, scene: sceneAt(run, seen)}
-	d.scene.Left, d.scene.Span = 0, 100*ms
+	d.scene.DiagramStart, d.scene.DiagramSpan = 0, 100*ms
 	if adjust != nil {
 		adjust(&d.scene)
 	}
@@ -32,12 +32,12 @@ func drawDiagram(t *testing.T, run *view.Run, seen consensus.Time, adjust func(*
 // place names the nearest lane and the millisecond of a point: "N2@40". The time axis counts as one more lane.
 func (d *drawnDiagram) place(x, y float64) string {
 	a := &d.axes
-	lane := int((y - a.top()) / a.gap)
+	lane := int((y - a.topMargin()) / a.laneHeight)
 	name := fmt.Sprint("N", lane+1)
-	if lane >= a.nodes {
-		name = fmt.Sprint("C", lane-a.nodes+1)
+	if lane >= a.nodeLanes {
+		name = fmt.Sprint("C", lane-a.nodeLanes+1)
 	}
-	return fmt.Sprintf("%s@%.0f", name, float64(a.t(x))/float64(ms))
+	return fmt.Sprintf("%s@%.0f", name, float64(a.timeAt(x))/float64(ms))
 }
 
 // point is the opposite of place.
@@ -49,21 +49,23 @@ func (d *drawnDiagram) point(id consensus.NodeID, at consensus.Time) Point {
 // where lists the places of the matching shapes right of the names. A line has two places, and a label has its text.
 func (d *drawnDiagram) where(op Op, matches func(Style) bool) string {
 	return describeShapes(d.list, func(s Shape) string {
-		if s.Op != op || !matches(s.Style) || s.N[0] < d.axes.gutter-4 {
+		if s.Op != op || !matches(s.Style) || s.Operands[0] < d.axes.gutter-4 {
 			return ""
 		}
 		switch op {
 		case OpLine:
-			return d.place(s.N[0], s.N[1]) + "-" + d.place(s.N[2], s.N[3])
+			return d.place(s.Operands[0], s.Operands[1]) + "-" + d.place(s.Operands[2], s.Operands[3])
 		case OpRect:
-			return d.place(s.N[0]+s.N[2]/2, s.N[1]+s.N[3]/2)
+			return d.place(s.Operands[0]+s.Operands[2]/2, s.Operands[1]+s.Operands[3]/2)
 		}
-		return strings.TrimSpace(d.place(s.N[0], s.N[1]) + " " + s.Text)
+		return strings.TrimSpace(d.place(s.Operands[0], s.Operands[1]) + " " + s.Text)
 	})
 }
 
 // windowFrom moves the left end of the window.
-func windowFrom(left consensus.Time) func(*view.Scene) { return func(s *view.Scene) { s.Left = left } }
+func windowFrom(left consensus.Time) func(*view.Scene) {
+	return func(s *view.Scene) { s.DiagramStart = left }
+}
 
 func TestALaneMarksEachChangeOnceAndOnlyInsideTheWindow(t *testing.T) {
 	r := newSample(3, 0)
@@ -125,11 +127,11 @@ func TestEventsAreMarkedOnTheLaneOfTheirOwner(t *testing.T) {
 	expect(t, "waiting", d.where(OpLine, func(s Style) bool { return s.Width == 6 && s.Stroke == theme.Faint }),
 		"C1@30-C1@40, C1@10-C1@20")
 	expect(t, "timeouts", d.where(OpCircle, func(s Style) bool { return s.Stroke == theme.Text }), "N1@15")
-	expect(t, "commits whose numbers have room", d.where(OpLabel, func(s Style) bool { return s.Size == 9 }),
+	expect(t, "commits whose numbers have room", d.where(OpLabel, func(s Style) bool { return s.FontSize == 9 }),
 		"N2@45 1, N3@45 1, N2@55 3")
 	expect(t, "giving up, the wipe and the violation", d.where(OpLine, func(s Style) bool { return s.Stroke == theme.Danger }),
 		"C1@40-C1@40, C1@40-C1@40, N3@59-N3@61, N3@59-N3@61, N1@70-C3@70")
-	expect(t, "names", describeShapes(d.list, func(s Shape) string { return when(s.N[0] < d.axes.gutter, s.Text) }),
+	expect(t, "names", describeShapes(d.list, func(s Shape) string { return when(s.Operands[0] < d.axes.gutter, s.Text) }),
 		"ms, N1, N2, N3, C1, C2")
 }
 
@@ -166,7 +168,7 @@ func TestAMarkIsEasierToHitThanTheMessageBesideIt(t *testing.T) {
 			t.Errorf("%v pixels below the mark one picks %+v, want message %d", below, pick, message)
 		}
 	}
-	if pick := d.Pick(d.lines[1].b, reachMouse, &d.scene); pick.Message != 2 || pick.T != 70*ms {
+	if pick := d.Pick(d.lines[1].to, reachMouse, &d.scene); pick.Message != 2 || pick.T != 70*ms {
 		t.Errorf("the tip of a message in flight picks %+v, want its sending", pick)
 	}
 }
@@ -181,7 +183,7 @@ func TestMessagesShowTheirKindAndWhatIsSelected(t *testing.T) {
 	r.Send(50*ms, 3, consensus.Client(1), consensus.KindReply, 0, 1, 10*ms, 0)
 	d := drawDiagram(t, r.View(), 60*ms, func(s *view.Scene) { s.Selected.Message, s.Hover.Message = 3, 4 })
 	theme := panelTheme(false)
-	term, _ := theme.hue(d.scene.Run.TermSlot(1))
+	term, _ := theme.coloursOfHue(d.scene.Run.TermSlot(1))
 	in := func(c RGBA) func(Style) bool { return func(s Style) bool { return s.Stroke == c } }
 	expect(t, "requests", d.where(OpLine, in(term.withAlpha(.85))), "N1@10-N2@20, N1@10-N2@20")
 	expect(t, "replies", d.where(OpLine, in(term.withAlpha(.6))), "N2@20-N1@30")
@@ -201,7 +203,7 @@ func TestTheLineOfAnOverdueMessageReachesThePresent(t *testing.T) {
 	run := r.View()
 	for seen, want := range map[consensus.Time]string{40 * ms: "N2@40", 80 * ms: "N2@50"} {
 		d := drawDiagram(t, run, seen, nil)
-		expect(t, fmt.Sprint("its end at ", seen), d.place(d.lines[0].b.X, d.lines[0].b.Y), want)
+		expect(t, fmt.Sprint("its end at ", seen), d.place(d.lines[0].to.X, d.lines[0].to.Y), want)
 	}
 }
 
@@ -231,7 +233,7 @@ func TestTheAxisAndTheCursorTellTheTime(t *testing.T) {
 		at           consensus.Time
 		cursor, veil string // the veil is given by its middle
 	}{{20 * ms, "", "N2@85"}, {55 * ms, "N1@55-C1@55", "N2@95"}, {140 * ms, "", ""}} {
-		d := drawDiagram(t, run, 200*ms, func(s *view.Scene) { s.Left, s.Cursor = 35*ms, run.Moment(c.at) })
+		d := drawDiagram(t, run, 200*ms, func(s *view.Scene) { s.DiagramStart, s.Cursor = 35*ms, run.Moment(c.at) })
 		expect(t, "cursor", d.where(OpLine, cursor), c.cursor)
 		expect(t, "veil over the future", d.where(OpRect, veil), c.veil)
 	}
@@ -240,7 +242,7 @@ func TestTheAxisAndTheCursorTellTheTime(t *testing.T) {
 	times := func(s Style) bool { return s.Mono }
 	expect(t, "times", d.where(OpLabel, times),
 		"C1@40 40, C1@50 50, C1@60 60, C1@70 70, C1@80 80, C1@90 90, C1@100 100, C1@110 110, C1@120 120")
-	d.Bare = true
+	d.HideTimeAxis = true
 	d.list = shapes(t, d, 1048, 300, d.scene)
 	expect(t, "times of a bare diagram", d.where(OpLabel, times), "")
 }

@@ -9,12 +9,12 @@ import (
 
 // messageLine is a message with the ends of its line.
 type messageLine struct {
-	id   uint32
-	a, b Point
+	id       uint32
+	from, to Point
 }
 
-// band holds the lines of one style, which are drawn together.
-type band struct {
+// lineBatch holds the lines of one style, which are drawn together.
+type lineBatch struct {
 	style Style
 	lines []messageLine
 }
@@ -24,139 +24,143 @@ const opaqueLinesMax = 300
 
 // drawMessages draws the messages of the window, grouped by style.
 func (d *diagram) drawMessages() {
-	first, end := d.Index.sendsBetween(d.Left, d.right())
+	first, end := d.Index.sendsBetween(d.Left, d.rightEdgeTime())
 	stride := uint32(1)
-	for (end-first)/stride > linesMax {
+	for (end-first)/stride > drawnLinesMax {
 		stride *= 2
 	}
-	count := (end - first) / stride
-	d.detail = float64(count) < (d.w-d.gutter)/6
-	d.dense = d.w-d.gutter > 10*bundleWidth && float64(end-first) > (d.w-d.gutter)*bundleLines
-	if d.dense {
+	lineCount := (end - first) / stride
+	const pixelsPerDetailedLine, barsMin = 6, 10
+	width := d.w - d.gutter
+	d.showsDetail = float64(lineCount) < width/pixelsPerDetailedLine
+	d.isBundled = width > barsMin*barWidthMin && float64(end-first) > width*linesPerPixelMax
+	if d.isBundled {
 		d.drawBundles()
 		return
 	}
 	for id := (first + stride - 1) / stride * stride; id < end; id += stride {
 		d.addMessage(id)
 	}
-	for i := range d.bands {
-		b := &d.bands[i]
-		if len(b.lines) == 0 {
+	for i := range d.lineBatches {
+		batch := &d.lineBatches[i]
+		if len(batch.lines) == 0 {
 			continue
 		}
-		if count > opaqueLinesMax {
-			d.Alpha(clamp(opaqueLinesMax/float64(count), .3, 1))
+		if lineCount > opaqueLinesMax {
+			d.Alpha(clamp(opaqueLinesMax/float64(lineCount), .3, 1))
 		}
-		for _, l := range b.lines {
-			d.Line(b.style, l.a.X, l.a.Y, l.b.X, l.b.Y)
+		for _, l := range batch.lines {
+			d.Line(batch.style, l.from.X, l.from.Y, l.to.X, l.to.Y)
 		}
 		d.Alpha(1)
 	}
-	if d.detail {
+	if d.showsDetail {
 		d.drawLabels()
 	}
 }
 
 // lineOf returns the line of a message, the event that sent it and the event that ended it (nil
 // while the message is in flight). It returns false for a message that is not in the window.
-func (d *diagram) lineOf(id uint32) (l messageLine, send, ended *trace.Event, ok bool) {
-	sentAt, endedAt := d.run.Message(id)
-	if sentAt < 0 {
-		return l, nil, nil, false
+func (d *diagram) lineOf(id uint32) (line messageLine, send, ending *trace.Event, ok bool) {
+	sendIndex, endIndex := d.run.MessageEvents(id)
+	if sendIndex < 0 {
+		return line, nil, nil, false
 	}
-	send = d.run.Event(sentAt)
-	ya, okA := d.y(send.Node)
-	yb, okB := d.y(send.Peer)
-	if !okA || !okB || send.T > d.end || send.T > d.Left+d.Span {
-		return l, nil, nil, false
+	send = d.run.Event(sendIndex)
+	senderY, senderHasLane := d.y(send.Node)
+	receiverY, receiverHasLane := d.y(send.Peer)
+	if !senderHasLane || !receiverHasLane || send.T > d.rightEdgeTime() {
+		return line, nil, nil, false
 	}
-	stop, arrival := d.end, due(send)
-	if endedAt >= 0 && d.run.Event(endedAt).T <= d.end {
-		ended = d.run.Event(endedAt)
-		stop = ended.T
-		if ended.Kind == trace.Deliver {
-			arrival = stop
+	drawnUntil, arrival := d.latestSeen, arrivalTime(send)
+	if endIndex >= 0 && d.run.Event(endIndex).T <= d.latestSeen {
+		ending = d.run.Event(endIndex)
+		drawnUntil = ending.T
+		if ending.Kind == trace.Deliver {
+			arrival = drawnUntil
 		}
 	}
-	if stop < d.Left {
-		return l, nil, nil, false
+	if drawnUntil < d.Left {
+		return line, nil, nil, false
 	}
-	l.id = id
-	l.a = Point{d.x(send.T), ya}
-	l.b = Point{d.x(arrival), yb}
-	if stop < arrival {
-		l.b = mix(l.a, l.b, float64(stop-send.T)/float64(arrival-send.T))
-	} else if ended == nil && arrival < d.end { // delayed, or waiting at a busy node
-		l.b.X = d.x(stop)
+	line.id = id
+	line.from = Point{d.x(send.T), senderY}
+	line.to = Point{d.x(arrival), receiverY}
+	if drawnUntil < arrival {
+		line.to = lerp(line.from, line.to, float64(drawnUntil-send.T)/float64(arrival-send.T))
+	} else if ending == nil && arrival < d.latestSeen { // delayed, or waiting at a busy node
+		line.to.X = d.x(drawnUntil)
 	}
-	return l, send, ended, true
+	return line, send, ending, true
 }
 
-// addMessage adds the line of a message to its band, with a cross if it was lost or an arrowhead if it arrived.
+// addMessage adds the line of a message to its batch, with a cross if it was lost or an arrowhead if it arrived.
 func (d *diagram) addMessage(id uint32) {
-	l, send, ended, ok := d.lineOf(id)
+	line, send, ending, ok := d.lineOf(id)
 	if !ok {
 		return
 	}
-	d.lines = append(d.lines, l)
+	d.lines = append(d.lines, line)
 	fill, _ := d.termColours(send.Term)
-	s := Style{Stroke: fill.withAlpha(.85), Width: 1.25}
+	style := Style{Stroke: fill.withAlpha(.85), Width: 1.25}
 	if send.Flags&consensus.FlagReply != 0 {
-		s.Stroke, s.Width = fill.withAlpha(.6), 1
+		style.Stroke, style.Width = fill.withAlpha(.6), 1
 	}
 	if send.Flags&consensus.FlagPayload != 0 {
-		s.Stroke, s.Width = fill, 1.75
+		style.Stroke, style.Width = fill, 1.75
 	}
 	if send.Node.IsClient() || send.Peer.IsClient() {
-		s.Stroke = d.Dim.withAlpha(.8)
+		style.Stroke = d.Dim.withAlpha(.8)
 	}
-	if ended == nil {
-		s.DashOn, s.DashOff = 2, 3
+	if ending == nil {
+		style.DashOn, style.DashOff = 2, 3
 	}
-	d.addToBand(s, l)
-	if ended != nil && ended.Kind == trace.Loss {
+	d.addToBatch(style, line)
+	if ending != nil && ending.Kind == trace.Loss {
 		r := 3.5
-		if !d.detail {
+		if !d.showsDetail {
 			r = 2.5
 		}
-		s := Style{Stroke: d.Danger, Width: 1.5, Round: true}
-		d.addToBand(s, messageLine{a: Point{l.b.X - r, l.b.Y - r}, b: Point{l.b.X + r, l.b.Y + r}})
-		d.addToBand(s, messageLine{a: Point{l.b.X - r, l.b.Y + r}, b: Point{l.b.X + r, l.b.Y - r}})
-	} else if ended != nil && d.detail {
-		along := l.b.sub(l.a).unit()
-		d.Arrowhead(s.Stroke, l.b.sub(along.times(3)), along)
+		cross := Style{Stroke: d.Danger, Width: 1.5, RoundEnds: true}
+		d.addToBatch(cross, messageLine{from: Point{line.to.X - r, line.to.Y - r}, to: Point{line.to.X + r, line.to.Y + r}})
+		d.addToBatch(cross, messageLine{from: Point{line.to.X - r, line.to.Y + r}, to: Point{line.to.X + r, line.to.Y - r}})
+	} else if ending != nil && d.showsDetail {
+		direction := line.to.sub(line.from).unit()
+		d.Arrowhead(style.Stroke, line.to.sub(direction.times(3)), direction)
 	}
 }
 
-// addToBand adds a line to those of the same style.
-func (d *diagram) addToBand(s Style, l messageLine) {
-	for i := range d.bands {
-		if d.bands[i].style == s {
-			d.bands[i].lines = append(d.bands[i].lines, l)
+// addToBatch adds a line to those of the same style.
+func (d *diagram) addToBatch(s Style, l messageLine) {
+	for i := range d.lineBatches {
+		if d.lineBatches[i].style == s {
+			d.lineBatches[i].lines = append(d.lineBatches[i].lines, l)
 			return
 		}
 	}
-	d.bands = append(d.bands, band{s, []messageLine{l}})
+	d.lineBatches = append(d.lineBatches, lineBatch{s, []messageLine{l}})
 }
 
 // drawLabels writes the kinds of messages where there is space.
 func (d *diagram) drawLabels() {
-	if d.gap < 18 || len(d.lines) > 40 {
+	const labelsMax = 40
+	const laneHeightMin, lineLengthMin, labelWidth, labelHeight = 18, 40, 22, 11 // in pixels
+	if d.laneHeight < laneHeightMin || len(d.lines) > labelsMax {
 		return
 	}
-	ink := Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, Size: 10, Mono: true, Align: Middle}
-	var taken []Point
+	style := Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Mono: true, Align: Middle}
+	var labelPositions []Point
 	for _, l := range d.lines {
-		i, _ := d.run.Message(l.id)
-		name := shortName(d.run, d.run.Event(i).Sub)
-		p := mix(l.a, l.b, .3)
-		free := name != "" && l.a.distanceTo(l.b) > 40 && p.X > d.gutter+8
-		for _, q := range taken {
-			free = free && (math.Abs(p.X-q.X) > 22 || math.Abs(p.Y-q.Y) > 11)
+		i, _ := d.run.MessageEvents(l.id)
+		name := shortMessageName(d.run, d.run.Event(i).Sub)
+		p := lerp(l.from, l.to, .3)
+		fits := name != "" && l.from.distanceTo(l.to) > lineLengthMin && p.X > d.gutter+8
+		for _, q := range labelPositions {
+			fits = fits && (math.Abs(p.X-q.X) > labelWidth || math.Abs(p.Y-q.Y) > labelHeight)
 		}
-		if free {
-			taken = append(taken, p)
-			d.Label(ink, p.X, p.Y+3.5, name)
+		if fits {
+			labelPositions = append(labelPositions, p)
+			d.Label(style, p.X, p.Y+3.5, name)
 		}
 	}
 }
@@ -164,8 +168,8 @@ func (d *diagram) drawLabels() {
 // drawHighlight draws one message again, above the others.
 func (d *diagram) drawHighlight(id uint32, c RGBA) {
 	if l, _, _, ok := d.lineOf(id); id != 0 && ok {
-		d.Line(Style{Stroke: c, Width: 2.5}, l.a.X, l.a.Y, l.b.X, l.b.Y)
-		d.Arrowhead(c, l.b, l.b.sub(l.a).unit())
-		d.Circle(Style{Fill: c}, l.a, 3)
+		d.Line(Style{Stroke: c, Width: 2.5}, l.from.X, l.from.Y, l.to.X, l.to.Y)
+		d.Arrowhead(c, l.to, l.to.sub(l.from).unit())
+		d.Circle(Style{Fill: c}, l.from, 3)
 	}
 }

@@ -2,8 +2,8 @@
 // diagram and the timeline. Each drawing is a function of a view.Scene and nothing else.
 //
 // A painter decides in plain Go what to draw and adds it to a display list ([List]):
-// lines, curves, circles and texts. Tests read its shapes, so they know without a browser what is
-// drawn, where a message is at a moment, and what lies under a finger. In a page, the list is
+// lines, curves, circles and texts. Tests read the list, so they can check without a browser what is
+// drawn, where a message is at a moment, and what a pointer selects. In a page, the list is
 // encoded for the scripts that draw it (display.js); for a file it is printed as SVG or PNG.
 //
 //	ring.go         the cluster and its clients; ringlinks.go: the links
@@ -23,7 +23,7 @@
 //	diagram.go      the space-time diagram; diagramaxes.go: its coordinates; diagrammessages.go: its lines
 //	milestone.go    moments by which two runs are compared
 //	bundle.go       bars instead of lines, when the diagram has too many messages
-//	index.go        what the diagram needs to know of the whole trace
+//	index.go        an index of the whole trace, for the diagram
 //	window.go       the time range of the diagram: zooming, moving, ticks
 //	redraw.go       when the last drawing of the diagram is still good enough
 //	timeline.go     the strip on which a visitor chooses a moment
@@ -45,7 +45,7 @@
 //   - Canvases belong to a worker (canvas.js). The page sends it one slice of bytes for each
 //     painter and repaint. When several lists wait there, only the last is drawn. In figures,
 //     and in browsers without canvases for workers, the same script draws on the page.
-//   - What changes with every repaint is on a canvas, even the arcs of timers. Elements
+//   - Everything that changes with every repaint is on a canvas, even the arcs of timers. SVG elements
 //     change only when something happens, so the browser rarely has to compute a layout.
 //   - A list that equals the last one is not sent at all. The diagram is drawn when it has
 //     moved by a pixel of the screen, and at least ten times a second; the logs are drawn

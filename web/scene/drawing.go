@@ -21,13 +21,14 @@ type drawing struct {
 }
 
 // termColours returns the colour of a term, and that of the text on it.
-func (d *drawing) termColours(n consensus.Term) (fill, ink RGBA) { return d.hue(d.run.TermSlot(n)) }
+func (d *drawing) termColours(term consensus.Term) (fill, ink RGBA) {
+	return d.coloursOfHue(d.run.TermSlot(term))
+}
 
 // drawRowName writes a node's name at the beginning of its row or lane, beside a disc in the colour of its term.
-// room is the height of the row, and width is that of the surface.
-func (d *drawing) drawRowName(n *trace.Node, p Point, room, width float64) {
+func (d *drawing) drawRowName(n *trace.Node, p Point, rowHeight, surfaceWidth float64) {
 	fill, _ := d.termColours(n.Term)
-	style := Style{Fill: d.Text, Size: 12, Bold: n.Up && d.run.Role(n.Role).Leads}
+	style := Style{Fill: d.Text, FontSize: 12, Bold: n.Up && d.run.Role(n.Role).IsLeader}
 	if n.Up {
 		d.Circle(Style{Fill: fill}, p, 4)
 	} else {
@@ -37,33 +38,36 @@ func (d *drawing) drawRowName(n *trace.Node, p Point, room, width float64) {
 	if style.Bold {
 		d.Circle(Style{Stroke: fill, Width: 1.25}, p, 6.5)
 	}
-	if room < 14 {
-		style.Size = 10
+	if rowHeight < 14 {
+		style.FontSize = 10
 	}
-	d.Label(style, p.X+10, p.Y+float64(style.Size)/3, rowLabel(d.run, n.ID, width))
+	d.Label(style, p.X+10, p.Y+float64(style.FontSize)/3, rowLabel(d.run, n.ID, surfaceWidth))
 }
 
-// rowLabel returns the name of a node or a client for its row on a surface of a width. It keeps the end of a long name,
+// rowLabel returns the name of a node or a client for its row. It keeps the end of a long name,
 // because the names of a cluster usually differ there.
-func rowLabel(run *view.Run, id consensus.NodeID, width float64) string {
-	name, limit := []rune(run.Name(id)), 16
-	if width < narrowWidth {
-		limit = 7
+func rowLabel(run *view.Run, id consensus.NodeID, surfaceWidth float64) string {
+	name, lettersMax := []rune(run.Name(id)), 16
+	if surfaceWidth < narrowWidth {
+		lettersMax = 7
 	}
-	if len(name) > limit {
-		return "…" + string(name[len(name)-limit+1:])
+	if len(name) > lettersMax {
+		return "…" + string(name[len(name)-lettersMax+1:])
 	}
 	return string(name)
 }
 
-// nameRoom returns how many more pixels the names of a real system need in a row than "N1" does.
-func nameRoom(run *view.Run, width float64) (room float64) {
-	need := func(id consensus.NodeID) float64 { return 1.25*textWidth(rowLabel(run, id, width), 12, false) - 22 }
+// extraNameWidth returns how many more pixels the names of a real system need in a row than "N1" does.
+func extraNameWidth(run *view.Run, surfaceWidth float64) (extra float64) {
+	const safetyFactor, usualNameWidth = 1.25, 22
+	extraFor := func(id consensus.NodeID) float64 {
+		return safetyFactor*textWidth(rowLabel(run, id, surfaceWidth), 12, sansFont) - usualNameWidth
+	}
 	for i := range run.Source.Nodes {
-		room = max(room, need(consensus.NodeID(i+1)))
+		extra = max(extra, extraFor(consensus.NodeID(i+1)))
 	}
 	for i := range run.Source.Clients {
-		room = max(room, need(consensus.Client(i+1)))
+		extra = max(extra, extraFor(consensus.Client(i+1)))
 	}
-	return room
+	return extra
 }

@@ -11,21 +11,20 @@ import (
 	"parley/web/view"
 )
 
-// Figure says what a figure in an article shows. Its height follows from that, so an article can
-// reserve the space before the figure runs. All heights are in CSS pixels.
+// Figure describes what a figure in an article shows. Its height is computed from this description, so an article
+// can reserve the space before the figure runs. All heights are in CSS pixels.
 type Figure struct {
 	View     string   // the parts, with commas: ring, logs, diagram, feed, inspector, pseudocode; "" for the ring
 	Nodes    int      // the size of the cluster
 	Clients  int      // the number of clients
-	Slots    bool     // the log consists of slots (Protocol.Slots)
+	HasSlots bool     // the log consists of slots (Protocol.HasSlots)
 	Captions []string // the captions of the markers, in the language of the reader
-	Acts     bool     // the reader may act, so there is a row of buttons
+	CanAct   bool     // the reader may act, so there is a row of buttons
 }
 
-// FigureOf returns the description of a figure of a run. parts is a list with commas, as in Figure.View. acts says
-// that the reader may act.
-func FigureOf(run *view.Run, markers []scenario.Marker, parts string, acts bool) Figure {
-	f := Figure{View: parts, Nodes: run.NodesAfter(run.Len()), Clients: run.Setup.Clients, Slots: run.Protocol.Slots, Acts: acts}
+// FigureOf returns the description of a figure of a run. parts is a list with commas, as in Figure.View.
+func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct bool) Figure {
+	f := Figure{View: parts, Nodes: run.NodesAfter(run.Len()), Clients: run.Setup.Clients, HasSlots: run.Protocol.HasSlots, CanAct: canAct}
 	for _, marker := range markers {
 		f.Captions = append(f.Captions, texts.Say(marker.Caption))
 	}
@@ -35,46 +34,46 @@ func FigureOf(run *view.Run, markers []scenario.Marker, parts string, acts bool)
 // Widths of figures. From FigureWide on, the ring is beside the other parts. In narrower figures, all parts are
 // stacked.
 const (
-	FigureMin  = 280
-	FigureWide = 560
+	FigureWidthMin = 280
+	FigureWide     = 560
 )
 
 // FigureSpeeds are the speeds that a figure offers, compared with the usual one.
 var FigureSpeeds = [...]string{"0.5", "1", "2", "5"}
 
-// Sizes of the parts of a figure. The style sheet embed.css repeats headBar, captionLine, timeWide and timeNarrow.
+// Sizes of the parts of a figure. The style sheet embed.css repeats titleBarHeight, captionLineHeight
+// and the heights of the timeline.
 const (
-	headBar      = 28 // the title
-	partBar      = 28 // the name of a part, if there are several
-	captionLine  = 20
-	captionPad   = 8  // above and below a caption, together
-	captionSides = 32 // left and right of a caption, together
-	ragged       = 30 // the average unused width of a caption's line
-	actsRow      = 36 // the buttons with which the reader acts
-	timeWide     = 45 // the timeline with its buttons
-	timeNarrow   = 85 // the buttons have a row of their own, so that a finger can hit the markers
-	ringHeight   = 300
-	laneHeight   = 25 // one lane of the diagram
-	feedHeight   = 150
-	panelHeight  = 250 // the inspector or the pseudocode
+	titleBarHeight       = 28
+	partNameHeight       = 28 // parts have names only if there are several
+	captionLineHeight    = 20
+	captionPaddingY      = 8  // above and below a caption, together
+	captionPaddingX      = 32 // left and right of a caption, together
+	unusedLineWidth      = 30 // the average unused width of a caption's line
+	buttonRowHeight      = 36 // the buttons with which the reader acts
+	wideTimelineHeight   = 45 // the timeline with its buttons
+	narrowTimelineHeight = 85 // the buttons have a row of their own, so that a finger can hit the markers
+	ringHeight           = 300
+	figureLaneHeight     = 25 // one lane of the diagram
+	feedHeight           = 150
+	panelHeight          = 250 // the inspector or the pseudocode
 )
 
-// captionSize is the size of the letters of captions.
-const captionSize = 13
+const captionFontSize = 13
 
-// row is a part with its height.
-type row struct {
-	part   string
-	height int
-	named  bool // its name is written above it
+// figureRow is a part with its height.
+type figureRow struct {
+	part      string
+	height    int
+	showsName bool
 }
 
 // rows returns the parts in their order.
-func (f *Figure) rows() (rows []row) {
-	for _, r := range []row{
+func (f *Figure) rows() (rows []figureRow) {
+	for _, r := range []figureRow{
 		{part: "ring", height: ringHeight + 12*max(0, f.Nodes-5)},
-		{part: "logs", height: int(logsHeight(f.Nodes, f.Slots))},
-		{part: "diagram", height: 28 + laneHeight*(f.Nodes+f.Clients)},
+		{part: "logs", height: int(logsHeight(f.Nodes, f.HasSlots))},
+		{part: "diagram", height: 28 + figureLaneHeight*(f.Nodes+f.Clients)},
 		{part: "feed", height: feedHeight},
 		{part: "inspector", height: panelHeight},
 		{part: "pseudocode", height: panelHeight},
@@ -89,8 +88,8 @@ func (f *Figure) rows() (rows []row) {
 	if len(rows) > 1 {
 		for i := range rows {
 			if rows[i].part != "ring" {
-				rows[i].height += partBar
-				rows[i].named = rows[i].part != "inspector" && rows[i].part != "pseudocode"
+				rows[i].height += partNameHeight
+				rows[i].showsName = rows[i].part != "inspector" && rows[i].part != "pseudocode"
 			}
 		}
 	}
@@ -100,45 +99,45 @@ func (f *Figure) rows() (rows []row) {
 // captionHeight returns the height of the longest caption, with the buttons below it. Between markers the caption
 // describes the last event. A narrow figure needs two lines for that.
 func (f *Figure) captionHeight(wide bool) int {
-	lines, room := 2, FigureMin-captionSides
+	lines, textWidthMax := 2, FigureWidthMin-captionPaddingX
 	if wide {
-		lines, room = 1, FigureWide-captionSides
+		lines, textWidthMax = 1, FigureWide-captionPaddingX
 	}
 	for _, text := range f.Captions {
-		lines = max(lines, int(math.Ceil(textWidth(text, captionSize, false)/float64(room-ragged))))
+		lines = max(lines, int(math.Ceil(textWidth(text, captionFontSize, sansFont)/float64(textWidthMax-unusedLineWidth))))
 	}
-	height := captionPad + lines*captionLine
-	if f.Acts {
-		height += actsRow
+	height := captionPaddingY + lines*captionLineHeight
+	if f.CanAct {
+		height += buttonRowHeight
 	}
 	return height
 }
 
-// Height returns the height of a figure of some width, with room for all its parts and its longest caption. There
+// Height returns the height of a figure of some width, with space for all its parts and its longest caption. There
 // are only two heights: one for narrow figures and one for wide ones.
 func (f *Figure) Height(width int) int {
-	wide, ring, others := width >= FigureWide, 0, 0
+	wide, ringColumn, otherParts := width >= FigureWide, 0, 0
 	for _, r := range f.rows() {
 		if wide && r.part == "ring" {
-			ring = r.height
+			ringColumn = r.height
 		} else {
-			others += r.height
+			otherParts += r.height
 		}
 	}
-	timeline := timeNarrow
+	timeline := narrowTimelineHeight
 	if wide {
-		timeline = timeWide
+		timeline = wideTimelineHeight
 	}
-	return headBar + max(ring, others) + f.captionHeight(wide) + timeline
+	return titleBarHeight + max(ringColumn, otherParts) + f.captionHeight(wide) + timeline
 }
 
 // Heights returns the heights of a narrow and a wide figure, as in the attribute height of
 // <parley-play>.
 func (f *Figure) Heights() string {
-	return strconv.Itoa(f.Height(FigureMin)) + " " + strconv.Itoa(f.Height(FigureWide))
+	return strconv.Itoa(f.Height(FigureWidthMin)) + " " + strconv.Itoa(f.Height(FigureWide))
 }
 
-// LessonHeights are the heights of a lesson in an article, narrow and wide. They leave room for the cluster, a question
+// LessonHeights are the heights of a lesson in an article, narrow and wide. They leave space for the cluster, a question
 // and its answers.
 const LessonHeights = "640 480"
 

@@ -25,9 +25,9 @@ func TestFigureHeights(t *testing.T) {
 		{"parts below one another", height(Figure{View: "ring,logs"}, FigureWide), height(Figure{View: "ring,logs"}, FigureWide-1)},
 		{"more nodes", height(Figure{View: "logs", Nodes: 3}, 640), height(Figure{View: "logs", Nodes: 9}, 640)},
 		{"more nodes in a ring", height(Figure{}, 640), height(Figure{Nodes: 9}, 640)},
-		{"slots", height(Figure{View: "logs"}, 640), height(Figure{View: "logs", Slots: true}, 640)},
+		{"slots", height(Figure{View: "logs"}, 640), height(Figure{View: "logs", HasSlots: true}, 640)},
 		{"clients", height(Figure{View: "diagram"}, 640), height(Figure{View: "diagram", Clients: 2}, 640)},
-		{"buttons", height(Figure{}, 640), height(Figure{Acts: true}, 640)},
+		{"buttons", height(Figure{}, 640), height(Figure{CanAct: true}, 640)},
 	} {
 		if c.large <= c.small {
 			t.Errorf("with %s a figure has %d pixels, without %d", c.name, c.large, c.small)

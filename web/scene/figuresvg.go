@@ -14,69 +14,70 @@ import (
 func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p Picture) []byte {
 	return renderThemes(float64(width), float64(f.Height(width)), p, func(out *svgPrinter, dark bool) {
 		s.Dark = dark
-		for _, part := range f.sections(width) {
-			d := part.draw(&s, markers, p.Title)
-			if part.w == float64(width) && !p.Transparent {
-				out.background(-part.w, part.y, 3*part.w, part.h, d.Theme.Paper)
+		for _, sec := range f.sections(width) {
+			d := sec.draw(&s, markers, p.Title)
+			if sec.w == float64(width) && !p.Transparent {
+				out.printBackground(-sec.w, sec.y, 3*sec.w, sec.h, d.Theme.Paper)
 			}
-			out.text("<svg").attribute("x", part.x).attribute("y", part.y).attribute("width", part.w).attribute("height", part.h).text(">\n")
-			out.drawing(part.w, part.h, d, p.Transparent)
+			out.text("<svg").attribute("x", sec.x).attribute("y", sec.y)
+			out.attribute("width", sec.w).attribute("height", sec.h).text(">\n")
+			out.printDrawing(sec.w, sec.h, d, p.Transparent)
 			out.text("</svg>\n")
 		}
 	})
 }
 
 // section is the rectangle of one part of a figure. The part is one of Figure.View, or "head", "name", "caption",
-// "time" or "bar" (the timeline).
+// "time" (the background of the timeline) or "bar" (the timeline itself).
 type section struct {
 	part       string
-	nameOf     string // in a "name" section: the part that it names
+	namedPart  string // in a "name" section: the part that it names
 	x, y, w, h float64
 }
 
-// startRoom is the width that the start button needs in the lower left corner of a picture.
-const startRoom = 56
+// startButtonWidth is the width that the start button needs in the lower left corner of a picture.
+const startButtonWidth = 56
 
 // sections returns the rectangles of all parts, as embed.css arranges them. A picture has no buttons, so the
-// timeline takes their place. It leaves room for the start button that the article adds.
+// timeline takes their place. It leaves space for the start button that the article adds.
 func (f *Figure) sections(width int) []section {
 	rows, wide := f.rows(), width >= FigureWide
-	w, top, bottom, timeHeight := float64(width), float64(headBar), float64(f.Height(width)), float64(timeNarrow)
+	w, top, bottom, timelineHeight := float64(width), float64(titleBarHeight), float64(f.Height(width)), float64(narrowTimelineHeight)
 	if wide {
-		timeHeight = timeWide
+		timelineHeight = wideTimelineHeight
 	}
-	captionTop := bottom - timeHeight - float64(f.captionHeight(wide))
-	all := []section{
+	captionTop := bottom - timelineHeight - float64(f.captionHeight(wide))
+	sections := []section{
 		{part: "head", w: w, h: top},
 		{part: "caption", y: captionTop, w: w, h: float64(f.captionHeight(wide))},
-		{part: "time", y: bottom - timeHeight, w: w, h: timeHeight},
-		{part: "bar", x: startRoom, y: bottom - timeWide/2 - 20, w: w - startRoom, h: 40},
+		{part: "time", y: bottom - timelineHeight, w: w, h: timelineHeight},
+		{part: "bar", x: startButtonWidth, y: bottom - wideTimelineHeight/2 - 20, w: w - startButtonWidth, h: 40},
 	}
-	left, sum := 0., 0
+	left, totalHeight := 0., 0
 	if wide && rows[0].part == "ring" {
 		if len(rows) > 1 {
 			left = w / 2
 		}
-		all = append(all, section{part: "ring", y: top, w: w - left, h: captionTop - top})
+		sections = append(sections, section{part: "ring", y: top, w: w - left, h: captionTop - top})
 		rows = rows[1:]
 	}
 	for _, r := range rows {
-		sum += r.height
+		totalHeight += r.height
 	}
 	for _, r := range rows {
-		h := (captionTop - float64(headBar)) * float64(r.height) / float64(sum)
+		h := (captionTop - float64(titleBarHeight)) * float64(r.height) / float64(totalHeight)
 		sec := section{part: r.part, x: left, y: top, w: w - left, h: h}
-		if r.named {
-			all = append(all, section{part: "name", nameOf: r.part, x: left, y: top, w: sec.w, h: partBar})
-			sec.y, sec.h = top+partBar, h-partBar
+		if r.showsName {
+			sections = append(sections, section{part: "name", namedPart: r.part, x: left, y: top, w: sec.w, h: partNameHeight})
+			sec.y, sec.h = top+partNameHeight, h-partNameHeight
 		}
-		all = append(all, sec)
+		sections = append(sections, sec)
 		top += h
 	}
-	return all
+	return sections
 }
 
-// partNameKeys are the keys of the names of parts.
+// partNameKeys maps a part to the key of its name in package texts.
 var partNameKeys = map[string]string{"logs": "logs.title", "diagram": "diagram.title", "feed": "why.title"}
 
 // draw returns the shapes of the section. title is that of the figure.
@@ -89,12 +90,12 @@ func (sec *section) draw(s *view.Scene, markers []scenario.Marker, title string)
 		theme = pageTheme(s.Dark)
 	}
 	return newDrawing(theme, func(l *List) {
-		w := writer{l: l, theme: theme, w: sec.w, h: sec.h}
+		w := textWriter{list: l, theme: theme, w: sec.w, h: sec.h}
 		switch sec.part {
 		case "head":
-			l.Label(Style{Fill: theme.Dim, Size: 12}, 12, 18, shorten(title, sec.w-24, 12, false))
+			l.Label(Style{Fill: theme.Dim, FontSize: 12}, 12, 18, shorten(title, sec.w-24, 12, sansFont))
 		case "name":
-			l.Label(Style{Fill: theme.Text, Size: captionSize, Bold: true}, 12, 18, texts.Get(partNameKeys[sec.nameOf]))
+			l.Label(Style{Fill: theme.Text, FontSize: captionFontSize, Bold: true}, 12, 18, texts.Get(partNameKeys[sec.namedPart]))
 		case "caption":
 			w.writeCaption(s, markers)
 		case "time":
@@ -102,13 +103,13 @@ func (sec *section) draw(s *view.Scene, markers []scenario.Marker, title string)
 		case "bar": // the run so far
 			(&Timeline{Markers: markers}).Draw(l, sec.w, sec.h, s)
 		case "feed":
-			for _, line := range slices.Backward(s.Run.Feed(s.Cursor, view.FeedQuery{Before: 12})) { // the latest first
-				l.Label(Style{Fill: theme.Dim, Size: 11, Mono: true, Align: End}, 64, w.y+18, line.Time)
-				w.write(line.Text, 74, Style{Fill: theme.Text, Size: captionSize})
+			for _, line := range slices.Backward(s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 12})) { // the latest first
+				l.Label(Style{Fill: theme.Dim, FontSize: 11, Mono: true, Align: End}, 64, w.y+18, line.Time)
+				w.writeWrapped(line.Text, 74, Style{Fill: theme.Text, FontSize: captionFontSize})
 			}
 		case "inspector":
 			for _, line := range describeNodes(s) {
-				w.write(line, 12, Style{Fill: theme.Text, Size: captionSize})
+				w.writeWrapped(line, 12, Style{Fill: theme.Text, FontSize: captionFontSize})
 			}
 		case "pseudocode":
 			w.writeCode(s)
@@ -116,28 +117,28 @@ func (sec *section) draw(s *view.Scene, markers []scenario.Marker, title string)
 	})
 }
 
-// writer writes texts below one another, as long as there is room.
-type writer struct {
-	l     *List
+// textWriter writes texts below one another, as long as there is space.
+type textWriter struct {
+	list  *List
 	theme *Theme
 	w, h  float64
 	y     float64 // the bottom of the last line
 }
 
-// write writes a text from x on, on as many lines as it needs.
-func (w *writer) write(text string, x float64, style Style) {
-	for _, line := range wrap(text, w.w-x-12, float64(style.Size), style.Mono) {
-		if w.y += captionLine; w.y < w.h {
-			w.l.Label(style, x, w.y-2, line)
+// writeWrapped writes a text from x on, on as many lines as it needs.
+func (w *textWriter) writeWrapped(text string, x float64, style Style) {
+	for _, line := range wrap(text, w.w-x-12, float64(style.FontSize), style.Mono) {
+		if w.y += captionLineHeight; w.y < w.h {
+			w.list.Label(style, x, w.y-2, line)
 		}
 	}
 	w.y += 4
 }
 
 // writeCaption writes the caption of the marker at this moment, or else the last line of the feed.
-func (w *writer) writeCaption(s *view.Scene, markers []scenario.Marker) {
+func (w *textWriter) writeCaption(s *view.Scene, markers []scenario.Marker) {
 	text := ""
-	if last := s.Run.Feed(s.Cursor, view.FeedQuery{Before: 1}); len(last) > 0 {
+	if last := s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 1}); len(last) > 0 {
 		text = last[0].Text
 	}
 	for _, marker := range markers {
@@ -145,25 +146,26 @@ func (w *writer) writeCaption(s *view.Scene, markers []scenario.Marker) {
 			text = texts.Say(marker.Caption)
 		}
 	}
-	lines := wrap(text, w.w-captionSides, captionSize, false)
-	ink := Style{Fill: w.theme.Text, Size: captionSize, Align: Middle}
+	lines := wrap(text, w.w-captionPaddingX, captionFontSize, sansFont)
+	style := Style{Fill: w.theme.Text, FontSize: captionFontSize, Align: Middle}
 	for i, line := range lines {
-		w.l.Label(ink, w.w/2, w.h/2+captionLine*(float64(i)-float64(len(lines))/2)+captionLine-5, line)
+		w.list.Label(style, w.w/2, w.h/2+captionLineHeight*(float64(i)-float64(len(lines))/2)+captionLineHeight-5, line)
 	}
 }
 
 // writeCode writes the pseudocode, beginning with the first block in which a rule has just fired.
-func (w *writer) writeCode(s *view.Scene) {
-	blocks := s.Run.Code(s.Cursor, s.Run.AppliedRules(s.Cursor, consensus.None), false)
-	blocks = blocks[max(0, slices.IndexFunc(blocks, func(b view.CodeBlock) bool { return b.Lit })):]
+func (w *textWriter) writeCode(s *view.Scene) {
+	const withUnusedRules = false
+	blocks := s.Run.Pseudocode(s.Cursor, s.Run.LastFiredRules(s.Cursor, consensus.None), withUnusedRules)
+	blocks = blocks[max(0, slices.IndexFunc(blocks, func(b view.CodeBlock) bool { return b.Highlighted })):]
 	for _, b := range blocks {
-		w.write(b.Title, 12, Style{Fill: w.theme.Dim, Size: 12, Bold: true})
+		w.writeWrapped(b.Title, 12, Style{Fill: w.theme.Dim, FontSize: 12, Bold: true})
 		for _, line := range b.Lines {
 			fill := w.theme.Text
-			if line.Lit {
+			if line.Highlighted {
 				fill = w.theme.Accent
 			}
-			w.write(line.Text, 12+12*float64(line.Indent), Style{Fill: fill, Size: 12, Mono: true})
+			w.writeWrapped(line.Text, 12+12*float64(line.Indent), Style{Fill: fill, FontSize: 12, Mono: true})
 		}
 	}
 }

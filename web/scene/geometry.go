@@ -12,8 +12,8 @@ func (p Point) length() float64            { return math.Sqrt(p.X*p.X + p.Y*p.Y)
 func (p Point) distanceTo(q Point) float64 { return p.sub(q).length() }
 func (p Point) turnRight() Point           { return Point{-p.Y, p.X} }
 
-// mix interpolates between p (f = 0) and q (f = 1).
-func mix(p, q Point, f float64) Point { return Point{p.X + (q.X-p.X)*f, p.Y + (q.Y-p.Y)*f} }
+// lerp interpolates linearly between p (f = 0) and q (f = 1).
+func lerp(p, q Point, f float64) Point { return Point{p.X + (q.X-p.X)*f, p.Y + (q.Y-p.Y)*f} }
 
 // polar returns the point at a distance r from p, in the direction of an angle.
 func polar(p Point, r, angle float64) Point {
@@ -22,8 +22,8 @@ func polar(p Point, r, angle float64) Point {
 
 func clamp(v, low, high float64) float64 { return max(low, min(high, v)) }
 
-// smooth is the smoothstep function: it rises from 0 to 1 while v goes through a range.
-func smooth(v, from, to float64) float64 {
+// smoothstep rises smoothly from 0 to 1 while v goes through a range.
+func smoothstep(v, from, to float64) float64 {
 	v = clamp((v-from)/(to-from), 0, 1)
 	return v * v * (3 - 2*v)
 }
@@ -40,53 +40,53 @@ func (p Point) unit() Point {
 // distanceToSegment returns the distance from p to the line segment from a to b.
 func distanceToSegment(p, a, b Point) float64 {
 	d := b.sub(a)
-	if n := d.X*d.X + d.Y*d.Y; n > 0 {
-		f := ((p.X-a.X)*d.X + (p.Y-a.Y)*d.Y) / n
-		a = mix(a, b, clamp(f, 0, 1))
+	if lengthSquared := d.X*d.X + d.Y*d.Y; lengthSquared > 0 {
+		f := ((p.X-a.X)*d.X + (p.Y-a.Y)*d.Y) / lengthSquared
+		a = lerp(a, b, clamp(f, 0, 1))
 	}
 	return p.distanceTo(a)
 }
 
-// Lane is the path of messages in one direction: a quadratic curve from A to B with the control
-// point C. It runs on the right-hand side, seen in the direction of travel.
-type Lane struct{ A, C, B Point }
+// Lane is the path of messages in one direction: a quadratic curve with one control point.
+// It runs on the right-hand side, seen in the direction of travel.
+type Lane struct{ From, Control, To Point }
 
 // sinExit and cosExit are the sine and cosine of the angle at which a lane leaves a disc. The angle is measured
-// from the straight line between the two discs.
+// in radians from the straight line between the two discs.
 var sinExit, cosExit = math.Sincos(.34)
 
-// lane returns the path from a disc at p with radius rp to a disc at q with radius rq. It begins
+// newLane returns the path from a disc at p to a disc at q. It begins
 // and ends on their edges, to the right of the straight line, so that the lanes of the two
 // directions never touch.
-func lane(p, q Point, rp, rq float64) Lane {
-	d := q.sub(p).unit()
-	n := d.turnRight()
+func newLane(p, q Point, radiusP, radiusQ float64) Lane {
+	forward := q.sub(p).unit()
+	right := forward.turnRight()
 	l := Lane{
-		A: p.add(d.times(rp * cosExit)).add(n.times(rp * sinExit)),
-		B: q.sub(d.times(rq * cosExit)).add(n.times(rq * sinExit)),
+		From: p.add(forward.times(radiusP * cosExit)).add(right.times(radiusP * sinExit)),
+		To:   q.sub(forward.times(radiusQ * cosExit)).add(right.times(radiusQ * sinExit)),
 	}
-	rim := (rp + rq) / 2 * sinExit
-	bulge := max(rim, clamp(p.distanceTo(q)*.04, 7, 15))
-	l.C = mix(l.A, l.B, .5).add(n.times(2 * (bulge - rim)))
+	endOffset := (radiusP + radiusQ) / 2 * sinExit
+	bulge := max(endOffset, clamp(p.distanceTo(q)*.04, 7, 15)) // pixels between the straight line and the middle of the lane
+	l.Control = lerp(l.From, l.To, .5).add(right.times(2 * (bulge - endOffset)))
 	return l
 }
 
-// at returns the point at a position from 0 to 1.
-func (l Lane) at(f float64) Point {
+// pointAt returns the point at a position from 0 to 1.
+func (l Lane) pointAt(f float64) Point {
 	g := 1 - f
 	return Point{
-		g*g*l.A.X + 2*g*f*l.C.X + f*f*l.B.X,
-		g*g*l.A.Y + 2*g*f*l.C.Y + f*f*l.B.Y,
+		g*g*l.From.X + 2*g*f*l.Control.X + f*f*l.To.X,
+		g*g*l.From.Y + 2*g*f*l.Control.Y + f*f*l.To.Y,
 	}
 }
 
 // directionAt returns the direction of travel at a position.
 func (l Lane) directionAt(f float64) Point {
-	return mix(l.C.sub(l.A), l.B.sub(l.C), f).unit()
+	return lerp(l.Control.sub(l.From), l.To.sub(l.Control), f).unit()
 }
 
-// part returns the piece of a lane between two positions.
-func (l Lane) part(from, to float64) Lane {
-	bend := mix(mix(l.A, l.C, from), mix(l.C, l.B, from), to)
-	return Lane{l.at(from), bend, l.at(to)}
+// between returns the piece of a lane between two positions.
+func (l Lane) between(from, to float64) Lane {
+	control := lerp(lerp(l.From, l.Control, from), lerp(l.Control, l.To, from), to)
+	return Lane{l.pointAt(from), control, l.pointAt(to)}
 }

@@ -12,7 +12,7 @@ import (
 func along(l Lane) []Point {
 	var p []Point
 	for i := range 101 {
-		p = append(p, l.at(float64(i)/100))
+		p = append(p, l.pointAt(float64(i)/100))
 	}
 	return p
 }
@@ -30,14 +30,14 @@ func nearest(a, b []Point) float64 {
 func TestLanesOfOppositeDirectionsStayApart(t *testing.T) {
 	for n := 2; n <= 9; n++ {
 		for _, size := range sizes[:6] {
-			l := arrange(size[0], size[1], n, 1, false)
+			l := newLayout(size[0], size[1], n, 1, false)
 			for i := range n {
 				for j := range i {
 					a, b := consensus.NodeID(i+1), consensus.NodeID(j+1)
 					there, _ := l.Lane(a, b)
 					back, _ := l.Lane(b, a)
 					// Two messages at half their usual size can pass each other.
-					least := 2 * 6.5 * messageSize(200, l.R)
+					least := 2 * 6.5 * messageScale(200, l.NodeRadius)
 					if d := nearest(along(there), along(back)); d < least {
 						t.Errorf("%d nodes, %v: lanes between %v and %v come within %.1f pixels, want %.1f", n, size, a, b, d, least)
 					}
@@ -48,7 +48,7 @@ func TestLanesOfOppositeDirectionsStayApart(t *testing.T) {
 }
 
 func TestLanesKeepToTheRight(t *testing.T) {
-	l := lane(Point{0, 0}, Point{100, 0}, 10, 10)
+	l := newLane(Point{0, 0}, Point{100, 0}, 10, 10)
 	for i, p := range along(l) {
 		if p.Y <= 0 { // down on the screen is on the right of somebody who travels to the right
 			t.Fatalf("point %d of the lane eastwards is at %v", i, p)
@@ -57,8 +57,8 @@ func TestLanesKeepToTheRight(t *testing.T) {
 }
 
 func TestLanesAreFollowedForwards(t *testing.T) {
-	l := lane(Point{20, 30}, Point{300, 200}, 30, 20)
-	d := l.B.sub(l.A).unit()
+	l := newLane(Point{20, 30}, Point{300, 200}, 30, 20)
+	d := l.To.sub(l.From).unit()
 	last := math.Inf(-1)
 	for _, p := range along(l) {
 		if way := p.X*d.X + p.Y*d.Y; way <= last {
@@ -67,12 +67,12 @@ func TestLanesAreFollowedForwards(t *testing.T) {
 			last = way
 		}
 	}
-	if l.at(0) != l.A || l.at(1).distanceTo(l.B) > 1e-9 {
+	if l.pointAt(0) != l.From || l.pointAt(1).distanceTo(l.To) > 1e-9 {
 		t.Error("the lane does not begin or end where it says")
 	}
-	half := l.part(.25, .75)
+	half := l.between(.25, .75)
 	for _, f := range []float64{0, .3, 1} {
-		if d := half.at(f).distanceTo(l.at(.25 + f/2)); d > 1e-9 {
+		if d := half.pointAt(f).distanceTo(l.pointAt(.25 + f/2)); d > 1e-9 {
 			t.Errorf("a piece of a lane leaves it by %v", d)
 		}
 	}
@@ -82,24 +82,24 @@ func TestRingFitsItsSurface(t *testing.T) {
 	for n := 1; n <= 9; n++ {
 		for _, size := range sizes[:6] {
 			for _, clients := range []int{0, 1, 5, 32} {
-				l := arrange(size[0], size[1], n, clients, false)
+				l := newLayout(size[0], size[1], n, clients, false)
 				for i, p := range l.Nodes {
-					if m := l.R + pickGap; p.X < m || p.Y < m || p.X > size[0]-m || p.Y > size[1]-m {
-						t.Errorf("%d nodes in %v: node %d at %v with radius %.1f leaves the surface", n, size, i+1, p, l.R)
+					if m := l.NodeRadius + pickGap; p.X < m || p.Y < m || p.X > size[0]-m || p.Y > size[1]-m {
+						t.Errorf("%d nodes in %v: node %d at %v with radius %.1f leaves the surface", n, size, i+1, p, l.NodeRadius)
 					}
 					for j, q := range l.Nodes[:i] {
-						if p.distanceTo(q) < 2*(l.R+ringGap) {
+						if p.distanceTo(q) < 2*(l.NodeRadius+ringGap) {
 							t.Errorf("%d nodes in %v: nodes %d and %d overlap", n, size, j+1, i+1)
 						}
 					}
 					for j, q := range l.Clients {
-						if p.distanceTo(q) < l.R+arcGap+l.C {
+						if p.distanceTo(q) < l.NodeRadius+arcGap+l.ClientHalfSide {
 							t.Errorf("%d nodes, %d clients in %v: node %d and client %d overlap", n, clients, size, i+1, j+1)
 						}
 					}
 				}
 				for i, p := range l.Clients {
-					if p.X < l.C || p.X > size[0]-l.C || p.Y > size[1]-l.C {
+					if p.X < l.ClientHalfSide || p.X > size[0]-l.ClientHalfSide || p.Y > size[1]-l.ClientHalfSide {
 						t.Errorf("%d clients in %v: client %d at %v leaves the surface", clients, size, i+1, p)
 					}
 				}
@@ -109,7 +109,7 @@ func TestRingFitsItsSurface(t *testing.T) {
 }
 
 func TestFirstNodeIsAtTheTopAndOthersFollowClockwise(t *testing.T) {
-	l := arrange(600, 500, 5, 0, false)
+	l := newLayout(600, 500, 5, 0, false)
 	if p := l.Nodes[0]; math.Abs(p.X-300) > .5 || p.Y > l.Nodes[1].Y {
 		t.Errorf("N1 is at %v", p)
 	}
@@ -134,7 +134,7 @@ func TestWallsStandExactlyWhereMessagesAreLost(t *testing.T) {
 				continue
 			}
 			st.Groups = []consensus.NodeSet{group}
-			l := arrange(900, 560, n, 0, false)
+			l := newLayout(900, 560, n, 0, false)
 			walls := l.Walls(st)
 			if (group.Len() == n) != (len(walls) == 0) {
 				t.Fatalf("%d nodes, group %b: %d walls", n, set, len(walls))
@@ -158,9 +158,9 @@ func TestWallsStandExactlyWhereMessagesAreLost(t *testing.T) {
 // tunnels reports whether the line between two nodes may run through the door of another link.
 // With many small groups this cannot be avoided in a flat drawing.
 func tunnels(l *Layout, st *trace.State, a, b consensus.NodeID) bool {
-	of := groups(st, len(l.Nodes))
-	rs := segments(of)
-	return len(rs) > 3 && len(l.doors(of, rs)) > 0
+	of := groupsByNode(st, len(l.Nodes))
+	rs := findSegments(of)
+	return len(rs) > 3 && len(l.doorLines(of, rs)) > 0
 }
 
 func crosses(walls []Wall, p, q Point) bool {
@@ -189,12 +189,12 @@ func TestWallsKeepClearOfNodes(t *testing.T) {
 				}
 				st.Groups = []consensus.NodeSet{group}
 				for _, box := range sizes[:4] {
-					l := arrange(box[0], box[1], n, 0, false)
+					l := newLayout(box[0], box[1], n, 0, false)
 					for _, w := range l.Walls(st) {
 						for _, line := range w.Pieces {
 							for _, p := range line {
 								for i, q := range l.Nodes {
-									if p.distanceTo(q) < l.R+wallHalf {
+									if p.distanceTo(q) < l.NodeRadius+wallHalfWidth {
 										t.Fatalf("%d nodes in %v, group %v: the wall touches node %d", n, box, group, i+1)
 									}
 								}
@@ -224,7 +224,7 @@ func TestShortenKeepsToTheWidth(t *testing.T) {
 // A message that a partition stops is halfway when it is lost. It is then drawn at the first wall, and on its sender's side.
 func TestMessagesEndAtTheWall(t *testing.T) {
 	for _, n := range []int{3, 5, 7} {
-		l := arrange(900, 400, n, 1, false)
+		l := newLayout(900, 400, n, 1, false)
 		for _, group := range []consensus.NodeSet{consensus.SetOf(1), consensus.SetOf(2, 3)} {
 			st := &trace.State{Groups: []consensus.NodeSet{group}}
 			walls := l.Walls(st)
@@ -234,8 +234,8 @@ func TestMessagesEndAtTheWall(t *testing.T) {
 					continue
 				}
 				lane, _ := l.Lane(f.From, f.To)
-				place := l.place(st, f, .5)
-				end := lane.at(place)
+				place := l.laneFraction(st, f, .5)
+				end := lane.pointAt(place)
 				if crosses(walls, l.Nodes[f.From-1], end) || !crosses(walls, end, end.add(lane.directionAt(place).times(30))) {
 					t.Errorf("%d nodes, group %v: the message from %v to %v ends at %.2f of its lane", n, group.Members(), f.From, f.To, place)
 				}

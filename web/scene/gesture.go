@@ -7,16 +7,16 @@ type Gestures struct {
 	Pinch func(middle Point, factor float64) // two fingers moved apart (above 1) or together
 	Hover func(p Point, reach float64)       // moved without being pressed
 
-	fingers [2]finger
-	count   int  // the number of fingers that are pressed
-	moved   bool // moved too far for a tap
+	pointers     [2]pressedPointer
+	pressedCount int
+	tapCancelled bool // for example by a movement or by a second finger
 }
 
-// finger is a pointer that is pressed.
-type finger struct {
-	id    int
-	at    Point
-	start Point // where it was pressed
+// pressedPointer is a finger, a pen or a mouse that is pressed.
+type pressedPointer struct {
+	id        int
+	position  Point
+	pressedAt Point
 }
 
 // Distances in pixels.
@@ -27,19 +27,19 @@ const (
 	pinchDistanceMin = 8.  // fingers that are closer together give no reliable zoom factor
 )
 
-// reach returns how close a finger or a mouse must be to something to select it.
-func reach(touch bool) float64 {
+// pointerReach returns how close a finger or a mouse must be to something to select it.
+func pointerReach(touch bool) float64 {
 	if touch {
 		return reachTouch
 	}
 	return reachMouse
 }
 
-// find returns the pressed pointer with an id, or nil.
-func (g *Gestures) find(id int) *finger {
-	for i := range g.fingers[:g.count] {
-		if g.fingers[i].id == id {
-			return &g.fingers[i]
+// findPointer returns the pressed pointer with an id, or nil.
+func (g *Gestures) findPointer(id int) *pressedPointer {
+	for i := range g.pointers[:g.pressedCount] {
+		if g.pointers[i].id == id {
+			return &g.pointers[i]
 		}
 	}
 	return nil
@@ -47,37 +47,37 @@ func (g *Gestures) find(id int) *finger {
 
 // Begin handles the press of a pointer.
 func (g *Gestures) Begin(id int, p Point) {
-	if g.count == len(g.fingers) || g.find(id) != nil {
+	if g.pressedCount == len(g.pointers) || g.findPointer(id) != nil {
 		return
 	}
-	g.fingers[g.count] = finger{id, p, p}
-	g.count++
-	g.moved = g.count > 1
+	g.pointers[g.pressedCount] = pressedPointer{id, p, p}
+	g.pressedCount++
+	g.tapCancelled = g.pressedCount > 1
 }
 
 // Move handles the movement of a pointer, pressed or not.
 func (g *Gestures) Move(id int, p Point, touch bool) {
-	f := g.find(id)
-	if f == nil {
-		if g.Hover != nil && g.count == 0 {
-			g.Hover(p, reach(touch))
+	pointer := g.findPointer(id)
+	if pointer == nil {
+		if g.Hover != nil && g.pressedCount == 0 {
+			g.Hover(p, pointerReach(touch))
 		}
 		return
 	}
-	from := f.at
-	if !g.moved && p.distanceTo(f.start) < tapDistanceMax {
+	from := pointer.position
+	if !g.tapCancelled && p.distanceTo(pointer.pressedAt) < tapDistanceMax {
 		return
 	}
-	f.at, g.moved = p, true
-	if g.count == 2 {
-		other := &g.fingers[0]
-		if other == f {
-			other = &g.fingers[1]
+	pointer.position, g.tapCancelled = p, true
+	if g.pressedCount == 2 {
+		other := &g.pointers[0]
+		if other == pointer {
+			other = &g.pointers[1]
 		}
-		before, after := from.distanceTo(other.at), p.distanceTo(other.at)
-		from, p = mix(from, other.at, .5), mix(p, other.at, .5) // two fingers drag the point between them
-		if g.Pinch != nil && min(before, after) > pinchDistanceMin {
-			g.Pinch(p, clamp(after/before, .5, 2))
+		distanceBefore, distanceAfter := from.distanceTo(other.position), p.distanceTo(other.position)
+		from, p = lerp(from, other.position, .5), lerp(p, other.position, .5) // two fingers drag the point between them
+		if g.Pinch != nil && min(distanceBefore, distanceAfter) > pinchDistanceMin {
+			g.Pinch(p, clamp(distanceAfter/distanceBefore, .5, 2))
 		}
 	}
 	if g.Drag != nil {
@@ -87,21 +87,22 @@ func (g *Gestures) Move(id int, p Point, touch bool) {
 
 // End handles the release of a pointer. completed is false when the browser cancelled the gesture.
 func (g *Gestures) End(id int, p Point, touch, completed bool) {
-	f := g.find(id)
-	if f == nil {
+	pointer := g.findPointer(id)
+	if pointer == nil {
 		return
 	}
-	*f = g.fingers[g.count-1]
-	g.count--
-	if g.count == 0 && !g.moved && completed && g.Tap != nil {
-		g.Tap(p, reach(touch))
+	*pointer = g.pointers[g.pressedCount-1]
+	g.pressedCount--
+	isTap := g.pressedCount == 0 && !g.tapCancelled && completed
+	if isTap && g.Tap != nil {
+		g.Tap(p, pointerReach(touch))
 	}
 }
 
-// Held reports whether a single pointer is pressed and has not moved.
-func (g *Gestures) Held() (Point, bool) {
-	return g.fingers[0].start, g.count == 1 && !g.moved
+// HeldPoint returns where a pointer was pressed, and whether it is the only one and has not moved.
+func (g *Gestures) HeldPoint() (Point, bool) {
+	return g.pointers[0].pressedAt, g.pressedCount == 1 && !g.tapCancelled
 }
 
-// Forget makes sure that the current press does not count as a tap.
-func (g *Gestures) Forget() { g.moved = true }
+// CancelTap makes sure that the current press does not count as a tap.
+func (g *Gestures) CancelTap() { g.tapCancelled = true }

@@ -9,40 +9,41 @@ import (
 
 // symbol is something on the scene that has a meaning. The legend lists it, and a tooltip explains it.
 type symbol struct {
-	name     string   // selects its texts; see view.Run.Symbol
-	args     []string // the names and values of their placeholders
-	centre   Point
-	halfSize Point   // half its width and height
-	radius   float64 // if it is not 0, the symbol is a ring round centre
+	name         string   // selects the texts of the symbol; see view.Run.Symbol
+	placeholders []string // for those texts: name and value in turn
+	centre       Point
+	halfSize     Point
+	radius       float64 // if it is not 0, the symbol is the outline of a circle around centre
 }
 
 // contains reports whether a point is on the symbol.
 func (s *symbol) contains(p Point) bool {
 	if s.radius > 0 {
-		return math.Abs(p.distanceTo(s.centre)-s.radius) <= 4
+		const tolerance = 4 // in pixels
+		return math.Abs(p.distanceTo(s.centre)-s.radius) <= tolerance
 	}
 	return math.Abs(p.X-s.centre.X) <= s.halfSize.X && math.Abs(p.Y-s.centre.Y) <= s.halfSize.Y
 }
 
-// explain returns what the first symbol at a point means; "" when there is none.
-func explain(run *view.Run, symbols []symbol, p Point) string {
+// explainSymbolAt returns what the first symbol at a point means; "" when there is none.
+func explainSymbolAt(run *view.Run, symbols []symbol, p Point) string {
 	for _, s := range symbols {
 		if s.contains(p) {
-			_, description := run.Symbol(s.name, s.args...)
+			_, description := run.Symbol(s.name, s.placeholders...)
 			return description
 		}
 	}
 	return ""
 }
 
-// Meaning is a row of the legend: a few words for a symbol, and a sentence about it.
-type Meaning struct{ Name, Label, Description string }
+// LegendRow is a row of the legend: a few words for a symbol, and a sentence about it.
+type LegendRow struct{ Name, Label, Description string }
 
-// legendOrder has the symbols that the legend begins with.
+// legendOrder lists the symbols that the legend begins with.
 var legendOrder = []string{"leads", "term", "timer", "seeks", "down", "wall", "cut"}
 
-// Legend explains each kind of symbol that the ring has at a moment, and those of the logs if they are shown.
-func Legend(s *view.Scene, withLogs bool) (rows []Meaning) {
+// Legend explains each kind of symbol that the ring shows at a moment, and also those of the logs if withLogs is set.
+func Legend(s *view.Scene, withLogs bool) (rows []LegendRow) {
 	const w, h = 1000, 600 // large enough for every symbol to be drawn
 	symbols := new(Ring).prepare(new(List), w, h, s).symbols()
 	rank := func(s symbol) int {
@@ -56,9 +57,9 @@ func Legend(s *view.Scene, withLogs bool) (rows []Meaning) {
 		symbols = append(symbols, new(Logs).prepare(new(List), w, h, s).symbols()...)
 	}
 	for _, symbol := range symbols {
-		if !slices.ContainsFunc(rows, func(row Meaning) bool { return row.Name == symbol.name }) {
-			label, description := s.Run.Symbol(symbol.name, symbol.args...)
-			rows = append(rows, Meaning{symbol.name, label, description})
+		if !slices.ContainsFunc(rows, func(row LegendRow) bool { return row.Name == symbol.name }) {
+			label, description := s.Run.Symbol(symbol.name, symbol.placeholders...)
+			rows = append(rows, LegendRow{symbol.name, label, description})
 		}
 	}
 	return rows

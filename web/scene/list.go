@@ -5,12 +5,12 @@ import "math"
 // Op is an instruction of a display list.
 type Op uint8
 
-// The instructions, with the numbers of their shapes. Coordinates are in CSS pixels; angles are in
+// The instructions, with their operands. Coordinates are in CSS pixels; angles are in
 // radians, clockwise from three o'clock.
 const (
 	OpReset   Op = iota + 1 // forget all styles and texts
-	OpStyle                 // define the next style: fill, stroke (0xRRGGBBAA), width, dash on, dash off, look (see Style.look)
-	OpText                  // define the next text: its number, bytes, then the bytes padded to a word
+	OpStyle                 // define the next style: fill, stroke (0xRRGGBBAA), width, dash on, dash off, Style.packTextAndEnds
+	OpText                  // define the next text: its number, its length, then the bytes padded to a word
 	OpLayer                 // the following shapes are drawn on this layer: number
 	OpLine                  // x1 y1 x2 y2
 	OpCurve                 // quadratic: x1 y1, control x y, x2 y2
@@ -34,7 +34,7 @@ func opaque(rgb uint32) RGBA { return RGBA(rgb<<8 | 0xff) }
 // withAlpha returns the colour with an opacity from 0 to 1.
 func (c RGBA) withAlpha(a float64) RGBA { return c&^0xff | RGBA(a*255+.5) }
 
-// Align says which point of a text is at its x coordinate.
+// Align selects which point of a text is at its x coordinate.
 type Align uint8
 
 // Alignments.
@@ -49,16 +49,16 @@ type Style struct {
 	Fill, Stroke    RGBA
 	Width           float32 // of the stroke, in pixels
 	DashOn, DashOff float32 // 0: a solid line
-	Size            uint8   // of text, in pixels
+	FontSize        uint8   // in pixels
 	Mono, Bold      bool
 	Align           Align
-	Round           bool // round line ends
+	RoundEnds       bool
 }
 
-// look packs the settings for text and line ends into one word.
-func (s Style) look() uint32 {
-	v := uint32(s.Size) | uint32(s.Align)<<8
-	for i, on := range [...]bool{s.Mono, s.Bold, s.Round} {
+// packTextAndEnds packs the settings for text and line ends into one word.
+func (s Style) packTextAndEnds() uint32 {
+	v := uint32(s.FontSize) | uint32(s.Align)<<8
+	for i, on := range [...]bool{s.Mono, s.Bold, s.RoundEnds} {
 		if on {
 			v |= 1 << (16 + i)
 		}
@@ -72,7 +72,7 @@ type Shape struct {
 	Closed     bool    // OpPoly: the last point is joined to the first
 	Alpha      float64 // the opacity, from 0 to 1
 	Style      Style
-	N          []float64 // the numbers, in the order of the Op
+	Operands   []float64 // in the order that is listed at the Op
 	Text       string    // the text of OpLabel
 	Attributes []string  // the attributes of OpGroup: name and value in turn
 }
@@ -81,7 +81,7 @@ type Shape struct {
 // The zero value is ready; Begin starts a drawing.
 type List struct {
 	shapes     []Shape
-	numbers    []float64 // the memory for Shape.N of all shapes
+	operands   []float64 // the memory for Shape.Operands of all shapes
 	attributes []string  // the memory for Shape.Attributes of all groups
 	alpha      float64
 	encoder    encoder
@@ -89,17 +89,17 @@ type List struct {
 
 // Begin starts a new drawing.
 func (l *List) Begin() {
-	l.shapes, l.numbers, l.attributes, l.alpha = l.shapes[:0], l.numbers[:0], l.attributes[:0], 1
+	l.shapes, l.operands, l.attributes, l.alpha = l.shapes[:0], l.operands[:0], l.attributes[:0], 1
 }
 
 // Shapes returns what was drawn; it is valid until the next Begin.
 func (l *List) Shapes() []Shape { return l.shapes }
 
 // add appends a shape with the current opacity. The result is valid until the next shape is added.
-func (l *List) add(o Op, s Style, numbers ...float64) *Shape {
-	first := len(l.numbers)
-	l.numbers = append(l.numbers, numbers...)
-	l.shapes = append(l.shapes, Shape{Op: o, Alpha: l.alpha, Style: s, N: l.numbers[first:len(l.numbers):len(l.numbers)]})
+func (l *List) add(op Op, s Style, operands ...float64) *Shape {
+	first := len(l.operands)
+	l.operands = append(l.operands, operands...)
+	l.shapes = append(l.shapes, Shape{Op: op, Alpha: l.alpha, Style: s, Operands: l.operands[first:len(l.operands):len(l.operands)]})
 	return &l.shapes[len(l.shapes)-1]
 }
 
@@ -118,28 +118,31 @@ func (l *List) Cross(s Style, p Point, r float64) {
 	l.Line(s, p.X-r, p.Y+r, p.X+r, p.Y-r)
 }
 
-// diamond draws a square on its corner, with the centre p. Its corners are r away from the centre.
-func (l *List) diamond(s Style, p Point, r float64) {
-	l.Poly(s, true, Point{p.X, p.Y - r}, Point{p.X + r, p.Y}, Point{p.X, p.Y + r}, Point{p.X - r, p.Y})
+// drawDiamond draws a square on its corner, with the centre p. Its corners are r away from the centre.
+func (l *List) drawDiamond(s Style, p Point, r float64) {
+	l.Poly(s, closedPoly, Point{p.X, p.Y - r}, Point{p.X + r, p.Y}, Point{p.X, p.Y + r}, Point{p.X - r, p.Y})
 }
 
 // Arrowhead draws a small arrowhead that points in a direction.
 func (l *List) Arrowhead(c RGBA, tip, direction Point) {
 	back, side := tip.sub(direction.times(6)), direction.turnRight().times(2.6)
-	l.Poly(Style{Fill: c}, true, tip, back.add(side), back.sub(side))
+	l.Poly(Style{Fill: c}, closedPoly, tip, back.add(side), back.sub(side))
 }
 
 // Curve draws a quadratic curve from a to b with the control point c.
 func (l *List) Curve(s Style, a, c, b Point) { l.add(OpCurve, s, a.X, a.Y, c.X, c.Y, b.X, b.Y) }
 
+// Values for the parameter closed of Poly.
+const closedPoly, openPoly = true, false
+
 // Poly draws lines through points, closed or open.
 func (l *List) Poly(s Style, closed bool, points ...Point) {
-	first := len(l.numbers)
+	first := len(l.operands)
 	for _, p := range points {
-		l.numbers = append(l.numbers, p.X, p.Y)
+		l.operands = append(l.operands, p.X, p.Y)
 	}
 	shape := l.add(OpPoly, s)
-	shape.Closed, shape.N = closed, l.numbers[first:len(l.numbers):len(l.numbers)]
+	shape.Closed, shape.Operands = closed, l.operands[first:len(l.operands):len(l.operands)]
 }
 
 // Circle draws a circle or a disc.

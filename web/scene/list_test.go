@@ -11,8 +11,8 @@ import (
 // everything draws each instruction once.
 func everything(l *List) {
 	l.Layer(0)
-	red := Style{Fill: 0xff0000ff, Stroke: 0x00ff0080, Width: 1.5, DashOn: 2, DashOff: 3, Round: true}
-	text := Style{Fill: 0x000000ff, Size: 12, Mono: true, Bold: true, Align: End}
+	red := Style{Fill: 0xff0000ff, Stroke: 0x00ff0080, Width: 1.5, DashOn: 2, DashOff: 3, RoundEnds: true}
+	text := Style{Fill: 0x000000ff, FontSize: 12, Mono: true, Bold: true, Align: End}
 	l.Line(red, 1, 2, 3, 4)
 	l.Curve(red, Point{1, 2}, Point{3, 4}, Point{5, 6})
 	l.Poly(red, true, Point{1, 2}, Point{3, 4}, Point{5, 6})
@@ -43,7 +43,7 @@ func TestListKeepsWhatWasDrawn(t *testing.T) {
 		t.Fatalf("instructions %v, want %v", ops, want)
 	}
 	curve, circle, label, group := l.Shapes()[2], l.Shapes()[5], l.Shapes()[9], l.Shapes()[11]
-	if !slices.Equal(curve.N, []float64{1, 2, 3, 4, 5, 6}) || curve.Style.Width != 1.5 {
+	if !slices.Equal(curve.Operands, []float64{1, 2, 3, 4, 5, 6}) || curve.Style.Width != 1.5 {
 		t.Errorf("curve %+v", curve)
 	}
 	if math.Abs(circle.Alpha-.5) > .01 || curve.Alpha != 1 {
@@ -60,7 +60,7 @@ func TestListKeepsWhatWasDrawn(t *testing.T) {
 // display.js reads these words.
 func TestEncoding(t *testing.T) {
 	f := math.Float32bits
-	red, ink := Style{Fill: 0xff0000ff, Width: 1.5, DashOn: 2, DashOff: 3, Round: true}, Style{Fill: 0xff, Size: 12, Mono: true, Align: End}
+	red, ink := Style{Fill: 0xff0000ff, Width: 1.5, DashOn: 2, DashOff: 3, RoundEnds: true}, Style{Fill: 0xff, FontSize: 12, Mono: true, Align: End}
 	var l List
 	draw := func() []byte {
 		l.Begin()
@@ -110,13 +110,13 @@ func TestDictionaryIsBounded(t *testing.T) {
 	var l List
 	for i := range dictionaryMax + 10 {
 		l.Begin()
-		l.Label(Style{Fill: RGBA(i)<<8 | 0xff, Size: 10}, 0, 0, "x")
+		l.Label(Style{Fill: RGBA(i)<<8 | 0xff, FontSize: 10}, 0, 0, "x")
 		reset := Op(l.Encode()[0]) == OpReset
 		if want := i == 0 || i == dictionaryMax+1; reset != want {
 			t.Fatalf("drawing %d forgets all: %t", i, reset)
 		}
 	}
-	if n := len(l.encoder.styles); n != 9 {
+	if n := len(l.encoder.styleNumbers); n != 9 {
 		t.Errorf("%d styles are known, and 9 were drawn since", n)
 	}
 }

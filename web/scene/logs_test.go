@@ -45,10 +45,10 @@ func TestCellsSayAsMuchAsFits(t *testing.T) {
 	} {
 		var l Logs
 		s := twoEntries()
-		s.Plain = c.plain
+		s.Simplified = c.plain
 		list := shapes(t, &l, c.w, c.h, s)
 		expect(t, c.what, describeShapes(list, func(s Shape) string {
-			return when(s.N[0] > l.grid.gutter && s.N[1] > l.grid.y(0) && s.N[1] < l.grid.y(1), s.Text)
+			return when(s.Operands[0] > l.grid.gutter && s.Operands[1] > l.grid.y(0) && s.Operands[1] < l.grid.y(1), s.Text)
 		}), c.want)
 		if hasMarks := slices.ContainsFunc(list, func(s Shape) bool { return s.Closed }); hasMarks == c.plain {
 			t.Errorf("%s: the marks of the leader are shown: %t", c.what, hasMarks)
@@ -92,15 +92,15 @@ func TestOnlyEntriesThatExistCanBePicked(t *testing.T) {
 func TestRowsThatDoNotFitCanBeScrolledTo(t *testing.T) {
 	var l Logs
 	s := sceneAt(newSample(9, 0).View(), 1)
-	height := headerHeight + 3*rowMin
+	height := logsHeaderHeight + 3*rowHeightMin
 	for _, c := range []struct {
 		down  float64
 		moves bool
 		names string
 	}{
 		{-5, false, "N1, N2, N3"},
-		{2 * rowMin, true, "N3, N4, N5"},
-		{rowMin, true, "N4, N5, N6"},
+		{2 * rowHeightMin, true, "N3, N4, N5"},
+		{rowHeightMin, true, "N4, N5, N6"},
 		{1000, true, "N7, N8, N9"},
 		{5, false, "N7, N8, N9"},
 	} {
@@ -109,7 +109,7 @@ func TestRowsThatDoNotFitCanBeScrolledTo(t *testing.T) {
 			t.Errorf("%+v: it moved: %t", c, moved)
 		}
 		expect(t, "rows", describeShapes(shapes(t, &l, 800, height, s), func(s Shape) string { return s.Text }), c.names)
-		first, header := l.Pick(Point{5, headerHeight + 1}, &s), l.Pick(Point{5, headerHeight - 1}, &s)
+		first, header := l.Pick(Point{5, logsHeaderHeight + 1}, &s), l.Pick(Point{5, logsHeaderHeight - 1}, &s)
 		if !strings.HasPrefix(c.names, fmt.Sprint("N", int(first.Node))) || header.Node != consensus.None {
 			t.Errorf("%+v: the first row picks %+v, and the header %+v", c, first, header)
 		}
@@ -120,16 +120,16 @@ func TestTheScrollbarShowsWhereTheLogsAre(t *testing.T) {
 	var l Logs
 	bar := func(s view.Scene) string {
 		return describeShapes(shapes(t, &l, 800, 240, s), func(s Shape) string {
-			if s.Op != OpRect || s.N[1] != 236 {
+			if s.Op != OpRect || s.Operands[1] != 236 {
 				return ""
 			}
-			return fmt.Sprintf("%.0f%%", (s.N[0]-l.grid.gutter)/(l.grid.width()-s.N[2])*100)
+			return fmt.Sprintf("%.0f%%", (s.Operands[0]-l.grid.gutter)/(l.grid.visibleWidth()-s.Operands[2])*100)
 		})
 	}
 	expect(t, "short logs", bar(longLogs(t, 5)), "")
 	long := longLogs(t, 100)
 	expect(t, "long logs", bar(long), "100%")
-	quarter := (l.grid.fullWidth() - l.grid.width()) / 4
+	quarter := (l.grid.fullWidth() - l.grid.visibleWidth()) / 4
 	if l.Scroll(1, 0) || !l.Scroll(-quarter, 0) || !l.Scroll(-2*quarter, 0) {
 		t.Error("from the right end the logs must move to the left, and only there")
 	}
@@ -143,7 +143,7 @@ func inCells(l *Logs, list []Shape, describe func(Shape) string) string {
 			return ""
 		}
 		g := &l.grid
-		row, index := math.Floor((s.N[1]-g.head)/g.rowHeight)+1, math.Floor((s.N[0]-g.gutter+g.left)/g.cellWidth)+1
+		row, index := math.Floor((s.Operands[1]-g.cellsTop)/g.rowHeight)+1, math.Floor((s.Operands[0]-g.gutter+g.scrollX)/g.cellWidth)+1
 		return fmt.Sprintf("N%d:%d %s", max(0, int(row)), max(0, int(index)), describe(s))
 	})
 }
@@ -152,7 +152,7 @@ func inCells(l *Logs, list []Shape, describe func(Shape) string) string {
 func symbolsOf(l *Logs, w, h float64, s view.Scene) string {
 	var list []Shape
 	for _, symbol := range l.prepare(new(List), w, h, &s).symbols() {
-		list = append(list, Shape{N: []float64{symbol.centre.X, symbol.centre.Y}, Text: symbol.name})
+		list = append(list, Shape{Operands: []float64{symbol.centre.X, symbol.centre.Y}, Text: symbol.name})
 	}
 	return inCells(l, list, func(s Shape) string { return s.Text })
 }
@@ -162,7 +162,7 @@ func TestTheLogsExplainTheSymbolsThatTheyDraw(t *testing.T) {
 	s := twoEntries()
 	expect(t, "symbols", symbolsOf(&l, 800, 160, s), "N1:1 bar, N1:1 applied, N1:1 committed, N1:2 open, "+
 		"N2:3 next, N2:2 match, N2:1 open, N2:2 open")
-	s.Plain = true
+	s.Simplified = true
 	expect(t, "symbols of small plain logs", symbolsOf(&l, 800, 80, s), "N1:1 bar, N1:1 committed, N1:2 open, N2:1 open, N2:2 open")
 }
 

@@ -19,7 +19,7 @@ import (
 func describeShapes(list []Shape, describe func(Shape) string) string {
 	var all []string
 	for _, s := range list {
-		if len(s.N) >= 2 && describe(s) != "" {
+		if len(s.Operands) >= 2 && describe(s) != "" {
 			all = append(all, describe(s))
 		}
 	}
@@ -44,7 +44,7 @@ func expect(t *testing.T, what string, got, want string) {
 // cellAt names the cell of the logs that contains the first point of a shape: "N2:3".
 func cellAt(l *Logs, s Shape) string {
 	g := &l.grid
-	return fmt.Sprintf("N%d:%d", int((s.N[1]-g.head)/g.rowHeight)+1, int((s.N[0]-g.gutter+g.left)/g.cellWidth)+1)
+	return fmt.Sprintf("N%d:%d", int((s.Operands[1]-g.cellsTop)/g.rowHeight)+1, int((s.Operands[0]-g.gutter+g.scrollX)/g.cellWidth)+1)
 }
 
 func TestMarksOfTheLogs(t *testing.T) {
@@ -63,7 +63,7 @@ func TestMarksOfTheLogs(t *testing.T) {
 	r.Add(trace.Event{T: 10, Kind: trace.Violation, Node: 1, Peer: 3, A: 2})
 	run := r.View()
 	protocol := sampleProtocol
-	protocol.Invariants = []consensus.Invariant{{Name: "Log Matching", Broken: "they differ at index {a}"}}
+	protocol.Invariants = []consensus.Invariant{{Name: "Log Matching", Violation: "they differ at index {a}"}}
 	run.Protocol = &protocol
 
 	var l Logs
@@ -112,8 +112,8 @@ func TestMarksOfTheLogs(t *testing.T) {
 
 func TestScrolledLogsCountTheHiddenEntries(t *testing.T) {
 	s := longLogs(t, 60)
-	for scrolled, want := range map[float64]string{0: "", cellMin - 1: "", cellMin: "← 1–1", 7.5 * cellMin: "← 1–7"} {
-		l := Logs{Away: true, Scrolled: scrolled}
+	for scrolled, want := range map[float64]string{0: "", cellWidthMin - 1: "", cellWidthMin: "← 1–1", 7.5 * cellWidthMin: "← 1–7"} {
+		l := Logs{IsScrolledBack: true, ScrollX: scrolled}
 		got := describeShapes(shapes(t, &l, 800, 240, s), func(s Shape) string { return when(strings.HasPrefix(s.Text, "←"), s.Text) })
 		expect(t, fmt.Sprint("scrolled by ", scrolled), got, want)
 		if pick := l.Pick(Point{l.grid.x(9) + 1, l.grid.y(4) + 1}, &s); pick.Node != 5 || pick.Entry != 9 {
@@ -131,11 +131,11 @@ func TestMovingTheWindow(t *testing.T) {
 		"pan forwards":         {v.Pan(.25), 1200},
 		"pan before the start": {v.Pan(-9), -100},
 		"pan after the end":    {v.Pan(1e15), SpanMax - 200},
-		"at the left edge":     {v.Keep(1000), 1000},
-		"at three quarters":    {v.Keep(1600), 1000},
-		"playing on":           {v.Keep(1700), 1100},
-		"a jump back":          {v.Keep(900), 500},
-		"a jump forwards":      {v.Keep(5000), 4600},
+		"at the left edge":     {v.ScrollTo(1000), 1000},
+		"at three quarters":    {v.ScrollTo(1600), 1000},
+		"playing on":           {v.ScrollTo(1700), 1100},
+		"a jump back":          {v.ScrollTo(900), 500},
+		"a jump forwards":      {v.ScrollTo(5000), 4600},
 	} {
 		if want := (Window{c.left, v.Span}); c.got != want {
 			t.Errorf("%s: got %+v, want %+v", what, c.got, want)
@@ -147,20 +147,20 @@ func TestTimelineShowsMarkersAndRisksUpToTheFrontier(t *testing.T) {
 	s := sceneAt(newSample(3, 0).View(), 80*ms)
 	g := Timeline{
 		Markers:    []scenario.Marker{{At: 20 * ms}, {At: 21 * ms}, {At: 81 * ms}},
-		RiskPoints: []view.RiskPoint{{T: 10 * ms, Broken: 10, Tried: 100}, {T: 40 * ms, Broken: 80, Tried: 100}, {T: 90 * ms, Tried: 100}},
+		RiskPoints: []view.RiskPoint{{T: 10 * ms, BrokenFutures: 10, TriedFutures: 100}, {T: 40 * ms, BrokenFutures: 80, TriedFutures: 100}, {T: 90 * ms, TriedFutures: 100}},
 	}
 	theme := panelTheme(false)
 	list := shapes(t, &g, 1024, 56, s) // ten pixels for a millisecond
 	moment := func(x float64) string { return fmt.Sprint(math.Round((x - timelineMargin) / 10)) }
 	expect(t, "markers", describeShapes(list, func(s Shape) string {
-		return when(s.Op == OpCircle && s.Style.Stroke == theme.Accent, moment(s.N[0]))
+		return when(s.Op == OpCircle && s.Style.Stroke == theme.Accent, moment(s.Operands[0]))
 	}), "20, 21")
 	expect(t, "steepest rise", describeShapes(list, func(s Shape) string {
-		return when(s.Op == OpLine && s.Style.Stroke == theme.Danger, moment(s.N[0]))
+		return when(s.Op == OpLine && s.Style.Stroke == theme.Danger, moment(s.Operands[0]))
 	}), "40")
 
 	var corners []string
-	area := list[slices.IndexFunc(list, func(s Shape) bool { return s.Op == OpPoly && s.Style.Stroke == theme.Danger })].N
+	area := list[slices.IndexFunc(list, func(s Shape) bool { return s.Op == OpPoly && s.Style.Stroke == theme.Danger })].Operands
 	for p := range slices.Chunk(area, 2) {
 		corners = append(corners, fmt.Sprintf("%s:%.0f", moment(p[0]), (area[1]-p[1])/26*100))
 	}
@@ -175,7 +175,7 @@ func TestTimelineShowsMarkersAndRisksUpToTheFrontier(t *testing.T) {
 
 // nodeAt returns the name of the node that is nearest to the first point of a shape.
 func nodeAt(r *Ring, s Shape) string {
-	p, nearest := Point{s.N[0], s.N[1]}, 0
+	p, nearest := Point{s.Operands[0], s.Operands[1]}, 0
 	for i, q := range r.layout.Nodes {
 		if p.distanceTo(q) < p.distanceTo(r.layout.Nodes[nearest]) {
 			nearest = i
@@ -199,7 +199,7 @@ func TestHalos(t *testing.T) {
 		r := Ring{Focus: c.focus}
 		s.Selected, s.Hover = c.selected, c.hover
 		expect(t, fmt.Sprintf("%+v", c), describeShapes(shapes(t, &r, 900, 500, s), func(s Shape) string {
-			halo := s.Op == OpCircle && s.N[2] == r.layout.R+pickGap
+			halo := s.Op == OpCircle && s.Operands[2] == r.layout.NodeRadius+pickGap
 			return when(halo, nodeAt(&r, s)+when(s.Style.Fill != 0, " filled")+when(s.Style.DashOn > 0, " dashed"))
 		}), c.want)
 	}
@@ -223,7 +223,7 @@ func TestSignsOnMessages(t *testing.T) {
 	} {
 		r := newSample(3, 0)
 		r.Send(0, 1, 2, AppendEntries, flags, 1, 10*ms, 0)
-		ink, _ := pageTheme(false).hue(1)
+		ink, _ := pageTheme(false).coloursOfHue(1)
 		got := describeShapes(shapes(t, &Ring{}, 900, 500, sceneAt(r.View(), 5*ms)), func(s Shape) string {
 			if s.Op != OpLine || s.Style.Stroke == pageTheme(false).Faint {
 				return ""
@@ -231,7 +231,7 @@ func TestSignsOnMessages(t *testing.T) {
 			if flags&reply != 0 && s.Style.Stroke != ink {
 				t.Errorf("the sign on a hollow message has the colour %v, want that of its term", s.Style.Stroke)
 			}
-			return when(s.N[1] == s.N[3], "-") + when(s.N[0] == s.N[2], "|")
+			return when(s.Operands[1] == s.Operands[3], "-") + when(s.Operands[0] == s.Operands[2], "|")
 		})
 		expect(t, fmt.Sprintf("strokes for flags %b", flags), got, want)
 	}
@@ -245,7 +245,7 @@ func TestFullDotsAreThoseOfTheVoters(t *testing.T) {
 	sample.Add(tally)
 	list := shapes(t, &Ring{}, 900, 500, sceneAt(sample.View(), ms))
 	expect(t, "dots", describeShapes(list, func(s Shape) string {
-		return when(s.Op == OpCircle && s.N[2] < 4, when(s.Style.Fill != 0, "yes")+when(s.Style.Fill == 0, "no"))
+		return when(s.Op == OpCircle && s.Operands[2] < 4, when(s.Style.Fill != 0, "yes")+when(s.Style.Fill == 0, "no"))
 	}), "no, yes, no, no, yes")
 	expect(t, "for screen readers", attribute(nodesOf(list)[1], "aria-label"), "N2, candidate 2/3, term 1")
 }
@@ -253,7 +253,7 @@ func TestFullDotsAreThoseOfTheVoters(t *testing.T) {
 func TestNodesOfPeople(t *testing.T) {
 	sample := newSample(3, 0)
 	sample.Add(trace.Event{T: 1, Kind: trace.Crash, Node: 3})
-	r := Ring{Marks: []Mark{{Who: "Ada", Own: true}, {Who: "Bo", Away: "hidden"}, {Who: "Cy", Gone: "left"}}}
+	r := Ring{Marks: []Mark{{PersonName: "Ada", IsLocal: true}, {PersonName: "Bo", AwayLabel: "hidden"}, {PersonName: "Cy", GoneLabel: "left"}}}
 	list := shapes(t, &r, 900, 500, sceneAt(sample.View(), ms))
 	expect(t, "labels", describeShapes(list, func(s Shape) string { return when(s.Text != "0", s.Text) }),
 		"N1 · Ada, follower, N2 · Bo, hidden, N3 · Cy, left")
@@ -274,24 +274,24 @@ func TestLinesAndMarksOfTheDiagram(t *testing.T) {
 	r.Commit(50*ms, 2, 1)
 	r.Add(trace.Event{T: 60 * ms, Kind: trace.Crash, Node: 2})
 	s := sceneAt(r.View(), 80*ms)
-	s.Left, s.Span = 0, 100*ms
+	s.DiagramStart, s.DiagramSpan = 0, 100*ms
 	g := Diagram{Index: new(Index)}
 	list := shapes(t, &g, 1048, 300, s) // ten pixels for a millisecond
 	place := func(p Point) string {
-		return fmt.Sprintf("%.0fms N%.2g", (p.X-g.axes.gutter)/10, (p.Y-g.axes.top())/g.axes.gap+.5)
+		return fmt.Sprintf("%.0fms N%.2g", (p.X-g.axes.gutter)/10, (p.Y-g.axes.topMargin())/g.axes.laneHeight+.5)
 	}
 	var lines []string
 	for _, l := range g.lines {
-		lines = append(lines, place(l.a)+" to "+place(l.b))
+		lines = append(lines, place(l.from)+" to "+place(l.to))
 	}
 	expect(t, "delivered, lost and in flight", strings.Join(lines, ", "), "10ms N1 to 20ms N2, 30ms N3 to 40ms N2, 70ms N1 to 80ms N2")
 
 	marks := func(is func(Shape) bool) string {
 		return describeShapes(list, func(s Shape) string {
-			if len(s.N) < 4 || s.Op != OpLine || !is(s) {
+			if len(s.Operands) < 4 || s.Op != OpLine || !is(s) {
 				return ""
 			}
-			return place(mix(Point{s.N[0], s.N[1]}, Point{s.N[2], s.N[3]}, .5))
+			return place(lerp(Point{s.Operands[0], s.Operands[1]}, Point{s.Operands[2], s.Operands[3]}, .5))
 		})
 	}
 	theme := panelTheme(false)
@@ -304,7 +304,7 @@ func TestLinesAndMarksOfTheDiagram(t *testing.T) {
 
 	line := g.lines[0]
 	for part, want := range map[float64]consensus.Time{.3: 10 * ms, .7: 20 * ms} {
-		if got := g.Pick(mix(line.a, line.b, part), reachMouse, &s); got.Message != 1 || got.T != want {
+		if got := g.Pick(lerp(line.from, line.to, part), reachMouse, &s); got.Message != 1 || got.T != want {
 			t.Errorf("at %v of its line, message 1 picks %+v, want the nearer end at %v", part, got, want)
 		}
 	}
@@ -327,15 +327,15 @@ func TestEachNodeHasOnlyTheSignsOfItsState(t *testing.T) {
 	sample.Add(pauseOf(4))
 	var r Ring
 	list, theme := shapes(t, &r, 900, 500, sceneAt(sample.View(), ms)), pageTheme(false)
-	circle := func(s Shape, radius float64) bool { return s.Op == OpCircle && s.N[2] == radius }
+	circle := func(s Shape, radius float64) bool { return s.Op == OpCircle && s.Operands[2] == radius }
 	for _, c := range []struct {
 		sign, want string
 		is         func(Shape) bool
 	}{
 		{"crown", "N1", func(s Shape) bool { return s.Op == OpPoly && s.Closed && s.Style.Stroke == 0 }},
-		{"solid ring", "N1", func(s Shape) bool { return circle(s, r.layout.R+ringGap) && s.Style.DashOn == 0 }},
-		{"dashed ring", "N2", func(s Shape) bool { return circle(s, r.layout.R+ringGap) && s.Style.DashOn > 0 }},
-		{"empty disc", "N3", func(s Shape) bool { return circle(s, r.layout.R) && s.Style.Stroke == theme.Dim }},
+		{"solid ring", "N1", func(s Shape) bool { return circle(s, r.layout.NodeRadius+ringGap) && s.Style.DashOn == 0 }},
+		{"dashed ring", "N2", func(s Shape) bool { return circle(s, r.layout.NodeRadius+ringGap) && s.Style.DashOn > 0 }},
+		{"empty disc", "N3", func(s Shape) bool { return circle(s, r.layout.NodeRadius) && s.Style.Stroke == theme.Dim }},
 		{"track of the timer", "N1, N2, N4, N5", func(s Shape) bool { return s.Op == OpCircle && s.Style.Stroke == theme.Faint }},
 		{"pause bars", "N4, N4", func(s Shape) bool { return s.Op == OpLine && s.Style.Stroke == theme.Danger }},
 		{"rest of the pause", "N4", func(s Shape) bool { return s.Op == OpArc && s.Style.Stroke == theme.Danger }},
@@ -356,7 +356,7 @@ func TestLinesJoinOnlyNodesThatReachEachOther(t *testing.T) {
 			if s.Op != OpLine || s.Style.Stroke != pageTheme(false).Faint {
 				return ""
 			}
-			return nodeAt(&r, s) + "-" + nodeAt(&r, Shape{N: s.N[2:]})
+			return nodeAt(&r, s) + "-" + nodeAt(&r, Shape{Operands: s.Operands[2:]})
 		}), want)
 	}
 }
@@ -399,7 +399,7 @@ func TestALostMessageCanBeSelectedOnlyWhileItIsDrawn(t *testing.T) {
 	var r Ring
 	layout := r.Layout(900, 500, st)
 	lane, _ := layout.Lane(1, 2)
-	place, shown := lane.at(layout.lossPlace(st, &st.Lost[0])), lossDuration(&st.Lost[0])
+	place, shown := lane.pointAt(layout.laneFractionOfLoss(st, &st.LostMessages[0])), lossDuration(&st.LostMessages[0])
 	for after, want := range map[consensus.Time]uint32{shown - 1: 1, shown: 0} {
 		s := sceneAt(run, lostAt+after)
 		if got := r.Pick(place, reachMouse, 900, 500, &s); got.Message != want {

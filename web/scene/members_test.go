@@ -34,7 +34,7 @@ func TestMembersAndMechanismsAreDrawn(t *testing.T) {
 	var seen []string
 	var pictures strings.Builder
 	for at := consensus.Time(0); at <= end; at += 10 * consensus.Millisecond {
-		s := view.Scene{Run: run, Cursor: run.Moment(at), Frontier: end, Span: end}
+		s := view.Scene{Run: run, Cursor: run.Moment(at), Frontier: end, DiagramSpan: end}
 		for _, row := range scene.Legend(&s, true) {
 			seen = append(seen, row.Name)
 		}
@@ -52,7 +52,7 @@ func TestMembersAndMechanismsAreDrawn(t *testing.T) {
 			t.Errorf("no picture has %s", text)
 		}
 	}
-	moving, err := scene.RingMoving(view.Scene{Run: run}, 600, 400, scene.Moving{Until: end})
+	moving, err := scene.AnimateRing(view.Scene{Run: run}, 600, 400, scene.MovingPicture{Until: end})
 	if err != nil || !strings.Contains(string(moving), ">N7<") {
 		t.Errorf("the moving picture lacks N7: %v", err)
 	}

@@ -8,7 +8,7 @@ import (
 	"parley/web/view"
 )
 
-// Scheme says for which background a picture is made.
+// Scheme selects the background for which a picture is made.
 type Scheme uint8
 
 // The schemes of a picture.
@@ -27,7 +27,7 @@ type Picture struct {
 }
 
 // SVG returns a part of the page ("ring", "logs" or "diagram") as a standalone picture of w by h pixels. If p has no
-// description, a ring describes its nodes.
+// description and the part is the ring, the description lists the nodes.
 func SVG(part string, s view.Scene, w, h float64, p Picture) []byte {
 	if p.Description == "" && part == "ring" {
 		for _, node := range describeNodes(&s) {
@@ -36,32 +36,32 @@ func SVG(part string, s view.Scene, w, h float64, p Picture) []byte {
 	}
 	return renderThemes(w, h, p, func(out *svgPrinter, dark bool) {
 		s.Dark = dark
-		out.drawing(w, h, Draw(part, s, w, h), p.Transparent)
+		out.printDrawing(w, h, Draw(part, s, w, h), p.Transparent)
 	})
 }
 
 // describeNodes describes each node in words, for screen readers.
-func describeNodes(s *view.Scene) (all []string) {
+func describeNodes(s *view.Scene) (descriptions []string) {
 	d := new(Ring).prepare(new(List), 1, 1, s)
 	for i := range d.state.Nodes {
 		n := &d.state.Nodes[i]
-		all = append(all, d.describe(n, d.run.Role(n.Role)))
+		descriptions = append(descriptions, d.describeNode(n, d.run.Role(n.Role)))
 	}
-	return all
+	return descriptions
 }
 
 // TitleSVG returns a picture that contains only a title, for a run that is too large to draw.
 func TitleSVG(title string, w, h float64, scheme Scheme) []byte {
-	const size = 28
-	lines := wrap(title, w-2*size, size, false)
+	const fontSize, transparent = 28, false
+	lines := wrap(title, w-2*fontSize, fontSize, sansFont)
 	return renderThemes(w, h, Picture{Title: title, Scheme: scheme}, func(out *svgPrinter, dark bool) {
 		theme := pageTheme(dark)
-		out.drawing(w, h, newDrawing(theme, func(l *List) {
+		out.printDrawing(w, h, newDrawing(theme, func(l *List) {
 			for i, line := range lines {
-				y := h/2 + 1.4*size*(float64(i)-float64(len(lines)-1)/2)
-				l.Label(Style{Fill: theme.Text, Size: size, Bold: true, Align: Middle}, w/2, y, shorten(line, w, size, false))
+				y := h/2 + 1.4*fontSize*(float64(i)-float64(len(lines)-1)/2)
+				l.Label(Style{Fill: theme.Text, FontSize: fontSize, Bold: true, Align: Middle}, w/2, y, shorten(line, w, fontSize, sansFont))
 			}
-		}), false)
+		}), transparent)
 	})
 }
 
@@ -70,7 +70,7 @@ type Drawing struct {
 	Theme  *Theme
 	Shapes []Shape
 
-	id string // a hash of the shapes, to give SVG elements unique ids
+	shapesHash string // gives SVG elements unique ids
 }
 
 // Draw draws a part of the page ("ring", "logs" or "diagram") on w by h pixels.
@@ -94,40 +94,41 @@ func newDrawing(theme *Theme, draw func(l *List)) Drawing {
 	l.Begin()
 	draw(&l)
 	hash := uint32(consensus.Hash(l.Encode()))
-	return Drawing{Theme: theme, Shapes: l.Shapes(), id: "c" + strconv.FormatUint(uint64(hash), 36)}
+	return Drawing{Theme: theme, Shapes: l.Shapes(), shapesHash: "c" + strconv.FormatUint(uint64(hash), 36)}
 }
 
-// bothThemes is the style sheet that shows the light or the dark half of a picture, as the reader prefers.
-const bothThemes = "<style>.night{display:none}@media(prefers-color-scheme:dark){.day{display:none}.night{display:inline}}</style>\n"
+// themeSwitchCSS is the style sheet that shows the light or the dark half of a picture, as the reader prefers.
+const themeSwitchCSS = "<style>.night{display:none}@media(prefers-color-scheme:dark){.day{display:none}.night{display:inline}}</style>\n"
 
-// renderThemes returns a picture whose contents are printed once for each theme.
-func renderThemes(w, h float64, p Picture, contents func(out *svgPrinter, dark bool)) []byte {
+// renderThemes returns an SVG document. It calls printContents once for each theme that the scheme of p needs.
+func renderThemes(w, h float64, p Picture, printContents func(out *svgPrinter, dark bool)) []byte {
 	out := new(svgPrinter)
-	out.head(w, h, p.Title, p.Description)
+	out.printHeader(w, h, p.Title, p.Description)
 	if p.Scheme != Both {
-		contents(out, p.Scheme == Dark)
-		return out.text("</svg>\n").b
+		printContents(out, p.Scheme == Dark)
+		return out.text("</svg>\n").buf
 	}
-	contents(out.text(bothThemes+"<g class=\"day\">\n"), false)
-	contents(out.text("</g>\n<g class=\"night\">\n"), true)
-	return out.text("</g>\n</svg>\n").b
+	const light, dark = false, true
+	printContents(out.text(themeSwitchCSS+"<g class=\"day\">\n"), light)
+	printContents(out.text("</g>\n<g class=\"night\">\n"), dark)
+	return out.text("</g>\n</svg>\n").buf
 }
 
-// drawing prints a drawing, with its background unless it is transparent.
-func (p *svgPrinter) drawing(w, h float64, d Drawing, transparent bool) {
+// printDrawing prints a drawing, with its background unless it is transparent.
+func (p *svgPrinter) printDrawing(w, h float64, d Drawing, transparent bool) {
 	if !transparent {
-		p.background(-w, -h, 3*w, 3*h, d.Theme.Paper)
+		p.printBackground(-w, -h, 3*w, 3*h, d.Theme.Paper)
 	}
-	p.id, p.clips = d.id, 0
+	p.idPrefix, p.clipCount = d.shapesHash, 0
 	for i := range d.Shapes {
-		p.shape(&d.Shapes[i])
+		p.printShape(&d.Shapes[i])
 	}
 }
 
-// background fills a rectangle of the background. Callers make it larger than the picture, because the picture may be
+// printBackground fills a rectangle of the background. Callers make it larger than the picture, because the picture may be
 // shown in a box with another aspect ratio.
-func (p *svgPrinter) background(x, y, w, h float64, c RGBA) {
+func (p *svgPrinter) printBackground(x, y, w, h float64, c RGBA) {
 	p.text("<rect").attribute("x", x).attribute("y", y).attribute("width", w).attribute("height", h)
-	p.colour("fill", c)
+	p.printColour("fill", c)
 	p.text("/>\n")
 }

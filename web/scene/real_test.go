@@ -59,7 +59,7 @@ func real(t testing.TB, script string, length consensus.Time) *view.Run {
 		first, events := w.Drain()
 		var fresh []string
 		from := texts
-		for ; texts < w.Texts(); texts++ {
+		for ; texts < w.TextCount(); texts++ {
 			fresh = append(fresh, w.Text(uint32(texts)))
 		}
 		if err := run.Add(uint32(first), events, uint32(from), fresh); err != nil {
@@ -81,7 +81,7 @@ func TestRealRunsCanBeDrawnAtEveryMoment(t *testing.T) {
 	roles := map[string]bool{}
 	for at := consensus.Time(0); at <= 3500*consensus.Millisecond; at += 7 * consensus.Millisecond {
 		s := view.Scene{
-			Run: run, Cursor: run.Moment(at), Frontier: at, Left: at - 100*consensus.Millisecond, Span: 130 * consensus.Millisecond,
+			Run: run, Cursor: run.Moment(at), Frontier: at, DiagramStart: at - 100*consensus.Millisecond, DiagramSpan: 130 * consensus.Millisecond,
 			Selected: view.Pick{Message: uint32(at / consensus.Millisecond), T: -1}, Hover: view.Pick{Node: 2, T: -1},
 		}
 		for i, p := range painters {
@@ -92,7 +92,7 @@ func TestRealRunsCanBeDrawnAtEveryMoment(t *testing.T) {
 				t.Fatalf("at %v painter %d draws nothing", at, i)
 			}
 			for _, shape := range shapes {
-				for _, v := range shape.N {
+				for _, v := range shape.Operands {
 					if math.IsNaN(v) || math.IsInf(v, 0) {
 						t.Fatalf("at %v painter %d draws %+v", at, i, shape)
 					}
@@ -111,7 +111,7 @@ func TestRealRunsCanBeDrawnAtEveryMoment(t *testing.T) {
 			if !ok {
 				t.Fatalf("at %v message %d from %v to %v has no lane", at, f.ID, f.From, f.To)
 			}
-			if p := scene.Progress(f, at); p < 0 || p > 1 || math.IsNaN(lane.A.X) {
+			if p := scene.Progress(f, at); p < 0 || p > 1 || math.IsNaN(lane.From.X) {
 				t.Fatalf("at %v message %d is at %v of its way", at, f.ID, p)
 			}
 		}
@@ -133,14 +133,14 @@ func TestLabelsOfMessagesCoverNothing(t *testing.T) {
 			drawn, layout, places := ringAt(run, at, size)
 			messages += len(places)
 			for _, shape := range drawn {
-				if shape.Op != scene.OpLabel || !shape.Style.Mono || shape.Style.Size != 10 || shape.Style.Align != scene.Middle {
+				if shape.Op != scene.OpLabel || !shape.Style.Mono || shape.Style.FontSize != 10 || shape.Style.Align != scene.Middle {
 					continue
 				}
 				labels++
 				covers := func(r float64) func(scene.Point) bool {
 					return func(p scene.Point) bool { return fromLetters(shape, p) < r }
 				}
-				if slices.ContainsFunc(layout.Nodes, covers(layout.R)) || slices.ContainsFunc(places, covers(4)) {
+				if slices.ContainsFunc(layout.Nodes, covers(layout.NodeRadius)) || slices.ContainsFunc(places, covers(4)) {
 					t.Fatalf("at %v and %v the label %q lies over a node or a message", size, at, shape.Text)
 				}
 			}
@@ -173,7 +173,7 @@ func ringAt(run *view.Run, at consensus.Time, size [2]float64) (drawn []scene.Sh
 // fromLetters returns the distance from a point to the letters of a centred label.
 func fromLetters(label scene.Shape, p scene.Point) float64 {
 	half := 3 * float64(len(label.Text))
-	return math.Hypot(max(math.Abs(p.X-label.N[0])-half, 0), max(math.Abs(p.Y-label.N[1]+3.5)-4, 0))
+	return math.Hypot(max(math.Abs(p.X-label.Operands[0])-half, 0), max(math.Abs(p.Y-label.Operands[1]+3.5)-4, 0))
 }
 
 // A message never moves backwards, neither between events nor between moments.
@@ -182,7 +182,7 @@ func TestPlaceOfAMessageNeverGoesBack(t *testing.T) {
 	last := map[uint32]float64{}
 	flights := 0
 	for at := 200 * consensus.Millisecond; at < 1500*consensus.Millisecond; at += 500 * consensus.Microsecond {
-		st := run.State(run.Before(at))
+		st := run.State(run.CountEventsUntil(at))
 		for i := range st.Messages {
 			f := &st.Messages[i]
 			p := scene.Progress(f, at)
@@ -216,7 +216,7 @@ func benchmark(b *testing.B, p interface {
 func BenchmarkRing(b *testing.B) {
 	run, at := scene.SampleBusy(9, 500)
 	benchmark(b, &scene.Ring{}, view.Scene{Run: run, Cursor: run.Moment(at), Frontier: at})
-	b.ReportMetric(float64(len(run.State(run.Before(at)).Messages)), "messages")
+	b.ReportMetric(float64(len(run.State(run.CountEventsUntil(at)).Messages)), "messages")
 }
 
 func BenchmarkDiagram(b *testing.B) {
@@ -224,6 +224,6 @@ func BenchmarkDiagram(b *testing.B) {
 	end := run.End()
 	left := run.Event(max(0, run.Len()-5000)).T
 	benchmark(b, &scene.Diagram{Index: new(scene.Index)},
-		view.Scene{Run: run, Cursor: run.Moment(end), Frontier: end, Left: left, Span: end - left})
-	b.ReportMetric(float64(run.Len()-run.Before(left)), "events")
+		view.Scene{Run: run, Cursor: run.Moment(end), Frontier: end, DiagramStart: left, DiagramSpan: end - left})
+	b.ReportMetric(float64(run.Len()-run.CountEventsUntil(left)), "events")
 }

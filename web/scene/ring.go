@@ -20,21 +20,21 @@ const (
 // Ring draws the cluster at one moment: nodes on a circle, messages on their lanes, cuts and
 // partitions.
 type Ring struct {
-	Title string           // in the corner; "" for none
-	Marks []Mark           // who runs each node, N1 first; nil outside live rooms
-	Far   bool             // for a projector: the labels name the people instead of the roles
-	Focus consensus.NodeID // the node that has the keyboard focus
+	Title        string           // in the corner; "" for none
+	Marks        []Mark           // the person who runs each node, N1 first; nil outside live rooms
+	ForProjector bool             // the labels show the names of people instead of the roles
+	Focus        consensus.NodeID // the node that has the keyboard focus
 
-	places    int // the least number of places on the ring: a moving picture keeps some for machines that are added later
+	nodesMin  int // a moving picture reserves positions for nodes that are added later
 	layout    Layout
-	layoutKey [4]float64 // the width, height, nodes and clients for which layout was made
+	layoutKey [4]float64 // the width, height, node count and client count for which layout was computed
 }
 
 // Layout returns the positions for a surface of that size.
 func (r *Ring) Layout(w, h float64, st *trace.State) *Layout {
 	key := [4]float64{w, h, float64(len(st.Nodes)), float64(len(st.Clients))}
-	if key != r.layoutKey || r.Far != (r.layout.labels == people) {
-		r.layout, r.layoutKey = arrange(w, h, len(st.Nodes), len(st.Clients), r.Far), key
+	if key != r.layoutKey || r.ForProjector != (r.layout.labels == labelsWithPeople) {
+		r.layout, r.layoutKey = newLayout(w, h, len(st.Nodes), len(st.Clients), r.ForProjector), key
 	}
 	return &r.layout
 }
@@ -45,32 +45,32 @@ type ring struct {
 	*Layout
 	marks       []Mark
 	state       *trace.State
-	uneven      view.Uneven
+	uneven      view.Overrides       // nodes and links with settings of their own
 	members     consensus.Membership // the configuration in force
-	slot        consensus.Index      // the slot that the chips show; 0: none
-	t           consensus.Time       // the moment that is shown
-	focus       consensus.NodeID
-	withoutArcs bool // leave out timer arcs and chips, because a moving picture prints them separately
+	shownSlot   consensus.Index      // the slot whose accepted values are shown on the nodes; 0: none
+	now         consensus.Time       // the moment that is shown
+	focusedNode consensus.NodeID
+	withoutArcs bool // leave out timer arcs and accepted values, because a moving picture prints them separately
 }
 
 // prepare returns a drawing of a scene, ready to add shapes to l.
 func (r *Ring) prepare(l *List, w, h float64, s *view.Scene) *ring {
 	st := s.Run.State(s.Cursor.Events)
-	for len(st.Nodes) < r.places {
+	for len(st.Nodes) < r.nodesMin {
 		st = st.Clone()
 		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
 	}
 	d := &ring{
 		drawing: drawing{l, pageTheme(s.Dark), s, s.Run}, Layout: r.Layout(w, h, st), marks: r.Marks,
-		state: st, t: s.Cursor.T, focus: r.Focus,
+		state: st, now: s.Cursor.T, focusedNode: r.Focus,
 	}
-	d.uneven = s.Run.Uneven(st, s.Staged)
-	d.noteLiars()
-	d.members, d.slot = s.Run.Members(st), currentSlot(st, d.run.Protocol)
+	d.uneven = s.Run.Overrides(st, s.HidesOverrides)
+	d.addLiarNotes()
+	d.members, d.shownSlot = s.Run.Members(st), currentSlot(st, d.run.Protocol)
 	return d
 }
 
-// Draw adds the ring to a list that was begun.
+// Draw adds the ring to l. The caller must call l.Begin first.
 func (r *Ring) Draw(l *List, w, h float64, s *view.Scene) {
 	d := r.prepare(l, w, h, s)
 	d.Layer(ringCanvas)
@@ -80,12 +80,12 @@ func (r *Ring) Draw(l *List, w, h float64, s *view.Scene) {
 	d.drawSelectedPaths()
 	d.drawMessages()
 	d.drawLosses()
-	d.drawLinkNotes() // no message may cover a digit
+	d.drawLinkNotes() // after the messages, so that no message covers a note
 	for i := range d.Nodes {
 		d.drawHaloAndTimer(&d.state.Nodes[i], d.Nodes[i])
 	}
 	for i := range d.Clients {
-		d.drawPause(d.state.Clients[i].Pause, d.Clients[i], d.C+8)
+		d.drawPauseArc(d.state.Clients[i].Pause, d.Clients[i], d.ClientHalfSide+8)
 	}
 	d.drawJointQuorums()
 	d.Layer(ringNodes)
@@ -101,75 +101,86 @@ func (r *Ring) Draw(l *List, w, h float64, s *view.Scene) {
 // noteHeight is the height of a line of notes.
 const noteHeight = 12
 
-// drawNotes writes the special settings of a node or link, and keeps them inside the surface. step is the distance
-// between lines.
-func (d *ring) drawNotes(notes []string, at Point, align Align, step float64) {
+// drawNotes writes the special settings of a node or link, and keeps them inside the surface.
+func (d *ring) drawNotes(notes []string, at Point, align Align, lineHeight float64) {
 	for i, note := range notes {
-		width := textWidth(note, 10, false)
-		before := width * [...]float64{Start: 0, Middle: .5, End: 1}[align]
-		x := clamp(at.X, before+2, d.W-2-width+before)
-		d.Label(Style{Fill: d.Danger, Stroke: d.Paper, Width: 4, Size: 10, Align: align}, x, at.Y+float64(i)*step, note)
+		width := textWidth(note, 10, sansFont)
+		leftOfAnchor := width * [...]float64{Start: 0, Middle: .5, End: 1}[align]
+		x := clamp(at.X, leftOfAnchor+2, d.W-2-width+leftOfAnchor)
+		d.Label(Style{Fill: d.Danger, Stroke: d.Paper, Width: 4, FontSize: 10, Align: align}, x, at.Y+float64(i)*lineHeight, note)
 	}
 }
 
-// nameGap is how far apart clients must be to have names between them.
-const nameGap = 36
+// Clients are labelled only if they have enough space. Both limits are in pixels.
+const (
+	clientLabelGapMin      = 36 // between the centres of two clients
+	clientLabelHalfSizeMin = 7  // half the side of a client's square
+)
 
 // drawClient draws a client and its current request.
 func (d *ring) drawClient(i int) {
 	p := d.Clients[i]
 	id := consensus.Client(i + 1)
-	c := &d.state.Clients[i]
+	client := &d.state.Clients[i]
 	activity := ""
-	if c.Busy {
-		activity = d.run.Machine.Short(d.run.Text(c.Command))
+	if client.HasRequest {
+		activity = d.run.Machine.Short(d.run.Text(client.CommandTextID))
 	}
 	pause := ""
-	if c.Pause.Running() {
-		pause = view.FormatSpan(c.Pause.Span)
+	if client.Pause.Running() {
+		pause = view.FormatSpan(client.Pause.Span)
 		activity = texts.Get("scene.paused") + " " + pause
 	}
-	spoken := texts.Clauses(texts.Get("scene.client")+" "+d.run.Name(id), activity)
+	ariaLabel := texts.Clauses(texts.Get("scene.client")+" "+d.run.Name(id), activity)
 	d.Group("data-testid", "client-"+strconv.Itoa(i+1), "data-node", strconv.Itoa(int(id)),
-		"role", "button", "tabindex", "0", "aria-label", spoken, "style", "cursor:pointer;outline:none")
+		"role", "button", "tabindex", "0", "aria-label", ariaLabel, "style", "cursor:pointer;outline:none")
 	d.drawHitArea(p, 14)
 	style := Style{Stroke: d.Dim, Width: 1.5, Fill: d.Paper}
-	if c.Busy {
+	if client.HasRequest {
 		style.Fill, style.Stroke = d.Dim, d.Dim
 	}
-	if c.Pause.Running() {
+	if client.Pause.Running() {
 		style = Style{Stroke: d.Danger, Width: 1.5, Fill: d.Paper}
 	}
-	d.Rect(style, p.X-d.C, p.Y-d.C, 2*d.C, 2*d.C, 2)
-	if c.Pause.Running() {
-		d.drawPauseBars(p, d.C)
+	d.Rect(style, p.X-d.ClientHalfSide, p.Y-d.ClientHalfSide, 2*d.ClientHalfSide, 2*d.ClientHalfSide, 2)
+	if client.Pause.Running() {
+		d.drawPauseBars(p, d.ClientHalfSide)
 	}
 	if d.isHighlighted(id) {
-		ring := Style{Stroke: d.Accent, Width: 1.5}
-		d.Rect(ring, p.X-d.C-4, p.Y-d.C-4, 2*d.C+8, 2*d.C+8, 4)
+		highlight := Style{Stroke: d.Accent, Width: 1.5}
+		d.Rect(highlight, p.X-d.ClientHalfSide-4, p.Y-d.ClientHalfSide-4, 2*d.ClientHalfSide+8, 2*d.ClientHalfSide+8, 4)
 	}
-	if pause != "" && d.C >= 7 { // outside the arc that shows the rest of the pause
-		label := Style{Fill: d.Danger, Size: 10, Stroke: d.Paper, Width: 3}
-		d.Label(label, p.X+d.C+11, p.Y-1, d.run.Name(id))
-		label.Size = 9
-		d.Label(label, p.X+d.C+11, p.Y+9, shorten(pause, 36, 9, false))
-	} else if d.C >= 7 && (len(d.Clients) == 1 || d.Clients[1].X-d.Clients[0].X >= nameGap) {
-		text, room := d.run.Name(id), 44.
+	d.drawClientLabel(id, p, activity, pause)
+	d.Ungroup()
+}
+
+// drawClientLabel writes a client's name beside it, with its activity or the length of its pause if there is space.
+func (d *ring) drawClientLabel(id consensus.NodeID, p Point, activity, pause string) {
+	if d.ClientHalfSide < clientLabelHalfSizeMin {
+		return
+	}
+	if pause != "" { // the label is outside the arc of the pause
+		label := Style{Fill: d.Danger, FontSize: 10, Stroke: d.Paper, Width: 3}
+		d.Label(label, p.X+d.ClientHalfSide+11, p.Y-1, d.run.Name(id))
+		label.FontSize = 9
+		d.Label(label, p.X+d.ClientHalfSide+11, p.Y+9, shorten(pause, 36, 9, sansFont))
+	} else if len(d.Clients) == 1 || d.Clients[1].X-d.Clients[0].X >= clientLabelGapMin {
+		text, widthMax := d.run.Name(id), 44.
 		if len(d.Clients) == 1 {
-			room = d.W/2 - 24
+			widthMax = d.W/2 - 24
 		}
-		if activity != "" && room > 60 && (d.labels == aside || d.labels == stacked) {
+		showsDetails := d.labels == labelsBeside || d.labels == labelsStacked
+		if activity != "" && widthMax > 60 && showsDetails {
 			text += "  " + activity
 		}
-		label := Style{Fill: d.Dim, Size: 11, Stroke: d.Paper, Width: 3}
-		d.Label(label, p.X+d.C+7, p.Y+4, shorten(text, room, 11, false))
+		label := Style{Fill: d.Dim, FontSize: 11, Stroke: d.Paper, Width: 3}
+		d.Label(label, p.X+d.ClientHalfSide+7, p.Y+4, shorten(text, widthMax, 11, sansFont))
 	}
-	d.Ungroup()
 }
 
 // isHighlighted reports whether a client or the service is selected, focused or under the pointer.
 func (d *ring) isHighlighted(id consensus.NodeID) bool {
-	return d.scene.Selected.Node == id || d.scene.Hover.Node == id || d.focus == id
+	return d.scene.Selected.Node == id || d.scene.Hover.Node == id || d.focusedNode == id
 }
 
 // fingerRadius is the radius of an area that a finger can hit, in pixels.
@@ -180,26 +191,26 @@ func (d *ring) drawHitArea(p Point, radius float64) {
 	d.Circle(Style{Fill: d.Paper.withAlpha(.004)}, p, radius)
 }
 
-// drawCountdown draws an arc that begins at twelve o'clock. left is its share of a full circle.
-func (d *ring) drawCountdown(s Style, p Point, radius, left float64) {
+// drawCountdown draws an arc that begins at twelve o'clock. fraction is its share of a full circle.
+func (d *ring) drawCountdown(s Style, p Point, radius, fraction float64) {
 	const twelveOClock = -math.Pi / 2
-	d.Arc(s, p, radius, twelveOClock, twelveOClock+2*math.Pi*left)
+	d.Arc(s, p, radius, twelveOClock, twelveOClock+2*math.Pi*fraction)
 }
 
-// countdownMin is the smallest share of a circle that is still visible as an arc.
-const countdownMin = .002
+// visibleArcMin is the smallest share of a circle that is still visible as an arc.
+const visibleArcMin = .002
 
-// Mark says who runs a node in a live room. The trace does not record that.
+// Mark describes the person who runs a node in a live room. The trace does not record that.
 type Mark struct {
-	Who  string // the name of the person; "": the relay runs the node
-	Own  bool   // this tab runs it
-	Away string // the label to show while its tab is disconnected; otherwise ""
-	Gone string // the label to show after its tab was closed, or while a game hides it; otherwise ""
+	PersonName string // "" if the relay runs the node
+	IsLocal    bool   // this tab runs the node
+	AwayLabel  string // shown while the node's tab is disconnected; otherwise ""
+	GoneLabel  string // shown after the node's tab was closed, or while a game hides the node; otherwise ""
 }
 
 // drawTitle writes the title in the corner.
 func (d *ring) drawTitle(text string) {
 	if text != "" {
-		d.Label(Style{Fill: d.Text, Stroke: d.Paper, Width: 3, Size: 13, Bold: true}, 10, 18, shorten(text, d.W/2-20, 13, false))
+		d.Label(Style{Fill: d.Text, Stroke: d.Paper, Width: 3, FontSize: 13, Bold: true}, 10, 18, shorten(text, d.W/2-20, 13, sansFont))
 	}
 }

@@ -21,18 +21,17 @@ func NewRing(element js.Value, events Events) *RingPainter {
 	r.paint = func() { r.Ring.Draw(&r.list, r.w, r.h, &r.scene) }
 	r.pick = func(p Point, reach float64) view.Pick { return r.Ring.Pick(p, reach, r.w, r.h, &r.scene) }
 	r.explain = func(p Point) string { return r.Ring.Explain(p, r.w, r.h, &r.scene) }
-	svg := r.js.Get("layers").Index(ringNodes).Get("svg")
+	svg := r.jsSurface.Get("layers").Index(ringNodes).Get("svg")
 	svg.Call("setAttribute", "role", "group")
 	svg.Call("setAttribute", "aria-label", texts.Get("ring.title"))
 
-	r.listenFocus()
+	r.listenKeyboard()
 	return r
 }
 
-// listenFocus lets the node with the focus react to keys, and to clicks without a pointer. Assistive technology makes
-// such clicks.
-func (r *RingPainter) listenFocus() {
-	node := func(e js.Value) consensus.NodeID {
+// listenKeyboard handles the focus of nodes, keys, and the clicks that assistive technology makes without a pointer.
+func (r *RingPainter) listenKeyboard() {
+	targetNode := func(e js.Value) consensus.NodeID {
 		el := e.Get("target").Call("closest", "[data-node]")
 		if !el.Truthy() {
 			return consensus.None
@@ -40,8 +39,8 @@ func (r *RingPainter) listenFocus() {
 		n, _ := strconv.Atoi(el.Call("getAttribute", "data-node").String())
 		return consensus.NodeID(n)
 	}
-	choose := func(e js.Value) {
-		if id := node(e); id != consensus.None && r.events.Pick != nil {
+	selectTarget := func(e js.Value) {
+		if id := targetNode(e); id != consensus.None && r.events.Pick != nil {
 			e.Call("preventDefault")
 			r.events.Pick(view.Pick{Node: id, T: -1})
 		}
@@ -49,9 +48,9 @@ func (r *RingPainter) listenFocus() {
 	r.listen("keydown", func(e js.Value) {
 		switch e.Get("key").String() {
 		case "Enter", " ":
-			choose(e)
+			selectTarget(e)
 		case "ContextMenu":
-			if id := node(e); id != consensus.None && r.events.Menu != nil {
+			if id := targetNode(e); id != consensus.None && r.events.Menu != nil {
 				e.Call("preventDefault")
 				box := e.Get("target").Call("getBoundingClientRect")
 				r.events.Menu(view.Pick{Node: id, T: -1}, box.Get("right").Float(), box.Get("bottom").Float())
@@ -60,15 +59,15 @@ func (r *RingPainter) listenFocus() {
 	})
 	r.listen("click", func(e js.Value) {
 		if e.Get("detail").Int() == 0 { // no pointer has made this click
-			choose(e)
+			selectTarget(e)
 		}
 	})
 	r.listen("focusin", func(e js.Value) {
 		if e.Get("target").Call("matches", ":focus-visible").Bool() {
-			r.Focus = node(e)
+			r.Focus = targetNode(e)
 			r.repaint()
-			if p, reach, ok := r.Layout(r.w, r.h, r.scene.Run.State(r.scene.Cursor.Events)).Of(r.Focus); ok {
-				r.showTooltip(p, reach, true)
+			if p, radius, ok := r.Layout(r.w, r.h, r.scene.Run.State(r.scene.Cursor.Events)).Locate(r.Focus); ok {
+				r.showTooltip(p, radius, tooltipAtOnce)
 			}
 		}
 	})

@@ -69,7 +69,7 @@ func TestScreenReadersHearChineseCommas(t *testing.T) {
 func TestTheNameOfANodeBeginsWithTheWordsAtIt(t *testing.T) {
 	for _, sample := range []string{"election", "faults", "long"} {
 		s := sceneOf(t, sample)
-		for _, s.Plain = range []bool{false, true} {
+		for _, s.Simplified = range []bool{false, true} {
 			name, words := "", 0
 			for _, shape := range shapes(t, &Ring{}, 900, 500, s) {
 				switch {
@@ -80,7 +80,7 @@ func TestTheNameOfANodeBeginsWithTheWordsAtIt(t *testing.T) {
 					}
 				case shape.Op == OpLabel && name != "":
 					before, after, found := strings.Cut(name, strings.TrimSpace(shape.Text))
-					if !found || !s.Plain && strings.Trim(before, ", ") != "" {
+					if !found || !s.Simplified && strings.Trim(before, ", ") != "" {
 						t.Errorf("%s: %q stands at the node, but its name goes on with %q", sample, shape.Text, name)
 					}
 					name, words = after+" ", words+1
@@ -97,14 +97,14 @@ func TestTheNameOfANodeBeginsWithTheWordsAtIt(t *testing.T) {
 func TestPlainPicturesHaveNoUnexplainedSigns(t *testing.T) {
 	s := sceneOf(t, "faults")
 	signs := func(plain bool) (kinds, terms int) {
-		s.Plain = plain
+		s.Simplified = plain
 		for _, shape := range shapes(t, &Ring{}, 900, 500, s) {
 			if shape.Op == OpLabel && shape.Text == "AE" {
 				kinds++
 			}
 		}
 		for _, shape := range shapes(t, &Logs{}, 900, 200, s) {
-			if _, err := strconv.Atoi(shape.Text); shape.Op == OpLabel && err == nil && shape.N[1] > headerHeight {
+			if _, err := strconv.Atoi(shape.Text); shape.Op == OpLabel && err == nil && shape.Operands[1] > logsHeaderHeight {
 				terms++
 			}
 		}
@@ -143,7 +143,7 @@ func TestCandidateShowsItsVotes(t *testing.T) {
 		case OpLabel:
 			texts = append(texts, shape.Text)
 		case OpCircle:
-			if inside && shape.N[2] < 4 {
+			if inside && shape.Operands[2] < 4 {
 				dots++
 			}
 		}
@@ -168,10 +168,10 @@ func TestTimerArcShrinks(t *testing.T) {
 		ring := Ring{}
 		list := shapes(t, &ring, 900, 500, s)
 		p := ring.layout.Nodes[0]
-		elements := slices.IndexFunc(list, func(shape Shape) bool { return shape.Op == OpLayer && shape.N[0] == ringNodes })
+		elements := slices.IndexFunc(list, func(shape Shape) bool { return shape.Op == OpLayer && shape.Operands[0] == ringNodes })
 		for _, shape := range list[:elements] {
-			if shape.Op == OpArc && math.Hypot(shape.N[0]-p.X, shape.N[1]-p.Y) < 1e-3 {
-				sweep = shape.N[4] - shape.N[3]
+			if shape.Op == OpArc && math.Hypot(shape.Operands[0]-p.X, shape.Operands[1]-p.Y) < 1e-3 {
+				sweep = shape.Operands[4] - shape.Operands[3]
 			}
 		}
 		if sweep >= last || sweep <= 0 {
@@ -192,7 +192,7 @@ func TestRequestsAreFilledAndRepliesHollow(t *testing.T) {
 	r.Send(at, 3, 1, AppendEntries, consensus.FlagPayload, 1, 10*consensus.Millisecond, 0)
 	s := sceneAt(r.View(), at+5*consensus.Millisecond)
 	hue := pageTheme(false)
-	fill, _ := hue.hue(1)
+	fill, _ := hue.coloursOfHue(1)
 	var filled, hollow []float64
 	for _, shape := range shapes(t, &Ring{}, 900, 500, s) {
 		if shape.Op == OpGroup {
@@ -201,9 +201,9 @@ func TestRequestsAreFilledAndRepliesHollow(t *testing.T) {
 		if shape.Op == OpCircle {
 			switch {
 			case shape.Style.Fill == fill:
-				filled = append(filled, shape.N[2])
+				filled = append(filled, shape.Operands[2])
 			case shape.Style.Fill == hue.Paper && shape.Style.Stroke == fill:
-				hollow = append(hollow, shape.N[2])
+				hollow = append(hollow, shape.Operands[2])
 			}
 		}
 	}
@@ -258,7 +258,7 @@ func TestPickOnTheRing(t *testing.T) {
 			for i := range st.Messages {
 				f := &st.Messages[i]
 				lane, _ := l.Lane(f.From, f.To)
-				got := r.Pick(lane.at(progress(f, s.Cursor.T)), reachMouse, size[0], size[1], &s)
+				got := r.Pick(lane.pointAt(flightProgress(f, s.Cursor.T)), reachMouse, size[0], size[1], &s)
 				other := st.Flight(got.Message)
 				if got.Message == f.ID {
 					continue
@@ -269,7 +269,7 @@ func TestPickOnTheRing(t *testing.T) {
 					continue
 				}
 				ol, _ := l.Lane(other.From, other.To)
-				if d := ol.at(progress(other, s.Cursor.T)).distanceTo(lane.at(progress(f, s.Cursor.T))); d > 8 {
+				if d := ol.pointAt(flightProgress(other, s.Cursor.T)).distanceTo(lane.pointAt(flightProgress(f, s.Cursor.T))); d > 8 {
 					t.Errorf("%s %v: message %d picks message %d, %.1f away", name, size, f.ID, other.ID, d)
 				}
 			}
@@ -301,7 +301,7 @@ func TestFingersHitNodesAndMessages(t *testing.T) {
 	s = sceneAt(run.View(), 600)
 	l = r.Layout(900, 500, s.Run.State(s.Cursor.Events))
 	lane, _ := l.Lane(1, 2)
-	p := lane.at(.5).add(lane.directionAt(.5).turnRight().times(22))
+	p := lane.pointAt(.5).add(lane.directionAt(.5).turnRight().times(22))
 	if got := r.Pick(p, reachTouch, 900, 500, &s); got.Message != 1 {
 		t.Errorf("22 pixels beside a message picks %+v", got)
 	}
@@ -313,7 +313,7 @@ func TestSideOfALinkSaysItsDirection(t *testing.T) {
 	l := r.Layout(900, 500, s.Run.State(s.Cursor.Events))
 	for _, link := range [][2]consensus.NodeID{{1, 2}, {2, 1}, {3, 4}, {4, 3}} {
 		lane, _ := l.Lane(link[0], link[1])
-		if got := r.Pick(lane.at(.62), 6, 900, 500, &s); got.Link != link && got.Message == 0 {
+		if got := r.Pick(lane.pointAt(.62), 6, 900, 500, &s); got.Link != link && got.Message == 0 {
 			t.Errorf("the lane of %v picks %+v", link, got)
 		}
 	}
@@ -354,23 +354,23 @@ func crossing(l *Layout, p Point, i, j int) bool {
 func TestNamesOfPeopleStayOnTheSurface(t *testing.T) {
 	s := sceneOf(t, "faults")
 	for who, far := range map[string]string{"Dmitri": "Dmitri", "Alexandria Ocasio-Whitfield": "Alexandria", "欧阳娜娜": "欧阳娜娜", strings.Repeat("x", 40): "xxxxxxxxx"} {
-		marks := slices.Repeat([]Mark{{Who: who, Own: true}}, 5)
+		marks := slices.Repeat([]Mark{{PersonName: who, IsLocal: true}}, 5)
 		for _, size := range [][2]float64{{422, 360}, {450, 225}, {422, 480}, {390, 220}, {390, 400}, {600, 420}} {
-			for _, r := range []*Ring{{Marks: marks}, {Marks: marks, Far: true}} {
+			for _, r := range []*Ring{{Marks: marks}, {Marks: marks, ForProjector: true}} {
 				named := 0
 				for _, shape := range shapes(t, r, size[0], size[1], s) {
 					if shape.Op != OpLabel {
 						continue
 					}
-					width := textWidth(shape.Text, float64(shape.Style.Size), false)
-					if left := shape.N[0] - width*float64(shape.Style.Align)/2; left < 0 || left+width > size[0] {
+					width := textWidth(shape.Text, float64(shape.Style.FontSize), false)
+					if left := shape.Operands[0] - width*float64(shape.Style.Align)/2; left < 0 || left+width > size[0] {
 						t.Errorf("on %v, %q reaches from %.0f to %.0f", size, shape.Text, left, left+width)
 					}
 					if strings.HasPrefix(shape.Text, far) {
 						named++
 					}
 				}
-				if r.Far && named != len(marks) {
+				if r.ForProjector && named != len(marks) {
 					t.Errorf("on a projector of %v, %d nodes are named %q", size, named, far)
 				}
 			}
@@ -381,22 +381,22 @@ func TestNamesOfPeopleStayOnTheSurface(t *testing.T) {
 // In a small ring of many nodes, no name is covered by a neighbour that leads.
 func TestNamesOfManyNodesStandClearOfOtherNodes(t *testing.T) {
 	for _, size := range [][2]float64{{390, 190}, {1066, 315}} {
-		for nodes := crowdedNodes; nodes <= 10; nodes++ {
-			l := arrange(size[0], size[1], nodes, 2, false)
+		for nodes := crowdedNodesMin; nodes <= 10; nodes++ {
+			l := newLayout(size[0], size[1], nodes, 2, false)
 			for i, p := range l.Nodes {
 				d := ring{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
 				d.List.Begin()
-				d.drawName(0, p, &Mark{}, "N1", "", 0xff)
+				d.drawNodeLabels(0, p, &Mark{}, "N1", "", 0xff)
 				for _, s := range d.List.Shapes() {
 					if s.Text == "" {
 						continue
 					}
-					middle := Point{s.N[0] + 8, s.N[1] - 4}
+					middle := Point{s.Operands[0] + 8, s.Operands[1] - 4}
 					if s.Style.Align == End {
 						middle.X -= 16
 					}
 					for k, q := range l.Nodes {
-						if k != i && math.Hypot(middle.X-q.X, middle.Y-q.Y) < l.R+ringGap+8 { // a name is 16 pixels wide
+						if k != i && math.Hypot(middle.X-q.X, middle.Y-q.Y) < l.NodeRadius+ringGap+8 { // a name is 16 pixels wide
 							t.Errorf("%v, %d nodes: N%d covers the name of N%d", size, nodes, k+1, i+1)
 						}
 					}

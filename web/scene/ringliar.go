@@ -9,53 +9,53 @@ import (
 	"parley/web/view"
 )
 
-// noteLiars adds a note to each node that lies, or that is proven to have lied.
-func (d *ring) noteLiars() {
-	guilty := d.run.Guilty(d.scene.Cursor)
+// addLiarNotes adds a note to each node that lies, or that is proven to have lied.
+func (d *ring) addLiarNotes() {
+	guilty := d.run.ProvenLiars(d.scene.Cursor)
 	for i := range d.state.Nodes {
 		n := &d.state.Nodes[i]
 		key := view.Link{n.ID}
 		switch {
 		case guilty.Has(n.ID):
-			d.uneven.Notes[key] = append(d.uneven.Notes[key], texts.Get("scene.guilty"))
+			d.uneven.Labels[key] = append(d.uneven.Labels[key], texts.Get("scene.guilty"))
 		case n.Lies != nil:
-			d.uneven.Notes[key] = append(d.uneven.Notes[key], texts.Get("scene.lies"))
+			d.uneven.Labels[key] = append(d.uneven.Labels[key], texts.Get("scene.lies"))
 		}
 	}
 }
 
-// maskPlace returns where the sign of a liar is.
-func (d *ring) maskPlace(p Point) Point { return polar(p, d.R+arcGap, -3*math.Pi/4) }
+// maskCentre returns the centre of the mask on the node at p.
+func (d *ring) maskCentre(p Point) Point { return polar(p, d.NodeRadius+arcGap, -3*math.Pi/4) }
 
-// drawMask draws the sign of a liar: a mask for the eyes.
+// drawMask draws an eye mask, the symbol of a node that lies.
 func (d *ring) drawMask(p Point) {
-	at, w := d.maskPlace(p), clamp(d.R*.48, 9, 15)
-	corner := func(x, y float64) Point { return Point{at.X + x*w, at.Y + y*w} }
+	centre, w := d.maskCentre(p), clamp(d.NodeRadius*.48, 9, 15)
+	maskPoint := func(x, y float64) Point { return Point{centre.X + x*w, centre.Y + y*w} }
 	outline := []Point{
-		corner(-1.15, -.55), corner(0, -.3), corner(1.15, -.55), corner(.95, .25),
-		corner(.45, .5), corner(0, .2), corner(-.45, .5), corner(-.95, .25),
+		maskPoint(-1.15, -.55), maskPoint(0, -.3), maskPoint(1.15, -.55), maskPoint(.95, .25),
+		maskPoint(.45, .5), maskPoint(0, .2), maskPoint(-.45, .5), maskPoint(-.95, .25),
 	}
-	d.Poly(Style{Fill: d.Danger, Stroke: d.Paper, Width: 3, Round: true}, true, outline...)
-	d.Poly(Style{Fill: d.Danger}, true, outline...)
-	d.Circle(Style{Fill: d.Paper}, corner(-.5, 0), w*.2)
-	d.Circle(Style{Fill: d.Paper}, corner(.5, 0), w*.2)
+	d.Poly(Style{Fill: d.Danger, Stroke: d.Paper, Width: 3, RoundEnds: true}, closedPoly, outline...)
+	d.Poly(Style{Fill: d.Danger}, closedPoly, outline...)
+	d.Circle(Style{Fill: d.Paper}, maskPoint(-.5, 0), w*.2)
+	d.Circle(Style{Fill: d.Paper}, maskPoint(.5, 0), w*.2)
 }
 
 // drawLie draws a message that is a lie: a diamond in the colour of danger, with an exclamation mark.
 func (d *ring) drawLie(p Point, r float64) {
 	r *= 1.45
-	d.diamond(Style{Fill: d.Danger, Stroke: d.Paper, Width: 1.5}, p, r)
+	d.drawDiamond(Style{Fill: d.Danger, Stroke: d.Paper, Width: 1.5}, p, r)
 	mark := Style{Stroke: d.Paper, Width: float32(r * .2)}
 	d.Line(mark, p.X, p.Y-r*.5, p.X, p.Y+r*.12)
 	d.Line(mark, p.X, p.Y+r*.28, p.X, p.Y+r*.48)
 }
 
-// isLocked reports whether a node is locked on the block that its chip shows.
+// isLocked reports whether a node is locked on the block that it has accepted in the shown slot.
 func (d *ring) isLocked(n *trace.Node) bool {
-	return d.run.Protocol.IsByzantine() && n.Vote != consensus.None && d.slot > n.Commit
+	return d.run.Protocol.IsByzantine() && n.Vote != consensus.None && d.shownSlot > n.Commit
 }
 
-// drawPadlock draws the sign of a lock, with its centre at p.
+// drawPadlock draws a padlock with its centre at p.
 func (d *ring) drawPadlock(p Point, size float64, ink RGBA) {
 	d.Arc(Style{Stroke: ink, Width: 1.3}, Point{p.X, p.Y - size*.1}, size*.26, math.Pi, 2*math.Pi)
 	d.Rect(Style{Fill: ink}, p.X-size*.38, p.Y-size*.1, size*.76, size*.55, 1)

@@ -12,38 +12,42 @@ import (
 // client within reach, then a link.
 func (r *Ring) Pick(p Point, reach float64, w, h float64, s *view.Scene) view.Pick {
 	st := s.Run.State(s.Cursor.Events)
-	l := r.Layout(w, h, st)
+	layout := r.Layout(w, h, st)
 	pick := view.Pick{T: -1}
-	message, nearest := l.nearestMessage(p, st, s.Cursor.T)
-	if nearest <= 2 {
+	message, messageDistance := layout.nearestMessage(p, st, s.Cursor.T)
+	const directHitPixels = 2
+	if messageDistance <= directHitPixels {
 		pick.Message = message
 		return pick
 	}
-	for i, q := range l.Nodes {
-		if d := p.distanceTo(q) - l.R - arcGap; d < min(nearest, max(reach/2, fingerRadius-l.R-arcGap)) {
+	for i, centre := range layout.Nodes {
+		if d := p.distanceTo(centre) - layout.NodeRadius - arcGap; d < min(messageDistance, max(reach/2, fingerRadius-layout.NodeRadius-arcGap)) {
 			pick.Node = consensus.NodeID(i + 1)
 			return pick
 		}
 	}
-	for i, q := range l.Clients {
-		if d := p.distanceTo(q) - l.C; d < min(nearest, max(reach/2, fingerRadius-l.C)) {
+	for i, centre := range layout.Clients {
+		if d := p.distanceTo(centre) - layout.ClientHalfSide; d < min(messageDistance, max(reach/2, fingerRadius-layout.ClientHalfSide)) {
 			pick.Node = consensus.Client(i + 1)
 			return pick
 		}
 	}
 	// The label to the left of the service selects it too.
-	if exists, _ := s.Run.HasService(st); exists && math.Abs(p.Y-l.Service.Y) < 20 && p.X > l.Service.X-70 {
+	const serviceHalfHeight, serviceLabelWidth = 20, 70
+	isOnService := math.Abs(p.Y-layout.Service.Y) < serviceHalfHeight && p.X > layout.Service.X-serviceLabelWidth
+	if exists, _ := s.Run.HasService(st); exists && isOnService {
 		pick.Node = consensus.Service
 		return pick
 	}
-	if nearest <= reach {
+	if messageDistance <= reach {
 		pick.Message = message
 		return pick
 	}
 	// The visible line between two nodes has priority over the lanes beside it, on which messages travel.
-	pick.Link = l.nearestLink(p, 3, l.distanceToLine)
+	const lineReachPixels = 3
+	pick.Link = layout.nearestLink(p, lineReachPixels, layout.distanceToLine)
 	if pick.Link[0] == consensus.None {
-		pick.Link = l.nearestLink(p, reach*.8, l.distanceToLane)
+		pick.Link = layout.nearestLink(p, reach*.8, layout.distanceToLane)
 	}
 	return pick
 }
@@ -52,21 +56,21 @@ func (r *Ring) Pick(p Point, reach float64, w, h float64, s *view.Scene) view.Pi
 // lost a moment ago count too. The distance is infinite if there is no message.
 func (l *Layout) nearestMessage(p Point, st *trace.State, t consensus.Time) (id uint32, distance float64) {
 	distance = math.Inf(1)
-	size := messageSize(len(st.Messages), l.R)
-	consider := func(f *trace.Flight, place float64) {
+	scale := messageScale(len(st.Messages), l.NodeRadius)
+	consider := func(f *trace.Flight, fraction float64) {
 		if lane, ok := l.Lane(f.From, f.To); ok {
-			if d := p.distanceTo(lane.at(place)) - messageRadius(f.Flags, false)*size; d < distance {
+			if d := p.distanceTo(lane.pointAt(fraction)) - flightRadius(f, scale); d < distance {
 				id, distance = f.ID, d
 			}
 		}
 	}
 	for i := range st.Messages {
 		f := &st.Messages[i]
-		consider(f, l.place(st, f, progress(f, t)))
+		consider(f, l.laneFraction(st, f, flightProgress(f, t)))
 	}
-	for i := range st.Lost {
-		if f := &st.Lost[i]; t-f.At < lossDuration(f) {
-			consider(&f.Flight, l.lossPlace(st, f))
+	for i := range st.LostMessages {
+		if f := &st.LostMessages[i]; t-f.LostAt < lossDuration(f) {
+			consider(&f.Flight, l.laneFractionOfLoss(st, f))
 		}
 	}
 	return id, distance
@@ -97,5 +101,5 @@ func (l *Layout) distanceToLine(p Point, from, to consensus.NodeID) float64 {
 // distanceToLane returns the distance of a point from the lane between two nodes.
 func (l *Layout) distanceToLane(p Point, from, to consensus.NodeID) float64 {
 	lane, _ := l.Lane(from, to)
-	return min(distanceToSegment(p, lane.A, lane.at(.5)), distanceToSegment(p, lane.at(.5), lane.B))
+	return min(distanceToSegment(p, lane.From, lane.pointAt(.5)), distanceToSegment(p, lane.pointAt(.5), lane.To))
 }

@@ -12,24 +12,24 @@ import (
 // chosen and in which a node has accepted something, or else the last chosen one. It returns 0
 // when there is none, or when the log does not consist of slots or blocks.
 func currentSlot(st *trace.State, p *consensus.Protocol) consensus.Index {
-	if !p.Slots && !p.IsByzantine() {
+	if !p.HasSlots && !p.IsByzantine() {
 		return 0
 	}
-	var committed, last consensus.Index
+	var committed, lastSlot consensus.Index
 	for i := range st.Nodes {
-		committed, last = max(committed, st.Nodes[i].Commit), max(last, st.Nodes[i].Last())
+		committed, lastSlot = max(committed, st.Nodes[i].Commit), max(lastSlot, st.Nodes[i].LastIndex())
 	}
 	lastChosen := committed
 slots:
-	for slot := committed + 1; slot <= min(last, committed+slotsAhead); slot++ {
+	for slot := committed + 1; slot <= min(lastSlot, committed+slotLookaheadMax); slot++ {
 		accepted := false
 		for i := range st.Nodes {
-			c := st.Nodes[i].At(slot)
-			if c.Chosen {
+			cell := st.Nodes[i].At(slot)
+			if cell.Chosen {
 				lastChosen = slot
 				continue slots
 			}
-			accepted = accepted || c.Set
+			accepted = accepted || cell.HasEntry
 		}
 		if accepted {
 			return slot
@@ -38,63 +38,69 @@ slots:
 	return lastChosen
 }
 
-// slotsAhead bounds how many slots after the chosen ones the ring looks at.
-const slotsAhead = 256
+// slotLookaheadMax bounds how many slots after the chosen ones the ring looks at.
+const slotLookaheadMax = 256
 
-// openAcceptances reports whether a leader waits for acceptances in its lowest open slot, and which
+// pendingAcceptances reports whether a leader waits for acceptances in its lowest open slot, and which
 // nodes have accepted there. That includes acceptances whose replies have not reached the leader yet.
-func (d *ring) openAcceptances(n *trace.Node) (open bool, by consensus.NodeSet) {
-	if role := d.run.Role(n.Role); !d.run.Protocol.Slots || d.slot == 0 || !n.Up || !role.Leads || role.Seeks {
-		return false, by
+func (d *ring) pendingAcceptances(n *trace.Node) (isWaiting bool, acceptors consensus.NodeSet) {
+	role := d.run.Role(n.Role)
+	isActiveLeader := n.Up && role.IsLeader && !role.CollectsVotes
+	if !d.run.Protocol.HasSlots || d.shownSlot == 0 || !isActiveLeader {
+		return false, acceptors
 	}
-	for slot := n.Commit + 1; slot <= min(n.Last(), n.Commit+slotsAhead); slot++ {
-		c := n.At(slot)
-		if !c.Set || c.Chosen || c.Term != n.Term {
+	for slot := n.Commit + 1; slot <= min(n.LastIndex(), n.Commit+slotLookaheadMax); slot++ {
+		proposed := n.At(slot)
+		if !proposed.HasEntry || proposed.Chosen || proposed.Term != n.Term {
 			continue
 		}
 		for i := range d.state.Nodes {
-			o := d.state.Nodes[i].At(slot)
-			if o.Set && o.Term == c.Term && o.Client == c.Client && o.Seq == c.Seq && o.Hash == c.Hash {
-				by.Add(consensus.NodeID(i + 1))
+			other := d.state.Nodes[i].At(slot)
+			isSameCommand := other.Client == proposed.Client && other.Seq == proposed.Seq && other.Hash == proposed.Hash
+			if other.HasEntry && other.Term == proposed.Term && isSameCommand {
+				acceptors.Add(consensus.NodeID(i + 1))
 			}
 		}
-		return true, by
+		return true, acceptors
 	}
-	return false, by
+	return false, acceptors
 }
 
-// accepted returns what a node has accepted in the current slot ("" for nothing), and whether the
+// acceptedValue returns what a node has accepted in the current slot ("" for nothing), and whether the
 // node knows that it is chosen.
-func (d *ring) accepted(n *trace.Node) (text string, chosen bool) {
-	c := n.At(d.slot)
-	if d.slot == 0 || !c.Set {
+func (d *ring) acceptedValue(n *trace.Node) (text string, chosen bool) {
+	cell := n.At(d.shownSlot)
+	if d.shownSlot == 0 || !cell.HasEntry {
 		return "", false
 	}
-	return entryLabel(d.run, c), c.Chosen || d.slot <= n.Commit
+	return entryLabel(d.run, cell), cell.Chosen || d.shownSlot <= n.Commit
 }
 
-// chipRadius is the smallest radius of a node that has room for a chip.
-const chipRadius = 18
+// chipNodeRadiusMin is the smallest radius of a node that has space for a chip (see drawChip).
+const chipNodeRadiusMin = 18
 
-// drawChip draws a small label on a node with the value that it has accepted in the current slot. The label has a dashed
+// chipOffset is the distance of a chip below the centre of its node, as a share of the node's radius.
+const chipOffset = 1.1
+
+// drawChip draws a chip: a small label with the value that a node has accepted in the current slot. The chip has a dashed
 // border, and is filled once the node knows that the value is chosen.
 func (d *ring) drawChip(n *trace.Node, p Point) {
-	if d.R < chipRadius {
+	if d.NodeRadius < chipNodeRadiusMin {
 		return
 	}
-	text, chosen := d.accepted(n)
+	text, chosen := d.acceptedValue(n)
 	if text == "" {
 		return
 	}
-	fill, ink := d.termColours(n.At(d.slot).Term)
-	if d.run.IsForged(n.At(d.slot)) {
+	fill, ink := d.termColours(n.At(d.shownSlot).Term)
+	if d.run.IsForged(n.At(d.shownSlot)) {
 		fill, ink = d.Danger, d.Paper
 	}
-	size := clamp(math.Round(d.R*.34), 9, 11)
-	height, slot := size+6, strconv.FormatUint(uint64(d.slot), 10)
-	text = shorten(text, 2.4*d.R, size, true)
-	width := textWidth(slot+" "+text, size, true) + 10
-	x, y := p.X-width/2, p.Y+d.R*1.1-height/2
+	fontSize := clamp(math.Round(d.NodeRadius*.34), 9, 11)
+	height, slot := fontSize+6, strconv.FormatUint(uint64(d.shownSlot), 10)
+	text = shorten(text, 2.4*d.NodeRadius, fontSize, monoFont)
+	width := textWidth(slot+" "+text, fontSize, monoFont) + 10
+	x, y := p.X-width/2, p.Y+d.NodeRadius*chipOffset-height/2
 	d.Rect(Style{Fill: d.Paper}, x-2, y-2, width+4, height+4, height/2+2)
 	if chosen {
 		d.Rect(Style{Fill: fill}, x, y, width, height, height/2)
@@ -102,11 +108,11 @@ func (d *ring) drawChip(n *trace.Node, p Point) {
 		ink = d.Text
 		d.Rect(Style{Fill: fill.withAlpha(.14), Stroke: fill, Width: 1.25, DashOn: 3, DashOff: 2.5}, x+.5, y+.5, width-1, height-1, height/2)
 	}
-	base := y + height/2 + size*.35
+	baseline := y + height/2 + fontSize*.35
 	if d.isLocked(n) {
-		d.drawPadlock(Point{x + 5 + size*.35, y + height/2}, size, ink)
+		d.drawPadlock(Point{x + 5 + fontSize*.35, y + height/2}, fontSize, ink)
 	} else {
-		d.Label(Style{Fill: ink.withAlpha(.7), Size: uint8(size), Mono: true}, x+5, base, slot)
+		d.Label(Style{Fill: ink.withAlpha(.7), FontSize: uint8(fontSize), Mono: true}, x+5, baseline, slot)
 	}
-	d.Label(Style{Fill: ink, Size: uint8(size), Mono: true, Align: End}, x+width-5, base, text)
+	d.Label(Style{Fill: ink, FontSize: uint8(fontSize), Mono: true, Align: End}, x+width-5, baseline, text)
 }

@@ -39,17 +39,17 @@ var sampleMachine = consensus.MachineInfo{
 var sampleProtocol = consensus.Protocol{
 	Name: "sample", Title: "Sample", TermWord: "term", IndexWord: "index",
 	Messages: []consensus.MessageInfo{
-		{Kind: RequestVote, Name: "RequestVote", Short: "RV", Reply: RequestVoteReply},
+		{Kind: RequestVote, Name: "RequestVote", Short: "RV", ReplyKind: RequestVoteReply},
 		{Kind: RequestVoteReply, Name: "RequestVoteReply", Short: "RV"},
-		{Kind: AppendEntries, Name: "AppendEntries", Short: "AE", Reply: AppendEntriesReply},
+		{Kind: AppendEntries, Name: "AppendEntries", Short: "AE", ReplyKind: AppendEntriesReply},
 		{Kind: AppendEntriesReply, Name: "AppendEntriesReply", Short: "AE"},
 		{Kind: consensus.KindRequest, Name: "Request", Short: "req"},
 		{Kind: consensus.KindReply, Name: "Reply", Short: "ok"},
 	},
 	Roles: []consensus.RoleInfo{
-		{Name: "follower"}, {Name: "candidate", Seeks: true}, {Name: "leader", Leads: true},
+		{Name: "follower"}, {Name: "candidate", CollectsVotes: true}, {Name: "leader", IsLeader: true},
 	},
-	Timers: []consensus.TimerInfo{{Name: "election timeout", Arc: true}, {Name: "heartbeat"}},
+	Timers: []consensus.TimerInfo{{Name: "election timeout", DrawnAsArc: true}, {Name: "heartbeat"}},
 }
 
 const ms = consensus.Millisecond

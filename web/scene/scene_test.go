@@ -56,7 +56,7 @@ func sceneOf(t testing.TB, name string) view.Scene {
 func sceneAt(run *view.Run, at consensus.Time) view.Scene {
 	span := 120 * consensus.Millisecond
 	return view.Scene{
-		Run: run, Cursor: run.Moment(at), Frontier: at, Span: span, Left: at - span*3/4,
+		Run: run, Cursor: run.Moment(at), Frontier: at, DiagramSpan: span, DiagramStart: at - span*3/4,
 		Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1},
 	}
 }
@@ -92,19 +92,19 @@ func check(t *testing.T, name string, list []Shape, w, h float64) {
 	t.Helper()
 	depth := 0
 	for _, s := range list {
-		for _, v := range s.N {
+		for _, v := range s.Operands {
 			if math.IsNaN(v) || math.IsInf(v, 0) || math.Abs(v) > 1e7 {
 				t.Fatalf("%s at %v x %v: a shape with %v: %+v", name, w, h, v, s)
 			}
 		}
 		switch s.Op {
 		case OpCircle:
-			if s.N[2] < 0 {
-				t.Fatalf("%s at %v x %v: a circle of radius %v", name, w, h, s.N[2])
+			if s.Operands[2] < 0 {
+				t.Fatalf("%s at %v x %v: a circle of radius %v", name, w, h, s.Operands[2])
 			}
 		case OpRect:
-			if s.N[2] < 0 || s.N[3] < 0 {
-				t.Fatalf("%s at %v x %v: a rectangle of %v by %v", name, w, h, s.N[2], s.N[3])
+			if s.Operands[2] < 0 || s.Operands[3] < 0 {
+				t.Fatalf("%s at %v x %v: a rectangle of %v by %v", name, w, h, s.Operands[2], s.Operands[3])
 			}
 		case OpClip, OpGroup:
 			depth++
@@ -114,10 +114,10 @@ func check(t *testing.T, name string, list []Shape, w, h float64) {
 			if w < 300 || h < 250 || depth > 0 && !strings.Contains(name, "ring") {
 				continue // too small for text, or cut off by a clip
 			}
-			x, wide := s.N[0], textWidth(s.Text, float64(s.Style.Size), s.Style.Mono)
+			x, wide := s.Operands[0], textWidth(s.Text, float64(s.Style.FontSize), s.Style.Mono)
 			x -= [...]float64{0, wide / 2, wide}[s.Style.Align]
-			if x < -2 || x+wide > w+2 || s.N[1] < 6 || s.N[1] > h {
-				t.Errorf("%s at %v x %v: label %q at %.0f,%.0f, %.0f wide, leaves the surface", name, w, h, s.Text, x, s.N[1], wide)
+			if x < -2 || x+wide > w+2 || s.Operands[1] < 6 || s.Operands[1] > h {
+				t.Errorf("%s at %v x %v: label %q at %.0f,%.0f, %.0f wide, leaves the surface", name, w, h, s.Text, x, s.Operands[1], wide)
 			}
 		}
 	}
@@ -155,11 +155,11 @@ func printed(p painter, s view.Scene) string {
 func TestNothingBeyondTheFrontierIsShown(t *testing.T) {
 	run, at := samples["work"]()
 	whole := sceneAt(run, at)
-	whole.Left = 0
-	whole.Span = run.End()
+	whole.DiagramStart = 0
+	whole.DiagramSpan = run.End()
 
 	known := whole
-	known.Run = beginning(t, run, run.Before(at))
+	known.Run = beginning(t, run, run.CountEventsUntil(at))
 	for _, kind := range []string{"diagram", "timeline"} {
 		if printed(painters()[kind], whole) != printed(painters()[kind], known) {
 			t.Errorf("%s: what happens after the frontier changes what is drawn before it", kind)

@@ -8,55 +8,56 @@ import (
 	"parley/web/texts"
 )
 
-// drawService draws the service outside the cluster, if there is one, with what it holds.
+// drawService draws the service outside the cluster, if there is one, with the writes that it stores.
 func (d *ring) drawService() {
 	exists, fenced := d.run.HasService(d.state)
 	if !exists {
 		return
 	}
-	p, name := d.Service, d.run.ServiceName()
-	holds, lost := "", false
-	for _, w := range d.state.Served {
-		write := consensus.ParseServiceWrite(d.run.Text(w.Text))
-		if holds != "" {
-			holds += " · "
+	centre, name := d.Service, d.run.ServiceName()
+	contents, hasLostWrite := "", false
+	for _, w := range d.state.ServedWrites {
+		write := consensus.ParseServiceWrite(d.run.Text(w.TextID))
+		if contents != "" {
+			contents += " · "
 		}
-		holds, lost = holds+write.What+": "+write.Who, lost || w.Lost
+		contents += write.Resource + ": " + write.Holder
+		hasLostWrite = hasLostWrite || w.IsStale
 	}
 	ink := d.Dim
-	if lost {
+	if hasLostWrite {
 		ink = d.Danger
 	}
-	d.Group("data-testid", "service", "data-node", strconv.Itoa(int(consensus.Service)), "data-lost", flagWord(lost),
-		"role", "button", "tabindex", "0", "aria-label", texts.Clauses(name, holds), "style", "cursor:pointer;outline:none")
-	d.drawHitArea(p, fingerRadius)
+	d.Group("data-testid", "service", "data-node", strconv.Itoa(int(consensus.Service)), "data-lost", boolAttribute(hasLostWrite),
+		"role", "button", "tabindex", "0", "aria-label", texts.Clauses(name, contents), "style", "cursor:pointer;outline:none")
+	d.drawHitArea(centre, fingerRadius)
 	if d.isHighlighted(consensus.Service) {
-		d.Rect(Style{Stroke: d.Accent, Width: 1.5}, p.X-serviceHalf-4, p.Y-serviceHalf-4, 2*serviceHalf+8, 2*serviceHalf+8, 5)
+		d.Rect(Style{Stroke: d.Accent, Width: 1.5}, centre.X-serviceHalfSide-4, centre.Y-serviceHalfSide-4, 2*serviceHalfSide+8, 2*serviceHalfSide+8, 5)
 	}
 	body := Style{Fill: d.Paper, Stroke: ink, Width: 1.75}
-	d.Rect(body, p.X-serviceHalf, p.Y-serviceHalf, 2*serviceHalf, 2*serviceHalf, 5)
-	d.Line(body, p.X-serviceHalf, p.Y-serviceHalf*.3, p.X+serviceHalf, p.Y-serviceHalf*.3)
-	if fenced {
+	d.Rect(body, centre.X-serviceHalfSide, centre.Y-serviceHalfSide, 2*serviceHalfSide, 2*serviceHalfSide, 5)
+	d.Line(body, centre.X-serviceHalfSide, centre.Y-serviceHalfSide*.3, centre.X+serviceHalfSide, centre.Y-serviceHalfSide*.3)
+	if fenced { // vertical bars show that the service checks fencing tokens
 		for _, x := range [...]float64{-.5, 0, .5} {
-			d.Line(body, p.X+x*serviceHalf, p.Y-serviceHalf*.3, p.X+x*serviceHalf, p.Y+serviceHalf)
+			d.Line(body, centre.X+x*serviceHalfSide, centre.Y-serviceHalfSide*.3, centre.X+x*serviceHalfSide, centre.Y+serviceHalfSide)
 		}
 	}
-	room := p.X - serviceHalf - 8 - d.W/2
+	labelWidthMax := centre.X - serviceHalfSide - 8 - d.W/2
 	if n := len(d.Clients); n > 0 {
-		room -= d.Clients[n-1].X - d.W/2 + d.C + 30
+		labelWidthMax -= d.Clients[n-1].X - d.W/2 + d.ClientHalfSide + 30
 	}
-	d.Label(Style{Fill: d.Text, Stroke: d.Paper, Width: 3, Size: 11, Align: End}, p.X-serviceHalf-8, p.Y-1, shorten(name, room, 11, false))
-	d.Label(Style{Fill: ink, Stroke: d.Paper, Width: 3, Size: 11, Align: End}, p.X-serviceHalf-8, p.Y+12, shorten(holds, room, 11, false))
+	d.Label(Style{Fill: d.Text, Stroke: d.Paper, Width: 3, FontSize: 11, Align: End}, centre.X-serviceHalfSide-8, centre.Y-1, shorten(name, labelWidthMax, 11, sansFont))
+	d.Label(Style{Fill: ink, Stroke: d.Paper, Width: 3, FontSize: 11, Align: End}, centre.X-serviceHalfSide-8, centre.Y+12, shorten(contents, labelWidthMax, 11, sansFont))
 	d.Ungroup()
 }
 
-// drawServed draws the mark of a write at the service. An accepted write is a square, and a refused one is a cross. A
+// drawServiceWrite draws the mark of a write at the service. An accepted write is a square, and a refused one is a cross. A
 // large red square is a write that was accepted although its client had lost the lock.
-func (d *diagram) drawServed(e *trace.Event, p Point) {
+func (d *diagram) drawServiceWrite(e *trace.Event, p Point) {
 	switch e.Sub {
-	case trace.ServedWell:
+	case trace.ServedAccepted:
 		d.Rect(Style{Fill: d.Text}, p.X-3, p.Y-3, 6, 6, 1)
-	case trace.ServedLost:
+	case trace.ServedStale:
 		d.Rect(Style{Fill: d.Danger}, p.X-5, p.Y-5, 10, 10, 1)
 	default:
 		d.Cross(Style{Stroke: d.Danger, Width: 2}, p, 4)

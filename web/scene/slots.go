@@ -7,95 +7,96 @@ import (
 )
 
 // Slots records which node has accepted which value in which ballot, in a run whose log consists of slots
-// (Protocol.Slots). A value is chosen as soon as a quorum of acceptors has accepted it in one ballot. It does not matter
+// (Protocol.HasSlots). A value is chosen as soon as a quorum of acceptors has accepted it in one ballot. It does not matter
 // whether any node knows that, or what the acceptors accept later (Paxos Made Simple, section 2.2).
 type Slots struct {
-	run   *view.Run
-	n     int            // events read so far
-	forks int            // the value of Run.Forks when the events were read
-	slots [][]acceptance // by slot-1, in the order of events
+	run         *view.Run
+	eventsRead  int
+	forkCount   int            // the value of Run.Forks when the events were read
+	acceptances [][]acceptance // by slot-1, in the order of events
 }
 
-// acceptance says that a node accepted a value in a ballot.
+// acceptance records that a node accepted a value in a ballot.
 type acceptance struct {
-	event  uint32
-	ballot consensus.Term
-	value  value
-	node   consensus.NodeID
+	eventIndex uint32
+	ballot     consensus.Term
+	value      commandID
+	node       consensus.NodeID
 }
 
-// value identifies a command.
-type value struct {
+// commandID identifies the value of a slot.
+type commandID struct {
 	seq, hash uint32
 	client    consensus.NodeID
 }
 
 // Follow reads the new events of a run.
 func (x *Slots) Follow(run *view.Run) {
-	if run != x.run || run.Forks() != x.forks {
-		*x = Slots{run: run, forks: run.Forks()}
+	if run != x.run || run.Forks() != x.forkCount {
+		*x = Slots{run: run, forkCount: run.Forks()}
 	}
-	if !run.Protocol.Slots {
+	if !run.Protocol.HasSlots {
 		return
 	}
-	for n := run.Len(); x.n < n; x.n++ {
-		// Sub 1 means that the value was learned or read from disk, not accepted now.
-		if e := run.Event(x.n); e.Kind == trace.Entry && e.Sub == 0 && e.A > 0 && e.Node.IsNode() {
-			x.add(e, x.n)
+	for eventCount := run.Len(); x.eventsRead < eventCount; x.eventsRead++ {
+		e := run.Event(x.eventsRead)
+		isAcceptance := e.Kind == trace.Entry && e.Sub == 0 // Sub is 1 if the value was learned or read from disk
+		if slot := e.A; isAcceptance && slot > 0 && e.Node.IsNode() {
+			x.addAcceptance(e, x.eventsRead)
 		}
 	}
 }
 
-// add records the acceptance of event i. It ignores a slot that is too large to be genuine.
-func (x *Slots) add(e *trace.Event, i int) {
+// addAcceptance records the acceptance of event i. It ignores a slot that is too large to be genuine.
+func (x *Slots) addAcceptance(e *trace.Event, i int) {
 	slot := consensus.Index(e.A)
-	if slot > trace.LogMax || slot > consensus.Index(len(x.slots))+trace.GapMax {
+	if slot > trace.LogMax || slot > consensus.Index(len(x.acceptances))+trace.GapMax {
 		return
 	}
-	for len(x.slots) < int(slot) {
-		x.slots = append(x.slots, nil)
+	for len(x.acceptances) < int(slot) {
+		x.acceptances = append(x.acceptances, nil)
 	}
-	x.slots[slot-1] = append(x.slots[slot-1], acceptance{
-		event: uint32(i), ballot: e.Term, value: value{seq: e.B, hash: e.C, client: e.Peer}, node: e.Node,
+	x.acceptances[slot-1] = append(x.acceptances[slot-1], acceptance{
+		eventIndex: uint32(i), ballot: e.Term, value: commandID{seq: e.B, hash: e.C, client: e.Peer}, node: e.Node,
 	})
 }
 
 // Choice is the progress of a slot.
 type Choice struct {
-	Ballot consensus.Term    // the ballot in which a value was chosen, or else the highest in which a node accepted one; 0: none
-	By     consensus.NodeSet // the nodes that accepted that value in that ballot
-	Chosen bool              // they are a quorum
-	Twice  bool              // a quorum has accepted another value too: agreement is broken
+	Ballot      consensus.Term    // the ballot in which a value was chosen, or else the highest in which a node accepted one; 0: none
+	Acceptors   consensus.NodeSet // the nodes that accepted that value in that ballot
+	Chosen      bool              // the acceptors are a quorum
+	ChosenTwice bool              // a quorum has accepted another value too: agreement is broken
 }
 
-// Choice returns the progress of a slot after the first n events.
-func (x *Slots) Choice(slot consensus.Index, n int, q consensus.Quorums) (c Choice) {
-	if slot == 0 || int(slot) > len(x.slots) {
+// Choice returns the progress of a slot after the first eventCount events.
+func (x *Slots) Choice(slot consensus.Index, eventCount int, quorums consensus.Quorums) (c Choice) {
+	if slot == 0 || int(slot) > len(x.acceptances) {
 		return c
 	}
 	type proposal struct {
 		ballot consensus.Term
-		value  value
+		value  commandID
 	}
 	acceptors := map[proposal]consensus.NodeSet{}
-	var shown proposal
-	for _, a := range x.slots[slot-1] {
-		if int(a.event) >= n || !q.Among.Has(a.node) {
+	var best proposal
+	for _, a := range x.acceptances[slot-1] {
+		if int(a.eventIndex) >= eventCount || !quorums.Acceptors.Has(a.node) {
 			continue
 		}
 		p := proposal{a.ballot, a.value}
-		by := acceptors[p]
-		by.Add(a.node)
-		acceptors[p] = by
-		switch quorum := by.Len() >= q.Decide; {
+		nodes := acceptors[p]
+		nodes.Add(a.node)
+		acceptors[p] = nodes
+		switch isQuorum := nodes.Len() >= quorums.DecisionSize; {
 		case c.Chosen:
-			c.Twice = c.Twice || quorum && a.value != shown.value
-		case quorum:
-			shown, c.Chosen = p, true
-		case p.ballot >= shown.ballot:
-			shown = p
+			c.ChosenTwice = c.ChosenTwice || isQuorum && a.value != best.value
+		case isQuorum:
+			best, c.Chosen = p, true
+		case p.ballot >= best.ballot:
+			best = p
 		}
 	}
-	c.Ballot, c.By = shown.ballot, acceptors[shown]
+	c.Ballot, c.Acceptors = best.ballot, acceptors[best]
 	return c
 }

@@ -15,9 +15,9 @@ import (
 // slotsProtocol is an invented algorithm whose log consists of slots: a node asks for promises,
 // then proposes, or leads.
 var slotsProtocol = consensus.Protocol{
-	Name: "slots", TermWord: "ballot", IndexWord: "slot", TermBase: 128, Slots: true,
+	Name: "slots", TermWord: "ballot", IndexWord: "slot", TermBase: 128, HasSlots: true,
 	Roles: []consensus.RoleInfo{
-		{Name: "acceptor"}, {Name: "preparing", Seeks: true}, {Name: "proposing", Leads: true, Seeks: true}, {Name: "leader", Leads: true},
+		{Name: "acceptor"}, {Name: "preparing", CollectsVotes: true}, {Name: "proposing", IsLeader: true, CollectsVotes: true}, {Name: "leader", IsLeader: true},
 	},
 }
 
@@ -42,7 +42,7 @@ func slotsScene(t interface{ Fatal(...any) }, events ...trace.Event) view.Scene 
 		t.Fatal(err)
 	}
 	end := s.End()
-	return view.Scene{Run: s, Cursor: s.Moment(end), Frontier: end, Span: 100 * consensus.Millisecond, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+	return view.Scene{Run: s, Cursor: s.Moment(end), Frontier: end, DiagramSpan: 100 * consensus.Millisecond, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 }
 
 func accepts(node consensus.NodeID, slot int, b consensus.Term, seq int) trace.Event {
@@ -59,17 +59,17 @@ func promises(node consensus.NodeID, slot int, b consensus.Term) trace.Event {
 func slowChoice(s *view.Run, slot consensus.Index, n int, q consensus.Quorums) Choice {
 	type proposal struct {
 		ballot consensus.Term
-		value
+		commandID
 	}
 	by := map[proposal]map[consensus.NodeID]bool{}
 	var highest, won *proposal
 	var c Choice
 	for i := range n {
 		e := s.Event(i)
-		if e.Kind != trace.Entry || e.Sub != 0 || consensus.Index(e.A) != slot || !q.Among.Has(e.Node) {
+		if e.Kind != trace.Entry || e.Sub != 0 || consensus.Index(e.A) != slot || !q.Acceptors.Has(e.Node) {
 			continue
 		}
-		p := proposal{e.Term, value{e.B, e.C, e.Peer}}
+		p := proposal{e.Term, commandID{e.B, e.C, e.Peer}}
 		if by[p] == nil {
 			by[p] = map[consensus.NodeID]bool{}
 		}
@@ -77,11 +77,11 @@ func slowChoice(s *view.Run, slot consensus.Index, n int, q consensus.Quorums) C
 		if highest == nil || p.ballot >= highest.ballot {
 			highest = &p
 		}
-		if len(by[p]) >= q.Decide {
+		if len(by[p]) >= q.DecisionSize {
 			if won == nil {
 				won = &p
 			}
-			c.Twice = c.Twice || p.value != won.value
+			c.ChosenTwice = c.ChosenTwice || p.commandID != won.commandID
 		}
 	}
 	if won != nil {
@@ -90,7 +90,7 @@ func slowChoice(s *view.Run, slot consensus.Index, n int, q consensus.Quorums) C
 	if highest != nil {
 		c.Ballot = highest.ballot
 		for id := range by[*highest] {
-			c.By.Add(id)
+			c.Acceptors.Add(id)
 		}
 	}
 	return c
@@ -120,7 +120,7 @@ func TestChoicesAgreeWithSlowOracle(t *testing.T) {
 				if got.Chosen {
 					chosen++
 				}
-				if got.Twice {
+				if got.ChosenTwice {
 					twice++
 				}
 			}
@@ -144,7 +144,7 @@ func TestChoiceOutlivesManyBallots(t *testing.T) {
 	var x Slots
 	x.Follow(s.Run)
 	c := x.Choice(1, s.Run.Len(), s.Run.Quorums(s.Run.State(0)))
-	if !c.Chosen || c.Ballot != ballot(1, 1) || c.By != consensus.SetOf(1, 2, 3) {
+	if !c.Chosen || c.Ballot != ballot(1, 1) || c.Acceptors != consensus.SetOf(1, 2, 3) {
 		t.Errorf("%+v", c)
 	}
 }
@@ -154,9 +154,9 @@ func logsOf(t testing.TB, s view.Scene) (pills, boxes []Shape, texts []string) {
 	l := Logs{}
 	for _, shape := range shapes(t, &l, 900, LogsHeight(s.Run), s) {
 		switch {
-		case shape.Op == OpRect && shape.N[1] < headerHeight+tallyHeight && shape.N[3] == 12:
+		case shape.Op == OpRect && shape.Operands[1] < logsHeaderHeight+quorumRowHeight && shape.Operands[3] == 12:
 			pills = append(pills, shape)
-		case shape.Op == OpRect && shape.N[4] == 3 && shape.N[1] > headerHeight+tallyHeight:
+		case shape.Op == OpRect && shape.Operands[4] == 3 && shape.Operands[1] > logsHeaderHeight+quorumRowHeight:
 			boxes = append(boxes, shape)
 		case shape.Op == OpLabel:
 			texts = append(texts, shape.Text)
@@ -235,7 +235,7 @@ func ringTexts(t testing.TB, s view.Scene, node string) (texts []string, dots in
 			}
 		case inside && shape.Op == OpLabel:
 			texts = append(texts, shape.Text)
-		case inside && shape.Op == OpCircle && shape.N[2] < 4 && shape.Style.Fill != 0:
+		case inside && shape.Op == OpCircle && shape.Operands[2] < 4 && shape.Style.Fill != 0:
 			dots++
 		}
 	}

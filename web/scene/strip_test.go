@@ -51,7 +51,7 @@ func TestLogsFollowTheHeadUnlessScrolled(t *testing.T) {
 	l := Logs{}
 	has := func(index string) bool {
 		for _, shape := range shapes(t, &l, 800, 240, s) {
-			if shape.Op == OpLabel && shape.Text == index && shape.N[1] < headerHeight {
+			if shape.Op == OpLabel && shape.Text == index && shape.Operands[1] < logsHeaderHeight {
 				return true
 			}
 		}
@@ -61,7 +61,7 @@ func TestLogsFollowTheHeadUnlessScrolled(t *testing.T) {
 		t.Error("the head is not shown at first")
 	}
 	l.Scroll(-l.grid.fullWidth(), 0)
-	if !has("1") || has("200") || !l.Away {
+	if !has("1") || has("200") || !l.IsScrolledBack {
 		t.Error("the beginning is not shown after Home")
 	}
 	l.Scroll(l.grid.cellWidth*50, 0)
@@ -69,7 +69,7 @@ func TestLogsFollowTheHeadUnlessScrolled(t *testing.T) {
 		t.Error("50 cells further, entry 55 is not shown")
 	}
 	l.Scroll(1e9, 0)
-	if !has("200") || l.Away {
+	if !has("200") || l.IsScrolledBack {
 		t.Error("at the right end the logs must follow the head again")
 	}
 	l.Scroll(-1e9, -1e9)
@@ -84,7 +84,7 @@ func TestPickOnTheLogs(t *testing.T) {
 	shapes(t, &l, 1200, 240, s)
 	st := s.Run.State(s.Cursor.Events)
 	for row := range st.Nodes {
-		for i := consensus.Index(1); i <= st.Nodes[row].Last(); i++ {
+		for i := consensus.Index(1); i <= st.Nodes[row].LastIndex(); i++ {
 			p := Point{l.grid.x(i) + l.grid.cellWidth/2, l.grid.y(row) + l.grid.rowHeight/2}
 			if got := l.Pick(p, &s); got.Node != st.Nodes[row].ID || got.Entry != i {
 				t.Fatalf("cell %d of row %d picks %+v", i, row, got)
@@ -105,11 +105,11 @@ func TestCommittedIsSolidAndUncommittedDashed(t *testing.T) {
 	want := [2]int{}
 	for i := range st.Nodes {
 		want[0] += int(st.Nodes[i].Commit)
-		want[1] += int(st.Nodes[i].Last() - st.Nodes[i].Commit)
+		want[1] += int(st.Nodes[i].LastIndex() - st.Nodes[i].Commit)
 	}
 	got := [2]int{}
 	for _, shape := range shapes(t, &Logs{}, 1400, 240, s) {
-		if shape.Op == OpRect && shape.N[4] == 3 {
+		if shape.Op == OpRect && shape.Operands[4] == 3 {
 			if shape.Style.DashOn > 0 {
 				got[1]++
 			} else {
@@ -128,7 +128,7 @@ func TestLeaderMarksItsPeers(t *testing.T) {
 	s := sceneOf(t, "work")
 	hollow, solid := 0, 0
 	for _, shape := range shapes(t, &Logs{}, 1400, 240, s) {
-		if shape.Op == OpPoly && shape.Closed && len(shape.N) == 6 {
+		if shape.Op == OpPoly && shape.Closed && len(shape.Operands) == 6 {
 			if shape.Style.Stroke != 0 {
 				hollow++
 			} else {
@@ -146,13 +146,13 @@ func TestDiagramIsBounded(t *testing.T) {
 	s := sceneAt(run, at)
 	g := Diagram{Index: new(Index)}
 	for _, span := range []consensus.Time{SpanMin, consensus.Millisecond, 100 * consensus.Millisecond, 10 * consensus.Second, at, SpanMax} {
-		s.Span, s.Left = span, max(0, at-span)
+		s.DiagramSpan, s.DiagramStart = span, max(0, at-span)
 		n := len(shapes(t, &g, 1200, 240, s))
-		if n > 3*linesMax+eventsMax/8 {
+		if n > 3*drawnLinesMax+drawnEventsMax/8 {
 			t.Errorf("%d shapes in a window of %v", n, span)
 		}
-		if len(g.lines) > linesMax+1 {
-			t.Errorf("%d messages in a window of %v, at most %d may be drawn", len(g.lines), span, linesMax)
+		if len(g.lines) > drawnLinesMax+1 {
+			t.Errorf("%d messages in a window of %v, at most %d may be drawn", len(g.lines), span, drawnLinesMax)
 		}
 	}
 }
@@ -165,14 +165,14 @@ func TestDiagramShowsEveryMessageOfItsWindow(t *testing.T) {
 	g := Diagram{Index: new(Index)}
 	for _, span := range []consensus.Time{consensus.Millisecond, 30 * consensus.Millisecond, 500 * consensus.Millisecond} {
 		for left := consensus.Time(0); left < at; left += at / 13 {
-			s.Left, s.Span = left, span
+			s.DiagramStart, s.DiagramSpan = left, span
 			shapes(t, &g, 1200, 400, s)
 			var got, want []uint32
 			for _, l := range g.lines {
 				got = append(got, l.id)
 			}
 			for id := uint32(1); ; id++ {
-				i, j := run.Message(id)
+				i, j := run.MessageEvents(id)
 				if i < 0 {
 					break
 				}
@@ -199,7 +199,7 @@ func TestPickOnTheDiagram(t *testing.T) {
 		t.Fatalf("only %d messages in sight", len(g.lines))
 	}
 	for _, l := range g.lines {
-		p := mix(l.a, l.b, .4)
+		p := lerp(l.from, l.to, .4)
 		if p.X < g.axes.gutter+1 {
 			continue
 		}
@@ -210,15 +210,15 @@ func TestPickOnTheDiagram(t *testing.T) {
 		// Lines cross, so the selected message may be another one that passes through the same
 		// point.
 		k := slices.IndexFunc(g.lines, func(o messageLine) bool { return o.id == got.Message })
-		if got.Event == 0 && k < 0 || k >= 0 && distanceToSegment(p, g.lines[k].a, g.lines[k].b) > 1 {
+		if got.Event == 0 && k < 0 || k >= 0 && distanceToSegment(p, g.lines[k].from, g.lines[k].to) > 1 {
 			t.Errorf("the middle of message %d picks %+v", l.id, got)
 		}
 	}
 	for _, o := range g.eventMarks {
-		if o.at.X < g.axes.gutter {
+		if o.position.X < g.axes.gutter {
 			continue
 		}
-		got := g.Pick(o.at, reachMouse, &s)
+		got := g.Pick(o.position, reachMouse, &s)
 		if e := s.Run.Event(o.event); got.Event == 0 || got.T != e.T {
 			t.Errorf("event %d at %v picks %+v", o.event, e.T, got)
 		}
@@ -236,7 +236,7 @@ func TestSelectedMessageOfTheFutureIsNotShown(t *testing.T) {
 	s := sceneOf(t, "work")
 	future := uint32(0)
 	for id := uint32(1); ; id++ {
-		sent, _ := s.Run.Message(id)
+		sent, _ := s.Run.MessageEvents(id)
 		if sent < 0 {
 			break
 		}
@@ -268,8 +268,8 @@ func TestIndexAfterAFork(t *testing.T) {
 	}
 	x.Follow(run)
 	fresh.Follow(run)
-	if x.sends != fresh.sends || x.n != fresh.n || len(x.lanes[1]) != len(fresh.lanes[1]) {
-		t.Errorf("after a fork %d sends of %d events, want %d of %d", x.sends, x.n, fresh.sends, fresh.n)
+	if x.lastSendNumber != fresh.lastSendNumber || x.eventsRead != fresh.eventsRead || len(x.nodeChanges[1]) != len(fresh.nodeChanges[1]) {
+		t.Errorf("after a fork %d sends of %d events, want %d of %d", x.lastSendNumber, x.eventsRead, fresh.lastSendNumber, fresh.eventsRead)
 	}
 }
 
@@ -279,14 +279,14 @@ func TestLaneTellsTermsRolesAndCrashes(t *testing.T) {
 	x.Follow(s.Run)
 	for n := 0; n <= s.Run.Len(); n += 7 {
 		at := s.Run.At(n).T
-		st := s.Run.State(s.Run.Before(at))
+		st := s.Run.State(s.Run.CountEventsUntil(at))
 		for i := range st.Nodes {
 			k := x.changeAt(st.Nodes[i].ID, at)
 			if k < 0 {
 				t.Fatalf("nothing is known of node %d at %v", i+1, at)
 			}
-			c, want := x.lanes[i][k], &st.Nodes[i]
-			if c.up != want.Up || c.role != want.Role || c.term != want.Term {
+			c, want := x.nodeChanges[i][k], &st.Nodes[i]
+			if c.isUp != want.Up || c.role != want.Role || c.term != want.Term {
 				t.Fatalf("node %d at %v: %+v, want up %v, role %d, term %d", i+1, at, c, want.Up, want.Role, want.Term)
 			}
 		}
@@ -321,13 +321,13 @@ func TestZoomKeepsTheMomentUnderThePointer(t *testing.T) {
 func TestKeepHoldsTheCursorInSight(t *testing.T) {
 	v := Window{Left: 0, Span: 1000}
 	for at := consensus.Time(0); at < 5000; at += 10 {
-		v = v.Keep(at)
+		v = v.ScrollTo(at)
 		if at < v.Left || at > v.Left+v.Span*3/4+1 {
 			t.Fatalf("the cursor at %v is out of the window %+v", at, v)
 		}
 	}
 	still := v
-	if v = v.Keep(v.Left + 10); v != still {
+	if v = v.ScrollTo(v.Left + 10); v != still {
 		t.Error("the window moves though the cursor is in it")
 	}
 }
@@ -358,20 +358,20 @@ func TestTimelineSeeksToWhatItShows(t *testing.T) {
 	var g Timeline
 	shapes(t, &g, 800, 56, s)
 	for _, at := range []consensus.Time{0, s.Frontier / 3, s.Frontier} {
-		x := g.left + float64(at)/float64(g.model.Until)*g.w
-		if got := g.At(x, &s); max(got-at, at-got) > consensus.Millisecond {
+		x := g.stripLeft + float64(at)/float64(g.model.RightEdge)*g.stripWidth
+		if got := g.MomentAt(x, &s); max(got-at, at-got) > consensus.Millisecond {
 			t.Errorf("the place of %v seeks to %v", at, got)
 		}
 	}
-	if got := g.At(1e6, &s); got != s.Frontier {
+	if got := g.MomentAt(1e6, &s); got != s.Frontier {
 		t.Errorf("the right end seeks to %v, beyond what was seen (%v)", got, s.Frontier)
 	}
-	if got := g.At(-50, &s); got != 0 {
+	if got := g.MomentAt(-50, &s); got != 0 {
 		t.Errorf("left of the strip seeks to %v", got)
 	}
 	for _, m := range g.model.Marks {
 		if m.Mark == view.MarkFault {
-			got := g.Pick(Point{g.left + float64(m.X) + 3, 20}, reachTouch, &s)
+			got := g.Pick(Point{g.stripLeft + float64(m.X) + 3, 20}, reachTouch, &s)
 			if got.Event == 0 || s.Run.Event(got.Event-1).Kind != trace.Crash {
 				t.Errorf("beside the crash one picks %+v", got)
 			}
@@ -455,11 +455,11 @@ func TestGestures(t *testing.T) {
 		{"a finger that has moved or left is not held", func() {
 			g.Begin(1, Point{10, 10})
 			g.Move(1, Point{30, 10}, true)
-			_, afterMoving := g.Held()
+			_, afterMoving := g.HeldPoint()
 			g.End(1, Point{30, 10}, true, true)
 			g.Begin(1, Point{10, 10})
 			g.End(1, Point{10, 10}, true, true)
-			if _, afterLeaving := g.Held(); afterMoving || afterLeaving {
+			if _, afterLeaving := g.HeldPoint(); afterMoving || afterLeaving {
 				t.Errorf("held after moving: %t, and after leaving: %t", afterMoving, afterLeaving)
 			}
 		}, []string{"drag", "tap"}},
@@ -469,10 +469,10 @@ func TestGestures(t *testing.T) {
 		}, nil},
 		{"a long press is no tap", func() {
 			g.Begin(1, Point{10, 10})
-			if _, held := g.Held(); !held {
+			if _, held := g.HeldPoint(); !held {
 				t.Error("a finger that rests is not held")
 			}
-			g.Forget()
+			g.CancelTap()
 			g.End(1, Point{10, 10}, true, true)
 		}, nil},
 		{"a mouse that moves", func() { g.Move(7, Point{10, 10}, false) }, []string{"hover"}},
@@ -482,8 +482,8 @@ func TestGestures(t *testing.T) {
 		if !slices.Equal(calls, c.want) {
 			t.Errorf("%s: %v, want %v", c.name, calls, c.want)
 		}
-		if g.count != 0 {
-			t.Fatalf("%s: %d fingers are still down", c.name, g.count)
+		if g.pressedCount != 0 {
+			t.Fatalf("%s: %d fingers are still down", c.name, g.pressedCount)
 		}
 	}
 }

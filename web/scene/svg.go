@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// The fonts of the page, as an SVG names them; display.js has the same two.
+// The font families of the page, for the font-family attribute; display.js has the same two.
 const (
 	sansFace = "system-ui,-apple-system,'Segoe UI',Roboto,'Noto Sans','Liberation Sans','PingFang SC','Microsoft YaHei','Noto Sans CJK SC',sans-serif"
 	monoFace = "ui-monospace,'SF Mono',Menlo,Consolas,'DejaVu Sans Mono','Liberation Mono',monospace"
@@ -13,13 +13,13 @@ const (
 
 // svgPrinter appends SVG to a buffer. Most of its methods return the printer, so that calls can be chained.
 type svgPrinter struct {
-	b     []byte
-	id    string // prefix of the names of this picture's elements, because a page may contain several pictures
-	clips int    // the number of clip paths so far
+	buf       []byte
+	idPrefix  string // makes the ids of elements unique, because a page may contain several pictures
+	clipCount int
 }
 
-// head begins a picture.
-func (p *svgPrinter) head(w, h float64, title, description string) {
+// printHeader prints the opening tag, the title and the description of a picture.
+func (p *svgPrinter) printHeader(w, h float64, title, description string) {
 	p.text(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 `).number(w).text(" ").number(h)
 	p.text(`" width="`).number(w).text(`" height="`).number(h).text(`" font-family="`).text(sansFace)
 	p.text(`" role="img"><title>`).escaped(title).text("</title>\n")
@@ -28,16 +28,16 @@ func (p *svgPrinter) head(w, h float64, title, description string) {
 	}
 }
 
-// text prints markup as it is.
+// text prints markup without escaping it.
 func (p *svgPrinter) text(s string) *svgPrinter {
-	p.b = append(p.b, s...)
+	p.buf = append(p.buf, s...)
 	return p
 }
 
 // number prints a number with at most two decimals.
 func (p *svgPrinter) number(v float64) *svgPrinter {
 	v = math.Round(v*100) / 100
-	p.b = strconv.AppendFloat(p.b, v, 'f', -1, 64)
+	p.buf = strconv.AppendFloat(p.buf, v, 'f', -1, 64)
 	return p
 }
 
@@ -56,7 +56,7 @@ func (p *svgPrinter) escaped(s string) *svgPrinter {
 		case c < ' ' || c == 0xfffe || c == 0xffff:
 			p.text(" ") // not allowed in XML
 		default:
-			p.b = append(p.b, string(c)...)
+			p.buf = append(p.buf, string(c)...)
 		}
 	}
 	return p
@@ -67,44 +67,44 @@ func (p *svgPrinter) attribute(name string, v float64) *svgPrinter {
 	return p.text(" ").text(name).text(`="`).number(v).text(`"`)
 }
 
-// shape prints one instruction of a display list.
-func (p *svgPrinter) shape(s *Shape) {
-	n := s.N
+// printShape prints one instruction of a display list.
+func (p *svgPrinter) printShape(s *Shape) {
+	args := s.Operands // the Op constants document the order of these numbers
 	switch s.Op {
 	case OpLine:
-		p.text("<line").attribute("x1", n[0]).attribute("y1", n[1]).attribute("x2", n[2]).attribute("y2", n[3])
+		p.text("<line").attribute("x1", args[0]).attribute("y1", args[1]).attribute("x2", args[2]).attribute("y2", args[3])
 	case OpCurve:
-		p.text(`<path d="M`).pair(n[0], n[1]).text("Q").pair(n[2], n[3]).text(" ").pair(n[4], n[5]).text(`"`)
+		p.text(`<path d="M`).numberPair(args[0], args[1]).text("Q").numberPair(args[2], args[3]).text(" ").numberPair(args[4], args[5]).text(`"`)
 	case OpPoly:
 		p.text(`<path d="`)
-		for i := 0; i+1 < len(n); i += 2 {
+		for i := 0; i+1 < len(args); i += 2 {
 			if i == 0 {
 				p.text("M")
 			} else {
 				p.text("L")
 			}
-			p.pair(n[i], n[i+1])
+			p.numberPair(args[i], args[i+1])
 		}
 		if s.Closed {
 			p.text("Z")
 		}
 		p.text(`"`)
 	case OpCircle:
-		p.text("<circle").attribute("cx", n[0]).attribute("cy", n[1]).attribute("r", n[2])
+		p.text("<circle").attribute("cx", args[0]).attribute("cy", args[1]).attribute("r", args[2])
 	case OpArc:
-		p.text(`<path d="`).arc(n[0], n[1], n[2], n[3], n[4]).text(`"`)
+		p.text(`<path d="`).arc(args[0], args[1], args[2], args[3], args[4]).text(`"`)
 	case OpRect:
-		p.text("<rect").attribute("x", n[0]).attribute("y", n[1]).attribute("width", n[2]).attribute("height", n[3])
-		if n[4] > 0 {
-			p.attribute("rx", n[4])
+		p.text("<rect").attribute("x", args[0]).attribute("y", args[1]).attribute("width", args[2]).attribute("height", args[3])
+		if args[4] > 0 {
+			p.attribute("rx", args[4])
 		}
 	case OpLabel:
-		p.text("<text").attribute("x", n[0]).attribute("y", n[1])
+		p.text("<text").attribute("x", args[0]).attribute("y", args[1])
 	case OpClip:
-		p.clips++
-		p.text(`<clipPath id="`).text(p.id).number(float64(p.clips)).text(`"><rect`).attribute("x", n[0]).attribute("y", n[1])
-		p.attribute("width", n[2]).attribute("height", n[3]).text(`/></clipPath><g clip-path="url(#`).text(p.id)
-		p.number(float64(p.clips)).text(`)">`).text("\n")
+		p.clipCount++
+		p.text(`<clipPath id="`).text(p.idPrefix).number(float64(p.clipCount)).text(`"><rect`).attribute("x", args[0]).attribute("y", args[1])
+		p.attribute("width", args[2]).attribute("height", args[3]).text(`/></clipPath><g clip-path="url(#`).text(p.idPrefix)
+		p.number(float64(p.clipCount)).text(`)">`).text("\n")
 		return
 	case OpGroup:
 		p.text("<g")
@@ -122,7 +122,7 @@ func (p *svgPrinter) shape(s *Shape) {
 	default:
 		return
 	}
-	p.paint(s)
+	p.printStyle(s)
 	if s.Op == OpLabel {
 		p.text(">").escaped(s.Text).text("</text>\n")
 		return
@@ -130,46 +130,47 @@ func (p *svgPrinter) shape(s *Shape) {
 	p.text("/>\n")
 }
 
-// pair prints the coordinates of a point.
-func (p *svgPrinter) pair(x, y float64) *svgPrinter { return p.number(x).text(" ").number(y) }
+// numberPair prints two numbers with a space between them.
+func (p *svgPrinter) numberPair(x, y float64) *svgPrinter { return p.number(x).text(" ").number(y) }
 
 // arc prints the path of a circular arc, clockwise from one angle to another.
 func (p *svgPrinter) arc(x, y, r, from, to float64) *svgPrinter {
 	if to-from >= 2*math.Pi-1e-6 { // an SVG arc cannot be a whole circle
 		to = from + 2*math.Pi - 1e-3
 	}
-	large := "0"
+	largeArcFlag := "0"
 	if to-from > math.Pi {
-		large = "1"
+		largeArcFlag = "1"
 	}
-	p.text("M").pair(x+r*math.Cos(from), y+r*math.Sin(from)).text("A").pair(r, r).text(" 0 ").text(large).text(" 1 ")
-	return p.pair(x+r*math.Cos(to), y+r*math.Sin(to))
+	p.text("M").numberPair(x+r*math.Cos(from), y+r*math.Sin(from)).text("A").numberPair(r, r).text(" 0 ").text(largeArcFlag).text(" 1 ")
+	return p.numberPair(x+r*math.Cos(to), y+r*math.Sin(to))
 }
 
-// colour prints an attribute with a colour, and its opacity if it is not opaque.
-func (p *svgPrinter) colour(name string, c RGBA) {
+// printColour prints an attribute with a colour, and its opacity if it is not opaque.
+func (p *svgPrinter) printColour(name string, c RGBA) {
 	p.text(" ").text(name).text(`="`)
 	if c == 0 {
 		p.text(`none"`)
 		return
 	}
-	p.text("#").text(strconv.FormatUint(1<<24|uint64(c>>8), 16)[1:]).text(`"`)
-	if a := c & 0xff; a != 0xff {
-		p.text(" ").text(name).text(`-opacity="`).number(float64(a) / 255).text(`"`)
+	hex := strconv.FormatUint(1<<24|uint64(c>>8), 16)[1:] // the extra bit keeps leading zeros
+	p.text("#").text(hex).text(`"`)
+	if alpha := c & 0xff; alpha != 0xff {
+		p.text(" ").text(name).text(`-opacity="`).number(float64(alpha) / 255).text(`"`)
 	}
 }
 
-// paint prints the style of a shape as attributes.
-func (p *svgPrinter) paint(s *Shape) {
+// printStyle prints the style of a shape as attributes.
+func (p *svgPrinter) printStyle(s *Shape) {
 	style := &s.Style
-	p.colour("fill", style.Fill)
+	p.printColour("fill", style.Fill)
 	if style.Stroke != 0 {
-		p.colour("stroke", style.Stroke)
+		p.printColour("stroke", style.Stroke)
 		p.attribute("stroke-width", float64(style.Width))
 		if style.DashOn > 0 {
-			p.text(` stroke-dasharray="`).pair(float64(style.DashOn), float64(style.DashOff)).text(`"`)
+			p.text(` stroke-dasharray="`).numberPair(float64(style.DashOn), float64(style.DashOff)).text(`"`)
 		}
-		if style.Round || s.Op == OpLabel {
+		if style.RoundEnds || s.Op == OpLabel {
 			p.text(` stroke-linecap="round" stroke-linejoin="round"`)
 		}
 	}
@@ -177,7 +178,7 @@ func (p *svgPrinter) paint(s *Shape) {
 		p.attribute("opacity", s.Alpha)
 	}
 	if s.Op == OpLabel {
-		p.attribute("font-size", float64(style.Size))
+		p.attribute("font-size", float64(style.FontSize))
 		if style.Mono {
 			p.text(` font-family="`).text(monoFace).text(`"`)
 		}

@@ -5,27 +5,33 @@ import "strings"
 // firstWideRune is the first of the Chinese characters, which are as wide as they are high.
 const firstWideRune = 0x2e80
 
-// monoWidth is the width of a letter of the monospaced font, as a share of the font's size.
-const monoWidth = .61
+// monoLetterWidth is the width of a letter of the monospaced font, as a share of the font's size.
+const monoLetterWidth = .61
+
+// The block of the Korean letters (Hangul Jamo), which are wide too.
+const firstJamoRune, lastJamoRune = 0x1100, 0x11ff
+
+// Values for the parameter mono of textWidth, shorten and wrap.
+const sansFont, monoFont = false, true
 
 // textWidth estimates the width of a text in pixels. It prefers to overestimate.
 func textWidth(s string, size float64, mono bool) float64 {
-	w := 0.
+	ems := 0. // in multiples of the font size
 	for _, c := range s {
 		switch {
-		case c >= firstWideRune || c >= 0x1100 && c < 0x1200: // the second range has Korean letters
-			w++
+		case c >= firstWideRune || c >= firstJamoRune && c <= lastJamoRune:
+			ems++
 		case mono:
-			w += monoWidth
-		case strings.ContainsRune("fijlrt .,'", c):
-			w += .36
-		case c >= 'A' && c <= 'Z' || c == 'm' || c == 'w':
-			w += .78
+			ems += monoLetterWidth
+		case strings.ContainsRune("fijlrt .,'", c): // narrow characters
+			ems += .36
+		case c >= 'A' && c <= 'Z' || c == 'm' || c == 'w': // wide letters
+			ems += .78
 		default:
-			w += .58
+			ems += .58
 		}
 	}
-	return w * size
+	return ems * size
 }
 
 // shorten cuts a text to a width and marks the cut with an ellipsis.
@@ -35,7 +41,7 @@ func shorten(s string, width, size float64, mono bool) string {
 	}
 	end := 0
 	for i := range s {
-		if textWidth(s[:i], size, mono)+monoWidth*size > width { // the ellipsis needs room too
+		if textWidth(s[:i], size, mono)+monoLetterWidth*size > width { // the ellipsis needs space too
 			break
 		}
 		end = i
@@ -49,16 +55,16 @@ func shorten(s string, width, size float64, mono bool) string {
 // wrap breaks a text into lines of a width, at spaces or after Chinese characters.
 func wrap(text string, width, size float64, mono bool) (lines []string) {
 	text = strings.ToValidUTF8(text, "\uFFFD")
-	start, fits := 0, 0 // where the line begins, and where it can end
+	lineStart, lastBreak := 0, 0
 	for i, c := range text {
 		end := i + len(string(c))
-		if textWidth(text[start:end], size, mono) > width && fits > start {
-			lines = append(lines, strings.TrimSpace(text[start:fits]))
-			start = fits
+		if textWidth(text[lineStart:end], size, mono) > width && lastBreak > lineStart {
+			lines = append(lines, strings.TrimSpace(text[lineStart:lastBreak]))
+			lineStart = lastBreak
 		}
 		if c == ' ' || c >= firstWideRune {
-			fits = end
+			lastBreak = end
 		}
 	}
-	return append(lines, strings.TrimSpace(text[start:]))
+	return append(lines, strings.TrimSpace(text[lineStart:]))
 }

@@ -5,7 +5,7 @@ import (
 	"parley/web/view"
 )
 
-// Theme holds the colours that do not stand for a term: greys, one accent for the cursor and the
+// Theme holds the colours that do not identify a term: greys, one accent for the cursor and the
 // selection, and one for danger. base.css has the same colours.
 type Theme struct {
 	Dark   bool
@@ -48,21 +48,21 @@ func panelTheme(dark bool) *Theme {
 	return &t
 }
 
-// hueColours holds the colour of each hue and of the text on it, in the light and the dark theme. They are computed
-// once, because choosing the text colour for every message would be slow.
-var hueColours = func() map[bool][][2]RGBA {
+// hueColourTable holds the fill colour and the text colour of each hue, by Theme.Dark and the index of the hue. They are
+// computed once, because choosing the text colour for every message would be slow.
+var hueColourTable = func() map[bool][][2]RGBA {
 	rgba := func(c view.RGB) RGBA { return RGBA(c.R)<<24 | RGBA(c.G)<<16 | RGBA(c.B)<<8 | 0xff }
 	all := map[bool][][2]RGBA{}
 	for _, dark := range []bool{false, true} {
-		for slot := range consensus.Term(view.Hues + 1) {
-			all[dark] = append(all[dark], [2]RGBA{rgba(view.TermColour(slot, dark)), rgba(view.TermInk(slot, dark))})
+		for slot := range consensus.Term(view.HueCount + 1) {
+			all[dark] = append(all[dark], [2]RGBA{rgba(view.TermColour(slot, dark)), rgba(view.TermTextColour(slot, dark))})
 		}
 	}
 	return all
 }()
 
-// hue returns the colour for a slot of view.Run.TermSlot, and that of the text on it.
-func (t *Theme) hue(slot int) (fill, ink RGBA) {
-	pair := hueColours[t.Dark][slot]
+// coloursOfHue returns the fill colour and the text colour of a hue. The index is a result of view.Run.TermSlot.
+func (t *Theme) coloursOfHue(index int) (fill, ink RGBA) {
+	pair := hueColourTable[t.Dark][index]
 	return pair[0], pair[1]
 }

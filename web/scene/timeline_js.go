@@ -14,7 +14,7 @@ import (
 type TimelinePainter struct {
 	*surface
 	Timeline
-	sliderValue consensus.Time // the last value of the slider
+	sliderValue consensus.Time // in whole milliseconds; -1 before the first update
 }
 
 // NewTimeline makes a timeline on a surface of the page. It calls Events.Seek when a visitor
@@ -32,41 +32,47 @@ func NewTimeline(element js.Value, events Events) *TimelinePainter {
 		}
 	}
 	t.Tap = func(p Point, reach float64) { seek(t.Timeline.Pick(p, reach, &t.scene).T) }
-	t.Drag = func(_, to Point) { seek(t.At(to.X, &t.scene)) }
-	for _, a := range [...][2]string{
+	t.Drag = func(_, to Point) { seek(t.MomentAt(to.X, &t.scene)) }
+	for _, attribute := range [...][2]string{
 		{"tabindex", "0"}, {"role", "slider"}, {"aria-label", texts.Get("time.slider")}, {"aria-valuemin", "0"}, {"data-testid", "timeline"},
 	} {
-		t.root.Call("setAttribute", a[0], a[1])
+		t.root.Call("setAttribute", attribute[0], attribute[1])
 	}
+	t.listenKeys(seek)
+	return t
+}
+
+// listenKeys handles the keys of a slider, and calls seek with the new time.
+func (t *TimelinePainter) listenKeys(seek func(consensus.Time)) {
 	t.listen("keydown", func(e js.Value) {
 		key := e.Get("key").String()
 		if len(t.Markers) > 0 && (key == "PageUp" || key == "PageDown") {
-			return // the page goes to another marker
+			return // the page handles these keys: it jumps to another marker
 		}
 		scale := &t.model.Scale
-		at, end := scale.Place(t.scene.Cursor.T), scale.Place(latestSeen(&t.scene))
-		step := max(consensus.Millisecond, stripEnd(end)/200)
+		position, end := scale.Place(t.scene.Cursor.T), scale.Place(latestSeen(&t.scene))
+		const stepsPerStrip, stepsPerPage = 200, 10
+		step := max(consensus.Millisecond, stripEnd(end)/stepsPerStrip)
 		switch key {
 		case "ArrowLeft", "ArrowDown":
-			at -= step
+			position -= step
 		case "ArrowRight", "ArrowUp":
-			at += step
+			position += step
 		case "PageUp":
-			at -= 10 * step
+			position -= stepsPerPage * step
 		case "PageDown":
-			at += 10 * step
+			position += stepsPerPage * step
 		case "Home":
-			at = 0
+			position = 0
 		case "End":
-			at = end
+			position = end
 		default:
 			return
 		}
 		e.Call("preventDefault")
 		e.Call("stopPropagation")
-		seek(scale.Moment(max(0, min(at, end))))
+		seek(scale.Moment(max(0, min(position, end))))
 	})
-	return t
 }
 
 // updateSlider updates the slider's value for assistive technology, in whole milliseconds.

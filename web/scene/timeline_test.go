@@ -33,10 +33,10 @@ func TestTheTimelineMarksWhatHappened(t *testing.T) {
 	moment := func(x float64) string { return fmt.Sprint(math.Round((x - timelineMargin) / 10)) }
 	where := func(op Op, fill, stroke RGBA) string {
 		return describeShapes(list, func(s Shape) string {
-			return when(s.Op == op && s.Style.Fill == fill && s.Style.Stroke == stroke, moment(s.N[0]))
+			return when(s.Op == op && s.Style.Fill == fill && s.Style.Stroke == stroke, moment(s.Operands[0]))
 		})
 	}
-	term, _ := theme.hue(s.Run.TermSlot(1))
+	term, _ := theme.coloursOfHue(s.Run.TermSlot(1))
 	expect(t, "with a leader from", where(OpRect, term, 0), "20")
 	expect(t, "without a leader from", where(OpRect, term.withAlpha(.3), 0), "10, 40")
 	expect(t, "election", where(OpPoly, theme.Text, 0), "20")
@@ -47,7 +47,7 @@ func TestTheTimelineMarksWhatHappened(t *testing.T) {
 	expect(t, "cursor", where(OpCircle, theme.Accent, theme.Paper), "25")
 	expect(t, "frontier", where(OpLine, 0, theme.Dim), "80")
 	expect(t, "risks", where(OpPoly, theme.Danger.withAlpha(.25), theme.Danger), "")
-	expect(t, "times", describeShapes(list, func(s Shape) string { return when(s.Text == moment(s.N[0]), s.Text) }),
+	expect(t, "times", describeShapes(list, func(s Shape) string { return when(s.Text == moment(s.Operands[0]), s.Text) }),
 		"0, 10, 20, 30, 40, 50, 60, 70, 80, 90, 100")
 }
 

@@ -17,24 +17,24 @@ const (
 // Window is the time range that a diagram shows.
 type Window struct{ Left, Span consensus.Time }
 
-// Zoom makes the time range shorter (factor above 1) or longer. The moment at a fraction of its
-// width, from 0 to 1, keeps its position.
-func (v Window) Zoom(at, factor float64) Window {
+// Zoom makes the time range shorter (factor above 1) or longer. The moment at anchor, which is a
+// fraction of the width from 0 to 1, keeps its position.
+func (v Window) Zoom(anchor, factor float64) Window {
 	span := consensus.Time(clamp(float64(v.Span)/factor, float64(SpanMin), float64(SpanMax)))
-	v.Left += consensus.Time(at * float64(v.Span-span))
+	v.Left += consensus.Time(anchor * float64(v.Span-span))
 	v.Span = span
-	return v.bounded()
+	return v.clampToRun()
 }
 
 // Pan moves the window by a fraction of its width; a positive fraction moves it to later times.
-func (v Window) Pan(by float64) Window {
-	v.Left += consensus.Time(by * float64(v.Span))
-	return v.bounded()
+func (v Window) Pan(fraction float64) Window {
+	v.Left += consensus.Time(fraction * float64(v.Span))
+	return v.clampToRun()
 }
 
-// Keep moves the window only as far as needed to show a moment. While a run plays, the window scrolls so that the
+// ScrollTo moves the window only as far as needed to show a moment. While a run plays, the window scrolls so that the
 // moment stays at three quarters of its width. After a jump, the moment is centred.
-func (v Window) Keep(t consensus.Time) Window {
+func (v Window) ScrollTo(t consensus.Time) Window {
 	quarter := v.Span / 4
 	switch {
 	case t < v.Left || t > v.Left+2*v.Span:
@@ -42,44 +42,44 @@ func (v Window) Keep(t consensus.Time) Window {
 	case t > v.Left+3*quarter:
 		v.Left = t - 3*quarter
 	}
-	return v.bounded()
+	return v.clampToRun()
 }
 
-// bounded keeps at least a part of the window between the start and the end of a run.
-func (v Window) bounded() Window {
+// clampToRun keeps at least a part of the window between the start and the end of a run.
+func (v Window) clampToRun() Window {
 	v.Left = max(-v.Span/8, min(v.Left, SpanMax-v.Span/4))
 	return v
 }
 
-// tickSteps are the distances of ticks within every power of ten.
-var tickSteps = [...]consensus.Time{1, 2, 5}
+// tickFactors are the factors by which a power of ten is multiplied to get a round tick step.
+var tickFactors = [...]consensus.Time{1, 2, 5}
 
-// tickStep returns the time between ticks: a round number. least is the smallest distance between ticks in pixels.
+// tickStep returns the time between ticks: a round number. gapMin is the smallest distance between ticks in pixels.
 func tickStep(span consensus.Time, width, gapMin float64) consensus.Time {
-	want := consensus.Time(float64(span) * gapMin / max(width, 1))
+	stepMin := consensus.Time(float64(span) * gapMin / max(width, 1))
 	for power := consensus.Microsecond; ; power *= 10 {
-		for _, s := range tickSteps {
-			if s*power >= want || power > 1000*consensus.Second {
-				return s * power
+		for _, factor := range tickFactors {
+			if factor*power >= stepMin || power > 1000*consensus.Second {
+				return factor * power
 			}
 		}
 	}
 }
 
-// tickFrom returns the first tick at or after a moment. Ticks are at round times of the clock that the run shows.
-func tickFrom(run *view.Run, t, step consensus.Time) consensus.Time {
-	zero := (run.Source.Clock + run.Source.From) % step
-	return (t+zero+step-1)/step*step - zero
+// firstTickFrom returns the first tick at or after a moment. Ticks are at round times of the clock that the run shows.
+func firstTickFrom(run *view.Run, t, step consensus.Time) consensus.Time {
+	clockOffset := (run.Source.StartTimeOfDay + run.Source.From) % step
+	return (t+clockOffset+step-1)/step*step - clockOffset
 }
 
 // runTickLabel is tickLabel for the clock that the run shows.
 func runTickLabel(run *view.Run, t, step consensus.Time) string {
-	s := &run.Source
+	source := &run.Source
 	switch {
-	case s.Date == "":
-		return tickLabel(s.From+t, step)
-	case step < consensus.Millisecond: // there is no room for hours and minutes
-		fraction := (s.Clock + s.From + t) % consensus.Millisecond
+	case source.Date == "":
+		return tickLabel(source.From+t, step)
+	case step < consensus.Millisecond: // there is no space for hours and minutes
+		fraction := (source.StartTimeOfDay + source.From + t) % consensus.Millisecond
 		return run.FormatClock(t)[len("12:03:"):] + tickLabel(consensus.Millisecond+fraction, step)[len("1."):]
 	case step < consensus.Second:
 		return run.FormatClock(t)
@@ -87,7 +87,7 @@ func runTickLabel(run *view.Run, t, step consensus.Time) string {
 	return run.FormatClock(t)[:len("12:03:07")]
 }
 
-// tickLabel writes a moment in milliseconds, with the decimals that ticks of that distance need.
+// tickLabel formats a moment in milliseconds, with as many decimals as the step needs.
 func tickLabel(t, step consensus.Time) string {
 	text := view.FormatClock(t)
 	for unit := 10 * consensus.Microsecond; unit <= consensus.Millisecond && step%unit == 0; unit *= 10 {

@@ -6,13 +6,16 @@ import (
 	"parley/web/player"
 )
 
+// exploredNodes is the size of the cluster that an Explorer explores.
+const exploredNodes = 3
+
 // Explorer tries every order of events in a small cluster. It finds the shortest run that breaks a promise, or shows
 // that there is none.
 type Explorer struct {
 	player      *player.Player
 	workers     *Workers
 	isOwnRun    func() bool
-	show        func(Found)
+	showRun     func(Found)
 	exploration Exploration
 }
 
@@ -20,51 +23,51 @@ type Explorer struct {
 type Exploration struct {
 	Running bool
 	frame.Explored
-	setup string // the script that is explored; "" before the first start
+	script string // the script that is explored; "" before the first start
 }
 
 // NewExplorer returns an explorer; the arguments are those of NewHunter.
-func NewExplorer(w *Workers, own func() bool, show func(Found)) *Explorer {
-	return &Explorer{player: w.player, workers: w, isOwnRun: own, show: show}
+func NewExplorer(w *Workers, isOwnRun func() bool, showRun func(Found)) *Explorer {
+	return &Explorer{player: w.player, workers: w, isOwnRun: isOwnRun, showRun: showRun}
 }
 
-// setup returns the script to explore: three nodes with the current rules and options. It returns "" if this run cannot
-// be explored.
-func (x *Explorer) setup() string {
+// startScript returns the script to explore: a small cluster with the current rules and options. It returns "" if
+// this run cannot be explored.
+func (x *Explorer) startScript() string {
 	s := x.player.Side()
-	if !s.HasRun() || !x.isOwnRun() || !s.Run.Protocol.Explorable() {
+	if !s.HasRun() || !x.isOwnRun() || !s.Run.Protocol.IsExplorable() {
 		return ""
 	}
-	setup, plain := s.Setup(), scenario.Defaults()
-	setup.Seed, setup.Disks, setup.Nodes, setup.Clients, setup.Dials = 1, nil, 3, plain.Clients, plain.Dials
+	setup, defaults := s.Setup(), scenario.Defaults()
+	setup.Seed, setup.Disks, setup.Nodes, setup.Clients, setup.Dials = 1, nil, exploredNodes, defaults.Clients, defaults.Dials
 	return setup.Text()
 }
 
-// Exploration returns the results for the rules as they are now, nil if that cannot be tried here.
+// Exploration returns the results for the current rules, or nil if this run cannot be explored.
 func (x *Explorer) Exploration() *Exploration {
-	switch x.setup() {
+	switch x.startScript() {
 	case "":
 		return nil
-	case x.exploration.setup:
+	case x.exploration.script:
 		return &x.exploration
 	}
 	return &Exploration{}
 }
 
-// Start begins to try every order with the rules as they are now, or continues where it was stopped.
+// Start begins an exploration with the current rules, or continues the one that was stopped.
 func (x *Explorer) Start() {
 	current := x.Exploration()
 	if current == nil || current.Running || current.Done || x.player.Phase != player.Running {
 		return
 	}
-	from := ""
-	if current.setup == "" || x.workers.task != x {
-		x.workers.begin(x, 1)
-		from = x.setup()
-		x.exploration = Exploration{setup: from}
+	script := ""
+	if current.script == "" || x.workers.task != x {
+		x.workers.beginTask(x, 1)
+		script = x.startScript()
+		x.exploration = Exploration{script: script}
 	}
-	x.exploration.Running, x.player.Urgent = true, true
-	x.request(from)
+	x.exploration.Running, x.player.NeedsRenderNow = true, true
+	x.requestStates(script)
 }
 
 // Stop stops the exploration, and keeps its result so far.
@@ -72,22 +75,22 @@ func (x *Explorer) Stop() { x.exploration.Running = false }
 
 func (x *Explorer) reset() { x.exploration = Exploration{} }
 
-// request asks the worker to explore more states. A setup starts a new exploration, and "" continues the last one.
-func (x *Explorer) request(setup string) {
-	ask(x.workers, 0, frame.Explore{Script: setup}, func(f frame.Explored) {
+// requestStates asks the worker to explore more states. A script starts a new exploration; "" continues the last one.
+func (x *Explorer) requestStates(script string) {
+	askWorker(x.workers, 0, frame.Explore{Script: script}, func(f frame.Explored) {
 		x.exploration.Explored = f
 		switch {
 		case f.Done:
-			x.workers.end()
-		case x.setup() != x.exploration.setup: // The rules have changed, so nobody sees the result.
+			x.workers.endTask()
+		case x.startScript() != x.exploration.script: // The rules have changed, so the result would not be shown.
 			x.Stop()
 		case x.exploration.Running:
-			x.request("")
+			x.requestStates("")
 		}
 	})
 }
 
 // Open shows the run that breaks a promise.
 func (x *Explorer) Open() {
-	x.show(Found{Script: x.exploration.Script, End: x.exploration.At, Broken: true})
+	x.showRun(Found{Script: x.exploration.Script, End: x.exploration.At, BreaksPromise: true})
 }

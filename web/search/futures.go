@@ -13,12 +13,12 @@ import (
 // Futures tries other continuations from several moments of a run that breaks a promise. The results show when the
 // violation became inevitable.
 type Futures struct {
-	player  *player.Player
-	script  string           // the script of the run
-	moments []view.RiskPoint // the moments whose futures are tried
-	tried   int              // how many of them are done
-	request uint32           // the number of the last request; 0 if none was sent
-	refused bool
+	player        *player.Player
+	script        string           // the script of the run
+	moments       []view.RiskPoint // the moments whose futures are tried
+	momentsDone   int
+	lastRequest   uint32 // 0 if none was sent
+	workerRefused bool
 }
 
 // NewFutures returns a Futures that is idle until Start is called.
@@ -31,8 +31,8 @@ func (f *Futures) Start(script string, moments []view.RiskPoint) {
 
 // RiskPoints returns the moments whose futures have been tried. It returns nil if another run is shown.
 func (f *Futures) RiskPoints() []view.RiskPoint {
-	if len(f.moments) > 0 && !f.player.Comparing() && f.player.Sides[0].Script == f.script {
-		return f.moments[:f.tried]
+	if len(f.moments) > 0 && !f.player.IsComparing() && f.player.Sides[0].Script == f.script {
+		return f.moments[:f.momentsDone]
 	}
 	return nil
 }
@@ -40,28 +40,32 @@ func (f *Futures) RiskPoints() []view.RiskPoint {
 // Tick asks the run's worker to try the futures of the next moment, once it has finished the previous one.
 func (f *Futures) Tick() {
 	p, s := f.player, f.player.Sides[0]
-	if f.refused || f.tried == len(f.moments) || p.Phase != player.Running || s.Script != f.script || f.request != 0 && s.IsPending(f.request) {
+	if f.workerRefused || f.momentsDone == len(f.moments) {
 		return
 	}
-	script, i := f.script, f.tried
-	f.request = player.Ask(s, frame.Foresee{Script: script, At: f.moments[i].T}, func(a frame.Foreseen) {
-		if f.script == script && f.tried == i {
-			f.moments[i].Broken, f.moments[i].Tried = int(a.Broken), int(a.Tried)
-			f.tried++
-			p.Changed, p.Moved = true, true
+	awaitsAnswer := f.lastRequest != 0 && s.IsPending(f.lastRequest)
+	if p.Phase != player.Running || s.Script != f.script || awaitsAnswer {
+		return
+	}
+	script, i := f.script, f.momentsDone
+	f.lastRequest = player.Ask(s, frame.Foresee{Script: script, At: f.moments[i].T}, func(a frame.Foreseen) {
+		if f.script == script && f.momentsDone == i {
+			f.moments[i].BrokenFutures, f.moments[i].TriedFutures = int(a.BrokenRuns), int(a.Runs)
+			f.momentsDone++
+			p.NeedsRender, p.NeedsRedraw = true, true
 		}
-	}, func(string) { f.refused = true })
+	}, func(string) { f.workerRefused = true })
 }
 
 // DecisiveMoment describes the moment at which the share of futures that break the promise rose most, and returns its time.
 // The description is "" if there is no such moment, or if some futures have not been tried yet.
 func (f *Futures) DecisiveMoment() (text string, at consensus.Time) {
-	all := f.RiskPoints()
-	i := view.SteepestRise(all)
-	if i == 0 || len(all) < len(f.moments) {
+	points := f.RiskPoints()
+	i := view.SteepestRise(points)
+	if i == 0 || len(points) < len(f.moments) {
 		return "", 0
 	}
-	from, to := &all[i-1], &all[i]
+	from, to := &points[i-1], &points[i]
 	return texts.Get("futures.steepest", "time", view.FormatSpan(to.T), "says", to.Text,
-		"before", strconv.Itoa(from.Broken), "after", strconv.Itoa(to.Broken), "all", strconv.Itoa(to.Tried)), to.T
+		"before", strconv.Itoa(from.BrokenFutures), "after", strconv.Itoa(to.BrokenFutures), "all", strconv.Itoa(to.TriedFutures)), to.T
 }

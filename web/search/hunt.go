@@ -11,44 +11,48 @@ import (
 	"parley/web/view"
 )
 
+// huntNodesMin is the size of the smallest cluster that a Hunter searches.
+const huntNodesMin = 3
+
 // Hunter looks for a run in which something goes wrong, because a rule is off, a node lies, a disk is wiped or an own engine
 // has a mistake.
 type Hunter struct {
 	player   *player.Player
 	workers  *Workers
 	isOwnRun func() bool
-	show     func(Found)
+	showRun  func(Found)
 	hunt     Hunt
 }
 
 // Hunt is the progress of a Hunter.
 type Hunt struct {
-	Running      bool
-	Stalls       bool           // it looks for a run in which nobody makes progress
-	frame.Hunted                // the combined result of all workers
-	setup        string         // the script that is searched, with seed 1; "" before the first start
-	byWorker     []frame.Hunted // the latest answer of each worker
+	Running        bool
+	SeeksStall     bool           // the hunt looks for a run without progress instead of a broken promise
+	frame.Hunted                  // the combined result of all workers
+	script         string         // the script that is searched, with seed 1; "" before the first start
+	answerByWorker []frame.Hunted // the latest answer of each worker
 }
 
-// NewHunter returns a hunter. own reports whether the run that is shown is the visitor's own, because only then a
-// search is possible. show is called with the run that is found.
-func NewHunter(w *Workers, own func() bool, show func(Found)) *Hunter {
-	return &Hunter{player: w.player, workers: w, isOwnRun: own, show: show}
+// NewHunter returns a hunter. isOwnRun reports whether the run that is shown is the visitor's own; only such a run
+// can be searched. showRun is called with the run that is found.
+func NewHunter(w *Workers, isOwnRun func() bool, showRun func(Found)) *Hunter {
+	return &Hunter{player: w.player, workers: w, isOwnRun: isOwnRun, showRun: showRun}
 }
 
-// setup returns the script from which a hunt starts. It has the algorithm, its options, the rules that are off and the
-// liars, or else a wipe. It is "" if one of our engines has none of these, because nothing can go wrong then.
-// The seed decides which runs are tried.
-func (h *Hunter) setup(seed uint64) string {
+// startScript returns the script from which a hunt starts. It contains the algorithm, its options, the rules that
+// are off, and either the liars or the wipe of a disk. The seed decides which runs are tried.
+// The script is "" if the run cannot be searched, or if nothing can go wrong in it.
+func (h *Hunter) startScript(seed uint64) string {
 	s := h.player.Side()
 	if !s.HasRun() || !h.isOwnRun() {
 		return ""
 	}
-	if s.State().Off == 0 && s.LiarLines() == "" && !h.WipesDisks() && !s.HasOwnEngine() {
+	breaksAssumption := s.State().RulesOff != 0 || s.LiarLines() != "" || h.WipesDisks()
+	if !breaksAssumption && !s.HasOwnEngine() {
 		return ""
 	}
 	setup := s.Setup()
-	setup.Seed, setup.Disks, setup.Nodes = seed, nil, max(setup.Nodes, len(s.State().Nodes), 3)
+	setup.Seed, setup.Disks, setup.Nodes = seed, nil, max(setup.Nodes, len(s.State().Nodes), huntNodesMin)
 	if h.WipesDisks() {
 		return setup.Text() + scenario.Action{Kind: scenario.Wipe, Node: 1}.String() + "\n"
 	}
@@ -59,15 +63,15 @@ func (h *Hunter) setup(seed uint64) string {
 // node lies, because a wipe would hide what these break.
 func (h *Hunter) WipesDisks() bool {
 	st := h.player.Side().State()
-	return st.Wiped.Len() > 0 && st.Off == 0 && view.Liars(st).Len() == 0
+	return st.Wiped.Len() > 0 && st.RulesOff == 0 && view.Liars(st).Len() == 0
 }
 
-// Hunt returns the hunt with the rules as they are now, nil if there is nothing to search for.
+// Hunt returns the hunt for the current rules, or nil if there is nothing to search for.
 func (h *Hunter) Hunt() *Hunt {
-	switch h.setup(1) {
+	switch h.startScript(1) {
 	case "":
 		return nil
-	case h.hunt.setup:
+	case h.hunt.script:
 		return &h.hunt
 	}
 	return &Hunt{}
@@ -77,7 +81,7 @@ func (h *Hunter) Hunt() *Hunt {
 // needs, and the first one that only improves speed. Each is nil if there is no such rule.
 func (h *Hunter) RulesOff() (promise, progress, speed *consensus.Rule) {
 	s := h.player.Side()
-	for _, id := range s.Setup().Off {
+	for _, id := range s.Setup().RulesOff {
 		i, ok := s.Run.Protocol.Rule(id)
 		if !ok {
 			continue
@@ -85,7 +89,7 @@ func (h *Hunter) RulesOff() (promise, progress, speed *consensus.Rule) {
 		switch r := &s.Run.Protocol.Rules[i-1]; {
 		case r.Protects != "":
 			promise = cmp.Or(promise, r)
-		case r.Progress:
+		case r.NeededForProgress:
 			progress = cmp.Or(progress, r)
 		default:
 			speed = cmp.Or(speed, r)
@@ -94,15 +98,16 @@ func (h *Hunter) RulesOff() (promise, progress, speed *consensus.Rule) {
 	return promise, progress, speed
 }
 
-// ShortestExample returns the name of the library's shortest run that shows the purpose of a rule that is off now. It is "" if no
-// promise needs such a rule. Where only clients notice that the rule is off, there is a run for each state machine.
+// ShortestExample returns the name of the library's shortest run that shows the purpose of a rule that is off now.
+// If no promise needs such a rule, it returns the run for a current lie, or "". A rule that protects linearizability
+// has one run for each state machine.
 func (h *Hunter) ShortestExample() string {
-	if h.setup(1) == "" {
+	if h.startScript(1) == "" {
 		return ""
 	}
 	r, _, _ := h.RulesOff()
 	if r == nil {
-		return h.shortestLie()
+		return h.shortestLieExample()
 	}
 	name := strings.Replace(r.ID, ".", "-without-", 1)
 	if strings.HasSuffix(r.Protects, ".linearizability") {
@@ -111,12 +116,12 @@ func (h *Hunter) ShortestExample() string {
 	return name
 }
 
-// shortestLie returns the name of the library's shortest disaster for a lie that a node tells now, or "".
-func (h *Hunter) shortestLie() string {
+// shortestLieExample returns the name of the library's shortest run in which a current lie breaks a promise, or "".
+func (h *Hunter) shortestLieExample() string {
 	s := h.player.Side()
 	for _, n := range s.State().Nodes {
 		for to := range len(s.State().Nodes) + 1 {
-			if lie := n.Lies.To(consensus.NodeID(to)); s.Run.Protocol.BreaksBy(lie) {
+			if lie := n.Lies.To(consensus.NodeID(to)); s.Run.Protocol.IsBrokenBy(lie) {
 				return s.Run.Protocol.Name + "-lie-" + lie.String()
 			}
 		}
@@ -124,23 +129,24 @@ func (h *Hunter) shortestLie() string {
 	return ""
 }
 
-// Start looks for a broken promise. If stalls is true, it looks for a run without progress instead. A hunt that was
+// Start looks for a broken promise. If seeksStall is true, it looks for a run without progress instead. A hunt that was
 // stopped continues.
-func (h *Hunter) Start(stalls bool) {
+func (h *Hunter) Start(seeksStall bool) {
 	current := h.Hunt()
 	if current == nil || current.Running || h.player.Phase != player.Running {
 		return
 	}
-	if current.setup == "" || current.Stalls != stalls || current.Done || h.workers.task != h {
-		h.workers.begin(h, len(h.workers.links))
-		h.hunt = Hunt{setup: h.setup(1), Stalls: stalls, byWorker: make([]frame.Hunted, len(h.workers.active))}
+	isSameHunt := current.script != "" && current.SeeksStall == seeksStall
+	if !isSameHunt || current.Done || h.workers.task != h {
+		h.workers.beginTask(h, len(h.workers.links))
+		h.hunt = Hunt{script: h.startScript(1), SeeksStall: seeksStall, answerByWorker: make([]frame.Hunted, len(h.workers.active))}
 		for i := range h.workers.active {
-			h.request(i, h.setup(uint64(i+1)))
+			h.requestRuns(i, h.startScript(uint64(i+1)))
 		}
 	}
 	h.hunt.Running = true
 	for i := range h.workers.active {
-		h.request(i, "")
+		h.requestRuns(i, "")
 	}
 }
 
@@ -149,37 +155,38 @@ func (h *Hunter) Stop() { h.hunt.Running = false }
 
 func (h *Hunter) reset() { h.hunt = Hunt{} }
 
-// request lets worker i search for a while. from is the setup to begin with; "" continues its search.
-func (h *Hunter) request(i int, from string) {
-	ask(h.workers, i, frame.Hunt{Script: from, Stalls: h.hunt.Stalls}, func(f frame.Hunted) { h.receive(i, f) })
+// requestRuns lets worker i search for a while. A script starts a new search; "" continues the last one.
+func (h *Hunter) requestRuns(i int, script string) {
+	askWorker(h.workers, i, frame.Hunt{Script: script, FindStalls: h.hunt.SeeksStall}, func(f frame.Hunted) { h.mergeAnswer(i, f) })
 }
 
-// receive merges an answer of worker i into the result. The first worker that is done ends the hunt.
-func (h *Hunter) receive(i int, f frame.Hunted) {
-	current, before := &h.hunt, h.hunt.byWorker[i]
-	total := f
-	if current.Script != "" && !f.Done && (f.Script == "" || f.Actions > current.Actions) {
-		total = current.Hunted // another worker has found a shorter run
+// mergeAnswer merges an answer of worker i into the result. The first worker that is done ends the hunt.
+func (h *Hunter) mergeAnswer(i int, answer frame.Hunted) {
+	current, previous := &h.hunt, h.hunt.answerByWorker[i]
+	total := answer
+	hasShorterRun := current.Script != "" && (answer.Script == "" || answer.Actions > current.Actions) // from another worker
+	if hasShorterRun && !answer.Done {
+		total = current.Hunted
 	}
-	total.Runs, total.Events = current.Runs+f.Runs-before.Runs, current.Events+f.Events-before.Events
-	total.Covered = max(current.Covered, f.Covered) // most pairs are the same for all workers
-	current.Hunted, current.byWorker[i] = total, f
+	total.Runs, total.Events = current.Runs+answer.Runs-previous.Runs, current.Events+answer.Events-previous.Events
+	total.RulePairs = max(current.RulePairs, answer.RulePairs) // not a sum: the workers cover mostly the same pairs of rules
+	current.Hunted, current.answerByWorker[i] = total, answer
 	switch {
-	case h.setup(1) != current.setup:
+	case h.startScript(1) != current.script:
 		h.Stop()
-	case f.Done:
-		running := current.Running
-		h.workers.end()
-		if running {
+	case answer.Done:
+		wasRunning := current.Running
+		h.workers.endTask()
+		if wasRunning {
 			h.Open()
 		}
 	case current.Running:
-		h.request(i, "")
+		h.requestRuns(i, "")
 	}
 }
 
 // Open shows the shortest run that was found.
 func (h *Hunter) Open() {
-	f := &h.hunt
-	h.show(Found{Script: f.Script, End: f.At, Broken: f.Broke > 0, Stalled: strings.ReplaceAll(f.Stalled, " ", "-")})
+	result := &h.hunt
+	h.showRun(Found{Script: result.Script, End: result.At, BreaksPromise: result.BrokenInvariant > 0, StallReason: strings.ReplaceAll(result.StallReason, " ", "-")})
 }

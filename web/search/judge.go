@@ -11,34 +11,37 @@ import (
 type Judge struct {
 	Running bool
 
-	player   *player.Player
-	workers  *Workers
-	isOwnRun func() bool
-	engine   string         // the script of the engine that the report is about
-	report   *report.Report // nil: there is none
+	player       *player.Player
+	workers      *Workers
+	isOwnRun     func() bool
+	judgedScript string         // the script of the engine that the report is about
+	report       *report.Report // nil: no report yet
 }
 
-// NewJudge returns a judge. own reports whether the run that is shown is the visitor's own, because only then it can judge.
-func NewJudge(w *Workers, own func() bool) *Judge {
-	return &Judge{player: w.player, workers: w, isOwnRun: own}
+// NewJudge returns a judge. isOwnRun reports whether the run that is shown is the visitor's own; only then can
+// its engine be judged.
+func NewJudge(w *Workers, isOwnRun func() bool) *Judge {
+	return &Judge{player: w.player, workers: w, isOwnRun: isOwnRun}
 }
 
-// shownEngine returns the engine of the run as a script, with its options and the rules that are off. It is "" if that cannot be judged.
-func (j *Judge) shownEngine() string {
+// shownEngineScript returns the engine of the run as a script, with its options and the rules that are off.
+// It returns "" if the engine cannot be judged.
+func (j *Judge) shownEngineScript() string {
 	s := j.player.Side()
-	if !s.HasRun() || s.Traced || !j.isOwnRun() {
+	if !s.HasRun() || s.IsTrace || !j.isOwnRun() {
 		return ""
 	}
 	shown, engine := s.Setup(), scenario.Defaults()
-	engine.Engine, engine.File, engine.Earlier, engine.Options, engine.Off = shown.Engine, shown.File, shown.Earlier, shown.Options, shown.Off
+	engine.Engine, engine.File, engine.EarlierEpochs = shown.Engine, shown.File, shown.EarlierEpochs
+	engine.Options, engine.RulesOff = shown.Options, shown.RulesOff
 	return engine.Text()
 }
 
 // Report returns the report on the engine with its current rules, or nil if there is none yet. ok is false if the engine
 // cannot be judged.
 func (j *Judge) Report() (r *report.Report, ok bool) {
-	engine := j.shownEngine()
-	if engine == j.engine {
+	engine := j.shownEngineScript()
+	if engine == j.judgedScript {
 		r = j.report
 	}
 	return r, engine != ""
@@ -47,41 +50,42 @@ func (j *Judge) Report() (r *report.Report, ok bool) {
 // Start begins the trials, or continues where they were stopped.
 func (j *Judge) Start() {
 	r, ok := j.Report()
-	if !ok || j.player.Phase != player.Running || r != nil && r.Done() {
+	isDone := r != nil && r.Done()
+	if !ok || j.player.Phase != player.Running || isDone {
 		return
 	}
 	if r == nil || j.workers.task != j {
-		j.workers.begin(j, len(j.workers.links))
-		j.engine = j.shownEngine()
-		j.report = report.New(j.engine, 1)
+		j.workers.beginTask(j, len(j.workers.links))
+		j.judgedScript = j.shownEngineScript()
+		j.report = report.New(j.judgedScript, 1)
 	}
 	j.Running = true
-	j.handOut()
+	j.assignTasks()
 }
 
-// Stop stops after the runs that have begun.
+// Stop assigns no more tasks. The workers finish their current ones.
 func (j *Judge) Stop() { j.Running = false }
 
 func (j *Judge) reset() { j.report = nil }
 
-// handOut gives a task to each worker that is free.
-func (j *Judge) handOut() {
+// assignTasks gives a task to each worker that is free.
+func (j *Judge) assignTasks() {
 	for i, worker := range j.workers.active {
-		if worker.Busy() {
+		if worker.IsBusy() {
 			continue
 		}
 		task, ok := j.report.Next()
 		if !ok {
 			return
 		}
-		ask(j.workers, i, task, func(result frame.Examined) {
-			switch j.report.Take(task, result); {
+		askWorker(j.workers, i, task, func(result frame.Examined) {
+			switch j.report.Record(task, result); {
 			case j.report.Done():
-				j.workers.end()
-			case j.player.Phase == player.Running && j.shownEngine() != j.engine:
+				j.workers.endTask()
+			case j.player.Phase == player.Running && j.shownEngineScript() != j.judgedScript:
 				j.Stop()
 			case j.Running:
-				j.handOut()
+				j.assignTasks()
 			}
 		})
 	}

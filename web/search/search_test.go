@@ -29,7 +29,7 @@ func (l *link) Restart() { l.running = true }
 func (l *link) Stop()    { l.running = false }
 
 var toy = consensus.Protocol{Name: "toy", Rules: []consensus.Rule{
-	{ID: "toy.fast"}, {ID: "toy.live", Progress: true},
+	{ID: "toy.fast"}, {ID: "toy.live", NeededForProgress: true},
 	{ID: "toy.safe", Protects: "toy.agreement"}, {ID: "toy.fresh", Protects: "toy.linearizability"},
 }}
 
@@ -80,7 +80,7 @@ func (f *fixture) answer(worker int, answer frame.Frame) {
 	if worker >= FirstWorker {
 		f.workers.Receive(worker, answer, number)
 	} else if r, open := f.Sides[worker].MatchRequest(answer, number); open {
-		r.Take(answer)
+		r.Dispatch(answer)
 	}
 }
 
@@ -123,17 +123,17 @@ func TestHuntAddsCountsAndKeepsTheShortestRun(t *testing.T) {
 		worker       int
 		answer, want frame.Hunted
 	}{
-		{2, frame.Hunted{Runs: 10, Events: 100, Covered: 7}, frame.Hunted{Runs: 10, Events: 100, Covered: 7}},
-		{3, frame.Hunted{Runs: 5, Events: 50, Covered: 6, Script: "b", Actions: 4}, frame.Hunted{Runs: 15, Events: 150, Covered: 7, Script: "b", Actions: 4}},
-		{2, frame.Hunted{Runs: 11, Events: 110}, frame.Hunted{Runs: 16, Events: 160, Covered: 7, Script: "b", Actions: 4}},
-		{2, frame.Hunted{Runs: 12, Events: 120, Script: "a", Actions: 5}, frame.Hunted{Runs: 17, Events: 170, Covered: 7, Script: "b", Actions: 4}},
-		{2, frame.Hunted{Runs: 13, Events: 130, Script: "a", Actions: 3}, frame.Hunted{Runs: 18, Events: 180, Covered: 7, Script: "a", Actions: 3}},
+		{2, frame.Hunted{Runs: 10, Events: 100, RulePairs: 7}, frame.Hunted{Runs: 10, Events: 100, RulePairs: 7}},
+		{3, frame.Hunted{Runs: 5, Events: 50, RulePairs: 6, Script: "b", Actions: 4}, frame.Hunted{Runs: 15, Events: 150, RulePairs: 7, Script: "b", Actions: 4}},
+		{2, frame.Hunted{Runs: 11, Events: 110}, frame.Hunted{Runs: 16, Events: 160, RulePairs: 7, Script: "b", Actions: 4}},
+		{2, frame.Hunted{Runs: 12, Events: 120, Script: "a", Actions: 5}, frame.Hunted{Runs: 17, Events: 170, RulePairs: 7, Script: "b", Actions: 4}},
+		{2, frame.Hunted{Runs: 13, Events: 130, Script: "a", Actions: 3}, frame.Hunted{Runs: 18, Events: 180, RulePairs: 7, Script: "a", Actions: 3}},
 	} {
 		f.answer(step.worker, step.answer)
 		expect(t, "combined result", f.hunter.Hunt().Hunted, step.want)
 	}
-	f.answer(3, frame.Hunted{Done: true, Script: "b", Actions: 4, At: 9, Stalled: "no leader"})
-	expect(t, "shown", f.shown, []Found{{Script: "b", End: 9, Stalled: "no-leader"}})
+	f.answer(3, frame.Hunted{Done: true, Script: "b", Actions: 4, At: 9, StallReason: "no leader"})
+	expect(t, "shown", f.shown, []Found{{Script: "b", End: 9, StallReason: "no-leader"}})
 	f.answer(2, frame.Hunted{Done: true, Script: "too late"})
 	expect(t, "result after a late answer", f.hunter.Hunt().Script, "b")
 }
@@ -148,7 +148,7 @@ func TestAResultIsNotShownUnasked(t *testing.T) {
 		f := newFixture(t, 3)
 		f.hunter.Start(false)
 		interrupt(f)
-		f.answer(3, frame.Hunted{Done: true, Script: "found", Broke: 1})
+		f.answer(3, frame.Hunted{Done: true, Script: "found", BrokenInvariant: 1})
 		if len(f.shown) > 0 || f.hunter.hunt.Running {
 			t.Errorf("%s: shown %+v, running: %t", what, f.shown, f.hunter.hunt.Running)
 		}
@@ -164,7 +164,7 @@ func TestAStoppedHuntContinuesOnlyWithTheSameGoal(t *testing.T) {
 		expect(t, "requests while it is stopped", len(f.links[2].sent), 1)
 		f.hunter.Start(stalls)
 		request := f.last(2).(frame.Hunt)
-		if continues := f.hunter.Hunt().Runs == 10; continues == stalls || request.Stalls != stalls || continues != (request.Script == "") {
+		if continues := f.hunter.Hunt().Runs == 10; continues == stalls || request.FindStalls != stalls || continues != (request.Script == "") {
 			t.Errorf("stalls %t: the hunt is %+v after the request %+v", stalls, f.hunter.Hunt(), request)
 		}
 	}
@@ -187,7 +187,7 @@ func TestExplorationBeginsAgainAfterAHuntUsedItsWorker(t *testing.T) {
 	f.explorer.Start()
 	expect(t, "requests after the end", len(f.links[2].sent), requests)
 	f.explorer.Open()
-	expect(t, "shown", f.shown, []Found{{Script: "found", End: 9, Broken: true}})
+	expect(t, "shown", f.shown, []Found{{Script: "found", End: 9, BreaksPromise: true}})
 }
 
 func TestFuturesAreTriedOneMomentAtATime(t *testing.T) {
@@ -202,7 +202,7 @@ func TestFuturesAreTriedOneMomentAtATime(t *testing.T) {
 		futures.Tick()
 		expect(t, "requests", len(f.links[0].sent), i+1)
 		expect[frame.Frame](t, "request", f.last(0), frame.Foresee{Script: "first", At: consensus.Time(i+1) * ms})
-		f.answer(0, frame.Foreseen{Broken: broken, Tried: 100})
+		f.answer(0, frame.Foreseen{BrokenRuns: broken, Runs: 100})
 		expect(t, "moments with results", len(futures.RiskPoints()), i+1)
 	}
 	text, at := futures.DecisiveMoment()
@@ -230,14 +230,14 @@ func TestTrialsOpenOnlySeedsThatBothSidesHaveTried(t *testing.T) {
 	f.open(t, 1, 1)
 	trials := NewTrials(f.Player)
 	trials.Start()
-	f.answer(0, frame.Tried{Script: "left 1", Fault: 300 * ms})
+	f.answer(0, frame.Tried{Script: "left 1", CrashAt: 300 * ms})
 	f.answer(0, frame.Tried{Script: "left 2"})
-	f.answer(1, frame.Tried{Script: "right 1", Fault: 100 * ms})
+	f.answer(1, frame.Tried{Script: "right 1", CrashAt: 100 * ms})
 	if script := f.last(1).(frame.Try).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "clients 2") || !strings.Contains(script, "toy.fast") {
 		t.Errorf("the second trial of the right side is\n%s", script)
 	}
 	trials.Pick(5)
-	expect(t, "picked", trials.Results().Picked, 0)
+	expect(t, "picked", trials.Results().PickedIndex, 0)
 	for _, seed := range []int{-1, 1} {
 		if scripts, _ := trials.Open(seed); scripts != nil || !trials.Results().Running {
 			t.Errorf("seed %d opens %q, or stops the trials", seed, scripts)
@@ -245,7 +245,7 @@ func TestTrialsOpenOnlySeedsThatBothSidesHaveTried(t *testing.T) {
 	}
 	scripts, goal := trials.Open(0)
 	expect(t, "scripts", scripts, []string{"left 1", "right 1"})
-	expect(t, "goal", *goal, player.Goal{Cursor: 80 * ms, Frontier: 80 * ms, Ahead: 1300 * ms, Playing: true})
+	expect(t, "goal", *goal, player.Goal{Cursor: 80 * ms, Frontier: 80 * ms, ComputeUntil: 1300 * ms, Playing: true})
 	expect(t, "running", trials.Results().Running, false)
 }
 
@@ -274,11 +274,11 @@ func TestVariantsAreSummedUpForTheirOwnFault(t *testing.T) {
 	f.answer(0, frame.VariantsTried{At: 1, Runs: []frame.VariantRun{{}}})
 	for seed := range uint32(VariantSeeds) {
 		expect[frame.Frame](t, "request", f.last(0), frame.TryVariants{Fault: 1, Seed: uint64(seed + 1)})
-		f.answer(0, frame.VariantsTried{At: 2, Runs: []frame.VariantRun{{Outage: consensus.Duration(9-seed) * ms, Leaders: seed * 3 % 10 * 2, Serves: seed < 3}}})
+		f.answer(0, frame.VariantsTried{At: 2, Runs: []frame.VariantRun{{Outage: consensus.Duration(9-seed) * ms, LeaderChanges: seed * 3 % 10 * 2, StillServes: seed < 3}}})
 	}
 	expect(t, "requests", len(f.links[0].sent), 1+VariantSeeds)
-	first := frame.VariantRun{Outage: 9 * ms, Serves: true}
-	expect(t, "results", v.Results(), []VariantResult{{First: first, At: 2, Serves: 3, All: 10, Outage: 5 * ms, Leaders: 10}})
+	first := frame.VariantRun{Outage: 9 * ms, StillServes: true}
+	expect(t, "results", v.Results(), []VariantResult{{FirstRun: first, FaultTime: 2, ServingRuns: 3, TotalRuns: 10, MedianOutage: 5 * ms, MedianElections: 10}})
 }
 
 // control starts a search, and says whether it runs.
@@ -313,7 +313,7 @@ func TestASearchThatFailsSaysSoAndBeginsAgain(t *testing.T) {
 				expect(t, "a hunt goes on with its other worker", search.runs(), true)
 				f.answer(3, failure)
 			}
-			f.workers.Lose(2, "stopped") // the task has ended already
+			f.workers.HandleLoss(2, "stopped") // the task has ended already
 			expect(t, name+" after its failure", []any{search.runs(), len(f.List)}, []any{false, 1})
 			search.start()
 			expect(t, name+" again", []any{search.runs(), len(f.links[2].sent), f.last(2)}, []any{true, 2, first})
@@ -373,10 +373,10 @@ func TestFuturesOfAnEarlierRunAreIgnored(t *testing.T) {
 	futures.Start("second", []view.RiskPoint{{T: ms}})
 	futures.Tick() // the second run is not open yet
 	f.Sides[0].Script = "second"
-	f.answer(0, frame.Foreseen{Tried: 100})
+	f.answer(0, frame.Foreseen{Runs: 100})
 	expect(t, "results", len(futures.RiskPoints()), 0)
 	futures.Tick()
-	f.answer(0, frame.Foreseen{Tried: 100})
+	f.answer(0, frame.Foreseen{Runs: 100})
 	futures.Tick()
 	expect(t, "results and requests", []int{len(futures.RiskPoints()), len(f.links[0].sent)}, []int{1, 2})
 }
@@ -396,6 +396,6 @@ func TestTrialsEndWithTheLastSeedOrARefusal(t *testing.T) {
 		f.answer(1, frame.Tried{})
 	}
 	late, _ := f.Sides[1].MatchRequest(frame.Tried{}, earlier)
-	late.Take(frame.Tried{})
+	late.Dispatch(frame.Tried{})
 	expect(t, "in the end", []any{trials.Results().Running, len(trials.Results().Runs[0]), len(trials.Results().Runs[1])}, []any{false, SeedsMax, SeedsMax})
 }

@@ -11,7 +11,8 @@ import (
 // SeedsMax is how many seeds are tried: 1, 2, 3 and so on.
 const SeedsMax = 100
 
-// ClientsMin is the smallest number of clients in a trial. Some delays appear only when two ask at once.
+// ClientsMin is the smallest number of clients in a trial. Some delays appear only when two clients send
+// requests at once.
 const ClientsMin = 2
 
 // trialPace is the minimum load in a trial: 50 commands per second, in thousandths. A client must be waiting for an
@@ -22,14 +23,14 @@ const trialPace = 50_000
 type Trials struct {
 	player  *player.Player
 	results TrialResults
-	setups  [2]string // by side, with seed 0
+	scripts [2]string // by side, with seed 0
 }
 
-// TrialResults has the results of the trials.
+// TrialResults holds the runs of the seeds that have been tried.
 type TrialResults struct {
-	Running bool
-	Picked  int              // the seed whose runs can be opened, counted from 0
-	Runs    [2][]frame.Tried // by side and seed
+	Running     bool
+	PickedIndex int              // the index in Runs of the seed whose runs can be opened
+	Runs        [2][]frame.Tried // by side and seed
 }
 
 // NewTrials returns the trials of the runs that a player compares.
@@ -38,16 +39,16 @@ func NewTrials(p *player.Player) *Trials { return &Trials{player: p} }
 // Outages returns how long clients of a side waited, by seed.
 func (t *TrialResults) Outages(side int) (all []view.Outage) {
 	for _, r := range t.Runs[side] {
-		all = append(all, view.OutageOf(r.Noticed, r.Leader, r.Asked, r.Served))
+		all = append(all, view.OutageOf(r.UntilElection, r.UntilLeader, r.UntilRequest, r.UntilAnswer))
 	}
 	return all
 }
 
-// Done returns how many seeds were tried on both sides.
-func (t *TrialResults) Done() int { return min(len(t.Runs[0]), len(t.Runs[1])) }
+// SeedsDone returns how many seeds were tried on both sides.
+func (t *TrialResults) SeedsDone() int { return min(len(t.Runs[0]), len(t.Runs[1])) }
 
-// setup returns the setup of a side with another seed.
-func (t *Trials) setup(side, seed int) string {
+// trialScript returns the script of a trial: the setup of a side with another seed, and with enough load.
+func (t *Trials) trialScript(side, seed int) string {
 	setup := t.player.Sides[side].Setup()
 	setup.Seed = uint64(seed)
 	setup.Clients = max(setup.Clients, ClientsMin)
@@ -57,7 +58,7 @@ func (t *Trials) setup(side, seed int) string {
 
 // Results returns the results for the runs that are compared. They are empty if the settings have changed since.
 func (t *Trials) Results() *TrialResults {
-	if !t.player.Comparing() || !t.player.Sides[1].HasRun() || t.setups != [2]string{t.setup(0, 0), t.setup(1, 0)} {
+	if !t.player.IsComparing() || !t.player.Sides[1].HasRun() || t.scripts != [2]string{t.trialScript(0, 0), t.trialScript(1, 0)} {
 		return &TrialResults{}
 	}
 	return &t.results
@@ -65,36 +66,36 @@ func (t *Trials) Results() *TrialResults {
 
 // Start begins to try all seeds, or continues where it was stopped.
 func (t *Trials) Start() {
-	if t.player.Phase != player.Running || !t.player.Comparing() {
+	if t.player.Phase != player.Running || !t.player.IsComparing() {
 		return
 	}
-	if t.results = *t.Results(); t.results.Done() == SeedsMax {
+	if t.results = *t.Results(); t.results.SeedsDone() == SeedsMax {
 		return
 	}
 	t.results.Running = true
-	t.setups = [2]string{t.setup(0, 0), t.setup(1, 0)}
-	for side := range t.setups {
-		t.try(side)
+	t.scripts = [2]string{t.trialScript(0, 0), t.trialScript(1, 0)}
+	for side := range t.scripts {
+		t.runNextTrial(side)
 	}
 }
 
 // Stop stops after the seeds that are being tried.
 func (t *Trials) Stop() { t.results.Running = false }
 
-// try asks the worker of a side for its next trial. The worker can handle other commands between two trials.
-func (t *Trials) try(side int) {
+// runNextTrial asks the worker of a side for its next trial. The worker can handle other commands between two trials.
+func (t *Trials) runNextTrial(side int) {
 	if t.Results() != &t.results { // A setting has changed, so the next trial would not belong to the others.
 		t.Stop()
 	}
-	done, setups := len(t.results.Runs[side]), t.setups
-	if done == SeedsMax || !t.results.Running {
-		t.results.Running = t.results.Running && t.results.Done() < SeedsMax
+	seedsDone, scripts := len(t.results.Runs[side]), t.scripts
+	if seedsDone == SeedsMax || !t.results.Running {
+		t.results.Running = t.results.Running && t.results.SeedsDone() < SeedsMax
 		return
 	}
-	player.Ask(t.player.Sides[side], frame.Try{Script: t.setup(side, done+1)}, func(f frame.Tried) {
-		if t.setups == setups && len(t.results.Runs[side]) == done {
+	player.Ask(t.player.Sides[side], frame.Try{Script: t.trialScript(side, seedsDone+1)}, func(f frame.Tried) {
+		if t.scripts == scripts && len(t.results.Runs[side]) == seedsDone {
 			t.results.Runs[side] = append(t.results.Runs[side], f)
-			t.try(side)
+			t.runNextTrial(side)
 		}
 	}, func(why string) {
 		t.Stop()
@@ -102,22 +103,23 @@ func (t *Trials) try(side int) {
 	})
 }
 
-// Pick chooses a seed, counted from 0.
-func (t *Trials) Pick(seed int) { t.results.Picked = max(0, min(seed, t.results.Done()-1)) }
+// Pick chooses a seed by its index in the results.
+func (t *Trials) Pick(index int) { t.results.PickedIndex = max(0, min(index, t.results.SeedsDone()-1)) }
 
-// Open picks a seed, and returns the scripts of its two runs and the moment to show. It returns nil if the seed was not
-// tried.
-func (t *Trials) Open(seed int) (scripts []string, goal *player.Goal) {
-	tried := t.Results()
-	if seed < 0 || seed >= tried.Done() {
+// Open picks a seed by its index, and returns the scripts of its two runs and the moment to show. It returns nil if
+// the seed was not tried.
+func (t *Trials) Open(index int) (scripts []string, goal *player.Goal) {
+	results := t.Results()
+	if index < 0 || index >= results.SeedsDone() {
 		return nil, nil
 	}
-	one, other := tried.Runs[0][seed], tried.Runs[1][seed]
+	one, other := results.Runs[0][index], results.Runs[1][index]
 	t.Stop()
-	t.Pick(seed)
-	at := max(0, min(one.Fault, other.Fault)-beforeCrash)
-	return []string{one.Script, other.Script}, &player.Goal{Cursor: at, Frontier: at, Ahead: max(one.Fault, other.Fault) + consensus.Second, Playing: true}
+	t.Pick(index)
+	at := max(0, min(one.CrashAt, other.CrashAt)-leadInTime)
+	goal = &player.Goal{Cursor: at, Frontier: at, ComputeUntil: max(one.CrashAt, other.CrashAt) + consensus.Second, Playing: true}
+	return []string{one.Script, other.Script}, goal
 }
 
-// beforeCrash is how long before the crash the runs of a trial are shown.
-const beforeCrash = 20 * consensus.Millisecond
+// leadInTime is how long before the crash the playback of a trial begins.
+const leadInTime = 20 * consensus.Millisecond

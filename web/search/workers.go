@@ -29,10 +29,10 @@ type task interface {
 
 // Found is a run that was found.
 type Found struct {
-	Script  string
-	End     consensus.Time
-	Broken  bool   // a promise breaks at the end
-	Stalled string // why there is no progress at the end, as the suffix of a text's key; "" if there is progress
+	Script        string
+	End           consensus.Time
+	BreaksPromise bool
+	StallReason   string // why there is no progress at the end, as the suffix of a text's key; "" if there is progress
 }
 
 // NewWorkers returns the workers for searches. links must have the links to all workers of the page.
@@ -40,18 +40,18 @@ func NewWorkers(p *player.Player, links []player.Link) *Workers {
 	return &Workers{player: p, links: links[FirstWorker:]}
 }
 
-// begin starts count workers for a task. It ends their earlier task.
-func (w *Workers) begin(t task, count int) {
-	w.end()
+// beginTask ends the previous task, and starts workers for a new one.
+func (w *Workers) beginTask(t task, workerCount int) {
+	w.endTask()
 	w.task = t
-	for _, link := range w.links[:count] {
+	for _, link := range w.links[:workerCount] {
 		link.Restart()
 		w.active = append(w.active, player.NewWorker(link))
 	}
 }
 
-// end stops the task and its workers, which frees their memory.
-func (w *Workers) end() {
+// endTask stops the task and its workers, which frees their memory.
+func (w *Workers) endTask() {
 	if w.task != nil {
 		w.task.Stop()
 	}
@@ -63,38 +63,40 @@ func (w *Workers) end() {
 	w.task, w.active = nil, nil
 }
 
-// fail ends the task without a result, and says why.
-func (w *Workers) fail(why string) {
+// failTask ends the task without a result, and shows the reason to the visitor.
+func (w *Workers) failTask(why string) {
 	failed := w.task
-	w.end()
+	w.endTask()
 	failed.reset()
 	w.player.Fail(why)
 }
 
-// ask sends a request to worker i, unless that is lost or busy with the request before.
-func ask[Answer frame.Frame](w *Workers, i int, request frame.Frame, then func(Answer)) {
-	if worker := w.active[i]; worker != nil && !worker.Busy() {
-		player.Ask(worker, request, then, w.fail)
+// askWorker sends a request to worker i, unless the worker is lost or still busy with the previous request.
+func askWorker[Answer frame.Frame](w *Workers, i int, request frame.Frame, onAnswer func(Answer)) {
+	if worker := w.active[i]; worker != nil && !worker.IsBusy() {
+		player.Ask(worker, request, onAnswer, w.failTask)
 	}
 }
 
-// Receive handles a frame from a worker. number identifies the worker, and request the request that the frame answers.
+// Receive handles a frame from a worker. number identifies the worker. request is the number of the request that
+// the frame answers.
 func (w *Workers) Receive(number int, f frame.Frame, request uint32) {
 	i := number - FirstWorker
 	if i >= len(w.active) || w.active[i] == nil {
 		return // the task has ended, or the worker is lost
 	}
-	w.player.Changed = true
+	w.player.NeedsRender = true
 	if _, failed := f.(frame.Failed); failed {
-		w.Lose(number, "stopped")
+		w.HandleLoss(number, "stopped")
 	} else if r, valid := w.active[i].MatchRequest(f, request); valid {
-		r.Take(f)
+		r.Dispatch(f)
 	}
 }
 
-// Lose handles the loss of a worker. The text with the key "lost."+why gives the reason. The task
-// continues with the other workers, and fails if none is left. A Judge fails at once, because it needs the result of each task.
-func (w *Workers) Lose(number int, why string) {
+// HandleLoss handles the loss of a worker. The text with the key "lost."+why gives the reason.
+// The task continues with the other workers, and fails if none is left. A Judge fails at once, because it needs the
+// answer to every request.
+func (w *Workers) HandleLoss(number int, why string) {
 	i := number - FirstWorker
 	if i >= len(w.active) {
 		return
@@ -103,6 +105,6 @@ func (w *Workers) Lose(number int, why string) {
 	_, needsAll := w.task.(*Judge)
 	anyLeft := slices.ContainsFunc(w.active, func(worker *player.Worker) bool { return worker != nil })
 	if needsAll || !anyLeft {
-		w.fail(texts.Get("lost." + why))
+		w.failTask(texts.Get("lost." + why))
 	}
 }

@@ -15,7 +15,7 @@ import (
 type downloads struct {
 	*browser
 	given []string
-	order Order
+	order ExportRequest
 	done  func(why string)
 }
 
@@ -23,7 +23,7 @@ func (d *downloads) Save(_, _, text string) { d.given = append(d.given, text) }
 
 func (d *downloads) Draft(_ [][]byte, _, code, _ string, _ bool) { d.given = append(d.given, code) }
 
-func (d *downloads) Make(_ [][]byte, order Order, done func(why string)) {
+func (d *downloads) Make(_ [][]byte, order ExportRequest, done func(why string)) {
 	d.order, d.done = order, done
 }
 
@@ -42,9 +42,9 @@ func TestAnExportCoversWhatWasSeenAndSaysHowItWent(t *testing.T) {
 		from, until int64
 		why, status string
 	}{{-10, 0, 90, "too long", texts.Get("export.wrong", "why", "too long")}, {50, 50, 120, "", ""}} {
-		s.Export("moving", view.Scene{Run: &s.player.Sides[0].Run, Left: c.left, Span: 100, Frontier: 120})
-		if o := d.order; o.File != "parley-moving.svg" || o.From != c.from || o.Until != c.until || s.ExportStatus != texts.Get("export.making") {
-			t.Errorf("%s from %d until %d is ordered, and the dialog says %q", o.File, o.From, o.Until, s.ExportStatus)
+		s.Export("moving", view.Scene{Run: &s.player.Sides[0].Run, DiagramStart: c.left, DiagramSpan: 100, Frontier: 120})
+		if o := d.order; o.FileName != "parley-moving.svg" || o.From != c.from || o.Until != c.until || s.ExportStatus != texts.Get("export.making") {
+			t.Errorf("%s from %d until %d is ordered, and the dialog says %q", o.FileName, o.From, o.Until, s.ExportStatus)
 		}
 		if d.done(c.why); s.ExportStatus != c.status {
 			t.Errorf("the dialog says %q, want %q", s.ExportStatus, c.status)
@@ -57,10 +57,10 @@ func TestARecordingAndADraftWaitForTheLink(t *testing.T) {
 	s.Offer(0, true)
 	for range 2 {
 		s.SaveRecording()
-		s.Draft(true)
+		s.OpenFigureEditor(true)
 		answer(s, 1, frame.Link{Code: "code", Text: "text"})
 	}
-	if !slices.Equal(d.given, []string{"text", "code"}) || s.Open {
-		t.Errorf("the browser got %q; the dialog is open: %t", d.given, s.Open)
+	if !slices.Equal(d.given, []string{"text", "code"}) || s.IsOpen {
+		t.Errorf("the browser got %q; the dialog is open: %t", d.given, s.IsOpen)
 	}
 }

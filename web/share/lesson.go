@@ -29,6 +29,6 @@ func (l *Lesson) figure(site string) snippet.Figure {
 
 // OfferLesson opens the dialog for a step of a lesson.
 func (s *Share) OfferLesson(l Lesson) {
-	s.Open, s.Lesson, s.Copied, s.CopyError = true, &l, "", ""
+	s.IsOpen, s.Lesson, s.CopiedItem, s.CopyError = true, &l, "", ""
 	s.FindSites(func() {})
 }

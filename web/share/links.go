@@ -5,26 +5,26 @@ import "parley/web/snippet"
 // Item is a text that the dialog offers to copy. Its name is "link", "short", or for a lesson one of snippet.Forms.
 type Item struct{ Name, Text string }
 
-// Items returns the texts that can be copied. best is the short link if there is one, else the full link, else "".
-func (s *Share) Items() (all []Item, best string) {
+// Items returns the texts that can be copied. bestLink is the short link if there is one, else the full link, else "".
+func (s *Share) Items() (items []Item, bestLink string) {
 	if s.Lesson != nil && s.Outside != nil {
 		f := s.Lesson.figure(s.Site())
-		all = []Item{{"link", f.Address}}
+		items = []Item{{"link", f.Address}}
 		for _, form := range snippet.Forms {
-			all = append(all, Item{form, f.Snippet(form)})
+			items = append(items, Item{form, f.Snippet(form)})
 		}
-		return all, f.Address
+		return items, f.Address
 	}
 	if !s.HasLink || s.Outside == nil {
 		return nil, ""
 	}
-	if s.Link.Fits {
-		best = s.Site() + "/" + s.address()
-		all = append(all, Item{"link", best})
+	if s.Link.FitsInLink {
+		bestLink = s.Site() + "/" + s.linkFragment()
+		items = append(items, Item{"link", bestLink})
 	}
-	if s.Short != "" {
-		best = s.Short
-		all = append(all, Item{"short", best})
+	if s.ShortLink != "" {
+		bestLink = s.ShortLink
+		items = append(items, Item{"short", bestLink})
 	}
-	return all, best
+	return items, bestLink
 }

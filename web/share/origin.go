@@ -14,16 +14,16 @@ import (
 
 // The keys under which this tab stores the origin of its run.
 const (
-	KeptAddress = "run.address" // the part of its link after the #; "" if it is new
-	KeptChanged = "run.changed" // "yes" when the run was changed since
+	AddressKey = "run.address" // the part of the run's link after the #; "" for a new run
+	ChangedKey = "run.changed" // "yes" if the run was changed after it was opened
 )
 
 // Origin is what a run was opened from: a link, a file, or a scenario that comes with Parley.
 // The worker runs it again and compares what happens with what was recorded.
 type Origin struct {
-	Address string // the part of a link after the #, or the text of a recording
-	File    bool   // Address is the text of a recording
-	Changed bool   // the run was changed before the page was loaded again
+	Address             string // the part of a link after the #, or the text of a recording
+	IsFile              bool   // Address is the text of a recording
+	ChangedBeforeReload bool
 
 	Linked  frame.Linked
 	Script  string // the script of the unchanged run; "" until it is open
@@ -31,47 +31,47 @@ type Origin struct {
 	Verdict frame.Verdict
 
 	fromAddressBar bool // the run is the visitor's own, and got its address when it was shared
-	verifying      bool // the worker is comparing
+	verifying      bool // a request to verify is pending
 }
 
-// verifyStep is how many events are compared at once. Between two steps, the worker answers other commands.
-const verifyStep = 20_000
+// eventsPerVerifyStep is how many events are compared at once. Between two steps, the worker answers other commands.
+const eventsPerVerifyStep = 20_000
 
-// NoteOpened notes the title of the run that has just been opened.
-func (s *Share) NoteOpened(title string) {
+// RecordOpenedRun stores the title of the run that has just been opened, and its script if it is the unchanged origin.
+func (s *Share) RecordOpenedRun(title string) {
 	s.Title = title
-	if o := s.Origin; o != nil && o.Script == "" && !o.Changed {
+	if o := s.Origin; o != nil && o.Script == "" && !o.ChangedBeforeReload {
 		o.Script, o.Title = s.player.Sides[0].Script, title
 	}
 }
 
-// Changed reports whether the run is no longer what it was opened from.
-func (s *Share) Changed() bool {
+// IsRunChanged reports whether the run differs from its origin.
+func (s *Share) IsRunChanged() bool {
 	o := s.Origin
-	return o != nil && (o.Changed || o.Script != s.player.Sides[0].Script)
+	return o != nil && (o.ChangedBeforeReload || o.Script != s.player.Sides[0].Script)
 }
 
-// KeepOrigin stores for this tab where the run came from, and whether it was changed since then. It writes only
-// if that has changed, because writing is slow.
-func (s *Share) KeepOrigin() {
+// StoreOrigin stores for this tab where the run came from, and whether it was changed since then. It writes only
+// new values, because writing is slow.
+func (s *Share) StoreOrigin() {
 	address, changed := "", ""
-	if s.Origin != nil && !s.Origin.File {
+	if s.Origin != nil && !s.Origin.IsFile {
 		address = s.Origin.Address
 	}
-	if s.Changed() {
+	if s.IsRunChanged() {
 		changed = "yes"
 	}
-	if now := [2]string{address, changed}; s.keptOrigin == nil || *s.keptOrigin != now {
-		s.keptOrigin = &now
-		s.storage.Keep(KeptAddress, address)
-		s.storage.Keep(KeptChanged, changed)
+	if values := [2]string{address, changed}; s.storedOrigin == nil || *s.storedOrigin != values {
+		s.storedOrigin = &values
+		s.storage.Store(AddressKey, address)
+		s.storage.Store(ChangedKey, changed)
 	}
 }
 
 // OpenCommand returns the command that opens a script on the first side. An unchanged recording is opened
 // by its link, so that the worker verifies it again.
 func (s *Share) OpenCommand(script string) frame.Frame {
-	if o := s.Origin; o != nil && script == o.Script && o.Linked.Recorded {
+	if o := s.Origin; o != nil && script == o.Script && o.Linked.IsRecording {
 		o.Verdict, o.verifying = frame.Verdict{}, false
 		return frame.OpenLink{Link: o.Address}
 	}
@@ -81,16 +81,20 @@ func (s *Share) OpenCommand(script string) frame.Frame {
 // Verify continues the comparison of the run with what was recorded.
 func (s *Share) Verify() {
 	o := s.Origin
-	if o == nil || s.player.Phase != player.Running || !o.Linked.Recorded || o.verifying || o.Verdict.State != frame.Checking || s.Changed() {
+	if o == nil || s.player.Phase != player.Running || o.verifying {
+		return
+	}
+	isUnverified := o.Linked.IsRecording && o.Verdict.State == frame.Checking
+	if !isUnverified || s.IsRunChanged() {
 		return
 	}
 	o.verifying = true
-	player.Ask(s.player.Sides[0], frame.Verify{Events: verifyStep}, func(v frame.Verdict) {
-		if s.Origin == o && !s.Changed() {
+	player.Ask(s.player.Sides[0], frame.Verify{EventLimit: eventsPerVerifyStep}, func(v frame.Verdict) {
+		if s.Origin == o && !s.IsRunChanged() {
 			o.verifying, o.Verdict = false, v
 			s.reportVerdict(o)
 		}
-	}, player.Ignore) // a refusal means that the visitor has changed the run
+	}, player.IgnoreRefusal) // a refusal means that the visitor has changed the run
 }
 
 // reportVerdict shows a notice if the run differs from its recording. It continues an unfinished comparison.
@@ -114,11 +118,11 @@ func (s *Share) reportVerdict(o *Origin) {
 	}
 }
 
-// End returns the moment at which playing stops, or 0 for no stop. That is the end that the link names, or the last
+// StopTime returns the moment at which playing stops, or 0 for no stop. That is the end that the link names, or the last
 // moment at which the run matches its recording. A comparison has no stop, because the other run may need longer.
-func (s *Share) End() consensus.Time {
+func (s *Share) StopTime() consensus.Time {
 	switch o := s.Origin; {
-	case o == nil || s.Changed() || s.player.Comparing():
+	case o == nil || s.IsRunChanged() || s.player.IsComparing():
 		return 0
 	case o.Verdict.State == frame.Differs:
 		return o.Verdict.SameUntil
@@ -127,9 +131,11 @@ func (s *Share) End() consensus.Time {
 	}
 }
 
-// Example returns the name of the open scenario if it comes with Parley and is unchanged, otherwise "".
-func (s *Share) Example() string {
-	if o := s.Origin; o != nil && !s.Changed() && !o.Linked.Recorded && s.Title == o.Title {
+// ExampleName returns the name of the open scenario if it comes with Parley and is unchanged, otherwise "".
+func (s *Share) ExampleName() string {
+	o := s.Origin
+	isUnchanged := o != nil && !s.IsRunChanged() && s.Title == o.Title
+	if isUnchanged && !o.Linked.IsRecording {
 		if name, ok := strings.CutPrefix(o.Address, "s="); ok {
 			name, _, _ = strings.Cut(name, "&")
 			return name
@@ -138,19 +144,20 @@ func (s *Share) Example() string {
 	return ""
 }
 
-// address returns the part of the full link after the site's address.
-func (s *Share) address() string {
+// linkFragment returns the part of the full link after the site's address.
+func (s *Share) linkFragment() string {
 	code := s.Link.Code
-	if name := s.Example(); name != "" {
+	if name := s.ExampleName(); name != "" {
 		code = "s=" + name // a name is easier to read than a code
 	}
 	return "#" + code + "&t=" + scenario.FormatSpan(s.player.T())
 }
 
-// setAddress notes that the address bar shows the address of the run as it is.
-func (s *Share) setAddress(address string) {
-	if o := s.Origin; o == nil || s.Changed() || o.fromAddressBar {
+// recordAddressBar records that the address bar shows the link of the current run. That link becomes the origin,
+// unless the run still equals the link or file that it was opened from.
+func (s *Share) recordAddressBar(address string) {
+	if o := s.Origin; o == nil || s.IsRunChanged() || o.fromAddressBar {
 		s.Origin = &Origin{Address: address, fromAddressBar: true, Script: s.player.Sides[0].Script, Title: s.Title}
 	}
-	s.KeepOrigin()
+	s.StoreOrigin()
 }

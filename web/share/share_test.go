@@ -25,8 +25,8 @@ type browser struct {
 func (b *browser) Send(frame.Frame) uint32   { b.requests++; return b.requests }
 func (b *browser) Site() string              { return "https://parley.example" }
 func (b *browser) Sites(done func([]string)) { done(nil) }
-func (b *browser) Keep(_, _ string)          {}
-func (b *browser) Kept(string) string        { return "" }
+func (b *browser) Store(_, _ string)         {}
+func (b *browser) Load(string) string        { return "" }
 
 func (b *browser) Shorten(_ string, done func(id, why string)) {
 	b.shortened = append(b.shortened, done)
@@ -51,7 +51,7 @@ func newShare() (*Share, *browser) {
 // answer gives the worker's answer to the request with a number.
 func answer(s *Share, request uint32, f frame.Frame) {
 	if r, waits := s.player.Sides[0].MatchRequest(f, request); waits {
-		r.Take(f)
+		r.Dispatch(f)
 	}
 }
 
@@ -59,11 +59,11 @@ func TestALinkWithTheOldTitleIsNotOffered(t *testing.T) {
 	s, b := newShare()
 	s.Offer(0, true)
 	s.SetTitle("Another title", 0, true)
-	answer(s, 1, frame.Link{Code: "old", Fits: true})
+	answer(s, 1, frame.Link{Code: "old", FitsInLink: true})
 	if items, _ := s.Items(); len(items) > 0 || b.address != "" {
 		t.Errorf("the dialog offers %v, and the address is %q", items, b.address)
 	}
-	answer(s, 2, frame.Link{Code: "new", Fits: true})
+	answer(s, 2, frame.Link{Code: "new", FitsInLink: true})
 	if _, best := s.Items(); best != "https://parley.example/#new&t=0s" || b.address != "#new&t=0s" {
 		t.Errorf("the dialog offers %q, and the address is %q", best, b.address)
 	}
@@ -73,9 +73,9 @@ func TestASecondLinkGetsItsOwnShortLink(t *testing.T) {
 	s, b := newShare()
 	for request, code := range []string{"first", "second"} {
 		s.Offer(0, true)
-		answer(s, uint32(request+1), frame.Link{Code: code, Fits: true})
-		s.MakeShort()
-		s.MakeShort() // a double click
+		answer(s, uint32(request+1), frame.Link{Code: code, FitsInLink: true})
+		s.MakeShortLink()
+		s.MakeShortLink() // a double click
 	}
 	if len(b.shortened) != 2 {
 		t.Fatalf("the server was asked %d times", len(b.shortened))
@@ -85,22 +85,22 @@ func TestASecondLinkGetsItsOwnShortLink(t *testing.T) {
 	if _, best := s.Items(); best != "https://parley.example/s/two?t=0s" {
 		t.Errorf("the dialog offers %q", best)
 	}
-	if s.Offer(0, true); s.Short != "" {
-		t.Errorf("a third link begins with the short link %q", s.Short)
+	if s.Offer(0, true); s.ShortLink != "" {
+		t.Errorf("a third link begins with the short link %q", s.ShortLink)
 	}
 }
 
 func TestTheRunOfAnotherKeepsItsAddress(t *testing.T) {
 	s, b := newShare()
 	s.Offer(0, false)
-	if answer(s, 1, frame.Link{Code: "code", Fits: true}); !s.HasLink || b.address != "" || s.Origin != nil {
+	if answer(s, 1, frame.Link{Code: "code", FitsInLink: true}); !s.HasLink || b.address != "" || s.Origin != nil {
 		t.Errorf("the address is %q, and the origin %+v", b.address, s.Origin)
 	}
 }
 
 func TestTheLongestTitle(t *testing.T) {
 	s, _ := newShare()
-	longest := strings.Repeat("x", titleMax)
+	longest := strings.Repeat("x", titleBytesMax)
 	if s.SetTitle(longest, 0, true); s.Title != longest || s.TitleField.Problem != "" {
 		t.Errorf("the longest title is refused: %s", s.TitleField.Problem)
 	}
@@ -112,15 +112,15 @@ func TestTheLongestTitle(t *testing.T) {
 func TestAVerdictCountsOnlyForItsOwnRecording(t *testing.T) {
 	s, _ := newShare()
 	for range 2 {
-		s.Origin = &Origin{Linked: frame.Linked{Recorded: true, Until: 9}}
+		s.Origin = &Origin{Linked: frame.Linked{IsRecording: true, Until: 9}}
 		s.Verify()
 	}
 	differs := frame.Verdict{State: frame.Differs, SameUntil: 5}
-	if answer(s, 1, differs); s.End() != 9 || len(s.player.List) > 0 {
-		t.Errorf("after the verdict on the first recording, the second ends at %d: %v", s.End(), s.player.List)
+	if answer(s, 1, differs); s.StopTime() != 9 || len(s.player.List) > 0 {
+		t.Errorf("after the verdict on the first recording, the second ends at %d: %v", s.StopTime(), s.player.List)
 	}
-	if answer(s, 2, differs); s.End() != 5 || len(s.player.List) != 1 {
-		t.Errorf("after its own verdict, it ends at %d: %v", s.End(), s.player.List)
+	if answer(s, 2, differs); s.StopTime() != 5 || len(s.player.List) != 1 {
+		t.Errorf("after its own verdict, it ends at %d: %v", s.StopTime(), s.player.List)
 	}
 }
 
@@ -128,8 +128,8 @@ func TestTheLastCopyDecidesWhatTheDialogSays(t *testing.T) {
 	s, b := newShare()
 	for _, fails := range []bool{false, true, false} {
 		b.noClipboard = fails
-		if s.Copy("link", "text"); (s.Copied == "link") == fails || (s.CopyError != "") != fails {
-			t.Errorf("copying fails: %t; the dialog has copied %q and says %q", fails, s.Copied, s.CopyError)
+		if s.Copy("link", "text"); (s.CopiedItem == "link") == fails || (s.CopyError != "") != fails {
+			t.Errorf("copying fails: %t; the dialog has copied %q and says %q", fails, s.CopiedItem, s.CopyError)
 		}
 	}
 }
@@ -139,15 +139,15 @@ func TestOnlyAnUnchangedScenarioIsSharedByName(t *testing.T) {
 		"#s=minority&t=0s": {func(*Share) {}},
 		"#code&t=0s": {
 			func(s *Share) { s.Title = "Another title" },
-			func(s *Share) { s.Origin.Changed = true },
+			func(s *Share) { s.Origin.ChangedBeforeReload = true },
 			func(s *Share) { s.player.Sides[0].Script = "at 1s heal\n" },
 		},
 	} {
 		for i := range change {
 			s, _ := newShare()
 			s.Origin, s.Link.Code = &Origin{Address: "s=minority&t=2s"}, "code"
-			if change[i](s); s.address() != want {
-				t.Errorf("after change %d the address is %q, want %q", i, s.address(), want)
+			if change[i](s); s.linkFragment() != want {
+				t.Errorf("after change %d the address is %q, want %q", i, s.linkFragment(), want)
 			}
 		}
 	}
@@ -155,7 +155,7 @@ func TestOnlyAnUnchangedScenarioIsSharedByName(t *testing.T) {
 
 func TestALongComparisonGoesOnInSteps(t *testing.T) {
 	s, b := newShare()
-	s.Origin = &Origin{Linked: frame.Linked{Recorded: true}}
+	s.Origin = &Origin{Linked: frame.Linked{IsRecording: true}}
 	s.Verify()
 	s.Verify() // while the first request is open
 	answer(s, 1, frame.Verdict{State: frame.Checking})
@@ -194,14 +194,14 @@ func TestTheWarningAboutLocalhostNamesThePort(t *testing.T) {
 func TestACopyWaitsForTheNewTitle(t *testing.T) {
 	s, b := newShare()
 	s.Offer(0, true)
-	answer(s, 1, frame.Link{Code: "old", Fits: true})
-	s.MakeShort()
+	answer(s, 1, frame.Link{Code: "old", FitsInLink: true})
+	s.MakeShortLink()
 	b.shortened[0]("one", "")
 	s.SetTitle("Another title", 0, true)
-	s.Copy("short", s.Short)
-	answer(s, 2, frame.Link{Code: "new", Fits: true})
+	s.Copy("short", s.ShortLink)
+	answer(s, 2, frame.Link{Code: "new", FitsInLink: true})
 	b.shortened[1]("two", "")
-	s.MakeShort()
+	s.MakeShortLink()
 	b.shortened[2]("two", "")
 	if fmt.Sprint(b.copied) != "[https://parley.example/s/two?t=0s]" || fmt.Sprint(b.replaced) != "[false true]" {
 		t.Errorf("%v was copied, and the address was replaced: %v", b.copied, b.replaced)
@@ -212,14 +212,14 @@ func TestALongRunHasOnlyAShortLink(t *testing.T) {
 	s, b := newShare()
 	s.Offer(0, true)
 	answer(s, 1, frame.Link{Code: "long"})
-	s.MakeShort()
+	s.MakeShortLink()
 	b.shortened[0]("", "Too often.")
-	if items, best := s.Items(); len(items) > 0 || best != "" || b.address != "" || s.ShortError != "Too often." {
-		t.Errorf("the dialog offers %v and says %q, and the address is %q", items, s.ShortError, b.address)
+	if items, best := s.Items(); len(items) > 0 || best != "" || b.address != "" || s.ShortLinkError != "Too often." {
+		t.Errorf("the dialog offers %v and says %q, and the address is %q", items, s.ShortLinkError, b.address)
 	}
-	s.MakeShort()
+	s.MakeShortLink()
 	b.shortened[1]("id", "")
-	if items, _ := s.Items(); fmt.Sprint(items) != "[{short https://parley.example/s/id?t=0s}]" || s.ShortError != "" {
-		t.Errorf("after another try the dialog offers %v and says %q", items, s.ShortError)
+	if items, _ := s.Items(); fmt.Sprint(items) != "[{short https://parley.example/s/id?t=0s}]" || s.ShortLinkError != "" {
+		t.Errorf("after another try the dialog offers %v and says %q", items, s.ShortLinkError)
 	}
 }

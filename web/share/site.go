@@ -11,15 +11,15 @@ import (
 // The author of a link may have opened the page as localhost. So every address for other people begins with one that
 // the server supplies: the value of its flag -url, or an address in the local network.
 
-// FindSites asks the server once for its addresses, and calls then when they are known.
-func (s *Share) FindSites(then func()) {
+// FindSites asks the server once for its addresses, and calls done when they are known.
+func (s *Share) FindSites(done func()) {
 	if s.Outside == nil || s.Sites != nil {
-		then()
+		done()
 		return
 	}
-	s.Outside.Sites(func(sites []string) {
+	s.Outside.FetchSites(func(sites []string) {
 		s.Sites = append([]string{}, sites...)
-		then()
+		done()
 	})
 }
 
@@ -34,7 +34,7 @@ func (s *Share) Site() string {
 	return ""
 }
 
-// WhyUnreachable says why other devices cannot open the site, "" if they can.
+// WhyUnreachable returns the reason why other devices cannot open the site, or "" if they can.
 func (s *Share) WhyUnreachable() string {
 	if s.Sites == nil || len(s.Sites) > 0 {
 		return ""

@@ -6,7 +6,7 @@ import (
 )
 
 func TestRender(t *testing.T) {
-	page, err := Render("<body>" + placeholder + "</body>")
+	page, err := Render("<body>" + appPlaceholder + "</body>")
 	if err != nil {
 		t.Fatal(err)
 	}

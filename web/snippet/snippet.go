@@ -22,15 +22,15 @@ type Figure struct {
 // Attribute is an attribute of the element <parley-play>, and a parameter of the figure's address.
 type Attribute struct{ Name, Value string }
 
-// Look says how a figure shows its run. Its fields are attributes of the figure's element, and parameters of its
+// Look holds the display options of a figure. Its fields are attributes of the figure's element, and parameters of its
 // address. An empty field stands for the default.
 type Look struct {
 	View  string // the parts to show, separated by commas: ring, logs, diagram, feed, inspector, pseudocode
 	T     string // the first moment: 1.84s, or e40 (when event 40 had happened), or m2 (marker 2)
 	Until string // where playing stops, written like T
 	Mode  string // watch or play
-	Speed string // how fast it plays, compared with the usual speed
-	Loop  string // 1: it begins again at its end
+	Speed string // the speed of playback, relative to the usual speed
+	Loop  string // 1: playback restarts at the end
 	Theme string // light or dark
 	Lang  string // the code of the language: en
 }
@@ -79,11 +79,11 @@ func (f *Figure) markdown() string {
 	return "[" + text + "](" + f.Address + ")"
 }
 
-// iframe returns an iframe, for sites that allow no scripts of others.
+// iframe returns an iframe, for sites that forbid third-party scripts.
 func (f *Figure) iframe() string {
 	narrow, wide := f.heights()
-	return `<iframe src="` + Escape(f.IframeAddress) + `" title="` + Escape(f.Title) + `" width="640" height="` + wide +
-		`" style="border:0;width:100%;height:` + Height(narrow, wide, "100vw") + `" loading="lazy"></iframe>`
+	return `<iframe src="` + EscapeHTML(f.IframeAddress) + `" title="` + EscapeHTML(f.Title) + `" width="640" height="` + wide +
+		`" style="border:0;width:100%;height:` + HeightCSS(narrow, wide, "100vw") + `" loading="lazy"></iframe>`
 }
 
 // element returns the element <parley-play> with its script. Without the script, the element shows a linked picture.
@@ -94,19 +94,20 @@ func (f *Figure) element() string {
 		picture = f.Site + "/poster.svg" // a generic picture of a cluster
 	}
 	if f.ID != "" {
-		attributes = ` id="` + Escape(f.ID) + `"`
+		attributes = ` id="` + EscapeHTML(f.ID) + `"`
 	}
-	attributes += ` src="` + Escape(f.Address) + `"`
+	attributes += ` src="` + EscapeHTML(f.Address) + `"`
 	for _, a := range f.Attributes {
-		attributes += " " + a.Name + `="` + Escape(a.Value) + `"`
+		attributes += " " + a.Name + `="` + EscapeHTML(a.Value) + `"`
 	}
-	image := `<img src="` + Escape(picture) + `" alt="` + Escape(f.Title) + `" width="640" height="` + wide + `" style="position:absolute;inset:0;width:100%;height:100%">`
-	if small := strings.Replace(picture, "width=640", "width=320", 1); small != picture {
-		image = `<picture><source media="(max-width:599px)" srcset="` + Escape(small) + `">` + image + `</picture>`
+	image := `<img src="` + EscapeHTML(picture) + `" alt="` + EscapeHTML(f.Title) + `" width="640" height="` + wide +
+		`" style="position:absolute;inset:0;width:100%;height:100%">`
+	if phonePicture := strings.Replace(picture, "width=640", "width=320", 1); phonePicture != picture {
+		image = `<picture><source media="(max-width:599px)" srcset="` + EscapeHTML(phonePicture) + `">` + image + `</picture>`
 	}
 	// The style reserves the space: nothing jumps when the figure starts.
-	return `<parley-play` + attributes + ` style="display:block;position:relative;padding-top:` + Height(narrow, wide, "100%") + `">
-  <a href="` + Escape(f.Address) + `">` + image + `</a>
+	return `<parley-play` + attributes + ` style="display:block;position:relative;padding-top:` + HeightCSS(narrow, wide, "100%") + `">
+  <a href="` + EscapeHTML(f.Address) + `">` + image + `</a>
 </parley-play>
 <script async src="` + f.Site + `/embed.js"></script>`
 }
@@ -121,15 +122,15 @@ func (f *Figure) heights() (narrow, wide string) {
 	return narrow, wide
 }
 
-// Height returns a CSS expression for the height of a figure. width is a CSS length. The result is narrow if that
+// HeightCSS returns a CSS expression for the height of a figure. width is a CSS length. The result is narrow if that
 // length is below 560 pixels (scene.FigureWide), and wide otherwise. The factor 999 makes the middle value
 // so large or so small that clamp returns one of its two bounds.
-func Height(narrow, wide, width string) string {
+func HeightCSS(narrow, wide, width string) string {
 	return "clamp(" + wide + "px,(560px - " + width + ")*999," + narrow + "px)"
 }
 
-// Escape makes text safe in HTML, also between the quotes of an attribute.
-func Escape(s string) string { return htmlEscaper.Replace(s) }
+// EscapeHTML makes text safe in HTML, also between the quotes of an attribute.
+func EscapeHTML(s string) string { return htmlEscaper.Replace(s) }
 
 var (
 	htmlEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&#34;")

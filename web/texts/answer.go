@@ -5,20 +5,20 @@ import (
 	"strings"
 )
 
-// answerKey begins the keys that Answer uses: "answer: there is no account {1}".
-const answerKey = `"answer: `
+// answerKeyPrefix begins the keys that Answer uses: "answer: there is no account {1}".
+const answerKeyPrefix = `"answer: `
 
 // Answer translates an answer of a state machine, or a part of its state. Answers cannot be marked as phrases
 // (package phrase), because the digests of old links depend on their bytes. So Answer matches the text against known
 // formats, and uses the longest one that fits.
 func Answer(english string) string {
-	best, values := "", []string(nil)
-	for _, format := range current.answers {
-		if v, ok := match(format, english); ok && len(format) > len(best) {
-			best, values = format, v
+	bestFormat, values := "", []string(nil)
+	for _, format := range current.answerFormats {
+		if v, ok := matchFormat(format, english); ok && len(format) > len(bestFormat) {
+			bestFormat, values = format, v
 		}
 	}
-	if best == "" {
+	if bestFormat == "" {
 		return Say(english)
 	}
 	for i, value := range values {
@@ -27,17 +27,18 @@ func Answer(english string) string {
 			values[i] = Fill(Say("{1} or {2}"), "1", others, "2", last)
 		}
 	}
-	return fillNumbered(current.texts[answerKey+best], values)
+	return fillNumbered(current.texts[answerKeyPrefix+bestFormat], values)
 }
 
-// match returns the values for the placeholders {1}, {2} and so on with which a format equals a text. ok is false if the
-// text does not fit the format.
-func match(format, text string) (values []string, ok bool) {
+// matchFormat extracts from a text the values of a format's placeholders {1}, {2} and so on. ok is false if the text
+// does not fit the format.
+func matchFormat(format, text string) (values []string, ok bool) {
 	literal, format, _ := strings.Cut(format, "{1}")
 	text, ok = strings.CutPrefix(text, literal)
 	for more := true; ok && more; {
 		var value string
-		if literal, format, more = strings.Cut(format, "{"+strconv.Itoa(len(values)+2)+"}"); more {
+		nextPlaceholder := "{" + strconv.Itoa(len(values)+2) + "}" // the one after the value that is read now
+		if literal, format, more = strings.Cut(format, nextPlaceholder); more {
 			value, text, ok = strings.Cut(text, literal)
 		} else {
 			value, ok = strings.CutSuffix(text, literal)

@@ -15,31 +15,31 @@ var files embed.FS
 
 // Codes returns the codes of all languages, sorted.
 func Codes() []string {
-	names, err := files.ReadDir(".")
+	entries, err := files.ReadDir(".")
 	if err != nil {
 		panic(err)
 	}
-	codes := make([]string, len(names))
-	for i, f := range names {
+	codes := make([]string, len(entries))
+	for i, f := range entries {
 		codes[i] = strings.TrimSuffix(f.Name(), ".txt")
 	}
 	return codes
 }
 
-// Translate is Sentence for a server, whose visitors have different languages. accepted is the header
-// Accept-Language. It also returns the code of the language.
-func Translate(accepted, p string) (sentence, code string) {
-	for part := range strings.SplitSeq(strings.ToLower(accepted), ",") { // browsers send the preferred one first
+// Translate translates a phrase like Sentence, but into the language that a header Accept-Language asks for.
+// Servers use it, because their visitors have different languages. It also returns the code of the language.
+func Translate(acceptLanguage, encodedPhrase string) (sentence, code string) {
+	for part := range strings.SplitSeq(strings.ToLower(acceptLanguage), ",") { // browsers send the preferred one first
 		code, _, _ = strings.Cut(strings.TrimSpace(part), ";")
 		code, _, _ = strings.Cut(code, "-")
 		if code == English {
 			break
 		}
 		if c := catalogues()[code]; c != nil {
-			return c.sentence(p), code
+			return c.translatePhrase(encodedPhrase), code
 		}
 	}
-	return phrase.English(p), English
+	return phrase.English(encodedPhrase), English
 }
 
 // catalogues returns the catalogues of all languages except English.
@@ -54,11 +54,11 @@ var catalogues = sync.OnceValue(func() map[string]*catalogue {
 })
 
 // File returns the texts of a language as the page gets them: without comments, with short keys, and
-// in English where the language has none. It returns "" for an unknown language.
-func File(code string) string { return packed()[code] }
+// in English where a translation is missing. It returns "" for an unknown language.
+func File(code string) string { return packedByLanguage()[code] }
 
-// packed returns the result of File for each language.
-var packed = sync.OnceValue(func() map[string]string {
+// packedByLanguage returns the result of File for each language.
+var packedByLanguage = sync.OnceValue(func() map[string]string {
 	read := func(code string) string {
 		text, err := files.ReadFile(code + ".txt")
 		if err != nil {
@@ -76,25 +76,25 @@ var packed = sync.OnceValue(func() map[string]string {
 })
 
 // Pack builds the result of File from the file of a language and the English file, which fills its gaps.
-func Pack(own, english string) string {
+func Pack(translated, english string) string {
 	var b strings.Builder
-	has := map[string]bool{}
+	hasKey := map[string]bool{}
 	add := func(file string) {
 		for line := range strings.Lines(file) {
 			key, text, ok := splitLine(strings.TrimSpace(line))
 			// A language without a singular has only the key with ".n". It must not get the English singular.
-			needlessSingular := has[strings.TrimSuffix(key, ".1")+".n"] && !strings.HasSuffix(key, ".n")
-			if !ok || has[key] || needlessSingular {
+			needlessSingular := hasKey[strings.TrimSuffix(key, ".1")+".n"] && !strings.HasSuffix(key, ".n")
+			if !ok || hasKey[key] || needlessSingular {
 				continue
 			}
-			has[key] = true
-			if key[0] == '"' && !strings.HasPrefix(key, answerKey) {
+			hasKey[key] = true
+			if key[0] == '"' && !strings.HasPrefix(key, answerKeyPrefix) {
 				key = shortKey(key[1:])
 			}
 			b.WriteString(key + separator(key) + text + "\n")
 		}
 	}
-	add(own)
+	add(translated)
 	add(english)
 	return b.String()
 }

@@ -13,14 +13,14 @@ import (
 	"unicode/utf8"
 )
 
-// English is the language that has every text.
+// English is the code of the language that has every text.
 const English = "en"
 
 // catalogue holds the texts of one language.
 type catalogue struct {
-	code    string
-	texts   map[string]string
-	answers []string // the formats of Answer, sorted
+	code          string
+	texts         map[string]string
+	answerFormats []string // sorted; see Answer
 }
 
 // current is the catalogue in use, English at first. In the browser it is empty until Use is called.
@@ -35,11 +35,11 @@ func newCatalogue(code, file string) *catalogue {
 	texts, _ := parse(file)
 	c := &catalogue{code: code, texts: texts}
 	for key := range texts {
-		if format, ok := strings.CutPrefix(key, answerKey); ok {
-			c.answers = append(c.answers, format)
+		if format, ok := strings.CutPrefix(key, answerKeyPrefix); ok {
+			c.answerFormats = append(c.answerFormats, format)
 		}
 	}
-	slices.Sort(c.answers)
+	slices.Sort(c.answerFormats)
 	return c
 }
 
@@ -52,11 +52,11 @@ func Language() string { return current.code }
 func Get(key string, args ...string) string { return Or(key, "‹"+key+"›", args...) }
 
 // Or returns the text of an optional key, or else the given text.
-func Or(key, otherwise string, args ...string) string {
+func Or(key, fallback string, args ...string) string {
 	if t, ok := current.texts[key]; ok {
-		otherwise = t
+		fallback = t
 	}
-	return Fill(otherwise, args...)
+	return Fill(fallback, args...)
 }
 
 // Count returns the text of a key for a number. It uses the key with the number at its end (".1")
@@ -70,7 +70,7 @@ func Count(key string, n int, args ...string) string {
 	return Get(key+".n", args...)
 }
 
-// Join appends a sentence to another, as the language does. Either may be "".
+// Join appends a sentence to another, with the separator of the language. Either may be "".
 func Join(before, next string) string {
 	if before == "" || next == "" {
 		return before + next
@@ -101,13 +101,13 @@ func Fill(text string, args ...string) string {
 		if !closed {
 			return string(appendPart(b, text))
 		}
-		b = appendPart(appendPart(b, before), valueOf(name, args))
+		b = appendPart(appendPart(b, before), placeholderValue(name, args))
 		text = after
 	}
 }
 
-// valueOf returns the value of a placeholder, or the placeholder itself if args has no value for it.
-func valueOf(name string, args []string) string {
+// placeholderValue returns the value of a placeholder, or the placeholder itself if args has no value for it.
+func placeholderValue(name string, args []string) string {
 	for i := 0; i+1 < len(args); i += 2 {
 		if args[i] == name {
 			return args[i+1]
@@ -129,32 +129,42 @@ func appendPart(b []byte, s string) []byte {
 
 var space = []byte{' '}
 
-// isWide reports whether a character is Chinese, or punctuation as wide as one.
-func isWide(r rune) bool { return r >= 0x2e80 && r != utf8.RuneError }
+// The Unicode ranges that appendPart needs. The ends are exclusive.
+const (
+	cjkStart                                           = 0x2e80
+	cjkPunctuationStart, cjkPunctuationEnd             = 0x3000, 0x3040
+	fullwidthPunctuationStart, fullwidthPunctuationEnd = 0xff00, 0xff20
+)
+
+// isWide reports whether a character is Chinese, or full-width punctuation.
+func isWide(r rune) bool { return r >= cjkStart && r != utf8.RuneError }
 
 // isWidePunctuation reports whether a character is Chinese punctuation: 、。（），：；？！
-func isWidePunctuation(r rune) bool { return r >= 0x3000 && r < 0x3040 || r >= 0xff00 && r < 0xff20 }
+func isWidePunctuation(r rune) bool {
+	return r >= cjkPunctuationStart && r < cjkPunctuationEnd || r >= fullwidthPunctuationStart && r < fullwidthPunctuationEnd
+}
 
 // parse reads a file. It also returns the numbers of malformed lines. A key that is an English text
 // begins with a quotation mark.
-func parse(file string) (texts map[string]string, bad []int) {
+func parse(file string) (texts map[string]string, badLines []int) {
 	texts = map[string]string{}
-	n := 0
+	lineNumber := 0
 	for line := range strings.SplitSeq(file, "\n") {
-		n++
+		lineNumber++
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' {
 			continue
 		}
 		key, text, ok := splitLine(line)
-		_, twice := texts[key]
-		if !ok || twice || key[0] != '"' && !isKey(key) {
-			bad = append(bad, n)
+		_, isDuplicate := texts[key]
+		isWellFormed := ok && (key[0] == '"' || isValidKey(key))
+		if !isWellFormed || isDuplicate {
+			badLines = append(badLines, lineNumber)
 			continue
 		}
 		texts[key] = text
 	}
-	return texts, bad
+	return texts, badLines
 }
 
 // splitLine returns the key and the text of a line. A comment has neither.
@@ -175,8 +185,8 @@ func separator(key string) string {
 	return " = "
 }
 
-// isKey reports whether a key is made of words in lower case, digits, hyphens and dots.
-func isKey(key string) bool {
+// isValidKey reports whether a key is made of words in lower case, digits, hyphens and dots.
+func isValidKey(key string) bool {
 	hasOtherCharacters := strings.Trim(key, "abcdefghijklmnopqrstuvwxyz0123456789-.") != ""
 	return key != "" && !hasOtherCharacters && key[0] != '.' && key[len(key)-1] != '.'
 }

@@ -7,12 +7,11 @@ import (
 	"parley/consensus/phrase"
 )
 
-// Say translates a text that an algorithm, a machine or a script has in English. Texts that the
-// language does not have stay English.
-func Say(english string) string { return current.say(english) }
+// Say translates an English text of an algorithm, a machine or a script. A text without a translation stays English.
+func Say(english string) string { return current.translateText(english) }
 
-// say is Say in the language of the catalogue.
-func (c *catalogue) say(english string) string {
+// translateText is Say in the language of the catalogue.
+func (c *catalogue) translateText(english string) string {
 	if t, ok := c.texts[shortKey(english)]; ok {
 		return t
 	}
@@ -20,33 +19,33 @@ func (c *catalogue) say(english string) string {
 }
 
 // Sentence translates a phrase of the engine or the server: see package phrase.
-func Sentence(p string) string { return current.sentence(p) }
+func Sentence(encodedPhrase string) string { return current.translatePhrase(encodedPhrase) }
 
 // Error translates the message of an error.
 func Error(err error) string { return Sentence(phrase.Of(err)) }
 
-// sentence is Sentence in the language of the catalogue.
-func (c *catalogue) sentence(p string) string {
-	format, values := phrase.Split(p)
+// translatePhrase is Sentence in the language of the catalogue.
+func (c *catalogue) translatePhrase(encodedPhrase string) string {
+	format, values := phrase.Split(encodedPhrase)
 	for i := range values {
-		values[i] = c.sentence(values[i])
+		values[i] = c.translatePhrase(values[i])
 	}
-	translated := c.say(format)
+	translated := c.translateText(format)
 	// The server gives the message of an error a capital letter and a full stop. Its translation is stored without them.
 	if message, ok := strings.CutSuffix(format, "."); ok && translated == format && message != "" {
 		if t, ok := c.texts[shortKey(strings.ToLower(message[:1])+message[1:])]; ok {
 			translated = t + c.texts["list.stop"]
 		}
 	}
-	if filled := fillNumbered(translated, values); len(filled) <= growthMax*len(p) {
+	if filled := fillNumbered(translated, values); len(filled) <= growthFactorMax*len(encodedPhrase) {
 		return filled
 	}
-	return phrase.English(p)
+	return phrase.English(encodedPhrase)
 }
 
-// growthMax is how many times as long as a phrase its translation may be. A translation may repeat a value, and
+// growthFactorMax bounds the length of a translation, relative to its phrase. A translation may repeat a value, and
 // untrusted input can nest phrases. Without a bound, the text would double at each depth.
-const growthMax = 16
+const growthFactorMax = 16
 
 // fillNumbered replaces {1}, {2} and so on with the values.
 func fillNumbered(text string, values []string) string {
@@ -60,9 +59,10 @@ func fillNumbered(text string, values []string) string {
 // shortKey returns the key of the translation of an English text in the file that visitors download. It is a hash,
 // because that is shorter than the text.
 func shortKey(english string) string {
-	h := uint32(2166136261) // FNV-1a
+	const fnvOffset, fnvPrime = 2166136261, 16777619 // FNV-1a, 32 bits
+	h := uint32(fnvOffset)
 	for i := range len(english) {
-		h = (h ^ uint32(english[i])) * 16777619
+		h = (h ^ uint32(english[i])) * fnvPrime
 	}
 	return `"` + strconv.FormatUint(uint64(h), 36)
 }

@@ -59,7 +59,7 @@ func said(t *testing.T) (all []string) {
 		}
 	}
 	known := registry.Known()
-	for _, p := range append(known.Protocols, known.Own) {
+	for _, p := range append(known.Protocols, known.OwnProtocol) {
 		described(reflect.ValueOf(*p), add)
 	}
 	for _, m := range known.Machines {
@@ -96,9 +96,9 @@ func said(t *testing.T) (all []string) {
 var identifiers = strings.Fields(`
 	Protocol.Name Protocol.Title Protocol.Quorum Protocol.Byzantine
 	Rule.ID Rule.Protects Rule.Option Rule.Operation Invariant.ID
-	OptionInfo.Breaks OperationInfo.Name Preset.Name PresetValue.Option PresetValue.Source
-	RoleInfo.Holds MessageInfo.Short OptionInfo.Name OptionInfo.Unit CodeLine.Rules Word.Concept
-	MachineInfo.Name MachineInfo.Load MachineInfo.Own CommandInfo.Name CommandInfo.Short CommandInfo.Part ParamInfo.Word ParamInfo.Example`)
+	OptionInfo.BreaksInvariant OperationInfo.Name Preset.Name PresetValue.Option PresetValue.Source
+	RoleInfo.CommitDelayRule MessageInfo.Short OptionInfo.Name OptionInfo.Unit CodeLine.Rules Word.Concept
+	MachineInfo.Name MachineInfo.Load MachineInfo.MemberWrites CommandInfo.Name CommandInfo.Short CommandInfo.Part ParamInfo.Keyword ParamInfo.Example`)
 
 // described adds the texts in a description.
 func described(v reflect.Value, add func(string)) {
@@ -139,9 +139,9 @@ var speakers = []string{
 
 var (
 	// tellers are the functions whose arguments are sentences or parts of them.
-	tellers = regexp.MustCompile(`^(New|Say|refuse|Refuse|TooOften|Text|AddText|AddNumber|Translate|closeConn|ballot|votes|boolean|askCode|Form|read)$`)
+	tellers = regexp.MustCompile(`^(New|Say|refuse|Refuse|TooOften|Text|AddText|AddNumber|Translate|closeConn|addBallot|addVotes|addBool|serveCodeForm|Form|readRun)$`)
 	// writers are functions that write scripts, and not sentences.
-	writers = regexp.MustCompile(`^(String|text|formatField|describeDisk|engineLine|words|Usage|ParsePage)$`)
+	writers = regexp.MustCompile(`^(String|formatText|formatField|logLineFor|engineLine|words|Usage|ParsePage)$`)
 )
 
 // spoken adds the sentences in the Go files of a folder.
@@ -183,7 +183,7 @@ func spoken(t *testing.T, dir string, add func(string)) {
 					for n := 1; strings.Contains(s, "{+}"); n++ {
 						s = strings.Replace(s, "{+}", "{"+strconv.Itoa(n)+"}", 1)
 					}
-					add(answerKey[1:] + s)
+					add(answerKeyPrefix[1:] + s)
 				default:
 					t.Errorf("%s: %q cannot be translated: use phrase.Format or phrase.Errorf", name, s)
 				}
@@ -203,7 +203,7 @@ func sentences(n ast.Node, dir string) []string {
 			return several(n.Values)
 		}
 	case *ast.AssignStmt:
-		if name := nameOf(n.Lhs[0]); name == "Group" || name == "why" { // a heading of the inspector; a refusal
+		if name := nameOf(n.Lhs[0]); name == "Group" || name == "why" || name == "reason" { // a heading of the inspector; a refusal
 			return []string{sentence(n.Rhs...)}
 		}
 	case *ast.CompositeLit:
@@ -213,7 +213,7 @@ func sentences(n ast.Node, dir string) []string {
 		}
 	case *ast.CallExpr:
 		switch name := nameOf(ast.Unparen(n.Fun)); {
-		case name == "Say":
+		case name == "Say" || name == "Reply":
 			return []string{sentence(n.Args...)}
 		case tellers.MatchString(name):
 			var all []string

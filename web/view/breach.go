@@ -16,30 +16,31 @@ type Breach struct {
 	Text  string // what happened
 	Trap  Trap   // empty unless an own engine has crashed
 
-	// Index and Nodes say where two logs contradict each other. Index is 0 if the invariant is not about a position
+	// Index and Nodes locate where two logs contradict each other. Index is 0 if the invariant is not about a position
 	// in the log.
 	Index consensus.Index
 	Nodes [2]consensus.NodeID
 }
 
-// Violations returns the violations up to the cursor, at most limit, the latest first. It leaves out those that only
-// name a liar.
+// Violations returns the violations up to the cursor, at most limit, the latest first. It leaves out violations that
+// only identify a lying node.
 func (s *Run) Violations(at Cursor, limit int) []Breach {
 	var all []Breach
 	events := s.index.marks[MarkViolation]
 	for k := len(events) - 1; k >= 0 && len(all) < limit; k-- {
 		i := int(events[k])
 		e := s.Event(i)
-		if i >= at.Events || s.blames(e) {
+		if i >= at.Events || s.blamesLiar(e) {
 			continue
 		}
-		name, _, text := s.violation(e)
+		name, _, text := s.describeViolation(e)
 		b := Breach{Event: i, T: e.T, Name: name, Text: text}
 		if trap, ok := s.LastTrap(i, e.Node); ok && trap.T == e.T {
 			b.Trap = trap
 		}
 		p := s.protocol()
-		if int(e.Sub) < len(p.Invariants) && strings.Contains(p.Invariants[e.Sub].Broken, p.IndexWord+" {a}") {
+		isAboutLogIndex := int(e.Sub) < len(p.Invariants) && strings.Contains(p.Invariants[e.Sub].Violation, p.IndexWord+" {a}")
+		if isAboutLogIndex {
 			b.Index, b.Nodes = consensus.Index(e.A), [2]consensus.NodeID{e.Node, e.Peer}
 		}
 		all = append(all, b)
@@ -51,18 +52,19 @@ func (s *Run) Violations(at Cursor, limit int) []Breach {
 // if the algorithm never promised the invariant and no fault or request came before it. For example, two nodes may both
 // take over at the start. In a room with own engines, a trap no longer counts when its node is up again.
 func (s *Run) AlarmingBreach(at Cursor) (b Breach, ok bool) {
-	last := s.Violations(at, 1)
-	for len(last) > 0 && s.isRecoveredTrap(at, last[0]) {
-		last = s.Violations(s.At(last[0].Event), 1)
+	latest := s.Violations(at, 1)
+	for len(latest) > 0 && s.isRecoveredTrap(at, latest[0]) {
+		latest = s.Violations(s.At(latest[0].Event), 1)
 	}
-	if len(last) == 0 {
+	if len(latest) == 0 {
 		return b, false
 	}
-	b = last[0]
-	invariants, which := s.protocol().Invariants, int(s.Event(b.Event).Sub)
-	unpromised := which < len(invariants) && invariants[which].Unpromised
-	afterRequest := len(s.index.ops) > 0 && int(s.index.ops[0].invoked) < b.Event
-	return b, !unpromised || afterRequest || countBefore(s.index.marks[MarkFault], b.Event) > 0
+	b = latest[0]
+	invariants, invariantIndex := s.protocol().Invariants, int(s.Event(b.Event).Sub)
+	unpromised := invariantIndex < len(invariants) && invariants[invariantIndex].Unpromised
+	afterRequest := len(s.index.requests) > 0 && int(s.index.requests[0].invokeEvent) < b.Event
+	afterFault := countBefore(s.index.marks[MarkFault], b.Event) > 0
+	return b, !unpromised || afterRequest || afterFault
 }
 
 // isRecoveredTrap reports whether a breach is the trap of an own engine in a room, and its node is up again at the cursor.
@@ -74,16 +76,16 @@ func (s *Run) isRecoveredTrap(at Cursor, b Breach) bool {
 	return n != nil && n.Up
 }
 
-// Broken returns the first broken promise in the known part of the run: a violated invariant, or an answer that is
+// FirstBreach returns the first broken promise in the known part of the run: a violated invariant, or an answer that is
 // not linearizable.
-func (s *Run) Broken() (b Breach, ok bool) {
+func (s *Run) FirstBreach() (b Breach, ok bool) {
 	if events := s.index.marks[MarkViolation]; len(events) > 0 {
 		for _, first := range s.Violations(s.At(int(events[0])+1), 1) {
 			b, ok = first, true
 		}
 	}
-	if anomalies := s.judgement.Anomalies; len(anomalies) > 0 && (!ok || int(anomalies[0].Answer) < b.Event) {
-		i := int(anomalies[0].Answer)
+	if anomalies := s.judgement.Anomalies; len(anomalies) > 0 && (!ok || int(anomalies[0].AnswerEvent) < b.Event) {
+		i := int(anomalies[0].AnswerEvent)
 		b, ok = Breach{Event: i, T: s.Event(i).T, Name: texts.Get("seen.promise"), Text: s.describeWrongAnswer(anomalies[0])}, true
 	}
 	return b, ok

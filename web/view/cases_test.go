@@ -141,7 +141,7 @@ func TestCases(t *testing.T) {
 			if len(toCome) > 0 {
 				t.Errorf("this does not happen: %q", toCome[0])
 			}
-			if b, broken := s.Broken(); broken != c.broken {
+			if b, broken := s.FirstBreach(); broken != c.broken {
 				t.Errorf("a promise is broken: %v, want %v. %s", broken, c.broken, b.Text)
 			}
 		})
@@ -166,12 +166,12 @@ func play(t *testing.T, text string) (s *view.Run, end consensus.Time) {
 	}
 	r := newRun(t, text).until(script.End())
 	var judges jury.Jury
-	for question, told, more := r.run.Unjudged(); more; question, told, more = r.run.Unjudged() {
-		verdict, err := judges.Hear(question)
+	for question, told, more := r.run.NextJudgeCommand(); more; question, told, more = r.run.NextJudgeCommand() {
+		verdict, err := judges.JudgeMoments(question)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.run.Judged(verdict, told)
+		r.run.StoreVerdict(verdict, told)
 	}
 	return &r.run, script.End()
 }
@@ -225,21 +225,21 @@ at 2ms disk n1 200us
 at 2ms clock n1 offset 0 drift 0
 `)
 	uneven := func(at consensus.Time) (notes map[view.Link]string, links []view.Link) {
-		u := r.until(at).run.Uneven(r.run.State(r.run.Len()), false)
+		u := r.until(at).run.Overrides(r.run.State(r.run.Len()), false)
 		notes = map[view.Link]string{}
-		for way, words := range u.Notes {
+		for way, words := range u.Labels {
 			notes[way] = plain(strings.Join(words, ", "))
 		}
 		for _, way := range []view.Link{{1, 2}, {1, 3}, {2, 1}, {2, 3}, {3, 1}, {3, 2}} {
-			if u.Links[way] != 0 {
+			if u.DialsByLink[way] != 0 {
 				links = append(links, way)
 			}
 		}
 		return notes, links
 	}
 	notes, links := uneven(ms)
-	if u := r.run.Uneven(r.run.State(r.run.Len()), true); len(u.Links) > 0 {
-		t.Errorf("a staged run shows the links %v", u.Links)
+	if u := r.run.Overrides(r.run.State(r.run.Len()), true); len(u.DialsByLink) > 0 {
+		t.Errorf("a staged run shows the links %v", u.DialsByLink)
 	}
 	if want := map[view.Link]string{{3}: "200 ms", {1}: "disk 3 s, 1 s behind · 10 % fast", {1, 2}: "loss 20 %"}; !reflect.DeepEqual(notes, want) {
 		t.Errorf("the notes are %q, want %q", notes, want)

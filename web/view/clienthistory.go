@@ -13,10 +13,10 @@ type Bar struct {
 	Operation
 	From, To  float64 // fractions of the width, 0 to 1
 	Incorrect bool    // the answer is not linearizable
-	Lost      bool    // it was acknowledged, and no leader has it any more
+	Lost      bool    // the write was acknowledged, and no leader has it any more
 }
 
-// laneSpanMin is the shortest time across the width of the lanes.
+// laneSpanMin is the shortest time range that the lanes show.
 const laneSpanMin = 100 * consensus.Millisecond
 
 // Lane holds the operations of one client.
@@ -25,8 +25,8 @@ type Lane struct {
 	Bars   []Bar
 }
 
-// SuspectAnswer is an answer that is not linearizable: a single server could not have given it.
-type SuspectAnswer struct {
+// WrongAnswer is an answer that is not linearizable: a single server could not have given it.
+type WrongAnswer struct {
 	Event int
 	Text  string
 }
@@ -34,55 +34,55 @@ type SuspectAnswer struct {
 // ClientHistory holds the requests and answers that clients saw, and whether they are linearizable.
 type ClientHistory struct {
 	Verdict              string
-	Incorrect            bool
-	SuspectAnswers       []SuspectAnswer    // the latest first
+	HasWrongAnswer       bool
+	WrongAnswers         []WrongAnswer      // the latest first
 	Lanes                []Lane             // one for each client
-	Span                 consensus.Duration // the width of the lanes
-	Answered, Unanswered int                // numbers of requests; see Metrics.Done and Metrics.GivenUp
-	Gone                 int                // the number of acknowledged writes that are lost
-	Outage               consensus.Duration // see Metrics.Outage
+	Span                 consensus.Duration // the time range of the lanes
+	Answered, Unanswered int                // numbers of requests; see Metrics.Answered and Metrics.GivenUp
+	LostWrites           int                // acknowledged writes that no leader has any more
+	Outage               consensus.Duration // see Metrics.LongestOutage
 }
 
 // ClientHistory returns what clients saw before the cursor. The lanes show at most the last limit operations.
 func (s *Run) ClientHistory(at Cursor, limit int) ClientHistory {
-	m := s.Metrics(at)
-	v := ClientHistory{Answered: m.Done, Unanswered: m.GivenUp, Gone: m.Gone, Outage: m.Outage}
+	metrics := s.Metrics(at)
+	history := ClientHistory{Answered: metrics.Answered, Unanswered: metrics.GivenUp, LostWrites: metrics.LostWrites, Outage: metrics.LongestOutage}
 	wrong, lost := map[int]bool{}, s.lostWrites(at)
 	for _, o := range s.wrongAnswers(at) {
-		wrong[int(o.Answer)] = true
-		v.SuspectAnswers = append([]SuspectAnswer{{int(o.Answer), s.describeWrongAnswer(o)}}, v.SuspectAnswers...)
+		wrong[int(o.AnswerEvent)] = true
+		history.WrongAnswers = append([]WrongAnswer{{int(o.AnswerEvent), s.describeWrongAnswer(o)}}, history.WrongAnswers...)
 	}
-	v.Incorrect = len(v.SuspectAnswers) > 0
+	history.HasWrongAnswer = len(history.WrongAnswers) > 0
 	switch {
-	case v.Incorrect:
-		v.Verdict = texts.Count("seen.odd", len(v.SuspectAnswers))
+	case history.HasWrongAnswer:
+		history.Verdict = texts.Count("seen.odd", len(history.WrongAnswers))
 	case s.judgement.GaveUp:
-		v.Verdict = texts.Get("seen.too-many")
-	case m.Done == 0:
-		v.Verdict = texts.Get("seen.none")
+		history.Verdict = texts.Get("seen.too-many")
+	case metrics.Answered == 0:
+		history.Verdict = texts.Get("seen.none")
 	default:
-		v.Verdict = texts.Get("seen.fine")
+		history.Verdict = texts.Get("seen.fine")
 	}
 
 	ops := s.Operations(at, limit)
 	if len(ops) == 0 {
-		return v
+		return history
 	}
-	begin := ops[0].Since
-	v.Span = max(at.T-begin, laneSpanMin)
-	begin = at.T - v.Span
+	begin := ops[0].InvokedAt
+	history.Span = max(at.T-begin, laneSpanMin)
+	begin = at.T - history.Span
 	for i := range s.State(at.Events).Clients {
-		l := Lane{Client: consensus.Client(i + 1)}
+		lane := Lane{Client: consensus.Client(i + 1)}
 		for _, o := range ops {
-			if o.Client == l.Client {
-				from := float64(o.Since-begin) / float64(v.Span)
-				to := from + float64(o.Duration)/float64(v.Span)
-				l.Bars = append(l.Bars, Bar{Operation: o, From: from, To: to, Incorrect: wrong[o.Ended], Lost: lost[o.Ended]})
+			if o.Client == lane.Client {
+				from := float64(o.InvokedAt-begin) / float64(history.Span)
+				to := from + float64(o.Duration)/float64(history.Span)
+				lane.Bars = append(lane.Bars, Bar{Operation: o, From: from, To: to, Incorrect: wrong[o.EndEvent], Lost: lost[o.EndEvent]})
 			}
 		}
-		v.Lanes = append(v.Lanes, l)
+		history.Lanes = append(history.Lanes, lane)
 	}
-	return v
+	return history
 }
 
 // Wait is a period in which a client waited for an answer.
@@ -95,10 +95,10 @@ type Wait struct {
 func (s *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wait) {
 	requests := s.index.requestsOf(client)
 	for i := len(requests) - 1; i >= 0; i-- {
-		o := &s.index.ops[requests[i]]
-		w := Wait{From: s.Event(int(o.invoked)).T, To: to}
-		if o.ended != 0 {
-			w.To = min(to, s.Event(int(o.ended)-1).T)
+		op := &s.index.requests[requests[i]]
+		w := Wait{From: s.Event(int(op.invokeEvent)).T, To: to}
+		if op.endEvent != 0 {
+			w.To = min(to, s.Event(int(op.endEvent)-1).T)
 		}
 		if w.To < from {
 			break
@@ -108,7 +108,8 @@ func (s *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wai
 		}
 		w.From = max(w.From, from)
 		for _, a := range s.judgement.Anomalies {
-			w.Incorrect = w.Incorrect || a.Answer+1 == o.ended && s.Event(int(a.Answer)).T <= to
+			endsThisWait := a.AnswerEvent+1 == op.endEvent && s.Event(int(a.AnswerEvent)).T <= to
+			w.Incorrect = w.Incorrect || endsThisWait
 		}
 		all = append(all, w)
 	}
@@ -119,27 +120,27 @@ func (s *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wai
 // Without a leader, it looks at all nodes that are up. No write is lost while all invariants hold.
 func (s *Run) lostWrites(at Cursor) map[int]bool {
 	state := s.State(at.Events)
-	if state.Violated == 0 {
+	if state.ViolationCount == 0 {
 		return nil
 	}
-	leads := func(n *trace.Node) bool { return n.Up && s.Role(n.Role).Leads }
+	leads := func(n *trace.Node) bool { return n.Up && s.Role(n.Role).IsLeader }
 	hasLeader := slices.ContainsFunc(state.Nodes, func(n trace.Node) bool { return leads(&n) })
-	kept := map[request]bool{}
+	inSomeLog := map[requestID]bool{}
 	for i := range state.Nodes {
 		if n := &state.Nodes[i]; n.Up && (!hasLeader || leads(n)) {
 			for _, c := range n.Log {
-				kept[request{c.Client, c.Seq}] = true
+				inSomeLog[requestID{c.Client, c.Seq}] = true
 			}
 		}
 	}
 	lost := map[int]bool{}
-	for _, o := range s.index.ops {
-		answered := o.endsBefore(at.Events) && s.Event(int(o.ended)-1).Kind == trace.Answer
-		if !answered || kept[request{o.client, o.seq}] {
+	for _, o := range s.index.requests {
+		answered := o.endsBefore(at.Events) && s.Event(int(o.endEvent)-1).Kind == trace.Answer
+		if !answered || inSomeLog[requestID{o.client, o.seq}] {
 			continue
 		}
-		if c := s.Machine.Command(s.Text(s.Event(int(o.invoked)).D)); c == nil || !c.Reads {
-			lost[int(o.ended)-1] = true
+		if c := s.Machine.Command(s.Text(s.Event(int(o.invokeEvent)).D)); c == nil || !c.ReadOnly {
+			lost[int(o.endEvent)-1] = true
 		}
 	}
 	return lost

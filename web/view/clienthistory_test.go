@@ -8,20 +8,20 @@ import (
 	"parley/consensus/trace"
 )
 
-// Unjudged returns the events that the worker has not seen. They stay the same until the worker has answered.
+// NextJudgeCommand returns the events that the worker has not seen. They stay the same until the worker has answered.
 func TestUnjudged(t *testing.T) {
 	r := newRun(t, "engine raft\nnodes 3\nclients 1\nseed 1\nat 500ms request c1: set x 1\n").until(consensus.Second)
-	first, told, ok := r.run.Unjudged()
+	first, told, ok := r.run.NextJudgeCommand()
 	applied := 0
-	for _, m := range first.Moments {
+	for _, m := range first.ClientEvents {
 		if m.Kind == trace.Apply && m.Client.IsClient() {
 			applied++
 		}
 	}
 	if !ok || applied == 0 {
-		t.Fatalf("the worker is told of %d moments, and of %d commands that were applied", len(first.Moments), applied)
+		t.Fatalf("the worker is told of %d moments, and of %d commands that were applied", len(first.ClientEvents), applied)
 	}
-	if again, same, _ := r.run.Unjudged(); !reflect.DeepEqual(again, first) || same != told {
+	if again, same, _ := r.run.NextJudgeCommand(); !reflect.DeepEqual(again, first) || same != told {
 		t.Errorf("asked again, it is told %+v, not %+v", again, first)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"parley/consensus"
 )
 
-// Hues is the number of hues that terms take in turn. The page uses these hues only for terms and ballots.
-const Hues = 9
+// HueCount is the number of hues through which the terms cycle. The page uses these hues only for terms and ballots.
+const HueCount = 9
 
 // RGB is a colour in the sRGB colour space.
 type RGB struct{ R, G, B uint8 }
@@ -16,7 +16,7 @@ type RGB struct{ R, G, B uint8 }
 // Tests check that each hue has a contrast of at least 3:1 with the background, that neighbours differ clearly, and
 // that any two can be told apart. They check this for the three common colour vision deficiencies too.
 var (
-	hueLight = [Hues + 1]RGB{
+	lightThemeHues = [HueCount + 1]RGB{
 		{0x6b, 0x72, 0x80}, // grey
 		{0x06, 0x52, 0xc4}, // blue
 		{0x86, 0x49, 0x06}, // orange
@@ -28,7 +28,7 @@ var (
 		{0x72, 0x32, 0x86}, // plum
 		{0x6b, 0x94, 0x2b}, // lime
 	}
-	hueDark = [Hues + 1]RGB{
+	darkThemeHues = [HueCount + 1]RGB{
 		{0x9a, 0xa3, 0xaf}, // grey
 		{0x74, 0xa9, 0xfe}, // blue
 		{0xe3, 0x91, 0x38}, // orange
@@ -42,27 +42,27 @@ var (
 	}
 )
 
-// TermSlot returns the hue slot of a term that is a plain number: 0 for term 0, and 1 to Hues for the others. A slot
-// number maps to itself. Run.TermSlot works for ballots too.
+// TermSlot returns the hue slot of a term that is a plain number: 0 for term 0, and 1 to HueCount for the others. Terms
+// up to HueCount are their own slots. Run.TermSlot works for ballots too.
 func TermSlot(term consensus.Term) int {
 	if term == 0 {
 		return 0
 	}
-	return int((term-1)%Hues) + 1
+	return int((term-1)%HueCount) + 1
 }
 
 // TermColour returns the colour of a term for shapes, edges and areas, in the dark or the light
 // theme.
 func TermColour(term consensus.Term, dark bool) RGB {
 	if dark {
-		return hueDark[TermSlot(term)]
+		return darkThemeHues[TermSlot(term)]
 	}
-	return hueLight[TermSlot(term)]
+	return lightThemeHues[TermSlot(term)]
 }
 
-// TermInk returns the colour of text on TermColour: black or white, whichever is easier to read
+// TermTextColour returns the colour of text on TermColour: black or white, whichever is easier to read
 // (4.5:1 at least).
-func TermInk(term consensus.Term, dark bool) RGB {
+func TermTextColour(term consensus.Term, dark bool) RGB {
 	l := luminance(TermColour(term, dark))
 	withWhite, withBlack := 1.05/(l+0.05), (l+0.05)/0.05 // the contrast ratios of WCAG 2
 	if withWhite >= withBlack {
@@ -73,11 +73,11 @@ func TermInk(term consensus.Term, dark bool) RGB {
 
 // luminance returns the relative luminance of WCAG 2.
 func luminance(c RGB) float64 {
-	return 0.2126*linear(c.R) + 0.7152*linear(c.G) + 0.0722*linear(c.B)
+	return 0.2126*linearChannel(c.R) + 0.7152*linearChannel(c.G) + 0.0722*linearChannel(c.B)
 }
 
-// linear undoes the sRGB transfer curve.
-func linear(v uint8) float64 {
+// linearChannel undoes the sRGB transfer curve.
+func linearChannel(v uint8) float64 {
 	x := float64(v) / 255
 	if x <= 0.04045 {
 		return x / 12.92

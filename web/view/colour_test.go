@@ -23,14 +23,14 @@ func contrast(a, b RGB) float64 {
 
 func TestTermColoursStandOut(t *testing.T) {
 	for _, dark := range []bool{false, true} {
-		for term := consensus.Term(0); term <= Hues; term++ {
+		for term := consensus.Term(0); term <= HueCount; term++ {
 			c := TermColour(term, dark)
 			for _, bg := range backgrounds[dark] {
 				if got := contrast(c, bg); got < 3 {
 					t.Errorf("term %d, dark %v: %v on %v has contrast %.2f, below 3", term, dark, c, bg, got)
 				}
 			}
-			if got := contrast(c, TermInk(term, dark)); got < 4.5 {
+			if got := contrast(c, TermTextColour(term, dark)); got < 4.5 {
 				t.Errorf("term %d, dark %v: text on %v has contrast %.2f, below 4.5", term, dark, c, got)
 			}
 		}
@@ -44,7 +44,7 @@ func TestLuminanceIsThatOfTheStandard(t *testing.T) {
 		if x > 0.04045 {
 			want = math.Pow((x+0.055)/1.055, 2.4)
 		}
-		if got := linear(uint8(v)); math.Abs(got-want) > 1e-12 {
+		if got := linearChannel(uint8(v)); math.Abs(got-want) > 1e-12 {
 			t.Fatalf("linear(%d) is %v, want %v", v, got, want)
 		}
 	}
@@ -62,7 +62,7 @@ var vision = map[string][9]float64{
 // seen returns a colour as a person with a deficiency sees it, in OKLab times 100. A distance of
 // 2 is just noticeable when two colours are next to each other.
 func seen(c RGB, m [9]float64) [3]float64 {
-	r, g, b := linear(c.R), linear(c.G), linear(c.B)
+	r, g, b := linearChannel(c.R), linearChannel(c.G), linearChannel(c.B)
 	clip := func(v float64) float64 { return math.Max(0, math.Min(1, v)) }
 	r, g, b = clip(m[0]*r+m[1]*g+m[2]*b), clip(m[3]*r+m[4]*g+m[5]*b), clip(m[6]*r+m[7]*g+m[8]*b)
 	l := math.Cbrt(0.4122214708*r + 0.5363325363*g + 0.0514459929*b)
@@ -78,10 +78,10 @@ func seen(c RGB, m [9]float64) [3]float64 {
 func TestTermColoursDifferForEverybody(t *testing.T) {
 	for name, m := range vision {
 		for _, dark := range []bool{false, true} {
-			for a := consensus.Term(0); a <= Hues; a++ {
-				for b := a + 1; b <= Hues; b++ {
+			for a := consensus.Term(0); a <= HueCount; a++ {
+				for b := a + 1; b <= HueCount; b++ {
 					least := 4.0
-					if a > 0 && (b-a == 1 || b-a == Hues-1) {
+					if a > 0 && (b-a == 1 || b-a == HueCount-1) {
 						least = 7
 					}
 					p, q := seen(TermColour(a, dark), m), seen(TermColour(b, dark), m)
@@ -96,10 +96,10 @@ func TestTermColoursDifferForEverybody(t *testing.T) {
 }
 
 func TestTermsCycle(t *testing.T) {
-	if TermSlot(0) != 0 || TermSlot(1) != 1 || TermSlot(Hues) != Hues || TermSlot(Hues+1) != 1 {
+	if TermSlot(0) != 0 || TermSlot(1) != 1 || TermSlot(HueCount) != HueCount || TermSlot(HueCount+1) != 1 {
 		t.Error("the cycle does not begin again after its last hue")
 	}
-	if TermColour(3, true) != TermColour(3+5*Hues, true) || TermColour(3, true) == TermColour(4, true) {
+	if TermColour(3, true) != TermColour(3+5*HueCount, true) || TermColour(3, true) == TermColour(4, true) {
 		t.Error("the hue does not follow the slot")
 	}
 }

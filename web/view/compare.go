@@ -5,7 +5,7 @@ import (
 	"parley/web/texts"
 )
 
-// preference says which value of a metric is the better one.
+// preference defines whether a lower or a higher value of a metric is better.
 type preference uint8
 
 const (
@@ -24,77 +24,77 @@ type Comparison struct {
 	Better      int    // -1: A is better, +1: B is better; 0: not comparable, or the difference is within the noise
 }
 
-// metric says how a number is taken from a run's Metrics, compared and written.
+// metric defines how a number is taken from a run's Metrics, compared and written.
 type metric struct {
 	key, group string
-	prefer     preference
+	preference preference
 	noise      noise
 	value      func(*Metrics) int64 // -1: there is none
 	format     func(int64) string
 }
 
-// noise says how much two runs may differ in a metric by chance alone.
+// noise defines how much two runs may differ in a metric by chance alone.
 type noise uint8
 
 const (
 	noNoise      noise = iota // any difference counts
 	averageNoise              // up to 5 %, because averages vary with the length of a run
 	jitterNoise               // up to the jitter of one message: Metrics.Jitter
-	timeoutNoise              // up to the spread of random timeouts: Metrics.Chance
+	timeoutNoise              // up to the spread of random timeouts: Metrics.ElectionNoise
 )
 
-// hides reports whether the difference between two values is within the noise.
-func (n noise) hides(a, b int64, runA, runB *Metrics) bool {
+// explainsDifference reports whether the difference between two values is within the noise.
+func (n noise) explainsDifference(a, b int64, runA, runB *Metrics) bool {
 	gap := max(a, b) - min(a, b)
 	switch n {
 	case averageNoise:
-		return gap*20 <= max(a, b)
+		return gap*20 <= max(a, b) // 1/20 is 5 %
 	case jitterNoise:
 		return gap <= int64(max(runA.Jitter, runB.Jitter))
 	case timeoutNoise:
-		return gap <= int64(max(runA.Chance, runB.Chance))
+		return gap <= int64(max(runA.ElectionNoise, runB.ElectionNoise))
 	}
 	return gap == 0
 }
 
 // metricTable has the metrics in the order of the table, group by group.
 var metricTable = [...]metric{
-	{"first-leader", "lead", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.FirstLeader) }, formatDuration},
-	{"leaderless", "lead", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.Leaderless) }, formatDuration},
+	{"first-leader", "lead", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.FirstLeaderAt) }, formatDuration},
+	{"leaderless", "lead", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.LeaderlessTime) }, formatDuration},
 	{"elections", "lead", noPreference, noNoise, (*Metrics).elections, FormatInt},
 
 	{"leader-after", "fault", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.LeaderAfter) }, formatDuration},
-	{"asked-after", "fault", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.AskedAfter) }, formatDuration},
+	{"asked-after", "fault", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.LastSentAfter) }, formatDuration},
 	{"decision-after", "fault", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.DecisionAfter) }, formatDuration},
-	{"served-again", "fault", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.ServedAgainIn) }, formatDuration},
+	{"served-again", "fault", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.ServedAfter) }, formatDuration},
 
-	{"done", "clients", preferHigher, averageNoise, func(m *Metrics) int64 { return int64(m.Done) }, FormatInt},
+	{"done", "clients", preferHigher, averageNoise, func(m *Metrics) int64 { return int64(m.Answered) }, FormatInt},
 	{"given-up", "clients", preferLower, noNoise, func(m *Metrics) int64 { return int64(m.GivenUp) }, FormatInt},
-	{"gone", "clients", preferLower, noNoise, func(m *Metrics) int64 { return int64(m.Gone) }, FormatInt},
-	{"outage", "clients", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.Outage) }, formatDuration},
-	{"median", "clients", preferLower, jitterNoise, func(m *Metrics) int64 { return int64(m.Median) }, formatDuration},
-	{"worst", "clients", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.Worst) }, formatDuration},
+	{"gone", "clients", preferLower, noNoise, func(m *Metrics) int64 { return int64(m.LostWrites) }, FormatInt},
+	{"outage", "clients", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.LongestOutage) }, formatDuration},
+	{"median", "clients", preferLower, jitterNoise, func(m *Metrics) int64 { return int64(m.MedianLatency) }, formatDuration},
+	{"worst", "clients", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.WorstLatency) }, formatDuration},
 
 	{"decisions", "decided", preferHigher, averageNoise, func(m *Metrics) int64 { return int64(m.Decisions) }, FormatInt},
 	{"commands", "decided", preferHigher, averageNoise, func(m *Metrics) int64 { return int64(m.Commands) }, FormatInt},
 	{"rate", "decided", preferHigher, averageNoise, (*Metrics).decisionRate, formatHundredths},
-	{"commit", "decided", preferLower, jitterNoise, func(m *Metrics) int64 { return int64(m.Commit) }, formatDuration},
+	{"commit", "decided", preferLower, jitterNoise, func(m *Metrics) int64 { return int64(m.CommitLatency) }, formatDuration},
 	{"round-trips", "decided", preferLower, noNoise, (*Metrics).roundTrips, formatHundredths},
 
-	{"sent", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Sent) }, FormatInt},
-	{"lost", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Lost) }, FormatInt},
-	{"bytes", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Bytes) }, FormatSize},
-	{"messages-each", "sent", preferLower, averageNoise, func(m *Metrics) int64 { return ratio(m.Sent*100, m.Commands) }, formatHundredths},
-	{"bytes-each", "sent", preferLower, averageNoise, func(m *Metrics) int64 { return ratio(m.Bytes, m.Commands) }, FormatSize},
+	{"sent", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.MessagesSent) }, FormatInt},
+	{"lost", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.MessagesLost) }, FormatInt},
+	{"bytes", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.BytesSent) }, FormatSize},
+	{"messages-each", "sent", preferLower, averageNoise, func(m *Metrics) int64 { return ratioOrNone(m.MessagesSent*100, m.Commands) }, formatHundredths},
+	{"bytes-each", "sent", preferLower, averageNoise, func(m *Metrics) int64 { return ratioOrNone(m.BytesSent, m.Commands) }, FormatSize},
 
 	{"nodes", "size", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Nodes) }, FormatInt},
-	{"crashes", "size", preferHigher, noNoise, func(m *Metrics) int64 { return int64(m.Crashes) }, FormatInt},
-	{"liars", "size", preferHigher, noNoise, func(m *Metrics) int64 { return int64(m.Liars) }, FormatInt},
+	{"crashes", "size", preferHigher, noNoise, func(m *Metrics) int64 { return int64(m.ToleratedCrashes) }, FormatInt},
+	{"liars", "size", preferHigher, noNoise, func(m *Metrics) int64 { return int64(m.ToleratedLiars) }, FormatInt},
 }
 
 // elections returns the number of elections, or -1 for an algorithm without lasting leaders.
 func (m *Metrics) elections() int64 {
-	if m.Leaderless < 0 {
+	if m.LeaderlessTime < 0 {
 		return -1
 	}
 	return int64(m.Elections)
@@ -102,7 +102,8 @@ func (m *Metrics) elections() int64 {
 
 // decisionRate returns the decisions per second in hundredths, or -1 at time 0.
 func (m *Metrics) decisionRate() int64 {
-	return ratio(m.Decisions*100*1_000_000, int(m.T/consensus.Microsecond))
+	const microsPerSecond = 1_000_000
+	return ratioOrNone(m.Decisions*100*microsPerSecond, int(m.T/consensus.Microsecond))
 }
 
 // roundTrips returns the round trips of a decision in hundredths, or -1 if no command is decided.
@@ -110,11 +111,12 @@ func (m *Metrics) roundTrips() int64 {
 	if m.Hops == 0 {
 		return -1
 	}
-	return int64(m.Hops) * 100 / 2
+	const hopsPerRoundTrip = 2
+	return int64(m.Hops) * 100 / hopsPerRoundTrip
 }
 
-// ratio divides, and returns -1 when there is nothing to divide by.
-func ratio(dividend, divisor int) int64 {
+// ratioOrNone divides, and returns -1 if the divisor is not positive.
+func ratioOrNone(dividend, divisor int) int64 {
 	if divisor <= 0 {
 		return -1
 	}
@@ -122,9 +124,9 @@ func ratio(dividend, divisor int) int64 {
 }
 
 // formatDuration formats a duration, rounded down to microseconds.
-func formatDuration(v int64) string { return FormatSpan(roundSpan(consensus.Duration(v))) }
+func formatDuration(v int64) string { return FormatSpan(truncateToMicros(consensus.Duration(v))) }
 
-func formatHundredths(v int64) string { return decimal(v, 100) }
+func formatHundredths(v int64) string { return formatDecimal(v, 100) }
 
 // Compare returns the metrics of two runs next to each other.
 func Compare(a, b Metrics) []Comparison {
@@ -136,16 +138,17 @@ func Compare(a, b Metrics) []Comparison {
 		if i == 0 || metricTable[i-1].group != m.group {
 			row.Group = texts.Get("metric.group." + m.group)
 		}
-		va, vb := m.value(&a), m.value(&b)
-		if va >= 0 {
-			row.A = m.format(va)
+		valueA, valueB := m.value(&a), m.value(&b)
+		if valueA >= 0 {
+			row.A = m.format(valueA)
 		}
-		if vb >= 0 {
-			row.B = m.format(vb)
+		if valueB >= 0 {
+			row.B = m.format(valueB)
 		}
-		if va >= 0 && vb >= 0 && row.A != row.B && m.prefer != noPreference && !m.noise.hides(va, vb, &a, &b) {
+		canRank := valueA >= 0 && valueB >= 0 && m.preference != noPreference
+		if canRank && row.A != row.B && !m.noise.explainsDifference(valueA, valueB, &a, &b) {
 			row.Better = 1
-			if (va < vb) == (m.prefer == preferLower) {
+			if (valueA < valueB) == (m.preference == preferLower) {
 				row.Better = -1
 			}
 		}

@@ -3,7 +3,7 @@ package view
 import "parley/consensus"
 
 // Cursor is the moment that is shown: after the first Events events, at time T. While the run
-// plays, T moves between two events and Events is Run.Before(T). A step sets both to an event.
+// plays, T moves between two events and Events is Run.CountEventsUntil(T). The step buttons set both to an event.
 type Cursor struct {
 	Events int
 	T      consensus.Time
@@ -13,29 +13,29 @@ type Cursor struct {
 // Link is set. Entry is set only with Node. Event is set when the visitor points at a moment.
 type Pick struct {
 	Node    consensus.NodeID
-	Message uint32 // send number
+	Message uint32 // the message's send number, from 1; 0: none
 	Link    [2]consensus.NodeID
 	Entry   consensus.Index // in Node's log
 	Event   int             // event number + 1; 0: none
 	T       consensus.Time  // the time under the pointer on the diagram or the timeline; -1: none
 }
 
-// Scene is the input of a painter.
+// Scene is everything that a painter needs to draw a run at one moment.
 type Scene struct {
-	Run      *Run
-	Cursor   Cursor
-	Selected Pick
-	Hover    Pick
-	Dark     bool
-	Plain    bool           // simplified for early lessons: nodes show their names instead of terms, and messages have no labels
-	Staged   bool           // the settings of single nodes and links are hidden, because a lesson uses them only to order events
-	Still    bool           // the run is paused, or the visitor prefers reduced motion
-	Frontier consensus.Time // the latest moment that the visitor has seen; painters must not show later events
-	Span     consensus.Time // time across the width of the diagram
-	Left     consensus.Time // time at the diagram's left edge
+	Run            *Run
+	Cursor         Cursor
+	Selected       Pick
+	Hover          Pick
+	Dark           bool
+	Simplified     bool           // for early lessons: nodes show their names instead of terms, and messages have no labels
+	HidesOverrides bool           // hides the settings of single nodes and links, which a lesson uses only to order events
+	Motionless     bool           // the run is paused, or the visitor prefers reduced motion
+	Frontier       consensus.Time // the latest moment that the visitor has seen; painters must not show later events
+	DiagramSpan    consensus.Time
+	DiagramStart   consensus.Time
 }
 
-// PickKind says what a Pick selects.
+// PickKind is the kind of thing that a Pick selects.
 type PickKind uint8
 
 // Kinds of picks.

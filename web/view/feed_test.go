@@ -44,7 +44,7 @@ func told(lines []view.Line) string {
 
 func TestStoryOfALesson(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
-	story := told(r.run.Feed(r.end(), view.FeedQuery{Before: 500}))
+	story := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}))
 	at := 0
 	for _, want := range []string{
 		"5 nodes start. There is no leader yet.\n",
@@ -113,16 +113,16 @@ func TestEveryEventHasASentence(t *testing.T) {
 
 func TestFeedRoundTheCursor(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
-	all := r.run.Feed(r.end(), view.FeedQuery{Before: 500})
+	all := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})
 	for n := 0; n <= r.run.Len(); n += 37 {
 		at := r.run.At(n)
-		lines := r.run.Feed(at, view.FeedQuery{Before: 5, After: 3})
+		lines := r.run.Feed(at, view.FeedQuery{LinesBefore: 5, LinesAfter: 3})
 		before, after := 0, 0
 		for i, l := range lines {
-			if l.After != (l.Event >= n) || l.After && i < before {
+			if l.AfterCursor != (l.Event >= n) || l.AfterCursor && i < before {
 				t.Fatalf("after %d events: line %+v", n, l)
 			}
-			if l.After {
+			if l.AfterCursor {
 				after++
 			} else {
 				before++
@@ -144,10 +144,10 @@ func TestFeedRoundTheCursor(t *testing.T) {
 			t.Errorf("after %d events: %d lines behind the cursor, want %d", n, after, want)
 		}
 	}
-	if l := r.run.Feed(r.run.At(3), view.FeedQuery{Before: 5, After: 50, Until: 250 * ms}); l[len(l)-1].T > 250*ms {
+	if l := r.run.Feed(r.run.At(3), view.FeedQuery{LinesBefore: 5, LinesAfter: 50, Until: 250 * ms}); l[len(l)-1].T > 250*ms {
 		t.Error("the feed tells what was not seen yet")
 	}
-	every := r.run.Feed(r.end(), view.FeedQuery{Before: 40, Level: view.Everything})
+	every := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 40, Level: view.Everything})
 	if len(every) != 40 || every[39].Event != r.run.Len()-1 || every[0].Event != r.run.Len()-40 {
 		t.Errorf("everything is %d lines", len(every))
 	}
@@ -185,13 +185,13 @@ func TestStepsVisitTheStory(t *testing.T) {
 	if !slices.Equal(stops, back) {
 		t.Errorf("forward %v\nback    %v", stops, back)
 	}
-	for _, l := range s.Feed(r.end(), view.FeedQuery{Before: 500}) {
+	for _, l := range s.Feed(r.end(), view.FeedQuery{LinesBefore: 500}) {
 		k, _ := slices.BinarySearch(stops, l.Event+1)
 		now := false
-		for _, m := range s.Feed(s.At(stops[k]), view.FeedQuery{Before: 30}) {
-			now = now || m.Now && m.Event == l.Event
+		for _, m := range s.Feed(s.At(stops[k]), view.FeedQuery{LinesBefore: 30}) {
+			now = now || m.InCurrentStep && m.Event == l.Event
 		}
-		if !now && l.Count == 1 && !strings.Contains(l.Text, "links") {
+		if !now && l.MergedLines == 1 && !strings.Contains(l.Text, "links") {
 			t.Errorf("no step stops at %q", l.Text)
 		}
 	}
@@ -226,7 +226,7 @@ func TestEqualLinesAreShownAsOne(t *testing.T) {
 	s := &r.run
 	lost := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Loss })
 	last := func(n int) string {
-		lines := s.Feed(s.At(n), view.FeedQuery{Before: 1})
+		lines := s.Feed(s.At(n), view.FeedQuery{LinesBefore: 1})
 		return lines[0].Text
 	}
 	if got := last(lost + 1); !strings.HasPrefix(got, "RequestVote from N1 to N") {
@@ -235,19 +235,19 @@ func TestEqualLinesAreShownAsOne(t *testing.T) {
 	if got := last(s.NextStop(lost+1, view.Story)); got != "2 messages of N1 are lost: the receivers are down." {
 		t.Errorf("both losses are told as %q", got)
 	}
-	if lines := s.Feed(s.At(lost), view.FeedQuery{After: 1}); lines[0].Text != "2 messages of N1 are lost: the receivers are down." || !lines[0].After {
+	if lines := s.Feed(s.At(lost), view.FeedQuery{LinesAfter: 1}); lines[0].Text != "2 messages of N1 are lost: the receivers are down." || !lines[0].AfterCursor {
 		t.Errorf("behind the cursor they are told as %+v", lines)
 	}
 }
 
 func TestWhyAClientAsksAgain(t *testing.T) {
 	r := newRun(t, "nodes 3\nseed 3\nat 1000ms request c1 via n1: set x 1\nat 2000ms request c1 via n2: get x\nat 2000ms cut n1 > n2\nat 2000ms cut n3 > n2\n").until(4000 * ms)
-	story := told(r.run.Feed(r.end(), view.FeedQuery{Before: 500}))
+	story := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}))
 	if !strings.Contains(story, "redirects C1 to N") || !strings.Contains(story, "C1 asks N") {
 		t.Errorf("a client that is sent on is not told in\n%s", story)
 	}
 	gone := newRun(t, "nodes 3\nseed 3\nat 900ms crash n1\nat 1000ms request c1 via n1: set x 1\n").until(2000 * ms)
-	if story := told(gone.run.Feed(gone.end(), view.FeedQuery{Before: 500})); !strings.Contains(story, "C1 got no answer in time and asks N2 for “set x 1” again.") {
+	if story := told(gone.run.Feed(gone.end(), view.FeedQuery{LinesBefore: 500})); !strings.Contains(story, "C1 got no answer in time and asks N2 for “set x 1” again.") {
 		t.Errorf("a client that waited in vain is not told in\n%s", story)
 	}
 }
@@ -259,22 +259,22 @@ func TestLitRulesAndCode(t *testing.T) {
 	i := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Rule && e.Rule == won && e.Sub == 0 })
 	_, end := s.Block(i)
 	at := s.At(end)
-	lit := s.AppliedRules(at, consensus.None)
+	lit := s.LastFiredRules(at, consensus.None)
 	noop, _ := s.Protocol.Rule("raft.noop-at-start")
 	if !lit.Has(won) || !lit.Has(noop) {
 		t.Errorf("lit are %b", lit)
 	}
-	if other := s.AppliedRules(at, 2); other.Has(won) {
+	if other := s.LastFiredRules(at, 2); other.Has(won) {
 		t.Error("N2 did not win")
 	}
-	blocks := s.Code(at, lit, true)
+	blocks := s.Pseudocode(at, lit, true)
 	lines, lits := 0, 0
 	for _, b := range blocks {
 		for _, l := range b.Lines {
 			lines++
-			if l.Lit {
+			if l.Highlighted {
 				lits++
-				if !b.Lit {
+				if !b.Highlighted {
 					t.Errorf("block %q is not lit though its line %q is", b.Title, l.Text)
 				}
 			}
@@ -285,16 +285,16 @@ func TestLitRulesAndCode(t *testing.T) {
 	}
 
 	once, _ := s.Protocol.Rule("raft.vote-once")
-	if v := s.RuleView(s.At(100), once); v.Off || v.Name != "One vote per term" || v.Protects != "Election Safety" || v.Without == "" || v.Source == "" || !v.Switchable {
+	if v := s.RuleView(s.At(100), once); v.Off || v.Name != "One vote per term" || v.Protects != "Election Safety" || v.EffectWhenOff == "" || v.Source == "" || !v.Switchable {
 		t.Errorf("the rule is explained as %+v", v)
 	}
 	if !s.RuleView(r.end(), once).Off {
 		t.Error("the rule is still on")
 	}
 	off := 0
-	for _, b := range s.Code(r.end(), 0, true) {
+	for _, b := range s.Pseudocode(r.end(), 0, true) {
 		for _, l := range b.Lines {
-			if l.Lit {
+			if l.Highlighted {
 				t.Errorf("%q is lit by nothing", l.Text)
 			}
 			if l.Off {
@@ -326,7 +326,7 @@ at 200ms operator: remove n5
 at 4s crash n3
 `).until(5000 * ms)
 	var first, repeated, afterCrash []view.Line
-	for _, l := range r.run.Feed(r.end(), view.FeedQuery{Before: 500}) {
+	for _, l := range r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}) {
 		switch {
 		case l.T < 2000*ms:
 			first = append(first, l)
@@ -346,16 +346,16 @@ func TestTheFeedShowsExactlyWhatIsAskedFor(t *testing.T) {
 	s := &newRun(t, everyAction).until(200 * ms).run
 	for _, level := range []view.Level{view.Story, view.Everything} {
 		at := s.Moment(49 * ms)
-		few := s.Feed(at, view.FeedQuery{After: 3, Level: level})
-		seen := s.Feed(at, view.FeedQuery{After: 99, Level: level, Until: 50 * ms})
-		if len(few) != 3 || len(seen) == 0 || seen[len(seen)-1].T != 50*ms || len(s.Feed(s.At(s.Len()), view.FeedQuery{After: 3, Level: level})) > 0 {
+		few := s.Feed(at, view.FeedQuery{LinesAfter: 3, Level: level})
+		seen := s.Feed(at, view.FeedQuery{LinesAfter: 99, Level: level, Until: 50 * ms})
+		if len(few) != 3 || len(seen) == 0 || seen[len(seen)-1].T != 50*ms || len(s.Feed(s.At(s.Len()), view.FeedQuery{LinesAfter: 3, Level: level})) > 0 {
 			t.Errorf("level %d: %d lines follow the cursor, and up to 50 ms these: %+v", level, len(few), seen)
 		}
 	}
 	for n := 1; n < 80; n++ {
 		first, end := s.Block(n - 1)
-		for _, l := range s.Feed(s.At(n), view.FeedQuery{Before: 9, After: 9, Level: view.Everything}) {
-			if l.Now != (l.Event >= first && l.Event < end) {
+		for _, l := range s.Feed(s.At(n), view.FeedQuery{LinesBefore: 9, LinesAfter: 9, Level: view.Everything}) {
+			if l.InCurrentStep != (l.Event >= first && l.Event < end) {
 				t.Fatalf("after %d events the line %+v is highlighted wrongly", n, l)
 			}
 		}
@@ -372,7 +372,7 @@ func TestTheCodeShowsTheRulesThatAreInUse(t *testing.T) {
 		s := &newRun(t, "nodes 3\n"+strings.Replace(setup, "at 50ms", "at 1ms timeout n1\nat 50ms", 1)+"\n").until(100 * ms).run
 		st, used := s.State(s.Len()), map[string]bool{}
 		for i, r := range s.Protocol.Rules {
-			mechanism, inUse := r.Option+r.Operation, s.InUse(st, consensus.RuleID(i+1))
+			mechanism, inUse := r.Option+r.Operation, s.IsRuleInUse(st, consensus.RuleID(i+1))
 			if mechanism == "" && !inUse {
 				t.Errorf("the basic rule %s is not in use", r.ID)
 			}
@@ -391,7 +391,7 @@ func TestAQuietPeriodHasNoEventsAndNoMessages(t *testing.T) {
 	for start, want := range map[string]bool{"301ms": true, "300ms": false} {
 		s := &newRun(t, strings.Replace(script, "301ms", start, 1)).until(1200 * ms).run
 		scale := view.NewScale(1200*ms, s)
-		if shortened := s.Timeline(100, scale, 1200*ms).Quiet; scale.Quiet(100*ms) != want || scale.Quiet(1000*ms) || (len(shortened) == 1) != want {
+		if shortened := s.Timeline(100, scale, 1200*ms).QuietXs; scale.IsQuiet(100*ms) != want || scale.IsQuiet(1000*ms) || (len(shortened) == 1) != want {
 			t.Errorf("with a request at %s the timeline is shortened at %v", start, shortened)
 		}
 	}
@@ -407,7 +407,7 @@ func TestTheLastStepOfATraceIsToldAtOnce(t *testing.T) {
 			if err := single.Add(uint32(i), []trace.Event{*whole.Event(i)}, 0, whole.Trace().Texts()); err != nil {
 				t.Fatal(err)
 			}
-			at, last := whole.At(i+1), view.FeedQuery{Before: 3}
+			at, last := whole.At(i+1), view.FeedQuery{LinesBefore: 3}
 			if at != whole.Moment(at.T) {
 				continue
 			}

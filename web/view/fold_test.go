@@ -76,12 +76,12 @@ func TestStateFromTheTraceAgreesWithTheWorld(t *testing.T) {
 				}
 				compared++
 				if n.Role != own.Role || n.Term != own.Term || n.Vote != own.Vote || n.Leader != own.Leader ||
-					n.Commit != own.Commit || n.Applied != own.Applied || int(n.Last()) != len(own.Entries) {
+					n.Commit != own.Commit || n.Applied != own.Applied || int(n.LastIndex()) != len(own.Entries) {
 					t.Fatalf("seed %d at %v: %v is %+v by the trace, %+v by its engine", seed, at, n.ID, n, own)
 				}
 				for k, e := range own.Entries {
 					c := n.Log[k]
-					if !c.Set || c.Term != e.Term || c.Client != e.Client || c.Seq != e.Seq || c.Hash != uint32(consensus.Hash(e.Command)) {
+					if !c.HasEntry || c.Term != e.Term || c.Client != e.Client || c.Seq != e.Seq || c.Hash != uint32(consensus.Hash(e.Command)) {
 						t.Fatalf("seed %d at %v: entry %d of %v is %+v by the trace, %+v by its engine", seed, at, k+1, n.ID, c, e)
 					}
 					if e.Client.IsClient() && r.run.Command(e.Client, e.Seq) != string(e.Command) {
@@ -89,7 +89,7 @@ func TestStateFromTheTraceAgreesWithTheWorld(t *testing.T) {
 					}
 				}
 				for _, p := range own.Progress {
-					if got := n.Peers[p.Peer-1]; got != (trace.Peer{Next: p.Next, Match: p.Match}) {
+					if got := n.Peers[p.Peer-1]; got != (trace.PeerProgress{Next: p.Next, Match: p.Match}) {
 						t.Fatalf("seed %d at %v: %v knows %+v of %v by the trace, %+v by its engine", seed, at, n.ID, got, p.Peer, p)
 					}
 				}

@@ -9,13 +9,13 @@ import (
 	"parley/web/texts"
 )
 
-// plainValue normalizes a typed value. It removes spaces, and replaces µ with u and a decimal comma with a point.
-var plainValue = strings.NewReplacer(" ", "", "\u00a0", "", thinSpace, "", "µ", "u", "μ", "u", ",", ".")
+// valueNormalizer removes the spaces from a typed value, and replaces µ with u and a decimal comma with a point.
+var valueNormalizer = strings.NewReplacer(" ", "", "\u00a0", "", thinSpace, "", "µ", "u", "μ", "u", ",", ".")
 
 // ParseDial reads the text in the field of a dial, as scenario.ParseDial does. If the text is
 // wrong, it returns a sentence that says why, in the language of the page.
 func ParseDial(d scenario.Dial, text string) (v int64, problem string) {
-	v, err := scenario.ParseDial(d, plainValue.Replace(text))
+	v, err := scenario.ParseDial(d, valueNormalizer.Replace(text))
 	if err == nil {
 		return v, ""
 	}
@@ -26,13 +26,13 @@ func ParseDial(d scenario.Dial, text string) (v int64, problem string) {
 	label, _ := DialLabel(d)
 	args := []string{"what", label, "min", FormatDial(d, info.Min), "max", FormatDial(d, info.Max)}
 	switch info.Unit {
-	case scenario.Share:
+	case scenario.UnitShare:
 		return 0, texts.Get("form.share-wrong", args...)
-	case scenario.Rate:
+	case scenario.UnitRate:
 		return 0, texts.Get("form.rate-wrong", args...)
-	case scenario.Speed:
+	case scenario.UnitBandwidth:
 		return 0, texts.Get("form.speed-wrong", args...)
-	case scenario.Choice:
+	case scenario.UnitChoice:
 		return 0, texts.Get("form.choice-wrong", args...)
 	}
 	return 0, texts.Get("form.span-wrong", args...)
@@ -46,7 +46,7 @@ func (s *Run) ParseOption(i int, text string) (v int64, problem string) {
 		return 0, texts.Get("form.no-dial")
 	}
 	o := &s.Protocol.Options[i]
-	v, err := scenario.ParseOption(o, plainValue.Replace(text))
+	v, err := scenario.ParseOption(o, valueNormalizer.Replace(text))
 	if err == nil {
 		return v, ""
 	}
@@ -65,8 +65,8 @@ func (s *Run) ParseOption(i int, text string) (v int64, problem string) {
 func ParamProblem(p *consensus.ParamInfo, text string) string {
 	args := []string{"what", Label(texts.Say(p.Name)), "max", strconv.FormatInt(p.Max, 10)}
 	if text == "" {
-		if p.Word != "" {
-			return "" // it may be left out
+		if p.Keyword != "" {
+			return "" // a parameter with a keyword is optional
 		}
 		return texts.Get("form.word-empty", args...)
 	}
@@ -77,7 +77,7 @@ func ParamProblem(p *consensus.ParamInfo, text string) string {
 		}
 		return ""
 	case consensus.ParamWord:
-		if strings.ContainsFunc(text, isBlank) {
+		if strings.ContainsFunc(text, isSpaceOrInvisible) {
 			return texts.Get("form.word-blank", args...)
 		}
 	}
@@ -87,8 +87,8 @@ func ParamProblem(p *consensus.ParamInfo, text string) string {
 	return ""
 }
 
-// isBlank reports whether a rune would end a word of a command, or cannot be seen in one.
-func isBlank(r rune) bool {
+// isSpaceOrInvisible reports whether a rune would end a word of a command, or cannot be seen in one.
+func isSpaceOrInvisible(r rune) bool {
 	switch r {
 	case 0x7f, 0xa0, 0x3000: // delete, no-break space, ideographic space
 		return true
@@ -103,11 +103,11 @@ func isBlank(r rune) bool {
 type Field struct {
 	Text    string
 	Dirty   bool   // being edited
-	Problem string // what is wrong with it, shown beside it
+	Problem string // what is wrong with the text; shown beside the field
 }
 
-// Check stores the state of a checkbox as the text "on" or "".
-func (f *Field) Check(on bool) {
+// SetChecked stores the state of a checkbox as the text "on" or "".
+func (f *Field) SetChecked(on bool) {
 	text := ""
 	if on {
 		text = "on"

@@ -16,7 +16,7 @@ func TestTheLimitsOfParameters(t *testing.T) {
 	}{
 		{number, "10", true}, {number, "11", false}, {number, "-1", false}, {number, "", false},
 		{consensus.ParamInfo{Kind: consensus.ParamNumber}, "11", true},
-		{consensus.ParamInfo{Kind: consensus.ParamNumber, Word: "ttl"}, "", true},
+		{consensus.ParamInfo{Kind: consensus.ParamNumber, Keyword: "ttl"}, "", true},
 		{word, "abc", true}, {word, "abcd", false},
 	} {
 		if problem := ParamProblem(&c.param, c.text); (problem == "") != c.valid {

@@ -15,8 +15,7 @@ func itoa(v int64) string { return strconv.FormatInt(v, 10) }
 // thinSpace separates groups of digits: a narrow space at which no line breaks.
 const thinSpace = "\u202f"
 
-// minus is the sign of a negative number.
-const minus = "\u2212"
+const minusSign = "\u2212"
 
 // FormatTime writes a moment in milliseconds with three decimals and digits in groups of three:
 // "1 204.567 ms". The unit and the number of decimals never change, so a running clock does not
@@ -26,9 +25,9 @@ func FormatTime(t consensus.Time) string { return FormatClock(t) + thinSpace + "
 // FormatClock is FormatTime without the unit, for columns.
 func FormatClock(t consensus.Time) string {
 	us := abs(int64(t)) / int64(consensus.Microsecond)
-	s := FormatInt(us/1000) + "." + padded(us%1000, 1000)
+	s := FormatInt(us/1000) + "." + zeroPadded(us%1000, 1000)
 	if t < 0 {
-		return minus + s
+		return minusSign + s
 	}
 	return s
 }
@@ -36,30 +35,30 @@ func FormatClock(t consensus.Time) string {
 // FormatSpan writes a duration with a suitable unit and about three significant digits:
 // "0", "250 ns", "12.5 µs", "150 ms", "1.25 s", "2 min 5 s".
 func FormatSpan(d consensus.Duration) string {
-	v := abs(int64(d))
-	var s string
+	nanos := abs(int64(d))
+	var text string
 	switch {
-	case v == 0:
+	case nanos == 0:
 		return "0"
-	case v < 1000:
-		s = itoa(v) + thinSpace + "ns"
-	case v < int64(consensus.Millisecond):
-		s = decimal(v, 1000) + thinSpace + "µs"
-	case v < int64(consensus.Second):
-		s = decimal(v, int64(consensus.Millisecond)) + thinSpace + "ms"
-	case v < 60*int64(consensus.Second):
-		s = decimal(v, int64(consensus.Second)) + thinSpace + "s"
+	case nanos < 1000:
+		text = itoa(nanos) + thinSpace + "ns"
+	case nanos < int64(consensus.Millisecond):
+		text = formatDecimal(nanos, 1000) + thinSpace + "µs"
+	case nanos < int64(consensus.Second):
+		text = formatDecimal(nanos, int64(consensus.Millisecond)) + thinSpace + "ms"
+	case nanos < 60*int64(consensus.Second):
+		text = formatDecimal(nanos, int64(consensus.Second)) + thinSpace + "s"
 	default:
-		sec := v / int64(consensus.Second)
-		s = itoa(sec/60) + thinSpace + "min"
+		sec := nanos / int64(consensus.Second)
+		text = itoa(sec/60) + thinSpace + "min"
 		if sec%60 != 0 {
-			s += " " + itoa(sec%60) + thinSpace + "s"
+			text += " " + itoa(sec%60) + thinSpace + "s"
 		}
 	}
 	if d < 0 {
-		return minus + s
+		return minusSign + text
 	}
-	return s
+	return text
 }
 
 // FormatInt writes a whole number with digits in groups of three: "1 234 567".
@@ -73,7 +72,7 @@ func FormatInt(v int64) string {
 		b = append(b, s[i])
 	}
 	if v < 0 {
-		return minus + string(b)
+		return minusSign + string(b)
 	}
 	return string(b)
 }
@@ -84,15 +83,16 @@ func FormatSize(bytes int64) string {
 	case bytes < 1<<10:
 		return itoa(bytes) + thinSpace + "B"
 	case bytes < 1<<20:
-		return decimal(bytes, 1<<10) + thinSpace + "KiB"
+		return formatDecimal(bytes, 1<<10) + thinSpace + "KiB"
 	}
-	return decimal(bytes, 1<<20) + thinSpace + "MiB"
+	return formatDecimal(bytes, 1<<20) + thinSpace + "MiB"
 }
 
 // FormatShare writes parts per million as a percentage: "0 %", "2.5 %", "100 %".
-func FormatShare(ppm int64) string { return decimal(ppm, 10_000) + thinSpace + "%" }
+func FormatShare(ppm int64) string { return formatDecimal(ppm, 10_000) + thinSpace + "%" }
 
-// FormatSkew says in a few words how a clock is wrong: "1 s ahead", "10 % slow", or "exact".
+// FormatSkew describes the error of a clock in a few words: "1 s ahead", "10 % slow", or "exact".
+// drift is in parts per million.
 func FormatSkew(offset consensus.Duration, drift int32) string {
 	var words []string
 	switch {
@@ -110,25 +110,25 @@ func FormatSkew(offset consensus.Duration, drift int32) string {
 	return cmp.Or(strings.Join(words, " · "), texts.Get("clock.exact"))
 }
 
-// decimal writes v/unit with at least three significant digits and without zeros at the end. It
+// formatDecimal writes v/unit with at least three significant digits and without zeros at the end. It
 // rounds down.
-func decimal(v, unit int64) string {
+func formatDecimal(v, unit int64) string {
 	whole, rest := v/unit, v%unit
 	s := FormatInt(whole)
-	digits := 3
+	fractionDigits := 3
 	switch {
 	case whole >= 100:
-		digits = 1
+		fractionDigits = 1
 	case whole >= 10:
-		digits = 2
+		fractionDigits = 2
 	}
-	scale := int64(math.Pow10(digits))
-	fraction := strings.TrimRight(padded(rest*scale/unit, scale), "0")
+	scale := int64(math.Pow10(fractionDigits))
+	fraction := strings.TrimRight(zeroPadded(rest*scale/unit, scale), "0")
 	return strings.TrimSuffix(s+"."+fraction, ".")
 }
 
-// padded writes v with leading zeros: "007" for a scale of 1000. The scale is a power of ten above v.
-func padded(v, scale int64) string { return itoa(scale + v)[1:] }
+// zeroPadded writes v with leading zeros: "007" for a scale of 1000. The scale is a power of ten above v.
+func zeroPadded(v, scale int64) string { return itoa(scale + v)[1:] }
 
 // Label capitalizes a name of an engine or a machine for use as a label: "Key" for "key".
 func Label(name string) string {
@@ -150,34 +150,34 @@ func FormatMillis(d consensus.Duration) string {
 	return FormatSpan(d / consensus.Millisecond * consensus.Millisecond)
 }
 
-// quoteText puts quotation marks around a text that somebody wrote. It cuts the text to a number
-// of characters and makes control characters visible.
-func quoteText(text string, limit int) string {
-	n := 0
+// quoteText puts quotation marks around a text from a user. It cuts the text to runesMax characters, and makes
+// control characters visible.
+func quoteText(text string, runesMax int) string {
+	runeCount := 0
 	for i := range text {
-		if n++; n > limit {
+		if runeCount++; runeCount > runesMax {
 			text = text[:i] + "…"
 			break
 		}
 	}
 	for i := range len(text) {
-		if text[i] < ' ' || text[i] == 0x7f {
+		if text[i] < ' ' || text[i] == 0x7f { // an ASCII control character
 			return strconv.Quote(text)
 		}
 	}
 	return "“" + text + "”"
 }
 
-// roundSpan rounds down to microseconds. Shorter times would only flicker.
-func roundSpan(d consensus.Duration) consensus.Duration {
+// truncateToMicros rounds down to microseconds. More digits would only flicker.
+func truncateToMicros(d consensus.Duration) consensus.Duration {
 	return d / consensus.Microsecond * consensus.Microsecond
 }
 
-// formatLeft formats the time left to wait. From 2 ms on it rounds up to milliseconds, because more digits would
+// formatTimeLeft formats the time left to wait. From 2 ms on it rounds up to milliseconds, because more digits would
 // flicker.
-func formatLeft(d consensus.Duration) string {
+func formatTimeLeft(d consensus.Duration) string {
 	if d >= 2*consensus.Millisecond {
 		return FormatSpan((d + consensus.Millisecond - 1) / consensus.Millisecond * consensus.Millisecond)
 	}
-	return FormatSpan(roundSpan(max(0, d)))
+	return FormatSpan(truncateToMicros(max(0, d)))
 }

@@ -9,7 +9,7 @@ import (
 )
 
 func plain(s string) string {
-	return strings.ReplaceAll(strings.ReplaceAll(s, thinSpace, " "), minus, "-")
+	return strings.ReplaceAll(strings.ReplaceAll(s, thinSpace, " "), minusSign, "-")
 }
 
 func TestFormats(t *testing.T) {
@@ -71,14 +71,14 @@ func TestSpeeds(t *testing.T) {
 			t.Errorf("speed %d is %q, want %q", c.v, got, c.want)
 		}
 	}
-	if got := SpeedDefault.Virtual(1500 * consensus.Millisecond); got != 15*consensus.Millisecond {
+	if got := SpeedDefault.VirtualDuration(1500 * consensus.Millisecond); got != 15*consensus.Millisecond {
 		t.Errorf("1.5 s at 1/100 is %v", FormatSpan(got))
 	}
-	if got := SpeedMax.Virtual(3 * consensus.Second); got != 300*consensus.Second {
+	if got := SpeedMax.VirtualDuration(3 * consensus.Second); got != 300*consensus.Second {
 		t.Errorf("3 s at 100 is %v", FormatSpan(got))
 	}
 	for v := Speed(1); v <= SpeedMax; v++ {
-		if v.Virtual(consensus.Second) <= (v - 1).Virtual(consensus.Second) {
+		if v.VirtualDuration(consensus.Second) <= (v - 1).VirtualDuration(consensus.Second) {
 			t.Errorf("speed %d is not faster than the one below", v)
 		}
 	}

@@ -34,7 +34,7 @@ func FuzzRun(f *testing.F) {
 			}
 		}
 		s := newRun()
-		s.spacing = 3
+		s.checkpointSpacing = 3
 		if s.Add(0, events, 0, []string{"", "set x <b>\x00"}) != nil {
 			if s.Len() != 0 {
 				t.Fatal("a refused frame changed the run")
@@ -54,12 +54,12 @@ func tellAll(t *testing.T, s *Run) {
 	for n := range s.Len() + 1 {
 		at := s.At(n)
 		s.Headline(at)
-		s.Feed(at, FeedQuery{Before: 9, After: 9})
-		s.Feed(at, FeedQuery{Before: 3, After: 3, Level: Everything})
+		s.Feed(at, FeedQuery{LinesBefore: 9, LinesAfter: 9})
+		s.Feed(at, FeedQuery{LinesBefore: 3, LinesAfter: 3, Level: Everything})
 		s.Violations(at, 3)
 		s.Operations(at, 9)
 		s.Metrics(at)
-		s.Code(at, s.AppliedRules(at, 1), false)
+		s.Pseudocode(at, s.LastFiredRules(at, 1), false)
 		s.RuleView(at, 1)
 		s.Announcement(n/2, n)
 		s.Announcement(n, n/2)

@@ -9,7 +9,7 @@ import (
 	"parley/web/texts"
 )
 
-// Headline says in one or two sentences what is going on at the cursor, for beginners.
+// Headline describes in one or two sentences the state of the cluster at the cursor, for beginners.
 func (s *Run) Headline(at Cursor) string {
 	if at.T == 0 {
 		at = s.Moment(0) // nodes that have not started yet are not down
@@ -20,104 +20,105 @@ func (s *Run) Headline(at Cursor) string {
 		}
 		if b.Index > 0 && b.Nodes[1].IsNode() {
 			return texts.Join(texts.Get("status.broken-at", "name", b.Name, "node", s.Name(b.Nodes[0]), "peer", s.Name(b.Nodes[1]),
-				"indexword", s.IndexWord(), "index", FormatInt(s.WholeIndex(b.Index))), s.guiltySentence(at))
+				"indexword", s.IndexWord(), "index", FormatInt(s.OriginalIndex(b.Index))), s.provenLiarsSentence(at))
 		}
 		return texts.Get("status.broken", "name", b.Name)
 	}
 	st := s.State(at.Events)
-	if lost := s.describeLostExclusion(st); lost != "" {
+	if lost := s.describeStaleWrite(st); lost != "" {
 		return lost
 	}
 	if wrong := s.wrongAnswers(at); len(wrong) > 0 {
-		e := s.Event(int(wrong[len(wrong)-1].Answer))
+		e := s.Event(int(wrong[len(wrong)-1].AnswerEvent))
 		return texts.Get("status.wrong-answer", "client", s.Name(e.Node), "command", s.Command(e.Node, e.B), "result", texts.Answer(s.Text(e.D)))
 	}
-	if s.Source.Real {
-		return s.realHeadline(st)
+	if s.Source.FromLogs {
+		return s.importedHeadline(st)
 	}
 	if s.protocol().IsByzantine() {
 		return s.byzantineHeadline(at, st)
 	}
-	return s.newCluster(at, st).headline()
+	return s.collectClusterFacts(at, st).headline()
 }
 
-// cluster holds the facts from which the headline of a run without broken promises is chosen.
-type cluster struct {
+// clusterFacts holds the facts from which the headline of a run without broken promises is chosen.
+type clusterFacts struct {
 	*Run
-	at      Cursor
+	cursor  Cursor
 	state   *trace.State
 	quorums consensus.Quorums
 
-	leader    *trace.Node    // nil if no node leads
-	term      consensus.Term // the leader's term; without a leader, the highest term
-	canCommit bool           // the leader reaches a quorum
-	needed    int            // the size of the quorum that is needed now: to commit, or else to elect a leader
+	leader     *trace.Node    // nil if no node leads
+	term       consensus.Term // the leader's term; without a leader, the highest term
+	canCommit  bool           // the leader reaches a quorum
+	quorumSize int            // the quorum to commit; without a leader, the quorum to elect one
 
-	voters, up    consensus.NodeSet
-	candidates    consensus.NodeSet // see Run.seekers
-	candidateTerm consensus.Term
-	obstacle      string          // why no candidate can win; "" if one can
-	decided       consensus.Index // the highest commit index of all nodes
+	voters, upNodes consensus.NodeSet
+	candidates      consensus.NodeSet // see Run.candidatesAndTerm
+	candidateTerm   consensus.Term
+	obstacle        string // why no candidate can win; "" if one can
+	highestCommit   consensus.Index
 
-	args []string // the placeholders that most headlines have
+	textArgs []string // the placeholders that most headlines have
 }
 
-// newCluster collects the facts about the cluster at the cursor.
-func (s *Run) newCluster(at Cursor, st *trace.State) *cluster {
-	c := &cluster{Run: s, at: at, state: st, quorums: s.Quorums(st)}
+func (s *Run) collectClusterFacts(at Cursor, st *trace.State) *clusterFacts {
+	c := &clusterFacts{Run: s, cursor: at, state: st, quorums: s.Quorums(st)}
 	term, leader := s.Leader(st)
-	c.term, c.leader, c.needed = term, st.Node(leader), c.quorums.Lead
+	c.term, c.leader, c.quorumSize = term, st.Node(leader), c.quorums.ElectionSize
 	if c.leader != nil {
-		c.canCommit, c.needed = s.canDecide(st, c.leader), c.quorums.Decide
+		c.canCommit, c.quorumSize = s.canDecide(st, c.leader), c.quorums.DecisionSize
 	}
 	c.voters = consensus.FirstNodes(len(st.Nodes))
 	if len(s.Protocol.Operations) > 0 {
 		c.voters = c.quorums.Voters()
 	}
-	c.up = nodesThat(st, func(n *trace.Node) bool { return n.Up })
-	c.candidates, c.candidateTerm = s.seekers(st)
+	c.upNodes = nodesWhere(st, func(n *trace.Node) bool { return n.Up })
+	c.candidates, c.candidateTerm = s.candidatesAndTerm(st)
 	c.obstacle = s.whyNobodyWins(st, c.candidates)
 	for i := range st.Nodes {
-		c.decided = max(c.decided, st.Nodes[i].Commit)
+		c.highestCommit = max(c.highestCommit, st.Nodes[i].Commit)
 	}
 
 	if c.leader == nil && c.candidates.Len() > 0 || c.proposersCompete() {
 		term = c.candidateTerm
 	}
-	c.args = []string{
+	c.textArgs = []string{
 		"node", s.Name(leader), "names", s.Names(c.candidates), "termword", s.TermWord(), "term", s.TermText(term),
-		"decided", FormatInt(int64(c.decided)), "down", itoa(int64(c.down())), "nodes", itoa(int64(c.voters.Len())),
-		"majority", itoa(int64(c.needed)),
+		"decided", FormatInt(int64(c.highestCommit)), "down", itoa(int64(c.votersDown())), "nodes", itoa(int64(c.voters.Len())),
+		"majority", itoa(int64(c.quorumSize)),
 	}
 	return c
 }
 
-// down returns the number of voters that are down.
-func (c *cluster) down() int { return c.voters.Minus(c.up).Len() }
+func (c *clusterFacts) votersDown() int { return c.voters.Minus(c.upNodes).Len() }
 
 // proposersCompete reports whether several nodes propose, in an algorithm without lasting leaders.
-func (c *cluster) proposersCompete() bool { return c.Protocol.Leaderless && c.candidates.Len() > 1 }
+func (c *clusterFacts) proposersCompete() bool {
+	return c.Protocol.Leaderless && c.candidates.Len() > 1
+}
 
 // quorumKey returns the key of a text, or of its variant for a quorum that is not a majority.
-func (c *cluster) quorumKey(key string) string {
-	if c.needed != c.voters.Len()/2+1 && !c.quorums.Joint() {
+func (c *clusterFacts) quorumKey(key string) string {
+	if c.quorumSize != c.voters.Len()/2+1 && !c.quorums.IsJoint() {
 		return key + "-quorum"
 	}
 	return key
 }
 
 // headline describes the most important fact about the cluster.
-func (c *cluster) headline() string {
-	if c.canCommit && !c.Protocol.Leaderless && c.candidates.Len() > 0 && isOvertaken(c.state, c.leader, c.quorums) {
+func (c *clusterFacts) headline() string {
+	hasChallenger := !c.Protocol.Leaderless && c.candidates.Len() > 0
+	if c.canCommit && hasChallenger && isOvertaken(c.state, c.leader, c.quorums) {
 		return cmp.Or(c.obstacle, texts.Get("status.passed", "node", c.Name(c.leader.ID), "termword", c.TermWord(),
 			"term", c.TermText(c.term), "names", c.Names(c.candidates), "newer", c.TermText(c.candidateTerm)))
 	}
-	if text := cmp.Or(c.describeMissingQuorum(), c.describeLeaders(c.state, c.quorums)); text != "" {
+	if text := cmp.Or(c.describeMissingQuorum(), c.describeRivalLeaders(c.state, c.quorums)); text != "" {
 		return text
 	}
 	switch {
 	case c.proposersCompete():
-		return c.fillHeadline("seeks-many", c.Protocol.Headlines.SeeksMany, c.args)
+		return c.fillHeadline("seeks-many", c.Protocol.Headlines.ManyCandidates, c.textArgs)
 	case c.leader == nil:
 		return c.describeElection()
 	case !c.canCommit:
@@ -126,103 +127,103 @@ func (c *cluster) headline() string {
 	return c.describeLeader()
 }
 
-// describeMissingQuorum says why no quorum can form. It returns "" if one can.
-func (c *cluster) describeMissingQuorum() string {
-	q, running := c.quorums, nodesThat(c.state, Runs)
-	isQuorum := q.Elects
+// describeMissingQuorum explains why no quorum can form. It returns "" if one can.
+func (c *clusterFacts) describeMissingQuorum() string {
+	q, running := c.quorums, nodesWhere(c.state, IsRunning)
+	isQuorum := q.CanElect
 	if c.leader != nil {
-		isQuorum = q.Decides
+		isQuorum = q.CanDecide
 	}
 	switch {
-	case c.isMajorityGone(c.state):
+	case c.isQuorumLostForever(c.state):
 		return texts.Get("status.gone")
-	case !isQuorum(c.up) && q.Joint():
-		return texts.Get("status.no-majority-joint", c.args...)
-	case !isQuorum(c.up):
-		return texts.Count(c.slotsKey("status.no-majority"), c.needed-c.up.Intersect(q.Among).Len(), c.args...)
+	case !isQuorum(c.upNodes) && q.IsJoint():
+		return texts.Get("status.no-majority-joint", c.textArgs...)
+	case !isQuorum(c.upNodes):
+		return texts.Count(c.slotsKey("status.no-majority"), c.quorumSize-c.upNodes.Intersect(q.Acceptors).Len(), c.textArgs...)
 	case !isQuorum(running):
-		paused := c.up.Minus(running).Intersect(c.voters)
+		paused := c.upNodes.Minus(running).Intersect(c.voters)
 		return texts.Count("status.paused-majority", paused.Len(), "names", c.Names(paused))
-	case c.canCommit || c.electable(c.state).Len() > 0:
+	case c.canCommit || c.electableNodes(c.state).Len() > 0:
 		return ""
 	case c.Members(c.state) != consensus.Membership{Voters: c.state.Founders}:
 		return texts.Get("status.no-voter")
 	}
-	return texts.Get("status.no-group", "majority", itoa(int64(q.Lead)), "nodes", itoa(int64(c.voters.Len())))
+	return texts.Get("status.no-group", "majority", itoa(int64(q.ElectionSize)), "nodes", itoa(int64(c.voters.Len())))
 }
 
-// describeElection is the headline of a cluster without a leader.
-func (c *cluster) describeElection() string {
+// describeElection returns the headline of a cluster without a leader.
+func (c *clusterFacts) describeElection() string {
 	h := &c.Protocol.Headlines
-	pollers := nodesThat(c.state, func(n *trace.Node) bool { return Runs(n) && c.Role(n.Role).Polls })
+	preCandidates := nodesWhere(c.state, func(n *trace.Node) bool { return IsRunning(n) && c.Role(n.Role).IsPreVote })
 	switch {
 	case c.obstacle != "":
 		return c.obstacle
 	case c.candidates.Len() == 1:
-		return c.fillHeadline("seeks-one", h.SeeksOne, c.args)
+		return c.fillHeadline("seeks-one", h.OneCandidate, c.textArgs)
 	case c.isSplitVote(c.state, c.candidates, c.candidateTerm):
-		split := texts.Get("status.split-vote", "majority", itoa(int64(c.quorums.Lead)))
-		return texts.Join(c.fillHeadline("seeks-many", h.SeeksMany, c.args), split)
+		split := texts.Get("status.split-vote", "majority", itoa(int64(c.quorums.ElectionSize)))
+		return texts.Join(c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs), split)
 	case c.candidates.Len() > 1:
-		return c.fillHeadline("seeks-many", h.SeeksMany, c.args)
-	case pollers.Len() > 0:
-		return cmp.Or(c.whyNobodyWins(c.state, pollers), texts.Count("status.polls", pollers.Len(), "names", c.Names(pollers)))
+		return c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs)
+	case preCandidates.Len() > 0:
+		return cmp.Or(c.whyNobodyWins(c.state, preCandidates), texts.Count("status.polls", preCandidates.Len(), "names", c.Names(preCandidates)))
 	case c.LacksRoles():
 		return texts.Get("status.no-notes")
 	case c.term == 0:
-		return c.fillHeadline("beginning", h.Beginning, c.args)
+		return c.fillHeadline("beginning", h.Beginning, c.textArgs)
 	}
-	return c.withDecided("idle", h.Idle, c.decided, c.args)
+	return c.headlineWithDecided("idle", h.Idle, c.highestCommit, c.textArgs)
 }
 
-// describeBlockedLeader says why the leader cannot commit, and which nodes can replace it.
-func (c *cluster) describeBlockedLeader() string {
+// describeBlockedLeader explains why the leader cannot commit, and which nodes can replace it.
+func (c *clusterFacts) describeBlockedLeader() string {
 	successor := ""
-	winners := c.candidates.Intersect(c.electable(c.state))
+	winners := c.candidates.Intersect(c.electableNodes(c.state))
 	if winners.Len() > 0 && c.candidateTerm > c.term && c.obstacle == "" {
 		successor = texts.Count("status.successor", winners.Len(), "names", c.Names(winners))
 	}
-	listeners := c.listeners(c.state, c.leader.ID)
-	allListen := nodesThat(c.state, Runs).Intersect(c.quorums.Voters()).Minus(listeners).Len() == 0
+	reachedNodes := c.receiversOf(c.state, c.leader.ID)
+	reachesAllVoters := nodesWhere(c.state, IsRunning).Intersect(c.quorums.Voters()).Minus(reachedNodes).Len() == 0
 	switch {
-	case !Runs(c.leader):
-		return texts.Join(texts.Get("status.paused", c.args...)+texts.Get("list.stop"), successor)
+	case !IsRunning(c.leader):
+		return texts.Join(texts.Get("status.paused", c.textArgs...)+texts.Get("list.stop"), successor)
 	case c.Protocol.Leaderless:
-		return texts.Get("status.proposer-alone", c.args...)
+		return texts.Get("status.proposer-alone", c.textArgs...)
 	case successor != "":
-		return texts.Join(texts.Get(c.quorumKey("status.cut-off"), c.args...)+texts.Get("list.stop"), successor)
-	case allListen && !c.isOn(c.state, consensus.CuresStuckLeader):
-		return texts.Get("status.deaf-stays", c.args...)
-	case c.quorums.Decides(listeners):
-		return texts.Get("status.deaf", c.args...)
+		return texts.Join(texts.Get(c.quorumKey("status.cut-off"), c.textArgs...)+texts.Get("list.stop"), successor)
+	case reachesAllVoters && !c.isOptionOn(c.state, consensus.CuresStuckLeader):
+		return texts.Get("status.deaf-stays", c.textArgs...)
+	case c.quorums.CanDecide(reachedNodes):
+		return texts.Get("status.deaf", c.textArgs...)
 	}
-	return texts.Get(c.quorumKey("status.leader-alone"), c.args...)
+	return texts.Get(c.quorumKey("status.leader-alone"), c.textArgs...)
 }
 
-// describeLeader is the headline of a cluster whose leader reaches a quorum.
-func (c *cluster) describeLeader() string {
-	leads := c.Protocol.Headlines.Leads
+// describeLeader returns the headline of a cluster whose leader reaches a quorum.
+func (c *clusterFacts) describeLeader() string {
+	leads := c.Protocol.Headlines.Leader
 	switch {
-	case c.stalledLeader(c.state, c.at.T) == c.leader.ID && !c.WritesInBackground(c.state, c.leader):
-		return texts.Get("status.stalled", c.args...)
-	case c.quorums.Joint():
-		return texts.Join(c.fillHeadline("leads", leads, c.args), texts.Get("status.joint"))
-	case c.down() > 0:
-		down := texts.Count(c.quorumKey("status.down"), c.down(), c.args...)
-		return texts.Join(c.withDecided("leads", leads, c.decided, c.args), down)
+	case c.stalledLeader(c.state, c.cursor.T) == c.leader.ID && !c.WritesInBackground(c.state, c.leader):
+		return texts.Get("status.stalled", c.textArgs...)
+	case c.quorums.IsJoint():
+		return texts.Join(c.fillHeadline("leads", leads, c.textArgs), texts.Get("status.joint"))
+	case c.votersDown() > 0:
+		down := texts.Count(c.quorumKey("status.down"), c.votersDown(), c.textArgs...)
+		return texts.Join(c.headlineWithDecided("leads", leads, c.highestCommit, c.textArgs), down)
 	}
-	if deposed := c.describeDeposal(c.at, c.leader.ID); deposed != "" {
-		return texts.Join(c.fillHeadline("leads", leads, c.args), deposed)
+	if deposed := c.describeDeposal(c.cursor, c.leader.ID); deposed != "" {
+		return texts.Join(c.fillHeadline("leads", leads, c.textArgs), deposed)
 	}
-	return c.withDecided("leads", leads, c.decided, c.args)
+	return c.headlineWithDecided("leads", leads, c.highestCommit, c.textArgs)
 }
 
-// describeLeaders says which of several leaders can commit. It returns "" when there are not several, and
+// describeRivalLeaders explains which of several leaders can commit. It returns "" if there are fewer than two, and
 // for algorithms in which several nodes may propose.
-func (s *Run) describeLeaders(st *trace.State, q consensus.Quorums) string {
+func (s *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) string {
 	var leaders []*trace.Node
 	for i := range st.Nodes {
-		if n := &st.Nodes[i]; n.Up && s.Role(n.Role).Leads {
+		if n := &st.Nodes[i]; n.Up && s.Role(n.Role).IsLeader {
 			leaders = append(leaders, n)
 		}
 	}
@@ -230,7 +231,7 @@ func (s *Run) describeLeaders(st *trace.State, q consensus.Quorums) string {
 		return ""
 	}
 	slices.SortStableFunc(leaders, func(a, b *trace.Node) int { return cmp.Compare(a.Term, b.Term) })
-	if q.Lead+q.Decide <= q.Among.Len() { // the quorums need not overlap, so two leaders can both commit
+	if q.ElectionSize+q.DecisionSize <= q.Acceptors.Len() { // the quorums need not overlap, so two leaders can both commit
 		var set consensus.NodeSet
 		for _, n := range leaders {
 			set.Add(n.ID)
@@ -241,16 +242,16 @@ func (s *Run) describeLeaders(st *trace.State, q consensus.Quorums) string {
 	for i, n := range leaders {
 		key := "status.outdated"
 		switch {
-		case !Runs(n):
+		case !IsRunning(n):
 			key = "status.paused"
-		case !s.canDecide(st, n) && q.Decide == q.Among.Len()/2+1:
+		case !s.canDecide(st, n) && q.DecisionSize == q.Acceptors.Len()/2+1:
 			key = "status.cut-off"
 		case !s.canDecide(st, n):
 			key = "status.cut-off-quorum"
 		case i == len(leaders)-1:
 			key = s.slotsKey("status.can-commit")
 		}
-		clause := texts.Get(key, "node", s.Name(n.ID), "termword", s.TermWord(), "term", s.TermText(n.Term), "majority", itoa(int64(q.Decide)))
+		clause := texts.Get(key, "node", s.Name(n.ID), "termword", s.TermWord(), "term", s.TermText(n.Term), "majority", itoa(int64(q.DecisionSize)))
 		if i == 0 {
 			clauses = clause
 		} else {
@@ -266,23 +267,23 @@ func (s *Run) describeLeaders(st *trace.State, q consensus.Quorums) string {
 
 // slotsKey returns the key of a text, or of its variant for logs that consist of slots.
 func (s *Run) slotsKey(key string) string {
-	if s.protocol().Slots {
+	if s.protocol().HasSlots {
 		return key + "-slots"
 	}
 	return key
 }
 
-// withDecided is fillHeadline, followed by the protocol's sentence about what is decided.
-func (s *Run) withDecided(name, headline string, decided consensus.Index, args []string) string {
+// headlineWithDecided is fillHeadline, followed by the protocol's sentence about what is decided.
+func (s *Run) headlineWithDecided(name, headline string, decided consensus.Index, args []string) string {
 	text := s.fillHeadline(name, headline, args)
-	if more := s.protocol().Headlines.Decided; more != "" && decided > 0 {
-		text = texts.Join(text, s.fillHeadline("decided", more, args))
+	if decidedSentence := s.protocol().Headlines.DecidedSuffix; decidedSentence != "" && decided > 0 {
+		text = texts.Join(text, s.fillHeadline("decided", decidedSentence, args))
 	}
 	return text
 }
 
-// fillHeadline fills in the placeholders of a protocol's headline. If that is "", it uses the page's text of that
-// name.
+// fillHeadline fills in the placeholders of a protocol's headline. If the protocol has none, it uses the text
+// with the key "status."+name.
 func (s *Run) fillHeadline(name, headline string, args []string) string {
 	if headline == "" {
 		headline = texts.Get("status." + name)
@@ -290,17 +291,20 @@ func (s *Run) fillHeadline(name, headline string, args []string) string {
 	return texts.Fill(texts.Say(headline), args...)
 }
 
-// seekers returns the nodes that try to become the leader, and their highest term. When terms are
+// candidatesAndTerm returns the nodes that try to become the leader, and their highest term. When terms are
 // plain numbers, only nodes with the highest term count, because the others have already lost. A
 // ballot belongs to one node, so then all of them count. In algorithms without lasting leaders,
 // nodes that propose count too.
-func (s *Run) seekers(st *trace.State) (set consensus.NodeSet, term consensus.Term) {
+func (s *Run) candidatesAndTerm(st *trace.State) (set consensus.NodeSet, term consensus.Term) {
 	hasBallots := s.Protocol.TermBase != 0
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
 		role := s.Role(n.Role)
-		seeks := role.Seeks && !role.Leads && !role.Polls || s.Protocol.Leaderless && (role.Seeks || role.Leads)
-		if !Runs(n) || !seeks || n.Term < term && !hasBallots {
+		campaigns := role.CollectsVotes && !role.IsLeader && !role.IsPreVote
+		proposes := s.Protocol.Leaderless && (role.CollectsVotes || role.IsLeader)
+		isCandidate := campaigns || proposes
+		hasLost := n.Term < term && !hasBallots
+		if !IsRunning(n) || !isCandidate || hasLost {
 			continue
 		}
 		if n.Term > term && !hasBallots {

@@ -10,55 +10,55 @@ import (
 // index holds what is computed once for each event, so that no part of the page has to search the whole trace. It is
 // built again after a fork.
 type index struct {
-	story       []storyLine
-	block       block             // the step whose events are being added
-	hasRoles    bool              // a node has changed its role or term
-	restartRule consensus.RuleID  // the rule with which a node starts
-	storyRules  consensus.RuleSet // the rules that hold back a decision or prove a lie; they always belong to the story
-	mechanisms  consensus.RuleSet // the rules of options and operations; they belong to the story unless they are routine
+	story          []storyLine
+	block          block             // the step whose events are being added
+	hasRoles       bool              // a node has changed its role or term
+	restartRule    consensus.RuleID  // the rule with which a node starts
+	storyRules     consensus.RuleSet // the rules that hold back a decision or prove a lie; they always belong to the story
+	mechanismRules consensus.RuleSet // the rules of options and operations; they belong to the story unless they are routine
 
-	sent, ended []uint32 // by send number-1: event+1 of its Send or Duplicate, and of its Deliver or Loss
-	routine     []bool   // by send number-1: nothing changed in the step that sent it
+	sendEvents, endEvents []uint32 // by send number-1: event+1 of its Send or Duplicate, and of its Deliver or Loss
+	isRoutineSend         []bool   // by send number-1: nothing changed in the step that sent it
 
-	ops           []op                           // the requests of all clients, in the order of their Invoke events
-	byClient      [consensus.ClientsMax][]uint32 // by client: indexes into ops
-	gaveUp        []uint32                       // the GiveUp events
-	refused       []uint32                       // the GiveUp events that are refusals
-	serviceWrites [consensus.ClientsMax][]uint32 // by client: the Invoke events of writes to the outside service; these are not in ops
-	clockRequests []uint32                       // the Invoke events of consensus.Clock
+	requests         []requestRecord                // the requests of all clients, in the order of their Invoke events
+	requestsByClient [consensus.ClientsMax][]uint32 // indexes into requests
+	giveUpEvents     []uint32
+	refusalEvents    []uint32                       // the GiveUp events that are refusals
+	serviceWrites    [consensus.ClientsMax][]uint32 // by client: the Invoke events of writes to the outside service
+	clockRequests    []uint32                       // the Invoke events of consensus.Clock
 
-	added []uint32          // the events that add a machine
-	risks []uint32          // the events after which a promise may be gone; see LostPromises
-	fired consensus.RuleSet // the rules that have fired
+	addedNodeEvents []uint32 // the Added events that make the cluster larger
+	riskEvents      []uint32 // events that may void a promise of the algorithm; see LostPromises
+	firedRules      consensus.RuleSet
 
-	attempts map[attempt]bool // the attempts in the story since the last fault or changed setting
+	attemptsInStory map[attempt]bool // since the last fault or changed setting
 
 	liars         liarIndex
 	quiet         quietIndex
-	spans         []span              // the periods of leaders and terms, in the order of time
-	marks         [markKinds][]uint32 // by kind of mark: its events
-	highestCommit consensus.Index     // the highest index that any node has committed
+	spans         []leaderSpan            // the periods of leaders and terms, in the order of time
+	marks         [markKindCount][]uint32 // by kind of mark: its events
+	highestCommit consensus.Index         // the highest index that any node has committed
 
 	metrics metricsIndex
 
-	ranks      map[consensus.Term]uint32 // the order in which ballots first appear; empty if terms are plain numbers
-	lastBallot consensus.Term            // the last ballot that rankBallot saw
+	ballotRanks map[consensus.Term]uint32 // the order in which ballots first appear; empty if terms are plain numbers
+	lastBallot  consensus.Term            // the last ballot that rankBallot saw
 }
 
 // newIndex returns the index of a run without events.
 func newIndex(s *Run) index {
-	x := index{spans: []span{{}}, attempts: map[attempt]bool{}, ranks: map[consensus.Term]uint32{}}
+	x := index{spans: []leaderSpan{{}}, attemptsInStory: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
 	x.restartRule, _ = s.Protocol.Rule(s.Protocol.Name + ".restart")
-	if x.liars.rule, _ = s.Protocol.Rule(s.Protocol.Byzantine.Evidence); x.liars.rule != 0 {
-		x.storyRules = x.storyRules.With(x.liars.rule)
+	if x.liars.evidenceRule, _ = s.Protocol.Rule(s.Protocol.Byzantine.EvidenceRule); x.liars.evidenceRule != 0 {
+		x.storyRules = x.storyRules.With(x.liars.evidenceRule)
 	}
 	for i := range s.Protocol.Rules {
 		if r := &s.Protocol.Rules[i]; r.Option != "" || r.Operation != "" {
-			x.mechanisms = x.mechanisms.With(consensus.RuleID(i + 1))
+			x.mechanismRules = x.mechanismRules.With(consensus.RuleID(i + 1))
 		}
 	}
 	for i := range s.Protocol.Roles {
-		if r, ok := s.Protocol.Rule(s.Protocol.Roles[i].Holds); ok {
+		if r, ok := s.Protocol.Rule(s.Protocol.Roles[i].CommitDelayRule); ok {
 			x.storyRules = x.storyRules.With(r)
 		}
 	}
@@ -68,7 +68,7 @@ func newIndex(s *Run) index {
 // add indexes event i. The head state already includes it.
 func (x *index) add(s *Run, i int, e *trace.Event) {
 	x.hasRoles = x.hasRoles || e.Kind == trace.Role || e.Kind == trace.Term
-	x.classify(s, i, e)
+	x.addToStory(s, i, e)
 	x.trackMessage(i, e)
 	x.trackRequest(i, e)
 	x.addMarks(s, i, e)
@@ -79,9 +79,9 @@ func (x *index) add(s *Run, i int, e *trace.Event) {
 	x.metrics.add(s, i, e)
 }
 
-// sentBefore reports whether a message was sent before event i.
-func (x *index) sentBefore(id uint32, i int) bool {
-	return id > 0 && int64(id) <= int64(len(x.sent)) && x.sent[id-1] > 0 && int(x.sent[id-1]) <= i
+// wasSentBefore reports whether a message was sent before event i.
+func (x *index) wasSentBefore(id uint32, i int) bool {
+	return id > 0 && int64(id) <= int64(len(x.sendEvents)) && x.sendEvents[id-1] > 0 && int(x.sendEvents[id-1]) <= i
 }
 
 // isSendNumber reports whether event i can send a message with that number. Every message has an event, so a number
@@ -91,40 +91,41 @@ func isSendNumber(id uint32, i int) bool {
 	return id > 0 && int64(id) <= int64(i)+slack
 }
 
-// trackMessage notes where messages were sent and where they ended.
+// trackMessage records the events at which a message is sent, and at which it arrives or is lost.
 func (x *index) trackMessage(i int, e *trace.Event) {
 	switch e.Kind {
 	case trace.Send, trace.Duplicate:
 		if !isSendNumber(e.ID, i) {
 			return
 		}
-		for len(x.sent) < int(e.ID) {
-			x.sent, x.ended, x.routine = append(x.sent, 0), append(x.ended, 0), append(x.routine, false)
+		for len(x.sendEvents) < int(e.ID) {
+			x.sendEvents, x.endEvents, x.isRoutineSend = append(x.sendEvents, 0), append(x.endEvents, 0), append(x.isRoutineSend, false)
 		}
-		x.sent[e.ID-1], x.ended[e.ID-1], x.routine[e.ID-1] = uint32(i)+1, 0, false
-		if e.Kind == trace.Duplicate && e.A > 0 && e.A < e.ID {
-			x.routine[e.ID-1] = x.routine[e.A-1]
+		x.sendEvents[e.ID-1], x.endEvents[e.ID-1], x.isRoutineSend[e.ID-1] = uint32(i)+1, 0, false
+		if original := e.A; e.Kind == trace.Duplicate && original > 0 && original < e.ID {
+			x.isRoutineSend[e.ID-1] = x.isRoutineSend[original-1]
 		}
 	case trace.Deliver, trace.Loss:
-		if e.ID > 0 && int(e.ID) <= len(x.sent) && x.sent[e.ID-1] > 0 && x.ended[e.ID-1] == 0 {
-			x.ended[e.ID-1] = uint32(i) + 1
+		wasSent := e.ID > 0 && int(e.ID) <= len(x.sendEvents) && x.sendEvents[e.ID-1] > 0
+		if wasSent && x.endEvents[e.ID-1] == 0 {
+			x.endEvents[e.ID-1] = uint32(i) + 1
 		}
 	}
 }
 
-// Message returns the events at which a message was sent (or copied), and at which it arrived or
+// MessageEvents returns the events at which a message was sent (or copied), and at which it arrived or
 // was lost; -1 for an event that is not in the trace.
-func (s *Run) Message(id uint32) (sent, ended int) {
-	if id == 0 || int64(id) > int64(len(s.index.sent)) {
+func (s *Run) MessageEvents(id uint32) (sent, ended int) {
+	if id == 0 || int64(id) > int64(len(s.index.sendEvents)) {
 		return -1, -1
 	}
-	return int(s.index.sent[id-1]) - 1, int(s.index.ended[id-1]) - 1
+	return int(s.index.sendEvents[id-1]) - 1, int(s.index.endEvents[id-1]) - 1
 }
 
 // IsRoutine reports whether nothing changed in the step that sent a message: it is a heartbeat, or the
 // answer to one.
 func (s *Run) IsRoutine(message uint32) bool {
-	return message > 0 && int64(message) <= int64(len(s.index.routine)) && s.index.routine[message-1]
+	return message > 0 && int64(message) <= int64(len(s.index.isRoutineSend)) && s.index.isRoutineSend[message-1]
 }
 
 // countBefore returns how many of the ascending event numbers are below n.

@@ -28,8 +28,8 @@ func (s *Run) machineTitle(g *consensus.GroupInfo) string {
 	return Label(texts.Say(g.Name))
 }
 
-// rowsMax bounds the fields of a group of the machine that are shown.
-const rowsMax = 40
+// machineRowsMax bounds the rows that are shown for one group of the state machine.
+const machineRowsMax = 40
 
 // MachineState returns the contents of a node's state machine, in the groups that the machine defines. detail holds the
 // fields that the worker has sent about the node.
@@ -38,12 +38,12 @@ func (s *Run) MachineState(detail *frame.Detail) []RowGroup {
 	for i := range s.Machine.Groups {
 		info := &s.Machine.Groups[i]
 		g := RowGroup{Title: Label(texts.Say(info.Name)), Description: texts.Say(info.Description)}
-		n := 0
+		fieldCount := 0
 		for _, f := range detail.Fields {
 			if f.Group != info.Name {
 				continue
 			}
-			if n++; n > rowsMax {
+			if fieldCount++; fieldCount > machineRowsMax {
 				continue
 			}
 			if info.Name != "" { // the values of an unnamed group are what clients wrote
@@ -51,121 +51,121 @@ func (s *Run) MachineState(detail *frame.Detail) []RowGroup {
 			}
 			g.add(f.Name, f.Value)
 		}
-		if n > rowsMax {
-			g.add("…", texts.Count("store.more", n-rowsMax))
+		if fieldCount > machineRowsMax {
+			g.add("…", texts.Count("store.more", fieldCount-machineRowsMax))
 		}
 		groups = append(groups, g)
 	}
 	return groups
 }
 
-// inspectNode fills v with the variables of a node. The id may also be that of a client or of the service.
-func (s *Run) inspectNode(v *Inspection, at Cursor, id consensus.NodeID, detail *frame.Detail) {
+// inspectNode fills in the variables of a node. The id may also be that of a client or of the service.
+func (s *Run) inspectNode(inspection *Inspection, at Cursor, id consensus.NodeID, detail *frame.Detail) {
 	st := s.State(at.Events)
 	if id == consensus.Service {
-		s.inspectService(v, st)
+		s.inspectService(inspection, st)
 		return
 	}
 	if id.IsClient() {
-		s.inspectClient(v, st, at, id)
+		s.inspectClient(inspection, st, at, id)
 		return
 	}
-	n := st.Node(id)
-	if n == nil {
-		v.Kind, v.Title = PickNothing, texts.Get("inspect.gone")
+	node := st.Node(id)
+	if node == nil {
+		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
 		return
 	}
-	if !n.Up {
-		v.Title, v.Description = texts.Get("inspect.down", "node", s.Name(id)), texts.Get("inspect.down.says", "time", s.FormatTime(n.Since))
-		if trap, ok := s.LastTrap(at.Events, id); ok && trap.T == n.Since {
-			v.Description, v.Report = trap.Headline, trap.Report
+	if !node.Up {
+		inspection.Title, inspection.Description = texts.Get("inspect.down", "node", s.Name(id)), texts.Get("inspect.down.says", "time", s.FormatTime(node.UpOrDownSince))
+		if trap, ok := s.LastTrap(at.Events, id); ok && trap.T == node.UpOrDownSince {
+			inspection.Description, inspection.TrapReport = trap.Headline, trap.Report
 		}
 	} else {
-		v.Title = texts.Get("inspect.node", "node", s.Name(id), "role", s.RoleName(n.Role))
-		v.Description = s.RoleDescription(n.Role)
+		inspection.Title = texts.Get("inspect.node", "node", s.Name(id), "role", s.RoleName(node.Role))
+		inspection.Description = s.RoleDescription(node.Role)
 	}
-	if s.LacksRoles() && n.Term == 0 && n.Last() == 0 {
-		if s.Source.Real {
-			v.Description = texts.Get("real.no-state")
+	if s.LacksRoles() && node.Term == 0 && node.LastIndex() == 0 {
+		if s.Source.FromLogs {
+			inspection.Description = texts.Get("real.no-state")
 			return
 		}
-		if n.Up {
-			v.Description = texts.Get("status.no-notes")
+		if node.Up {
+			inspection.Description = texts.Get("status.no-notes")
 		}
 	}
-	v.Groups = s.nodeVariables(n)
-	if detail != nil && n.Up {
-		v.Groups = mergeGroups(v.Groups, s.groupFields(detail.Fields, s.groupTitle("volatile")))
+	inspection.Groups = s.nodeVariables(node)
+	if detail != nil && node.Up {
+		inspection.Groups = mergeGroups(inspection.Groups, s.groupFields(detail.Fields, s.groupTitle("volatile")))
 	}
-	if !s.Source.Real {
-		v.Groups = append(v.Groups, s.timerRows(n, at), s.hostRows(n, at))
+	if !s.Source.FromLogs {
+		inspection.Groups = append(inspection.Groups, s.timerRows(node, at), s.hostRows(node, at))
 	}
-	v.Groups = append(v.Groups, s.lastEntries(n))
+	inspection.Groups = append(inspection.Groups, s.lastEntryRows(node))
 }
 
 // mergeGroups adds the fields that only the engine knows to those from the trace. If both have a field, the trace wins,
-// because it belongs to the moment that is shown. If they have no heading in common, the algorithm uses its own
-// terms, and it returns only the engine's fields.
+// because it belongs to the moment that is shown. If the two lists have no heading in common, the algorithm has a
+// vocabulary of its own, and the result is only the engine's fields.
 func mergeGroups(fromTrace, fromEngine []RowGroup) []RowGroup {
-	common := false
+	hasCommonGroup := false
 	for i := range fromTrace {
 		g := &fromTrace[i]
-		for _, extra := range fromEngine {
-			if extra.Title != g.Title {
+		for _, engineGroup := range fromEngine {
+			if engineGroup.Title != g.Title {
 				continue
 			}
-			common = common || len(g.Rows) > 0
-			own := g.Rows // empty if the group belongs to a role that the node no longer has
-			for _, r := range extra.Rows {
-				if len(own) > 0 && !slices.ContainsFunc(own, func(o Row) bool { return o.Name == r.Name }) {
+			hasCommonGroup = hasCommonGroup || len(g.Rows) > 0
+			traceRows := g.Rows // empty if the group belongs to a role that the node no longer has
+			for _, r := range engineGroup.Rows {
+				if len(traceRows) > 0 && !slices.ContainsFunc(traceRows, func(o Row) bool { return o.Name == r.Name }) {
 					g.Rows = append(g.Rows, r)
 				}
 			}
 		}
 	}
-	if !common && len(fromEngine) > 0 {
+	if !hasCommonGroup && len(fromEngine) > 0 {
 		return fromEngine
 	}
 	return fromTrace
 }
 
 // nodeVariables returns a node's variables, as far as the trace has them.
-func (s *Run) nodeVariables(n *trace.Node) []RowGroup {
+func (s *Run) nodeVariables(node *trace.Node) []RowGroup {
 	disk := RowGroup{Title: s.groupTitle("persistent")}
-	disk.add(s.fieldName("term"), s.TermText(n.Term))
+	disk.add(s.fieldName("term"), s.TermText(node.Term))
 	if s.Protocol.TermBase == 0 { // otherwise a ballot contains its owner's name, and nobody votes
-		disk.add(s.fieldName("vote"), s.Name(n.Vote))
+		disk.add(s.fieldName("vote"), s.Name(node.Vote))
 	}
-	disk.add(s.fieldName("log"), s.logSummary(n))
+	disk.add(s.fieldName("log"), s.logSummary(node))
 	members := RowGroup{Title: texts.Get("group.configuration")}
-	for i, set := range n.Members.Sets() {
-		if n.MembersIndex > 0 && set.Len() > 0 {
-			members.add(texts.Say(consensus.MembershipSets[i]), strings.Join(namesOf(*set, s.Name), ", "))
+	for i, set := range node.Members.Sets() {
+		if node.MembersIndex > 0 && set.Len() > 0 {
+			members.add(texts.Say(consensus.MembershipSetNames[i]), strings.Join(namesOf(*set, s.Name), ", "))
 		}
 	}
-	if !n.Up {
+	if !node.Up {
 		return []RowGroup{disk, members}
 	}
 	memory := RowGroup{Title: s.groupTitle("volatile")}
-	memory.add(s.fieldName("role"), s.RoleName(n.Role))
+	memory.add(s.fieldName("role"), s.RoleName(node.Role))
 	if !s.Protocol.Leaderless {
-		memory.add(s.fieldName("leader"), s.Name(n.Leader))
+		memory.add(s.fieldName("leader"), s.Name(node.Leader))
 	}
-	memory.add(s.fieldName("commit"), itoa(s.WholeIndex(n.Commit)))
-	if !s.Source.Real {
-		memory.add(s.fieldName("applied"), itoa(int64(n.Applied)))
+	memory.add(s.fieldName("commit"), itoa(s.OriginalIndex(node.Commit)))
+	if !s.Source.FromLogs {
+		memory.add(s.fieldName("applied"), itoa(int64(node.Applied)))
 	}
 	seeking := RowGroup{Title: s.groupTitle("seeking")}
-	if s.Role(n.Role).Seeks {
-		seeking.add(s.fieldName("tally"), s.Names(n.Tally))
+	if s.Role(node.Role).CollectsVotes {
+		seeking.add(s.fieldName("tally"), s.Names(node.Tally))
 	}
 	leading := RowGroup{Title: s.groupTitle("leading")}
-	for i, p := range n.Peers {
-		if peer := consensus.NodeID(i + 1); peer != n.ID && p != (trace.Peer{}) {
-			if !s.Protocol.Slots { // slots have no next index
-				leading.add(s.fieldName("next", "peer", s.Name(peer)), itoa(int64(p.Next)))
+	for i, progress := range node.Peers {
+		if peer := consensus.NodeID(i + 1); peer != node.ID && progress != (trace.PeerProgress{}) {
+			if !s.Protocol.HasSlots { // slots have no next index
+				leading.add(s.fieldName("next", "peer", s.Name(peer)), itoa(int64(progress.Next)))
 			}
-			leading.add(s.fieldName("match", "peer", s.Name(peer)), itoa(int64(p.Match)))
+			leading.add(s.fieldName("match", "peer", s.Name(peer)), itoa(int64(progress.Match)))
 		}
 	}
 	return []RowGroup{disk, members, memory, seeking, leading}
@@ -173,14 +173,14 @@ func (s *Run) nodeVariables(n *trace.Node) []RowGroup {
 
 // logSummary describes the last entry of a node's log.
 func (s *Run) logSummary(n *trace.Node) string {
-	last := n.Last()
-	for last > 0 && !n.At(last).Set { // only promised, not accepted
+	last := n.LastIndex()
+	for last > 0 && !n.At(last).HasEntry { // only promised, not accepted
 		last--
 	}
 	if last == 0 {
 		return texts.Get("log.empty")
 	}
-	return texts.Get("log.summary", "indexword", s.IndexWord(), "index", itoa(s.WholeIndex(last)),
+	return texts.Get("log.summary", "indexword", s.IndexWord(), "index", itoa(s.OriginalIndex(last)),
 		"termword", s.TermWord(), "term", s.TermText(n.At(last).Term))
 }
 
@@ -188,12 +188,13 @@ func (s *Run) logSummary(n *trace.Node) string {
 func (s *Run) timerRows(n *trace.Node, at Cursor) RowGroup {
 	g := RowGroup{Title: texts.Get("group.timers")}
 	for i, t := range n.Timers {
-		if !n.Up || !t.Running() && (i >= len(s.Protocol.Timers) || s.hasOwnEngine()) { // an own engine may never use a timer
+		mayBeUnused := i >= len(s.Protocol.Timers) || s.hasOwnEngine() // a visitor's engine need not use every timer
+		if !n.Up || !t.Running() && mayBeUnused {
 			continue
 		}
 		value := texts.Get("timer.stopped")
 		if t.Running() {
-			value = texts.Get("timer.running", "left", FormatSpan(roundSpan(max(0, t.Due-at.T))), "span", FormatSpan(roundSpan(t.Span)))
+			value = texts.Get("timer.running", "left", FormatSpan(truncateToMicros(max(0, t.Due-at.T))), "span", FormatSpan(truncateToMicros(t.Span)))
 		}
 		g.add(s.TimerName(uint8(i)), value)
 	}
@@ -205,69 +206,69 @@ func (s *Run) hostRows(n *trace.Node, at Cursor) RowGroup {
 	g := RowGroup{Title: texts.Get("group.host")}
 	switch {
 	case n.Writing:
-		g.add(texts.Get("field.disk"), texts.Get("disk.writing", "size", FormatSize(int64(n.Size)), "left", FormatSpan(roundSpan(max(0, n.Durable-at.T)))))
+		g.add(texts.Get("field.disk"), texts.Get("disk.writing", "size", FormatSize(int64(n.WriteBytes)), "left", FormatSpan(truncateToMicros(max(0, n.DurableAt-at.T)))))
 	case n.Up:
 		g.add(texts.Get("field.disk"), texts.Get("disk.idle"))
 	default:
 		g.add(texts.Get("field.disk"), texts.Get("disk.kept"))
 	}
-	if n.Offset != 0 || n.Drift != 0 {
-		g.add(texts.Get("field.clock"), FormatSkew(n.Offset, n.Drift))
+	if n.ClockOffset != 0 || n.ClockDriftPPM != 0 {
+		g.add(texts.Get("field.clock"), FormatSkew(n.ClockOffset, n.ClockDriftPPM))
 	}
-	g.add(texts.Get("field.starts"), itoa(int64(n.Starts)))
+	g.add(texts.Get("field.starts"), itoa(int64(n.BootCount)))
 	return g
 }
 
-// entriesMax bounds the entries of a log that the inspector lists.
-const entriesMax = 6
+// listedEntriesMax bounds the entries of a log that the inspector lists.
+const listedEntriesMax = 6
 
-// lastEntries describes the last entries of a node's log, the latest first.
-func (s *Run) lastEntries(n *trace.Node) RowGroup {
-	g := RowGroup{Title: texts.Get("group.log", "n", itoa(int64(min(entriesMax, n.Last()))))}
-	for i := n.Last(); i > 0 && n.Last()-i < entriesMax; i-- {
-		g.add(itoa(s.WholeIndex(i)), s.describeEntry(n, i))
+// lastEntryRows describes the last entries of a node's log, the latest first.
+func (s *Run) lastEntryRows(n *trace.Node) RowGroup {
+	g := RowGroup{Title: texts.Get("group.log", "n", itoa(int64(min(listedEntriesMax, n.LastIndex()))))}
+	for i := n.LastIndex(); i > 0 && n.LastIndex()-i < listedEntriesMax; i-- {
+		g.add(itoa(s.OriginalIndex(i)), s.describeEntry(n, i))
 	}
 	return g
 }
 
-// describeEntry describes an entry of a log.
+// describeEntry returns the command, the term and the state of entry i of a node's log, as one line.
 func (s *Run) describeEntry(n *trace.Node, i consensus.Index) string {
-	c := n.At(i)
-	if !c.Set {
+	entry := n.At(i)
+	if !entry.HasEntry {
 		return texts.Get("entry.hole")
 	}
-	state := "entry.open"
+	stateKey := "entry.open"
 	switch {
 	case n.Applied >= i:
-		state = "entry.applied"
-	case n.Commit >= i || c.Chosen:
-		state = "entry.committed"
+		stateKey = "entry.applied"
+	case n.Commit >= i || entry.Chosen:
+		stateKey = "entry.committed"
 	}
-	return texts.Get("entry.line", "command", s.CellText(c), "termword", s.TermWord(),
-		"term", s.TermText(c.Term), "state", s.text(state))
+	return texts.Get("entry.line", "command", s.CellText(entry), "termword", s.TermWord(),
+		"term", s.TermText(entry.Term), "state", s.text(stateKey))
 }
 
-// inspectClient fills v with the last request of a client.
-func (s *Run) inspectClient(v *Inspection, st *trace.State, at Cursor, id consensus.NodeID) {
-	c := st.Client(id)
-	if c == nil {
-		v.Kind, v.Title = PickNothing, texts.Get("inspect.gone")
+// inspectClient fills in the last request of a client.
+func (s *Run) inspectClient(inspection *Inspection, st *trace.State, at Cursor, id consensus.NodeID) {
+	client := st.Client(id)
+	if client == nil {
+		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
 		return
 	}
-	v.Title, v.Description = texts.Get("inspect.client", "client", s.Name(id)), texts.Get("inspect.client.says")
+	inspection.Title, inspection.Description = texts.Get("inspect.client", "client", s.Name(id)), texts.Get("inspect.client.says")
 	g := RowGroup{Title: texts.Get("group.request")}
-	if c.Seq > 0 {
-		g.add(texts.Get("field.number"), itoa(int64(c.Seq)))
-		g.add(texts.Get("field.command"), quoteText(s.Text(c.Command), commandMax))
+	if client.Seq > 0 {
+		g.add(texts.Get("field.number"), itoa(int64(client.Seq)))
+		g.add(texts.Get("field.command"), quoteText(s.Text(client.CommandTextID), commandRunesMax))
 	}
-	if c.Busy {
-		g.add(texts.Get("field.asked"), s.Name(c.Asked))
-		g.add(texts.Get("field.waiting"), FormatSpan(roundSpan(at.T-c.Since)))
+	if client.HasRequest {
+		g.add(texts.Get("field.asked"), s.Name(client.AskedNode))
+		g.add(texts.Get("field.waiting"), FormatSpan(truncateToMicros(at.T-client.InvokedAt)))
 	} else {
 		g.add(texts.Get("field.waiting"), texts.Get("word.no"))
 	}
-	if c.Pause.Running() {
-		g.add(texts.Get("field.paused"), FormatSpan(roundSpan(max(0, c.Pause.Due-at.T))))
+	if client.Pause.Running() {
+		g.add(texts.Get("field.paused"), FormatSpan(truncateToMicros(max(0, client.Pause.Due-at.T))))
 	}
-	v.Groups = append(v.Groups, g)
+	inspection.Groups = append(inspection.Groups, g)
 }

@@ -17,8 +17,8 @@ type LexiconRow struct {
 // LexiconWord is an algorithm's word for a concept.
 type LexiconWord struct {
 	Name        string // "AppendEntries"; a dash when the algorithm has no such thing
-	Description string // explains it, or why it is missing; may be ""
-	None        bool   // the algorithm has no such thing
+	Description string // explains the word, or why it is missing; may be ""
+	IsMissing   bool   // the algorithm has no such thing
 }
 
 // Lexicon compares the words of several algorithms, one row for each concept. It leaves out
@@ -27,63 +27,63 @@ func Lexicon(algorithms ...*consensus.Protocol) []LexiconRow {
 	var rows []LexiconRow
 	for _, concept := range consensus.Concepts {
 		row := LexiconRow{Concept: concept}
-		exists := false
+		hasWord := false
 		for _, p := range algorithms {
 			w := lexiconWord(p, concept)
-			exists = exists || !w.None
+			hasWord = hasWord || !w.IsMissing
 			row.Words = append(row.Words, w)
 		}
-		if exists {
+		if hasWord {
 			rows = append(rows, row)
 		}
 	}
 	return rows
 }
 
-// FilterWords returns the rows that contain a text: first those that have it in a word, then those that have it in
-// an explanation. If the text is a sentence, it also returns the rows whose words appear in it.
-func FilterWords(rows []LexiconRow, text string) []LexiconRow {
-	text = strings.ToLower(strings.TrimSpace(text))
-	if text == "" {
+// FilterWords returns the rows that contain the query: first the matches in a word, then the matches in a description.
+// If the query is a sentence, a row also matches when one of its words appears in that sentence.
+func FilterWords(rows []LexiconRow, query string) []LexiconRow {
+	query = strings.ToLower(strings.TrimSpace(query))
+	if query == "" {
 		return rows
 	}
-	isSentence := strings.Contains(text, " ")
-	appears := func(w LexiconWord) bool { return !w.None && strings.Contains(text, stem(w.Name)) }
-	var inWord, inExplanation []LexiconRow
+	isSentence := strings.Contains(query, " ")
+	appearsInQuery := func(w LexiconWord) bool { return !w.IsMissing && strings.Contains(query, stem(w.Name)) }
+	var inWord, inDescription []LexiconRow
 	for _, r := range rows {
-		names, description := r.Concept, ""
+		names, descriptions := r.Concept, ""
 		for _, w := range r.Words {
-			names, description = names+"\n"+w.Name, description+"\n"+w.Description
+			names, descriptions = names+"\n"+w.Name, descriptions+"\n"+w.Description
 		}
-		if strings.Contains(strings.ToLower(names), text) || isSentence && slices.ContainsFunc(r.Words, appears) {
+		if strings.Contains(strings.ToLower(names), query) || isSentence && slices.ContainsFunc(r.Words, appearsInQuery) {
 			inWord = append(inWord, r)
-		} else if strings.Contains(strings.ToLower(description), text) {
-			inExplanation = append(inExplanation, r)
+		} else if strings.Contains(strings.ToLower(descriptions), query) {
+			inDescription = append(inDescription, r)
 		}
 	}
-	return append(inWord, inExplanation...)
+	return append(inWord, inDescription...)
 }
 
-// stem returns a word without its ending, so that "leads" is found with "leader". It cuts off at most four characters,
-// and keeps at least four.
+// stem returns a word without its ending, so that "leads" is found with "leader".
 func stem(word string) string {
-	if runes := []rune(word); len(runes) > 4 && !strings.Contains(word, " ") {
-		word = string(runes[:max(4, len(runes)-4)])
+	const stemMin, endingMax = 4, 4 // in characters
+	if runes := []rune(word); len(runes) > stemMin && !strings.Contains(word, " ") {
+		word = string(runes[:max(stemMin, len(runes)-endingMax)])
 	}
 	return strings.ToLower(word)
 }
 
 // lexiconWord returns an algorithm's word for a concept.
 func lexiconWord(p *consensus.Protocol, concept string) LexiconWord {
-	w := LexiconWord{Name: texts.Get("lexicon.none"), None: true}
+	w := LexiconWord{Name: texts.Get("lexicon.none"), IsMissing: true}
 	for i := range p.Words {
-		v := &p.Words[i]
-		if v.Concept != concept {
+		info := &p.Words[i]
+		if info.Concept != concept {
 			continue
 		}
-		w.Description = texts.Say(v.Description)
-		if v.Name != "" {
-			w.Name, w.None = texts.Say(v.Name), false
+		w.Description = texts.Say(info.Description)
+		if info.Name != "" {
+			w.Name, w.IsMissing = texts.Say(info.Name), false
 		}
 	}
 	return w

@@ -26,7 +26,7 @@ func TestTheLegendJoinsTheWordsOfThePapers(t *testing.T) {
 			t.Fatalf("row %d is %+v", i, row)
 		}
 		for k, w := range row.Words {
-			if basic := i <= slices.Index(consensus.Concepts[:], consensus.ConceptRoundTrips); w.Name == "" || w.Description == "" && (basic || !w.None) {
+			if basic := i <= slices.Index(consensus.Concepts[:], consensus.ConceptRoundTrips); w.Name == "" || w.Description == "" && (basic || !w.IsMissing) {
 				t.Errorf("%s says nothing of %q", protocols[k].Name, row.Concept)
 			}
 		}
@@ -39,7 +39,7 @@ func TestTheLegendJoinsTheWordsOfThePapers(t *testing.T) {
 		consensus.ConceptDetector:    {"election timeout", "failure detector", "–"},
 	} {
 		for k, name := range want {
-			if got := at[concept].Words[k]; got.Name != name || got.None != (name == "–") {
+			if got := at[concept].Words[k]; got.Name != name || got.IsMissing != (name == "–") {
 				t.Errorf("%s: %s calls it %q, want %q", concept, protocols[k].Name, got.Name, name)
 			}
 		}
@@ -60,7 +60,7 @@ func TestTheLegendJoinsTheWordsOfThePapers(t *testing.T) {
 		t.Errorf("algorithms without words have a legend: %+v", rows)
 	}
 	one := &consensus.Protocol{Words: []consensus.Word{{Concept: consensus.ConceptNoOp, Name: "nop"}}}
-	if rows := view.Lexicon(one, &consensus.Protocol{}); len(rows) != 1 || rows[0].Words[0].Name != "nop" || !rows[0].Words[1].None {
+	if rows := view.Lexicon(one, &consensus.Protocol{}); len(rows) != 1 || rows[0].Words[0].Name != "nop" || !rows[0].Words[1].IsMissing {
 		t.Errorf("only one of them has a word: %+v", rows)
 	}
 }

@@ -12,24 +12,24 @@ import (
 // ruleSetSize is the highest rule number that a consensus.RuleSet can hold.
 const ruleSetSize = 64
 
-// trackMechanisms notes added machines, rules that fire, and events that put a promise at risk.
+// trackMechanisms records added nodes, rules that fire, and events that put a promise at risk.
 func (x *index) trackMechanisms(s *Run, i int, e *trace.Event) {
 	switch {
-	case e.Kind == trace.Added && len(s.head.Nodes) > len(s.checkpoints[0].Nodes)+len(x.added):
-		x.added = append(x.added, uint32(i))
+	case e.Kind == trace.Added && len(s.head.Nodes) > len(s.checkpoints[0].Nodes)+len(x.addedNodeEvents):
+		x.addedNodeEvents = append(x.addedNodeEvents, uint32(i))
 	case e.Kind == trace.Rule && e.Rule > 0 && e.Rule <= ruleSetSize:
-		x.fired = x.fired.With(e.Rule)
+		x.firedRules = x.firedRules.With(e.Rule)
 	case e.Kind == trace.TimerFire && e.ID > 0: // an action made the timer expire early
 		if _, leader := s.Leader(s.head); leader != consensus.None { // without a leader there is no lease to break
-			x.risks = append(x.risks, uint32(i))
+			x.riskEvents = append(x.riskEvents, uint32(i))
 		}
 	case e.Kind == trace.Clock, e.Kind == trace.Operate:
-		x.risks = append(x.risks, uint32(i))
+		x.riskEvents = append(x.riskEvents, uint32(i))
 	}
 }
 
-// attempt is a rule of an option that fired at or about a node outside the configuration. A removed node does not
-// know that it was removed, so it asks for pre-votes again after each timeout.
+// attempt is one firing of an option's rule that involves a node outside the configuration. Attempts repeat: a removed
+// node does not know that it was removed, so it asks for pre-votes again after each timeout.
 type attempt struct {
 	rule           consensus.RuleID
 	outcome        uint8
@@ -37,12 +37,12 @@ type attempt struct {
 	term, peerTerm consensus.Term
 }
 
-// repeatsAttempt reports whether the block only repeats attempts that are in the story already. If remember is set,
-// it notes new attempts.
-func (x *index) repeatsAttempt(s *Run, remember bool) bool {
+// repeatsAttempt reports whether the current block only repeats attempts that are in the story already. If recordNew is
+// set, it also records the attempts that are new.
+func (x *index) repeatsAttempt(s *Run, recordNew bool) bool {
 	b := &x.block
-	repeats := len(b.pending) > 0 && b.class <= ClassElection
-	for _, i := range b.pending {
+	repeats := len(b.pendingEvents) > 0 && b.class <= ClassElection
+	for _, i := range b.pendingEvents {
 		e := s.Event(int(i))
 		if r := s.rule(e.Rule); e.Kind != trace.Rule || r == nil || r.Option == "" {
 			return false
@@ -55,9 +55,9 @@ func (x *index) repeatsAttempt(s *Run, remember bool) bool {
 		if peer != nil {
 			a.peerTerm = peer.Term
 		}
-		repeats = repeats && x.attempts[a]
-		if remember {
-			x.attempts[a] = true
+		repeats = repeats && x.attemptsInStory[a]
+		if recordNew {
+			x.attemptsInStory[a] = true
 		}
 	}
 	return repeats
@@ -65,19 +65,19 @@ func (x *index) repeatsAttempt(s *Run, remember bool) bool {
 
 // WritesInBackground reports whether a node handles input while its disk writes.
 func (s *Run) WritesInBackground(st *trace.State, n *trace.Node) bool {
-	return s.Role(n.Role).Leads && s.isOn(st, consensus.CuresSlowDisk)
+	return s.Role(n.Role).IsLeader && s.isOptionOn(st, consensus.CuresSlowDisk)
 }
 
-// Standing returns the name of the symbol for a node that is not a plain voter of the configuration in force, or "".
+// MembershipSymbol returns the name of the symbol for a node, or "" for a plain voter of the configuration in force.
 // An "unaware" node was removed, but is still a voter in its own configuration.
-func (s *Run) Standing(st *trace.State, n *trace.Node) string {
+func (s *Run) MembershipSymbol(st *trace.State, n *trace.Node) string {
 	if s.isAddedService(n.ID) {
 		return "service"
 	}
 	m := s.Members(st)
 	kind := m.Kind(n.ID)
-	assumed := s.Source.Real && n.MembersIndex == 0 // the trace has not said what its configuration is
-	if kind == consensus.NonMember && n.Members.Votes(n.ID) && !assumed {
+	isConfigAssumed := s.Source.FromLogs && n.MembersIndex == 0 // the trace does not contain the node's configuration
+	if kind == consensus.NonMember && n.Members.HasVote(n.ID) && !isConfigAssumed {
 		return "unaware"
 	}
 	return [...]string{consensus.NonMember: "outside", consensus.Learner: "learner", consensus.Witness: "witness", consensus.Voter: ""}[kind]
@@ -86,32 +86,35 @@ func (s *Run) Standing(st *trace.State, n *trace.Node) string {
 // isAddedService reports whether a node in the trace of a real system is a service that the members use.
 func (s *Run) isAddedService(id consensus.NodeID) bool {
 	i := int(id) - 1 - s.Setup.Nodes
-	return i >= 0 && i < len(s.index.added) && s.Event(int(s.index.added[i])).Sub == trace.AddedService
+	return i >= 0 && i < len(s.index.addedNodeEvents) && s.Event(int(s.index.addedNodeEvents[i])).Sub == trace.AddedService
 }
 
 // describeOperations names the operations in the text of an action, with the labels of the menu.
 func (s *Run) describeOperations(text string) string {
 	operations, _ := (&scenario.Action{Text: text}).Operations(s.Protocol)
-	var all []string
+	var labels []string
 	for _, o := range operations {
 		label := texts.Say(s.Protocol.Operations[o.Kind].Label)
 		if o.Node != consensus.None {
 			label = texts.Get("event.operation", "label", label, "node", s.Name(o.Node))
 		}
-		all = append(all, label)
+		labels = append(labels, label)
 	}
-	return List(all)
+	return List(labels)
 }
 
-// InUse reports whether a rule matters in this run: it belongs to the basic algorithm, it is switched off, its option
-// is on, or it has fired. All rules of an option or an operation are in use when the first of them has fired.
-func (s *Run) InUse(st *trace.State, id consensus.RuleID) bool {
+// IsRuleInUse reports whether a rule matters in this run: it belongs to the basic algorithm, it is switched off, its
+// option is on, or it has fired. All rules of an option or an operation are in use when their first rule has fired.
+func (s *Run) IsRuleInUse(st *trace.State, id consensus.RuleID) bool {
 	r := s.rule(id)
-	if !s.index.mechanisms.Has(id) || st.Off.Has(id) || s.Option(st, s.OptionNamed(r.Option)) != 0 || s.index.fired.Has(id) {
+	if isBasic := !s.index.mechanismRules.Has(id); isBasic || st.RulesOff.Has(id) {
 		return true
 	}
-	first := slices.IndexFunc(s.Protocol.Rules, func(o consensus.Rule) bool {
+	if isOptionOn := s.Option(st, s.OptionIndex(r.Option)) != 0; isOptionOn || s.index.firedRules.Has(id) {
+		return true
+	}
+	firstOfMechanism := slices.IndexFunc(s.Protocol.Rules, func(o consensus.Rule) bool {
 		return o.Option == r.Option && (r.Option != "" || o.Operation == r.Operation)
 	})
-	return s.index.fired.Has(consensus.RuleID(first + 1))
+	return s.index.firedRules.Has(consensus.RuleID(firstOfMechanism + 1))
 }

@@ -41,7 +41,7 @@ func TestHeadlinesAreTrueWithAllMechanisms(t *testing.T) {
 		for _, n := range st.Nodes {
 			sentences = append(sentences, s.WaitsFor(r.end(), view.Pick{Node: n.ID})...)
 		}
-		for _, line := range s.Feed(r.end(), view.FeedQuery{Before: 500}) {
+		for _, line := range s.Feed(r.end(), view.FeedQuery{LinesBefore: 500}) {
 			sentences = append(sentences, line.Text)
 		}
 		if text := strings.Join(sentences, "\n"); strings.ContainsAny(text, "{‹") {
@@ -51,7 +51,7 @@ func TestHeadlinesAreTrueWithAllMechanisms(t *testing.T) {
 		via := max(leader, 1)
 		later := newRun(t, script+fmt.Sprintf("at 1.5s request c1 via n%d: set x 1\n", via)).until(3 * consensus.Second)
 		commits := false
-		for i := later.run.Before(1500 * ms); i < later.run.Len(); i++ {
+		for i := later.run.CountEventsUntil(1500 * ms); i < later.run.Len(); i++ {
 			commits = commits || later.run.Event(i).Kind == trace.Answer
 		}
 		for _, words := range hopeless {
@@ -83,7 +83,7 @@ func TestFeedTellsWhatMechanismsDo(t *testing.T) {
 		"crash n3\nat 200ms operator: transfer n3": "N1 gives up handing over to N3",
 	} {
 		r := newRun(t, "nodes 3\nat 1ms timeout n1\nat 50ms "+script+"\n").until(1000 * ms)
-		feed := r.run.Feed(r.end(), view.FeedQuery{Before: 500})
+		feed := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})
 		if !slices.ContainsFunc(feed, func(l view.Line) bool { return strings.Contains(l.Text, sentence) }) {
 			t.Errorf("%s: the feed lacks %q", script, sentence)
 		}

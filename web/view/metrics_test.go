@@ -33,10 +33,10 @@ func (o slow) messages(v *view.Metrics) {
 		switch {
 		case !between(e):
 		case e.Kind == trace.Send:
-			v.Sent++
-			v.Bytes += int(e.C)
+			v.MessagesSent++
+			v.BytesSent += int(e.C)
 		case e.Kind == trace.Loss:
-			v.Lost++
+			v.MessagesLost++
 		}
 	})
 }
@@ -62,7 +62,7 @@ func (o slow) decisions() (all []made) {
 		if e.Kind == trace.Chosen {
 			from = consensus.Index(e.A)
 		}
-		for at := from; at <= consensus.Index(e.A) && at <= node.Last(); at++ {
+		for at := from; at <= consensus.Index(e.A) && at <= node.LastIndex(); at++ {
 			if known[at] {
 				continue
 			}
@@ -135,8 +135,8 @@ func (o slow) sent(id uint32, i int) int {
 
 func (o slow) metrics() view.Metrics {
 	v := view.Metrics{
-		T: o.at, FirstLeader: -1, FirstDecision: -1, Leaderless: -1, Commit: -1, Median: -1, Worst: -1,
-		Fault: -1, LeaderAfter: -1, DecisionAfter: -1, ServedAgainIn: -1, AskedAfter: -1, NoticedAfter: -1,
+		T: o.at, FirstLeaderAt: -1, FirstDecisionAt: -1, LeaderlessTime: -1, CommitLatency: -1, MedianLatency: -1, WorstLatency: -1,
+		FaultAt: -1, LeaderAfter: -1, DecisionAfter: -1, ServedAfter: -1, LastSentAfter: -1, NoticedAfter: -1,
 	}
 	o.messages(&v)
 	all := o.decisions()
@@ -147,7 +147,7 @@ func (o slow) metrics() view.Metrics {
 			v.Commands++
 		}
 		if i == 0 {
-			v.FirstDecision = o.run.Event(m.event).T
+			v.FirstDecisionAt = o.run.Event(m.event).T
 		}
 		if m.hops > 0 && len(all) <= 100 {
 			hops = append(hops, m.hops)
@@ -170,7 +170,7 @@ func (o slow) metrics() view.Metrics {
 		}
 	}
 	if slices.Sort(since); len(since) > 0 {
-		v.Commit = since[(len(since)-1)/2]
+		v.CommitLatency = since[(len(since)-1)/2]
 	}
 	o.clients(&v)
 	o.leaders(&v)
@@ -191,9 +191,9 @@ func (o slow) clients(v *view.Metrics) {
 				unserved = e.T
 			}
 		case trace.Answer:
-			v.Done++
+			v.Answered++
 			took = append(took, e.T-since[e.Node])
-			v.Outage = max(v.Outage, e.T-unserved)
+			v.LongestOutage = max(v.LongestOutage, e.T-unserved)
 			waiting--
 			if unserved = e.T; waiting == 0 {
 				unserved = -1
@@ -204,11 +204,11 @@ func (o slow) clients(v *view.Metrics) {
 		}
 	})
 	if unserved >= 0 {
-		v.Outage = max(v.Outage, v.T-unserved)
+		v.LongestOutage = max(v.LongestOutage, v.T-unserved)
 	}
 	if n := len(took); n > 0 {
 		slices.Sort(took)
-		v.Median, v.Worst = took[(n-1)/2], took[n-1]
+		v.MedianLatency, v.WorstLatency = took[(n-1)/2], took[n-1]
 	}
 }
 
@@ -223,15 +223,15 @@ func (o slow) can(n int) (led, could bool) {
 		for k := range st.Nodes {
 			b := &st.Nodes[k]
 			linked := a == b || b.Up && !st.Partitioned(a.ID, b.ID) && !st.Cuts[a.ID].Has(b.ID) && !st.Cuts[b.ID].Has(a.ID)
-			if q.Among.Has(b.ID) && linked {
+			if q.Acceptors.Has(b.ID) && linked {
 				reach++
 			}
 		}
 		if !a.Up {
 			continue
 		}
-		could = could || reach >= q.Lead
-		led = led || o.run.Protocol.Roles[a.Role].Leads && reach >= q.Decide
+		could = could || reach >= q.ElectionSize
+		led = led || o.run.Protocol.Roles[a.Role].IsLeader && reach >= q.DecisionSize
 	}
 	return led, could
 }
@@ -240,12 +240,12 @@ func (o slow) leaders(v *view.Metrics) {
 	if o.run.Protocol.Leaderless {
 		return
 	}
-	v.Leaderless = 0
+	v.LeaderlessTime = 0
 	for i := range o.n {
 		e := o.run.Event(i)
-		if e.Kind == trace.Role && o.run.Protocol.Roles[e.Sub].Leads {
-			if v.Elections++; v.FirstLeader < 0 {
-				v.FirstLeader = e.T
+		if e.Kind == trace.Role && o.run.Protocol.Roles[e.Sub].IsLeader {
+			if v.Elections++; v.FirstLeaderAt < 0 {
+				v.FirstLeaderAt = e.T
 			}
 		}
 		until := o.at
@@ -254,7 +254,7 @@ func (o slow) leaders(v *view.Metrics) {
 		}
 		if until > e.T {
 			if led, could := o.can(i + 1); !led && could {
-				v.Leaderless += until - e.T
+				v.LeaderlessTime += until - e.T
 			}
 		}
 	}
@@ -279,17 +279,17 @@ func (o slow) fault(v *view.Metrics, all []made) {
 	if last < 0 {
 		return
 	}
-	v.Fault = o.run.Event(last).T
+	v.FaultAt = o.run.Event(last).T
 	for n := last + 1; n <= o.n && !o.run.Protocol.Leaderless; n++ {
 		if led, _ := o.can(n); led {
-			v.LeaderAfter = o.run.Event(n-1).T - v.Fault
+			v.LeaderAfter = o.run.Event(n-1).T - v.FaultAt
 			break
 		}
 	}
 	v.NoticedAfter = v.LeaderAfter
 	for i := last + 1; i < o.n && !o.run.Protocol.Leaderless; i++ {
-		if e := o.run.Event(i); e.Kind == trace.Role && o.run.Protocol.Roles[e.Sub].Seeks {
-			if t := e.T - v.Fault; v.LeaderAfter < 0 || t < v.LeaderAfter {
+		if e := o.run.Event(i); e.Kind == trace.Role && o.run.Protocol.Roles[e.Sub].CollectsVotes {
+			if t := e.T - v.FaultAt; v.LeaderAfter < 0 || t < v.LeaderAfter {
 				v.NoticedAfter = t
 			}
 			break
@@ -299,10 +299,10 @@ func (o slow) fault(v *view.Metrics, all []made) {
 		if m.event <= last || !m.took {
 			continue
 		}
-		v.DecisionAfter = o.run.Event(m.event).T - v.Fault
+		v.DecisionAfter = o.run.Event(m.event).T - v.FaultAt
 		for i := m.event + 1; i < o.n; i++ {
 			if e := o.run.Event(i); e.Kind == trace.Answer {
-				v.ServedAgainIn = e.T - v.Fault
+				v.ServedAfter = e.T - v.FaultAt
 				asked := e.T
 				for k := i; k >= 0; k-- {
 					if a := o.run.Event(k); a.Node == e.Node && (a.Kind == trace.Retry || a.Kind == trace.Invoke) {
@@ -310,7 +310,7 @@ func (o slow) fault(v *view.Metrics, all []made) {
 						break
 					}
 				}
-				v.AskedAfter = max(0, asked-v.Fault)
+				v.LastSentAfter = max(0, asked-v.FaultAt)
 				break
 			}
 		}
@@ -336,14 +336,14 @@ func TestMetricsAgreeWithSlowOnes(t *testing.T) {
 					at = s.Moment(consensus.Time(r.Below(int64(s.End()) + 1)))
 				}
 				got, want := s.Metrics(at), slow{t, s, at.Events, at.T}.metrics()
-				want.Jitter, want.Chance = got.Jitter, got.Chance                        // TestChanceOfARun has them
-				want.Nodes, want.Crashes, want.Liars = got.Nodes, got.Crashes, got.Liars // the page's test of Compare has them
+				want.Jitter, want.ElectionNoise = got.Jitter, got.ElectionNoise                                              // TestChanceOfARun has them
+				want.Nodes, want.ToleratedCrashes, want.ToleratedLiars = got.Nodes, got.ToleratedCrashes, got.ToleratedLiars // the page's test of Compare has them
 				if got != want {
 					t.Fatalf("seed %d, after %d of %d events:\n got %+v\nwant %+v", seed, at.Events, s.Len(), got, want)
 				}
 				compared++
 				hops += got.Hops
-				if got.ServedAgainIn >= 0 {
+				if got.ServedAfter >= 0 {
 					faults++
 				}
 			}
@@ -406,20 +406,20 @@ func find(t *testing.T, rows []view.Comparison, key string) view.Comparison {
 // A small run whose numbers can be counted by hand.
 func TestMetricsOfASmallRun(t *testing.T) {
 	r := newRun(t, "nodes 3\nclients 1\nseed 1\nat 700ms crash n2\nat 700ms crash n3\n")
-	if none := r.run.Metrics(r.run.At(0)); none.FirstLeader != -1 || none.Median != -1 || none.Leaderless != 0 || none.Sent != 0 {
+	if none := r.run.Metrics(r.run.At(0)); none.FirstLeaderAt != -1 || none.MedianLatency != -1 || none.LeaderlessTime != 0 || none.MessagesSent != 0 {
 		t.Errorf("before anything happened: %+v", none)
 	}
 	r.until(600 * ms)
 	lead := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Role && e.Sub == 2 })
 	first := r.run.Event(lead).T
 	f := r.run.Metrics(r.end())
-	if f.FirstLeader != first || f.Leaderless != first || f.Elections != 1 || f.Fault != -1 || f.Done != 0 {
+	if f.FirstLeaderAt != first || f.LeaderlessTime != first || f.Elections != 1 || f.FaultAt != -1 || f.Answered != 0 {
 		t.Errorf("a leader since %v: %+v", first, f)
 	}
 	// Two of three nodes are down: the leader cannot decide anything, and no other node could.
 	r.until(1500 * ms)
 	f = r.run.Metrics(r.end())
-	if f.Leaderless != first || f.Fault != 700*ms || f.LeaderAfter != -1 || f.DecisionAfter != -1 {
+	if f.LeaderlessTime != first || f.FaultAt != 700*ms || f.LeaderAfter != -1 || f.DecisionAfter != -1 {
 		t.Errorf("two of three are down: %+v", f)
 	}
 }
@@ -427,10 +427,10 @@ func TestMetricsOfASmallRun(t *testing.T) {
 // Each metric has a name and an explanation, missing values are written as dashes, and the better
 // value of two runs is marked.
 func TestMetricsAreCompared(t *testing.T) {
-	good := view.Metrics{T: consensus.Second, Sent: 100, Commands: 10, Decisions: 11, Hops: 2, FirstLeader: 100 * ms, FirstDecision: 110 * ms,
-		Leaderless: 100 * ms, Commit: 8 * ms, Done: 10, Median: 10 * ms, Worst: 30 * ms, Fault: -1, LeaderAfter: -1, AskedAfter: -1, DecisionAfter: -1, ServedAgainIn: -1}
+	good := view.Metrics{T: consensus.Second, MessagesSent: 100, Commands: 10, Decisions: 11, Hops: 2, FirstLeaderAt: 100 * ms, FirstDecisionAt: 110 * ms,
+		LeaderlessTime: 100 * ms, CommitLatency: 8 * ms, Answered: 10, MedianLatency: 10 * ms, WorstLatency: 30 * ms, FaultAt: -1, LeaderAfter: -1, LastSentAfter: -1, DecisionAfter: -1, ServedAfter: -1}
 	bad := good
-	bad.Hops, bad.FirstLeader, bad.Leaderless, bad.Done, bad.Median, bad.Sent = 4, 200*ms, -1, 9, 10*ms+500, 200
+	bad.Hops, bad.FirstLeaderAt, bad.LeaderlessTime, bad.Answered, bad.MedianLatency, bad.MessagesSent = 4, 200*ms, -1, 9, 10*ms+500, 200
 	for _, c := range view.Compare(good, bad) {
 		want := map[string]int{"round-trips": -1, "first-leader": -1, "done": -1, "messages-each": -1}[c.Key]
 		if c.Better != want {
@@ -446,21 +446,21 @@ func TestMetricsAreCompared(t *testing.T) {
 		}
 	}
 	// Within the noise no value is better.
-	good.Jitter, good.Chance, bad.Chance = ms, 100*ms, 50*ms
-	bad.FirstLeader, bad.Done, bad.Median = 199*ms, 100, 11*ms
-	good.Done = 96
+	good.Jitter, good.ElectionNoise, bad.ElectionNoise = ms, 100*ms, 50*ms
+	bad.FirstLeaderAt, bad.Answered, bad.MedianLatency = 199*ms, 100, 11*ms
+	good.Answered = 96
 	for _, key := range []string{"first-leader", "done", "median"} {
 		if c := find(t, view.Compare(good, bad), key); c.Better != 0 || c.A == c.B {
 			t.Errorf("%s: %s and %s: %d is better, but the difference is noise", key, c.A, c.B, c.Better)
 		}
 	}
-	bad.FirstLeader, bad.Done, bad.Median = 201*ms, 110, 12*ms
+	bad.FirstLeaderAt, bad.Answered, bad.MedianLatency = 201*ms, 110, 12*ms
 	for _, key := range []string{"first-leader", "done", "median"} {
 		if c := find(t, view.Compare(good, bad), key); c.Better == 0 {
 			t.Errorf("%s: %s and %s are called the same", key, c.A, c.B)
 		}
 	}
-	none := view.Metrics{FirstLeader: -1, FirstDecision: -1, Leaderless: -1, Commit: -1, Median: -1, Worst: -1, LeaderAfter: -1, AskedAfter: -1, DecisionAfter: -1, ServedAgainIn: -1}
+	none := view.Metrics{FirstLeaderAt: -1, FirstDecisionAt: -1, LeaderlessTime: -1, CommitLatency: -1, MedianLatency: -1, WorstLatency: -1, LeaderAfter: -1, LastSentAfter: -1, DecisionAfter: -1, ServedAfter: -1}
 	dashes := 0
 	for _, row := range view.Compare(none, none) {
 		if row.A == texts.Get("metric.none") {
@@ -480,8 +480,10 @@ func TestMetricsAreCompared(t *testing.T) {
 // A difference counts only if it exceeds the noise of both runs, whichever side has more of it.
 func TestTheNoisierRunDecidesWhatIsNoise(t *testing.T) {
 	for key, metrics := range map[string]func(value, noise consensus.Duration) view.Metrics{
-		"first-leader": func(v, noise consensus.Duration) view.Metrics { return view.Metrics{FirstLeader: v, Chance: noise} },
-		"median":       func(v, noise consensus.Duration) view.Metrics { return view.Metrics{Median: v, Jitter: noise} },
+		"first-leader": func(v, noise consensus.Duration) view.Metrics {
+			return view.Metrics{FirstLeaderAt: v, ElectionNoise: noise}
+		},
+		"median": func(v, noise consensus.Duration) view.Metrics { return view.Metrics{MedianLatency: v, Jitter: noise} },
 	} {
 		for _, noise := range [][2]consensus.Duration{{10 * ms, ms}, {ms, 10 * ms}} {
 			for gap, want := range map[consensus.Duration]int{-11 * ms: 1, -10 * ms: 0, 10 * ms: 0, 11 * ms: -1} {
@@ -527,8 +529,8 @@ func BenchmarkMetrics(b *testing.B) {
 func TestChanceOfARun(t *testing.T) {
 	r := newRun(t, "nodes 3\njitter 4ms\noption election-timeout-min 100ms\noption election-timeout-max 130ms\nat 300ms option election-timeout-max 200ms\nat 300ms jitter 1ms\n").until(400 * ms)
 	for at, want := range map[consensus.Time][2]consensus.Duration{200 * ms: {4 * ms, 38 * ms}, 350 * ms: {ms, 102 * ms}} {
-		if m := r.run.Metrics(r.run.Moment(at)); m.Jitter != want[0] || m.Chance != want[1] {
-			t.Errorf("after %v: jitter %v and chance %v, want %v", at, m.Jitter, m.Chance, want)
+		if m := r.run.Metrics(r.run.Moment(at)); m.Jitter != want[0] || m.ElectionNoise != want[1] {
+			t.Errorf("after %v: jitter %v and chance %v, want %v", at, m.Jitter, m.ElectionNoise, want)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func TestOpeningShowsAnElectionSoon(t *testing.T) {
 		if at.T >= s.Event(fire).T || at.Events > fire {
 			t.Fatalf("seed %d: playback begins at %v, and the first timer ran out at %v", seed, at.T, s.Event(fire).T)
 		}
-		seen := at.T + view.SpeedDefault.Virtual(5*consensus.Second)
+		seen := at.T + view.SpeedDefault.VirtualDuration(5*consensus.Second)
 		asked := r.find(fire, func(e *trace.Event) bool { return e.Kind == trace.Role && e.Sub == raft.Candidate })
 		answered := r.find(fire, func(e *trace.Event) bool { return e.Kind == trace.Vote && e.Peer != e.Node && e.Peer != 0 })
 		if s.Event(asked).T > seen || s.Event(answered).T > seen {
@@ -125,14 +125,14 @@ func TestHopelessCandidatesLose(t *testing.T) {
 		}
 		hopeless := map[candidacy]string{}
 		for at := consensus.Time(0); at < 4000*ms; at += 10 * ms {
-			headline, st := s.Headline(s.Moment(at)), s.State(s.Before(at))
+			headline, st := s.Headline(s.Moment(at)), s.State(s.CountEventsUntil(at))
 			highest := slices.MaxFunc(st.Nodes, func(a, b trace.Node) int { return int(a.Term) - int(b.Term) }).Term
 			for _, n := range st.Nodes {
 				role, c := s.Role(n.Role), candidacy{n.ID, n.Term}
-				if role.Seeks && n.Term == highest && strings.Contains(headline, "the latency is too high") {
+				if role.CollectsVotes && n.Term == highest && strings.Contains(headline, "the latency is too high") {
 					hopeless[c] = headline
 					said++
-				} else if role.Leads && hopeless[c] != "" {
+				} else if role.IsLeader && hopeless[c] != "" {
 					t.Fatalf("%s%v leads at %v, after %q", script, n.ID, at, hopeless[c])
 				}
 			}
@@ -160,7 +160,7 @@ func TestHeadlinesForetell(t *testing.T) {
 		s := &r.run
 		for at := 600 * ms; at < 3000*ms; at += 100 * ms {
 			headline := s.Headline(s.Moment(at))
-			later := r.find(s.Before(at), func(e *trace.Event) bool {
+			later := r.find(s.CountEventsUntil(at), func(e *trace.Event) bool {
 				return e.Kind == trace.Role && e.Sub == raft.Leader || e == s.Event(r.run.Len()-1)
 			})
 			elected := s.Event(later).Kind == trace.Role && s.Event(later).Sub == raft.Leader
@@ -209,8 +209,8 @@ func TestTimelineIsTheSameAsTheSlowOne(t *testing.T) {
 				if span.X1-span.X0 < 3 {
 					continue
 				}
-				mid := v.Until / consensus.Time(v.Width) * consensus.Time(span.X0+(span.X1-span.X0)/2)
-				if term, leader := s.Leader(s.State(s.Before(mid))); leader != span.Leader || term != span.Term {
+				mid := v.RightEdge / consensus.Time(v.Width) * consensus.Time(span.X0+(span.X1-span.X0)/2)
+				if term, leader := s.Leader(s.State(s.CountEventsUntil(mid))); leader != span.Leader || term != span.Term {
 					t.Errorf("at %v the timeline says %v leads term %d, the state %v and %d", mid, span.Leader, span.Term, leader, term)
 				}
 			}
@@ -218,8 +218,8 @@ func TestTimelineIsTheSameAsTheSlowOne(t *testing.T) {
 			count := map[view.Mark]int{}
 			for _, m := range v.Marks {
 				count[m.Mark] += m.Count
-				if got := min(v.X(s.Event(m.Event).T), v.Width-1); got != m.X {
-					t.Errorf("the mark of event %d stands at %d, want %d", m.Event, m.X, got)
+				if got := min(v.X(s.Event(m.FirstEvent).T), v.Width-1); got != m.X {
+					t.Errorf("the mark of event %d stands at %d, want %d", m.FirstEvent, m.X, got)
 				}
 			}
 			elections, faults := 0, 0
@@ -266,7 +266,7 @@ func TestOperationsOfClients(t *testing.T) {
 		t.Errorf("before anybody asked: %+v", got)
 	}
 	wait := s.Operations(s.Moment(320*ms), 10)
-	if len(wait) != 1 || wait[0].State != view.OpWaiting || wait[0].Word != "waiting" || wait[0].Command != "set x 3" || wait[0].Latency != "20\u202fms" || wait[0].Ended != -1 {
+	if len(wait) != 1 || wait[0].State != view.OpWaiting || wait[0].StateText != "waiting" || wait[0].Command != "set x 3" || wait[0].Latency != "20\u202fms" || wait[0].EndEvent != -1 {
 		t.Errorf("while it waits: %+v", wait)
 	}
 	all := s.Operations(r.end(), 10)
@@ -275,7 +275,7 @@ func TestOperationsOfClients(t *testing.T) {
 	}
 	for i, want := range []struct{ command, result string }{{"set x 3", "ok"}, {"get x", "3"}} {
 		o := all[i]
-		if o.State != view.OpDone || o.Command != want.command || o.Result != want.result || o.Seq != uint32(i+1) || o.Client != consensus.Client(1) || s.Event(o.Ended).Kind != trace.Answer || s.Event(o.Invoked).Kind != trace.Invoke {
+		if o.State != view.OpDone || o.Command != want.command || o.Result != want.result || o.Seq != uint32(i+1) || o.Client != consensus.Client(1) || s.Event(o.EndEvent).Kind != trace.Answer || s.Event(o.InvokeEvent).Kind != trace.Invoke {
 			t.Errorf("operation %d is %+v", i, o)
 		}
 		if s.Command(o.Client, o.Seq) != want.command {
@@ -294,7 +294,7 @@ func TestOperationsOfClients(t *testing.T) {
 
 	gone := newRun(t, "nodes 3\nseed 3\nat 1ms crash n2\nat 1ms crash n3\nat 10ms request c1 via n1: set x 1\n").until(20_000 * ms)
 	ops := gone.run.Operations(gone.end(), 5)
-	if len(ops) != 1 || ops[0].State != view.OpUnknown || ops[0].Word != "unknown" {
+	if len(ops) != 1 || ops[0].State != view.OpUnknown || ops[0].StateText != "unknown" {
 		t.Errorf("what a client gave up is %+v", ops)
 	}
 }
@@ -339,7 +339,7 @@ func TestInspectorAgreesWithTheEngine(t *testing.T) {
 					t.Errorf("at %v, %v: %s is %q by the trace, %q by the engine", at, id, f.Name, got, f.Value)
 				}
 			}
-			detail := &frame.Detail{After: uint32(s.Len()), Node: id, Fields: own.Fields}
+			detail := &frame.Detail{AfterEvents: uint32(s.Len()), Node: id, Fields: own.Fields}
 			asked := s.Inspect(r.end(), view.Pick{Node: id}, detail)
 			if a, b := groups(asked), groups(folded); !slices.Equal(a, b) {
 				t.Errorf("at %v, %v: groups are %q with the engine's answer, %q without", at, id, a, b)
@@ -360,7 +360,7 @@ func TestInspectorAgreesWithTheEngine(t *testing.T) {
 			if v := s.Inspect(r.end(), view.Pick{Node: id}, &old); row(v, "promised") != "2.N1" || row(v, "currentTerm") != "(none)" {
 				t.Errorf("at %v, %v: other terms are shown as %+v", at, id, v.Groups)
 			}
-			detail.After--
+			detail.AfterEvents--
 			if row(s.Inspect(r.end(), view.Pick{Node: id}, detail), "requests waiting") != "(none)" {
 				t.Error("an answer about another moment is used")
 			}
@@ -438,7 +438,7 @@ func TestInspectorOfAMessage(t *testing.T) {
 	if got := row(s.Inspect(r.end(), view.Pick{Message: s.Event(lost).ID}, nil), "reason"); got != "a partition separates them" {
 		t.Errorf("it was lost because %q", got)
 	}
-	detail := &frame.Detail{After: uint32(s.Before(e.T + 1)), Message: e.ID, Fields: []consensus.Field{{Name: "lastLogIndex", Value: "0"}}}
+	detail := &frame.Detail{AfterEvents: uint32(s.CountEventsUntil(e.T + 1)), Message: e.ID, Fields: []consensus.Field{{Name: "lastLogIndex", Value: "0"}}}
 	if got := row(s.Inspect(s.Moment(e.T+1), pick, detail), "lastLogIndex"); got != "0" {
 		t.Errorf("what the engine answered is %q", got)
 	}
@@ -543,13 +543,13 @@ func TestViolationsAreTold(t *testing.T) {
 	if len(all) != 1 || all[0].Name != "Election Safety" || all[0].Event != i || !strings.Contains(all[0].Text, "were both elected leader of term 1") {
 		t.Errorf("the violation is %+v", all)
 	}
-	lines := s.Feed(after, view.FeedQuery{Before: 1})
+	lines := s.Feed(after, view.FeedQuery{LinesBefore: 1})
 	if lines[0].Class != view.ClassViolation || !strings.HasPrefix(lines[0].Text, "“Election Safety” no longer holds. N") || lines[0].Source == "" {
 		t.Errorf("it is told as %+v", lines)
 	}
 	marked := false
 	for _, m := range s.Timeline(100, view.Scale{}, s.End()).Marks {
-		marked = marked || m.Mark == view.MarkViolation && m.Event == i
+		marked = marked || m.Mark == view.MarkViolation && m.FirstEvent == i
 	}
 	if !marked {
 		t.Error("the timeline does not mark it")

@@ -9,10 +9,10 @@ import (
 	"parley/consensus/scenario"
 )
 
-// NamedMoment is a moment of a run, as addresses and articles name it:
+// NamedMoment is a moment of a run, as links and articles name it:
 //
 //	1.84s   after everything that happens at that time
-//	e40     after event 40 of the trace, with the numbers of parley run
+//	e40     after event 40 of the trace, numbered as the command "parley run" prints them
 //	m2      marker 2 of the recording, counted from 1
 type NamedMoment struct {
 	T     consensus.Time
@@ -23,7 +23,8 @@ type NamedMoment struct {
 // full stop.
 func ParseNamedMoment(text string, markers []scenario.Marker) (NamedMoment, error) {
 	if len(text) > 1 && (text[0] == 'e' || text[0] == 'm') {
-		if n, err := strconv.ParseUint(text[1:], 10, 31); err == nil {
+		const bits = 31 // the number fits an int on every platform
+		if n, err := strconv.ParseUint(text[1:], 10, bits); err == nil {
 			switch {
 			case text[0] == 'e':
 				return NamedMoment{Event: int(n)}, nil
@@ -32,7 +33,7 @@ func ParseNamedMoment(text string, markers []scenario.Marker) (NamedMoment, erro
 			case n == 0 || n > uint64(len(markers)):
 				return NamedMoment{}, phrase.Errorf("the run has markers m1 to m{1}, not {2}", itoa(int64(len(markers))), text)
 			}
-			return NamedMoment{markers[n-1].At, -1}, nil
+			return NamedMoment{T: markers[n-1].At, Event: -1}, nil
 		}
 	}
 	t, err := scenario.ParseSpan(text)
@@ -42,15 +43,15 @@ func ParseNamedMoment(text string, markers []scenario.Marker) (NamedMoment, erro
 	case t > scenario.RunMax:
 		return NamedMoment{}, phrase.Errorf("a run ends after {1} at the latest", scenario.FormatSpan(scenario.RunMax))
 	}
-	return NamedMoment{t, -1}, nil
+	return NamedMoment{T: t, Event: -1}, nil
 }
 
-// Includes reports whether the run, which is computed up to head, includes the moment.
-func (s *Run) Includes(moment NamedMoment, head consensus.Time) bool {
+// Includes reports whether the computed part of the run includes the moment.
+func (s *Run) Includes(moment NamedMoment, computedUntil consensus.Time) bool {
 	if moment.Event >= 0 {
 		return moment.Event < s.Len()
 	}
-	return moment.T <= head
+	return moment.T <= computedUntil
 }
 
 // Cursor returns the cursor of a moment, or the end of the trace if the moment is later.

@@ -11,7 +11,7 @@ import (
 // text returns a text of the page, in the variant for the algorithm if there is one. The key of a variant begins with
 // "slots." for logs that consist of slots, and with "blocks." for algorithms that tolerate liars.
 func (s *Run) text(key string, args ...string) string {
-	if s.protocol().Slots {
+	if s.protocol().HasSlots {
 		return texts.Or("slots."+key, texts.Get(key), args...)
 	}
 	if s.protocol().IsByzantine() {
@@ -56,7 +56,7 @@ func (s *Run) Symbol(name string, args ...string) (label, description string) {
 	return s.text("symbol."+name, args...), s.text("symbol."+name+".says", args...)
 }
 
-// MessageInfo returns what the protocol says about a kind of message; nil for an unknown one.
+// MessageInfo returns the protocol's description of a kind of message; nil for an unknown one.
 func (s *Run) MessageInfo(kind uint8) *consensus.MessageInfo {
 	for i := range s.Protocol.Messages {
 		if m := &s.Protocol.Messages[i]; m.Kind == consensus.MessageKind(kind) {
@@ -120,23 +120,23 @@ func (s *Run) RuleDescription(id consensus.RuleID) string {
 	return texts.Say(r.Description)
 }
 
-// violation returns the name of the invariant that a Violation event is about, its place in the
+// describeViolation returns the name of the invariant that a Violation event is about, its place in the
 // paper, and how it was broken.
-func (s *Run) violation(e *trace.Event) (name, source, broken string) {
+func (s *Run) describeViolation(e *trace.Event) (name, source, howBroken string) {
 	if int(e.Sub) >= len(s.Protocol.Invariants) {
 		name = texts.Get("invariant.unknown", "n", itoa(int64(e.Sub)))
 		return name, "", name
 	}
-	v := &s.Protocol.Invariants[e.Sub]
-	if s.Source.Real {
-		return texts.Say(v.Name), texts.Say(v.Source), s.realViolation(e)
+	info := &s.Protocol.Invariants[e.Sub]
+	if s.Source.FromLogs {
+		return texts.Say(info.Name), texts.Say(info.Source), s.importedViolationText(e)
 	}
-	return texts.Say(v.Name), texts.Say(v.Source), consensus.FillSentence(texts.Say(v.Broken), e.SentenceValues(s.Protocol))
+	return texts.Say(info.Name), texts.Say(info.Source), consensus.FillSentence(texts.Say(info.Violation), e.SentenceValues(s.Protocol))
 }
 
 // InvariantName returns the name of invariant i.
 func (s *Run) InvariantName(i uint8) string {
-	name, _, _ := s.violation(&trace.Event{Sub: i})
+	name, _, _ := s.describeViolation(&trace.Event{Sub: i})
 	return name
 }
 
@@ -150,8 +150,8 @@ func (s *Run) invariant(id string) *consensus.Invariant {
 	return nil
 }
 
-// Members lists nodes in words: "N1, N2 and N3".
-func Members(set consensus.NodeSet) string { return List(namesOf(set, consensus.NodeID.String)) }
+// ListNodes lists nodes by their IDs: "N1, N2 and N3". Run.Names also knows the names in the trace of a real system.
+func ListNodes(set consensus.NodeSet) string { return List(namesOf(set, consensus.NodeID.String)) }
 
 // namesOf returns the names of the nodes in a set, in ascending order of the nodes.
 func namesOf(set consensus.NodeSet, name func(consensus.NodeID) string) (names []string) {
@@ -177,29 +177,29 @@ func List(names []string) string {
 	}
 }
 
-// causes holds the end of the text key for each trace.Cause.
-var causes = [...]string{
+// causeKeys holds the end of the text key for each trace.Cause.
+var causeKeys = [...]string{
 	trace.CauseLoss: "loss", trace.CauseCut: "cut", trace.CausePartition: "partition",
 	trace.CauseDown: "down", trace.CauseDropped: "dropped", trace.CauseFull: "full", trace.CauseSilent: "silent",
 }
 
-// CauseText says why a message to a node was lost: "the link is cut".
+// CauseText returns the reason why a message to a node was lost: "the link is cut".
 func (s *Run) CauseText(c trace.Cause, to consensus.NodeID) string {
-	if int(c) >= len(causes) || causes[c] == "" {
+	if int(c) >= len(causeKeys) || causeKeys[c] == "" {
 		return texts.Get("cause.unknown")
 	}
-	return texts.Get("cause."+causes[c], "to", s.Name(to))
+	return texts.Get("cause."+causeKeys[c], "to", s.Name(to))
 }
 
-// causeOfMany says why messages to several nodes were lost.
-func (s *Run) causeOfMany(c trace.Cause) string {
+// causeTextForMany returns the reason why messages to several nodes were lost.
+func (s *Run) causeTextForMany(c trace.Cause) string {
 	if c == trace.CauseDown || c == trace.CauseFull {
-		return texts.Get("cause." + causes[c] + "-many")
+		return texts.Get("cause." + causeKeys[c] + "-many")
 	}
 	return s.CauseText(c, consensus.None)
 }
 
-// Role returns what the protocol says about a role; the zero value for an unknown one.
+// Role returns the protocol's description of a role; the zero value for an unknown one.
 func (s *Run) Role(role uint8) consensus.RoleInfo {
 	if p := s.protocol(); int(role) < len(p.Roles) {
 		return p.Roles[role]
@@ -212,7 +212,7 @@ func (s *Run) Name(id consensus.NodeID) string {
 	if id == consensus.Service {
 		return texts.Get("service.the", "service", s.ServiceName())
 	}
-	return cmp.Or(s.realName(id), id.String())
+	return cmp.Or(s.importedName(id), id.String())
 }
 
 // Names lists nodes in words: "N1, N2 and N3".

@@ -10,55 +10,55 @@ import (
 // the first message. If the only marker comes after the first message, it may be the end of the run, so it is
 // ignored.
 func (s *Run) FigureStart(markers []scenario.Marker) Cursor {
-	start := s.firstFlight()
+	start := s.firstMessageMidway()
 	if len(markers) > 1 || len(markers) == 1 && markers[0].At < start.T {
 		return s.Moment(markers[0].At)
 	}
 	return start
 }
 
-// firstFlight returns the moment at which the first message between nodes is half-way, or else Opening.
-func (s *Run) firstFlight() Cursor {
-	for i := range min(s.Len(), openingMax) {
+// firstMessageMidway returns the moment at which the first message between nodes is half-way, or else Opening.
+func (s *Run) firstMessageMidway() Cursor {
+	for i := range min(s.Len(), openingEventsMax) {
 		if e := s.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
-			due := consensus.Time(trace.Wide(e.A, e.B))
-			return s.Moment(e.T + (due-e.T)/2)
+			arrival := consensus.Time(trace.Wide(e.A, e.B))
+			return s.Moment(e.T + (arrival-e.T)/2)
 		}
 	}
 	return s.Opening()
 }
 
-// openingLead is the time between the start of playback and the first timeout. At a speed of 1/100, a visitor has
+// openingLeadTime is the time between the start of playback and the first timeout. At a speed of 1/100, a visitor has
 // more than a second to look around, and sees a leader within five seconds.
-const openingLead = 12 * consensus.Millisecond
+const openingLeadTime = 12 * consensus.Millisecond
 
-// openingMax bounds the events in which Opening searches for the first timer.
-const openingMax = 4096
+// openingEventsMax bounds the events that are searched for the first timeout or message.
+const openingEventsMax = 4096
 
-// BeginningTime is how long the moving picture of the first run lasts. Then it starts again.
-const BeginningTime = 15 * consensus.Second
+// PosterLoopDuration is how long the animated poster of the first run plays before it starts again.
+const PosterLoopDuration = 15 * consensus.Second
 
 // Opening returns the moment at which a new run starts to play: shortly before the first timer
 // with an arc expires. Nothing happens before that timeout.
 func (s *Run) Opening() Cursor {
-	first := s.firstDue()
-	for i := range min(s.Len(), openingMax) {
+	firstExpiry := s.firstArcExpiry()
+	for i := range min(s.Len(), openingEventsMax) {
 		e := s.Event(i)
 		if e.Kind == trace.TimerFire && s.hasArc(e.Sub) {
-			first = e.T
+			firstExpiry = e.T
 			break
 		}
 	}
-	return s.Moment(max(0, first-openingLead))
+	return s.Moment(max(0, firstExpiry-openingLeadTime))
 }
 
 // hasArc reports whether a timer is drawn as an arc around its node.
 func (s *Run) hasArc(timer uint8) bool {
-	return int(timer) < len(s.Protocol.Timers) && s.Protocol.Timers[timer].Arc
+	return int(timer) < len(s.Protocol.Timers) && s.Protocol.Timers[timer].DrawnAsArc
 }
 
-// firstDue returns when the first running timer with an arc will expire; 0 when there is none.
-func (s *Run) firstDue() consensus.Time {
+// firstArcExpiry returns when the first running timer with an arc will expire; 0 when there is none.
+func (s *Run) firstArcExpiry() consensus.Time {
 	var first consensus.Time
 	if s.head == nil {
 		return 0
@@ -73,10 +73,10 @@ func (s *Run) firstDue() consensus.Time {
 	return first
 }
 
-// ArcTimer returns the timer that is drawn around a node, and whether one runs.
+// ArcTimer returns the timer that is drawn around a node, and whether such a timer is running.
 func (s *Run) ArcTimer(n *trace.Node) (trace.Timer, bool) {
 	for i := range s.protocol().Timers {
-		if i < len(n.Timers) && s.Protocol.Timers[i].Arc && n.Timers[i].Running() {
+		if i < len(n.Timers) && s.Protocol.Timers[i].DrawnAsArc && n.Timers[i].Running() {
 			return n.Timers[i], true
 		}
 	}

@@ -8,16 +8,16 @@ import (
 	"parley/web/texts"
 )
 
-// op is a client's request and its answer. It has 16 bytes and no pointers.
-type op struct {
-	invoked uint32 // the number of its Invoke event
-	ended   uint32 // the number of its Answer or GiveUp event, plus 1; 0: still waiting
-	seq     uint32
-	client  consensus.NodeID
+// requestRecord is a client's request and its answer. It has 16 bytes and no pointers.
+type requestRecord struct {
+	invokeEvent uint32
+	endEvent    uint32 // the number of its Answer or GiveUp event, plus 1; 0: still waiting
+	seq         uint32
+	client      consensus.NodeID
 }
 
 // endsBefore reports whether the request is answered or given up within the first n events.
-func (o *op) endsBefore(n int) bool { return o.ended != 0 && int(o.ended) <= n }
+func (o *requestRecord) endsBefore(n int) bool { return o.endEvent != 0 && int(o.endEvent) <= n }
 
 // trackRequest records when the requests of clients begin and end.
 func (x *index) trackRequest(i int, e *trace.Event) {
@@ -27,61 +27,62 @@ func (x *index) trackRequest(i int, e *trace.Event) {
 	if !e.Node.IsClient() {
 		return
 	}
-	c := e.Node - consensus.ClientFirst
-	requests := x.byClient[c]
+	client := e.Node - consensus.ClientFirst
+	requests := x.requestsByClient[client]
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Peer == consensus.Service {
-			x.serviceWrites[c] = append(x.serviceWrites[c], uint32(i))
+			x.serviceWrites[client] = append(x.serviceWrites[client], uint32(i))
 			return
 		}
-		x.byClient[c] = append(requests, uint32(len(x.ops)))
-		x.ops = append(x.ops, op{invoked: uint32(i), seq: e.B, client: e.Node})
+		x.requestsByClient[client] = append(requests, uint32(len(x.requests)))
+		x.requests = append(x.requests, requestRecord{invokeEvent: uint32(i), seq: e.B, client: e.Node})
 	case trace.Answer, trace.GiveUp:
-		if n := len(requests); n > 0 && x.ops[requests[n-1]].ended == 0 {
-			x.ops[requests[n-1]].ended = uint32(i) + 1
+		if n := len(requests); n > 0 && x.requests[requests[n-1]].endEvent == 0 {
+			x.requests[requests[n-1]].endEvent = uint32(i) + 1
 			if e.Kind == trace.GiveUp {
-				x.gaveUp = append(x.gaveUp, uint32(i))
+				x.giveUpEvents = append(x.giveUpEvents, uint32(i))
 			}
 			if isRefusal(e) {
-				x.refused = append(x.refused, uint32(i))
+				x.refusalEvents = append(x.refusalEvents, uint32(i))
 			}
 		}
 	}
 }
 
-// isRefusal reports whether an event ends a request that a real system has definitely refused.
+// isRefusal reports whether an event ends a request that a real system has definitely refused. Such an
+// event is a GiveUp whose number of attempts, A, is 0.
 func isRefusal(e *trace.Event) bool { return e.Kind == trace.GiveUp && e.A == 0 }
 
-// requestsOf returns a client's requests as indexes into ops.
+// requestsOf returns a client's requests as indexes into index.requests.
 func (x *index) requestsOf(client consensus.NodeID) []uint32 {
 	if !client.IsClient() {
 		return nil
 	}
-	return x.byClient[client-consensus.ClientFirst]
+	return x.requestsByClient[client-consensus.ClientFirst]
 }
 
 // lastRequest returns the last request of a client; nil when there is none.
-func (x *index) lastRequest(client consensus.NodeID) *op {
+func (x *index) lastRequest(client consensus.NodeID) *requestRecord {
 	requests := x.requestsOf(client)
 	if len(requests) == 0 {
 		return nil
 	}
-	return &x.ops[requests[len(requests)-1]]
+	return &x.requests[requests[len(requests)-1]]
 }
 
-// operation returns a client's request by its number; nil when there is none.
-func (x *index) operation(client consensus.NodeID, seq uint32) *op {
+// findRequest returns a client's request by its number; nil when there is none.
+func (x *index) findRequest(client consensus.NodeID, seq uint32) *requestRecord {
 	requests := x.requestsOf(client)
-	i := sort.Search(len(requests), func(i int) bool { return x.ops[requests[i]].seq >= seq })
-	if i == len(requests) || x.ops[requests[i]].seq != seq {
+	i := sort.Search(len(requests), func(i int) bool { return x.requests[requests[i]].seq >= seq })
+	if i == len(requests) || x.requests[requests[i]].seq != seq {
 		return nil
 	}
-	return &x.ops[requests[i]]
+	return &x.requests[requests[i]]
 }
 
-// request names a client's request.
-type request struct {
+// requestID identifies a client's request.
+type requestID struct {
 	client consensus.NodeID
 	seq    uint32
 }
@@ -96,18 +97,18 @@ func (s *Run) Command(client consensus.NodeID, seq uint32) string {
 			}
 		}
 	}
-	o := s.index.operation(client, seq)
+	o := s.index.findRequest(client, seq)
 	if o == nil && client.IsClient() {
-		requests := s.index.serviceWrites[client-consensus.ClientFirst]
-		i := sort.Search(len(requests), func(i int) bool { return s.Event(int(requests[i])).B >= seq })
-		if i < len(requests) && s.Event(int(requests[i])).B == seq {
-			return s.Text(s.Event(int(requests[i])).D)
+		writes := s.index.serviceWrites[client-consensus.ClientFirst]
+		i := sort.Search(len(writes), func(i int) bool { return s.Event(int(writes[i])).B >= seq })
+		if i < len(writes) && s.Event(int(writes[i])).B == seq {
+			return s.Text(s.Event(int(writes[i])).D)
 		}
 	}
 	if o == nil {
-		return s.diskCommands[request{client, seq}]
+		return s.diskCommands[requestID{client, seq}]
 	}
-	return s.Text(s.Event(int(o.invoked)).D)
+	return s.Text(s.Event(int(o.invokeEvent)).D)
 }
 
 // OpState is the state of an operation.
@@ -121,44 +122,44 @@ const (
 	OpRefused                // the command has certainly not taken effect
 )
 
-// Operation is a client's request in the list of requests.
+// Operation is a client's request, as a row of the list that the page shows.
 type Operation struct {
-	Client   consensus.NodeID
-	Seq      uint32
-	Command  string
-	State    OpState
-	Word     string             // the state, in words
-	Result   string             // the answer
-	Since    consensus.Time     // when the client first sent it
-	Duration consensus.Duration // until its end, or until the cursor
-	Latency  string             // Duration as text
-	Invoked  int                // the number of its first event
-	Ended    int                // the number of its last event; -1 while the client waits
+	Client      consensus.NodeID
+	Seq         uint32
+	Command     string
+	State       OpState
+	StateText   string             // State in words
+	Result      string             // the answer
+	InvokedAt   consensus.Time     // when the client first sent it
+	Duration    consensus.Duration // until its end, or until the cursor
+	Latency     string             // Duration as text
+	InvokeEvent int                // an event number
+	EndEvent    int                // an event number; -1 while the client waits
 }
 
 // Operations returns the last operations before the cursor, at most limit, with their states at
 // the cursor. The latest is last.
 func (s *Run) Operations(at Cursor, limit int) []Operation {
-	ops := s.index.ops
-	end := sort.Search(len(ops), func(i int) bool { return int(ops[i].invoked) >= at.Events })
+	requests := s.index.requests
+	end := sort.Search(len(requests), func(i int) bool { return int(requests[i].invokeEvent) >= at.Events })
 	begin := max(0, end-max(0, limit))
 	rows := make([]Operation, 0, end-begin)
-	for _, o := range ops[begin:end] {
+	for _, o := range requests[begin:end] {
 		rows = append(rows, s.describeRequest(o, at))
 	}
 	return rows
 }
 
 // describeRequest describes a request as it is at the cursor.
-func (s *Run) describeRequest(o op, at Cursor) Operation {
-	e := s.Event(int(o.invoked))
+func (s *Run) describeRequest(o requestRecord, at Cursor) Operation {
+	e := s.Event(int(o.invokeEvent))
 	row := Operation{
-		Client: o.client, Seq: o.seq, Command: s.Text(e.D), Since: e.T,
-		Invoked: int(o.invoked), Ended: -1, Duration: at.T - e.T,
+		Client: o.client, Seq: o.seq, Command: s.Text(e.D), InvokedAt: e.T,
+		InvokeEvent: int(o.invokeEvent), EndEvent: -1, Duration: at.T - e.T,
 	}
 	if o.endsBefore(at.Events) {
-		end := s.Event(int(o.ended) - 1)
-		row.Ended, row.Duration = int(o.ended)-1, end.T-e.T
+		end := s.Event(int(o.endEvent) - 1)
+		row.EndEvent, row.Duration = int(o.endEvent)-1, end.T-e.T
 		row.State = OpUnknown
 		if end.Kind == trace.Answer {
 			row.State, row.Result = OpDone, texts.Answer(s.Text(end.D))
@@ -166,10 +167,10 @@ func (s *Run) describeRequest(o op, at Cursor) Operation {
 			row.State, row.Result = OpRefused, s.Text(end.D)
 		}
 	}
-	row.Word = texts.Get([...]string{"op.waiting", "op.done", "op.unknown", "op.refused"}[row.State])
+	row.StateText = texts.Get([...]string{"op.waiting", "op.done", "op.unknown", "op.refused"}[row.State])
 	if row.State == OpRefused && row.Result != "" {
-		row.Word = texts.Get("op.refused-why", "why", row.Result)
+		row.StateText = texts.Get("op.refused-why", "why", row.Result)
 	}
-	row.Latency = FormatSpan(roundSpan(row.Duration))
+	row.Latency = FormatSpan(truncateToMicros(row.Duration))
 	return row
 }

@@ -9,13 +9,13 @@ import (
 	"parley/web/texts"
 )
 
-// isOn reports whether the algorithm has an option with a purpose, and that option is on.
-func (s *Run) isOn(st *trace.State, purpose consensus.Purpose) bool {
+// isOptionOn reports whether the algorithm has an option for the given purpose, and that option is on.
+func (s *Run) isOptionOn(st *trace.State, purpose consensus.Purpose) bool {
 	return s.Option(st, s.Protocol.OptionFor(purpose)) != 0
 }
 
-// OptionNamed returns the place of an option in the protocol's table, or -1.
-func (s *Run) OptionNamed(name string) int {
+// OptionIndex returns the index of an option in the protocol's table, or -1.
+func (s *Run) OptionIndex(name string) int {
 	return slices.IndexFunc(s.Protocol.Options, func(o consensus.OptionInfo) bool { return o.Name == name })
 }
 
@@ -28,7 +28,8 @@ func (s *Run) Options(st *trace.State) []int64 {
 	return values
 }
 
-// OptionsWith returns the values of all options after one of them is set. A kind of read replaces the other kinds.
+// OptionsWith returns the values of all options after one of them is set. The options that choose how reads are
+// served exclude one another: setting one clears the others.
 func (s *Run) OptionsWith(st *trace.State, option int, value int64) []int64 {
 	values, table := s.Options(st), s.Protocol.Options
 	for i := range values {
@@ -41,13 +42,13 @@ func (s *Run) OptionsWith(st *trace.State, option int, value int64) []int64 {
 }
 
 // OptionChanges returns the actions that give the options these values.
-func (s *Run) OptionChanges(st *trace.State, values []int64) (all []scenario.Action) {
+func (s *Run) OptionChanges(st *trace.State, values []int64) (actions []scenario.Action) {
 	for i, v := range values {
 		if v != s.Option(st, i) {
-			all = append(all, scenario.Action{Kind: scenario.SetOption, Text: s.Protocol.Options[i].Name, Value: v})
+			actions = append(actions, scenario.Action{Kind: scenario.SetOption, Text: s.Protocol.Options[i].Name, Value: v})
 		}
 	}
-	return all
+	return actions
 }
 
 // Dial returns the value of a dial on the link between two nodes in a state. If to is None, it returns the value for
@@ -58,7 +59,7 @@ func (s *Run) Dial(st *trace.State, d scenario.Dial, from, to consensus.NodeID) 
 		v = s.Setup.Dials[d]
 	}
 	for _, change := range st.Dials {
-		if change.Which == uint8(d) && change.Covers(from, to) {
+		if change.Setting == uint8(d) && change.Covers(from, to) {
 			v = change.Value
 		}
 	}
@@ -77,7 +78,7 @@ func (s *Run) Option(st *trace.State, i int) int64 {
 		}
 	}
 	for _, change := range st.Options {
-		if int(change.Which) == i {
+		if int(change.Setting) == i {
 			v = change.Value
 		}
 	}
@@ -132,19 +133,20 @@ func FormatDial(d scenario.Dial, v int64) string {
 	if info == nil {
 		return FormatInt(v)
 	}
+	const thousandths = 1000 // rates and speeds are stored in thousandths of the unit that is shown
 	switch info.Unit {
-	case scenario.Span:
+	case scenario.UnitDuration:
 		return FormatSpan(consensus.Duration(v))
-	case scenario.Share:
+	case scenario.UnitShare:
 		return FormatShare(v)
-	case scenario.Rate:
+	case scenario.UnitRate:
 		if v == 0 {
 			return texts.Get("word.none")
 		}
-		return decimal(v, 1000) + thinSpace + texts.Get("unit.per-second")
-	case scenario.Speed:
-		return decimal(v, 1000) + thinSpace + "Mbit/s"
-	case scenario.Choice:
+		return formatDecimal(v, thousandths) + thinSpace + texts.Get("unit.per-second")
+	case scenario.UnitBandwidth:
+		return formatDecimal(v, thousandths) + thinSpace + "Mbit/s"
+	case scenario.UnitChoice:
 		return texts.Get("choice." + scenario.FormatDial(d, v))
 	}
 	return FormatInt(v)

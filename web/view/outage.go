@@ -14,7 +14,7 @@ type Outage struct {
 	Served bool // clients were served again; if not, Parts holds only what is known so far
 }
 
-// Total returns the whole time.
+// Total returns the sum of the parts.
 func (o *Outage) Total() (t consensus.Duration) {
 	for _, p := range o.Parts {
 		t += p
@@ -24,49 +24,49 @@ func (o *Outage) Total() (t consensus.Duration) {
 
 // OutageOf returns an Outage from the times between a fault and the end of each part. A time of -1 means that the
 // part has not ended, or that the algorithm does not have it.
-func OutageOf(noticed, leader, asked, served consensus.Duration) Outage {
+func OutageOf(noticed, leader, lastSent, served consensus.Duration) Outage {
 	o := Outage{Served: served >= 0}
-	var before consensus.Duration
-	for i, end := range [...]consensus.Duration{noticed, leader, asked, served} {
+	var previousEnd consensus.Duration
+	for i, end := range [...]consensus.Duration{noticed, leader, lastSent, served} {
 		if o.Served {
 			end = min(end, served)
 		}
-		if end > before {
-			o.Parts[i], before = end-before, end
+		if end > previousEnd {
+			o.Parts[i], previousEnd = end-previousEnd, end
 		}
 	}
 	return o
 }
 
-// LastOutage returns the time since the last fault.
+// LastOutage returns the outage that began with the last fault.
 func (m *Metrics) LastOutage() Outage {
-	return OutageOf(m.NoticedAfter, m.LeaderAfter, m.AskedAfter, m.ServedAgainIn)
+	return OutageOf(m.NoticedAfter, m.LeaderAfter, m.LastSentAfter, m.ServedAfter)
 }
 
 // longestOutage returns the longest period before event n and time t in which clients waited and none of them got an
 // answer.
 func (s *Run) longestOutage(n int, t consensus.Time) (longest consensus.Duration) {
-	ops, answers, gaveUp := s.index.ops, s.index.metrics.answers, s.index.gaveUp
-	next := 0 // the event after the last answer
-	// Each round measures the wait for one answer. It counts the requests that were made and ended before that wait.
+	requests, answers, giveUpEvents := s.index.requests, s.index.metrics.answers, s.index.giveUpEvents
+	afterLastAnswer := 0 // an event number
+	// Each iteration measures the wait for one answer. invoked, answered and abandoned count the requests before that wait.
 	for answered, abandoned := 0, 0; ; answered++ {
-		asked := sort.Search(len(ops), func(i int) bool { return int(ops[i].invoked) >= next })
-		for abandoned < len(gaveUp) && int(gaveUp[abandoned]) < next {
+		invoked := sort.Search(len(requests), func(i int) bool { return int(requests[i].invokeEvent) >= afterLastAnswer })
+		for abandoned < len(giveUpEvents) && int(giveUpEvents[abandoned]) < afterLastAnswer {
 			abandoned++
 		}
-		var since consensus.Time
+		var waitingSince consensus.Time
 		switch {
-		case asked > answered+abandoned: // a client is already waiting
-			since = s.Event(next - 1).T
-		case asked < len(ops) && int(ops[asked].invoked) < n:
-			since = s.Event(int(ops[asked].invoked)).T
+		case invoked > answered+abandoned: // a client is already waiting
+			waitingSince = s.Event(afterLastAnswer - 1).T
+		case invoked < len(requests) && int(requests[invoked].invokeEvent) < n:
+			waitingSince = s.Event(int(requests[invoked].invokeEvent)).T
 		default:
 			return longest // no client waits any more
 		}
 		if answered == len(answers) || int(answers[answered].event) >= n {
-			return max(longest, t-since)
+			return max(longest, t-waitingSince)
 		}
-		next = int(answers[answered].event) + 1
-		longest = max(longest, s.Event(next-1).T-since)
+		afterLastAnswer = int(answers[answered].event) + 1
+		longest = max(longest, s.Event(afterLastAnswer-1).T-waitingSince)
 	}
 }

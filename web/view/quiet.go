@@ -11,32 +11,32 @@ import (
 type period struct{ from, to consensus.Time }
 
 const (
-	// quietMin is the longest time without events and messages that does not count as quiet. The usual election
-	// timeouts are not longer, and visitors should see the wait for them.
-	quietMin = 300 * consensus.Millisecond
+	// A time without events and messages is quiet if it is longer than quietThreshold. The usual election timeouts
+	// are not longer, so visitors still see a node wait for its timeout.
+	quietThreshold = 300 * consensus.Millisecond
 	// quietWidth is the width of a quiet period on the timeline. It is drawn as wide as a busy period of this length.
 	quietWidth = 30 * consensus.Millisecond
 )
 
 // quietIndex finds the quiet periods of a run: those without events and without messages in flight.
 type quietIndex struct {
-	periods []period
-	last    consensus.Time // the time of the latest event
-	calm    bool           // no message is in flight after the latest event
+	periods        []period
+	lastEventAt    consensus.Time
+	isNetworkEmpty bool // no message is in flight after the latest event
 }
 
 // add indexes the next event. after is the state that includes the event.
 func (x *quietIndex) add(e *trace.Event, after *trace.State) {
-	if x.calm && e.T-x.last > quietMin {
-		x.periods = append(x.periods, period{x.last, e.T})
+	if x.isNetworkEmpty && e.T-x.lastEventAt > quietThreshold {
+		x.periods = append(x.periods, period{x.lastEventAt, e.T})
 	}
-	x.last, x.calm = e.T, len(after.Messages) == 0
+	x.lastEventAt, x.isNetworkEmpty = e.T, len(after.Messages) == 0
 }
 
-// periodsUntil returns the quiet periods of a run that is computed up to the moment known.
-func (x *quietIndex) periodsUntil(known consensus.Time) []period {
-	if n := len(x.periods); x.calm && known-x.last > quietMin {
-		return append(x.periods[:n:n], period{x.last, known})
+// periodsUntil returns the quiet periods of the run, including one that has not ended at computedUntil.
+func (x *quietIndex) periodsUntil(computedUntil consensus.Time) []period {
+	if n := len(x.periods); x.isNetworkEmpty && computedUntil-x.lastEventAt > quietThreshold {
+		return append(x.periods[:n:n], period{x.lastEventAt, computedUntil})
 	}
 	return x.periods
 }
@@ -45,29 +45,29 @@ func (x *quietIndex) periodsUntil(known consensus.Time) []period {
 // not squeeze the events before it. Places are measured in units of time too. The zero value maps each moment to
 // itself.
 type Scale struct {
-	quiet  []period
-	places []consensus.Time // where each quiet period begins
+	quietPeriods []period
+	startPlaces  []consensus.Time // where each quiet period begins
 }
 
-// NewScale returns the common scale of runs that are known up to a moment. A period is shortened only if it is quiet
+// NewScale returns the common scale of runs that are computed up to a moment. A period is shortened only if it is quiet
 // in all of them.
-func NewScale(known consensus.Time, first *Run, others ...*Run) Scale {
-	s := Scale{quiet: first.index.quiet.periodsUntil(known)}
+func NewScale(computedUntil consensus.Time, first *Run, others ...*Run) Scale {
+	s := Scale{quietPeriods: first.index.quiet.periodsUntil(computedUntil)}
 	for _, run := range others {
-		s.quiet = overlaps(s.quiet, run.index.quiet.periodsUntil(known))
+		s.quietPeriods = commonPeriods(s.quietPeriods, run.index.quiet.periodsUntil(computedUntil))
 	}
-	var saved consensus.Time
-	for _, p := range s.quiet {
-		s.places = append(s.places, p.from-saved)
-		saved += p.to - p.from - quietWidth
+	var shortenedBy consensus.Time
+	for _, p := range s.quietPeriods {
+		s.startPlaces = append(s.startPlaces, p.from-shortenedBy)
+		shortenedBy += p.to - p.from - quietWidth
 	}
 	return s
 }
 
-// overlaps returns the quiet periods that two lists have in common. Both lists are sorted by time.
-func overlaps(a, b []period) (both []period) {
+// commonPeriods returns the quiet periods that two lists have in common. Both lists are sorted by time.
+func commonPeriods(a, b []period) (both []period) {
 	for len(a) > 0 && len(b) > 0 {
-		if p := (period{max(a[0].from, b[0].from), min(a[0].to, b[0].to)}); p.to-p.from > quietMin {
+		if p := (period{max(a[0].from, b[0].from), min(a[0].to, b[0].to)}); p.to-p.from > quietThreshold {
 			both = append(both, p)
 		}
 		if a[0].to < b[0].to {
@@ -79,15 +79,15 @@ func overlaps(a, b []period) (both []period) {
 	return both
 }
 
-// periodAt returns the number of the last quiet period that begins at a moment or before it, -1 if there is none.
+// periodAt returns the index of the last quiet period that begins at a moment or before it, -1 if there is none.
 func (s *Scale) periodAt(t consensus.Time) int {
-	return sort.Search(len(s.quiet), func(i int) bool { return s.quiet[i].from > t }) - 1
+	return sort.Search(len(s.quietPeriods), func(i int) bool { return s.quietPeriods[i].from > t }) - 1
 }
 
-// Quiet reports whether a moment is in a quiet period.
-func (s *Scale) Quiet(t consensus.Time) bool {
+// IsQuiet reports whether a moment is in a quiet period.
+func (s *Scale) IsQuiet(t consensus.Time) bool {
 	i := s.periodAt(t)
-	return i >= 0 && t < s.quiet[i].to
+	return i >= 0 && t < s.quietPeriods[i].to
 }
 
 // Place returns the place of a moment on the timeline.
@@ -96,22 +96,22 @@ func (s *Scale) Place(t consensus.Time) consensus.Time {
 	if i < 0 {
 		return t
 	}
-	p := s.quiet[i]
+	p := s.quietPeriods[i]
 	if t >= p.to {
-		return s.places[i] + quietWidth + t - p.to
+		return s.startPlaces[i] + quietWidth + t - p.to
 	}
-	return s.places[i] + consensus.Time(float64(t-p.from)/float64(p.to-p.from)*float64(quietWidth))
+	return s.startPlaces[i] + consensus.Time(float64(t-p.from)/float64(p.to-p.from)*float64(quietWidth))
 }
 
 // Moment returns the moment at a place. It is the inverse of Place.
 func (s *Scale) Moment(place consensus.Time) consensus.Time {
-	i := sort.Search(len(s.places), func(i int) bool { return s.places[i] > place }) - 1
+	i := sort.Search(len(s.startPlaces), func(i int) bool { return s.startPlaces[i] > place }) - 1
 	if i < 0 {
 		return place
 	}
-	p, inside := s.quiet[i], place-s.places[i]
-	if inside >= quietWidth {
-		return p.to + inside - quietWidth
+	p, offset := s.quietPeriods[i], place-s.startPlaces[i]
+	if offset >= quietWidth {
+		return p.to + offset - quietWidth
 	}
-	return p.from + consensus.Time(float64(inside)/float64(quietWidth)*float64(p.to-p.from))
+	return p.from + consensus.Time(float64(offset)/float64(quietWidth)*float64(p.to-p.from))
 }

@@ -14,14 +14,14 @@ func (s *Run) Members(st *trace.State) consensus.Membership {
 	if _, leader := s.Leader(st); leader != consensus.None {
 		return st.Node(leader).Members
 	}
-	if n := bestLog(st, consensus.FirstNodes(len(st.Nodes)).Minus(st.Removed)); n != nil {
+	if n := mostUpToDateNode(st, consensus.FirstNodes(len(st.Nodes)).Minus(st.Removed)); n != nil {
 		return n.Members
 	}
 	return consensus.Membership{Voters: st.Founders}
 }
 
-// bestLog returns the node of a set whose log is most up-to-date; nil if the set is empty.
-func bestLog(st *trace.State, among consensus.NodeSet) (best *trace.Node) {
+// mostUpToDateNode returns the node of a set whose log is most up-to-date; nil if the set is empty.
+func mostUpToDateNode(st *trace.State, among consensus.NodeSet) (best *trace.Node) {
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
 		if among.Has(n.ID) && (best == nil || compareLogs(n, best) > 0) {
@@ -33,55 +33,56 @@ func bestLog(st *trace.State, among consensus.NodeSet) (best *trace.Node) {
 
 // compareLogs orders two logs by the term of their last entries, and then by their length.
 func compareLogs(a, b *trace.Node) int {
-	return cmp.Or(cmp.Compare(a.At(a.Last()).Term, b.At(b.Last()).Term), cmp.Compare(a.Last(), b.Last()))
+	return cmp.Or(cmp.Compare(a.At(a.LastIndex()).Term, b.At(b.LastIndex()).Term), cmp.Compare(a.LastIndex(), b.LastIndex()))
 }
 
 // Quorums returns the quorums that are in effect at a state.
 func (s *Run) Quorums(st *trace.State) consensus.Quorums { return s.QuorumsOf(st, s.Members(st)) }
 
-// QuorumsOf returns the quorums of a configuration, for example of the one that a node has.
+// QuorumsOf returns the quorums of a configuration, for example of a node's own configuration.
 //
-// An algorithm with operations needs majorities of the voters. Other algorithms keep the quorum sizes with which the
-// cluster started. Changed sizes take effect at once only while the rule that demands overlapping quorums is off.
+// An algorithm with operations, such as membership changes, needs majorities of the voters. Other algorithms keep the
+// quorum sizes with which the cluster started. Changed sizes take effect at once only while the rule that demands
+// overlapping quorums is off.
 func (s *Run) QuorumsOf(st *trace.State, m consensus.Membership) consensus.Quorums {
 	if len(s.Protocol.Operations) > 0 {
 		majority := m.Voters.Len()/2 + 1
-		return consensus.Quorums{Among: m.Voters, Lead: majority, Decide: majority, Outgoing: m.Outgoing}
+		return consensus.Quorums{Acceptors: m.Voters, ElectionSize: majority, DecisionSize: majority, Outgoing: m.Outgoing}
 	}
-	if rule, ok := s.Protocol.Rule(s.Protocol.Quorum.Meet); ok && st.Off.Has(rule) {
-		return s.NextQuorums(st)
+	if rule, ok := s.Protocol.Rule(s.Protocol.Quorum.OverlapRule); ok && st.RulesOff.Has(rule) {
+		return s.NewRunQuorums(st)
 	}
-	return s.quorums(st, new(trace.State)) // the sizes with which the cluster started
+	return s.quorumsWithOptions(st, new(trace.State)) // the sizes with which the cluster started
 }
 
-// NextQuorums returns the quorums that a new run would have with the current settings.
-func (s *Run) NextQuorums(st *trace.State) consensus.Quorums { return s.quorums(st, st) }
+// NewRunQuorums returns the quorums that a new run would have with the current settings.
+func (s *Run) NewRunQuorums(st *trace.State) consensus.Quorums { return s.quorumsWithOptions(st, st) }
 
-// quorums returns the quorums for the nodes and rules of st, with the options of settings.
-func (s *Run) quorums(st, settings *trace.State) consensus.Quorums {
-	return s.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return s.Option(settings, i) }, st.Off)
+// quorumsWithOptions returns the quorums for the nodes and rules of st. It takes the options from the state settings.
+func (s *Run) quorumsWithOptions(st, settings *trace.State) consensus.Quorums {
+	return s.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return s.Option(settings, i) }, st.RulesOff)
 }
 
-// QuorumIssue says why a quorum size that is set as option i is not in effect: it was refused, or
+// QuorumIssue explains why the quorum size that an option sets is not in effect: it was refused, or
 // it applies only to a new run. It returns "" when the size is in effect, and for other options.
-func (s *Run) QuorumIssue(st *trace.State, i int) string {
-	q := &s.Protocol.Quorum
-	now, next := s.Quorums(st), s.NextQuorums(st)
+func (s *Run) QuorumIssue(st *trace.State, option int) string {
+	names := &s.Protocol.Quorum
+	current, next := s.Quorums(st), s.NewRunQuorums(st)
 	var size, nextSize int
-	switch s.Protocol.Options[i].Name {
+	switch s.Protocol.Options[option].Name {
 	case "":
 		return ""
-	case q.Lead:
-		size, nextSize = now.Lead, next.Lead
-	case q.Decide:
-		size, nextSize = now.Decide, next.Decide
+	case names.ElectionOption:
+		size, nextSize = current.ElectionSize, next.ElectionSize
+	case names.DecisionOption:
+		size, nextSize = current.DecisionSize, next.DecisionSize
 	default:
 		return ""
 	}
-	wanted := int(s.Option(st, i))
+	wanted := int(s.Option(st, option))
 	switch {
 	case wanted != 0 && wanted != nextSize:
-		return texts.Get("quorum.refused", "set", FormatInt(int64(wanted)), "n", FormatInt(int64(next.Among.Len())), "is", FormatInt(int64(size)))
+		return texts.Get("quorum.refused", "set", FormatInt(int64(wanted)), "n", FormatInt(int64(next.Acceptors.Len())), "is", FormatInt(int64(size)))
 	case size != nextSize:
 		return texts.Get("quorum.later", "will", FormatInt(int64(nextSize)), "is", FormatInt(int64(size)))
 	}
@@ -93,7 +94,7 @@ func (s *Run) QuorumIssue(st *trace.State, i int) string {
 func (s *Run) Leader(st *trace.State) (term consensus.Term, leader consensus.NodeID) {
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
-		if n.Up && s.Role(n.Role).Leads && (leader == consensus.None || n.Term > term) {
+		if n.Up && s.Role(n.Role).IsLeader && (leader == consensus.None || n.Term > term) {
 			term, leader = n.Term, n.ID
 		}
 	}

@@ -13,7 +13,7 @@ func TestQuorumsThatAreRefusedAtTheStartAreTold(t *testing.T) {
 	r := newRun(t, "engine multipaxos\nnodes 3\noption phase1-quorum 1\noption phase2-quorum 1\n")
 	r.until(400 * ms)
 	refused := 0
-	for _, line := range r.run.Feed(r.end(), view.FeedQuery{Before: 100}) {
+	for _, line := range r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 100}) {
 		if line.T == 0 && strings.Contains(line.Text, "rejects quorums of 1 for phase 1 and 1 for phase 2") {
 			refused++
 		}
@@ -60,8 +60,8 @@ func TestQuorumsThatAreNotInEffectSayWhy(t *testing.T) {
 		if got := r.run.QuorumIssue(st, decide); got != c.decide {
 			t.Errorf("at %v, phase 2: %q, want %q", c.at, got, c.decide)
 		}
-		if q := r.run.Quorums(st); q.Lead != c.sizes[0] || q.Decide != c.sizes[1] {
-			t.Errorf("at %v the quorums in effect are %d and %d, want %v", c.at, q.Lead, q.Decide, c.sizes)
+		if q := r.run.Quorums(st); q.ElectionSize != c.sizes[0] || q.DecisionSize != c.sizes[1] {
+			t.Errorf("at %v the quorums in effect are %d and %d, want %v", c.at, q.ElectionSize, q.DecisionSize, c.sizes)
 		}
 	}
 }

@@ -24,10 +24,10 @@ func TestARefusalBelongsToTheNodeThatRefused(t *testing.T) {
 	refusal := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Refuse })
 	for id := consensus.NodeID(1); id <= 5; id++ {
 		nodes := consensus.SetOf(id)
-		if line, ok := r.run.Refusal(r.end(), nodes); ok != (id == 2) || ok && line.Event != refusal {
+		if line, ok := r.run.LastRefusal(r.end(), nodes); ok != (id == 2) || ok && line.Event != refusal {
 			t.Errorf("the last refusal of %v is %+v (%t)", id, line, ok)
 		}
-		if _, ok := r.run.Refusal(r.run.Moment(105*ms), nodes); ok {
+		if _, ok := r.run.LastRefusal(r.run.Moment(105*ms), nodes); ok {
 			t.Errorf("%v has refused something before it was asked", id)
 		}
 	}

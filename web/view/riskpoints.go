@@ -7,12 +7,12 @@ import (
 	"parley/consensus/trace"
 )
 
-// RiskPoint is a moment in a run that breaks a promise. A search continues the run from that moment in many random
+// RiskPoint is a moment before the breach of a promise. A search continues the run from that moment in many random
 // ways, called futures, and counts how many of them break a promise too.
 type RiskPoint struct {
-	T             consensus.Time
-	Text          string // what happened then
-	Broken, Tried int    // numbers of futures; Tried is 0 until the search has run
+	T                           consensus.Time
+	Text                        string // what happened then
+	BrokenFutures, TriedFutures int    // both are 0 until the search has run
 }
 
 // riskPointsMax bounds the number of moments that RiskPoints returns.
@@ -23,45 +23,51 @@ const decisiveMargin = 20
 
 // RiskPoints returns the moments at which something happened before an invariant was violated. It returns nil if the
 // breach is a wrong answer to a client.
-func (s *Run) RiskPoints(broken Breach) (points []RiskPoint) {
-	if s.Event(broken.Event).Kind != trace.Violation {
+func (s *Run) RiskPoints(breach Breach) (points []RiskPoint) {
+	if s.Event(breach.Event).Kind != trace.Violation {
 		return nil
 	}
 	var weights []int
-	for _, l := range s.Feed(Cursor{T: broken.T, Events: broken.Event}, FeedQuery{Before: feedMax}) {
-		weight := slices.Index(byWeight[:], l.Class)
-		if s.State(l.Event).Off.Has(l.Rule) {
-			weight = len(byWeight) // a rule that is off explains the most
+	for _, line := range s.Feed(Cursor{T: breach.T, Events: breach.Event}, FeedQuery{LinesBefore: feedLinesMax}) {
+		weight := slices.Index(classesByWeight[:], line.Class)
+		if s.State(line.Event).RulesOff.Has(line.Rule) {
+			weight = len(classesByWeight) // a rule that is off explains the most
 		}
-		if n := len(points); n == 0 || points[n-1].T != l.T {
-			points, weights = append(points, RiskPoint{T: l.T, Text: l.Text}), append(weights, weight)
+		if n := len(points); n == 0 || points[n-1].T != line.T {
+			points, weights = append(points, RiskPoint{T: line.T, Text: line.Text}), append(weights, weight)
 		} else if weight > weights[n-1] {
-			points[n-1].Text, weights[n-1] = l.Text, weight
+			points[n-1].Text, weights[n-1] = line.Text, weight
 		}
 	}
 	if len(points) <= riskPointsMax {
 		return points
 	}
-	// Keep the first and the last moment. Divide the others into equal parts, and keep the heaviest moment of each part.
-	fewer, between := []RiskPoint{points[0]}, len(points)-2
-	for part := range riskPointsMax - 2 {
-		from, to := 1+part*between/(riskPointsMax-2), 1+(part+1)*between/(riskPointsMax-2)
-		fewer = append(fewer, points[from+slices.Index(weights[from:to], slices.Max(weights[from:to]))])
-	}
-	return append(fewer, points[len(points)-1])
+	return thinRiskPoints(points, weights)
 }
 
-// byWeight orders the classes of lines by how likely they decide a run. The likeliest is last.
-var byWeight = [...]Class{ClassRule, ClassClient, ClassLog, ClassCommit, ClassLoss, ClassElection, ClassSetting, ClassFault}
+// thinRiskPoints reduces the points to riskPointsMax. It keeps the first and the last point, divides the others into equal
+// parts, and keeps the point with the highest weight of each part.
+func thinRiskPoints(points []RiskPoint, weights []int) []RiskPoint {
+	const parts = riskPointsMax - 2
+	selected, innerCount := []RiskPoint{points[0]}, len(points)-2
+	for part := range parts {
+		from, to := 1+part*innerCount/parts, 1+(part+1)*innerCount/parts
+		selected = append(selected, points[from+slices.Index(weights[from:to], slices.Max(weights[from:to]))])
+	}
+	return append(selected, points[len(points)-1])
+}
 
-// SteepestRise returns the index of the moment that decided the run: there the number of broken futures rose most. It
-// returns 0 if no rise is larger than decisiveMargin.
-func SteepestRise(points []RiskPoint) (at int) {
+// classesByWeight orders the classes of feed lines by how likely they are to cause a breach. The likeliest is last.
+var classesByWeight = [...]Class{ClassRule, ClassClient, ClassLog, ClassCommit, ClassLoss, ClassElection, ClassSetting, ClassFault}
+
+// SteepestRise returns the index of the point at which the number of broken futures rose most: the moment that decided
+// the run. It returns 0 if no rise is larger than decisiveMargin.
+func SteepestRise(points []RiskPoint) (decisive int) {
 	steepest := decisiveMargin
 	for i := 1; i < len(points); i++ {
-		if rise := points[i].Broken - points[i-1].Broken; rise > steepest {
-			at, steepest = i, rise
+		if rise := points[i].BrokenFutures - points[i-1].BrokenFutures; rise > steepest {
+			decisive, steepest = i, rise
 		}
 	}
-	return at
+	return decisive
 }

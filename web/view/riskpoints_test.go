@@ -14,7 +14,7 @@ import (
 func TestSteepestRise(t *testing.T) {
 	curve := func(broken ...int) (all []view.RiskPoint) {
 		for _, b := range broken {
-			all = append(all, view.RiskPoint{Broken: b, Tried: 100})
+			all = append(all, view.RiskPoint{BrokenFutures: b, TriedFutures: 100})
 		}
 		return all
 	}
@@ -32,7 +32,7 @@ func TestSteepestRise(t *testing.T) {
 // doubleVote returns a run in which N2 votes twice in term 1, so that N1 and N3 both lead. It has more lines before that.
 func doubleVote(t *testing.T, more string) (*view.Run, view.Breach) {
 	s, _ := play(t, withDefaults("off raft.vote-once\nfor 140ms\n"+more+"at 100ms cut n1 > n3\nat 100ms timeout n1\nat 102ms timeout n3\n"))
-	broken, ok := s.Broken()
+	broken, ok := s.FirstBreach()
 	if !ok {
 		t.Fatal("no promise is broken")
 	}

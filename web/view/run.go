@@ -11,13 +11,13 @@ import (
 	"parley/consensus/trace"
 )
 
-// A Run stores checkpoints of its state, at first one every spacingMin events. When there are
-// too many of them or they are too large, it drops every second one and doubles the distance. So their memory stays
-// bounded however long the run is.
+// A Run stores checkpoints of its state, at first one every checkpointSpacingMin events. When there are too many of them
+// or they are too large, it drops every second one and doubles the spacing. So their memory stays bounded however long
+// the run is.
 const (
-	spacingMin          = 2048
-	checkpointsMax      = 256
-	checkpointsBytesMax = 32 << 20
+	checkpointSpacingMin = 2048
+	checkpointsMax       = 256
+	checkpointsBytesMax  = 32 << 20
 )
 
 // Run holds the trace of a run, and computes its state at any moment. The zero value is empty; Open prepares it for a run.
@@ -27,75 +27,77 @@ type Run struct {
 	Setup    scenario.Setup
 	Source   frame.Source // describes the trace if it comes from a file
 
-	diskCommands map[request]string // the commands that were on a disk at the beginning
+	diskCommands map[requestID]string // the commands that were on a disk at the beginning
 
 	log   trace.Log
 	forks int // see Forks
 
-	head         *trace.State   // the state after all events
-	checkpoints  []*trace.State // checkpoints[i] is the state after i*spacing events
-	spacing      int            // the number of events between two checkpoints
-	cached       *trace.State   // what State returned last
-	cachedEvents int            // the number of events in cached; -1: cached is not valid
+	head              *trace.State   // the state after all events
+	checkpoints       []*trace.State // checkpoints[i] is the state after i*checkpointSpacing events
+	checkpointSpacing int            // the number of events between two checkpoints
+	cachedState       *trace.State   // what State returned last
+	cachedEvents      int            // the number of events in cachedState; -1: cachedState is not valid
 
 	index     index
 	judgement judgement
 }
 
-// Open discards the current run and begins a new one. p and m may be nil.
-func (s *Run) Open(p *consensus.Protocol, m *consensus.MachineInfo, setup scenario.Setup) {
-	if p == nil {
-		p = &consensus.Protocol{}
+// Open discards the current run and begins a new one. protocol and machine may be nil.
+func (s *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInfo, setup scenario.Setup) {
+	if protocol == nil {
+		protocol = &consensus.Protocol{}
 	}
-	if m == nil {
-		m = &consensus.MachineInfo{}
+	if machine == nil {
+		machine = &consensus.MachineInfo{}
 	}
-	*s = Run{Protocol: p, Machine: m, Setup: setup, forks: s.forks + 1, spacing: spacingMin, cached: new(trace.State), cachedEvents: -1}
+	*s = Run{Protocol: protocol, Machine: machine, Setup: setup, forks: s.forks + 1, checkpointSpacing: checkpointSpacingMin, cachedState: new(trace.State), cachedEvents: -1}
 	s.head = trace.NewState(setup.Nodes, setup.Clients)
-	for _, id := range setup.Off {
-		if r, ok := p.Rule(id); ok {
-			s.head.Off = s.head.Off.With(r)
+	for _, id := range setup.RulesOff {
+		if r, ok := protocol.Rule(id); ok {
+			s.head.RulesOff = s.head.RulesOff.With(r)
 		}
 	}
 	s.checkpoints = append(s.checkpoints, s.head.Clone())
 	s.index = newIndex(s)
 	if len(setup.Disks) > 0 {
-		s.diskCommands = map[request]string{}
-		setup.Commands(func(client consensus.NodeID, seq uint32, command string) {
-			s.diskCommands[request{client, seq}] = command
+		s.diskCommands = map[requestID]string{}
+		setup.VisitStoredCommands(func(client consensus.NodeID, seq uint32, command string) {
+			s.diskCommands[requestID{client, seq}] = command
 		})
 	}
 }
 
-// Add stores the contents of an Events frame. If first is below Len, the run forks: the new events replace those
+// Add stores the contents of an Events frame. If firstEvent is below Len, the run forks: the new events replace those
 // from there on. After an error nothing has changed.
-func (s *Run) Add(first uint32, events []trace.Event, firstText uint32, texts []string) error {
+func (s *Run) Add(firstEvent uint32, events []trace.Event, firstText uint32, texts []string) error {
 	if s.head == nil {
 		return errors.New("events came before the run was opened")
 	}
-	if int64(first) > int64(s.Len()) {
-		return phrase.Errorf("a gap in the trace: events {1} to {2} are missing", itoa(int64(s.Len())), itoa(int64(first)-1))
+	if int64(firstEvent) > int64(s.Len()) {
+		return phrase.Errorf("a gap in the trace: events {1} to {2} are missing", itoa(int64(s.Len())), itoa(int64(firstEvent)-1))
 	}
 	if len(texts) > 0 && int64(firstText) > int64(len(s.log.Texts())) {
 		return phrase.Errorf("a gap in the texts: texts {1} to {2} are missing", itoa(int64(len(s.log.Texts()))), itoa(int64(firstText)-1))
 	}
-	var last consensus.Time
-	if first > 0 {
-		last = s.Event(int(first) - 1).T
+	var previousTime consensus.Time
+	if firstEvent > 0 {
+		previousTime = s.Event(int(firstEvent) - 1).T
 	}
-	nodes := s.NodesAfter(int(first))
+	nodeCount := s.NodesAfter(int(firstEvent))
 	for i := range events {
-		if e := &events[i]; e.Kind == trace.Added && e.Node.IsNode() && int(e.Node) == nodes+1 && nodes < scenario.MachinesMax {
-			nodes++
+		e := &events[i]
+		addsNextNode := e.Kind == trace.Added && e.Node.IsNode() && int(e.Node) == nodeCount+1
+		if addsNextNode && nodeCount < scenario.GrownNodesMax {
+			nodeCount++
 		}
-		if why := s.eventProblem(&events[i], last, nodes); why != "" {
-			return phrase.Errorf("event {1} {2}", itoa(int64(first)+int64(i)), why)
+		if problem := s.eventProblem(e, previousTime, nodeCount); problem != "" {
+			return phrase.Errorf("event {1} {2}", itoa(int64(firstEvent)+int64(i)), problem)
 		}
-		last = events[i].T
+		previousTime = e.T
 	}
 
-	if len(events) > 0 && int(first) < s.Len() {
-		s.truncate(int(first))
+	if len(events) > 0 && int(firstEvent) < s.Len() {
+		s.truncate(int(firstEvent))
 	}
 	if len(texts) > 0 {
 		s.log.Truncate(s.Len(), int(firstText))
@@ -104,7 +106,7 @@ func (s *Run) Add(first uint32, events []trace.Event, firstText uint32, texts []
 		}
 	}
 	for i := range events {
-		s.push(&events[i])
+		s.appendEvent(&events[i])
 	}
 	if len(events) > 0 {
 		s.index.previewBlock(s)
@@ -113,10 +115,10 @@ func (s *Run) Add(first uint32, events []trace.Event, firstText uint32, texts []
 }
 
 // eventProblem returns what is wrong with an event, as the end of a sentence. It returns "" if the event may be added.
-// Painters rely on these checks: all nodes and clients exist, and time does not run backwards.
-func (s *Run) eventProblem(e *trace.Event, previous consensus.Time, nodes int) string {
+// The drawing code relies on these checks: all nodes and clients exist, and time does not run backwards.
+func (s *Run) eventProblem(e *trace.Event, previous consensus.Time, nodeCount int) string {
 	exists := func(id consensus.NodeID) bool {
-		return int(id) <= nodes || id == consensus.Clock || id == consensus.Service || s.head.Client(id) != nil
+		return int(id) <= nodeCount || id == consensus.Clock || id == consensus.Service || s.head.Client(id) != nil
 	}
 	switch {
 	case e.T < previous:
@@ -131,7 +133,7 @@ func (s *Run) eventProblem(e *trace.Event, previous consensus.Time, nodes int) s
 	return ""
 }
 
-// hasTwoEnds reports whether painters draw both ends of an event.
+// hasTwoEnds reports whether events of a kind are drawn between their Node and their Peer, so that both must exist.
 func hasTwoEnds(k trace.Kind) bool {
 	switch k {
 	case trace.Send, trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie,
@@ -143,15 +145,15 @@ func hasTwoEnds(k trace.Kind) bool {
 
 // NodesAfter returns how many nodes the run has after n events.
 func (s *Run) NodesAfter(n int) int {
-	return s.Setup.Nodes + countBefore(s.index.added, n)
+	return s.Setup.Nodes + countBefore(s.index.addedNodeEvents, n)
 }
 
-// push appends an event, and updates the head state, the index and the checkpoints.
-func (s *Run) push(e *trace.Event) {
+// appendEvent appends an event, and updates the head state, the index and the checkpoints.
+func (s *Run) appendEvent(e *trace.Event) {
 	s.log.Append(*e)
 	s.head.Apply(e)
 	s.index.add(s, s.Len()-1, e)
-	if s.Len() == len(s.checkpoints)*s.spacing {
+	if s.Len() == len(s.checkpoints)*s.checkpointSpacing {
 		s.addCheckpoint()
 	}
 }
@@ -160,20 +162,20 @@ func (s *Run) push(e *trace.Event) {
 func (s *Run) addCheckpoint() {
 	s.checkpoints = append(s.checkpoints, s.head.Clone())
 	for len(s.checkpoints) > checkpointsMax || s.checkpointBytes() > checkpointsBytesMax {
-		kept := (len(s.checkpoints) + 1) / 2
-		for i := range kept {
+		keepCount := (len(s.checkpoints) + 1) / 2
+		for i := range keepCount {
 			s.checkpoints[i] = s.checkpoints[2*i]
 		}
-		clear(s.checkpoints[kept:])
-		s.checkpoints = s.checkpoints[:kept]
-		s.spacing *= 2
+		clear(s.checkpoints[keepCount:])
+		s.checkpoints = s.checkpoints[:keepCount]
+		s.checkpointSpacing *= 2
 	}
 }
 
 // checkpointBytes estimates the memory of the checkpoints. The first one is empty.
 func (s *Run) checkpointBytes() (bytes int) {
 	for i := 1; i < len(s.checkpoints); i++ {
-		bytes += s.checkpoints[i].SizeBeside(s.checkpoints[i-1])
+		bytes += s.checkpoints[i].ExtraBytes(s.checkpoints[i-1])
 	}
 	return bytes
 }
@@ -184,9 +186,9 @@ func (s *Run) truncate(n int) {
 	s.forks++
 	s.judgement = judgement{}
 	s.log.Truncate(n, len(s.log.Texts()))
-	if kept := n/s.spacing + 1; kept < len(s.checkpoints) {
-		clear(s.checkpoints[kept:])
-		s.checkpoints = s.checkpoints[:kept]
+	if keepCount := n/s.checkpointSpacing + 1; keepCount < len(s.checkpoints) {
+		clear(s.checkpoints[keepCount:])
+		s.checkpoints = s.checkpoints[:keepCount]
 	}
 	s.cachedEvents = -1
 	s.head.Restore(s.checkpoints[0])
@@ -219,8 +221,8 @@ func (s *Run) End() consensus.Time {
 // Text returns a text of the trace; "" when there is none.
 func (s *Run) Text(i uint32) string { return s.log.Text(i) }
 
-// Before returns how many events happen before t or at t.
-func (s *Run) Before(t consensus.Time) int {
+// CountEventsUntil returns how many events happen before t or at t.
+func (s *Run) CountEventsUntil(t consensus.Time) int {
 	return sort.Search(s.Len(), func(i int) bool { return s.Event(i).T > t })
 }
 
@@ -232,16 +234,16 @@ func (s *Run) State(n int) *trace.State {
 		return trace.NewState(0, 0)
 	}
 	n = max(0, min(n, s.Len()))
-	from := min(n/s.spacing, len(s.checkpoints)-1)
-	if s.cachedEvents > n || s.cachedEvents < from*s.spacing {
-		s.cached.Restore(s.checkpoints[from])
-		s.cachedEvents = from * s.spacing
+	checkpoint := min(n/s.checkpointSpacing, len(s.checkpoints)-1)
+	if s.cachedEvents > n || s.cachedEvents < checkpoint*s.checkpointSpacing {
+		s.cachedState.Restore(s.checkpoints[checkpoint])
+		s.cachedEvents = checkpoint * s.checkpointSpacing
 	}
 	for s.cachedEvents < n {
-		s.cached.Apply(s.Event(s.cachedEvents))
+		s.cachedState.Apply(s.Event(s.cachedEvents))
 		s.cachedEvents++
 	}
-	return s.cached
+	return s.cachedState
 }
 
 // At returns the cursor after the first n events.
@@ -255,7 +257,7 @@ func (s *Run) At(n int) Cursor {
 
 // Moment returns the cursor at time t, which may be between two events.
 func (s *Run) Moment(t consensus.Time) Cursor {
-	return Cursor{Events: s.Before(t), T: max(0, t)}
+	return Cursor{Events: s.CountEventsUntil(t), T: max(0, t)}
 }
 
 var noProtocol consensus.Protocol

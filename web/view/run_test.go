@@ -19,13 +19,13 @@ import (
 var testProtocol = consensus.Protocol{
 	Name: "test", Title: "Test", TermWord: "term", IndexWord: "index",
 	Rules: []consensus.Rule{
-		{ID: "test.one", Source: "Paper, section 1", Description: "One.", Switchable: true, Without: "None.", Protects: "test.safe", Sentences: []string{"{node} did {a}.", "{node} did not."}},
-		{ID: "test.two", Source: "Paper, section 2", Description: "Two.", Sentences: []string{"{node} and {peer}."}, Quiet: 1},
+		{ID: "test.one", Source: "Paper, section 1", Description: "One.", Switchable: true, WhenOff: "None.", Protects: "test.safe", Sentences: []string{"{node} did {a}.", "{node} did not."}},
+		{ID: "test.two", Source: "Paper, section 2", Description: "Two.", Sentences: []string{"{node} and {peer}."}, QuietOutcomes: 1},
 	},
-	Invariants: []consensus.Invariant{{ID: "test.safe", Name: "Safety", Description: "All is well.", Broken: "{node} broke it at {a}."}},
-	Messages:   []consensus.MessageInfo{{Kind: 16, Name: "Ask", Short: "A", Reply: 17}, {Kind: 17, Name: "Ask reply", Short: "a"}},
-	Roles:      []consensus.RoleInfo{{Name: "follower"}, {Name: "candidate", Seeks: true}, {Name: "leader", Leads: true}},
-	Timers:     []consensus.TimerInfo{{Name: "election timeout", Arc: true}, {Name: "heartbeat"}},
+	Invariants: []consensus.Invariant{{ID: "test.safe", Name: "Safety", Description: "All is well.", Violation: "{node} broke it at {a}."}},
+	Messages:   []consensus.MessageInfo{{Kind: 16, Name: "Ask", Short: "A", ReplyKind: 17}, {Kind: 17, Name: "Ask reply", Short: "a"}},
+	Roles:      []consensus.RoleInfo{{Name: "follower"}, {Name: "candidate", CollectsVotes: true}, {Name: "leader", IsLeader: true}},
+	Timers:     []consensus.TimerInfo{{Name: "election timeout", DrawnAsArc: true}, {Name: "heartbeat"}},
 	Options:    []consensus.OptionInfo{{Name: "beat", Label: "Heartbeat", Unit: "ms", Default: 50_000_000, Min: 0, Max: 1 << 40}},
 	Code:       []consensus.CodeLine{{Block: "All", Text: "do one", Rules: []string{"test.one"}}, {Block: "All", Text: "then two", Indent: 1, Rules: []string{"test.two"}}, {Block: "Leaders", Text: "rest"}},
 }
@@ -95,12 +95,12 @@ func dump(s *trace.State) any {
 	var nodes []any
 	for i := range s.Nodes {
 		n := s.Nodes[i]
-		fields := []any{n.ID, n.Up, n.Role, n.Term, n.Vote, n.Leader, n.Tally, n.Commit, n.Applied, n.Base, n.Chosen, n.Timers, n.Writing, n.Durable, n.Size, n.Since, n.Starts, n.Offset, n.Drift}
-		nodes = append(nodes, fields, append([]trace.Cell{}, n.Log...), append([]trace.Peer{}, n.Peers...))
+		fields := []any{n.ID, n.Up, n.Role, n.Term, n.Vote, n.Leader, n.Tally, n.Commit, n.Applied, n.SnapshotIndex, n.HighestChosen, n.Timers, n.Writing, n.DurableAt, n.WriteBytes, n.UpOrDownSince, n.BootCount, n.ClockOffset, n.ClockDriftPPM}
+		nodes = append(nodes, fields, append([]trace.Cell{}, n.Log...), append([]trace.PeerProgress{}, n.Peers...))
 	}
 	return []any{
-		s.T, nodes, append([]trace.ClientState{}, s.Clients...), append([]trace.Flight{}, s.Messages...), append([]trace.LostFlight{}, s.Lost...),
-		s.Cuts, append([]consensus.NodeSet{}, s.Groups...), s.Off, append([]trace.Turn{}, s.Dials...), append([]trace.Turn{}, s.Options...), append([]trace.ServedWrite{}, s.Served...), s.Violated,
+		s.T, nodes, append([]trace.ClientState{}, s.Clients...), append([]trace.Flight{}, s.Messages...), append([]trace.LostFlight{}, s.LostMessages...),
+		s.Cuts, append([]consensus.NodeSet{}, s.Groups...), s.RulesOff, append([]trace.SettingChange{}, s.Dials...), append([]trace.SettingChange{}, s.Options...), append([]trace.ServedWrite{}, s.ServedWrites...), s.ViolationCount,
 	}
 }
 
@@ -126,12 +126,12 @@ func story(s *Run) []any {
 	}
 	var messages [][2]int
 	for id := uint32(1); id < 100; id++ {
-		sent, ended := s.Message(id)
+		sent, ended := s.MessageEvents(id)
 		messages = append(messages, [2]int{sent, ended})
 	}
 	spans := slices.Clone(s.index.spans)
 	return []any{
-		s.Feed(end, FeedQuery{Before: feedMax}), stops, messages, spans, append([]uint32{}, s.index.marks[MarkCommit]...),
+		s.Feed(end, FeedQuery{LinesBefore: feedLinesMax}), stops, messages, spans, append([]uint32{}, s.index.marks[MarkCommit]...),
 		s.Operations(end, 1000), s.Timeline(40, Scale{}, end.T), s.Headline(end),
 	}
 }
@@ -139,7 +139,7 @@ func story(s *Run) []any {
 func TestRunAgreesWithSlowFold(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := newRun()
-		s.spacing = rapid.IntRange(1, 7).Draw(t, "spacing") // so that short traces have checkpoints too
+		s.checkpointSpacing = rapid.IntRange(1, 7).Draw(t, "spacing") // so that short traces have checkpoints too
 		var events []trace.Event
 		for range rapid.IntRange(1, 4).Draw(t, "frames") {
 			// A frame continues the trace or forks it.
@@ -186,7 +186,7 @@ func TestRunAgreesWithSlowFold(t *testing.T) {
 				for want < len(events) && events[want].T <= at {
 					want++
 				}
-				if got := s.Before(at); got != want {
+				if got := s.CountEventsUntil(at); got != want {
 					t.Fatalf("%d events until %d, want %d", got, at, want)
 				}
 			}
@@ -214,7 +214,7 @@ func TestRunAgreesWithSlowFold(t *testing.T) {
 
 func TestCheckpointsStayBounded(t *testing.T) {
 	s := newRun()
-	s.spacing = 2
+	s.checkpointSpacing = 2
 	var all []trace.Event
 	for i := range uint32(5 * checkpointsMax) {
 		all = append(all, trace.Event{T: consensus.Time(i), Kind: trace.Entry, Node: consensus.NodeID(1 + i%3), A: 1 + i/3, Term: 1, B: i})
@@ -225,12 +225,12 @@ func TestCheckpointsStayBounded(t *testing.T) {
 	if err := s.Add(0, all, 0, nil); err != nil {
 		t.Fatal(err)
 	}
-	if len(s.checkpoints) > checkpointsMax || s.spacing != 8 {
-		t.Errorf("%d checkpoints, one every %d events", len(s.checkpoints), s.spacing)
+	if len(s.checkpoints) > checkpointsMax || s.checkpointSpacing != 8 {
+		t.Errorf("%d checkpoints, one every %d events", len(s.checkpoints), s.checkpointSpacing)
 	}
 	for i, c := range s.checkpoints {
-		if !reflect.DeepEqual(dump(c), dump(slowState(all, i*s.spacing))) {
-			t.Fatalf("checkpoint %d is not the state after %d events", i, i*s.spacing)
+		if !reflect.DeepEqual(dump(c), dump(slowState(all, i*s.checkpointSpacing))) {
+			t.Fatalf("checkpoint %d is not the state after %d events", i, i*s.checkpointSpacing)
 		}
 	}
 }
@@ -255,15 +255,15 @@ func TestCheckpointsTakeLittleMemory(t *testing.T) {
 		all := slices.Clone(c.first)
 		for range rounds {
 			all = append(all, c.again...)
-			all = append(all, slices.Repeat([]trace.Event{{Kind: trace.TimerCancel, Node: 1}}, spacingMin-len(c.again))...)
+			all = append(all, slices.Repeat([]trace.Event{{Kind: trace.TimerCancel, Node: 1}}, checkpointSpacingMin-len(c.again))...)
 		}
 		s := newRun()
 		before := liveBytes()
 		if err := s.Add(0, all, 0, nil); err != nil {
 			t.Fatal(err)
 		}
-		if kept := liveBytes() - before - len(all)*trace.EventSize; kept > checkpointsBytesMax*5/4 || (s.spacing == spacingMin) != c.keepsAll {
-			t.Errorf("%s: %d MiB beside the events, and a checkpoint every %d events", c.name, kept>>20, s.spacing)
+		if kept := liveBytes() - before - len(all)*trace.EventSize; kept > checkpointsBytesMax*5/4 || (s.checkpointSpacing == checkpointSpacingMin) != c.keepsAll {
+			t.Errorf("%s: %d MiB beside the events, and a checkpoint every %d events", c.name, kept>>20, s.checkpointSpacing)
 		}
 		runtime.KeepAlive(all)
 	}
@@ -321,7 +321,7 @@ func TestRunRefusesWhatIsMalformed(t *testing.T) {
 	if closed.Add(0, nil, 0, nil) == nil {
 		t.Error("events before the run was opened were taken")
 	}
-	if closed.Len() != 0 || closed.State(0) == nil || closed.Before(9) != 0 || closed.Text(0) != "" {
+	if closed.Len() != 0 || closed.State(0) == nil || closed.CountEventsUntil(9) != 0 || closed.Text(0) != "" {
 		t.Error("a run that was never opened is not empty")
 	}
 }
@@ -354,10 +354,10 @@ func TestTextsForkWithTheTrace(t *testing.T) {
 
 func TestSwitchesOfTheSetupHoldFromTheBeginning(t *testing.T) {
 	setup := testSetup()
-	setup.Off = []string{"test.one", "nonsense"}
+	setup.RulesOff = []string{"test.one", "nonsense"}
 	var s Run
 	s.Open(&testProtocol, nil, setup)
-	if off := s.State(0).Off; off != consensus.RuleSet(0).With(1) {
+	if off := s.State(0).RulesOff; off != consensus.RuleSet(0).With(1) {
 		t.Errorf("off are %b", off)
 	}
 }

@@ -9,9 +9,9 @@ import (
 
 func TestOnlyTimeThatIsQuietInBothRunsIsShortened(t *testing.T) {
 	const s = consensus.Second
-	one, other := []period{{0, 5 * s}, {7 * s, 9 * s}}, []period{{s, 2 * s}, {4 * s, 7*s + quietMin}, {8 * s, 20 * s}}
+	one, other := []period{{0, 5 * s}, {7 * s, 9 * s}}, []period{{s, 2 * s}, {4 * s, 7*s + quietThreshold}, {8 * s, 20 * s}}
 	want := []period{{s, 2 * s}, {4 * s, 5 * s}, {8 * s, 9 * s}}
-	if got, back := overlaps(one, other), overlaps(other, one); !slices.Equal(got, want) || !slices.Equal(back, want) {
+	if got, back := commonPeriods(one, other), commonPeriods(other, one); !slices.Equal(got, want) || !slices.Equal(back, want) {
 		t.Errorf("the periods are %v and %v, want %v", got, back, want)
 	}
 }
@@ -19,14 +19,14 @@ func TestOnlyTimeThatIsQuietInBothRunsIsShortened(t *testing.T) {
 func TestPlacesOnAShortenedTimeline(t *testing.T) {
 	const s = consensus.Second
 	run := new(Run)
-	run.index.quiet = quietIndex{periods: []period{{s, 3 * s}}, last: 4 * s, calm: true}
+	run.index.quiet = quietIndex{periods: []period{{s, 3 * s}}, lastEventAt: 4 * s, isNetworkEmpty: true}
 	scale := NewScale(6*s, run)
 	for moment, place := range map[consensus.Time]consensus.Time{s: s, 2 * s: s + quietWidth/2, 3 * s: s + quietWidth, 4 * s: 2*s + quietWidth, 6 * s: 2*s + 2*quietWidth} {
 		if scale.Place(moment) != place || scale.Moment(place) != moment {
 			t.Errorf("%v is at %v, and %v is at %v", moment, scale.Place(moment), scale.Moment(place), place)
 		}
 	}
-	if scale.Quiet(s-1) || !scale.Quiet(s) || scale.Quiet(3*s) {
+	if scale.IsQuiet(s-1) || !scale.IsQuiet(s) || scale.IsQuiet(3*s) {
 		t.Error("the quiet period does not last from 1 s to 3 s")
 	}
 }
@@ -37,8 +37,8 @@ func TestAPlotOfOutages(t *testing.T) {
 		all = append(all, Outage{Parts: [4]consensus.Duration{40 - total}, Served: true})
 	}
 	p := NewPlot(all, 1, 40)
-	if p.Missing != 1 || p.Low != 3 || p.Mid != 20 || p.High != 38 {
-		t.Errorf("%d runs are missing, and the percentiles are %d, %d and %d", p.Missing, p.Low, p.Mid, p.High)
+	if p.UnservedRuns != 1 || p.LowTime != 3 || p.MedianTime != 20 || p.HighTime != 38 {
+		t.Errorf("%d runs are missing, and the percentiles are %d, %d and %d", p.UnservedRuns, p.LowTime, p.MedianTime, p.HighTime)
 	}
 	if left, right := p.Nearest(0, 0), p.Nearest(PlotWidth, PlotHeight); left != 40 || right != 1 {
 		t.Errorf("runs %d and %d are at the ends", left, right)

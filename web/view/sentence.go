@@ -8,8 +8,8 @@ import (
 	"parley/web/texts"
 )
 
-// commandMax bounds how many characters of a command a sentence shows.
-const commandMax = 60
+// commandRunesMax bounds how many characters of a command a sentence shows.
+const commandRunesMax = 60
 
 // Sentence describes event i in a sentence. There is one for every kind of event.
 func (s *Run) Sentence(i int) string {
@@ -17,8 +17,8 @@ func (s *Run) Sentence(i int) string {
 		return ""
 	}
 	e := s.Event(i)
-	if s.Source.Real {
-		if sentence := s.realSentence(i, e); sentence != "" {
+	if s.Source.FromLogs {
+		if sentence := s.importedSentence(i, e); sentence != "" {
 			return sentence
 		}
 	}
@@ -28,27 +28,30 @@ func (s *Run) Sentence(i int) string {
 	case trace.Rule:
 		return s.ruleSentence(e)
 	case trace.Violation:
-		name, _, broken := s.violation(e)
+		name, _, broken := s.describeViolation(e)
 		return texts.Get("event.violation", "name", name, "broken", broken)
 	case trace.Liar:
-		return s.liarSentence(e)
+		return s.liarChangeSentence(e)
 	case trace.Send, trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie:
-		if e.Kind == trace.Send && e.Rule != 0 {
-			return s.lieSentence(i, e)
+		if isLyingSend(e) {
+			return s.lyingMessageSentence(i, e)
 		}
 		return s.networkSentence(e)
 	case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp:
 		return s.clientSentence(i, e)
 	case trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Clock,
 		trace.Dial, trace.Option, trace.Switch, trace.Refused, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
-		return s.actSentence(i, e)
+		return s.actionSentence(i, e)
 	case trace.Pause, trace.Wake, trace.Served:
 		return s.serviceSentence(e)
 	case trace.TimerSet, trace.TimerCancel, trace.TimerFire, trace.Write, trace.Sync, trace.WriteLost:
-		return s.hostSentence(e)
+		return s.timerOrDiskSentence(e)
 	}
 	return s.noteSentence(i, e)
 }
+
+// isLyingSend reports whether an event sends a message that a liar has made up or changed.
+func isLyingSend(e *trace.Event) bool { return e.Kind == trace.Send && e.Rule != 0 }
 
 // networkSentence describes what happens to a message.
 func (s *Run) networkSentence(e *trace.Event) string {
@@ -76,11 +79,11 @@ func (s *Run) networkSentence(e *trace.Event) string {
 	case consensus.KindReply:
 		return texts.Get("event.send-reply", args...)
 	}
-	return texts.Get("event.send", with("termword", s.TermWord(), "term", s.TermText(e.Term), "verdict", verdict(e.Flags))...)
+	return texts.Get("event.send", with("termword", s.TermWord(), "term", s.TermText(e.Term), "verdict", yesNoSuffix(e.Flags))...)
 }
 
-// verdict returns the text for a yes or a no, with a space in front; "" for other messages.
-func verdict(f consensus.MessageFlags) string {
+// yesNoSuffix returns the text for a reply that accepts or rejects, with a space in front. It returns "" for other messages.
+func yesNoSuffix(f consensus.MessageFlags) string {
 	switch {
 	case f&consensus.FlagYes != 0:
 		return " " + texts.Get("verdict.yes")
@@ -90,8 +93,7 @@ func verdict(f consensus.MessageFlags) string {
 	return ""
 }
 
-// hostSentence describes an event of a node's timers or disk.
-func (s *Run) hostSentence(e *trace.Event) string {
+func (s *Run) timerOrDiskSentence(e *trace.Event) string {
 	node := s.Name(e.Node)
 	switch e.Kind {
 	case trace.TimerSet:
@@ -106,15 +108,15 @@ func (s *Run) hostSentence(e *trace.Event) string {
 	case trace.Sync:
 		return texts.Get("event.sync", "node", node, "size", FormatSize(int64(e.A)))
 	}
-	if e.B > 0 {
-		return texts.Get("event.write-torn", "node", node, "size", FormatSize(int64(e.A)), "kept", FormatSize(int64(e.B)))
+	if keptBytes := int64(e.B); keptBytes > 0 {
+		return texts.Get("event.write-torn", "node", node, "size", FormatSize(int64(e.A)), "kept", FormatSize(keptBytes))
 	}
 	return texts.Get("event.write-lost", "node", node, "size", FormatSize(int64(e.A)))
 }
 
-// notedTerm returns the last term that a node has noted before event i. It does not use State, because that would
-// change the state that a caller holds.
-func (s *Run) notedTerm(i int, node consensus.NodeID) consensus.Term {
+// lastReportedTerm returns the last term that a node has reported up to event i. It does not call Run.State, because
+// that would overwrite the state that a caller still uses.
+func (s *Run) lastReportedTerm(i int, node consensus.NodeID) consensus.Term {
 	for ; i >= 0; i-- {
 		if e := s.Event(i); e.Kind == trace.Term && e.Node == node {
 			return e.Term
@@ -128,20 +130,21 @@ func (s *Run) noteSentence(i int, e *trace.Event) string {
 	node := s.Name(e.Node)
 	args := []string{
 		"node", node, "peer", s.Name(e.Peer), "termword", s.TermWord(), "term", s.TermText(e.Term),
-		"indexword", s.IndexWord(), "index", FormatInt(s.WholeIndex(consensus.Index(e.A))),
+		"indexword", s.IndexWord(), "index", FormatInt(s.OriginalIndex(consensus.Index(e.A))),
 	}
 	with := func(more ...string) []string { return append(args, more...) }
-	command := func() []string {
+	withCommand := func() []string {
 		return with("command", s.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))
 	}
 	switch e.Kind {
 	case trace.Role:
-		if role := s.Role(e.Sub); s.hasOwnEngine() && (role.Seeks || role.Leads) { // an own engine has no rule whose sentence names the term
-			return texts.Get("real.role", "node", node, "role", s.RoleName(e.Sub), "term", s.TermText(s.notedTerm(i, e.Node)))
+		// An own engine has no Rule event whose sentence names the term, so this sentence names it.
+		if role := s.Role(e.Sub); s.hasOwnEngine() && (role.CollectsVotes || role.IsLeader) {
+			return texts.Get("real.role", "node", node, "role", s.RoleName(e.Sub), "term", s.TermText(s.lastReportedTerm(i, e.Node)))
 		}
 		return s.text("event.role", with("role", s.RoleName(e.Sub))...)
 	case trace.Term:
-		if e.A > 0 {
+		if slot := e.A; slot > 0 {
 			return s.text("event.term-at", args...)
 		}
 		return s.text("event.term", args...)
@@ -158,10 +161,10 @@ func (s *Run) noteSentence(i int, e *trace.Event) string {
 		}
 		return s.text("event.leader", args...)
 	case trace.Entry:
-		if e.Sub == 1 {
-			return s.text("event.entry-held", command()...)
+		if e.Sub == trace.EntryLearned {
+			return s.text("event.entry-held", withCommand()...)
 		}
-		return s.text("event.entry", command()...)
+		return s.text("event.entry", withCommand()...)
 	case trace.Truncate:
 		return s.text("event.truncate", args...)
 	case trace.Commit:
@@ -169,21 +172,22 @@ func (s *Run) noteSentence(i int, e *trace.Event) string {
 	case trace.Chosen:
 		return s.text("event.chosen", args...)
 	case trace.Apply:
-		if e.Sub == 1 {
-			return s.text("event.apply-again", command()...)
+		if e.Sub == trace.ApplyRepeated {
+			return s.text("event.apply-again", withCommand()...)
 		}
-		return s.text("event.apply", command()...)
+		return s.text("event.apply", withCommand()...)
 	case trace.Progress:
 		return s.text("event.progress", with("next", FormatInt(int64(e.A)), "match", FormatInt(int64(e.B)))...)
 	case trace.Compact:
 		return s.text("event.compact", args...)
 	case trace.Members:
-		return texts.Get("event.members", "node", node, "set", texts.Say(consensus.MembershipSets[int(e.Sub)%len(consensus.MembershipSets)]), "nodes", s.Names(e.NodeSet()))
+		setName := consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)]
+		return texts.Get("event.members", "node", node, "set", texts.Say(setName), "nodes", s.Names(e.NodeSet()))
 	}
 	return s.text("event.unknown", args...)
 }
 
-// EntryText describes the command of an entry, or says that it is a no-op or a configuration.
+// EntryText describes the command of an entry, or the kind of an entry that has no command.
 func (s *Run) EntryText(client consensus.NodeID, seq uint32) string {
 	if client == consensus.None && seq == consensus.SeqRed {
 		return texts.Get("entry.red")
@@ -192,12 +196,13 @@ func (s *Run) EntryText(client consensus.NodeID, seq uint32) string {
 		return texts.Get("entry." + EntryKind(seq))
 	}
 	if command := s.Command(client, seq); command != "" {
-		return texts.Get("entry.command", "client", s.Name(client), "command", quoteText(command, commandMax))
+		return texts.Get("entry.command", "client", s.Name(client), "command", quoteText(command, commandRunesMax))
 	}
 	return texts.Get("entry.request", "client", s.Name(client), "number", itoa(int64(seq)))
 }
 
-// EntryKind names the kind of an entry without a client: "configuration", "joint" or "no-op". Keys of texts end with it.
+// EntryKind names the kind of an entry without a client: "configuration", "joint" or "no-op".
+// The result is the last part of a text key.
 func EntryKind(seq uint32) string {
 	switch seq {
 	case consensus.SeqMembership:
@@ -208,7 +213,7 @@ func EntryKind(seq uint32) string {
 	return "no-op"
 }
 
-// clientSentence describes a client's request, or what becomes of it.
+// clientSentence describes a client's request, a retry, or the outcome.
 func (s *Run) clientSentence(i int, e *trace.Event) string {
 	args := []string{"client", s.Name(e.Node), "node", s.Name(e.Peer), "n", itoa(int64(e.B))}
 	with := func(more ...string) []string { return append(args, more...) }
@@ -216,7 +221,7 @@ func (s *Run) clientSentence(i int, e *trace.Event) string {
 	if e.Kind == trace.Invoke {
 		command = s.Text(e.D)
 	}
-	args = with("command", quoteText(command, commandMax))
+	args = with("command", quoteText(command, commandRunesMax))
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Node == consensus.Clock {
@@ -224,37 +229,37 @@ func (s *Run) clientSentence(i int, e *trace.Event) string {
 		}
 		if e.Peer == consensus.Service {
 			write := consensus.ParseServiceWrite(s.Text(e.D))
-			return texts.Get("event.write-service", with("what", write.What, "token", s.tokenText(write.Token))...)
+			return texts.Get("event.write-service", with("what", write.Resource, "token", s.tokenText(write.Token))...)
 		}
 		return texts.Get("event.invoke", args...)
 	case trace.Retry:
 		if i > 0 {
-			if before := s.Event(i - 1); before.Kind == trace.Refuse && before.Node == e.Node && before.T == e.T {
+			if previous := s.Event(i - 1); previous.Kind == trace.Refuse && previous.Node == e.Node && previous.T == e.T {
 				return texts.Get("event.retry-sent-on", args...)
 			}
 		}
 		return texts.Get("event.retry", args...)
 	case trace.Answer:
-		return texts.Get("event.answer", with("result", quoteText(texts.Answer(s.Text(e.D)), commandMax))...)
+		return texts.Get("event.answer", with("result", quoteText(texts.Answer(s.Text(e.D)), commandRunesMax))...)
 	case trace.GiveUp:
 		return texts.Get("event.give-up", with("attempts", itoa(int64(e.A)))...)
 	}
-	switch {
-	case consensus.Status(e.Sub) == consensus.StatusNotLeader && e.A > 0 && e.A <= math.MaxUint8: // A names the leader
-		return texts.Get("event.refuse-leader", with("leader", s.Name(consensus.NodeID(e.A)))...)
-	case consensus.Status(e.Sub) == consensus.StatusNotLeader:
+	switch status, leaderHint := consensus.Status(e.Sub), e.A; {
+	case status == consensus.StatusNotLeader && leaderHint > 0 && leaderHint <= math.MaxUint8:
+		return texts.Get("event.refuse-leader", with("leader", s.Name(consensus.NodeID(leaderHint)))...)
+	case status == consensus.StatusNotLeader:
 		return texts.Get("event.refuse-nobody", args...)
 	}
 	return texts.Get("event.refuse-busy", args...)
 }
 
-// LeaderSentence says that a node leads a term, or proposes with a ballot.
+// LeaderSentence returns the sentence that a node leads a term, or proposes with a ballot.
 func (s *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) string {
 	args := []string{"node", s.Name(node), "termword", s.TermWord(), "term", s.TermText(term)}
 	if s.Protocol.Leaderless {
 		return texts.Get("status.proposes", args...)
 	}
-	return s.fillHeadline("leads", s.protocol().Headlines.Leads, args)
+	return s.fillHeadline("leads", s.protocol().Headlines.Leader, args)
 }
 
 // ruleSentence returns the sentence of a Rule event.

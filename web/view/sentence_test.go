@@ -95,7 +95,7 @@ func TestTheLastActUpToAMoment(t *testing.T) {
 	for at, want := range map[consensus.Time]string{
 		0: "Nothing was done", 50*ms - 1: "At 5 ms: RequestVote from N2 to N3 is delayed", 50 * ms: "At 50 ms: C2 requests", 133 * ms: "At 133 ms: Client timeout",
 	} {
-		if got := plain(r.run.LastAct(at)); !strings.HasPrefix(got, want) {
+		if got := plain(r.run.DescribeLastAction(at)); !strings.HasPrefix(got, want) {
 			t.Errorf("up to %v the last act is %q, want %q", at, got, want)
 		}
 	}
@@ -185,16 +185,16 @@ func TestTheWaitsOfAClientAreCutToAWindow(t *testing.T) {
 func TestAWrongAnswerCountsFromItsEventOn(t *testing.T) {
 	r := newRun(t, everyAction).until(200 * ms)
 	answer := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Answer })
-	_, progress, _ := r.run.Unjudged()
-	r.run.Judged(frame.Judged{Anomalies: []frame.Anomaly{{Answer: uint32(answer)}}}, progress)
+	_, progress, _ := r.run.NextJudgeCommand()
+	r.run.StoreVerdict(frame.Judged{Anomalies: []frame.Anomaly{{AnswerEvent: uint32(answer)}}}, progress)
 	for events, want := range map[int]int{answer: 0, answer + 1: 1} {
 		before, _ := r.run.CountWrongAnswers(0, events)
 		after, lost := r.run.CountWrongAnswers(events, r.run.Len())
-		if shown := r.run.ClientHistory(r.run.At(events), 9).SuspectAnswers; len(shown) != want || before != want || after != 1-want || lost != 0 {
+		if shown := r.run.ClientHistory(r.run.At(events), 9).WrongAnswers; len(shown) != want || before != want || after != 1-want || lost != 0 {
 			t.Errorf("after %d events %v is shown; %d wrong answers come before, and %d after", events, shown, before, after)
 		}
 	}
-	if broken, _ := r.run.Broken(); broken.Event != answer {
+	if broken, _ := r.run.FirstBreach(); broken.Event != answer {
 		t.Errorf("the first broken promise is %+v", broken)
 	}
 	if err := r.run.Add(uint32(answer), []trace.Event{*r.run.Event(answer)}, 0, nil); err != nil || r.run.AllJudged() {

@@ -9,30 +9,30 @@ import (
 	"parley/web/texts"
 )
 
-// actSentence describes a start, a fault, a repair or a changed setting.
-func (s *Run) actSentence(i int, e *trace.Event) string {
+// actionSentence describes a start, a fault, a repair or a changed setting.
+func (s *Run) actionSentence(i int, e *trace.Event) string {
 	args := []string{"node", s.Name(e.Node), "peer", s.Name(e.Peer)}
 	with := func(more ...string) []string { return append(args, more...) }
 	switch e.Kind {
 	case trace.Boot:
+		beginsRun := e.T == 0 && i == 0
+		isNewMachine := i > 0 && s.Event(i-1).Kind == trace.Added
 		switch {
-		case e.T == 0 && i == 0:
-			if s.Protocol.Leaderless || s.Protocol.IsByzantine() {
-				return texts.Count("event.begin-leaderless", s.NodesAfter(0))
-			}
+		case beginsRun && (s.Protocol.Leaderless || s.Protocol.IsByzantine()):
+			return texts.Count("event.begin-leaderless", s.NodesAfter(0))
+		case beginsRun:
 			return texts.Count("event.begin", s.NodesAfter(0))
-		case e.Sub == 1: // the disk is not empty
+		case e.Sub == trace.BootFromDisk:
 			return texts.Get("event.restart", with("size", FormatSize(int64(e.A)))...)
-		}
-		if e.T > 0 && (i == 0 || s.Event(i-1).Kind != trace.Added) {
+		case e.T > 0 && !isNewMachine:
 			return texts.Get("event.reboot", args...)
 		}
 		return texts.Get("event.boot", args...)
 	case trace.Crash:
 		if isTrap(e) {
-			return s.trapAt(i).Sentence
+			return s.describeTrap(i).Sentence
 		}
-		if s.losesDisk(i) {
+		if s.crashLosesDisk(i) {
 			return texts.Get("event.stop", args...)
 		}
 		return texts.Get("event.crash", args...)
@@ -58,7 +58,7 @@ func (s *Run) actSentence(i int, e *trace.Event) string {
 		label, _ := s.OptionLabel(int(e.Sub))
 		return texts.Get("event.option", "option", label, "value", s.FormatOption(int(e.Sub), trace.Wide(e.A, e.B)))
 	case trace.Switch:
-		if e.Sub == 1 {
+		if e.Sub == trace.SwitchedOff {
 			return texts.Get("event.switch-off", "rule", s.RuleName(e.Rule), "says", s.RuleDescription(e.Rule))
 		}
 		return texts.Get("event.switch-on", "rule", s.RuleName(e.Rule), "says", s.RuleDescription(e.Rule))
@@ -66,7 +66,7 @@ func (s *Run) actSentence(i int, e *trace.Event) string {
 	return texts.Get("event.refused", "why", texts.Sentence(s.Text(e.D)))
 }
 
-// dialSentence describes a changed dial.
+// dialSentence describes the change of a dial: a setting of the simulation, such as the latency.
 func (s *Run) dialSentence(e *trace.Event) string {
 	dial := scenario.Dial(e.Sub)
 	if dial == scenario.Service {
@@ -86,8 +86,8 @@ func (s *Run) dialSentence(e *trace.Event) string {
 	return texts.Get(key, "node", s.Name(e.Node), "peer", s.Name(e.Peer), "dial", label, "value", FormatDial(dial, trace.Wide(e.A, e.B)))
 }
 
-// losesDisk reports whether the crash at event i belongs to an action that wipes or removes the machine.
-func (s *Run) losesDisk(i int) bool {
+// crashLosesDisk reports whether the crash at event i belongs to an action that wipes or removes the machine.
+func (s *Run) crashLosesDisk(i int) bool {
 	crash := s.Event(i)
 	for i++; i < s.Len() && s.Event(i).T == crash.T; i++ {
 		if e := s.Event(i); e.ID == crash.ID && (e.Kind == trace.Wipe || e.Kind == trace.Removed) {
@@ -97,14 +97,14 @@ func (s *Run) losesDisk(i int) bool {
 	return false
 }
 
-// partitionSentence describes a partition. The trace has one event for each group, and the first one names all
-// groups.
+// partitionSentence describes a partition. The trace has one event for each group, and the sentence of the first
+// event lists all groups.
 func (s *Run) partitionSentence(i int, e *trace.Event) string {
 	if e.NodeSet().Len() == 0 {
 		return texts.Get("event.partition-end")
 	}
 	groups := []string{s.Names(e.NodeSet())}
-	if e.Sub != 0 {
+	if isFirstGroup := e.Sub == 0; !isFirstGroup {
 		return texts.Get("event.partition", "groups", groups[0])
 	}
 	for k := i + 1; k < s.Len() && s.Event(k).Kind == trace.Partition && s.Event(k).Sub != 0; k++ {

@@ -13,21 +13,21 @@ func (s *Run) HasService(st *trace.State) (exists, fenced bool) {
 	if s.Machine == nil || s.Machine.Service.Name == "" {
 		return false, false
 	}
-	v := s.Dial(st, scenario.Service, consensus.None, consensus.None)
-	return v != scenario.ServiceNone, v == scenario.ServiceFenced
+	mode := s.Dial(st, scenario.Service, consensus.None, consensus.None)
+	return mode != scenario.ServiceNone, mode == scenario.ServiceFenced
 }
 
-// ServiceName returns what the service is called: "storage".
+// ServiceName returns the name of the service, such as "storage".
 func (s *Run) ServiceName() string {
 	return texts.Say(s.Machine.Service.Name)
 }
 
-// tokenText returns a fencing token in the words of the machine: "token 33".
-func (s *Run) tokenText(n uint32) string {
-	return texts.Say(s.Machine.Service.Word) + " " + itoa(int64(n))
+// tokenText formats a fencing token with the state machine's word for it, such as "token 33".
+func (s *Run) tokenText(token uint32) string {
+	return texts.Say(s.Machine.Service.TokenWord) + " " + itoa(int64(token))
 }
 
-// serviceSentence describes a pause of a client, and what the service does.
+// serviceSentence describes a Pause, Wake or Served event.
 func (s *Run) serviceSentence(e *trace.Event) string {
 	client := s.Name(e.Node)
 	switch {
@@ -37,43 +37,44 @@ func (s *Run) serviceSentence(e *trace.Event) string {
 		return texts.Get("event.wake", "client", client)
 	}
 	key := [...]string{"event.served", "event.served-lost", "event.served-refused"}[min(e.Sub, trace.ServedRefused)]
-	if e.Sub == trace.ServedLost && e.A == e.C {
+	token, newestToken := e.A, e.C
+	if e.Sub == trace.ServedStale && token == newestToken {
 		key = "event.served-twice"
 	}
-	return texts.Get(key, "service", s.ServiceName(), "client", s.Name(e.Peer), "what", consensus.ParseServiceWrite(s.Text(e.D)).What,
-		"token", s.tokenText(e.A), "newest", s.tokenText(e.C))
+	return texts.Get(key, "service", s.ServiceName(), "client", s.Name(e.Peer),
+		"what", consensus.ParseServiceWrite(s.Text(e.D)).Resource, "token", s.tokenText(token), "newest", s.tokenText(newestToken))
 }
 
-// describeLostExclusion returns a sentence if the service has accepted a write from a client that had lost its lock.
+// describeStaleWrite returns a sentence if the service has accepted a write from a client that had lost its lock.
 // Otherwise it returns "".
-func (s *Run) describeLostExclusion(st *trace.State) string {
-	for _, w := range st.Served {
-		if w.Lost {
-			return texts.Get("status.exclusion", "client", s.Name(w.Client), "what", consensus.ParseServiceWrite(s.Text(w.Text)).What)
+func (s *Run) describeStaleWrite(st *trace.State) string {
+	for _, write := range st.ServedWrites {
+		if write.IsStale {
+			return texts.Get("status.exclusion", "client", s.Name(write.Client), "what", consensus.ParseServiceWrite(s.Text(write.TextID)).Resource)
 		}
 	}
 	return ""
 }
 
-// inspectService shows what the service holds.
-func (s *Run) inspectService(v *Inspection, st *trace.State) {
+// inspectService fills the inspection with the last write to each resource, and whether fencing is on.
+func (s *Run) inspectService(inspection *Inspection, st *trace.State) {
 	exists, fenced := s.HasService(st)
 	if !exists {
-		v.Kind, v.Title = PickNothing, texts.Get("inspect.gone")
+		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
 		return
 	}
-	v.Title, v.Description = texts.Get("inspect.service", "service", s.ServiceName()), texts.Say(s.Machine.Service.Description)
-	g := RowGroup{Title: texts.Get("group.service")}
-	for _, w := range st.Served {
-		write := consensus.ParseServiceWrite(s.Text(w.Text))
+	inspection.Title, inspection.Description = texts.Get("inspect.service", "service", s.ServiceName()), texts.Say(s.Machine.Service.Description)
+	contents := RowGroup{Title: texts.Get("group.service")}
+	for _, stored := range st.ServedWrites {
+		write := consensus.ParseServiceWrite(s.Text(stored.TextID))
 		key := "service.holds"
-		if w.Lost {
+		if stored.IsStale {
 			key = "service.holds-lost"
 		}
-		g.add(write.What, texts.Get(key, "who", write.Who, "client", s.Name(w.Client), "token", s.tokenText(write.Token)))
+		contents.add(write.Resource, texts.Get(key, "who", write.Holder, "client", s.Name(stored.Client), "token", s.tokenText(write.Token)))
 	}
-	if len(g.Rows) == 0 {
-		g.add(texts.Get("store.nothing"), "")
+	if len(contents.Rows) == 0 {
+		contents.add(texts.Get("store.nothing"), "")
 	}
 	tokens := RowGroup{Title: texts.Get("group.tokens")}
 	if fenced {
@@ -81,5 +82,5 @@ func (s *Run) inspectService(v *Inspection, st *trace.State) {
 	} else {
 		tokens.add(texts.Get("field.fencing"), texts.Get("word.off"))
 	}
-	v.Groups = append(v.Groups, g, tokens)
+	inspection.Groups = append(inspection.Groups, contents, tokens)
 }

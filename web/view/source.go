@@ -13,19 +13,19 @@ import (
 // SetSource stores the latest description of a trace from a file.
 func (s *Run) SetSource(source frame.Source) {
 	s.Source = source
-	if source.Real {
+	if source.FromLogs {
 		s.Protocol.Messages = source.Messages
 	}
 }
 
-// LacksRoles reports whether the run does not say which roles its nodes have. That happens in the trace of a real system,
-// and with an own engine that has noted no role or term in the known part of the run.
+// LacksRoles reports whether the roles of the nodes are unknown. That can happen in a trace that was imported from a
+// real system, and with a user's own engine that has not reported a role or a term yet.
 func (s *Run) LacksRoles() bool {
-	return s.Source.Real && !s.Source.HasRoles || s.hasOwnEngine() && !s.index.hasRoles
+	return s.Source.FromLogs && !s.Source.HasRoles || s.hasOwnEngine() && !s.index.hasRoles
 }
 
-// realName returns the name that a real system has for a node or a client, or "".
-func (s *Run) realName(id consensus.NodeID) string {
+// importedName returns the name that a real system has for a node or a client, or "".
+func (s *Run) importedName(id consensus.NodeID) string {
 	names, i := s.Source.Nodes, int(id)-1
 	if id.IsClient() {
 		names, i = s.Source.Clients, int(id-consensus.ClientFirst)
@@ -36,7 +36,7 @@ func (s *Run) realName(id consensus.NodeID) string {
 	return names[i]
 }
 
-// FormatTime writes a moment of the run. For a real system it writes the time that the system's clocks showed.
+// FormatTime formats a moment of the run. For a real system it returns the time that the system's clocks showed.
 func (s *Run) FormatTime(t consensus.Time) string {
 	if s.Source.Date != "" {
 		return s.FormatClock(t)
@@ -52,43 +52,43 @@ func (s *Run) FormatClock(t consensus.Time) string {
 	return FormatClock(s.Source.From + t)
 }
 
-// WholeIndex converts an index of an event to the index in the nodes' logs. The trace of a real system may shift its
+// OriginalIndex converts an index of an event to the index in the nodes' logs. The trace of a real system may shift its
 // indexes down, to keep them small.
-func (s *Run) WholeIndex(i consensus.Index) int64 {
+func (s *Run) OriginalIndex(i consensus.Index) int64 {
 	if i == 0 {
 		return 0
 	}
 	return int64(i) + s.Source.IndexShift
 }
 
-// realViolation says how a real system has broken an invariant.
-func (s *Run) realViolation(e *trace.Event) (text string) {
+// importedViolationText describes how a real system has broken an invariant.
+func (s *Run) importedViolationText(e *trace.Event) (text string) {
 	for sentence := range strings.SplitSeq(s.Text(e.ID), "\n") {
 		text = texts.Join(text, texts.Sentence(sentence))
 	}
 	return text
 }
 
-// realClass returns the class of an event of a real system or an own engine, and ClassDetail for routine. Such runs have
+// classWithoutRules returns the class of an event of a real system or an own engine, and ClassDetail for routine. Such runs have
 // no Rule events that explain a step, so each important change gets a line of its own.
-func (s *Run) realClass(e *trace.Event) Class {
+func (s *Run) classWithoutRules(e *trace.Event) Class {
 	switch {
-	case s.head.Node(e.Node) == nil:
+	case s.head.Node(e.Node) == nil: // not an event of a node
 	case e.T == 0 && s.Source.From > 0: // the initial state of an excerpt of a longer trace
 	case e.Kind == trace.Role, e.Kind == trace.Vote && e.Peer != consensus.None && e.Peer != e.Node:
 		return ClassElection
-	case e.Kind == trace.Truncate, e.Kind == trace.Entry && s.Role(s.head.Node(e.Node).Role).Leads:
+	case e.Kind == trace.Truncate, e.Kind == trace.Entry && s.Role(s.head.Node(e.Node).Role).IsLeader:
 		return ClassLog
-	case e.Kind == trace.Commit && e.A > 0 && (s.LacksRoles() || s.Role(s.head.Node(e.Node).Role).Leads):
+	case e.Kind == trace.Commit && e.A > 0 && (s.LacksRoles() || s.Role(s.head.Node(e.Node).Role).IsLeader):
 		return ClassCommit
 	}
 	return ClassDetail
 }
 
-// realSentence describes an event of a real system for which the usual sentence would claim more than the trace says.
-// It returns "" for all other events.
-func (s *Run) realSentence(i int, e *trace.Event) string {
-	args := []string{"node", s.Name(e.Node), "term", s.TermText(e.Term), "index", FormatInt(s.WholeIndex(consensus.Index(e.A)))}
+// importedSentence describes an event of a real system for which the usual sentence would claim more than the trace
+// contains. It returns "" for all other events.
+func (s *Run) importedSentence(i int, e *trace.Event) string {
+	args := []string{"node", s.Name(e.Node), "term", s.TermText(e.Term), "index", FormatInt(s.OriginalIndex(consensus.Index(e.A)))}
 	switch {
 	case e.Kind == trace.Boot && i == 0:
 		return texts.Count("real.begin", s.NodesAfter(0))
@@ -103,44 +103,45 @@ func (s *Run) realSentence(i int, e *trace.Event) string {
 	case e.Kind == trace.Entry && e.Term == 0:
 		return texts.Get("real.entry-at", args...)
 	case e.Kind == trace.Send && e.Term == 0 && e.Sub >= uint8(consensus.KindEngine):
-		return texts.Get("real.send", "from", s.Name(e.Node), "to", s.Name(e.Peer), "message", s.MessageName(e.Sub), "verdict", verdict(e.Flags))
+		return texts.Get("real.send", "from", s.Name(e.Node), "to", s.Name(e.Peer),
+			"message", s.MessageName(e.Sub), "verdict", yesNoSuffix(e.Flags))
 	case e.Kind == trace.GiveUp:
-		key := [...]string{"real.refused", "real.give-up"}[min(e.A, 1)]
-		return texts.Get(key, append(args, "command", quoteText(s.Command(e.Node, e.B), commandMax))...)
+		key := [...]string{"real.refused", "real.give-up"}[min(e.A, 1)] // A is the number of attempts
+		return texts.Get(key, append(args, "command", quoteText(s.Command(e.Node, e.B), commandRunesMax))...)
 	}
 	return ""
 }
 
-// realEntry describes an entry in the log of a real system.
-func (s *Run) realEntry(c trace.Cell) string {
+// importedEntryText describes an entry in the log of a real system.
+func (s *Run) importedEntryText(c trace.Cell) string {
 	if data := s.Text(c.Hash); data != "" {
-		return quoteText(data, commandMax)
+		return quoteText(data, commandRunesMax)
 	}
 	return texts.Get("real.entry")
 }
 
-// realHeadline says what a real cluster does. It does not say why, because the trace may lack the reason.
-func (s *Run) realHeadline(st *trace.State) string {
-	leaders := nodesThat(st, func(n *trace.Node) bool { return n.Up && s.Role(n.Role).Leads })
-	seekers, term := s.seekers(st)
+// importedHeadline describes the state of a real cluster. It gives no reasons, because the trace may lack them.
+func (s *Run) importedHeadline(st *trace.State) string {
+	leaders := nodesWhere(st, func(n *trace.Node) bool { return n.Up && s.Role(n.Role).IsLeader })
+	candidates, term := s.candidatesAndTerm(st)
 	headline := ""
 	for _, id := range leaders.Members() {
 		headline = texts.Join(headline, s.LeaderSentence(id, st.Node(id).Term))
 	}
-	if seekers.Len() > 0 {
-		headline = texts.Join(headline, texts.Count("real.seeks", seekers.Len(), "names", s.Names(seekers), "term", s.TermText(term)))
+	if candidates.Len() > 0 {
+		headline = texts.Join(headline, texts.Count("real.seeks", candidates.Len(), "names", s.Names(candidates), "term", s.TermText(term)))
 	}
 	if s.Source.HasRoles {
 		headline = cmp.Or(headline, texts.Get("real.no-leader"))
 	}
-	if down := nodesThat(st, func(n *trace.Node) bool { return !n.Up }); down.Len() > 0 {
+	if down := nodesWhere(st, func(n *trace.Node) bool { return !n.Up }); down.Len() > 0 {
 		headline = texts.Join(headline, texts.Count("real.down", down.Len(), "names", s.Names(down)))
 	}
 	return cmp.Or(headline, texts.Count("real.nodes", len(st.Nodes)))
 }
 
-// realFields returns the fields of a real system's message.
-func (s *Run) realFields(send *trace.Event) RowGroup {
+// importedMessageFields returns the fields of a real system's message.
+func (s *Run) importedMessageFields(send *trace.Event) RowGroup {
 	g := RowGroup{Title: texts.Get("group.contents")}
 	for line := range strings.Lines(s.Text(send.D)) {
 		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")

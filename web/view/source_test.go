@@ -57,7 +57,7 @@ func TestARealSystemIsToldWithItsOwnNamesAndIndexes(t *testing.T) {
 	const ping = uint8(consensus.KindEngine)
 	c1 := consensus.Client(1)
 	source := frame.Source{
-		Real: true, HasRoles: true, Nodes: []string{"ada", "bob"}, Clients: []string{"cli"}, IndexShift: 100,
+		FromLogs: true, HasRoles: true, Nodes: []string{"ada", "bob"}, Clients: []string{"cli"}, IndexShift: 100,
 		Messages: []consensus.MessageInfo{{Kind: consensus.KindEngine, Name: "Ping"}},
 	}
 	s := tell(t, scenario.Setup{Nodes: 2, Clients: 1}, source, []string{"", "data", "put k", "busy", "size\t7\n"}, []said{
@@ -91,18 +91,18 @@ func TestARealSystemIsToldWithItsOwnNamesAndIndexes(t *testing.T) {
 			"  Volatile state. role: leader; leader: nobody; commitIndex: 101\n  Last entries. 101: “data”, term 4, committed",
 		"inspector n1-n2 at 4ms": "4ms: The link between ada and bob\n  From ada to bob. state: open; messages in flight: 1\n  From bob to ada. state: open; messages in flight: 0",
 	})
-	requests := list(s.Operations(s.Moment(9*ms), 9), ", ", func(o view.Operation) string { return o.Word })
+	requests := list(s.Operations(s.Moment(9*ms), 9), ", ", func(o view.Operation) string { return o.StateText })
 	if unanswered := s.Metrics(s.Moment(9 * ms)).GivenUp; requests != "refused: busy, unknown" || unanswered != 1 {
 		t.Errorf("the requests are %q, and %d of them are unanswered", requests, unanswered)
 	}
-	command, _, _ := s.Unjudged()
-	if len(command.Moments) != 4 || command.Moments[1].Kind != trace.Refuse || command.Moments[3].Kind != trace.GiveUp {
-		t.Errorf("the judge gets %+v", command.Moments)
+	command, _, _ := s.NextJudgeCommand()
+	if len(command.ClientEvents) != 4 || command.ClientEvents[1].Kind != trace.Refuse || command.ClientEvents[3].Kind != trace.GiveUp {
+		t.Errorf("the judge gets %+v", command.ClientEvents)
 	}
 }
 
 func TestAnExcerptHasTheTimesOfItsWholeTrace(t *testing.T) {
-	s := tell(t, scenario.Setup{Nodes: 2}, frame.Source{Real: true, From: consensus.Second}, nil, []said{
+	s := tell(t, scenario.Setup{Nodes: 2}, frame.Source{FromLogs: true, From: consensus.Second}, nil, []said{
 		{trace.Event{Kind: trace.Boot, Node: 1}, "The trace begins with 2 nodes."},
 		{trace.Event{Kind: trace.Commit, Node: 1, A: 1}, "(N1 knows that everything up to index 1 is committed.)"},
 		{trace.Event{T: 1, Kind: trace.Boot, Node: 2}, "N2 starts."},
@@ -110,7 +110,7 @@ func TestAnExcerptHasTheTimesOfItsWholeTrace(t *testing.T) {
 	})
 	check(t, s, map[string]string{"headline": "0s: N2 is down.\n1ms: The trace of 2 nodes.", "inspector n2 at 1ms": "1ms: N2, running"})
 	without := plain(s.FormatTime(2*ms) + ", " + s.FormatClock(2*ms))
-	s.Source.Date, s.Source.Clock = "2026-01-02", 3600*consensus.Second
+	s.Source.Date, s.Source.StartTimeOfDay = "2026-01-02", 3600*consensus.Second
 	if with := s.FormatTime(2 * ms); without != "1 002.000 ms, 1 002.000" || with != "01:00:01.002" {
 		t.Errorf("the time is %q without a date, and %q with one", without, with)
 	}
@@ -136,7 +136,7 @@ func TestATrapIsAnAlarmUntilItsTabStartsTheNodeAgain(t *testing.T) {
 			at consensus.Time
 			view.Pick
 		}{{3, node(2)}, {3, view.Pick{Event: 6}}, {5, node(2)}, {5, view.Pick{Event: 9}}} {
-			reports = append(reports, s.Inspect(s.Moment(pick.at*ms), pick.Pick, nil).Report)
+			reports = append(reports, s.Inspect(s.Moment(pick.at*ms), pick.Pick, nil).TrapReport)
 		}
 		_, before := s.LastTrap(5, consensus.None)
 		_, other := s.LastTrap(s.Len(), 1)

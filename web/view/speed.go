@@ -28,23 +28,23 @@ func (v Speed) fraction() (num, den int64) {
 	return speedups[int(v)-len(slowdowns)], 1
 }
 
-// Virtual returns how much virtual time passes in a real time.
-func (v Speed) Virtual(real consensus.Duration) consensus.Duration {
+// VirtualDuration returns how much virtual time passes during a duration of real time.
+func (v Speed) VirtualDuration(realDuration consensus.Duration) consensus.Duration {
 	num, den := v.fraction()
-	return real * consensus.Duration(num) / consensus.Duration(den)
+	return realDuration * consensus.Duration(num) / consensus.Duration(den)
 }
 
-// SpeedOf returns the fastest speed that is not above a pace in virtual nanoseconds per real
-// second; 0 if all are above it.
-func SpeedOf(pace uint64) Speed {
+// SpeedOf returns the fastest speed at which at most nanosPerSecond of virtual time pass in one real second.
+// It returns 0 if all speeds are faster.
+func SpeedOf(nanosPerSecond uint64) Speed {
 	v := SpeedMax
-	for v > 0 && uint64(v.Virtual(consensus.Second)) > pace {
+	for v > 0 && uint64(v.VirtualDuration(consensus.Second)) > nanosPerSecond {
 		v--
 	}
 	return v
 }
 
-// String returns the speed for people: "1/100×", "1×", "30×".
+// String formats the speed for display: "1/100×", "1×", "30×".
 func (v Speed) String() string {
 	num, den := v.fraction()
 	if den > 1 {

@@ -5,7 +5,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// Class says what a line of the feed is about. It decides the line's mark.
+// Class is the topic of a line of the feed. It selects the symbol in front of the line.
 type Class uint8
 
 // Classes of lines.
@@ -35,26 +35,26 @@ var classNames = [...]string{"detail", "rule", "election", "log", "commit", "cli
 // storyLine is an event that belongs to the story. The story is all events that change something, without routine
 // such as heartbeats.
 type storyLine struct {
-	event   uint32
-	repeats uint16 // how many equal lines come right before it; the feed shows them all as one
-	class   Class
+	event       uint32
+	repeatCount uint16 // how many equal lines come right before it; the feed shows them all as one
+	class       Class
 }
 
 // block collects the events of one step of one node: notes, timers that it set, messages that it
 // sent.
 type block struct {
-	isFirst  bool     // the node's first step after a Boot
-	changed  bool     // something changed, was refused, or carries commands
-	class    Class    // the class of the most important change
-	pending  []uint32 // the events that get a line if something changed: Rule events, and Send events of lies
-	fallback uint32   // the event+1 that gets a line if no rule fired; 0: none
-	sends    []uint32 // send numbers
+	followsBoot   bool     // this is the node's first step after a Boot
+	hasChanges    bool     // something changed, was refused, or carries commands
+	class         Class    // the class of the most important change
+	pendingEvents []uint32 // the events that get a line if something changed: Rule events, and Send events of lies
+	fallbackEvent uint32   // 1 + the index of the event that gets a line if no rule fired; 0: none
+	sendNumbers   []uint32
 
-	previewed int // how many lines at the end of the story come from previewBlock
+	previewLines int // how many lines at the end of the story come from previewBlock
 }
 
-// inBlock reports whether events of that kind are part of a block.
-func inBlock(k trace.Kind) bool {
+// isBlockKind reports whether events of that kind are part of a block.
+func isBlockKind(k trace.Kind) bool {
 	return k.IsNote() || k == trace.TimerSet || k == trace.TimerCancel || k == trace.Send
 }
 
@@ -63,58 +63,66 @@ func (s *Run) continuesBlock(i int) bool {
 	if i <= 0 || i >= s.Len() {
 		return false
 	}
-	a, b := s.Event(i-1), s.Event(i)
-	return inBlock(a.Kind) && inBlock(b.Kind) && a.Node == b.Node && a.T == b.T
+	previous, current := s.Event(i-1), s.Event(i)
+	return isBlockKind(previous.Kind) && isBlockKind(current.Kind) && previous.Node == current.Node && previous.T == current.T
 }
 
-// classify decides whether event i belongs to the story.
-func (x *index) classify(s *Run, i int, e *trace.Event) {
+// addToStory adds a line for event i to the story, unless the event is routine. Most events of a block get their
+// lines only when the block is closed.
+func (x *index) addToStory(s *Run, i int, e *trace.Event) {
 	b := &x.block
-	x.story, b.previewed = x.story[:len(x.story)-b.previewed], 0
-	if !inBlock(e.Kind) {
+	x.story, b.previewLines = x.story[:len(x.story)-b.previewLines], 0 // undo previewBlock
+	if !isBlockKind(e.Kind) {
 		x.closeBlock(s)
 		if c := x.classOutsideBlock(s, i, e); c != ClassDetail {
 			x.addLine(s, i, c)
 			if c == ClassFault || c == ClassSetting {
-				clear(x.attempts)
+				clear(x.attemptsInStory)
 			}
 		}
 		return
 	}
 	if !s.continuesBlock(i) {
 		x.closeBlock(s)
-		b.isFirst = s.isFirstAfterBoot(i)
+		b.followsBoot = s.isFirstAfterBoot(i)
 	}
-	if s.Source.Real || s.hasOwnEngine() && !b.isFirst {
-		if c := s.realClass(e); c != ClassDetail {
+	if s.Source.FromLogs || s.hasOwnEngine() && !b.followsBoot {
+		if c := s.classWithoutRules(e); c != ClassDetail {
 			x.addLine(s, i, c)
 		}
 	}
+	x.addToBlock(s, i, e)
+}
+
+// addToBlock records event i in the open block.
+func (x *index) addToBlock(s *Run, i int, e *trace.Event) {
+	b := &x.block
 	switch e.Kind {
 	case trace.Rule:
-		b.pending = append(b.pending, uint32(i))
-		b.changed = b.changed || b.isFirst || x.storyRules.Has(e.Rule) // the feed shows with which state a node starts
-		b.changed = b.changed || x.mechanisms.Has(e.Rule) && !s.isRoutineRule(e)
+		b.pendingEvents = append(b.pendingEvents, uint32(i))
+		b.hasChanges = b.hasChanges || b.followsBoot || x.storyRules.Has(e.Rule) // the feed shows with which state a node starts
+		b.hasChanges = b.hasChanges || x.mechanismRules.Has(e.Rule) && !s.isRoutineRule(e)
 	case trace.Role, trace.Term, trace.Vote, trace.Tally, trace.Leader:
 		b.recordChange(ClassElection)
-		if e.Kind == trace.Role || b.fallback == 0 {
-			b.fallback = uint32(i) + 1
+		if e.Kind == trace.Role || b.fallbackEvent == 0 {
+			b.fallbackEvent = uint32(i) + 1
 		}
 	case trace.Entry, trace.Truncate, trace.Compact:
 		b.recordChange(ClassLog)
-		b.fallback = uint32(i) + 1
+		b.fallbackEvent = uint32(i) + 1
 	case trace.Commit, trace.Chosen, trace.Apply:
 		b.recordChange(ClassCommit)
 		if e.Kind == trace.Commit {
-			b.fallback = uint32(i) + 1
+			b.fallbackEvent = uint32(i) + 1
 		}
 	case trace.Send:
-		b.sends = append(b.sends, e.ID)
-		if e.Rule != 0 {
-			b.pending = append(b.pending, uint32(i))
+		b.sendNumbers = append(b.sendNumbers, e.ID)
+		if isLyingSend(e) {
+			b.pendingEvents = append(b.pendingEvents, uint32(i))
 		}
-		if e.Flags&(consensus.FlagNo|consensus.FlagPayload) != 0 || e.Sub < uint8(consensus.KindEngine) {
-			b.changed = true
+		isClientMessage := e.Sub < uint8(consensus.KindEngine)
+		if e.Flags&(consensus.FlagNo|consensus.FlagPayload) != 0 || isClientMessage {
+			b.hasChanges = true
 		}
 	}
 }
@@ -136,68 +144,75 @@ func (s *Run) isFirstAfterBoot(i int) bool {
 // recordChange notes that the step changed something of a class. Commits count more than elections, and
 // elections more than logs.
 func (b *block) recordChange(c Class) {
-	b.changed = true
-	if b.class < ClassElection || c == ClassCommit || c == ClassElection && b.class == ClassLog {
+	b.hasChanges = true
+	isFirstChange := b.class < ClassElection
+	if isFirstChange || c == ClassCommit || c == ClassElection && b.class == ClassLog {
 		b.class = c
 	}
 }
 
-// closeBlock ends the block. Only now is it known whether its rules belong to the story.
+// closeBlock ends the block. Whether its rules belong to the story depends on all of its events.
 func (x *index) closeBlock(s *Run) {
+	const rememberAttempts = true
 	b := &x.block
-	x.tellBlock(s, b.changed && !x.repeatsAttempt(s, true))
-	*b = block{pending: b.pending[:0], sends: b.sends[:0]}
+	x.addBlockLines(s, b.hasChanges && !x.repeatsAttempt(s, rememberAttempts))
+	*b = block{pendingEvents: b.pendingEvents[:0], sendNumbers: b.sendNumbers[:0]}
 }
 
-// previewBlock adds the lines of the block with which the trace ends, because no further event may come to close it. The
-// block may also go on, so the next event removes these lines again.
+// previewBlock adds the lines of the open block at the end of the trace, because that block may never be closed.
+// The next event removes these lines again, because it may continue the block.
 func (x *index) previewBlock(s *Run) {
-	before := len(x.story)
-	x.tellBlock(s, x.block.changed && !x.repeatsAttempt(s, false))
-	x.block.previewed = len(x.story) - before
+	const rememberAttempts = false
+	linesBefore := len(x.story)
+	x.addBlockLines(s, x.block.hasChanges && !x.repeatsAttempt(s, rememberAttempts))
+	x.block.previewLines = len(x.story) - linesBefore
 }
 
-// tellBlock adds the lines of the block to the story if it is news. Otherwise it marks its messages as routine.
-func (x *index) tellBlock(s *Run, isNews bool) {
+// addBlockLines adds the lines of the block to the story if isNotable is set. Otherwise it marks the block's
+// messages as routine.
+func (x *index) addBlockLines(s *Run, isNotable bool) {
 	b := &x.block
-	for _, id := range b.sends {
-		if id > 0 && int64(id) <= int64(len(x.routine)) {
-			x.routine[id-1] = !isNews
+	for _, id := range b.sendNumbers {
+		if id > 0 && int64(id) <= int64(len(x.isRoutineSend)) {
+			x.isRoutineSend[id-1] = !isNotable
 		}
 	}
-	if isNews {
-		class := max(b.class, ClassRule)
-		for _, i := range b.pending {
-			// At time 0, one line says that all nodes start, so the restart rule gets none. Other rules that fire
-			// during the start do get a line.
-			if e := s.Event(int(i)); e.Kind == trace.Send {
-				x.addLine(s, int(i), ClassFault)
-			} else if !s.isRoutineRule(e) && (!b.isFirst || e.T > 0 || e.Rule != x.restartRule) {
-				x.addLine(s, int(i), class)
-			}
+	if !isNotable {
+		return
+	}
+	class := max(b.class, ClassRule)
+	for _, i := range b.pendingEvents {
+		e := s.Event(int(i))
+		// At time 0, one line covers the start of all nodes, so the restart rule gets no line.
+		isInitialStart := b.followsBoot && e.T <= 0 && e.Rule == x.restartRule
+		if e.Kind == trace.Send {
+			x.addLine(s, int(i), ClassFault)
+		} else if !s.isRoutineRule(e) && !isInitialStart {
+			x.addLine(s, int(i), class)
 		}
-		if len(b.pending) == 0 && b.fallback > 0 && !b.isFirst && !s.Source.Real && !s.hasOwnEngine() {
-			x.addLine(s, int(b.fallback)-1, class)
-		}
+	}
+	needsFallback := len(b.pendingEvents) == 0 && b.fallbackEvent > 0 && !b.followsBoot
+	if needsFallback && !s.Source.FromLogs && !s.hasOwnEngine() {
+		x.addLine(s, int(b.fallbackEvent)-1, class)
 	}
 }
 
 // isRoutineRule reports whether the outcome of a rule is routine.
 func (s *Run) isRoutineRule(e *trace.Event) bool {
 	r := s.rule(e.Rule)
-	return r != nil && r.Quiet>>e.Sub&1 == 1
+	return r != nil && r.QuietOutcomes&(1<<e.Sub) != 0
 }
 
 // classOutsideBlock returns the class of an event outside blocks; ClassDetail for routine.
 func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 	switch e.Kind {
 	case trace.Loss:
-		if trace.Cause(e.Rule) == trace.CauseDropped || x.sentBefore(e.ID, i) && !x.routine[e.ID-1] {
+		if trace.Cause(e.Rule) == trace.CauseDropped || x.wasSentBefore(e.ID, i) && !x.isRoutineSend[e.ID-1] {
 			return ClassLoss
 		}
 	case trace.Duplicate:
 		// The network makes copies when a message is sent. A later copy was made by a person.
-		if x.sentBefore(e.A, i) && s.Event(int(x.sent[e.A-1])-1).T != e.T {
+		if x.wasSentBefore(e.A, i) && s.Event(int(x.sendEvents[e.A-1])-1).T != e.T {
 			return ClassFault
 		}
 	case trace.Delay, trace.Lie, trace.Liar:
@@ -205,7 +220,7 @@ func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 	case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp:
 		return ClassClient
 	case trace.Served:
-		if e.Sub == trace.ServedLost {
+		if e.Sub == trace.ServedStale {
 			return ClassViolation
 		}
 		return ClassClient
@@ -216,11 +231,11 @@ func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 	case trace.Crash, trace.Cut, trace.Heal, trace.WriteLost, trace.Refused, trace.Pause, trace.Wake, trace.Wipe, trace.Removed:
 		return ClassFault
 	case trace.Partition:
-		if e.Sub == 0 {
+		if e.Sub == 0 { // only the first group of a partition gets a line
 			return ClassFault
 		}
 	case trace.Clock, trace.Dial, trace.Option, trace.Switch:
-		if e.T > 0 || i > 0 && e.ID > 0 {
+		if byAction := e.ID > 0; e.T > 0 || i > 0 && byAction {
 			return ClassSetting
 		}
 	case trace.Added, trace.Operate:
@@ -239,8 +254,11 @@ const repeatsMax = 9999
 // addLine adds event i to the story.
 func (x *index) addLine(s *Run, i int, c Class) {
 	line := storyLine{event: uint32(i), class: c}
-	if n := len(x.story); n > 0 && s.isRepetition(s.Event(int(x.story[n-1].event)), s.Event(i)) && x.story[n-1].repeats < repeatsMax {
-		line.repeats = x.story[n-1].repeats + 1
+	if len(x.story) > 0 {
+		previous := x.story[len(x.story)-1]
+		if s.isRepetition(s.Event(int(previous.event)), s.Event(i)) && previous.repeatCount < repeatsMax {
+			line.repeatCount = previous.repeatCount + 1
+		}
 	}
 	x.story = append(x.story, line)
 }
@@ -252,8 +270,10 @@ func (s *Run) isRepetition(a, b *trace.Event) bool {
 	}
 	switch a.Kind {
 	case trace.Rule:
-		sameSlot := a.A == b.A || !s.Protocol.Slots
-		return a.Rule == b.Rule && a.Sub == b.Sub && a.Node == b.Node && a.Peer == b.Peer && a.Term == b.Term && sameSlot
+		sameSlot := a.A == b.A || !s.Protocol.HasSlots
+		sameOutcome := a.Rule == b.Rule && a.Sub == b.Sub
+		sameNodes := a.Node == b.Node && a.Peer == b.Peer
+		return sameOutcome && sameNodes && a.Term == b.Term && sameSlot
 	case trace.Loss:
 		return a.Rule == b.Rule && a.Peer == b.Peer
 	case trace.Cut, trace.Heal:

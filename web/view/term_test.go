@@ -34,15 +34,15 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 		}
 	}
 	note(&r.run)
-	if len(order) < 3*view.Hues {
+	if len(order) < 3*view.HueCount {
 		t.Fatalf("only %d ballots in the duel", len(order))
 	}
 	collide := 0
 	for i, ballot := range order {
-		if s := slots[ballot]; s < 1 || s > view.Hues {
+		if s := slots[ballot]; s < 1 || s > view.HueCount {
 			t.Fatalf("ballot %d has the hue %d", ballot, s)
 		}
-		for back := 1; back < view.Hues && back <= i; back++ {
+		for back := 1; back < view.HueCount && back <= i; back++ {
 			if slots[order[i-back]] == slots[ballot] {
 				t.Errorf("the ballots %s and %s, %d apart, have the same hue", r.run.TermText(order[i-back]), r.run.TermText(ballot), back)
 			}
@@ -79,7 +79,7 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 			t.Errorf("after a fork behind it, %s has the hue %d instead of %d", r.run.TermText(ballot), got, slots[ballot])
 		}
 	}
-	if got, want := r.run.TermSlot(9999), len(kept)%view.Hues+1; got != want {
+	if got, want := r.run.TermSlot(9999), len(kept)%view.HueCount+1; got != want {
 		t.Errorf("the first ballot after the fork has the hue %d, want %d", got, want)
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"parley/consensus/trace"
 )
 
-// span is a part of the run with one leader, or without one.
-type span struct {
-	at     consensus.Time // when it begins
+// leaderSpan is a part of the run with one leader, or without one.
+type leaderSpan struct {
+	start  consensus.Time
 	term   consensus.Term
 	leader consensus.NodeID
 }
@@ -22,10 +22,10 @@ type Mark uint8
 const (
 	MarkElection  Mark = iota // a leader was elected
 	MarkFault                 // something broke, or was lost in a crash
-	MarkMend                  // something was repaired: restarted, healed
+	MarkRepair                // something was repaired: restarted, healed
 	MarkCommit                // the highest committed index grew
 	MarkViolation             // an invariant was broken
-	markKinds
+	markKindCount
 )
 
 // addMarks records the marks and the changes of leader that event i causes on the timeline.
@@ -33,17 +33,17 @@ func (x *index) addMarks(s *Run, i int, e *trace.Event) {
 	add := func(m Mark) { x.marks[m] = append(x.marks[m], uint32(i)) }
 	switch e.Kind {
 	case trace.Served:
-		if e.Sub == trace.ServedLost {
+		if e.Sub == trace.ServedStale {
 			add(MarkFault)
 		}
 	case trace.Liar:
 		if consensus.Lie(e.Sub) == consensus.Honest {
-			add(MarkMend)
+			add(MarkRepair)
 		} else {
 			add(MarkFault)
 		}
 	case trace.Wake, trace.Heal:
-		add(MarkMend)
+		add(MarkRepair)
 	case trace.Crash, trace.Cut, trace.WriteLost, trace.Pause, trace.Wipe, trace.Removed, trace.Lie:
 		add(MarkFault)
 	case trace.Partition:
@@ -53,18 +53,18 @@ func (x *index) addMarks(s *Run, i int, e *trace.Event) {
 		if e.NodeSet().Len() > 0 {
 			add(MarkFault)
 		} else {
-			add(MarkMend)
+			add(MarkRepair)
 		}
 	case trace.Boot:
 		if e.T > 0 {
-			add(MarkMend)
+			add(MarkRepair)
 		}
 	case trace.Loss:
 		if trace.Cause(e.Rule) == trace.CauseDropped {
 			add(MarkFault)
 		}
 	case trace.Role:
-		if s.Role(e.Sub).Leads {
+		if s.Role(e.Sub).IsLeader {
 			add(MarkElection)
 		}
 	case trace.Commit, trace.Chosen:
@@ -88,14 +88,14 @@ func (x *index) trackLeader(s *Run, t consensus.Time) {
 	if last.term == term && last.leader == leader {
 		return
 	}
-	if last.at == t {
+	if last.start == t {
 		last.term, last.leader = term, leader
 		if n := len(x.spans); n > 1 && x.spans[n-2].term == term && x.spans[n-2].leader == leader {
 			x.spans = x.spans[:n-1]
 		}
 		return
 	}
-	x.spans = append(x.spans, span{at: t, term: term, leader: leader})
+	x.spans = append(x.spans, leaderSpan{start: t, term: term, leader: leader})
 }
 
 // TimelineSpan is a part of the timeline in pixels, from X0 up to but not including X1.
@@ -105,46 +105,46 @@ type TimelineSpan struct {
 	Leader consensus.NodeID // None: nobody led
 }
 
-// TimelineMark stands for all marks of one kind within one pixel.
+// TimelineMark represents all marks of one kind within one pixel.
 type TimelineMark struct {
-	X     int
-	Mark  Mark
-	Count int
-	Event int // the first one
+	X          int
+	Mark       Mark
+	Count      int
+	FirstEvent int
 }
 
 // Timeline holds what the timeline shows. Its size depends on the width, not on the number of
 // events.
 type Timeline struct {
-	Width int
-	Scale Scale
-	Until consensus.Time // the place of the right edge on the scale
-	Quiet []int          // the pixels at which quiet periods are shortened
-	Spans []TimelineSpan // from left to right, without gaps
-	Marks []TimelineMark // kind by kind, from left to right
+	Width     int
+	Scale     Scale
+	RightEdge consensus.Time // a place on the scale, not a moment of the run; see Scale.Place
+	QuietXs   []int          // the pixels at which quiet periods are shortened
+	Spans     []TimelineSpan // from left to right, without gaps
+	Marks     []TimelineMark // kind by kind, from left to right
 }
 
 // X returns the pixel of a moment.
 func (t *Timeline) X(at consensus.Time) int {
-	if t.Until <= 0 {
+	if t.RightEdge <= 0 {
 		return 0
 	}
-	return int(max(0, min(int64(t.Scale.Place(at))*int64(t.Width)/int64(t.Until), int64(t.Width))))
+	return int(max(0, min(int64(t.Scale.Place(at))*int64(t.Width)/int64(t.RightEdge), int64(t.Width))))
 }
 
-// timelineMax bounds the width of a timeline.
-const timelineMax = 8192
+// timelineWidthMax is in pixels.
+const timelineWidthMax = 8192
 
-// Timeline returns a timeline that is width pixels wide. It shows the places of the scale from 0 to until.
-func (s *Run) Timeline(width int, scale Scale, until consensus.Time) Timeline {
-	t := Timeline{Width: max(0, min(width, timelineMax)), Scale: scale, Until: max(0, until)}
-	if s.head == nil || t.Width == 0 || t.Until == 0 {
+// Timeline returns a timeline that is width pixels wide. It shows the places of the scale from 0 to rightEdge.
+func (s *Run) Timeline(width int, scale Scale, rightEdge consensus.Time) Timeline {
+	t := Timeline{Width: max(0, min(width, timelineWidthMax)), Scale: scale, RightEdge: max(0, rightEdge)}
+	if s.head == nil || t.Width == 0 || t.RightEdge == 0 {
 		return t
 	}
-	for _, p := range scale.quiet {
-		t.Quiet = append(t.Quiet, t.X(p.from+(p.to-p.from)/2))
+	for _, period := range scale.quietPeriods {
+		t.QuietXs = append(t.QuietXs, t.X(period.from+(period.to-period.from)/2))
 	}
-	t.Quiet = slices.Compact(t.Quiet)
+	t.QuietXs = slices.Compact(t.QuietXs)
 	t.addSpans(s.index.spans)
 	for mark, events := range s.index.marks {
 		t.addMarks(s, Mark(mark), events)
@@ -152,42 +152,42 @@ func (s *Run) Timeline(width int, scale Scale, until consensus.Time) Timeline {
 	return t
 }
 
-// addSpans converts the spans of a run to pixels. Each pixel shows the span with which it begins.
-func (t *Timeline) addSpans(spans []span) {
-	last := t.Scale.Moment(t.Until)
-	for x, k := 0, 0; x < t.Width; {
-		from := t.firstMoment(x)
-		k += sort.Search(len(spans)-k, func(i int) bool { return spans[k+i].at > from }) - 1
-		end := t.Width
-		if k+1 < len(spans) && spans[k+1].at < last {
-			end = max(t.X(spans[k+1].at), x+1)
+// addSpans converts the spans of a run to pixels. Each pixel shows the span that contains its first moment.
+func (t *Timeline) addSpans(spans []leaderSpan) {
+	endTime := t.Scale.Moment(t.RightEdge)
+	for x, spanIndex := 0, 0; x < t.Width; {
+		pixelTime := t.firstMoment(x)
+		spanIndex += sort.Search(len(spans)-spanIndex, func(i int) bool { return spans[spanIndex+i].start > pixelTime }) - 1
+		endX := t.Width
+		if spanIndex+1 < len(spans) && spans[spanIndex+1].start < endTime {
+			endX = max(t.X(spans[spanIndex+1].start), x+1)
 		}
-		v := TimelineSpan{X0: x, X1: end, Term: spans[k].term, Leader: spans[k].leader}
-		if n := len(t.Spans); n > 0 && t.Spans[n-1].Term == v.Term && t.Spans[n-1].Leader == v.Leader {
-			t.Spans[n-1].X1 = end
+		pixels := TimelineSpan{X0: x, X1: endX, Term: spans[spanIndex].term, Leader: spans[spanIndex].leader}
+		if n := len(t.Spans); n > 0 && t.Spans[n-1].Term == pixels.Term && t.Spans[n-1].Leader == pixels.Leader {
+			t.Spans[n-1].X1 = endX
 		} else {
-			t.Spans = append(t.Spans, v)
+			t.Spans = append(t.Spans, pixels)
 		}
-		x = end
+		x = endX
 	}
 }
 
 // addMarks adds the marks of one kind, at most one for each pixel.
 func (t *Timeline) addMarks(s *Run, mark Mark, events []uint32) {
-	last := t.Scale.Moment(t.Until)
-	time := func(i int) consensus.Time { return s.Event(int(events[i])).T }
-	for i := 0; i < len(events) && time(i) <= last; {
-		x := min(t.X(time(i)), t.Width-1)
+	endTime := t.Scale.Moment(t.RightEdge)
+	timeOf := func(i int) consensus.Time { return s.Event(int(events[i])).T }
+	for i := 0; i < len(events) && timeOf(i) <= endTime; {
+		x := min(t.X(timeOf(i)), t.Width-1)
 		next := i + sort.Search(len(events)-i, func(k int) bool {
-			return time(i+k) > last || min(t.X(time(i+k)), t.Width-1) > x
+			return timeOf(i+k) > endTime || min(t.X(timeOf(i+k)), t.Width-1) > x
 		})
-		t.Marks = append(t.Marks, TimelineMark{X: x, Mark: mark, Count: next - i, Event: int(events[i])})
+		t.Marks = append(t.Marks, TimelineMark{X: x, Mark: mark, Count: next - i, FirstEvent: int(events[i])})
 		i = next
 	}
 }
 
 // firstMoment returns the first moment whose pixel is x.
 func (t *Timeline) firstMoment(x int) consensus.Time {
-	w, u := int64(t.Width), int64(t.Until)
-	return t.Scale.Moment(consensus.Time((int64(x)*u + w - 1) / w))
+	width, rightEdge := int64(t.Width), int64(t.RightEdge)
+	return t.Scale.Moment(consensus.Time((int64(x)*rightEdge + width - 1) / width))
 }

@@ -128,11 +128,11 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 		})
 	},
 	"feed": func(s *view.Run, at view.Cursor, _ view.Pick) string { // only the lines of this moment
-		return strings.TrimSpace(list(s.Feed(at, view.FeedQuery{Before: 20}), "", func(l view.Line) string {
+		return strings.TrimSpace(list(s.Feed(at, view.FeedQuery{LinesBefore: 20}), "", func(l view.Line) string {
 			if l.T != at.T {
 				return ""
 			}
-			return "\n  (" + l.Class.String() + strings.Repeat("+", l.Count-1) + ") " + l.Text
+			return "\n  (" + l.Class.String() + strings.Repeat("+", l.MergedLines-1) + ") " + l.Text
 		}))
 	},
 	"marks": func(s *view.Run, at view.Cursor, _ view.Pick) string { // a pixel is a millisecond
@@ -142,8 +142,8 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 	},
 	"cure": func(s *view.Run, at view.Cursor, _ view.Pick) string {
 		c, _ := s.Cure(at)
-		if c.Since != nil && c.Since() != at.T {
-			return c.Text + " It helps from " + scenario.FormatSpan(c.Since()) + " on."
+		if c.HelpsSince != nil && c.HelpsSince() != at.T {
+			return c.Text + " It helps from " + scenario.FormatSpan(c.HelpsSince()) + " on."
 		}
 		return c.Text
 	},
@@ -156,28 +156,28 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 	"standing": func(s *view.Run, at view.Cursor, p view.Pick) string {
 		st := s.State(at.Events)
 		if n := st.Node(p.Node); n != nil {
-			return s.Standing(st, n)
+			return s.MembershipSymbol(st, n)
 		}
 		return ""
 	},
 	"refusal": func(s *view.Run, at view.Cursor, p view.Pick) string {
-		line, _ := s.Refusal(at, consensus.SetOf(p.Node))
+		line, _ := s.LastRefusal(at, consensus.SetOf(p.Node))
 		return line.Text
 	},
 	"heard": func(s *view.Run, at view.Cursor, p view.Pick) string {
-		return list(s.Heard(at, p.Node), "; ", func(h [2]string) string { return h[0] + " / " + h[1] })
+		return list(s.ReceivedValues(at, p.Node), "; ", func(h [2]string) string { return h[0] + " / " + h[1] })
 	},
 	"clients": func(s *view.Run, at view.Cursor, _ view.Pick) string {
 		h := s.ClientHistory(at, 9)
-		return fmt.Sprintf("%d answered, %d unanswered, %d lost, outage %s. %s", h.Answered, h.Unanswered, h.Gone, view.FormatSpan(h.Outage), h.Verdict) +
-			list(h.SuspectAnswers, "", func(a view.SuspectAnswer) string { return "\n  " + a.Text }) +
+		return fmt.Sprintf("%d answered, %d unanswered, %d lost, outage %s. %s", h.Answered, h.Unanswered, h.LostWrites, view.FormatSpan(h.Outage), h.Verdict) +
+			list(h.WrongAnswers, "", func(a view.WrongAnswer) string { return "\n  " + a.Text }) +
 			list(h.Lanes, "", func(l view.Lane) string { return "\n  " + l.Client.String() + ":" + list(l.Bars, ";", describeBar) })
 	},
 }
 
 // describeBar writes a request, and its place in its lane in percent.
 func describeBar(b view.Bar) string {
-	text := fmt.Sprintf(" %s %s %.0f-%.0f", b.Command, b.Word, b.From*100, b.To*100)
+	text := fmt.Sprintf(" %s %s %.0f-%.0f", b.Command, b.StateText, b.From*100, b.To*100)
 	if b.Incorrect {
 		text += " incorrect"
 	}
@@ -189,7 +189,7 @@ func describeBar(b view.Bar) string {
 
 // shown returns everything that the page shows about a moment.
 func shown(s *view.Run, at view.Cursor) map[string]string {
-	all := map[string]string{"metrics": fmt.Sprint(s.Metrics(at)), "rules": fmt.Sprint(s.AppliedRules(at, 1))}
+	all := map[string]string{"metrics": fmt.Sprint(s.Metrics(at)), "rules": fmt.Sprint(s.LastFiredRules(at, 1))}
 	for _, part := range []string{"headline", "cure", "promises", "violations", "clients"} {
 		all[part] = parts[part](s, at, view.Pick{})
 	}

@@ -11,7 +11,7 @@ func TestSummaryOfATrap(t *testing.T) {
 		{"term 3\nvoted\ndivide by zero\n\tstep", "divide by zero", ""},
 		{"", "", ""},
 	} {
-		if what, where := summarize(c.report); what != c.what || where != c.where {
+		if what, where := parseTrapReport(c.report); what != c.what || where != c.where {
 			t.Errorf("%q: %q at %q, want %q at %q", c.report, what, where, c.what, c.where)
 		}
 	}

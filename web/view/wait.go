@@ -6,12 +6,12 @@ import (
 	"parley/web/texts"
 )
 
-// WaitsFor says what a node, a client or an entry waits for at a moment, one sentence for each
+// WaitsFor describes what a node, a client or an entry waits for at a moment, one sentence for each
 // reason. It returns nil when it waits for nothing.
 //
-// The sentences for each role come from the algorithm: see consensus.RoleInfo.Waits.
+// The sentences for each role come from the algorithm: see consensus.RoleInfo.WaitSentence.
 func (s *Run) WaitsFor(at Cursor, p Pick) []string {
-	if at.Events == 0 || s.Source.Real { // the trace of a real system may lack the reasons
+	if at.Events == 0 || s.Source.FromLogs { // the trace of a real system may lack the reasons
 		return nil
 	}
 	if p.Node.IsClient() {
@@ -34,90 +34,92 @@ type waitReasons struct {
 	sentences []string
 }
 
-// add adds a text of the page. args are the names and values of its placeholders.
+// add adds the text with the key "wait."+key. args are the names and values of its placeholders.
 func (w *waitReasons) add(key string, args ...string) {
 	w.sentences = append(w.sentences, w.text("wait."+key, args...))
 }
 
 // addNode adds what a node waits for.
-func (w *waitReasons) addNode(n *trace.Node) {
-	role, q := w.Role(n.Role), w.QuorumsOf(w.state, n.Members)
+func (w *waitReasons) addNode(node *trace.Node) {
+	role, quorums := w.Role(node.Role), w.QuorumsOf(w.state, node.Members)
 	switch {
-	case w.state.Removed.Has(n.ID):
-		w.add("gone", "node", n.ID.String())
+	case w.state.Removed.Has(node.ID):
+		w.add("gone", "node", node.ID.String())
 		return
-	case !n.Up:
-		w.add("down", "node", n.ID.String())
+	case !node.Up:
+		w.add("down", "node", node.ID.String())
 		return
-	case n.Pause.Running():
-		w.add("paused", "client", n.ID.String(), "left", formatLeft(n.Pause.Due-w.now))
+	case node.Pause.Running():
+		w.add("paused", "client", node.ID.String(), "left", formatTimeLeft(node.Pause.Due-w.now))
 		return
-	case n.Writing && w.WritesInBackground(w.state, n):
-		w.add("disk-background", "node", n.ID.String(), "left", formatLeft(n.Durable-w.now))
-	case n.Writing && n.Durable > w.now:
-		w.add("disk", "node", n.ID.String(), "left", formatLeft(n.Durable-w.now))
+	case node.Writing && w.WritesInBackground(w.state, node):
+		w.add("disk-background", "node", node.ID.String(), "left", formatTimeLeft(node.DurableAt-w.now))
+	case node.Writing && node.DurableAt > w.now:
+		w.add("disk", "node", node.ID.String(), "left", formatTimeLeft(node.DurableAt-w.now))
 	}
-	standing := w.Standing(w.state, n)
-	if standing != "" {
-		_, description := w.Symbol(standing, "node", n.ID.String())
+	membershipSymbol := w.MembershipSymbol(w.state, node)
+	if membershipSymbol != "" {
+		_, description := w.Symbol(membershipSymbol, "node", node.ID.String())
 		w.sentences = append(w.sentences, description)
 	}
 	switch {
-	case role.Seeks:
-		need, enough := q.Lead, q.Elects
-		if role.Leads {
-			need, enough = q.Decide, q.Decides
+	case role.CollectsVotes:
+		need, isQuorum := quorums.ElectionSize, quorums.CanElect
+		if role.IsLeader {
+			need, isQuorum = quorums.DecisionSize, quorums.CanDecide
 		}
-		if !enough(n.Tally) {
-			w.addQuorum(n, n.Last(), n.Tally, need)
-			w.addMissingNodes(n, n.Tally, true)
+		if !isQuorum(node.Tally) {
+			w.addQuorumProgress(node, node.LastIndex(), node.Tally, need)
+			w.addMissingNodes(node, node.Tally, forVotes)
 		}
-	case role.Leads:
-		if i := w.nextToCommit(n, q); i != 0 {
-			w.addUncommitted(n, i)
-			w.addCommittedElsewhere(n, i)
+	case role.IsLeader:
+		if i := w.nextToCommit(node, quorums); i != 0 {
+			w.addUncommitted(node, i)
+			w.addCommittedElsewhere(node, i)
 		}
-	case n.Members.Kind(n.ID) == consensus.Voter:
-		if t, ok := w.ArcTimer(n); ok {
-			w.addRole(n, 0, 0, 0, "left", formatLeft(t.Due-w.now))
+	case node.Members.Kind(node.ID) == consensus.Voter:
+		if t, ok := w.ArcTimer(node); ok {
+			const noIndex, noCount = 0, 0 // the sentence of a follower names no entry and no quorum
+			w.addRoleSentence(node, noIndex, noCount, noCount, "left", formatTimeLeft(t.Due-w.now))
 		}
 	}
 }
 
-// addQuorum adds how much of its quorum a node has. In a joint configuration it counts both halves.
-func (w *waitReasons) addQuorum(n *trace.Node, i consensus.Index, have consensus.NodeSet, need int) {
+// addQuorumProgress adds how much of its quorum a node has. In a joint configuration it counts both halves.
+func (w *waitReasons) addQuorumProgress(n *trace.Node, i consensus.Index, have consensus.NodeSet, need int) {
 	q := w.QuorumsOf(w.state, n.Members)
-	if !q.Joint() {
-		w.addRole(n, i, have.Intersect(q.Among).Len(), need)
+	if !q.IsJoint() {
+		w.addRoleSentence(n, i, have.Intersect(q.Acceptors).Len(), need)
 		return
 	}
 	w.add("joint", "node", n.ID.String(),
 		"old", itoa(int64(have.Intersect(q.Outgoing).Len())), "oldneed", itoa(int64(q.Outgoing.Len()/2+1)),
-		"new", itoa(int64(have.Intersect(q.Among).Len())), "newneed", itoa(int64(need)))
+		"new", itoa(int64(have.Intersect(q.Acceptors).Len())), "newneed", itoa(int64(need)))
 }
 
-// addRole adds the algorithm's sentence for the role of a node. The sentence may name the entry at index i.
-func (w *waitReasons) addRole(n *trace.Node, i consensus.Index, have, need int, more ...string) {
+// addRoleSentence adds the algorithm's sentence for the role of a node. The sentence may name the entry at index i.
+func (w *waitReasons) addRoleSentence(n *trace.Node, i consensus.Index, have, need int, more ...string) {
 	r := w.Role(n.Role)
-	if r.Waits == "" {
+	if r.WaitSentence == "" {
 		return
 	}
 	c := n.At(i)
-	args := append(more, "node", n.ID.String(), "term", w.TermText(n.Term), "have", itoa(int64(have)), "need", itoa(int64(need)),
-		"nodes", itoa(int64(w.QuorumsOf(w.state, n.Members).Among.Len())), "command", w.shortEntry(c.Client, c.Seq), "index", FormatInt(int64(i)))
-	w.sentences = append(w.sentences, texts.Fill(texts.Say(r.Waits), args...))
+	args := append(more, "node", n.ID.String(), "term", w.TermText(n.Term),
+		"have", itoa(int64(have)), "need", itoa(int64(need)), "nodes", itoa(int64(w.QuorumsOf(w.state, n.Members).Acceptors.Len())),
+		"command", w.shortEntryText(c.Client, c.Seq), "index", FormatInt(int64(i)))
+	w.sentences = append(w.sentences, texts.Fill(texts.Say(r.WaitSentence), args...))
 }
 
 // nextToCommit returns the index of the entry that a leader should commit next, or 0. That is the first uncommitted
 // entry. If entries of earlier terms follow it and already have enough copies, it is the last of those.
-func (w *waitReasons) nextToCommit(n *trace.Node, q consensus.Quorums) (next consensus.Index) {
-	for i := n.Commit + 1; i <= n.Last(); i++ {
-		c := n.At(i)
+func (w *waitReasons) nextToCommit(leader *trace.Node, q consensus.Quorums) (next consensus.Index) {
+	for i := leader.Commit + 1; i <= leader.LastIndex(); i++ {
+		entry := leader.At(i)
 		switch {
-		case !c.Set || c.Chosen:
+		case !entry.HasEntry || entry.Chosen:
 		case next == 0:
 			next = i
-		case c.Term == n.Term || !q.Decides(Holders(w.state, c, i)):
+		case entry.Term == leader.Term || !q.CanDecide(NodesWithEntry(w.state, entry, i)):
 			return next
 		default:
 			next = i
@@ -127,49 +129,51 @@ func (w *waitReasons) nextToCommit(n *trace.Node, q consensus.Quorums) (next con
 }
 
 // addUncommitted adds why a leader has not decided an entry.
-func (w *waitReasons) addUncommitted(n *trace.Node, i consensus.Index) {
-	q := w.QuorumsOf(w.state, n.Members)
-	holders := Holders(w.state, n.At(i), i).Intersect(q.Voters())
-	if !q.Decides(holders) {
-		w.addQuorum(n, i, holders, q.Decide)
-		w.addMissingNodes(n, holders, false)
+func (w *waitReasons) addUncommitted(leader *trace.Node, i consensus.Index) {
+	quorums := w.QuorumsOf(w.state, leader.Members)
+	holders := NodesWithEntry(w.state, leader.At(i), i).Intersect(quorums.Voters())
+	if !quorums.CanDecide(holders) {
+		w.addQuorumProgress(leader, i, holders, quorums.DecisionSize)
+		w.addMissingNodes(leader, holders, forCopies)
 		return
 	}
-	c := n.At(i)
-	holdingRule, ok := w.Protocol.Rule(w.Role(n.Role).Holds)
-	if !ok || c.Term == n.Term || w.state.Off.Has(holdingRule) { // the acknowledgements have not arrived yet
-		var heard consensus.NodeSet
+	entry := leader.At(i)
+	blockingRule, ok := w.Protocol.Rule(w.Role(leader.Role).CommitDelayRule)
+	if !ok || entry.Term == leader.Term || w.state.RulesOff.Has(blockingRule) { // the acknowledgements have not arrived yet
+		var canReply consensus.NodeSet
 		for _, id := range holders.Members() {
-			if w.canSend(w.state, id, n.ID) {
-				heard.Add(id)
+			if w.canSend(w.state, id, leader.ID) {
+				canReply.Add(id)
 			}
 		}
 		key := "unheard"
-		if !q.Decides(heard) {
+		if !quorums.CanDecide(canReply) {
 			key = "never-heard"
 		}
-		w.add(key, "node", n.ID.String(), "command", w.shortEntry(c.Client, c.Seq), "have", itoa(int64(holders.Len())), "nodes", itoa(int64(q.Voters().Len())))
+		w.add(key, "node", leader.ID.String(), "command", w.shortEntryText(entry.Client, entry.Seq),
+			"have", itoa(int64(holders.Len())), "nodes", itoa(int64(quorums.Voters().Len())))
 		return
 	}
-	// A rule holds the entry back, because it is from an earlier term. That rule's sentence explains the wait.
-	e := trace.Event{Kind: trace.Rule, Node: n.ID, Rule: holdingRule, Term: n.Term, A: uint32(i), B: uint32(c.Term)}
+	// A rule blocks the commit, because the entry is from an earlier term. That rule's sentence explains the wait.
+	e := trace.Event{Kind: trace.Rule, Node: leader.ID, Rule: blockingRule, Term: leader.Term, A: uint32(i), B: uint32(entry.Term)}
 	w.sentences = append(w.sentences, w.ruleSentence(&e))
-	for i < n.Last() && n.At(i).Term != n.Term { // committing the first entry of its own term commits the older ones too
+	for i < leader.LastIndex() && leader.At(i).Term != leader.Term { // committing the first entry of its own term commits the older ones too
 		i++
 	}
-	if n.At(i).Term == n.Term {
-		w.addUncommitted(n, i)
+	if leader.At(i).Term == leader.Term {
+		w.addUncommitted(leader, i)
 	} else {
-		w.add("own-term", "termword", w.TermWord(), "term", w.TermText(n.Term))
+		w.add("own-term", "termword", w.TermWord(), "term", w.TermText(leader.Term))
 	}
-	w.add("without", "without", texts.Say(w.rule(holdingRule).Without))
+	w.add("without", "without", texts.Say(w.rule(blockingRule).WhenOff))
 }
 
-// Holders returns the nodes that have an entry at an index, with the same command and the same term or ballot.
-func Holders(st *trace.State, c trace.Cell, i consensus.Index) consensus.NodeSet {
-	return nodesThat(st, func(n *trace.Node) bool {
-		o := n.At(i)
-		return o.Set && o.Term == c.Term && equalCommand(o, c) || !o.Set && i <= n.Base
+// NodesWithEntry returns the nodes that have an entry at an index, with the same command and the same term or ballot.
+func NodesWithEntry(st *trace.State, entry trace.Cell, i consensus.Index) consensus.NodeSet {
+	return nodesWhere(st, func(n *trace.Node) bool {
+		other := n.At(i)
+		inSnapshot := !other.HasEntry && i <= n.SnapshotIndex
+		return other.HasEntry && other.Term == entry.Term && equalCommand(other, entry) || inSnapshot
 	})
 }
 
@@ -178,27 +182,33 @@ func equalCommand(a, b trace.Cell) bool {
 	return a.Hash == b.Hash && a.Client == b.Client && a.Seq == b.Seq
 }
 
-// addMissingNodes adds why the voters that are not in have are missing from the quorum of node n. If needsVotes is set,
-// n needs their votes or promises. Otherwise it needs their copies of an entry.
-func (w *waitReasons) addMissingNodes(n *trace.Node, have consensus.NodeSet, needsVotes bool) {
-	var down, paused, unreachable, unheard, votedOtherwise, inLaterTerm, inFlight, refused consensus.NodeSet
-	for _, id := range w.QuorumsOf(w.state, n.Members).Voters().Members() {
+// Values for the parameter needsVotes of addMissingNodes.
+const (
+	forVotes  = true  // the node needs votes or promises
+	forCopies = false // the node needs copies of an entry
+)
+
+// addMissingNodes adds why each voter that is not counted yet is missing from the node's quorum.
+func (w *waitReasons) addMissingNodes(node *trace.Node, counted consensus.NodeSet, needsVotes bool) {
+	var down, paused, unreachable, cannotReply, votedOtherwise, inLaterTerm, inFlight, refused consensus.NodeSet
+	oneVotePerTerm := w.Protocol.TermBase == 0
+	for _, id := range w.QuorumsOf(w.state, node.Members).Voters().Members() {
 		peer := w.state.Node(id)
 		switch {
-		case peer == nil || have.Has(id) || id == n.ID:
+		case peer == nil || counted.Has(id) || id == node.ID:
 		case !peer.Up:
 			down.Add(id)
-		case !Runs(peer):
+		case !IsRunning(peer):
 			paused.Add(id)
-		case !w.canSend(w.state, n.ID, id):
+		case !w.canSend(w.state, node.ID, id):
 			unreachable.Add(id)
-		case !w.canSend(w.state, id, n.ID):
-			unheard.Add(id)
-		case w.hasMessageBetween(n.ID, id):
+		case !w.canSend(w.state, id, node.ID):
+			cannotReply.Add(id)
+		case w.hasMessageBetween(node.ID, id):
 			inFlight.Add(id)
-		case needsVotes && peer.Term > n.Term:
+		case needsVotes && peer.Term > node.Term:
 			inLaterTerm.Add(id)
-		case needsVotes && w.Protocol.TermBase == 0 && peer.Term == n.Term && peer.Vote != consensus.None:
+		case needsVotes && oneVotePerTerm && peer.Term == node.Term && peer.Vote != consensus.None:
 			votedOtherwise.Add(id)
 		case needsVotes:
 			refused.Add(id)
@@ -208,12 +218,12 @@ func (w *waitReasons) addMissingNodes(n *trace.Node, have consensus.NodeSet, nee
 		key string
 		set consensus.NodeSet
 	}{
-		{"are-down", down}, {"are-paused", paused}, {"are-away", unreachable}, {"are-unheard", unheard},
+		{"are-down", down}, {"are-paused", paused}, {"are-away", unreachable}, {"are-unheard", cannotReply},
 		{"voted", votedOtherwise}, {"are-later", inLaterTerm}, {"coming", inFlight}, {"refused", refused},
 	} {
 		if reason.set.Len() > 0 {
 			w.sentences = append(w.sentences, texts.Count("wait."+reason.key, reason.set.Len(),
-				"names", Members(reason.set), "node", n.ID.String(), "termword", w.TermWord()))
+				"names", ListNodes(reason.set), "node", node.ID.String(), "termword", w.TermWord()))
 		}
 	}
 }
@@ -228,53 +238,55 @@ func (w *waitReasons) hasMessageBetween(a, b consensus.NodeID) bool {
 	return false
 }
 
-// addEntry adds why an entry of a log has no effect yet.
-func (w *waitReasons) addEntry(n *trace.Node, i consensus.Index) {
-	c := n.At(i)
-	args := []string{"node", n.ID.String(), "indexword", w.IndexWord(), "index", FormatInt(int64(i)), "command", w.shortEntry(c.Client, c.Seq)}
+// addEntry adds why the node has not applied the entry at index i yet.
+func (w *waitReasons) addEntry(node *trace.Node, i consensus.Index) {
+	entry := node.At(i)
+	args := []string{
+		"node", node.ID.String(), "indexword", w.IndexWord(), "index", FormatInt(int64(i)), "command", w.shortEntryText(entry.Client, entry.Seq),
+	}
 	with := func(more ...string) []string { return append(args, more...) }
 	switch {
-	case !c.Set || i <= n.Applied || i <= n.Base:
+	case !entry.HasEntry || i <= node.Applied || i <= node.SnapshotIndex:
 		return
-	case c.Chosen && i > n.Commit+1:
-		w.add("gap", with("gap", FormatInt(int64(n.Commit)+1))...)
+	case entry.Chosen && i > node.Commit+1:
+		w.add("gap", with("gap", FormatInt(int64(node.Commit)+1))...)
 		return
-	case c.Chosen || i <= n.Commit:
+	case entry.Chosen || i <= node.Commit:
 		w.add("apply", args...)
 		return
 	}
-	if w.addCommittedElsewhere(n, i) {
+	if w.addCommittedElsewhere(node, i) {
 		return
 	}
-	q := w.Quorums(w.state)
-	holders := Holders(w.state, c, i)
-	_, id := w.Leader(w.state)
-	leader := w.state.Node(id)
+	quorums := w.Quorums(w.state)
+	holders := NodesWithEntry(w.state, entry, i)
+	_, leaderID := w.Leader(w.state)
+	leader := w.state.Node(leaderID)
 	switch {
-	case leader != nil && holders.Has(id) && !w.Role(leader.Role).Seeks:
+	case leader != nil && holders.Has(leaderID) && !w.Role(leader.Role).CollectsVotes:
 		w.addUncommitted(leader, i)
-	case leader != nil && !w.Protocol.Slots:
-		w.add("overruled", with("leader", id.String())...)
+	case leader != nil && !w.Protocol.HasSlots:
+		w.add("overruled", with("leader", leaderID.String())...)
 	default:
-		w.add("undecided", with("have", itoa(int64(holders.Intersect(q.Among).Len())), "nodes", itoa(int64(q.Among.Len())),
-			"need", itoa(int64(q.Decide)), "term", w.TermText(c.Term))...)
+		w.add("undecided", with("have", itoa(int64(holders.Intersect(quorums.Acceptors).Len())), "nodes", itoa(int64(quorums.Acceptors.Len())),
+			"need", itoa(int64(quorums.DecisionSize)), "term", w.TermText(entry.Term))...)
 	}
 }
 
 // addCommittedElsewhere adds a sentence if some node knows what is committed at index i. It reports whether it added one.
 func (w *waitReasons) addCommittedElsewhere(n *trace.Node, i consensus.Index) bool {
-	c := n.At(i)
+	entry := n.At(i)
 	for k := range w.state.Nodes {
-		o := w.state.Nodes[k].At(i)
-		if !o.Set || i > w.state.Nodes[k].Commit && !o.Chosen {
+		other := w.state.Nodes[k].At(i)
+		if !other.HasEntry || i > w.state.Nodes[k].Commit && !other.Chosen {
 			continue
 		}
 		args := []string{
 			"node", n.ID.String(), "peer", w.state.Nodes[k].ID.String(), "indexword", w.IndexWord(), "index", FormatInt(int64(i)),
-			"command", w.shortEntry(c.Client, c.Seq), "other", w.shortEntry(o.Client, o.Seq),
+			"command", w.shortEntryText(entry.Client, entry.Seq), "other", w.shortEntryText(other.Client, other.Seq),
 		}
-		if equalCommand(o, c) && (o.Term == c.Term || w.Protocol.Slots) {
-			if w.Role(n.Role).Leads { // a leader commits the entry itself
+		if equalCommand(other, entry) && (other.Term == entry.Term || w.Protocol.HasSlots) {
+			if w.Role(n.Role).IsLeader { // a leader commits the entry itself
 				return false
 			}
 			w.add("untold", args...)
@@ -286,8 +298,8 @@ func (w *waitReasons) addCommittedElsewhere(n *trace.Node, i consensus.Index) bo
 	return false
 }
 
-// shortEntry returns the command of an entry as the logs show it: "x=1".
-func (s *Run) shortEntry(client consensus.NodeID, seq uint32) string {
+// shortEntryText returns the command of an entry as the logs show it: "x=1".
+func (s *Run) shortEntryText(client consensus.NodeID, seq uint32) string {
 	if command := s.Command(client, seq); client != consensus.None && command != "" {
 		return s.Machine.Short(command)
 	}

@@ -51,7 +51,7 @@ func TestWhyFigure8NeedsItsRule(t *testing.T) {
 func TestFeedTellsWhatIsHeldBack(t *testing.T) {
 	_, script, _ := library.Find("raft-figure-8")
 	r := newRun(t, script).until(101 * ms)
-	if story := told(r.run.Feed(r.run.Moment(95*ms), view.FeedQuery{Before: 500})); !strings.Contains(story, "N1 does not commit index 2 yet") {
+	if story := told(r.run.Feed(r.run.Moment(95*ms), view.FeedQuery{LinesBefore: 500})); !strings.Contains(story, "N1 does not commit index 2 yet") {
 		t.Errorf("the rule of Figure 8 is not told in\n%s", story)
 	}
 }
@@ -132,7 +132,7 @@ func TestSentencesAboutWaitsAreComplete(t *testing.T) {
 				at := r.run.At(n)
 				picks := []view.Pick{client(1), client(2)}
 				for i := range r.run.State(n).Nodes {
-					picks = append(picks, node(consensus.NodeID(i+1)), entry(consensus.NodeID(i+1), r.run.State(n).Nodes[i].Last()))
+					picks = append(picks, node(consensus.NodeID(i+1)), entry(consensus.NodeID(i+1), r.run.State(n).Nodes[i].LastIndex()))
 				}
 				for _, p := range picks {
 					for _, s := range r.run.WaitsFor(at, p) {

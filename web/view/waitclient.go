@@ -10,59 +10,61 @@ import (
 // Attempt is what a waiting client does next if no answer comes.
 type Attempt struct {
 	At   consensus.Time
-	Node consensus.NodeID // the node that it asks then; None: it gives up
+	Node consensus.NodeID // the node that the client asks next; None: the client gives up
 }
 
 // NextAttempt returns what a client does next if no answer comes. It derives that from the trace: a client asks all
-// nodes in turn, and a redirection does not change whose turn it is. last is the event of the client's last request
-// or refusal. ok is false if the client is not waiting.
-func (s *Run) NextAttempt(at Cursor, client consensus.NodeID) (next Attempt, last int, ok bool) {
-	o := s.operationAt(at, client)
-	if o == nil {
+// nodes round-robin, and a redirection does not advance that order. lastEvent is the client's last request or refusal.
+// ok is false if the client is not waiting.
+func (s *Run) NextAttempt(at Cursor, client consensus.NodeID) (next Attempt, lastEvent int, ok bool) {
+	request := s.pendingRequest(at, client)
+	if request == nil {
 		return next, 0, false
 	}
-	last = int(o.invoked)
-	nodes := s.NodesAfter(at.Events)
-	turn, tries, redirected, pausing := s.firstAsked(last), 1, false, false
+	lastEvent = int(request.invokeEvent)
+	nodeCount := s.NodesAfter(at.Events)
+	roundRobinNode, attempts := s.firstAskedNode(lastEvent), 1
+	var redirected, backsOff bool
 	story := s.index.story
-	for k := s.storyBefore(last + 1); k < len(story) && int(story[k].event) < at.Events; k++ {
+	for k := s.storyCountBefore(lastEvent + 1); k < len(story) && int(story[k].event) < at.Events; k++ {
 		e := s.Event(int(story[k].event))
 		if e.Node != client || e.Kind != trace.Retry && e.Kind != trace.Refuse {
 			continue
 		}
 		if e.Kind == trace.Retry {
-			tries++
-			before := s.Event(last)
-			redirected = before.Kind == trace.Refuse && before.T == e.T && !pausing
+			attempts++
+			previous := s.Event(lastEvent)
+			redirected = previous.Kind == trace.Refuse && previous.T == e.T && !backsOff
 			if !redirected {
-				turn = e.Peer
+				roundRobinNode = e.Peer
 			}
-			pausing = false
+			backsOff = false
 		} else {
-			hint := consensus.NodeID(e.A)
-			pausing = consensus.Status(e.Sub) != consensus.StatusNotLeader || s.head.Node(hint) == nil || hint == e.Peer || redirected
-			if consensus.Status(e.Sub) == consensus.StatusBusy { // the client asks the same node again, so the turn goes back by one
-				turn = consensus.NodeID((int(e.Peer)+nodes-2)%nodes + 1)
+			status, leaderHint := consensus.Status(e.Sub), consensus.NodeID(e.A)
+			namesOtherLeader := status == consensus.StatusNotLeader && s.head.Node(leaderHint) != nil && leaderHint != e.Peer
+			backsOff = !namesOtherLeader || redirected
+			if status == consensus.StatusBusy { // the client asks the same node again, so go back to the node before it
+				roundRobinNode = consensus.NodeID((int(e.Peer)+nodeCount-2)%nodeCount + 1)
 			}
 		}
-		last = int(story[k].event)
+		lastEvent = int(story[k].event)
 	}
-	wait := consensus.Duration(s.dialAt(last+1, at, scenario.Patience))
-	if pausing {
-		wait /= scenario.PauseShare
+	wait := consensus.Duration(s.dialValueAfter(lastEvent+1, at, scenario.Patience))
+	if backsOff {
+		wait /= scenario.BackoffDivisor
 	}
-	next.At = s.Event(last).T + wait
-	if tries < scenario.AttemptsMax {
-		next.Node = consensus.NodeID(int(turn)%nodes + 1)
+	next.At = s.Event(lastEvent).T + wait
+	if attempts < scenario.AttemptsMax {
+		next.Node = consensus.NodeID(int(roundRobinNode)%nodeCount + 1)
 	}
-	return next, last, true
+	return next, lastEvent, true
 }
 
-// operationAt returns the request for which a client waits at a moment; nil when there is none.
-func (s *Run) operationAt(at Cursor, client consensus.NodeID) *op {
+// pendingRequest returns the request for which a client waits at a moment; nil when there is none.
+func (s *Run) pendingRequest(at Cursor, client consensus.NodeID) *requestRecord {
 	requests := s.index.requestsOf(client)
 	for i := len(requests) - 1; i >= 0; i-- {
-		if o := &s.index.ops[requests[i]]; int(o.invoked) < at.Events {
+		if o := &s.index.requests[requests[i]]; int(o.invokeEvent) < at.Events {
 			if o.endsBefore(at.Events) {
 				return nil
 			}
@@ -74,98 +76,98 @@ func (s *Run) operationAt(at Cursor, client consensus.NodeID) *op {
 
 // AwaitedCommand returns the command for whose answer a client waits at a moment; "" when it waits for none.
 func (s *Run) AwaitedCommand(at Cursor, client consensus.NodeID) string {
-	o := s.operationAt(at, client)
+	o := s.pendingRequest(at, client)
 	if o == nil {
 		return ""
 	}
-	return s.Text(s.Event(int(o.invoked)).D)
+	return s.Text(s.Event(int(o.invokeEvent)).D)
 }
 
-// firstAsked returns the node to which a client first sent the request that began at event i.
-func (s *Run) firstAsked(i int) consensus.NodeID {
+// firstAskedNode returns the node to which a client first sent the request that began at event i.
+func (s *Run) firstAskedNode(i int) consensus.NodeID {
 	client := s.Event(i).Node
 	for i++; i < s.Len(); i++ {
 		if e := s.Event(i); e.Kind == trace.Send && e.Node == client {
 			return e.Peer
 		}
 	}
-	return 1
+	return 1 // the request is not sent yet; assume the first node
 }
 
-// dialAt returns the value of a dial for all links after n events. It computes that state only if the dial was
-// changed before the cursor, which is rare.
-func (s *Run) dialAt(n int, at Cursor, d scenario.Dial) int64 {
-	for _, t := range s.State(at.Events).Dials {
-		if t.Which == uint8(d) {
+// dialValueAfter returns the value of a dial for all links after eventCount events. It computes that state only if the
+// dial was changed before the cursor, which is rare.
+func (s *Run) dialValueAfter(eventCount int, at Cursor, dial scenario.Dial) int64 {
+	for _, change := range s.State(at.Events).Dials {
+		if change.Setting == uint8(dial) {
 			defer s.State(at.Events) // State reuses its result, and the caller still holds the state at the cursor
-			return s.Dial(s.State(n), d, consensus.None, consensus.None)
+			return s.Dial(s.State(eventCount), dial, consensus.None, consensus.None)
 		}
 	}
-	return s.Dial(s.State(at.Events), d, consensus.None, consensus.None)
+	return s.Dial(s.State(at.Events), dial, consensus.None, consensus.None)
 }
 
 // clientWaits is WaitsFor for a client.
 func (s *Run) clientWaits(at Cursor, id consensus.NodeID) []string {
 	w := waitReasons{s, s.State(at.Events), at.T, nil}
 	if c := w.state.Client(id); c != nil && c.Pause.Running() {
-		w.add("paused", "client", s.Name(id), "left", formatLeft(c.Pause.Due-at.T))
+		w.add("paused", "client", s.Name(id), "left", formatTimeLeft(c.Pause.Due-at.T))
 		return w.sentences
 	}
-	next, last, ok := s.NextAttempt(at, id)
+	next, lastEvent, ok := s.NextAttempt(at, id)
 	if !ok {
 		return nil
 	}
-	w.addClient(id, last)
-	left := formatLeft(next.At - at.T)
+	w.addClient(id, lastEvent)
+	timeLeft := formatTimeLeft(next.At - at.T)
 	if next.Node == consensus.None {
-		w.add("gives-up", "client", s.Name(id), "left", left)
+		w.add("gives-up", "client", s.Name(id), "left", timeLeft)
 	} else {
-		w.add("asks", "client", s.Name(id), "node", s.Name(next.Node), "left", left)
+		w.add("asks", "client", s.Name(id), "node", s.Name(next.Node), "left", timeLeft)
 	}
 	return w.sentences
 }
 
-// addClient says why a client has no answer. last is the event of its last request or refusal.
-func (w *waitReasons) addClient(id consensus.NodeID, last int) {
-	c := w.state.Client(id)
-	n := w.state.Node(c.Asked)
-	args := []string{"client", w.Name(id), "node", w.Name(c.Asked)}
-	if e := w.Event(last); e.Kind == trace.Refuse {
-		w.sentences = append(w.sentences, w.Sentence(last))
+// addClient adds why a client has no answer. lastEvent is its last request or refusal.
+func (w *waitReasons) addClient(id consensus.NodeID, lastEvent int) {
+	client := w.state.Client(id)
+	askedNode := w.state.Node(client.AskedNode)
+	args := []string{"client", w.Name(id), "node", w.Name(client.AskedNode)}
+	if e := w.Event(lastEvent); e.Kind == trace.Refuse {
+		w.sentences = append(w.sentences, w.Sentence(lastEvent))
 		return
 	}
 	for i := range w.state.Messages {
-		switch f := &w.state.Messages[i]; {
-		case f.From == id && f.To == c.Asked:
+		switch message := &w.state.Messages[i]; {
+		case message.From == id && message.To == client.AskedNode:
 			w.add("request-way", args...)
 			return
-		case f.To == id && f.From == c.Asked:
+		case message.To == id && message.From == client.AskedNode:
 			w.add("answer-way", args...)
 			return
 		}
 	}
-	if n != nil && !n.Up {
+	if askedNode != nil && !askedNode.Up {
 		w.add("asked-down", args...)
 		return
 	}
-	for i := range w.state.Lost {
-		if f := &w.state.Lost[i]; f.Sent >= w.Event(last).T && (f.From == id || f.To == id) {
-			w.sentences = append(w.sentences, texts.Get("event.loss", "message", w.MessageName(f.Kind),
-				"from", w.Name(f.From), "to", w.Name(f.To), "cause", w.CauseText(f.Cause, f.To)))
+	for i := range w.state.LostMessages {
+		if message := &w.state.LostMessages[i]; message.SentAt >= w.Event(lastEvent).T && (message.From == id || message.To == id) {
+			w.sentences = append(w.sentences, texts.Get("event.loss", "message", w.MessageName(message.Kind),
+				"from", w.Name(message.From), "to", w.Name(message.To), "cause", w.CauseText(message.Cause, message.To)))
 			return
 		}
 	}
-	if n == nil { // it is about to ask
+	if askedNode == nil { // the client has not sent its request yet
 		return
 	}
 	w.add("answer", args...)
-	for i := n.Last(); i > n.Applied && i > n.Base; i-- {
-		if e := n.At(i); e.Set && e.Client == id && e.Seq == c.Seq {
-			w.addEntry(n, i)
+	for i := askedNode.LastIndex(); i > askedNode.Applied && i > askedNode.SnapshotIndex; i-- {
+		if e := askedNode.At(i); e.HasEntry && e.Client == id && e.Seq == client.Seq {
+			w.addEntry(askedNode, i)
 			return
 		}
 	}
-	if w.Role(n.Role).Seeks {
-		w.addNode(n)
+	if w.Role(askedNode.Role).CollectsVotes {
+		w.addNode(askedNode)
 	}
 }

@@ -51,7 +51,7 @@ func (r *run) until(at consensus.Time) *run {
 	first, events := r.world.Drain()
 	var texts []string
 	firstText := r.texts
-	for ; r.texts < r.world.Texts(); r.texts++ {
+	for ; r.texts < r.world.TextCount(); r.texts++ {
 		texts = append(texts, r.world.Text(uint32(r.texts)))
 	}
 	if err := r.run.Add(uint32(first), events, uint32(firstText), texts); err != nil {

@@ -38,12 +38,13 @@ func Marshal(v any) ([]byte, error) {
 // appendString adds a string in quotation marks. Bytes that are not UTF-8 become U+FFFD.
 func appendString(b []byte, s string) []byte {
 	const hex = "0123456789abcdef"
+	const lineSeparator, paragraphSeparator = 0x2028, 0x2029 // JavaScript treats them as line breaks
 	b = append(b, '"')
 	for _, r := range s {
 		switch {
 		case r == '"' || r == '\\':
 			b = append(b, '\\', byte(r))
-		case r < ' ' || r == 0x2028 || r == 0x2029:
+		case r < ' ' || r == lineSeparator || r == paragraphSeparator:
 			b = append(b, '\\', 'u', hex[r>>12&15], hex[r>>8&15], hex[r>>4&15], hex[r&15])
 		default:
 			b = utf8.AppendRune(b, r)

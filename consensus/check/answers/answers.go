@@ -1,6 +1,5 @@
-// Package answers judges the answers that clients get, while a run goes on: could a single machine,
-// which carries out one command after the other, have answered like this? That is
-// linearizability, which package linear checks after a run and with a library.
+// Package answers checks during a run that the answers to clients are linearizable: a single machine that carries out
+// one command after the other could have given them. Package linear checks the same after a run, with a library.
 //
 // A [Judge] takes requests and answers in their order, and judges them with Run. First it tries the order in which
 // nodes applied the commands. If a single machine gives the same answers in that order, the answers are right.
@@ -21,54 +20,55 @@ type Judge struct {
 	// GaveUp says that there were too many possible states or anomalies. Some later answers were not judged.
 	GaveUp bool
 
-	machine    consensus.MachineType
-	singlePart bool                     // the state has no independent parts
-	parts      map[string]*part         // by name, see consensus.MachineInfo.Part
-	open       map[consensus.NodeID]*op // by client: the command whose answer it waits for
-	last       map[consensus.NodeID]*op // by client: its latest command
-	clock      map[uint32]*op           // the commands of consensus.Clock
-	unjudged   []step                   // the steps since the last Run
-	workSpent  int                      // work for explanations that later steps have not earned back
+	machineType    consensus.MachineType
+	hasSinglePart  bool                     // the state has no independent parts
+	parts          map[string]*part         // by name, see consensus.MachineInfo.Part
+	openByClient   map[consensus.NodeID]*op // the command whose answer the client waits for
+	latestByClient map[consensus.NodeID]*op
+	clockOpsBySeq  map[uint32]*op // the commands of consensus.Clock
+	unjudgedSteps  []step         // the steps since the last Run
+	workSpent      int            // work for explanations that later steps have not earned back
 }
 
-// Anomaly is an answer that no single machine gives. Its numbers are those of events, as the caller has passed them.
+// Anomaly is an answer that no single machine gives. Its fields hold the event numbers that the caller passed in.
 type Anomaly struct {
-	Answer uint32 // the event of the wrong answer
-	// Others are the answers of acknowledged commands that explain the anomaly. If Lost is set, the answer is as if
-	// these commands had never happened. Otherwise it is stale: it shows the state before them. Without Others, nothing
+	AnswerEvent uint32 // the wrong answer
+	// Contradicted are the answers of acknowledged commands that explain the anomaly. If Lost is set, the answer is as if
+	// these commands had never happened. Otherwise it is stale: it shows the state before them. Without Contradicted, nothing
 	// explains the answer.
-	Others []uint32
-	Lost   bool
+	Contradicted []uint32
+	Lost         bool
 }
 
 // op is a command of a client.
 type op struct {
 	command       string
-	reads         bool // it changes nothing
+	isRead        bool
 	client        consensus.NodeID
 	seq           uint32
-	known         bool // result is set; Run may know it before it reaches the step of the answer
+	hasResult     bool // may be true before Run reaches the step of the answer
 	result        string
-	event         uint32 // the event of its answer or refusal
-	ended         bool   // it is a command of the clock, and has taken effect
-	unconstrained bool   // it has no answer that must fit: nobody got it, or the answer is an anomaly
-	lost          bool   // it was acknowledged, and never happened
-	refused       bool   // its client was told that it never happens
+	endEvent      uint32 // the event of its answer or refusal
+	clockOpEnded  bool   // it is a command of the clock, and has taken effect
+	unconstrained bool   // any result is accepted: the client got no answer, or the answer is an anomaly
+	assumedLost   bool   // it was acknowledged, but an explanation assumes that it never happened
+	wasRefused    bool   // its client got the reply that it will never happen
 	part          *part
 
-	applied       bool   // it has taken effect in part.inApplyOrder
-	appliedResult string // its answer in part.inApplyOrder
+	wasApplied    bool   // it has taken effect in part.applyOrderMachine
+	appliedResult string // its answer in part.applyOrderMachine
 }
 
 // part is an independent part of the state, such as one key. It has its own history.
 type part struct {
-	search                          // not used while inApplyOrder explains the answers
-	inApplyOrder  consensus.Machine // a machine that follows the order in which nodes applied the commands; nil: that order gave a wrong answer
-	unapplied     int               // commands that have not taken effect in inApplyOrder, and still may
-	steps         []step            // its history since search.base
-	lastAnomaly   int               // the position of its last anomaly in Judge.Anomalies, from 1
-	lastAnomalous *op               // the command of that anomaly
-	lostOps       []*op             // the commands whose loss explains that anomaly
+	search // not used while applyOrderMachine explains the answers
+	// applyOrderMachine follows the order in which nodes applied the commands. It is nil if that order gave a wrong answer.
+	applyOrderMachine consensus.Machine
+	unappliedCount    int    // commands that have not taken effect in applyOrderMachine, and still may
+	steps             []step // its history since search.baseMachine
+	lastAnomalyNumber int    // the position in Judge.Anomalies, from 1
+	lastAnomalyOp     *op
+	lostOps           []*op // the commands whose loss explains the last anomaly
 }
 
 // step is the beginning or the end of a command, or the moment when a node first applied it.
@@ -80,16 +80,16 @@ type step struct {
 type stepKind uint8
 
 const (
-	begins stepKind = iota
-	applied
-	ends
+	stepBegin stepKind = iota
+	stepApply
+	stepEnd
 )
 
 const (
-	// lostMax bounds how many acknowledged commands may be lost at once for an explanation.
-	lostMax = 12
-	// stepsMax bounds a history that is searched again for an explanation.
-	stepsMax = 2000
+	// lostOpsMax bounds how many acknowledged commands may be lost at once for an explanation.
+	lostOpsMax = 12
+	// replayStepsMax bounds a history that is searched again for an explanation.
+	replayStepsMax = 2000
 	// anomaliesMax is the largest number of anomalies. After that, the Judge gives up.
 	anomaliesMax = 256
 	// workMax bounds the work for explanations, and each step earns a little of it back. Beyond the bound, anomalies
@@ -100,104 +100,107 @@ const (
 
 // New returns a Judge of the answers of a machine.
 func New(m consensus.MachineType) *Judge {
-	j := &Judge{machine: m, parts: map[string]*part{}, open: map[consensus.NodeID]*op{}, last: map[consensus.NodeID]*op{}, clock: map[uint32]*op{}}
+	j := &Judge{
+		machineType: m, parts: map[string]*part{}, clockOpsBySeq: map[uint32]*op{},
+		openByClient: map[consensus.NodeID]*op{}, latestByClient: map[consensus.NodeID]*op{},
+	}
 	for i := range m.Info.Commands {
-		j.singlePart = j.singlePart || m.Info.Commands[i].Part == ""
+		j.hasSinglePart = j.hasSinglePart || m.Info.Commands[i].Part == ""
 	}
 	return j
 }
 
-// Ask takes a request. The commands of a client come one after the other.
-func (j *Judge) Ask(client consensus.NodeID, seq uint32, command string) {
-	if client == consensus.Clock && j.clock[seq] != nil {
+// Invoke records a request. A client has at most one open request at a time.
+func (j *Judge) Invoke(client consensus.NodeID, seq uint32, command string) {
+	if client == consensus.Clock && j.clockOpsBySeq[seq] != nil {
 		return // Several leaders may propose the same command.
 	}
 	name := ""
-	if !j.singlePart {
-		name = j.machine.Info.Part(command)
+	if !j.hasSinglePart {
+		name = j.machineType.Info.Part(command)
 	}
 	p := j.parts[name]
 	if p == nil {
-		p = &part{search: newSearch(j.machine.New()), inApplyOrder: j.machine.New()}
+		p = &part{search: newSearch(j.machineType.New()), applyOrderMachine: j.machineType.New()}
 		j.parts[name] = p
 	}
-	c := j.machine.Info.Command(command)
-	o := &op{client: client, seq: seq, command: command, reads: c != nil && c.Reads, part: p}
+	c := j.machineType.Info.Command(command)
+	o := &op{client: client, seq: seq, command: command, isRead: c != nil && c.ReadOnly, part: p}
 	if client == consensus.Clock {
-		j.clock[seq] = o
+		j.clockOpsBySeq[seq] = o
 	} else {
-		j.open[client], j.last[client] = o, o
+		j.openByClient[client], j.latestByClient[client] = o, o
 	}
-	j.unjudged = append(j.unjudged, step{op: o})
+	j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepBegin})
 }
 
-// Apply notes that a node has applied a command. A call for the first such node is enough. A command of consensus.Clock
+// Apply records that a node has applied a command. A call for the first such node is enough. A command of consensus.Clock
 // has no answer, so it ends here.
 func (j *Judge) Apply(client consensus.NodeID, seq uint32) {
 	if client != consensus.Clock {
-		if o := j.last[client]; o != nil && o.seq == seq {
-			j.unjudged = append(j.unjudged, step{o, applied})
+		if o := j.latestByClient[client]; o != nil && o.seq == seq {
+			j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepApply})
 		}
-	} else if o := j.clock[seq]; o != nil && !o.ended {
-		o.ended = true
-		j.unjudged = append(j.unjudged, step{o, ends})
+	} else if o := j.clockOpsBySeq[seq]; o != nil && !o.clockOpEnded {
+		o.clockOpEnded = true
+		j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepEnd})
 	}
 }
 
-// Answer takes an answer, and the number of its event.
+// Answer records an answer and the number of its event.
 func (j *Judge) Answer(client consensus.NodeID, seq uint32, result string, event uint32) {
 	o := j.takeOpen(client, seq)
 	if o != nil {
-		o.known, o.result, o.event = true, result, event
-		j.unjudged = append(j.unjudged, step{o, ends})
+		o.hasResult, o.result, o.endEvent = true, result, event
+		j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepEnd})
 	}
 }
 
-// Leave notes that a client has stopped waiting. Its command may have happened, or may still do so.
-func (j *Judge) Leave(client consensus.NodeID, seq uint32) {
+// Abandon records that a client has stopped waiting. Its command may have happened, or may still do so.
+func (j *Judge) Abandon(client consensus.NodeID, seq uint32) {
 	if o := j.takeOpen(client, seq); o != nil {
 		o.unconstrained = true
-		j.unjudged = append(j.unjudged, step{o, ends})
+		j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepEnd})
 	}
 }
 
-// Refuse notes that a client was told that its command never happens, and takes the number of that event. If an
-// answer has shown the command already, the refusal is the anomaly.
+// Refuse records a reply that the command will never happen, and the number of its event. If an earlier answer shows
+// the effect of the command, the refusal is the anomaly.
 func (j *Judge) Refuse(client consensus.NodeID, seq uint32, event uint32) {
 	if o := j.takeOpen(client, seq); o != nil {
-		o.refused, o.event = true, event
-		j.unjudged = append(j.unjudged, step{o, ends})
+		o.wasRefused, o.endEvent = true, event
+		j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepEnd})
 	}
 }
 
 // Run judges the steps since its last call. It is quicker when it knows the answers to most requests, so call it
 // seldom.
 func (j *Judge) Run() {
-	for _, next := range j.unjudged {
+	for _, next := range j.unjudgedSteps {
 		p := next.op.part
 		j.workSpent = max(j.workSpent-workEarnedByStep, 0)
 		switch {
-		case p.inApplyOrder == nil:
+		case p.applyOrderMachine == nil:
 			j.searchStep(next)
-		case p.follow(next):
+		case p.followApplyOrder(next):
 			p.steps = append(p.steps, next)
 		default: // The order of the nodes gives a wrong answer, so the search takes the whole history.
-			all := append(p.steps, next)
-			p.search, p.inApplyOrder, p.steps = newSearch(p.base), nil, nil
-			for _, next := range all {
-				j.searchStep(next)
+			history := append(p.steps, next)
+			p.search, p.applyOrderMachine, p.steps = newSearch(p.baseMachine), nil, nil
+			for _, earlier := range history {
+				j.searchStep(earlier)
 			}
 		}
-		j.GaveUp = j.GaveUp || p.tooMany
-		if p.inApplyOrder == nil && p.settled() {
-			p.inApplyOrder, p.unapplied = p.possible[0].machine.Clone(), 0
+		j.GaveUp = j.GaveUp || p.gaveUp
+		if p.applyOrderMachine == nil && p.isSettled() {
+			p.applyOrderMachine, p.unappliedCount = p.possibleStates[0].machine.Clone(), 0
 		}
 		// A long history is replaced by its final state. Later answers can no longer change its order.
-		if p.inApplyOrder != nil && p.unapplied == 0 && len(p.steps) > stepsMax/2 {
-			p.base, p.steps, p.lastAnomalous = p.inApplyOrder.Clone(), nil, nil
+		if p.applyOrderMachine != nil && p.unappliedCount == 0 && len(p.steps) > replayStepsMax/2 {
+			p.baseMachine, p.steps, p.lastAnomalyOp = p.applyOrderMachine.Clone(), nil, nil
 		}
 	}
-	j.unjudged = j.unjudged[:0]
+	j.unjudgedSteps = j.unjudgedSteps[:0]
 }
 
 // searchStep takes a step in the search, which keeps all possible states. It explains an answer that fits none.
@@ -205,72 +208,75 @@ func (j *Judge) searchStep(next step) {
 	p := next.op.part
 	p.steps = append(p.steps, next)
 	switch {
-	case next.op.lost || next.kind == applied:
-	case next.kind == begins:
-		p.begin(next.op)
-	case !p.end(next.op):
-		j.explain(next.op)
+	case next.op.assumedLost || next.kind == stepApply:
+	case next.kind == stepBegin:
+		p.beginOp(next.op)
+	case !p.endOp(next.op):
+		j.explainAnomaly(next.op)
 	}
 }
 
-// follow takes a step in the order in which nodes applied the commands. It returns false if that gives another answer.
-func (p *part) follow(next step) bool {
+// followApplyOrder takes a step in the order in which nodes applied the commands. It returns false if that order
+// contradicts the answer that the client got.
+func (p *part) followApplyOrder(next step) bool {
 	o := next.op
-	if next.kind == begins {
-		p.unapplied++
+	if next.kind == stepBegin {
+		p.unappliedCount++
 		return true
 	}
-	if o.refused {
-		p.unapplied--
-		return !o.applied && next.kind == ends
+	if o.wasRefused {
+		p.unappliedCount--
+		return !o.wasApplied && next.kind == stepEnd
 	}
-	if !o.applied && (next.kind == applied || !o.unconstrained || o.reads) {
-		o.applied, o.appliedResult = true, string(p.inApplyOrder.Apply([]byte(o.command)))
-		p.unapplied--
+	mayHappenLater := next.kind != stepApply && o.unconstrained && !o.isRead // a write whose client has stopped waiting
+	if !o.wasApplied && !mayHappenLater {
+		o.wasApplied, o.appliedResult = true, string(p.applyOrderMachine.Apply([]byte(o.command)))
+		p.unappliedCount--
 	}
-	return next.kind == applied || o.unconstrained || o.client == consensus.Clock || o.appliedResult == o.result
+	resultMustMatch := next.kind != stepApply && !o.unconstrained && o.client != consensus.Clock
+	return !resultMustMatch || o.appliedResult == o.result
 }
 
 // takeOpen returns the open request of a client and closes it. It returns nil if that request is not open.
 func (j *Judge) takeOpen(client consensus.NodeID, seq uint32) *op {
-	o := j.open[client]
+	o := j.openByClient[client]
 	if o == nil || o.seq != seq {
 		return nil
 	}
-	delete(j.open, client)
+	delete(j.openByClient, client)
 	return o
 }
 
-// explain reports a wrong answer with its explanation. It changes the history so that later answers can still be
-// judged.
-func (j *Judge) explain(o *op) {
+// explainAnomaly reports a wrong answer with its explanation. It changes the history so that later answers can still
+// be judged.
+func (j *Judge) explainAnomaly(o *op) {
 	p := o.part
 	if len(j.Anomalies) == anomaliesMax {
-		j.GaveUp, p.tooMany = true, true
+		j.GaveUp, p.gaveUp = true, true
 		return
 	}
-	if len(p.steps) <= stepsMax && (j.explainAsStale(p) || j.explainAsLost(o)) {
+	if len(p.steps) <= replayStepsMax && (j.explainAsStale(p) || j.explainAsLost(o)) {
 		return
 	}
 	o.unconstrained = true
-	p.end(o)
-	j.report(o, nil)
+	p.endOp(o)
+	j.reportAnomaly(o, nil)
 }
 
 // explainAsStale tries a new explanation for the last anomaly of a part: that answer was only stale, and no command was
 // lost. It keeps the explanation and returns true if all answers fit then.
 func (j *Judge) explainAsStale(p *part) bool {
-	if p.lastAnomalous == nil || len(p.lostOps) == 0 {
+	if p.lastAnomalyOp == nil || len(p.lostOps) == 0 {
 		return false
 	}
-	p.lastAnomalous.unconstrained = true
+	p.lastAnomalyOp.unconstrained = true
 	setLost(p.lostOps, false)
-	if j.replay(p) {
-		j.Anomalies[p.lastAnomaly-1].Lost = false
+	if j.replayHistory(p) {
+		j.Anomalies[p.lastAnomalyNumber-1].Lost = false
 		p.lostOps = nil
 		return true
 	}
-	p.lastAnomalous.unconstrained = false
+	p.lastAnomalyOp.unconstrained = false
 	setLost(p.lostOps, true)
 	return false
 }
@@ -280,17 +286,17 @@ func (j *Judge) explainAsStale(p *part) bool {
 func (j *Judge) explainAsLost(o *op) bool {
 	p := o.part
 	var writes []*op // the latest first
-	for i := len(p.steps) - 1; i >= 0 && len(writes) < lostMax; i-- {
-		if w := p.steps[i].op; p.steps[i].kind == ends && w != o && w.known && !w.reads && !w.unconstrained && !w.lost {
+	for i := len(p.steps) - 1; i >= 0 && len(writes) < lostOpsMax; i-- {
+		if w := p.steps[i].op; p.steps[i].kind == stepEnd && w != o && w.canBeLost() {
 			writes = append(writes, w)
 		}
 	}
-	for n := 1; n <= len(writes); n++ {
-		for from := 0; from+n <= len(writes); from++ {
-			lostOps := writes[from : from+n]
+	for groupSize := 1; groupSize <= len(writes); groupSize++ {
+		for from := 0; from+groupSize <= len(writes); from++ {
+			lostOps := writes[from : from+groupSize]
 			setLost(lostOps, true)
-			if j.replay(p) {
-				j.report(o, lostOps)
+			if j.replayHistory(p) {
+				j.reportAnomaly(o, lostOps)
 				return true
 			}
 			setLost(lostOps, false)
@@ -299,34 +305,37 @@ func (j *Judge) explainAsLost(o *op) bool {
 	return false
 }
 
+// canBeLost reports whether the command is an acknowledged write that no explanation has used yet.
+func (o *op) canBeLost() bool { return o.hasResult && !o.isRead && !o.unconstrained && !o.assumedLost }
+
 func setLost(ops []*op, lost bool) {
 	for _, o := range ops {
-		o.lost = lost
+		o.assumedLost = lost
 	}
 }
 
-// report adds an anomaly, with the lost commands that explain it, if there are any.
-func (j *Judge) report(o *op, lostOps []*op) {
-	anomaly := Anomaly{Answer: o.event, Lost: len(lostOps) > 0}
+// reportAnomaly adds an anomaly, with the lost commands that explain it, if there are any.
+func (j *Judge) reportAnomaly(o *op, lostOps []*op) {
+	anomaly := Anomaly{AnswerEvent: o.endEvent, Lost: len(lostOps) > 0}
 	for _, w := range lostOps {
-		anomaly.Others = append(anomaly.Others, w.event)
+		anomaly.Contradicted = append(anomaly.Contradicted, w.endEvent)
 	}
 	j.Anomalies = append(j.Anomalies, anomaly)
-	o.part.lastAnomaly, o.part.lastAnomalous, o.part.lostOps = len(j.Anomalies), o, lostOps
+	o.part.lastAnomalyNumber, o.part.lastAnomalyOp, o.part.lostOps = len(j.Anomalies), o, lostOps
 }
 
-// replay goes through the history again, and reports whether it explains all answers now. It gives up at workMax.
-func (j *Judge) replay(p *part) bool {
-	s := newSearch(p.base)
-	defer func() { j.workSpent += s.work }()
+// replayHistory searches the history again, and reports whether all answers fit now. It gives up at workMax.
+func (j *Judge) replayHistory(p *part) bool {
+	s := newSearch(p.baseMachine)
+	defer func() { j.workSpent += s.workSpent }()
 	for _, next := range p.steps {
 		switch {
-		case j.workSpent+s.work >= workMax:
+		case j.workSpent+s.workSpent >= workMax:
 			return false
-		case next.op.lost || next.kind == applied:
-		case next.kind == begins:
-			s.begin(next.op)
-		case !s.end(next.op) || s.tooMany:
+		case next.op.assumedLost || next.kind == stepApply:
+		case next.kind == stepBegin:
+			s.beginOp(next.op)
+		case !s.endOp(next.op) || s.gaveUp:
 			return false
 		}
 	}

@@ -36,8 +36,8 @@ func (s *server) step(now int) {
 	client := []consensus.NodeID{consensus.Client(1), consensus.Client(2), consensus.Client(3), consensus.Clock}[s.rand.Below(4)]
 	waits := func(c *command) bool { return s.ops[c.op].Client == client && !c.left }
 	if s.rand.Below(3) == 0 && !slices.ContainsFunc(s.open, waits) || len(s.open) == 0 {
-		o := linear.Op{Client: client, Seq: uint32(now), Command: commands[s.rand.Below(int64(len(commands)))], From: now, Own: client == consensus.Clock}
-		s.judge.Ask(o.Client, o.Seq, o.Command)
+		o := linear.Op{Client: client, Seq: uint32(now), Command: commands[s.rand.Below(int64(len(commands)))], CallPosition: now, IsClockOp: client == consensus.Clock}
+		s.judge.Invoke(o.Client, o.Seq, o.Command)
 		s.ops, s.open = append(s.ops, o), append(s.open, &command{op: len(s.ops)})
 		return
 	}
@@ -51,26 +51,26 @@ func (s *server) step(now int) {
 func (s *server) advance(c *command, now int) bool {
 	o := &s.ops[c.op]
 	switch draw := s.rand.Below(12); {
-	case draw == 0 && !o.Own:
+	case draw == 0 && !o.IsClockOp:
 		c.left = true
-		s.judge.Leave(o.Client, o.Seq)
+		s.judge.Abandon(o.Client, o.Seq)
 		s.judge.Answer(o.Client, o.Seq, "too late", 0)
-	case draw == 1 && !o.Own && !c.left:
+	case draw == 1 && !o.IsClockOp && !c.left:
 		s.judge.Refuse(o.Client, o.Seq, 0)
 		o.Command = "get x" // A read without an answer changes nothing, like a refused command.
 		return true
-	case draw < 4 && !o.Own:
+	case draw < 4 && !o.IsClockOp:
 		s.judge.Apply(o.Client, o.Seq)
 	case !c.done:
 		c.done, c.result = true, string(s.machine.Apply([]byte(o.Command)))
-	case o.Own:
-		o.To = now
+	case o.IsClockOp:
+		o.ReturnPosition = now
 		s.judge.Apply(o.Client, o.Seq)
 		return true
 	case c.left:
 		return true
 	default:
-		if o.Done, o.Result, o.To = true, c.result, now; draw == 4 {
+		if o.HasAnswer, o.Result, o.ReturnPosition = true, c.result, now; draw == 4 {
 			o.Result = []string{"1", "2", "ok", "no such key"}[s.rand.Below(4)]
 		}
 		s.judge.Answer(o.Client, o.Seq-1, "for an earlier request", 0)
@@ -98,7 +98,7 @@ func TestJudgeAgreesWithPorcupine(t *testing.T) {
 			}
 		}
 		s.judge.Run()
-		want := linear.Check(s.ops, linear.Of(m)).Outcome == linear.Broken
+		want := linear.Check(s.ops, linear.ModelOf(m)).Outcome == linear.Broken
 		if len(s.judge.Anomalies) > 0 != want || s.judge.GaveUp {
 			t.Fatalf("seed %d: the judge finds %+v, porcupine says %t: %+v", seed, s.judge.Anomalies, want, s.ops)
 		}
@@ -118,22 +118,22 @@ func explained(history string) string {
 	for i, line := range lines {
 		client, seq := consensus.Client(int(line[0]-'0')), uint32(i+1)
 		command, result, answered := strings.Cut(line[2:], " > ")
-		j.Ask(client, seq, command)
+		j.Invoke(client, seq, command)
 		if answered {
 			j.Answer(client, seq, result, uint32(i))
 		}
-		j.Leave(client, seq)
+		j.Abandon(client, seq)
 		j.Run()
 	}
 	var all []string
 	for _, a := range j.Anomalies {
-		text := lines[a.Answer][2:]
+		text := lines[a.AnswerEvent][2:]
 		if a.Lost {
 			text += " lost"
-		} else if len(a.Others) > 0 {
+		} else if len(a.Contradicted) > 0 {
 			text += " older than"
 		}
-		for _, other := range a.Others {
+		for _, other := range a.Contradicted {
 			command, _, _ := strings.Cut(lines[other][2:], " > ")
 			text += " [" + command + "]"
 		}
@@ -180,9 +180,9 @@ func transcript(steps string, runOften bool) *answers.Judge {
 		switch verb, text, _ := strings.Cut(rest, " "); verb {
 		case "ask":
 			seq[client]++
-			j.Ask(client, seq[client], text)
+			j.Invoke(client, seq[client], text)
 		case "repeat":
-			j.Ask(client, seq[client], text)
+			j.Invoke(client, seq[client], text)
 		case "apply":
 			j.Apply(client, seq[client])
 		case "answer":
@@ -190,7 +190,7 @@ func transcript(steps string, runOften bool) *answers.Judge {
 		case "refuse":
 			j.Refuse(client, seq[client], uint32(i))
 		case "leave":
-			j.Leave(client, seq[client])
+			j.Abandon(client, seq[client])
 		}
 		if runOften {
 			j.Run()
@@ -220,7 +220,7 @@ func TestCommandsWithoutAnAnswer(t *testing.T) {
 		for _, runOften := range []bool{false, true} {
 			var wrong []uint32
 			for _, a := range transcript(c.steps, runOften).Anomalies {
-				wrong = append(wrong, a.Answer)
+				wrong = append(wrong, a.AnswerEvent)
 			}
 			if !slices.Equal(wrong, c.wrong) {
 				t.Errorf("%s: the wrong answers are %v, want %v", name, wrong, c.wrong)
@@ -274,7 +274,7 @@ func TestWrongAnswersCostLittle(t *testing.T) {
 				if n >= 400 {
 					command, result = "get a", "never written"
 				}
-				j.Ask(consensus.ClientFirst, n+1, command)
+				j.Invoke(consensus.ClientFirst, n+1, command)
 				j.Answer(consensus.ClientFirst, n+1, result, n)
 			}
 			if j.Run(); len(j.Anomalies) != wrong {
@@ -298,7 +298,7 @@ func BenchmarkJudge(b *testing.B) {
 				command = "get x"
 			}
 			j.Answer(client, i-3, results[i%4], i)
-			j.Ask(client, i+1, command)
+			j.Invoke(client, i+1, command)
 			results[i%4] = string(m.Apply([]byte(command)))
 		}
 		if j.Run(); len(j.Anomalies) > 0 || j.GaveUp {

@@ -14,7 +14,7 @@ import (
 
 // history is what happens to four clients until they have asked 200 times, while the leader crashes
 // now and then.
-func history(b *testing.B, engine, machine string) (all []frame.Moment) {
+func history(b *testing.B, engine, machine string) (all []frame.ClientEvent) {
 	s := scenario.Defaults()
 	s.Engine, s.Machine, s.Clients = engine, machine, 4
 	s.Dials[scenario.Pace] = 50_000
@@ -49,7 +49,7 @@ func history(b *testing.B, engine, machine string) (all []frame.Moment) {
 			case e.Kind != trace.Invoke && e.Kind != trace.Answer && e.Kind != trace.GiveUp:
 				continue
 			}
-			all = append(all, frame.Moment{Kind: e.Kind, Client: e.Node, Seq: e.B, Event: uint32(i), Text: w.Text(e.D)})
+			all = append(all, frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.B, Event: uint32(i), Text: w.Text(e.D)})
 		}
 	}
 }
@@ -62,7 +62,7 @@ func BenchmarkVerdict(b *testing.B) {
 				all := history(b, engine, m.Name)
 				odd := 0
 				for b.Loop() {
-					told, err := new(jury.Jury).Hear(frame.Judge{Machine: m.Name, Anew: true, Moments: all})
+					told, err := new(jury.Jury).JudgeMoments(frame.Judge{Machine: m.Name, FromStart: true, ClientEvents: all})
 					if err != nil || told.GaveUp {
 						b.Fatalf("%v %+v", err, told)
 					}

@@ -14,23 +14,23 @@ import (
 // Jury judges one run at a time. The zero value is ready to use.
 type Jury struct{ judge *answers.Judge }
 
-// Hear takes the events of clients since its last call, and returns the verdict on the whole run so far. It returns an
-// error if the machine is unknown, or if the first call does not begin the run.
-func (j *Jury) Hear(f frame.Judge) (verdict frame.Judged, err error) {
-	if f.Anew || j.judge == nil {
-		m, err := registry.Machine(f.Machine)
+// JudgeMoments takes the client events since its last call, and returns the verdict on the whole run so far. It returns
+// an error if the machine is unknown, or if the first call does not begin the run.
+func (j *Jury) JudgeMoments(request frame.Judge) (verdict frame.Judged, err error) {
+	if request.FromStart || j.judge == nil {
+		machine, err := registry.Machine(request.Machine)
 		if err != nil {
 			return verdict, err
 		}
-		if !f.Anew {
+		if !request.FromStart {
 			return verdict, errors.New("the first moments of the run are missing")
 		}
-		j.judge = answers.New(m)
+		j.judge = answers.New(machine)
 	}
-	for i := range f.Moments {
-		switch m := &f.Moments[i]; m.Kind {
+	for i := range request.ClientEvents {
+		switch m := &request.ClientEvents[i]; m.Kind {
 		case trace.Invoke:
-			j.judge.Ask(m.Client, m.Seq, m.Text)
+			j.judge.Invoke(m.Client, m.Seq, m.Text)
 		case trace.Answer:
 			j.judge.Answer(m.Client, m.Seq, m.Text, m.Event)
 		case trace.Apply:
@@ -38,7 +38,7 @@ func (j *Jury) Hear(f frame.Judge) (verdict frame.Judged, err error) {
 		case trace.Refuse:
 			j.judge.Refuse(m.Client, m.Seq, m.Event)
 		case trace.GiveUp:
-			j.judge.Leave(m.Client, m.Seq)
+			j.judge.Abandon(m.Client, m.Seq)
 		}
 	}
 	j.judge.Run()

@@ -1,8 +1,8 @@
 // Package linear checks whether the history of a run's clients is linearizable: whether one
 // order of their operations explains all answers, with each operation at some moment between
 // its request and its answer (Herlihy and Wing, "Linearizability: a correctness condition for
-// concurrent objects", 1990). Porcupine does the search. It judges runs of real processes, and is the
-// oracle of tests, also for package answers.
+// concurrent objects", 1990). Porcupine does the search. This package judges runs of real processes. Tests use
+// it as an oracle, including those of package answers.
 package linear
 
 import (
@@ -17,32 +17,33 @@ type Op struct {
 	Client  consensus.NodeID
 	Seq     uint32
 	Command string
-	// Done says that the client got Result as the answer. Otherwise it gave up or still
+	// HasAnswer is set if the client got Result. Otherwise the client gave up or still
 	// waits, and the operation may happen at any time or never.
-	Done bool
-	// Own says that the command comes from consensus.Clock. Such a command has no answer. If To is not 0, it has
-	// happened by then.
-	Own    bool
-	Result string
-	// From and To are positions in the order of events: of the request and of the answer.
-	// To is set only if Done or Own is.
-	From, To int
+	HasAnswer bool
+	// IsClockOp is set if the command comes from consensus.Clock. Such a command has no answer. It returns when the
+	// first node applies it.
+	IsClockOp bool
+	Result    string
+	// CallPosition and ReturnPosition count events from the beginning of the run. ReturnPosition is 0 if the operation
+	// has not returned.
+	CallPosition, ReturnPosition int
 }
 
 // Collector collects the operations of a run from its events. The zero value is ready to
 // use.
 type Collector struct {
-	ops    []Op
-	open   map[consensus.NodeID]int // the operation that each client waits for
-	own    map[uint32]int           // the operations of the clock, by their numbers
-	events int                      // the number of events so far
+	ops           []Op
+	openByClient  map[consensus.NodeID]int // the index in ops of the operation that the client waits for
+	clockOpsBySeq map[uint32]int           // indexes into ops
+	eventCount    int
 }
 
-// Add handles the next event. The function text returns the texts of events.
-func (c *Collector) Add(e *trace.Event, text func(uint32) string) {
-	c.events++
-	if e.Kind == trace.Invoke && e.Node == consensus.Clock || e.Kind == trace.Apply && e.Peer == consensus.Clock {
-		c.addOwn(e, text)
+// Add handles the next event. textByID looks up the texts that events refer to.
+func (c *Collector) Add(e *trace.Event, textByID func(uint32) string) {
+	c.eventCount++
+	isClockEvent := e.Kind == trace.Invoke && e.Node == consensus.Clock || e.Kind == trace.Apply && e.Peer == consensus.Clock
+	if isClockEvent {
+		c.addClockEvent(e, textByID)
 		return
 	}
 	switch e.Kind {
@@ -50,36 +51,36 @@ func (c *Collector) Add(e *trace.Event, text func(uint32) string) {
 		if e.Peer == consensus.Service {
 			return // A write to the service does not reach the cluster.
 		}
-		if c.open == nil {
-			c.open = map[consensus.NodeID]int{}
+		if c.openByClient == nil {
+			c.openByClient = map[consensus.NodeID]int{}
 		}
-		c.open[e.Node] = len(c.ops)
-		c.ops = append(c.ops, Op{Client: e.Node, Seq: e.B, Command: text(e.D), From: c.events})
+		c.openByClient[e.Node] = len(c.ops)
+		c.ops = append(c.ops, Op{Client: e.Node, Seq: e.B, Command: textByID(e.D), CallPosition: c.eventCount})
 	case trace.Answer, trace.GiveUp:
-		i, waits := c.open[e.Node]
-		if !waits || c.ops[i].Seq != e.B {
+		i, isOpen := c.openByClient[e.Node]
+		if !isOpen || c.ops[i].Seq != e.B {
 			return // the answer belongs to no open operation
 		}
-		delete(c.open, e.Node)
+		delete(c.openByClient, e.Node)
 		if o := &c.ops[i]; e.Kind == trace.Answer {
-			o.Done, o.Result, o.To = true, text(e.D), c.events
+			o.HasAnswer, o.Result, o.ReturnPosition = true, textByID(e.D), c.eventCount
 		}
 	}
 }
 
-// addOwn handles an event of a command of consensus.Clock. The command begins when the first node proposes it, and ends
-// when the first node applies it.
-func (c *Collector) addOwn(e *trace.Event, text func(uint32) string) {
-	i, known := c.own[e.B]
+// addClockEvent handles an event of a command of consensus.Clock. The command begins when the first node proposes it,
+// and ends when the first node applies it.
+func (c *Collector) addClockEvent(e *trace.Event, textByID func(uint32) string) {
+	i, known := c.clockOpsBySeq[e.B]
 	switch {
-	case e.Kind == trace.Apply && known && c.ops[i].To == 0:
-		c.ops[i].To = c.events
+	case e.Kind == trace.Apply && known && c.ops[i].ReturnPosition == 0:
+		c.ops[i].ReturnPosition = c.eventCount
 	case e.Kind == trace.Invoke && !known:
-		if c.own == nil {
-			c.own = map[uint32]int{}
+		if c.clockOpsBySeq == nil {
+			c.clockOpsBySeq = map[uint32]int{}
 		}
-		c.own[e.B] = len(c.ops)
-		c.ops = append(c.ops, Op{Client: e.Node, Seq: e.B, Command: text(e.D), Own: true, From: c.events})
+		c.clockOpsBySeq[e.B] = len(c.ops)
+		c.ops = append(c.ops, Op{Client: e.Node, Seq: e.B, Command: textByID(e.D), IsClockOp: true, CallPosition: c.eventCount})
 	}
 }
 

@@ -16,16 +16,16 @@ type Model struct {
 	// must be independent: then each key is checked separately, which is much faster. If
 	// Key is nil, all commands use the same part.
 	Key func(command string) string
-	// Reads reports whether a command changes nothing. It may be nil.
-	Reads func(command string) bool
+	// IsRead reports whether a command changes nothing. It may be nil.
+	IsRead func(command string) bool
 }
 
-// Of returns the model of a state machine, which applies one command after the other. Each
+// ModelOf returns the model of a state machine, which applies one command after the other. Each
 // part is checked separately if every command names its part.
-func Of(m consensus.MachineType) Model {
-	model := Model{New: m.New, Key: m.Info.Part, Reads: func(command string) bool {
+func ModelOf(m consensus.MachineType) Model {
+	model := Model{New: m.New, Key: m.Info.Part, IsRead: func(command string) bool {
 		c := m.Info.Command(command)
-		return c != nil && c.Reads
+		return c != nil && c.ReadOnly
 	}}
 	for i := range m.Info.Commands {
 		if m.Info.Commands[i].Part == "" {
@@ -38,16 +38,16 @@ func Of(m consensus.MachineType) Model {
 // Outcome says whether a history is linearizable.
 type Outcome = porcupine.CheckResult
 
-// The outcomes.
+// The outcomes of Check.
 const (
 	Linearizable = porcupine.Ok      // one order explains all answers
 	Broken       = porcupine.Illegal // no order does
-	Undecided    = porcupine.Unknown // the search took longer than SearchMax
+	Undecided    = porcupine.Unknown // the search took longer than SearchTimeout
 )
 
-// SearchMax limits the search for each key, in nanoseconds of real time. The problem is
+// SearchTimeout limits the search for each key, in nanoseconds of real time. The problem is
 // NP-complete: the search can take forever for many unanswered operations at the same time.
-const SearchMax = 20_000_000_000
+const SearchTimeout = 20_000_000_000
 
 // Verdict is the result of a check.
 type Verdict struct {
@@ -59,27 +59,27 @@ type Verdict struct {
 // Check reports whether a history is linearizable for the model. It stops at the first key that is Broken.
 func Check(history []Op, m Model) Verdict {
 	var keys []string
-	groups := map[string][]porcupine.Operation{}
+	opsByKey := map[string][]porcupine.Operation{}
 	for _, o := range history {
-		if !o.Done && m.Reads != nil && m.Reads(o.Command) {
+		if !o.HasAnswer && m.IsRead != nil && m.IsRead(o.Command) {
 			continue // A read without an answer has no visible effect.
 		}
 		key := ""
 		if m.Key != nil {
 			key = m.Key(o.Command)
 		}
-		if groups[key] == nil {
+		if opsByKey[key] == nil {
 			keys = append(keys, key)
 		}
-		op := porcupine.Operation{ClientId: int(o.Client), Input: o, Call: int64(o.From), Return: int64(o.To)}
-		if !o.Done && o.To == 0 {
+		op := porcupine.Operation{ClientId: int(o.Client), Input: o, Call: int64(o.CallPosition), Return: int64(o.ReturnPosition)}
+		if !o.HasAnswer && o.ReturnPosition == 0 {
 			op.Return = math.MaxInt64 // It may still happen at any time.
 		}
-		groups[key] = append(groups[key], op)
+		opsByKey[key] = append(opsByKey[key], op)
 	}
 	verdict := Verdict{Outcome: Linearizable}
 	for _, key := range keys {
-		switch outcome := porcupine.CheckOperationsTimeout(m.porcupine(), groups[key], SearchMax); outcome {
+		switch outcome := porcupine.CheckOperationsTimeout(m.toPorcupine(), opsByKey[key], SearchTimeout); outcome {
 		case Broken:
 			return Verdict{outcome, key}
 		case Undecided:
@@ -89,7 +89,7 @@ func Check(history []Op, m Model) Verdict {
 	return verdict
 }
 
-// state is a machine at some position of an order. Porcupine never changes it.
+// state is the machine after some of the operations. Porcupine never changes it.
 type state struct {
 	machine  consensus.Machine
 	contents string
@@ -97,13 +97,12 @@ type state struct {
 
 func newState(m consensus.Machine) state { return state{m, string(consensus.AppendContents(nil, m))} }
 
-// porcupine returns the model in the form that Porcupine needs.
-func (m Model) porcupine() porcupine.Model {
+func (m Model) toPorcupine() porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return newState(m.New()) },
 		Step: func(before, input, _ any) (bool, any) {
 			o, next := input.(Op), before.(state).machine.Clone()
-			if result := next.Apply([]byte(o.Command)); o.Done && string(result) != o.Result {
+			if result := next.Apply([]byte(o.Command)); o.HasAnswer && string(result) != o.Result {
 				return false, before
 			}
 			return true, newState(next)

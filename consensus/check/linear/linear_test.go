@@ -43,15 +43,15 @@ func history(t *testing.T, drawn string) []linear.Op {
 			if !ok {
 				t.Fatalf("no arrow in %q", line)
 			}
-			o := linear.Op{Client: client, Command: strings.TrimSpace(command), Result: strings.TrimSpace(answer), From: from, To: to, Done: true}
+			o := linear.Op{Client: client, Command: strings.TrimSpace(command), Result: strings.TrimSpace(answer), CallPosition: from, ReturnPosition: to, HasAnswer: true}
 			if o.Result == "?" {
-				o.Done, o.Result, o.To = false, "", 0
+				o.HasAnswer, o.Result, o.ReturnPosition = false, "", 0
 			}
 			ops = append(ops, o)
 			at = to + 1
 		}
 	}
-	slices.SortStableFunc(ops, func(a, b linear.Op) int { return a.From - b.From })
+	slices.SortStableFunc(ops, func(a, b linear.Op) int { return a.CallPosition - b.CallPosition })
 	return ops
 }
 
@@ -112,7 +112,7 @@ func TestHistories(t *testing.T) {
 			c1 [jump > there is no such command: say set, get, delete or cas]`, linear.Linearizable, ""},
 	} {
 		ops := history(t, c.drawn)
-		for _, m := range []linear.Model{linear.Of(kv.Type()), {New: empty}} { // by key, and all in one
+		for _, m := range []linear.Model{linear.ModelOf(kv.Type()), {New: empty}} { // by key, and all in one
 			v := linear.Check(ops, m)
 			if v.Outcome != c.want {
 				t.Errorf("%s: %s, want %s", c.name, v.Outcome, c.want)
@@ -133,7 +133,7 @@ func TestHistories(t *testing.T) {
 func byHand(ops []linear.Op, m consensus.Machine) bool {
 	answered := false
 	for i := range ops {
-		answered = answered || ops[i].Done
+		answered = answered || ops[i].HasAnswer
 	}
 	if !answered {
 		return true // the others need not have happened
@@ -141,7 +141,7 @@ func byHand(ops []linear.Op, m consensus.Machine) bool {
 	for i, o := range ops {
 		first := true // nothing was over before it was asked
 		for _, p := range ops {
-			if p.Done && p.To < o.From {
+			if p.HasAnswer && p.ReturnPosition < o.CallPosition {
 				first = false
 			}
 		}
@@ -149,7 +149,7 @@ func byHand(ops []linear.Op, m consensus.Machine) bool {
 			continue
 		}
 		next := m.Clone()
-		if result := string(next.Apply([]byte(o.Command))); o.Done && result != o.Result {
+		if result := string(next.Apply([]byte(o.Command))); o.HasAnswer && result != o.Result {
 			continue
 		}
 		if byHand(slices.Delete(slices.Clone(ops), i, i+1), next) {
@@ -176,9 +176,9 @@ func agrees(outcomes map[linear.Outcome]int) func(*rapid.T) {
 		ops := make([]linear.Op, n)
 		for i := range ops {
 			o := &ops[i]
-			o.Client, o.From = consensus.Client(i+1), rapid.IntRange(0, 10).Draw(t, "from")*2
-			if o.Done = rapid.IntRange(0, 4).Draw(t, "answered") > 0; o.Done {
-				o.To = o.From + 1 + rapid.IntRange(0, 5).Draw(t, "takes")*2
+			o.Client, o.CallPosition = consensus.Client(i+1), rapid.IntRange(0, 10).Draw(t, "from")*2
+			if o.HasAnswer = rapid.IntRange(0, 4).Draw(t, "answered") > 0; o.HasAnswer {
+				o.ReturnPosition = o.CallPosition + 1 + rapid.IntRange(0, 5).Draw(t, "takes")*2
 			}
 			key := rapid.SampledFrom([]string{"x", "x", "y"}).Draw(t, "key")
 			switch rapid.IntRange(0, 2).Draw(t, "kind") {
@@ -189,7 +189,7 @@ func agrees(outcomes map[linear.Outcome]int) func(*rapid.T) {
 			case 2:
 				o.Command, o.Result = "cas "+key+" 1 2", rapid.SampledFrom([]string{"ok", "no such key", "not swapped: the value is 2"}).Draw(t, "swapped")
 			}
-			if !o.Done {
+			if !o.HasAnswer {
 				o.Result = ""
 			}
 		}
@@ -198,7 +198,7 @@ func agrees(outcomes map[linear.Outcome]int) func(*rapid.T) {
 			want = linear.Linearizable
 		}
 		outcomes[want]++
-		for _, m := range []linear.Model{linear.Of(kv.Type()), {New: empty}} {
+		for _, m := range []linear.Model{linear.ModelOf(kv.Type()), {New: empty}} {
 			if v := linear.Check(ops, m); v.Outcome != want {
 				t.Fatalf("%s, want %s: %+v", v.Outcome, want, ops)
 			}
@@ -226,9 +226,9 @@ func TestCollector(t *testing.T) {
 		l.Append(e.e)
 	}
 	want := []linear.Op{
-		{Client: c1, Seq: 1, Command: "set x 1", From: 1},
-		{Client: c2, Seq: 1, Command: "get x", Done: true, Result: "1", From: 3, To: 4},
-		{Client: c1, Seq: 2, Command: "get x", From: 7},
+		{Client: c1, Seq: 1, Command: "set x 1", CallPosition: 1},
+		{Client: c2, Seq: 1, Command: "get x", HasAnswer: true, Result: "1", CallPosition: 3, ReturnPosition: 4},
+		{Client: c1, Seq: 2, Command: "get x", CallPosition: 7},
 	}
 	var c linear.Collector
 	for i := range l.Len() {
@@ -253,15 +253,15 @@ func TestCollectorOfOwnCommands(t *testing.T) {
 		c.Add(&e, func(uint32) string { return "delete x" })
 	}
 	want := []linear.Op{
-		{Client: consensus.Clock, Seq: 1, Command: "delete x", Own: true, From: 3, To: 7},
-		{Client: consensus.Clock, Seq: 2, Command: "delete x", Own: true, From: 9},
+		{Client: consensus.Clock, Seq: 1, Command: "delete x", IsClockOp: true, CallPosition: 3, ReturnPosition: 7},
+		{Client: consensus.Clock, Seq: 2, Command: "delete x", IsClockOp: true, CallPosition: 9},
 	}
 	if got := c.Ops(); !slices.Equal(got, want) {
 		t.Fatalf("got %+v\nwant %+v", got, want)
 	}
 	// The first command has happened by moment 7, so a later read cannot see what it has deleted.
-	ops := append(want[:1], linear.Op{Command: "set x 1", Result: "ok", Done: true, From: 1, To: 2}, linear.Op{Command: "get x", Result: "1", Done: true, From: 8, To: 9})
-	if verdict := linear.Check(ops, linear.Of(kv.Type())); verdict.Outcome != linear.Broken || verdict.Key != "x" {
+	ops := append(want[:1], linear.Op{Command: "set x 1", Result: "ok", HasAnswer: true, CallPosition: 1, ReturnPosition: 2}, linear.Op{Command: "get x", Result: "1", HasAnswer: true, CallPosition: 8, ReturnPosition: 9})
+	if verdict := linear.Check(ops, linear.ModelOf(kv.Type())); verdict.Outcome != linear.Broken || verdict.Key != "x" {
 		t.Errorf("the verdict is %+v", verdict)
 	}
 }
@@ -271,7 +271,7 @@ func run(t *testing.T, seed uint64, off ...string) []linear.Op {
 	t.Helper()
 	r := consensus.Rand(seed)
 	setup := scenario.Defaults()
-	setup.Seed, setup.Nodes, setup.Clients, setup.Off = r.Uint64(), 3, 4, off
+	setup.Seed, setup.Nodes, setup.Clients, setup.RulesOff = r.Uint64(), 3, 4, off
 	d := &setup.Dials
 	d[scenario.Jitter] = r.Below(int64(200 * consensus.Millisecond))
 	d[scenario.LossRate], d[scenario.Copies], d[scenario.Reorder] = 50_000, 200_000, 500_000
@@ -312,11 +312,11 @@ func TestRaftIsLinearizableInStorms(t *testing.T) {
 	for seed := range uint64(40) {
 		ops := run(t, seed)
 		for _, o := range ops {
-			if o.Done {
+			if o.HasAnswer {
 				answered++
 			}
 		}
-		if v := linear.Check(ops, linear.Of(kv.Type())); v.Outcome != linear.Linearizable {
+		if v := linear.Check(ops, linear.ModelOf(kv.Type())); v.Outcome != linear.Linearizable {
 			t.Errorf("seed %d: %s at key %q", seed, v.Outcome, v.Key)
 		}
 	}
@@ -332,7 +332,7 @@ func TestWithoutItsRulesRaftIsNotLinearizable(t *testing.T) {
 		const seeds = 300
 		broken := false
 		for seed := uint64(0); seed < seeds && !broken; seed++ {
-			if broken = linear.Check(run(t, seed, rule), linear.Of(kv.Type())).Outcome == linear.Broken; broken {
+			if broken = linear.Check(run(t, seed, rule), linear.ModelOf(kv.Type())).Outcome == linear.Broken; broken {
 				t.Logf("without %s: seed %d", rule, seed)
 			}
 		}

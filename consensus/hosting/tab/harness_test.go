@@ -100,9 +100,9 @@ func (b *bench) page(f frame.Frame, p []byte) {
 	}
 }
 
-func (b *bench) Alarm(after int)   { b.alarm = after }
-func (b *bench) Draw() uint64      { return b.draw.Uint64() }
-func (b *bench) Report(why string) { b.reports = append(b.reports, why) }
+func (b *bench) SetAlarm(after int) { b.alarm = after }
+func (b *bench) RandomBits() uint64 { return b.draw.Uint64() }
+func (b *bench) Report(why string)  { b.reports = append(b.reports, why) }
 
 func (b *bench) Load(ticket uint32, d tab.Disk) {
 	b.later(func() {

@@ -7,56 +7,57 @@ import (
 	"parley/consensus/hosting"
 )
 
-// lineState is the state of the connection.
-type lineState uint8
+// connState is the state of the connection.
+type connState uint8
 
 const (
-	lineOut        lineState = iota // in no room
-	lineConnecting                  // a socket is being opened
-	lineHello                       // Hello was sent and has no answer yet
-	lineJoined                      // in the room
-	lineLost                        // another attempt will follow at the next alarm
+	connOutOfRoom connState = iota
+	connOpening             // a socket is being opened
+	connHelloSent           // Hello was sent and has no answer yet
+	connJoined
+	connLost // another attempt will follow at the next alarm
 )
 
 // Times in milliseconds.
 const (
 	// handshakeMax is how long a relay may need to accept a socket and to answer Hello.
 	handshakeMax = 20_000
-	// steadyAfter is the age at which a connection counts as steady. If a steady connection is lost, the tab connects
+	// steadyAge is the age at which a connection counts as steady. If a steady connection is lost, the tab connects
 	// again at once.
-	steadyAfter = 10_000
-	// waitMin is the wait before the second attempt. The first one is immediate.
-	waitMin = 500
-	// waitMax is the longest wait.
-	waitMax = 15_000
+	steadyAge = 10_000
+	// backoffMin is the wait before the second attempt. The first one is immediate.
+	backoffMin = 500
+	// backoffMax is the longest wait.
+	backoffMax = 15_000
 	// silenceMax is how long a relay may be silent if the tab sends pings.
 	silenceMax = 60_000
 )
 
-// socketOpen reports whether the tab can send messages.
-func (t *Tab) socketOpen() bool { return t.state == lineHello || t.state == lineJoined }
+// isSocketOpen reports whether the tab can send messages.
+func (t *Tab) isSocketOpen() bool { return t.connState == connHelloSent || t.connState == connJoined }
 
 // connect opens a socket.
 func (t *Tab) connect() {
-	t.state = lineConnecting
-	t.socket++
-	t.reportLineState(frame.Line{State: frame.Connecting})
-	t.platform.Alarm(handshakeMax)
-	t.platform.Connect(t.socket, t.join.Address)
+	t.connState = connOpening
+	t.socketNumber++
+	t.reportConnState(frame.Line{State: frame.Connecting})
+	t.platform.SetAlarm(handshakeMax)
+	t.platform.Connect(t.socketNumber, t.join.Address)
 }
 
-// reportLineState tells the page the state of the connection.
-func (t *Tab) reportLineState(l frame.Line) { t.sendToPage(0, l) }
+// reportConnState tells the page the state of the connection.
+func (t *Tab) reportConnState(l frame.Line) { t.sendToPage(0, l) }
 
-// Opened says that the socket is open.
+// Opened is called by the platform when the socket is open.
 func (t *Tab) Opened(socket uint32) {
-	if socket != t.socket || t.state != lineConnecting {
+	if socket != t.socketNumber || t.connState != connOpening {
 		return
 	}
-	t.state = lineHello
+	t.connState = connHelloSent
 	h := &hosting.Hello{
-		Room: t.join.Room, Token: t.join.Token, Name: t.join.Name, Instance: t.instance, File: t.file,
-		Run: t.position.run, Events: t.position.events, Texts: t.position.texts, Actions: t.position.actions, Nodes: t.Nodes(),
+		Room: t.join.Room, Token: t.join.Token, Name: t.join.Name, Instance: t.instance, File: t.ownEngineFile,
+		RunNumber: t.position.runNumber, EventCount: t.position.eventCount, TextCount: t.position.textCount,
+		ActionCount: t.position.actionCount, Nodes: t.Nodes(),
 	}
 	for _, e := range t.engines {
 		h.Engines = append(h.Engines, e.Engine)
@@ -64,13 +65,13 @@ func (t *Tab) Opened(socket uint32) {
 	t.platform.Send(hosting.Append(nil, h))
 }
 
-// Closed says that the socket is closed or could not be opened. The close code and the reason come
+// Closed is called by the platform when the socket is closed or could not be opened. The close code and the reason come
 // from the relay or from the platform. 1006 means that there was none.
 func (t *Tab) Closed(socket uint32, code int, why string) {
-	if socket != t.socket || t.state == lineOut || t.state == lineLost {
+	if socket != t.socketNumber || t.connState == connOutOfRoom || t.connState == connLost {
 		return
 	}
-	if isFinal(code) {
+	if isFinalCloseCode(code) {
 		if code == hosting.CloseNoRoom || code == hosting.CloseEnded {
 			t.platform.Discard(t.join.Room)
 		}
@@ -80,12 +81,12 @@ func (t *Tab) Closed(socket uint32, code int, why string) {
 	t.reconnectLater()
 }
 
-// isFinal reports whether another attempt would fail for the same reason.
-func isFinal(code int) bool {
+// isFinalCloseCode reports whether another attempt would fail for the same reason.
+func isFinalCloseCode(code int) bool {
 	switch code {
-	case hosting.CloseRate, hosting.CloseIdle:
+	case hosting.CloseRateLimit, hosting.CloseIdle:
 		return false
-	case codeLeft, codeProtocol, codeTooLarge:
+	case codeLeft, codeProtocolError, codeTooLarge:
 		return true
 	}
 	return code >= codeFirstOfHosting
@@ -94,104 +95,104 @@ func isFinal(code int) bool {
 // Close codes; see RFC 6455, section 7.4.
 const (
 	codeLeft           = 1000 // the tab has left the room
-	codeProtocol       = 1002 // the other side could not read the bytes
+	codeProtocolError  = 1002 // the other side could not read the bytes
 	codeTooLarge       = 1009 // a message was too large
 	codeReconnect      = 3000 // the tab will connect again; a browser may not send 1006
 	codeFirstOfHosting = 4000 // the first code of package hosting
 )
 
-// leaveRoom gives up the room for good, and tells the page why.
+// leaveRoom leaves the room without another attempt, and sends the reason to the page.
 func (t *Tab) leaveRoom(code int, why string) {
-	t.state = lineOut
-	t.refuseAwaited()
-	t.giveUpEngines()
-	t.reportLineState(frame.Line{State: frame.Closed, Code: uint32(code), Why: clip(why)})
+	t.connState = connOutOfRoom
+	t.refusePending()
+	t.dropEngines()
+	t.reportConnState(frame.Line{State: frame.Closed, CloseCode: uint32(code), Why: truncateReason(why)})
 }
 
 // reconnectLater sets the alarm for another attempt. The wait doubles with each attempt, and half of it is random.
 func (t *Tab) reconnectLater() {
-	t.state = lineLost
-	t.refuseAwaited()
+	t.connState = connLost
+	t.refusePending()
 	wait := 0
-	if t.attempts > 0 {
-		const doublingsMax = 8 // enough to reach waitMax, and too few to overflow
-		wait = min(waitMin<<min(t.attempts-1, doublingsMax), waitMax)
-		wait = wait/2 + int(t.platform.Draw()%uint64(wait/2+1))
+	if t.connectAttempts > 0 {
+		const doublingsMax = 8 // enough to reach backoffMax, and too few to overflow
+		wait = min(backoffMin<<min(t.connectAttempts-1, doublingsMax), backoffMax)
+		wait = wait/2 + int(t.platform.RandomBits()%uint64(wait/2+1))
 	}
-	t.attempts++
-	t.reportLineState(frame.Line{State: frame.Lost, Again: uint32(wait)})
-	t.platform.Alarm(wait)
+	t.connectAttempts++
+	t.reportConnState(frame.Line{State: frame.Lost, RetryMillis: uint32(wait)})
+	t.platform.SetAlarm(wait)
 }
 
-// refuseAwaited refuses all commands that will not get an answer any more.
-func (t *Tab) refuseAwaited() {
-	list := t.awaited
-	t.awaited = nil
+// refusePending refuses all commands that will not get an answer any more.
+func (t *Tab) refusePending() {
+	list := t.pendingRequests
+	t.pendingRequests = nil
 	for _, request := range list {
 		t.refuse(request, "the connection was lost before the room answered: check in the room whether it happened")
 	}
 }
 
-// Wake handles the alarm that the tab has set with Platform.Alarm.
+// Wake handles the alarm that the tab has set with Platform.SetAlarm.
 func (t *Tab) Wake() {
-	switch t.state {
-	case lineLost:
+	switch t.connState {
+	case connLost:
 		t.connect()
-	case lineConnecting, lineHello:
+	case connOpening, connHelloSent:
 		t.platform.Close(codeReconnect)
 		t.reconnectLater()
-	case lineJoined:
+	case connJoined:
 		t.sendPing()
 	}
 }
 
 // pingTimer measures the time of a connection in milliseconds.
 type pingTimer struct {
-	every  int // the time between two pings; 0: no pings
-	wait   int // the time until the next alarm
-	lasted int // age of the connection
-	silent int // time since the last message of the relay
+	interval   int // the time between two pings; 0: no pings
+	alarmDelay int
+	connAge    int
+	silence    int // time since the last message of the relay
 }
 
-// next returns the time until the next alarm. The first alarm comes after steadyAfter at the latest.
-func (p *pingTimer) next() int {
-	p.wait = p.every
-	if p.lasted == 0 && (p.every == 0 || p.every > steadyAfter) {
-		p.wait = steadyAfter
+// nextDelay returns the time until the next alarm. The first alarm comes after steadyAge at the latest.
+func (p *pingTimer) nextDelay() int {
+	p.alarmDelay = p.interval
+	if p.connAge == 0 && (p.interval == 0 || p.interval > steadyAge) {
+		p.alarmDelay = steadyAge
 	}
-	return p.wait
+	return p.alarmDelay
 }
 
 // sendPing handles the alarm while the tab is connected. If the relay was silent for too long, the tab reconnects.
 func (t *Tab) sendPing() {
 	timer := &t.pingTimer
-	timer.lasted += timer.wait
-	if timer.lasted >= steadyAfter {
-		t.attempts = 0
+	timer.connAge += timer.alarmDelay
+	if timer.connAge >= steadyAge {
+		t.connectAttempts = 0
 	}
-	if timer.every == 0 {
+	if timer.interval == 0 {
 		return
 	}
-	if timer.silent += timer.wait; timer.silent >= silenceMax {
+	if timer.silence += timer.alarmDelay; timer.silence >= silenceMax {
 		t.platform.Close(codeReconnect)
 		t.reconnectLater()
 		return
 	}
 	t.platform.Ping()
-	t.platform.Alarm(timer.next())
+	t.platform.SetAlarm(timer.nextDelay())
 }
 
-// Online says that the network is back, so that the tab can connect at once.
+// Online is called by the platform when the network is back. A tab that waits to reconnect does so at once.
 func (t *Tab) Online() {
-	if t.state == lineLost {
+	if t.connState == connLost {
 		t.connect()
 	}
 }
 
-// reconnect reports why, closes the connection, and opens another one later.
+// reconnect logs the reason, closes the connection, and opens another one later.
 func (t *Tab) reconnect(why string) {
 	t.platform.Report(why)
-	if t.socketOpen() {
+	if t.isSocketOpen() {
 		t.platform.Close(codeReconnect)
 		t.reconnectLater()
 	}
@@ -199,16 +200,16 @@ func (t *Tab) reconnect(why string) {
 
 // acceptMessage reports whether the tab handles a message from this socket. If so, it resets the time of silence.
 func (t *Tab) acceptMessage(socket uint32) bool {
-	if socket != t.socket || !t.socketOpen() {
+	if socket != t.socketNumber || !t.isSocketOpen() {
 		return false
 	}
-	t.pingTimer.silent = 0
+	t.pingTimer.silence = 0
 	return true
 }
 
-// Said handles a text message from the socket. Only the answer to a ping is allowed; others are
+// ReceivedText handles a text message from the socket. Only the answer to a ping is allowed; others are
 // reported.
-func (t *Tab) Said(socket uint32, s string) {
+func (t *Tab) ReceivedText(socket uint32, s string) {
 	if t.acceptMessage(socket) && s != hosting.Pong {
 		t.platform.Report("the relay sent an unknown text message")
 	}
@@ -220,10 +221,11 @@ func (t *Tab) Received(socket uint32, b []byte) {
 		return
 	}
 	switch {
-	case hosting.HasOtherVersion(b) && t.state == lineHello:
+	case hosting.HasOtherVersion(b) && t.connState == connHelloSent:
 		t.platform.Close(hosting.CloseVersion)
-		t.leaveRoom(hosting.CloseVersion, "the relay has version "+strconv.Itoa(int(b[0]))+", this page has version "+strconv.Itoa(hosting.Version))
-	case hosting.IsFrame(b):
+		t.leaveRoom(hosting.CloseVersion,
+			"the relay has version "+strconv.Itoa(int(b[0]))+", this page has version "+strconv.Itoa(hosting.Version))
+	case hosting.IsPageFrame(b):
 		request, f, err := frame.Decode(b)
 		if err != nil {
 			t.platform.Report("the relay sent a " + err.Error())
@@ -238,7 +240,7 @@ func (t *Tab) Received(socket uint32, b []byte) {
 		}
 		switch f := f.(type) {
 		case *hosting.Work:
-			t.takeWork(f)
+			t.handleWork(f)
 		case hosting.Forget:
 			t.removeNode(f.Node)
 		case hosting.Ask:
@@ -249,5 +251,5 @@ func (t *Tab) Received(socket uint32, b []byte) {
 	}
 }
 
-// clip cuts a close reason to the bounds of a frame.
-func clip(s string) string { return s[:min(len(s), frame.TextMax)] }
+// truncateReason cuts a close reason to the bounds of a frame.
+func truncateReason(s string) string { return s[:min(len(s), frame.TextMax)] }

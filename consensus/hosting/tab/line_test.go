@@ -26,21 +26,21 @@ func (b *bench) lines() []frame.Line {
 
 func TestJoining(t *testing.T) {
 	b := newBench(t)
-	if b.tab.In() {
+	if b.tab.InRoom() {
 		t.Error("a new tab is in a room")
 	}
 	b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket", Room: "r", Token: "t", Name: "Ada"})
 	b.open = true
 	b.tab.Opened(b.socket)
 	h := b.took().(*hosting.Hello)
-	if h.Room != "r" || h.Token != "t" || h.Name != "Ada" || len(h.Engines) != 1 || h.Engines[0].Name != "raft" || h.Events+h.Texts+h.Actions != 0 {
+	if h.Room != "r" || h.Token != "t" || h.Name != "Ada" || len(h.Engines) != 1 || h.Engines[0].Name != "raft" || h.EventCount+h.TextCount+h.ActionCount != 0 {
 		t.Errorf("it says %+v", h)
 	}
 	if b.tab.Joined() {
 		t.Error("it takes itself for joined before the relay says so")
 	}
 	b.say(frame.Joined{Room: "r", Token: "u", Member: 3})
-	if !b.tab.In() || !b.tab.Joined() {
+	if !b.tab.InRoom() || !b.tab.Joined() {
 		t.Error("it is not in the room")
 	}
 	if j, ok := b.last().(frame.Joined); !ok || j.Member != 3 {
@@ -68,7 +68,7 @@ func TestBackOff(t *testing.T) {
 		for n := range 20 {
 			b.cut()
 			l := b.lines()
-			if len(l) == 0 || l[len(l)-1].State != frame.Lost || int(l[len(l)-1].Again) != b.alarm || b.tab.Joined() || !b.tab.In() {
+			if len(l) == 0 || l[len(l)-1].State != frame.Lost || int(l[len(l)-1].RetryMillis) != b.alarm || b.tab.Joined() || !b.tab.InRoom() {
 				t.Fatalf("round %d, loss %d: the page is told %+v, the alarm is set for %d", round, n, l, b.alarm)
 			}
 			if b.alarm < whole/2 || b.alarm > whole {
@@ -142,10 +142,10 @@ func TestNoAnswer(t *testing.T) {
 
 // Some close codes are final, after others the tab connects again.
 func TestCloseCodes(t *testing.T) {
-	comesBack := []int{1001, 1005, 1006, 1011, 1012, 1013, 1015, hosting.CloseRate, hosting.CloseIdle}
+	comesBack := []int{1001, 1005, 1006, 1011, 1012, 1013, 1015, hosting.CloseRateLimit, hosting.CloseIdle}
 	gone := []int{
-		1000, 1002, 1009, hosting.CloseMalformed, hosting.CloseHello, hosting.CloseVersion, hosting.CloseNoRoom, hosting.CloseToken,
-		hosting.CloseSeat, hosting.CloseEffects, hosting.CloseTwice, hosting.CloseEnded, hosting.CloseRemoved, 4999,
+		1000, 1002, 1009, hosting.CloseMalformed, hosting.CloseBadHello, hosting.CloseVersion, hosting.CloseNoRoom, hosting.CloseUnknownToken,
+		hosting.CloseWrongSeat, hosting.CloseWrongEffects, hosting.CloseDuplicateTab, hosting.CloseEnded, hosting.CloseRemoved, 4999,
 	}
 	for _, code := range append(slices.Clone(comesBack), gone...) {
 		b := newBench(t)
@@ -156,11 +156,11 @@ func TestCloseCodes(t *testing.T) {
 		b.lines()
 		b.shut(code, "because")
 		l := b.lines()
-		want := frame.Line{State: frame.Closed, Code: uint32(code), Why: "because"}
+		want := frame.Line{State: frame.Closed, CloseCode: uint32(code), Why: "because"}
 		if slices.Contains(comesBack, code) {
 			want = frame.Line{State: frame.Lost}
 		}
-		if len(l) != 1 || l[0] != want || b.tab.In() != (want.State == frame.Lost) {
+		if len(l) != 1 || l[0] != want || b.tab.InRoom() != (want.State == frame.Lost) {
 			t.Errorf("%d: the page is told %+v", code, l)
 		}
 		forgotten := len(b.disks.Load(b.disk(1))) == 0
@@ -203,7 +203,7 @@ func TestPings(t *testing.T) {
 	b.open = true
 	b.tab.Opened(b.socket)
 	b.took()
-	b.say(frame.Joined{Room: "r", Token: "secret", Member: 2, Ping: 25_000})
+	b.say(frame.Joined{Room: "r", Token: "secret", Member: 2, PingMillis: 25_000})
 	passed := 0
 	beat := func() {
 		passed += b.alarm
@@ -214,7 +214,7 @@ func TestPings(t *testing.T) {
 			t.Fatalf("after %d ms %d pings were sent, and the alarm is set for %d", passed, b.pings, b.alarm)
 		}
 		if n%2 == 0 {
-			b.tab.Said(b.socket, hosting.Pong)
+			b.tab.ReceivedText(b.socket, hosting.Pong)
 		} else {
 			b.say(frame.Room{Pace: 1})
 		}
@@ -222,7 +222,7 @@ func TestPings(t *testing.T) {
 	b.lines()
 	passed = 0
 	for b.open && passed < 200_000 {
-		b.tab.Said(b.socket-1, hosting.Pong) // of another socket
+		b.tab.ReceivedText(b.socket-1, hosting.Pong) // of another socket
 		beat()
 	}
 	if l := b.lines(); b.open || passed < 60_000 || passed > 90_000 || len(l) == 0 || l[len(l)-1].State != frame.Lost || b.alarm != 0 {
@@ -233,7 +233,7 @@ func TestPings(t *testing.T) {
 	if len(b.reports) > 0 {
 		t.Errorf("it reports %q", b.reports)
 	}
-	if b.tab.Said(b.socket, "hello"); len(b.reports) != 1 {
+	if b.tab.ReceivedText(b.socket, "hello"); len(b.reports) != 1 {
 		t.Errorf("of a text that is no answer it reports %q", b.reports)
 	}
 }
@@ -246,7 +246,7 @@ func TestPingsThatGoOften(t *testing.T) {
 		b.open = true
 		b.tab.Opened(b.socket)
 		b.took()
-		b.say(frame.Joined{Room: "r", Token: "secret", Member: 2, Ping: 1000})
+		b.say(frame.Joined{Room: "r", Token: "secret", Member: 2, PingMillis: 1000})
 	}
 	b.enter()
 	for range 3 {
@@ -268,7 +268,7 @@ func TestPingsThatGoOften(t *testing.T) {
 
 // The tab tells the relay when it leaves and when its page closes.
 func TestLeaving(t *testing.T) {
-	for name, leave := range map[string]func(*tab.Tab){"leave": (*tab.Tab).Leave, "bye": (*tab.Tab).Bye} { // any order: each is a test of its own
+	for name, leave := range map[string]func(*tab.Tab){"leave": (*tab.Tab).Leave, "bye": (*tab.Tab).Suspend} { // any order: each is a test of its own
 		t.Run(name, func(t *testing.T) {
 			b := newBench(t)
 			leave(b.tab)
@@ -277,7 +277,7 @@ func TestLeaving(t *testing.T) {
 			b.tell(start(1, 1, nil))
 			b.done()
 			leave(b.tab)
-			if _, ok := b.took().(hosting.Bye); !ok || b.open || b.code != 1000 || b.tab.In() {
+			if _, ok := b.took().(hosting.Bye); !ok || b.open || b.code != 1000 || b.tab.InRoom() {
 				t.Fatalf("the socket is open: %v, it was closed with %d", b.open, b.code)
 			}
 			b.tell(timeout(1, 1, 2))
@@ -290,13 +290,13 @@ func TestLeaving(t *testing.T) {
 	b := newBench(t)
 	b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket"})
 	b.tab.Leave()
-	if b.code != 1000 || b.tab.In() {
+	if b.code != 1000 || b.tab.InRoom() {
 		t.Error("it cannot leave while it connects")
 	}
 	b.enter()
 	b.cut()
 	b.tab.Leave()
-	if l, ok := b.last().(frame.Line); !ok || l.State != frame.Closed || l.Code != 1000 || b.tab.In() {
+	if l, ok := b.last().(frame.Line); !ok || l.State != frame.Closed || l.CloseCode != 1000 || b.tab.InRoom() {
 		t.Errorf("it cannot leave while it waits: %#v", b.last())
 	}
 }
@@ -304,26 +304,26 @@ func TestLeaving(t *testing.T) {
 // If a browser shows a closed page again, its tab continues as another instance.
 func TestAPageThatComesBack(t *testing.T) {
 	b := newBench(t)
-	b.tab.Back()
+	b.tab.Resume()
 	b.enter()
 	b.say(opened())
 	b.tell(start(1, 1, nil))
 	b.say(events(0, 3, 0, "x"))
 	b.sent = nil
-	b.tab.Back()
+	b.tab.Resume()
 	if b.connects != 1 {
 		t.Fatal("a page that was not away comes back")
 	}
-	b.tab.Bye()
+	b.tab.Suspend()
 	b.sent = nil
-	b.tab.Back()
-	b.tab.Back()
-	if h := b.connect(); b.connects != 2 || h.Token != "secret" || h.Events != 3 || len(h.Nodes) > 0 || h.Instance == b.first {
+	b.tab.Resume()
+	b.tab.Resume()
+	if h := b.connect(); b.connects != 2 || h.Token != "secret" || h.EventCount != 3 || len(h.Nodes) > 0 || h.Instance == b.first {
 		t.Errorf("it comes back with %+v", h)
 	}
-	b.tab.Bye()
+	b.tab.Suspend()
 	b.tab.Leave()
-	b.tab.Back()
+	b.tab.Resume()
 	if b.connects != 2 {
 		t.Error("a room that was left is joined again")
 	}
@@ -344,7 +344,7 @@ func TestAnotherRoom(t *testing.T) {
 		t.Fatal("the room before was not left")
 	}
 	b.drain()
-	if h := b.connect(); h.Room != "q" || h.Token != "" || h.Events+h.Texts != 0 || len(h.Nodes) > 0 || h.Instance == b.first || len(b.sent) > 0 {
+	if h := b.connect(); h.Room != "q" || h.Token != "" || h.EventCount+h.TextCount != 0 || len(h.Nodes) > 0 || h.Instance == b.first || len(b.sent) > 0 {
 		t.Errorf("it says %+v, and %d things more", h, len(b.sent))
 	}
 }
@@ -362,13 +362,13 @@ func TestCommands(t *testing.T) {
 		b.said = nil
 		return list
 	}
-	b.tab.Ask(1, frame.ActLine{Text: "crash n1"})
+	b.tab.SendCommand(1, frame.ActLine{Text: "crash n1"})
 	if got := refusals(); len(got) != 1 || !strings.Contains(got[0], "no connection to the room") {
 		t.Errorf("refused: %q", got)
 	}
 	b.enter()
-	b.tab.Ask(2, frame.ActLine{Text: "crash n1"})
-	b.tab.Ask(3, frame.Conduct{Verb: frame.Play})
+	b.tab.SendCommand(2, frame.ActLine{Text: "crash n1"})
+	b.tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
 	for _, want := range []uint32{2, 3} {
 		if request, _, err := frame.Decode(b.bytes()); err != nil || request != want {
 			t.Errorf("request %d was sent, want %d (%v)", request, want, err)
@@ -387,7 +387,7 @@ func TestCommands(t *testing.T) {
 	b.connect()
 	b.said = nil
 	for range 300 {
-		b.tab.Ask(7, frame.ActLine{Text: "crash n1"})
+		b.tab.SendCommand(7, frame.ActLine{Text: "crash n1"})
 	}
 	if got := refusals(); len(got) != 300-256 || !strings.Contains(got[0], "has not answered") {
 		t.Errorf("%d refused: %q", len(got), got)
@@ -423,20 +423,20 @@ func TestTheTraceHasNoGapAndNothingTwice(t *testing.T) {
 	b.say(opened())
 	b.say(events(0, 3, 0, "a", "b"))
 	b.say(events(3, 2, 2))
-	b.say(frame.Head{Time: 9, Events: 5, Digest: digest(5)})
+	b.say(frame.Head{Time: 9, EventCount: 5, Digest: digest(5)})
 	b.say(frame.Did{Line: "at 0s crash n1"})
-	if n, d := b.tab.Events(); n != 5 || uint64(d) != digest(5) || b.head.Events != 5 {
+	if n, d := b.tab.Events(); n != 5 || uint64(d) != digest(5) || b.head.EventCount != 5 {
 		t.Errorf("%d events with digest %v, head %+v", n, d, b.head)
 	}
 	b.cut()
 	b.tab.Wake()
-	if h := b.connect(); h.Events != 5 || h.Texts != 2 || h.Actions != 1 {
+	if h := b.connect(); h.EventCount != 5 || h.TextCount != 2 || h.ActionCount != 1 {
 		t.Errorf("it says that it has %+v", h)
 	}
 	b.say(events(0, 5, 0, "a", "b")) // all known
 	b.say(events(3, 4, 1, "b", "c")) // half of it
-	b.say(frame.Head{Time: 10, Events: 7, Digest: digest(7)})
-	if n, d := b.tab.Events(); n != 7 || uint64(d) != digest(7) || b.head.Events != 7 || b.log.Len() != 7 || uint64(b.log.Digest(7)) != digest(7) {
+	b.say(frame.Head{Time: 10, EventCount: 7, Digest: digest(7)})
+	if n, d := b.tab.Events(); n != 7 || uint64(d) != digest(7) || b.head.EventCount != 7 || b.log.Len() != 7 || uint64(b.log.Digest(7)) != digest(7) {
 		t.Errorf("%d events with digest %v, head %+v, on the page are %d", n, d, b.head, b.log.Len())
 	}
 	if got := b.log.Texts(); !slices.Equal(got, []string{"a", "b", "c"}) {
@@ -452,8 +452,8 @@ func TestAnotherTrace(t *testing.T) {
 	for name, f := range map[string]frame.Frame{ // any order: each is a test of its own
 		"a gap of events":  events(6, 1, 2),
 		"a gap of texts":   events(5, 1, 3, "z"),
-		"another digest":   frame.Head{Events: 5, Digest: 1},
-		"less than before": frame.Head{Events: 4, Digest: digest(4)},
+		"another digest":   frame.Head{EventCount: 5, Digest: 1},
+		"less than before": frame.Head{EventCount: 4, Digest: digest(4)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBench(t)
@@ -463,11 +463,11 @@ func TestAnotherTrace(t *testing.T) {
 			b.done()
 			b.say(events(0, 5, 0, "a", "b"))
 			b.say(f)
-			if b.open || len(b.reports) != 1 || b.head.Events != 0 || b.log.Len() != 5 {
+			if b.open || len(b.reports) != 1 || b.head.EventCount != 0 || b.log.Len() != 5 {
 				t.Fatalf("the socket is open: %v, reports: %q", b.open, b.reports)
 			}
 			b.tab.Wake()
-			if h := b.connect(); h.Events+h.Texts+h.Actions != 0 || h.Instance != b.first || len(h.Nodes) != 1 {
+			if h := b.connect(); h.EventCount+h.TextCount+h.ActionCount != 0 || h.Instance != b.first || len(h.Nodes) != 1 {
 				t.Errorf("it says %+v", h)
 			}
 			b.tell(timeout(1, 1, 2)) // its node goes on
@@ -476,8 +476,8 @@ func TestAnotherTrace(t *testing.T) {
 			}
 			b.say(opened())
 			b.say(events(0, 2, 0, "a"))
-			b.say(frame.Head{Events: 2, Digest: digest(2)})
-			if b.head.Events != 2 || b.log.Len() != 2 {
+			b.say(frame.Head{EventCount: 2, Digest: digest(2)})
+			if b.head.EventCount != 2 || b.log.Len() != 2 {
 				t.Errorf("the page has %d events, head %+v", b.log.Len(), b.head)
 			}
 		})
@@ -486,7 +486,7 @@ func TestAnotherTrace(t *testing.T) {
 	b := newBench(t)
 	b.enter()
 	b.say(opened())
-	b.say(frame.Head{Events: 5, Digest: digest(5)})
+	b.say(frame.Head{EventCount: 5, Digest: digest(5)})
 	b.say(events(0, 5, 0))
 	if !b.open || len(b.reports) > 0 {
 		t.Errorf("reports: %q", b.reports)
@@ -524,7 +524,7 @@ func TestAnotherVersion(t *testing.T) {
 	p := frame.Append(nil, 0, frame.Joined{})
 	p[0]++
 	b.tab.Received(b.socket, p)
-	if l, ok := b.last().(frame.Line); !ok || l.State != frame.Closed || l.Code != hosting.CloseVersion || b.open || b.tab.In() {
+	if l, ok := b.last().(frame.Line); !ok || l.State != frame.Closed || l.CloseCode != hosting.CloseVersion || b.open || b.tab.InRoom() {
 		t.Errorf("the page is told %#v", b.last())
 	}
 }
@@ -535,8 +535,8 @@ func TestAnotherEngine(t *testing.T) {
 	b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket"})
 	b.open = true
 	b.tab.Opened(b.socket)
-	b.say(frame.Wanted{Engine: "synod", Epoch: 1, World: 1})
-	if w, ok := b.last().(frame.Wanted); !ok || w.Engine != "synod" || b.open || b.tab.In() {
+	b.say(frame.Wanted{Engine: "synod", EngineEpoch: 1, WorldEpoch: 1})
+	if w, ok := b.last().(frame.Wanted); !ok || w.Engine != "synod" || b.open || b.tab.InRoom() {
 		t.Errorf("the page is told %#v", b.last())
 	}
 	b.tab.Wake()
@@ -551,7 +551,7 @@ func FuzzReceived(f *testing.F) {
 	for _, e := range []hosting.Frame{start(1, 1, nil), given(start(1, 1, []byte("disk")), []byte("disk")), timeout(1, 1, 2), hosting.Forget{Node: 1}} {
 		f.Add(hosting.Append(nil, e), uint8(1))
 	}
-	for _, e := range []frame.Frame{opened(), events(0, 2, 0, "x"), frame.Head{Events: 3}, frame.Wanted{}, frame.Joined{}, frame.Room{}} {
+	for _, e := range []frame.Frame{opened(), events(0, 2, 0, "x"), frame.Head{EventCount: 3}, frame.Wanted{}, frame.Joined{}, frame.Room{}} {
 		f.Add(frame.Append(nil, 0, e), uint8(2))
 	}
 	f.Fuzz(func(t *testing.T, p []byte, times uint8) {
@@ -575,7 +575,7 @@ func TestAnOldSocketIsIgnored(t *testing.T) {
 	b.tab.Wake()
 	b.connect()
 	b.tab.Received(old, hosting.Append(nil, hosting.Ask{}))
-	b.tab.Said(old, "nonsense")
+	b.tab.ReceivedText(old, "nonsense")
 	b.tab.Closed(old, hosting.CloseEnded, "")
 	if !b.tab.Joined() || len(b.sent) > 0 || len(b.reports) > 0 {
 		t.Errorf("joined: %v; %d answers; reports: %q", b.tab.Joined(), len(b.sent), b.reports)
@@ -585,19 +585,19 @@ func TestAnOldSocketIsIgnored(t *testing.T) {
 func TestHelloNamesTheRunThatTheTabKnows(t *testing.T) {
 	b := newBench(t)
 	b.enter()
-	b.say(frame.Room{Run: 4})
+	b.say(frame.Room{RunNumber: 4})
 	b.say(opened())
 	b.cut()
 	b.tab.Wake()
-	if h := b.connect(); h.Run != 4 {
-		t.Errorf("Hello names run %d, reports: %q", h.Run, b.reports)
+	if h := b.connect(); h.RunNumber != 4 {
+		t.Errorf("Hello names run %d, reports: %q", h.RunNumber, b.reports)
 	}
 }
 
 func TestAnOwnEngineBelongsToTheRoomThatItWasBroughtTo(t *testing.T) {
 	b := running(t)
-	b.tab.Ask(1, frame.Conduct{Verb: frame.Bring, Text: "mine.wasm", Value: 9})
-	b.tab.Ask(2, frame.Conduct{})
+	b.tab.SendCommand(1, frame.Conduct{Verb: frame.UseOwnEngine, Text: "mine.wasm", Value: 9})
+	b.tab.SendCommand(2, frame.Conduct{})
 	for _, c := range []struct {
 		room string
 		want frame.File
@@ -624,16 +624,16 @@ func TestEachAttemptHasTwentySecondsAndEndsOnce(t *testing.T) {
 	}
 	b.tab.Leave()
 	b.cut()
-	b.tab.Bye()
-	b.tab.Back()
-	if b.tab.In() {
+	b.tab.Suspend()
+	b.tab.Resume()
+	if b.tab.InRoom() {
 		t.Error("a tab that has left connects again")
 	}
 }
 
 func TestAMinuteOfSilenceEndsTheConnection(t *testing.T) {
 	b := running(t)
-	b.say(frame.Joined{Ping: 25_000})
+	b.say(frame.Joined{PingMillis: 25_000})
 	for _, want := range []int{10_000, 25_000, 25_000} {
 		if !b.open || b.alarm != want {
 			t.Fatalf("the socket is open: %v; the alarm is set for %d ms, want %d", b.open, b.alarm, want)
@@ -647,8 +647,8 @@ func TestAMinuteOfSilenceEndsTheConnection(t *testing.T) {
 
 func TestOnlyNumberedCommandsWaitForAnAnswer(t *testing.T) {
 	b := running(t)
-	b.tab.Ask(0, frame.Conduct{})
-	b.tab.Ask(5, frame.Conduct{})
+	b.tab.SendCommand(0, frame.Conduct{})
+	b.tab.SendCommand(5, frame.Conduct{})
 	b.tab.Received(b.socket, frame.Append(nil, 6, frame.Acted{}))
 	b.said = nil
 	if b.cut(); len(b.said) != 2 {
@@ -664,7 +664,7 @@ func TestNewTextsAndNewEventsArriveWithoutEachOther(t *testing.T) {
 	b.say(events(1, 3, 9))           // without texts, their position means nothing
 	b.cut()
 	b.tab.Wake()
-	if h := b.connect(); h.Events != 4 || h.Texts != 2 || b.log.Len() != 4 || !slices.Equal(b.log.Texts(), []string{"a", "b"}) {
+	if h := b.connect(); h.EventCount != 4 || h.TextCount != 2 || b.log.Len() != 4 || !slices.Equal(b.log.Texts(), []string{"a", "b"}) {
 		t.Errorf("Hello is %+v; the page has %d events and the texts %q", h, b.log.Len(), b.log.Texts())
 	}
 }

@@ -11,12 +11,12 @@
 // engine does not take the step twice.
 //
 // If the work does not fit what the tab knows, for example because the relay has restarted from an
-// older record, the tab gives up its engines and connects as a new instance. For the room that is a
+// older record, the tab drops its engines and connects as a new instance. For the room that is a
 // crash of its nodes, and never a wrong answer.
 //
-// The storage of a tab is only a copy. A start names the disk. If the storage has it, the node
-// starts from there; bytes after its end were not durable when the node crashed, and are cut off.
-// If not, the tab asks the relay for the bytes. So a tab without a working storage can run nodes
+// The storage of a tab is only a copy. The work that starts a node identifies its disk. If the storage has that disk,
+// the node starts from there; bytes after its end were not durable when the node crashed, and are cut off.
+// Otherwise the tab asks the relay for the bytes. So a tab without a working storage can run nodes
 // too.
 //
 // # Connection
@@ -28,7 +28,7 @@
 // compares its digest with that of each Head.
 //
 // While it is connected, the tab sends pings at the interval that the relay has asked for. If
-// nothing comes back for a minute, the connection is lost, whatever the socket says. So a tab
+// nothing comes back for a minute, the connection is lost, even if the socket is still open. So a tab
 // recovers soon after its computer has slept or has changed its network.
 //
 // # Where to look
@@ -63,14 +63,14 @@ type Platform interface {
 	// Close closes the socket with a close code, even if it is not open yet. The tab ignores
 	// everything that still comes from it.
 	Close(code int)
-	// Alarm makes the platform call Wake after that many milliseconds. It replaces the last alarm.
-	Alarm(after int)
-	// Draw returns random bits.
-	Draw() uint64
+	// SetAlarm makes the platform call Wake after a delay. It replaces the last alarm.
+	SetAlarm(delayMillis int)
+	// RandomBits returns 64 random bits.
+	RandomBits() uint64
 	// Report logs an error for developers.
 	Report(why string)
 
-	// Load reads a disk. The platform then calls Loaded.
+	// Load reads a disk. The platform then calls Loaded with the ticket, which identifies the request.
 	Load(ticket uint32, d Disk)
 	// Store appends bytes to a disk. The offset is the end of the disk, or 0 to replace the disk.
 	// The platform calls Stored when the bytes are durable. It must keep the order of calls, and
@@ -89,42 +89,43 @@ type Disk struct {
 // Engine is an algorithm that a tab can run.
 type Engine struct {
 	hosting.Engine
-	// New makes the engine of one node. File is the digest of the own engine that the page has brought. The error is a sentence.
+	// New makes the engine of one node. file is the digest of the own engine (see package guest) that the page has
+	// brought. The error is a sentence for users.
 	New func(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error)
 }
 
 // Tab is one tab, in a room or in none. It is not safe for concurrent use. Make one with New.
 type Tab struct {
-	platform Platform
-	page     func(frame.Frame, []byte) // takes each frame for the page, with its encoding
-	engines  []Engine
-	instance uint64 // a random number that changes when the tab drops its engines
-	join     frame.Join
-	file     frame.File // the own engine that the page has brought to this room
+	platform      Platform
+	deliverToPage func(frame.Frame, []byte) // takes each frame for the page, with its encoding
+	engines       []Engine
+	instance      uint64 // a random number that changes when the tab drops its engines
+	join          frame.Join
+	ownEngineFile frame.File // the own engine that the page has brought to this room
 
-	state             lineState
-	socket            uint32    // the number of the last socket that was opened
-	attempts          int       // attempts since the last steady connection
-	pingTimer         pingTimer // measures the current connection
-	awaited           []uint32  // request numbers of the page that have no answer yet
-	saidBye           bool      // the tab has sent Bye
-	reportedNoStorage bool      // the page knows that the storage does not work
+	connState         connState
+	socketNumber      uint32
+	connectAttempts   int // since the last steady connection
+	pingTimer         pingTimer
+	pendingRequests   []uint32 // request numbers of the page that have no answer yet
+	suspended         bool     // between Suspend and Resume
+	reportedNoStorage bool     // the page knows that the storage does not work
 
-	opened    bool    // the tab knows what the room runs
-	engine    *Engine // the engine for that run; nil: this tab has none
-	run       uint32  // the number of the room's current run
-	position  tracePosition
-	earlyWork []*hosting.Work   // work that came before Opened
-	nodes     []*node           // in the order of their first work
-	ticket    uint32            // number of the last request to the storage
-	fx        consensus.Effects // the effects of the current step; kept to reuse its memory
+	knowsRun   bool    // frame.Opened has arrived
+	runEngine  *Engine // nil if this tab has no engine for the run
+	runNumber  uint32
+	position   tracePosition
+	earlyWork  []*hosting.Work   // work that came before frame.Opened
+	nodes      []*node           // in the order of their first work
+	lastTicket uint32            // numbers the requests to the storage
+	effects    consensus.Effects // of the current step; a field so that its memory is reused
 }
 
 // New returns a tab that is in no room. It calls page with each frame for its page, and with
 // the encoding of that frame, which may be kept. It tells the relay which engines it has, at
 // most hosting.EnginesMax.
 func New(p Platform, page func(f frame.Frame, b []byte), engines []Engine) *Tab {
-	return &Tab{platform: p, page: page, engines: engines, instance: p.Draw()}
+	return &Tab{platform: p, deliverToPage: page, engines: engines, instance: p.RandomBits()}
 }
 
 // Join enters a room and leaves the last one. The page gets a Line whenever the connection changes,
@@ -133,7 +134,7 @@ func (t *Tab) Join(j frame.Join) {
 	t.Leave()
 	t.forgetRoom()
 	if j.Room != t.join.Room {
-		t.file = frame.File{}
+		t.ownEngineFile = frame.File{}
 	}
 	t.join = j
 	t.connect()
@@ -141,106 +142,106 @@ func (t *Tab) Join(j frame.Join) {
 
 // Leave leaves the room and tells the relay, so that the room does not wait for this tab.
 func (t *Tab) Leave() {
-	t.saidBye = false
-	if t.state != lineOut {
-		t.sendBye()
+	t.suspended = false
+	if t.connState != connOutOfRoom {
+		t.closeWithBye()
 		t.leaveRoom(codeLeft, "")
 	}
 }
 
-// Bye says that the page closes, or may be closed soon. Its nodes crash. Call Back if the page is
-// shown again.
-func (t *Tab) Bye() {
-	if t.state != lineOut {
-		t.sendBye()
-		t.state, t.saidBye = lineOut, true
-		t.refuseAwaited()
-		t.giveUpEngines()
+// Suspend disconnects because the page closes, or may be closed soon. The nodes of the tab crash. Call Resume if
+// the page is shown again.
+func (t *Tab) Suspend() {
+	if t.connState != connOutOfRoom {
+		t.closeWithBye()
+		t.connState, t.suspended = connOutOfRoom, true
+		t.refusePending()
+		t.dropEngines()
 	}
 }
 
-// Back connects again when the page is shown after Bye.
-func (t *Tab) Back() {
-	if t.saidBye {
-		t.saidBye, t.attempts = false, 0
+// Resume connects again when the page is shown after Suspend.
+func (t *Tab) Resume() {
+	if t.suspended {
+		t.suspended, t.connectAttempts = false, 0
 		t.connect()
 	}
 }
 
-// sendBye closes the socket. If it is open, the relay gets a Bye first.
-func (t *Tab) sendBye() {
-	switch t.state {
-	case lineHello, lineJoined:
+// closeWithBye closes the socket. If it is open, the relay gets a Bye first.
+func (t *Tab) closeWithBye() {
+	switch t.connState {
+	case connHelloSent, connJoined:
 		t.platform.Send(hosting.Append(nil, hosting.Bye{}))
 		t.platform.Close(codeLeft)
-	case lineConnecting:
+	case connOpening:
 		t.platform.Close(codeLeft)
 	}
 }
 
-// In reports whether the tab is in a room or tries to connect to one.
-func (t *Tab) In() bool { return t.state != lineOut }
+// InRoom reports whether the tab is in a room or tries to connect to one.
+func (t *Tab) InRoom() bool { return t.connState != connOutOfRoom }
 
 // Joined reports whether the tab is connected to its room.
-func (t *Tab) Joined() bool { return t.state == lineJoined }
+func (t *Tab) Joined() bool { return t.connState == connJoined }
 
 // Events returns the number of events that the tab has, and their digest.
-func (t *Tab) Events() (int, trace.Digest) { return int(t.position.events), t.position.digest }
+func (t *Tab) Events() (int, trace.Digest) { return int(t.position.eventCount), t.position.digest }
 
-// Nodes returns how far each node of this tab is.
+// Nodes returns the place of the last input of each running node.
 func (t *Tab) Nodes() []hosting.Place {
 	var list []hosting.Place
 	for _, n := range t.nodes {
 		if n.engine != nil {
-			list = append(list, n.place)
+			list = append(list, n.lastPlace)
 		}
 	}
 	return list
 }
 
-// Ask passes a command on to the relay: Conduct, Load, GetRun, Choose or ActLine. The page gets the answer as a
+// SendCommand passes a command on to the relay: Conduct, Load, GetRun, Choose or ActLine. The page gets the answer as a
 // frame with the same request number. It is Refused if there is no connection, or if the connection
 // is lost before the answer.
-func (t *Tab) Ask(request uint32, f frame.Frame) {
+func (t *Tab) SendCommand(request uint32, f frame.Frame) {
 	switch {
-	case t.state != lineJoined:
+	case t.connState != connJoined:
 		t.refuse(request, "there is no connection to the room: try again when it is back")
-	case len(t.awaited) >= awaitedMax:
+	case len(t.pendingRequests) >= pendingRequestsMax:
 		t.refuse(request, "the room has not answered your last commands yet: wait a moment")
 	default:
 		if request != 0 {
-			t.awaited = append(t.awaited, request)
+			t.pendingRequests = append(t.pendingRequests, request)
 		}
-		if c, ok := f.(frame.Conduct); ok && c.Verb == frame.Bring {
-			t.file = frame.File{Name: c.Text, Digest: c.Value}
+		if c, ok := f.(frame.Conduct); ok && c.Verb == frame.UseOwnEngine {
+			t.ownEngineFile = frame.File{Name: c.Text, Digest: c.Value}
 		}
 		t.platform.Send(frame.Append(nil, request, f))
 	}
 }
 
-// awaitedMax is the largest number of commands without an answer.
-const awaitedMax = 256
+const pendingRequestsMax = 256
 
 // sendToPage sends the page a frame that does not come from the relay.
-func (t *Tab) sendToPage(request uint32, f frame.Frame) { t.page(f, frame.Append(nil, request, f)) }
+func (t *Tab) sendToPage(request uint32, f frame.Frame) {
+	t.deliverToPage(f, frame.Append(nil, request, f))
+}
 
 func (t *Tab) refuse(request uint32, why string) { t.sendToPage(request, frame.Refused{Why: why}) }
 
-// removeAwaited removes a command from the list of those without an answer.
-func (t *Tab) removeAwaited(request uint32) {
-	if i := slices.Index(t.awaited, request); i >= 0 {
-		t.awaited = slices.Delete(t.awaited, i, i+1)
+func (t *Tab) removePending(request uint32) {
+	if i := slices.Index(t.pendingRequests, request); i >= 0 {
+		t.pendingRequests = slices.Delete(t.pendingRequests, i, i+1)
 	}
 }
 
 // forgetRoom drops everything that belongs to the last room.
 func (t *Tab) forgetRoom() {
-	t.giveUpEngines()
-	t.opened, t.engine, t.position, t.attempts, t.reportedNoStorage = false, nil, tracePosition{}, 0, false
+	t.dropEngines()
+	t.knowsRun, t.runEngine, t.position, t.connectAttempts, t.reportedNoStorage = false, nil, tracePosition{}, 0, false
 }
 
-// giveUpEngines drops all engines. The tab is then another instance.
-func (t *Tab) giveUpEngines() {
-	t.instance = t.platform.Draw()
+// dropEngines drops the engines of all nodes. The tab is then another instance.
+func (t *Tab) dropEngines() {
+	t.instance = t.platform.RandomBits()
 	t.nodes, t.earlyWork = nil, nil
 }

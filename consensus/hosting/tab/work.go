@@ -10,27 +10,26 @@ import (
 
 // node is a node that runs in this tab, or has done so.
 type node struct {
-	id        consensus.NodeID
-	engine    consensus.Engine // nil: it is down
-	place     hosting.Place    // the place of the engine's last input
-	inputHash uint64           // hash of that input
-	done      [][]byte         // the frames that answer it
-	doneDue   bool             // done must be sent when its write is durable
+	id            consensus.NodeID
+	engine        consensus.Engine // nil while the node is down
+	lastPlace     hosting.Place
+	lastInputHash uint64
+	doneFrames    [][]byte // the answer to the last input
+	mustSendDone  bool     // doneFrames must be sent as soon as all writes are durable
 
-	size   int      // the size of the disk in bytes
-	stored bool     // the storage has a complete copy of the disk
-	writes []uint32 // tickets of writes that are not durable yet
+	diskSize     int      // in bytes
+	hasDiskCopy  bool     // the storage has a complete copy of the disk
+	writeTickets []uint32 // of the writes that are not durable yet
 
-	start   *hosting.Work   // a start that waits for its disk; nil: there is none
-	loading uint32          // the ticket with which the storage loads that disk; 0: it does not
-	queue   []*hosting.Work // the work that has come after that start, in order
+	pendingStart *hosting.Work   // a start that waits for its disk; nil: there is none
+	loadTicket   uint32          // of the request that loads that disk; 0: there is none
+	queuedWork   []*hosting.Work // the work that has come after that start, in order
 }
 
-// queueMax is the largest number of inputs that can wait for a start.
-const queueMax = 1 << 20
+// queuedWorkMax is the largest number of inputs that can wait for a start.
+const queuedWorkMax = 1 << 20
 
-// node returns the node with that ID, and adds it if it is new.
-func (t *Tab) node(id consensus.NodeID) *node {
+func (t *Tab) findOrAddNode(id consensus.NodeID) *node {
 	for _, n := range t.nodes {
 		if n.id == id {
 			return n
@@ -41,42 +40,43 @@ func (t *Tab) node(id consensus.NodeID) *node {
 	return n
 }
 
-// takeWork handles one input for a node. If it does not follow the last work of that node, relay and tab disagree, and
-// the tab gives up its engines.
-func (t *Tab) takeWork(w *hosting.Work) {
-	if !t.opened {
+// handleWork handles one input for a node. If it does not follow the last work of that node, relay and tab disagree, and
+// the tab drops its engines.
+func (t *Tab) handleWork(w *hosting.Work) {
+	if !t.knowsRun {
 		t.earlyWork = append(t.earlyWork, w)
 		return
 	}
-	n := t.node(w.Node)
-	start := w.Input.Kind == consensus.InputStart
+	n := t.findOrAddNode(w.Node)
+	isStart := w.Input.Kind == consensus.InputStart
+	isSameBoot := n.engine != nil && w.Boot == n.lastPlace.Boot
 	switch {
-	case start != (w.Seq == 1):
+	case isStart != (w.Seq == 1):
 		t.restartInstance("the relay sent work with a wrong number")
-	case n.start != nil && w.Boot == n.start.Boot:
-		t.takeWorkBeforeStart(n, w)
-	case n.engine != nil && w.Boot == n.place.Boot && w.Seq <= n.place.Seq:
+	case n.pendingStart != nil && w.Boot == n.pendingStart.Boot:
+		t.handleWorkBeforeStart(n, w)
+	case isSameBoot && w.Seq <= n.lastPlace.Seq:
 		t.answerAgain(n, w)
-	case start:
+	case isStart:
 		t.startNode(n, w)
-	case n.engine != nil && w.Boot == n.place.Boot && w.Seq == n.place.Seq+1:
-		t.step(n, w)
+	case isSameBoot && w.Seq == n.lastPlace.Seq+1:
+		t.stepEngine(n, w)
 	default:
 		t.restartInstance("the relay skipped work for " + w.Node.String())
 	}
 }
 
-// takeWorkBeforeStart takes work for a node that waits for its disk.
-func (t *Tab) takeWorkBeforeStart(n *node, w *hosting.Work) {
-	nextSeq := len(n.queue) + 2 // The start has number 1.
+// handleWorkBeforeStart handles work for a node that waits for its disk.
+func (t *Tab) handleWorkBeforeStart(n *node, w *hosting.Work) {
+	nextSeq := len(n.queuedWork) + 2 // The start has number 1.
 	switch {
-	case int(w.Seq) == nextSeq && len(n.queue) < queueMax:
-		n.queue = append(n.queue, w)
+	case int(w.Seq) == nextSeq && len(n.queuedWork) < queuedWorkMax:
+		n.queuedWork = append(n.queuedWork, w)
 	case int(w.Seq) > nextSeq:
 		t.restartInstance("the relay skipped work for " + w.Node.String())
-	case w.Seq > 1: // it is already in the queue
-	case w.Disk.Given || n.loading == 0:
-		n.loading = 0
+	case w.Seq > 1: // The work is already in the queue.
+	case w.Disk.HasBytes || n.loadTicket == 0:
+		n.loadTicket = 0
 		t.startNode(n, w)
 	}
 }
@@ -84,49 +84,49 @@ func (t *Tab) takeWorkBeforeStart(n *node, w *hosting.Work) {
 // answerAgain handles work that the engine has already done. Only the last work gets its answer again.
 func (t *Tab) answerAgain(n *node, w *hosting.Work) {
 	switch {
-	case w.Seq < n.place.Seq || w.NoReply:
-	case hashInput(w) != n.inputHash:
+	case w.Seq < n.lastPlace.Seq || w.NoReply:
+	case hashInput(w) != n.lastInputHash:
 		t.restartInstance("the relay has sent other work with the same number for " + w.Node.String())
 	default:
-		n.doneDue = true
+		n.mustSendDone = true
 		t.sendDone(n)
 	}
 }
 
 // hashInput returns a hash of an input, which is the same when the input is sent again.
 func hashInput(w *hosting.Work) uint64 {
-	k := *w
-	k.NoReply, k.Disk.Given, k.Input.Disk = false, false, nil
-	return consensus.Hash(hosting.Append(nil, &k))
+	normalized := *w
+	normalized.NoReply, normalized.Disk.HasBytes, normalized.Input.Disk = false, false, nil
+	return consensus.Hash(hosting.Append(nil, &normalized))
 }
 
 // startNode starts a node. If the work does not have the disk, it first loads the disk from the storage.
 func (t *Tab) startNode(n *node, w *hosting.Work) {
-	queue := n.queue
-	if n.start == nil || n.start.Boot != w.Boot {
+	queue := n.queuedWork
+	if n.pendingStart == nil || n.pendingStart.Boot != w.Boot {
 		queue = nil
 	}
-	*n = node{id: n.id, start: w, queue: queue}
+	*n = node{id: n.id, pendingStart: w, queuedWork: queue}
+	const isStored = false // Only Loaded can find the disk in the storage.
 	switch d := w.Disk; {
-	case d.Given:
-		if !isDisk(w.Input.Disk, d) {
+	case d.HasBytes:
+		if !matchesDisk(w.Input.Disk, d) {
 			t.restartInstance("the relay sent a wrong disk for " + n.id.String())
 			return
 		}
-		t.makeEngine(n, w.Input.Disk, false)
+		t.makeEngine(n, w.Input.Disk, isStored)
 	case d.Size == 0:
-		t.makeEngine(n, nil, false)
+		t.makeEngine(n, nil, isStored)
 	default:
-		t.ticket++
-		n.loading = t.ticket
-		t.platform.Load(t.ticket, t.disk(n))
+		t.lastTicket++
+		n.loadTicket = t.lastTicket
+		t.platform.Load(t.lastTicket, t.diskOf(n))
 	}
 }
 
-func (t *Tab) disk(n *node) Disk { return Disk{Room: t.join.Room, Node: n.id} }
+func (t *Tab) diskOf(n *node) Disk { return Disk{Room: t.join.Room, Node: n.id} }
 
-// isDisk reports whether b is the disk d.
-func isDisk(b []byte, d hosting.Disk) bool {
+func matchesDisk(b []byte, d hosting.Disk) bool {
 	return len(b) == int(d.Size) && (len(b) == 0 || consensus.Hash(b) == d.Hash)
 }
 
@@ -134,93 +134,93 @@ func isDisk(b []byte, d hosting.Disk) bool {
 // change them afterwards. If ok is false, the storage could not read the disk.
 func (t *Tab) Loaded(ticket uint32, b []byte, ok bool) {
 	for _, n := range t.nodes {
-		if n.loading != ticket {
+		if n.loadTicket != ticket {
 			continue
 		}
-		n.loading = 0
-		d := n.start.Disk
+		n.loadTicket = 0
+		d := n.pendingStart.Disk
 		if !ok {
 			t.reportNoStorage()
 		}
-		if ok && len(b) >= int(d.Size) && isDisk(b[:d.Size], d) {
+		if ok && len(b) >= int(d.Size) && matchesDisk(b[:d.Size], d) {
 			t.makeEngine(n, b[:d.Size], len(b) == int(d.Size))
 		} else {
-			t.send(hosting.Append(nil, hosting.WantDisk{Place: n.start.Place}))
+			t.send(hosting.Append(nil, hosting.WantDisk{Place: n.pendingStart.Place}))
 		}
 		return
 	}
 }
 
-// makeEngine makes the engine and gives it the start and all later inputs. kept says that the storage has
+// makeEngine makes the engine and gives it the start and all later inputs. isStored means that the storage has
 // exactly this disk.
-func (t *Tab) makeEngine(n *node, disk []byte, kept bool) {
-	w := n.start
-	if t.engine == nil { // the relay should have sent Wanted
+func (t *Tab) makeEngine(n *node, disk []byte, isStored bool) {
+	w := n.pendingStart
+	if t.runEngine == nil { // the relay should have sent Wanted
 		t.restartInstance("there is work for " + n.id.String() + ", but this tab has no engine for it")
 		return
 	}
-	engine, err := t.engine.New(n.id, w.Config, t.file.Digest)
+	engine, err := t.runEngine.New(n.id, w.Config, t.ownEngineFile.Digest)
 	if err != nil {
 		t.restartInstance("the engine of " + n.id.String() + " cannot be made: " + err.Error())
 		return
 	}
-	n.start, n.engine, n.stored, n.size = nil, engine, true, len(disk)
-	queue := n.queue
-	n.queue = nil
-	if !kept {
-		t.store(n, 0, disk)
+	n.pendingStart, n.engine, n.hasDiskCopy, n.diskSize = nil, engine, true, len(disk)
+	queue := n.queuedWork
+	n.queuedWork = nil
+	if !isStored {
+		t.storeBytes(n, 0, disk)
 	}
 	w.Input.Disk = disk
-	t.step(n, w)
-	t.takeDelayedWork(queue)
+	t.stepEngine(n, w)
+	t.handleDelayedWork(queue)
 }
 
-// takeDelayedWork takes a list of work that had to wait.
-func (t *Tab) takeDelayedWork(list []*hosting.Work) {
+// handleDelayedWork handles work that had to wait. It stops if the tab drops its engines meanwhile.
+func (t *Tab) handleDelayedWork(list []*hosting.Work) {
 	for instance := t.instance; len(list) > 0 && t.instance == instance; list = list[1:] {
-		t.takeWork(list[0])
+		t.handleWork(list[0])
 	}
 }
 
-// step lets an engine take its next input.
-func (t *Tab) step(n *node, w *hosting.Work) {
-	fx := &t.fx
+// stepEngine lets an engine take its next input.
+func (t *Tab) stepEngine(n *node, w *hosting.Work) {
+	fx := &t.effects
 	fx.Reset()
-	n.place = w.Place
-	n.inputHash = hashInput(w)
+	n.lastPlace = w.Place
+	n.lastInputHash = hashInput(w)
 	n.engine.Step(&w.Input, fx)
-	n.done, n.doneDue = hosting.Answer(w.Place, fx), !w.NoReply
+	n.doneFrames, n.mustSendDone = hosting.EncodeDone(w.Place, fx), !w.NoReply
 	if fx.Replace {
-		n.size = 0
+		n.diskSize = 0
 	}
 	if len(fx.Write) > 0 || fx.Replace {
-		offset := n.size
-		n.size += len(fx.Write)
-		t.store(n, offset, fx.Write)
+		offset := n.diskSize
+		n.diskSize += len(fx.Write)
+		t.storeBytes(n, offset, fx.Write)
 	}
 	t.sendDone(n)
 }
 
-// store writes to the storage, unless an earlier write of this disk has failed.
-func (t *Tab) store(n *node, offset int, b []byte) {
-	if n.stored {
-		t.ticket++
-		n.writes = append(n.writes, t.ticket)
-		t.platform.Store(t.ticket, t.disk(n), offset, b)
+// storeBytes writes to the storage, unless an earlier write of this disk has failed.
+func (t *Tab) storeBytes(n *node, offset int, b []byte) {
+	if n.hasDiskCopy {
+		t.lastTicket++
+		n.writeTickets = append(n.writeTickets, t.lastTicket)
+		t.platform.Store(t.lastTicket, t.diskOf(n), offset, b)
 	}
 }
 
-// Stored says that bytes are durable. If ok is false, writing has failed, and the tab stops writing
+// Stored answers Platform.Store: the bytes are durable. If ok is false, writing has failed, and the tab stops writing
 // to that disk until the next start of the node.
 func (t *Tab) Stored(ticket uint32, ok bool) {
 	for _, n := range t.nodes {
-		i := slices.Index(n.writes, ticket)
+		i := slices.Index(n.writeTickets, ticket)
 		if i < 0 {
 			continue
 		}
-		n.writes = slices.Delete(n.writes, i, i+1)
+		n.writeTickets = slices.Delete(n.writeTickets, i, i+1)
 		if !ok {
-			n.stored = false
+			n.hasDiskCopy = false
 			t.reportNoStorage()
 		}
 		t.sendDone(n)
@@ -230,9 +230,9 @@ func (t *Tab) Stored(ticket uint32, ok bool) {
 
 // sendDone sends the last Done of the node if that is due and everything is durable.
 func (t *Tab) sendDone(n *node) {
-	if n.doneDue && len(n.writes) == 0 && t.socketOpen() {
-		n.doneDue = false
-		for _, b := range n.done {
+	if n.mustSendDone && len(n.writeTickets) == 0 && t.isSocketOpen() {
+		n.mustSendDone = false
+		for _, b := range n.doneFrames {
 			t.send(b)
 		}
 	}
@@ -240,7 +240,7 @@ func (t *Tab) sendDone(n *node) {
 
 // send sends a message to the relay, or drops it if the socket is not open.
 func (t *Tab) send(b []byte) {
-	if t.socketOpen() {
+	if t.isSocketOpen() {
 		t.platform.Send(b)
 	}
 }
@@ -249,7 +249,10 @@ func (t *Tab) send(b []byte) {
 func (t *Tab) reportNoStorage() {
 	if !t.reportedNoStorage {
 		t.reportedNoStorage = true
-		t.reportLineState(frame.Line{State: frame.Connected, Why: "this browser does not store data for this page, so only the relay has the disks of your nodes"})
+		t.reportConnState(frame.Line{
+			State: frame.Connected,
+			Why:   "this browser does not store data for this page, so only the relay has the disks of your nodes",
+		})
 	}
 }
 
@@ -260,6 +263,6 @@ func (t *Tab) removeNode(id consensus.NodeID) {
 
 // restartInstance drops all engines and connects again as a new instance. For the room, the nodes crash.
 func (t *Tab) restartInstance(why string) {
-	t.giveUpEngines()
+	t.dropEngines()
 	t.reconnect(why)
 }

@@ -25,7 +25,7 @@ func start(node consensus.NodeID, boot uint32, disk []byte) *hosting.Work {
 // given is a start with the bytes of its disk.
 func given(w *hosting.Work, disk []byte) *hosting.Work {
 	g := *w
-	g.Disk.Given, g.Input.Disk = true, disk
+	g.Disk.HasBytes, g.Input.Disk = true, disk
 	return &g
 }
 
@@ -488,12 +488,12 @@ func TestEarlyWorkIsDoneOnlyOnce(t *testing.T) {
 func TestNodesAndCommandsEndWhenTheTabIsOut(t *testing.T) {
 	for name, end := range map[string]func(*bench){
 		"it leaves":       func(b *bench) { b.tab.Leave() },
-		"its page closes": func(b *bench) { b.tab.Bye() },
+		"its page closes": func(b *bench) { b.tab.Suspend() },
 		"it is removed":   func(b *bench) { b.shut(hosting.CloseRemoved, "") },
 	} {
 		b := running(t)
 		b.tell(start(1, 1, nil))
-		b.tab.Ask(7, frame.Conduct{})
+		b.tab.SendCommand(7, frame.Conduct{})
 		end(b)
 		refused := slices.ContainsFunc(b.said, func(f frame.Frame) bool { _, ok := f.(frame.Refused); return ok })
 		if !refused || len(b.tab.Nodes()) > 0 {
@@ -532,7 +532,7 @@ func TestEarlyWorkEndsAtTheFirstThatCannotBeDone(t *testing.T) {
 func TestNodesEndWhenTheRoomWantsAnotherEngine(t *testing.T) {
 	b := running(t)
 	b.tell(start(1, 1, nil))
-	if b.say(frame.Wanted{Engine: "synod", Epoch: 1, World: 1}); len(b.tab.Nodes()) > 0 {
+	if b.say(frame.Wanted{Engine: "synod", EngineEpoch: 1, WorldEpoch: 1}); len(b.tab.Nodes()) > 0 {
 		t.Errorf("the nodes %v still run", b.tab.Nodes())
 	}
 }

@@ -90,14 +90,14 @@ func (r *relay) enter(b *bench) {
 // catchUp sends a tab the missing part of the trace, and some events that it already has.
 func (r *relay) catchUp(b *bench, h hosting.Hello) {
 	r.drain()
-	for _, d := range r.did[h.Actions:] {
+	for _, d := range r.did[h.ActionCount:] {
 		b.say(d)
 	}
-	from, text := int(h.Events), int(h.Texts)
+	from, text := int(h.EventCount), int(h.TextCount)
 	from -= int(r.draw.Below(int64(from + 1)))
 	text -= int(r.draw.Below(int64(text + 1)))
 	b.say(frame.Events{First: uint32(from), Events: r.log.Events(from, r.log.Len()), FirstText: uint32(text), Texts: r.log.Texts()[text:]})
-	b.say(frame.Head{Time: r.w.Now(), Events: uint32(r.w.Events()), Digest: uint64(r.w.Digest())})
+	b.say(frame.Head{Time: r.w.Now(), EventCount: uint32(r.w.EventCount()), Digest: uint64(r.w.Digest())})
 }
 
 func (r *relay) drain() {
@@ -105,7 +105,7 @@ func (r *relay) drain() {
 	for _, e := range list {
 		r.log.Append(e)
 	}
-	for i := len(r.log.Texts()); i < r.w.Texts(); i++ {
+	for i := len(r.log.Texts()); i < r.w.TextCount(); i++ {
 		r.log.AddText(r.w.Text(uint32(i)))
 	}
 }
@@ -129,14 +129,14 @@ func (r *relay) run() {
 			for i, b := range r.tabs {
 				if !r.gone[i] {
 					n, _ := b.tab.Events()
-					r.catchUp(b, hosting.Hello{Events: uint32(n), Texts: uint32(len(b.log.Texts())), Actions: uint32(len(r.did))})
+					r.catchUp(b, hosting.Hello{EventCount: uint32(n), TextCount: uint32(len(b.log.Texts())), ActionCount: uint32(len(r.did))})
 				}
 			}
 		}
 	}
 	for _, b := range r.tabs {
 		n, _ := b.tab.Events()
-		r.catchUp(b, hosting.Hello{Events: uint32(n), Texts: uint32(len(b.log.Texts())), Actions: uint32(len(r.did))})
+		r.catchUp(b, hosting.Hello{EventCount: uint32(n), TextCount: uint32(len(b.log.Texts())), ActionCount: uint32(len(r.did))})
 	}
 }
 
@@ -169,7 +169,7 @@ func (r *relay) work(k *sim.Work) {
 		r.lost++
 		b.tell(w)
 	default:
-		want := hosting.Answer(*at, &fx)[0]
+		want := hosting.EncodeDone(*at, &fx)[0]
 		if got := r.answer(b, w, k.Input.Disk); !bytes.Equal(got, want) {
 			r.t.Fatalf("%+v was answered with\n%x, want\n%x", *at, got, want)
 		}
@@ -324,11 +324,11 @@ func TestAWorldInTabs(t *testing.T) {
 			t.Fatal(err)
 		}
 		solo.RunUntil(runFor, 0)
-		if solo.Digest() != r.w.Digest() || solo.Events() != r.w.Events() || solo.Events() < 500 {
-			t.Fatalf("seed %d: %d events with digest %v in tabs, %d with %v in one piece", seed, r.w.Events(), r.w.Digest(), solo.Events(), solo.Digest())
+		if solo.Digest() != r.w.Digest() || solo.EventCount() != r.w.EventCount() || solo.EventCount() < 500 {
+			t.Fatalf("seed %d: %d events with digest %v in tabs, %d with %v in one piece", seed, r.w.EventCount(), r.w.Digest(), solo.EventCount(), solo.Digest())
 		}
 		for _, b := range r.tabs {
-			if n, d := b.tab.Events(); n != solo.Events() || d != solo.Digest() || b.log.Digest(n) != d || len(b.reports) > 0 {
+			if n, d := b.tab.Events(); n != solo.EventCount() || d != solo.Digest() || b.log.Digest(n) != d || len(b.reports) > 0 {
 				t.Fatalf("seed %d: a tab has %d events with digest %v, its page %v; reports: %q", seed, n, d, b.log.Digest(b.log.Len()), b.reports)
 			}
 		}

@@ -1,6 +1,6 @@
-// Package report hands out the tasks of a judge (package judge), and collects their results. It runs nothing itself, so
-// goroutines can do the tasks, or the workers of a page. The report does not depend on how many there are, or on the order
-// in which they finish.
+// Package report hands out the tasks of a judge (package judge), and collects their results. It runs nothing itself: the
+// caller gives the tasks to goroutines or to web workers. The report does not depend on the number of workers, or on the
+// order in which the tasks finish.
 package report
 
 import (
@@ -14,7 +14,7 @@ type Verdict string
 
 // The verdicts.
 const (
-	Open      Verdict = "open" // runs are still to come
+	Open      Verdict = "open" // some runs have no result yet
 	Holds     Verdict = "holds"
 	Fails     Verdict = "fails"
 	Unreached Verdict = "not-reached" // nothing broke, but no run is known to have reached the situation
@@ -24,53 +24,54 @@ const (
 // Report is what is known about an engine so far.
 type Report struct {
 	Trials []Trial
-	// Faults are in the order of the trials, each cause once. They are set when all trials are over, and get
-	// their stories later.
+	// Faults has one fault for each cause, in the order of the trials. It is filled when all trials are over. Then
+	// a task for each fault replaces it with a shortened version.
 	Faults []frame.Fault
 
-	engine    string
-	effort    uint32
-	listAsked bool // the task that lists the trials was handed out
-	running   int  // tasks that were handed out and have no result yet
-	collected bool // Faults is filled
-	shortened int  // the number of Faults that were handed out
+	engineScript    string
+	effort          uint32
+	listRequested   bool // the task that lists the trials was handed out
+	runningTasks    int  // tasks that were handed out and have no result yet
+	faultsCollected bool
+	nextToShorten   int // index into Faults
 }
 
 // Trial is a trial with its results. It ends with its first run that has a fault.
 type Trial struct {
 	frame.Trial
-	Fault int // the place of its fault in Report.Faults, from 1; 0: none, not known yet, or left out
+	FaultNumber int // position in Report.Faults, from 1; 0 if there is no fault, or Report.Faults does not list it (yet)
 
-	results []*frame.Examined // by run, as far as they were handed out; nil: it has no result yet
+	results []*frame.Examined // one for each run that was handed out; nil until its result arrives
 }
 
 // New begins a report. engine is a script that names the engine. effort multiplies the number of runs.
-func New(engine string, effort uint32) *Report { return &Report{engine: engine, effort: effort} }
+func New(engine string, effort uint32) *Report { return &Report{engineScript: engine, effort: effort} }
 
-// Tally returns how many runs count so far, how many of them reached their situation, and the last of them.
+// Tally counts the runs in order, until one has no result yet or has a fault. It returns their number, how many of them
+// reached the situation of the trial, and the last result.
 func (t *Trial) Tally() (runs, reached int, last frame.Examined) {
 	for _, result := range t.results {
 		if result == nil || last.Fault.Key != "" {
 			break
 		}
-		if runs, last = runs+1, *result; last.Missed == "" {
+		if runs, last = runs+1, *result; last.MissReason == "" {
 			reached++
 		}
 	}
 	return runs, reached, last
 }
 
-// Verdict returns the result of the trial. The phrase says why it was not tried or not reached.
+// Verdict returns the result of the trial. For Skipped and Unreached, it also returns the reason.
 func (t *Trial) Verdict() (v Verdict, why string) {
 	switch runs, reached, last := t.Tally(); {
-	case t.Skipped != "":
-		return Skipped, t.Skipped
+	case t.SkipReason != "":
+		return Skipped, t.SkipReason
 	case last.Fault.Key != "":
 		return Fails, ""
-	case runs < int(t.Runs):
+	case runs < int(t.RunCount):
 		return Open, ""
 	case reached == 0:
-		return Unreached, last.Missed
+		return Unreached, last.MissReason
 	}
 	return Holds, ""
 }
@@ -78,96 +79,103 @@ func (t *Trial) Verdict() (v Verdict, why string) {
 // wantsRun reports whether another run is to be handed out.
 func (t *Trial) wantsRun() bool {
 	hasFault := slices.ContainsFunc(t.results, func(r *frame.Examined) bool { return r != nil && r.Fault.Key != "" })
-	return len(t.results) < int(t.Runs) && !hasFault
+	return len(t.results) < int(t.RunCount) && !hasFault
+}
+
+// nextOpenTrial returns the index of the first trial that needs another run, or -1.
+func (r *Report) nextOpenTrial() int {
+	return slices.IndexFunc(r.Trials, func(t Trial) bool { return t.wantsRun() })
 }
 
 // Next returns a task. It returns false if there is none until another result has come, or if the report is done.
 func (r *Report) Next() (task frame.Examine, ok bool) {
-	task = frame.Examine{Engine: r.engine, Effort: r.effort}
-	switch i := slices.IndexFunc(r.Trials, func(t Trial) bool { return t.wantsRun() }); {
-	case !r.listAsked:
-		r.listAsked = true
+	task = frame.Examine{Engine: r.engineScript, Effort: r.effort}
+	switch i := r.nextOpenTrial(); {
+	case !r.listRequested:
+		r.listRequested = true
 	case i >= 0:
 		t := &r.Trials[i]
-		task.Task, task.Trial, task.Run = frame.TryRun, uint32(i), uint32(len(t.results))
+		task.Task, task.TrialIndex, task.RunIndex = frame.TryRun, uint32(i), uint32(len(t.results))
 		t.results = append(t.results, nil)
-	case r.shortened < len(r.Faults):
-		task.Task, task.Script, task.Run = frame.ShortenRun, r.Faults[r.shortened].Script, uint32(r.shortened)
-		r.shortened++
+	case r.nextToShorten < len(r.Faults):
+		task.Task, task.Script, task.RunIndex = frame.ShortenRun, r.Faults[r.nextToShorten].Script, uint32(r.nextToShorten)
+		r.nextToShorten++
 	default:
 		return task, false
 	}
-	r.running++
+	r.runningTasks++
 	return task, true
 }
 
-// Take records the result of a task that Next has handed out.
-func (r *Report) Take(task frame.Examine, result frame.Examined) {
-	r.running--
+// Record stores the result of a task that Next has handed out.
+func (r *Report) Record(task frame.Examine, result frame.Examined) {
+	r.runningTasks--
 	switch task.Task {
 	case frame.ListTrials:
 		for _, t := range result.Trials {
 			r.Trials = append(r.Trials, Trial{Trial: t})
 		}
 	case frame.TryRun:
-		r.Trials[task.Trial].results[task.Run] = &result
+		r.Trials[task.TrialIndex].results[task.RunIndex] = &result
 	case frame.ShortenRun:
-		r.Faults[task.Run] = result.Fault
+		r.Faults[task.RunIndex] = result.Fault
 	}
-	if !r.collected && r.running == 0 && !slices.ContainsFunc(r.Trials, func(t Trial) bool { return t.wantsRun() }) {
-		r.collected = true
-		r.collect(func(t *Trial) frame.Fault {
+	if !r.faultsCollected && r.runningTasks == 0 && r.nextOpenTrial() < 0 {
+		r.faultsCollected = true
+		r.collectFaults(func(t *Trial) frame.Fault {
 			_, _, last := t.Tally()
 			return last.Fault
 		})
 		return
 	}
 	if faults := r.Faults; r.Done() { // A short run can show that two faults have the same cause.
-		r.collect(func(t *Trial) frame.Fault {
-			if t.Fault == 0 {
+		r.collectFaults(func(t *Trial) frame.Fault {
+			if t.FaultNumber == 0 {
 				return frame.Fault{}
 			}
-			return faults[t.Fault-1]
+			return faults[t.FaultNumber-1]
 		})
-		r.shortened = len(r.Faults)
+		r.nextToShorten = len(r.Faults)
 	}
 }
 
-// collect keeps the smallest fault of each cause. Faults without a known cause are left out while others have one.
-func (r *Report) collect(faultOf func(*Trial) frame.Fault) {
+// collectFaults keeps the smallest fault of each cause. Faults without a known cause are left out while others have one.
+func (r *Report) collectFaults(faultOf func(*Trial) frame.Fault) {
 	r.Faults = nil
-	explained := slices.ContainsFunc(r.Trials, func(t Trial) bool {
+	anyExplained := slices.ContainsFunc(r.Trials, func(t Trial) bool {
 		key := faultOf(&t).Key
 		return key != "" && key != frame.Unexplained
 	})
 	for i := range r.Trials {
 		f := faultOf(&r.Trials[i])
-		if f.Key == "" || f.Key == frame.Unexplained && explained {
-			r.Trials[i].Fault = 0
+		if f.Key == "" || f.Key == frame.Unexplained && anyExplained {
+			r.Trials[i].FaultNumber = 0
 			continue
 		}
-		place := slices.IndexFunc(r.Faults, func(other frame.Fault) bool { return other.Key == f.Key })
-		if place < 0 {
-			place, r.Faults = len(r.Faults), append(r.Faults, f)
-		} else if f.Size < r.Faults[place].Size {
-			r.Faults[place] = f
+		index := slices.IndexFunc(r.Faults, func(other frame.Fault) bool { return other.Key == f.Key })
+		if index < 0 {
+			index, r.Faults = len(r.Faults), append(r.Faults, f)
+		} else if f.Size < r.Faults[index].Size {
+			r.Faults[index] = f
 		}
-		r.Trials[i].Fault = place + 1
+		r.Trials[i].FaultNumber = index + 1
 	}
 }
 
 // Done reports whether the report is complete.
-func (r *Report) Done() bool { return r.collected && r.running == 0 && r.shortened == len(r.Faults) }
+func (r *Report) Done() bool {
+	return r.faultsCollected && r.runningTasks == 0 && r.nextToShorten == len(r.Faults)
+}
 
 // Progress returns how many runs are over or no longer needed, and how many there are.
-func (r *Report) Progress() (done, all int) {
+func (r *Report) Progress() (done, total int) {
 	for i := range r.Trials {
 		t := &r.Trials[i]
 		runs, _, last := t.Tally()
 		if last.Fault.Key != "" {
-			runs = int(t.Runs)
+			runs = int(t.RunCount)
 		}
-		done, all = done+runs, all+int(t.Runs)
+		done, total = done+runs, total+int(t.RunCount)
 	}
-	return done, all
+	return done, total
 }

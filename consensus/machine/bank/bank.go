@@ -17,15 +17,15 @@ const (
 	NameMax = 32
 	// AccountsMax is the largest number of accounts.
 	AccountsMax = 4096
-	// Start is the first balance of each of the firstAccounts.
-	Start = 100
+	// InitialBalance is the balance with which each of the initialAccounts starts.
+	InitialBalance = 100
 )
 
-// firstAccounts are the accounts that a new bank has.
-var firstAccounts = [...]string{"alice", "bob", "carol", "dave"}
+// initialAccounts are the accounts that a new bank has.
+var initialAccounts = [...]string{"alice", "bob", "carol", "dave"}
 
-// Sum is the total of all balances. It never changes.
-const Sum = Start * int64(len(firstAccounts))
+// TotalBalance is the sum of all balances. It never changes.
+const TotalBalance = InitialBalance * int64(len(initialAccounts))
 
 // Type returns the bank as a kind of machine.
 func Type() consensus.MachineType {
@@ -33,10 +33,10 @@ func Type() consensus.MachineType {
 }
 
 var (
-	account = consensus.ParamInfo{Name: "account", Example: "alice", Max: NameMax, Description: "an account"}
-	from    = consensus.ParamInfo{Name: "from", Example: "alice", Max: NameMax, Description: "the account that pays"}
-	to      = consensus.ParamInfo{Name: "to", Example: "bob", Max: NameMax, Description: "the account that gets it"}
-	amount  = consensus.ParamInfo{Name: "amount", Kind: consensus.ParamNumber, Example: "10", Max: Sum, Description: "an amount"}
+	accountParam = consensus.ParamInfo{Name: "account", Example: "alice", Max: NameMax, Description: "an account"}
+	fromParam    = consensus.ParamInfo{Name: "from", Example: "alice", Max: NameMax, Description: "the account that pays"}
+	toParam      = consensus.ParamInfo{Name: "to", Example: "bob", Max: NameMax, Description: "the account that gets it"}
+	amountParam  = consensus.ParamInfo{Name: "amount", Kind: consensus.ParamNumber, Example: "10", Max: TotalBalance, Description: "an amount"}
 )
 
 var info = consensus.MachineInfo{
@@ -44,26 +44,26 @@ var info = consensus.MachineInfo{
 	Description: "It keeps accounts. A transaction changes several of them as a whole or not at all, as in CockroachDB. The sum of all accounts never changes.",
 	Commands: []consensus.CommandInfo{
 		{
-			Name: "transfer", Params: []consensus.ParamInfo{from, to, amount}, Short: "{from}→{to} {amount}",
-			Description: "Moves money from one account to another.", Refuses: "an unknown account, an overdraft, a negative amount",
+			Name: "transfer", Params: []consensus.ParamInfo{fromParam, toParam, amountParam}, Short: "{from}→{to} {amount}",
+			Description: "Moves money from one account to another.", Refusals: "an unknown account, an overdraft, a negative amount",
 		},
 		{
-			Name: "balance", Params: []consensus.ParamInfo{account}, Short: "{account}?", Reads: true,
-			Description: "Answers what the account holds.", Refuses: "an unknown account",
+			Name: "balance", Params: []consensus.ParamInfo{accountParam}, Short: "{account}?", ReadOnly: true,
+			Description: "Answers what the account holds.", Refusals: "an unknown account",
 		},
 		{
 			Name: "txn", Short: "{steps}",
 			Params:      []consensus.ParamInfo{{Name: "steps", Kind: consensus.ParamWords, Example: "alice-10 bob+7 carol+3 dave?", Max: 256, Description: "steps"}},
-			Description: "Does several steps as one transaction, all or none: NAME-AMOUNT pays, NAME+AMOUNT gets, NAME? reads.", Refuses: "steps that do not add up to 0, and what a transfer refuses",
+			Description: "Does several steps as one transaction, all or none: NAME-AMOUNT pays, NAME+AMOUNT gets, NAME? reads.", Refusals: "steps that do not add up to 0, and what a transfer refuses",
 		},
 		{
 			Name: "open", Params: []consensus.ParamInfo{{Name: "account", Example: "erin", Max: NameMax, Description: "a new account"}}, Short: "new {account}",
-			Description: "Opens an empty account.", Refuses: "an account that exists",
+			Description: "Opens an empty account.", Refusals: "an account that exists",
 		},
-		{Name: "total", Short: "total?", Reads: true, Description: "Answers the sum of all accounts, read at one moment."},
+		{Name: "total", Short: "total?", ReadOnly: true, Description: "Answers the sum of all accounts, read at one moment."},
 	},
-	Groups: []consensus.GroupInfo{{Name: "accounts", Description: "what each account holds"}, {Name: "all", Description: "the sum of all accounts"}},
-	Own:    []string{"open {name}", "transfer alice {name} 1"},
+	Groups:       []consensus.GroupInfo{{Name: "accounts", Description: "what each account holds"}, {Name: "all", Description: "the sum of all accounts"}},
+	MemberWrites: []string{"open {name}", "transfer alice {name} 1"},
 	Load: []string{
 		"transfer {alice|bob} {carol|dave} {1|5|10}", "transfer {carol|dave} {alice|bob} {1|5|10}",
 		"txn {alice|bob}-4 carol+3 dave+1 {alice|carol}?", "balance {alice|bob|carol|dave}", "total",
@@ -73,14 +73,14 @@ var info = consensus.MachineInfo{
 // Bank is the state of the database. Make one with New.
 type Bank struct {
 	machine.Answer
-	Accounts machine.Table[*int64] // the balances, by name
+	Balances machine.Table[*int64] // by the name of the account
 }
 
-// New returns a bank with its first accounts.
+// New returns a bank with its initial accounts.
 func New() *Bank {
 	b := new(Bank)
-	for _, name := range firstAccounts {
-		*machine.Edit(&b.Accounts, []byte(name)) = Start
+	for _, name := range initialAccounts {
+		*machine.Edit(&b.Balances, []byte(name)) = InitialBalance
 	}
 	return b
 }
@@ -89,72 +89,73 @@ func New() *Bank {
 func (b *Bank) Apply(command []byte) []byte {
 	var c machine.Command
 	if problem := c.Parse(&info, command); problem != "" {
-		return b.Say(problem)
+		return b.Reply(problem)
 	}
 	switch c.Name {
 	case "transfer":
-		if string(c.Words[0]) == string(c.Words[1]) {
-			return b.Say("the accounts must differ")
+		payer, payee, units := c.Words[0], c.Words[1], c.Numbers[2]
+		if string(payer) == string(payee) {
+			return b.Reply("the accounts must differ")
 		}
-		if c.Numbers[2] == 0 {
-			return b.Say("the amount must be at least 1")
+		if units == 0 {
+			return b.Reply("the amount must be at least 1")
 		}
-		return b.commit([]step{{name: c.Words[0], add: -c.Numbers[2]}, {name: c.Words[1], add: c.Numbers[2]}})
+		return b.commit([]step{{account: payer, delta: -units}, {account: payee, delta: units}})
 	case "txn":
 		steps, problem := parseSteps(c.Words[0])
 		if problem != "" {
-			return b.Say(problem)
+			return b.Reply(problem)
 		}
 		return b.commit(steps)
 	case "balance":
-		if v := b.Accounts.Get(c.Words[0]); v != nil {
-			return b.Say(machine.Number(*v))
+		if v := b.Balances.Get(c.Words[0]); v != nil {
+			return b.Reply(machine.FormatNumber(*v))
 		}
-		return b.refuseAccount(c.Words[0])
+		return b.refuseUnknownAccount(c.Words[0])
 	case "open":
-		if b.Accounts.Get(c.Words[0]) != nil {
-			return b.Say("the account ", string(c.Words[0]), " exists already")
+		if b.Balances.Get(c.Words[0]) != nil {
+			return b.Reply("the account ", string(c.Words[0]), " exists already")
 		}
-		if len(b.Accounts.Rows) == AccountsMax {
-			return b.Say("the bank is full: it has ", machine.Number(AccountsMax), " accounts")
+		if len(b.Balances.Rows) == AccountsMax {
+			return b.Reply("the bank is full: it has ", machine.FormatNumber(AccountsMax), " accounts")
 		}
-		machine.Edit(&b.Accounts, c.Words[0])
-		return b.Say(machine.OK)
+		machine.Edit(&b.Balances, c.Words[0])
+		return b.Reply(machine.OK)
 	}
-	return b.Say(machine.Number(b.sum())) // total
+	return b.Reply(machine.FormatNumber(b.sum())) // The command is total.
 }
 
 // step is a part of a transaction: it adds to an account, or reads it.
 type step struct {
-	name  []byte
-	add   int64
-	reads bool
+	account []byte
+	delta   int64
+	isRead  bool
 }
 
-// parseSteps parses steps such as "alice-10 bob+10 carol?", or says what is wrong with them.
+// parseSteps parses steps such as "alice-10 bob+10 carol?", or returns what is wrong with them.
 func parseSteps(text []byte) (steps []step, problem string) {
 	sum := int64(0)
-	for word, rest := machine.Cut(text); len(word) > 0; word, rest = machine.Cut(rest) {
-		at := max(bytes.LastIndexByte(word, '+'), bytes.LastIndexByte(word, '-'), bytes.LastIndexByte(word, '?'))
-		if at < 1 || word[at] == '?' && at < len(word)-1 {
+	for word, rest := machine.CutWord(text); len(word) > 0; word, rest = machine.CutWord(rest) {
+		operatorIndex := max(bytes.LastIndexByte(word, '+'), bytes.LastIndexByte(word, '-'), bytes.LastIndexByte(word, '?'))
+		if operatorIndex < 1 || word[operatorIndex] == '?' && operatorIndex < len(word)-1 {
 			return nil, "a step is written NAME-AMOUNT, NAME+AMOUNT or NAME?, not " + string(word)
 		}
-		s := step{name: word[:at], reads: word[at] == '?'}
-		if !s.reads {
-			n, err := strconv.ParseUint(string(word[at+1:]), 10, 32)
-			if err != nil || int64(n) > Sum {
-				return nil, "the amount is not a whole number up to " + machine.Number(Sum) + ": " + string(word)
+		s := step{account: word[:operatorIndex], isRead: word[operatorIndex] == '?'}
+		if !s.isRead {
+			n, err := strconv.ParseUint(string(word[operatorIndex+1:]), 10, 32)
+			if err != nil || int64(n) > TotalBalance {
+				return nil, "the amount is not a whole number up to " + machine.FormatNumber(TotalBalance) + ": " + string(word)
 			}
-			s.add = int64(n)
-			if word[at] == '-' {
-				s.add = -s.add
+			s.delta = int64(n)
+			if word[operatorIndex] == '-' {
+				s.delta = -s.delta
 			}
 		}
-		sum += s.add
+		sum += s.delta
 		steps = append(steps, s)
 	}
 	if sum != 0 {
-		return nil, "the steps add up to " + machine.Number(sum) + ", not to 0"
+		return nil, "the steps add up to " + machine.FormatNumber(sum) + ", not to 0"
 	}
 	return steps, ""
 }
@@ -162,46 +163,48 @@ func parseSteps(text []byte) (steps []step, problem string) {
 // commit does all steps, or none if one of them is impossible.
 func (b *Bank) commit(steps []step) []byte {
 	for i, s := range steps {
-		balance := b.Accounts.Get(s.name)
+		balance := b.Balances.Get(s.account)
 		if balance == nil {
-			return b.refuseAccount(s.name)
+			return b.refuseUnknownAccount(s.account)
 		}
-		after := *balance
+		newBalance := *balance
 		for _, earlier := range steps[:i+1] {
-			if string(earlier.name) == string(s.name) {
-				after += earlier.add
+			if string(earlier.account) == string(s.account) {
+				newBalance += earlier.delta
 			}
 		}
-		if after < 0 {
-			return b.Say(string(s.name), " has only ", machine.Number(*balance))
+		if newBalance < 0 {
+			return b.Reply(string(s.account), " has only ", machine.FormatNumber(*balance))
 		}
 	}
 	answer := machine.OK
 	for _, s := range steps {
-		if s.reads {
-			answer += " " + string(s.name) + "=" + machine.Number(*b.Accounts.Get(s.name))
+		if s.isRead {
+			answer += " " + string(s.account) + "=" + machine.FormatNumber(*b.Balances.Get(s.account))
 		} else {
-			*machine.Edit(&b.Accounts, s.name) += s.add
+			*machine.Edit(&b.Balances, s.account) += s.delta
 		}
 	}
-	return b.Say(answer)
+	return b.Reply(answer)
 }
 
-func (b *Bank) refuseAccount(name []byte) []byte { return b.Say("there is no account ", string(name)) }
+func (b *Bank) refuseUnknownAccount(name []byte) []byte {
+	return b.Reply("there is no account ", string(name))
+}
 
 func (b *Bank) sum() (sum int64) {
-	for i := range b.Accounts.Rows {
-		sum += *b.Accounts.Rows[i].Value
+	for i := range b.Balances.Rows {
+		sum += *b.Balances.Rows[i].Value
 	}
 	return sum
 }
 
 // Check returns an error if an invariant is broken.
 func (b *Bank) Check() error {
-	if sum := b.sum(); sum != Sum {
-		return phrase.Errorf("all accounts together hold {1}, not {2}", machine.Number(sum), machine.Number(Sum))
+	if sum := b.sum(); sum != TotalBalance {
+		return phrase.Errorf("all accounts together hold {1}, not {2}", machine.FormatNumber(sum), machine.FormatNumber(TotalBalance))
 	}
-	for _, row := range b.Accounts.Rows {
+	for _, row := range b.Balances.Rows {
 		if *row.Value < 0 {
 			return phrase.Errorf("{1} is overdrawn", row.Key)
 		}
@@ -210,7 +213,7 @@ func (b *Bank) Check() error {
 }
 
 // Clone returns an independent copy.
-func (b *Bank) Clone() consensus.Machine { return &Bank{Accounts: b.Accounts.Share()} }
+func (b *Bank) Clone() consensus.Machine { return &Bank{Balances: b.Balances.Share()} }
 
 // Save appends the state to data.
 func (b *Bank) Save(data []byte) []byte { return machine.Save(data, b) }
@@ -221,10 +224,10 @@ func (b *Bank) Load(data []byte) bool { return machine.Load(data, b) }
 // Inspect returns the accounts, and their sum.
 func (b *Bank) Inspect() []consensus.Field {
 	fields := consensus.FieldList{Group: "accounts"}
-	for _, row := range b.Accounts.Rows {
-		fields.AddText(row.Key, machine.Number(*row.Value))
+	for _, row := range b.Balances.Rows {
+		fields.AddText(row.Key, machine.FormatNumber(*row.Value))
 	}
 	fields.Group = "all"
-	fields.AddText("total", machine.Number(b.sum()))
+	fields.AddText("total", machine.FormatNumber(b.sum()))
 	return fields.Fields
 }

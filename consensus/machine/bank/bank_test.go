@@ -81,7 +81,7 @@ func TestInspect(t *testing.T) {
 	m := New()
 	machinetest.Expect(t, m, `
 transfer alice bob 10 = ok`)
-	machinetest.ExpectShown(t, m, `
+	machinetest.ExpectFields(t, m, `
 accounts: alice = 90
 accounts: bob = 110
 accounts: carol = 100

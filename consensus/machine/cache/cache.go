@@ -19,8 +19,8 @@ const (
 	ValueMax = 256
 	// KeysMax is the number of keys that the cache has room for: it is small, so that visitors can see evictions.
 	KeysMax = 16
-	// secondsMax is the longest time to live in seconds.
-	secondsMax = 3600
+	// ttlSecondsMax is the longest time to live.
+	ttlSecondsMax = 3600
 )
 
 // None is the answer for a key that the cache does not have. Like Redis, it gives no reason: the key may have expired,
@@ -32,7 +32,7 @@ func Type() consensus.MachineType {
 	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return new(Cache) }}
 }
 
-var key = consensus.ParamInfo{Name: "key", Example: "x", Max: KeyMax, Description: "a key"}
+var keyParam = consensus.ParamInfo{Name: "key", Example: "x", Max: KeyMax, Description: "a key"}
 
 var info = consensus.MachineInfo{
 	Name: "cache", Title: "Cache",
@@ -41,25 +41,25 @@ var info = consensus.MachineInfo{
 		{
 			Name: "SET", Short: "{key}={value}",
 			Params: []consensus.ParamInfo{
-				key, {Name: "value", Example: "1", Max: ValueMax, Description: "a value"},
-				{Name: "seconds", Word: "EX", Kind: consensus.ParamNumber, Example: "3", Max: secondsMax, Description: "seconds to live"},
-				{Name: "milliseconds", Word: "PX", Kind: consensus.ParamNumber, Max: secondsMax * 1000, Description: "milliseconds to live"},
-				{Name: "new", Word: "NX", Kind: consensus.ParamFlag, Description: "only if there is no such key"},
+				keyParam, {Name: "value", Example: "1", Max: ValueMax, Description: "a value"},
+				{Name: "seconds", Keyword: "EX", Kind: consensus.ParamNumber, Example: "3", Max: ttlSecondsMax, Description: "seconds to live"},
+				{Name: "milliseconds", Keyword: "PX", Kind: consensus.ParamNumber, Max: ttlSecondsMax * 1000, Description: "milliseconds to live"},
+				{Name: "new", Keyword: "NX", Kind: consensus.ParamFlag, Description: "only if there is no such key"},
 			},
 			Description: "Stores the value, for ever or for a time. With NX it answers (nil) and changes nothing if the key exists.",
-			Refuses:     "a key or value that is too long, a time of 0",
+			Refusals:    "a key or value that is too long, a time of 0",
 		},
-		{Name: "GET", Params: []consensus.ParamInfo{key}, Short: "{key}?", Description: "Answers the value, or (nil). The key counts as used."},
+		{Name: "GET", Params: []consensus.ParamInfo{keyParam}, Short: "{key}?", Description: "Answers the value, or (nil). The key counts as used."},
 		{
-			Name: "INCR", Params: []consensus.ParamInfo{key}, Short: "{key}+1",
-			Description: "Adds 1 to the value and answers it. A missing key counts as 0.", Refuses: "a value that is not a number",
+			Name: "INCR", Params: []consensus.ParamInfo{keyParam}, Short: "{key}+1",
+			Description: "Adds 1 to the value and answers it. A missing key counts as 0.", Refusals: "a value that is not a number",
 		},
-		{Name: "DEL", Params: []consensus.ParamInfo{key}, Short: "−{key}", Description: "Removes the key. Answers how many keys it removed, 1 or 0."},
+		{Name: "DEL", Params: []consensus.ParamInfo{keyParam}, Short: "−{key}", Description: "Removes the key. Answers how many keys it removed, 1 or 0."},
 		machine.Expire,
 	},
-	Groups: []consensus.GroupInfo{{Name: "keys", Description: "each key with its value, the last one used first"}, {Name: "expiry", Description: "the keys that will expire, with their time to live"}},
-	Own:    []string{"SET {name} {n}"},
-	Load:   []string{"SET {a|b|c|d} {n} PX {500|1000}", "SET {a|b|c|d} {n}", "GET {a|b|c|d}", "INCR {hits|visits}"},
+	Groups:       []consensus.GroupInfo{{Name: "keys", Description: "each key with its value, the last one used first"}, {Name: "expiry", Description: "the keys that will expire, with their time to live"}},
+	MemberWrites: []string{"SET {name} {n}"},
+	Load:         []string{"SET {a|b|c|d} {n} PX {500|1000}", "SET {a|b|c|d} {n}", "GET {a|b|c|d}", "INCR {hits|visits}"},
 }
 
 // Cache is the state of the cache. The zero value is empty.
@@ -73,22 +73,22 @@ type Cache struct {
 // item is a key with its value.
 type item struct {
 	Key, Value string
-	Lease      uint32 // the ID of its deadline; 0 if it does not expire
+	DeadlineID uint32 // 0 if the key does not expire
 }
 
 // Apply carries out one command.
 func (c *Cache) Apply(command []byte) []byte {
 	var parsed machine.Command
 	if problem := parsed.Parse(&info, command); problem != "" {
-		return c.Say(problem)
+		return c.Reply(problem)
 	}
 	if parsed.Name == "expire" {
-		ended, problem := c.End(parsed.Words[0])
+		expired, problem := c.ExpireDeadline(parsed.Words[0])
 		if problem != "" {
-			return c.Say(problem)
+			return c.Reply(problem)
 		}
-		c.replace(c.find([]byte(ended.Subject)), nil)
-		return c.Say(machine.OK)
+		c.remove(c.find([]byte(expired.Subject)))
+		return c.Reply(machine.OK)
 	}
 	i := c.find(parsed.Words[0])
 	switch parsed.Name {
@@ -96,42 +96,42 @@ func (c *Cache) Apply(command []byte) []byte {
 		return c.set(i, &parsed)
 	case "DEL":
 		if i < 0 {
-			return c.Say("0")
+			return c.Reply("0")
 		}
-		c.drop(i)
-		return c.Say("1")
+		c.removeWithDeadline(i)
+		return c.Reply("1")
 	case "INCR":
 		return c.increment(i, string(parsed.Words[0]))
 	}
-	if i < 0 {
-		return c.Say(None)
+	if i < 0 { // The command is GET.
+		return c.Reply(None)
 	}
 	used := c.Items[i]
-	c.replace(i, &used)
-	return c.Say(used.Value)
+	c.putInFront(i, &used)
+	return c.Reply(used.Value)
 }
 
 // set carries out SET. The key is at index i, or i is -1.
 func (c *Cache) set(i int, parsed *machine.Command) []byte {
 	hasEX, hasPX, hasNX := parsed.Words[2] != nil, parsed.Words[3] != nil, parsed.Words[4] != nil
-	after := consensus.Duration(parsed.Numbers[2])*consensus.Second + consensus.Duration(parsed.Numbers[3])*consensus.Millisecond
+	ttl := consensus.Duration(parsed.Numbers[2])*consensus.Second + consensus.Duration(parsed.Numbers[3])*consensus.Millisecond
 	switch {
 	case hasEX && hasPX:
-		return c.Say("say EX or PX, not both")
-	case (hasEX || hasPX) && after == 0:
-		return c.Say("the time to live must be at least 1")
+		return c.Reply("say EX or PX, not both")
+	case (hasEX || hasPX) && ttl == 0:
+		return c.Reply("the time to live must be at least 1")
 	case hasNX && i >= 0:
-		return c.Say(None)
+		return c.Reply(None)
 	}
 	entry := item{Key: string(parsed.Words[0]), Value: string(parsed.Words[1])}
 	if i >= 0 {
-		c.Stop(c.Items[i].Lease)
+		c.CancelDeadline(c.Items[i].DeadlineID)
 	}
-	if after > 0 {
-		entry.Lease = c.Start(entry.Key, after)
+	if ttl > 0 {
+		entry.DeadlineID = c.AddDeadline(entry.Key, ttl)
 	}
-	c.replace(i, &entry)
-	return c.Say(machine.OK)
+	c.putInFront(i, &entry)
+	return c.Reply(machine.OK)
 }
 
 // increment carries out INCR. The key keeps its time to live.
@@ -142,40 +142,45 @@ func (c *Cache) increment(i int, key string) []byte {
 	}
 	n, err := strconv.ParseInt(entry.Value, 10, 32)
 	if err != nil {
-		return c.Say("the value is not a whole number, or too large: ", entry.Value)
+		return c.Reply("the value is not a whole number, or too large: ", entry.Value)
 	}
-	entry.Value = machine.Number(n + 1)
-	c.replace(i, &entry)
-	return c.Say(entry.Value)
+	entry.Value = machine.FormatNumber(n + 1)
+	c.putInFront(i, &entry)
+	return c.Reply(entry.Value)
 }
 
-// find returns the index of a key, -1 if there is none.
+// find returns the index of a key, or -1 if there is none.
 func (c *Cache) find(key []byte) int {
 	return slices.IndexFunc(c.Items, func(other item) bool { return other.Key == string(key) })
 }
 
-// drop removes the item at index i, and its deadline.
-func (c *Cache) drop(i int) {
-	c.Stop(c.Items[i].Lease)
-	c.replace(i, nil)
+func (c *Cache) removeWithDeadline(i int) {
+	c.CancelDeadline(c.Items[i].DeadlineID)
+	c.remove(i)
 }
 
-// replace removes the item at index i, unless i is negative. It puts the entry in front, unless that is nil. If the
-// cache is full, it evicts the least recently used item.
-func (c *Cache) replace(i int, entry *item) {
+func (c *Cache) remove(i int) {
+	c.unshareItems()
+	c.Items = slices.Delete(c.Items, i, i+1)
+}
+
+// unshareItems makes Items safe to write.
+func (c *Cache) unshareItems() {
 	if c.shared || c.Items == nil {
 		c.Items, c.shared = append(make([]item, 0, KeysMax), c.Items...), false
 	}
-	if entry == nil {
-		c.Items = slices.Delete(c.Items, i, i+1)
-		return
-	}
+}
+
+// putInFront makes entry the most recently used item. It replaces the item at index i, or is new if i is -1. If the
+// cache has no room for a new item, it evicts the least recently used one.
+func (c *Cache) putInFront(i int, entry *item) {
+	c.unshareItems()
 	if i < 0 && len(c.Items) < KeysMax {
 		i = len(c.Items)
 		c.Items = append(c.Items, item{})
 	} else if i < 0 {
 		i = KeysMax - 1
-		c.Stop(c.Items[i].Lease)
+		c.CancelDeadline(c.Items[i].DeadlineID)
 	}
 	copy(c.Items[1:i+1], c.Items[:i])
 	c.Items[0] = *entry
@@ -183,11 +188,11 @@ func (c *Cache) replace(i int, entry *item) {
 
 // Check returns an error if an invariant is broken.
 func (c *Cache) Check() error {
-	leases := 0
+	deadlines := 0
 	for i, entry := range c.Items {
-		if entry.Lease != 0 {
-			leases++
-			if !c.Has(entry.Lease, entry.Key) {
+		if entry.DeadlineID != 0 {
+			deadlines++
+			if !c.HasDeadline(entry.DeadlineID, entry.Key) {
 				return phrase.Errorf("{1} has no deadline", entry.Key)
 			}
 		}
@@ -195,7 +200,7 @@ func (c *Cache) Check() error {
 			return phrase.Errorf("{1} is there twice", entry.Key)
 		}
 	}
-	if leases != len(c.Live) || len(c.Items) > KeysMax {
+	if deadlines != len(c.Pending) || len(c.Items) > KeysMax {
 		return errors.New("there are deadlines without a key, or too many keys")
 	}
 	return nil

@@ -80,7 +80,7 @@ func TestLongestAndShortestTimes(t *testing.T) {
 		SET a 1 EX 3600 = ok
 		SET b 1 PX 1 = ok
 		SET c 1 EX 3601 = the seconds is too large: at most 3600`)
-	if d := m.Deadlines(0); len(d) != 2 || d[0].After != 3600*consensus.Second || d[1].After != consensus.Millisecond {
+	if d := m.Deadlines(0); len(d) != 2 || d[0].TTL != 3600*consensus.Second || d[1].TTL != consensus.Millisecond {
 		t.Errorf("the deadlines are %+v", d)
 	}
 }
@@ -90,7 +90,7 @@ func TestInspect(t *testing.T) {
 	machinetest.Expect(t, m, `
 SET a 1 EX 3 = ok
 SET b 2 = ok`)
-	machinetest.ExpectShown(t, m, `
+	machinetest.ExpectFields(t, m, `
 keys: b = 2
 keys: a = 1
 expiry: a@1 = 3000 ms`)
@@ -99,7 +99,7 @@ expiry: a@1 = 3000 ms`)
 // An own engine can pass any bytes to Load. To end a deadline without a key would panic.
 func TestLoadRefusesADeadlineWithoutKey(t *testing.T) {
 	var invented Cache
-	invented.Live = []consensus.Deadline{{ID: 1, Subject: "x"}}
+	invented.Pending = []consensus.Deadline{{ID: 1, Subject: "x"}}
 	if new(Cache).Load(invented.Save(nil)) {
 		t.Error("the state was loaded")
 	}

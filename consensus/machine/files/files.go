@@ -1,5 +1,5 @@
 // Package files is the master of a distributed file system modelled on GFS and HDFS. It keeps the
-// namespace, and says which server may order the writes to a chunk of a file. The data itself is
+// namespace, and decides which server may order the writes to a chunk of a file. The data itself is
 // on chunk servers outside of it.
 package files
 
@@ -31,28 +31,28 @@ func Type() consensus.MachineType {
 }
 
 var (
-	folder = consensus.ParamInfo{Name: "path", Example: "/logs", Max: PathMax, Description: "a path"}
-	file   = consensus.ParamInfo{Name: "path", Example: "/logs/web", Max: PathMax, Description: "a path"}
+	folderParam = consensus.ParamInfo{Name: "path", Example: "/logs", Max: PathMax, Description: "a path"}
+	fileParam   = consensus.ParamInfo{Name: "path", Example: "/logs/web", Max: PathMax, Description: "a path"}
 )
 
 var info = consensus.MachineInfo{
 	Name: "files", Title: "File system",
 	Description: "It keeps the names of files and their chunks, as the master of GFS does. A lease says which server may order the writes to a chunk. Each new lease has a higher version.",
 	Commands: []consensus.CommandInfo{
-		{Name: "mkdir", Params: []consensus.ParamInfo{folder}, Short: "+{path}/", Description: "Creates a folder.", Refuses: "a path that exists, or whose folder does not"},
-		{Name: "create", Params: []consensus.ParamInfo{file}, Short: "+{path}", Description: "Creates an empty file.", Refuses: "a path that exists, or whose folder does not"},
-		{Name: "append", Params: []consensus.ParamInfo{file}, Short: "{path}+chunk", Description: "Adds a chunk to a file and answers its name.", Refuses: "a folder, an unknown file, a file with 16 chunks"},
+		{Name: "mkdir", Params: []consensus.ParamInfo{folderParam}, Short: "+{path}/", Description: "Creates a folder.", Refusals: "a path that exists, or whose folder does not"},
+		{Name: "create", Params: []consensus.ParamInfo{fileParam}, Short: "+{path}", Description: "Creates an empty file.", Refusals: "a path that exists, or whose folder does not"},
+		{Name: "append", Params: []consensus.ParamInfo{fileParam}, Short: "{path}+chunk", Description: "Adds a chunk to a file and answers its name.", Refusals: "a folder, an unknown file, a file with 16 chunks"},
 		{
 			Name: "rename", Short: "{from}→{to}",
 			Params:      []consensus.ParamInfo{{Name: "from", Example: "/logs/web", Max: PathMax, Description: "a path"}, {Name: "to", Example: "/logs/old", Max: PathMax, Description: "the new path"}},
-			Description: "Moves a file, or a folder with everything in it.", Refuses: "an unknown path, a new path that exists",
+			Description: "Moves a file, or a folder with everything in it.", Refusals: "an unknown path, a new path that exists",
 		},
-		{Name: "delete", Params: []consensus.ParamInfo{file}, Short: "−{path}", Description: "Removes a file with its chunks, or an empty folder.", Refuses: "an unknown path, a folder that is not empty"},
-		{Name: "list", Params: []consensus.ParamInfo{folder}, Short: "{path}?", Reads: true, Description: "Answers what is in a folder, or the chunks of a file.", Refuses: "an unknown path"},
+		{Name: "delete", Params: []consensus.ParamInfo{fileParam}, Short: "−{path}", Description: "Removes a file with its chunks, or an empty folder.", Refusals: "an unknown path, a folder that is not empty"},
+		{Name: "list", Params: []consensus.ParamInfo{folderParam}, Short: "{path}?", ReadOnly: true, Description: "Answers what is in a folder, or the chunks of a file.", Refusals: "an unknown path"},
 		{
 			Name: "lease", Short: "{chunk}:{server}",
 			Params:      []consensus.ParamInfo{{Name: "chunk", Example: "chunk-1", Max: NameMax, Description: "a chunk"}, {Name: "server", Example: "s1", Max: NameMax, Description: "a server"}},
-			Description: "Makes the server the primary of the chunk for 2 seconds and answers the version. Asking again in time renews the lease.", Refuses: "an unknown chunk, a chunk that another server has",
+			Description: "Makes the server the primary of the chunk for 2 seconds and answers the version. Asking again in time renews the lease.", Refusals: "an unknown chunk, a chunk that another server has",
 		},
 		machine.Expire,
 	},
@@ -61,13 +61,13 @@ var info = consensus.MachineInfo{
 		{Name: "chunks", Description: "the version of each chunk, and its primary"},
 		{Name: "expiry", Description: "the leases, with their time to live"},
 	},
-	Own: []string{"create /{name}", "append /{name}"},
+	MemberWrites: []string{"create /{name}", "append /{name}"},
 	Load: []string{
 		"create /{a|b|c|d}", "append /{a|b}", "rename /c /d", "delete /{c|d}", "list /", "list /{a|b}",
 		"lease chunk-{1|2|3|4} {client}", "lease chunk-{1|2|3|4} {client}",
 	},
 	Service: consensus.ServiceInfo{
-		Name: "chunk server", Grant: "lease", Word: "version", What: "chunk", Who: "server",
+		Name: "chunk server", GrantCommand: "lease", TokenWord: "version", ResourceParam: "chunk", HolderParam: "server",
 		Description: "The chunk server is outside the cluster and has the data. The primary of a chunk writes to it when it gets the lease, and when it wakes up and believes that it is still the primary. Each write carries the version of the chunk.",
 	},
 }
@@ -76,166 +76,166 @@ var info = consensus.MachineInfo{
 type Files struct {
 	machine.Answer
 	machine.Leases
-	Entries   machine.Table[*entry] // by path
-	Chunks    machine.Table[*chunk]
-	LastChunk int64 // the number of the last chunk
+	Entries         machine.Table[*entry] // by path
+	Chunks          machine.Table[*chunk]
+	LastChunkNumber int64
 }
 
 // entry is a file or folder. Chunks is shared with clones and never changed in place.
 type entry struct {
-	Folder bool
-	Chunks []string
+	IsFolder bool
+	Chunks   []string
 }
 
 // chunk is a piece of a file. Its primary is the server that holds the lease and orders the writes.
 type chunk struct {
-	Version int64
-	Primary string
-	Lease   uint32 // the ID of the lease's deadline; 0 if there is no primary
+	Version    int64
+	Primary    string
+	DeadlineID uint32 // of the lease; 0 if there is no primary
 }
 
 // Apply carries out one command.
 func (f *Files) Apply(command []byte) []byte {
 	var c machine.Command
 	if problem := c.Parse(&info, command); problem != "" {
-		return f.Say(problem)
+		return f.Reply(problem)
 	}
 	switch c.Name {
 	case "lease":
-		return f.lease(c.Words[0], string(c.Words[1]))
+		return f.grantLease(c.Words[0], string(c.Words[1]))
 	case "expire":
-		ended, problem := f.End(c.Words[0])
+		expired, problem := f.ExpireDeadline(c.Words[0])
 		if problem != "" {
-			return f.Say(problem)
+			return f.Reply(problem)
 		}
-		state := machine.Edit(&f.Chunks, []byte(ended.Subject))
-		state.Primary, state.Lease = "", 0
-		return f.Say(machine.OK)
+		state := machine.Edit(&f.Chunks, []byte(expired.Subject))
+		state.Primary, state.DeadlineID = "", 0
+		return f.Reply(machine.OK)
 	}
 	path := string(c.Words[0])
 	if path == "/" && c.Name == "list" {
 		return f.list(path)
 	}
-	if problem := whyInvalid(path); problem != "" {
-		return f.Say(problem)
+	if problem := whyInvalidPath(path); problem != "" {
+		return f.Reply(problem)
 	}
-	at, found := f.Entries.Find(c.Words[0])
+	rowIndex, found := f.Entries.Find(c.Words[0])
 	switch {
 	case c.Name == "mkdir" || c.Name == "create":
 		return f.create(path, c.Name == "mkdir")
 	case !found:
-		return f.Say("there is no ", path)
+		return f.Reply("there is no ", path)
 	case c.Name == "rename":
 		return f.rename(path, string(c.Words[1]))
-	case c.Name == "list" && f.Entries.Rows[at].Value.Folder:
+	case c.Name == "list" && f.Entries.Rows[rowIndex].Value.IsFolder:
 		return f.list(path + "/")
 	case c.Name == "list":
-		return f.Say(joinNames(f.Entries.Rows[at].Value.Chunks))
+		return f.Reply(joinNames(f.Entries.Rows[rowIndex].Value.Chunks))
 	case c.Name == "append":
-		return f.appendChunk(at)
+		return f.appendChunk(rowIndex)
 	}
-	return f.delete(at)
+	return f.delete(rowIndex)
 }
 
 // delete removes the file or the empty folder in a row of Entries.
-func (f *Files) delete(at int) []byte {
-	path := f.Entries.Rows[at].Key
-	if f.hasPrefix(path + "/") {
-		return f.Say(path, " is not empty")
+func (f *Files) delete(rowIndex int) []byte {
+	path := f.Entries.Rows[rowIndex].Key
+	if f.hasPathWithPrefix(path + "/") {
+		return f.Reply(path, " is not empty")
 	}
-	for _, name := range f.Entries.Rows[at].Value.Chunks {
+	for _, name := range f.Entries.Rows[rowIndex].Value.Chunks {
 		i, _ := f.Chunks.Find([]byte(name))
-		f.Stop(f.Chunks.Rows[i].Value.Lease)
-		f.Chunks.Delete(i)
+		f.CancelDeadline(f.Chunks.Rows[i].Value.DeadlineID)
+		f.Chunks.DeleteRow(i)
 	}
-	f.Entries.Delete(at)
-	return f.Say(machine.OK)
+	f.Entries.DeleteRow(rowIndex)
+	return f.Reply(machine.OK)
 }
 
 // create adds a file or folder.
-func (f *Files) create(path string, folder bool) []byte {
+func (f *Files) create(path string, isFolder bool) []byte {
 	if problem := f.whyCannotCreate(path); problem != "" {
-		return f.Say(problem)
+		return f.Reply(problem)
 	}
 	if len(f.Entries.Rows) == FilesMax {
-		return f.Say("there are too many files: at most ", machine.Number(FilesMax))
+		return f.Reply("there are too many files: at most ", machine.FormatNumber(FilesMax))
 	}
-	machine.Edit(&f.Entries, []byte(path)).Folder = folder
-	return f.Say(machine.OK)
+	machine.Edit(&f.Entries, []byte(path)).IsFolder = isFolder
+	return f.Reply(machine.OK)
 }
 
 // appendChunk adds a chunk to the file in a row of Entries.
-func (f *Files) appendChunk(at int) []byte {
-	row := f.Entries.Rows[at]
+func (f *Files) appendChunk(rowIndex int) []byte {
+	row := f.Entries.Rows[rowIndex]
 	switch {
-	case row.Value.Folder:
-		return f.Say(row.Key, " is a folder")
+	case row.Value.IsFolder:
+		return f.Reply(row.Key, " is a folder")
 	case len(row.Value.Chunks) == ChunksMax:
-		return f.Say(row.Key, " is full: it has ", machine.Number(ChunksMax), " chunks")
+		return f.Reply(row.Key, " is full: it has ", machine.FormatNumber(ChunksMax), " chunks")
 	}
-	f.LastChunk++
-	name := "chunk-" + machine.Number(f.LastChunk)
+	f.LastChunkNumber++
+	name := "chunk-" + machine.FormatNumber(f.LastChunkNumber)
 	machine.Edit(&f.Chunks, []byte(name))
 	e := machine.Edit(&f.Entries, []byte(row.Key))
 	e.Chunks = append(slices.Clip(e.Chunks), name)
-	return f.Say(name)
+	return f.Reply(name)
 }
 
 // rename moves a file, or a folder with everything in it.
 func (f *Files) rename(from, to string) []byte {
-	if problem := whyInvalid(to); problem != "" {
-		return f.Say(problem)
+	if problem := whyInvalidPath(to); problem != "" {
+		return f.Reply(problem)
 	}
 	if strings.HasPrefix(to, from+"/") {
-		return f.Say("a folder cannot move into itself")
+		return f.Reply("a folder cannot move into itself")
 	}
 	if problem := f.whyCannotCreate(to); problem != "" {
-		return f.Say(problem)
+		return f.Reply(problem)
 	}
 	first, _ := f.Entries.Find([]byte(from + "/"))
-	end, _ := f.Entries.Find([]byte(from + "0")) // the character after the slash
+	end, _ := f.Entries.Find([]byte(from + "0")) // '0' follows '/' in ASCII, so this is the end of the folder
 	inside := append([]machine.Row[*entry](nil), f.Entries.Rows[first:end]...)
 	for i := range inside {
 		if inside[i].Key = to + inside[i].Key[len(from):]; len(inside[i].Key) > PathMax {
-			return f.Say("a path would become too long: at most ", machine.Number(PathMax), " bytes")
+			return f.Reply("a path would become too long: at most ", machine.FormatNumber(PathMax), " bytes")
 		}
 	}
-	f.Entries.Move(first, end, inside) // row by row, a large folder would take milliseconds
+	f.Entries.ReplaceRows(first, end, inside) // as one block: moving single rows takes milliseconds for a large folder
 	i, _ := f.Entries.Find([]byte(from))
 	moved := f.Entries.Rows[i].Value
-	f.Entries.Delete(i)
+	f.Entries.DeleteRow(i)
 	f.Entries.Put([]byte(to), moved)
-	return f.Say(machine.OK)
+	return f.Reply(machine.OK)
 }
 
-// lease makes a server the primary of a chunk. A new primary gets a new version, so a chunk server can detect writes of
-// the old one.
-func (f *Files) lease(name []byte, server string) []byte {
+// grantLease makes a server the primary of a chunk. A new primary gets a new version, so a chunk server can detect
+// writes of the old primary.
+func (f *Files) grantLease(name []byte, server string) []byte {
 	state := f.Chunks.Get(name)
 	switch {
 	case state == nil:
-		return f.Say("there is no chunk ", string(name))
-	case state.Lease != 0 && state.Primary != server:
-		return f.Say(state.Primary, " has the lease, with version ", machine.Number(state.Version))
+		return f.Reply("there is no chunk ", string(name))
+	case state.DeadlineID != 0 && state.Primary != server:
+		return f.Reply(state.Primary, " has the lease, with version ", machine.FormatNumber(state.Version))
 	}
 	state = machine.Edit(&f.Chunks, name)
-	if state.Lease == 0 {
+	if state.DeadlineID == 0 {
 		state.Version++
 	}
-	f.Stop(state.Lease)
-	state.Primary, state.Lease = server, f.Start(string(name), LeaseTime)
-	return f.Say("version ", machine.Number(state.Version))
+	f.CancelDeadline(state.DeadlineID)
+	state.Primary, state.DeadlineID = server, f.AddDeadline(string(name), LeaseTime)
+	return f.Reply("version ", machine.FormatNumber(state.Version))
 }
 
-// list answers the names right below a prefix.
+// list answers with the names in a folder. The prefix is its path with a final slash.
 func (f *Files) list(prefix string) []byte {
 	var names []string
 	for _, row := range f.Entries.Rows {
-		if name, below := strings.CutPrefix(row.Key, prefix); below && !strings.Contains(name, "/") {
+		if name, hasPrefix := strings.CutPrefix(row.Key, prefix); hasPrefix && !strings.Contains(name, "/") {
 			names = append(names, name)
 		}
 	}
-	return f.Say(joinNames(names))
+	return f.Reply(joinNames(names))
 }
 
 func joinNames(names []string) string {
@@ -245,13 +245,12 @@ func joinNames(names []string) string {
 	return strings.Join(names, " ")
 }
 
-// hasPrefix reports whether the path of any entry begins with prefix.
-func (f *Files) hasPrefix(prefix string) bool {
+func (f *Files) hasPathWithPrefix(prefix string) bool {
 	i, _ := f.Entries.Find([]byte(prefix))
 	return i < len(f.Entries.Rows) && strings.HasPrefix(f.Entries.Rows[i].Key, prefix)
 }
 
-// whyCannotCreate says why no file can be created at a path, or returns "".
+// whyCannotCreate returns why no file can be created at a path, or "".
 func (f *Files) whyCannotCreate(path string) string {
 	if f.Entries.Get([]byte(path)) != nil {
 		return path + " exists already"
@@ -266,11 +265,11 @@ func (f *Files) whyCannotCreate(path string) string {
 func (f *Files) folderOf(path string) (folder string, exists bool) {
 	folder = path[:max(strings.LastIndexByte(path, '/'), 0)]
 	e := f.Entries.Get([]byte(folder))
-	return folder, folder == "" || e != nil && e.Folder
+	return folder, folder == "" || e != nil && e.IsFolder
 }
 
-// whyInvalid says why a path is malformed, or returns "".
-func whyInvalid(path string) string {
+// whyInvalidPath returns why a path is malformed, or "".
+func whyInvalidPath(path string) string {
 	if !strings.HasPrefix(path, "/") || strings.HasSuffix(path, "/") || strings.Contains(path, "//") {
 		return "a path is written /folder/name"
 	}
@@ -281,27 +280,27 @@ func whyInvalid(path string) string {
 func (f *Files) Check() error {
 	chunks, leases := 0, 0
 	for _, row := range f.Entries.Rows {
-		if _, exists := f.folderOf(row.Key); !exists || whyInvalid(row.Key) != "" {
+		if _, exists := f.folderOf(row.Key); !exists || whyInvalidPath(row.Key) != "" {
 			return phrase.Errorf("{1} is in no folder", row.Key)
 		}
 		for _, name := range row.Value.Chunks {
 			chunks++
-			if row.Value.Folder || f.Chunks.Get([]byte(name)) == nil {
+			if row.Value.IsFolder || f.Chunks.Get([]byte(name)) == nil {
 				return phrase.Errorf("{1} lacks a chunk", row.Key)
 			}
 		}
 	}
 	for _, row := range f.Chunks.Rows {
 		state := row.Value
-		if state.Lease == 0 {
+		if state.DeadlineID == 0 {
 			continue
 		}
 		leases++
-		if !f.Has(state.Lease, row.Key) || state.Version == 0 {
+		if !f.HasDeadline(state.DeadlineID, row.Key) || state.Version == 0 {
 			return phrase.Errorf("{1} has a lease without an end", row.Key)
 		}
 	}
-	if chunks != len(f.Chunks.Rows) || leases != len(f.Live) {
+	if chunks != len(f.Chunks.Rows) || leases != len(f.Pending) {
 		return errors.New("there are chunks without a file, or deadlines without a lease")
 	}
 	return nil
@@ -309,7 +308,7 @@ func (f *Files) Check() error {
 
 // Clone returns an independent copy.
 func (f *Files) Clone() consensus.Machine {
-	return &Files{Leases: f.Leases.Share(), Entries: f.Entries.Share(), Chunks: f.Chunks.Share(), LastChunk: f.LastChunk}
+	return &Files{Leases: f.Leases.Share(), Entries: f.Entries.Share(), Chunks: f.Chunks.Share(), LastChunkNumber: f.LastChunkNumber}
 }
 
 // Save appends the state to data.
@@ -322,7 +321,7 @@ func (f *Files) Load(data []byte) bool { return machine.Load(data, f) }
 func (f *Files) Inspect() []consensus.Field {
 	fields := consensus.FieldList{Group: "files"}
 	for _, row := range f.Entries.Rows {
-		if row.Value.Folder {
+		if row.Value.IsFolder {
 			fields.AddText(row.Key+"/", "folder")
 		} else {
 			fields.AddText(row.Key, joinNames(row.Value.Chunks))
@@ -330,8 +329,8 @@ func (f *Files) Inspect() []consensus.Field {
 	}
 	fields.Group = "chunks"
 	for _, row := range f.Chunks.Rows {
-		text := "version " + machine.Number(row.Value.Version)
-		if row.Value.Lease != 0 {
+		text := "version " + machine.FormatNumber(row.Value.Version)
+		if row.Value.DeadlineID != 0 {
 			text += ", primary " + row.Value.Primary
 		}
 		fields.AddText(row.Key, text)

@@ -108,7 +108,7 @@ create /a/b = ok
 append /a/b = chunk-1
 append /a/b = chunk-2
 lease chunk-2 s1 = version 1`)
-	machinetest.ExpectShown(t, m, `
+	machinetest.ExpectFields(t, m, `
 files: /a/ = folder
 files: /a/b = chunk-1 chunk-2
 chunks: chunk-1 = version 0

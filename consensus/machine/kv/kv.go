@@ -32,9 +32,10 @@ func Type() consensus.MachineType {
 }
 
 var (
-	key     = consensus.ParamInfo{Name: "key", Example: "x", Max: KeyMax, Description: "a key"}
-	value   = consensus.ParamInfo{Name: "value", Example: "1", Max: ValueMax, Description: "a value"}
-	someKey = consensus.ParamInfo{Name: "key", Example: "x", Description: "a key"} // without a limit: a key that is too long is simply not found
+	keyParam   = consensus.ParamInfo{Name: "key", Example: "x", Max: KeyMax, Description: "a key"}
+	valueParam = consensus.ParamInfo{Name: "value", Example: "1", Max: ValueMax, Description: "a value"}
+	// lookupKeyParam has no limit: a key that is too long is simply not found.
+	lookupKeyParam = consensus.ParamInfo{Name: "key", Example: "x", Description: "a key"}
 )
 
 var info = consensus.MachineInfo{
@@ -42,30 +43,30 @@ var info = consensus.MachineInfo{
 	Description: "It stores a value under each key. Kubernetes keeps its whole state in such a store, etcd.",
 	Commands: []consensus.CommandInfo{
 		{
-			Name: "set", Params: []consensus.ParamInfo{key, value}, Short: "{key}={value}", Part: "{key}",
-			Description: "Stores the value under the key.", Refuses: "a key or value that is too long, a new key when the store is full",
+			Name: "set", Params: []consensus.ParamInfo{keyParam, valueParam}, Short: "{key}={value}", Part: "{key}",
+			Description: "Stores the value under the key.", Refusals: "a key or value that is too long, a new key when the store is full",
 		},
 		{
-			Name: "get", Params: []consensus.ParamInfo{someKey}, Short: "{key}?", Part: "{key}", Reads: true,
-			Description: "Answers the value of the key.", Refuses: "an unknown key",
+			Name: "get", Params: []consensus.ParamInfo{lookupKeyParam}, Short: "{key}?", Part: "{key}", ReadOnly: true,
+			Description: "Answers the value of the key.", Refusals: "an unknown key",
 		},
 		{
-			Name: "delete", Params: []consensus.ParamInfo{someKey}, Short: "−{key}", Part: "{key}",
-			Description: "Removes the key.", Refuses: "an unknown key",
+			Name: "delete", Params: []consensus.ParamInfo{lookupKeyParam}, Short: "−{key}", Part: "{key}",
+			Description: "Removes the key.", Refusals: "an unknown key",
 		},
 		{
 			Name: "cas", Short: "{key}:{old}→{new}", Part: "{key}",
 			Params: []consensus.ParamInfo{
-				someKey,
+				lookupKeyParam,
 				{Name: "old", Example: "1", Description: "the value expected"},
 				{Name: "new", Example: "2", Description: "the value wanted"},
 			},
-			Description: "Compare and swap: stores the new value if the key has the old one.", Refuses: "an unknown key, a key with another value",
+			Description: "Compare and swap: stores the new value if the key has the old one.", Refusals: "an unknown key, a key with another value",
 		},
 	},
-	Groups: []consensus.GroupInfo{{Description: "each key with its value"}},
-	Own:    []string{"set {name} {n}"},
-	Load:   []string{"get {a|b|c|d}", "set {a|b|c|d} {n}", "set {a|b|c|d} {n}"},
+	Groups:       []consensus.GroupInfo{{Description: "each key with its value"}},
+	MemberWrites: []string{"set {name} {n}"},
+	Load:         []string{"get {a|b|c|d}", "set {a|b|c|d} {n}", "set {a|b|c|d} {n}"},
 }
 
 // KV is a key-value machine. Keys and values are words: UTF-8 without spaces. The zero value is an
@@ -79,32 +80,32 @@ type KV struct {
 func (kv *KV) Apply(command []byte) []byte {
 	var c machine.Command
 	if problem := c.Parse(&info, command); problem != "" {
-		return kv.Say(problem)
+		return kv.Reply(problem)
 	}
 	key := c.Words[0]
 	i, found := kv.Pairs.Find(key)
 	switch {
 	case c.Name == "set" && !found && len(kv.Pairs.Rows) == KeysMax:
-		return kv.Say("the store is full: it holds ", machine.Number(KeysMax), " keys")
+		return kv.Reply("the store is full: it holds ", machine.FormatNumber(KeysMax), " keys")
 	case c.Name == "set":
 		kv.Pairs.Put(key, string(c.Words[1]))
-		return kv.Say(OK)
-	case c.Name == "cas" && whyInvalid(c.Words[2]) != "":
-		return kv.Say(whyInvalid(c.Words[2]))
+		return kv.Reply(OK)
+	case c.Name == "cas" && whyInvalidValue(c.Words[2]) != "":
+		return kv.Reply(whyInvalidValue(c.Words[2]))
 	case !found:
-		return kv.Say(NoKey)
+		return kv.Reply(NoKey)
 	case c.Name == "get":
-		return kv.Say(kv.Pairs.Rows[i].Value)
+		return kv.Reply(kv.Pairs.Rows[i].Value)
 	case c.Name == "delete":
-		kv.Pairs.Delete(i)
-		return kv.Say(OK)
+		kv.Pairs.DeleteRow(i)
+		return kv.Reply(OK)
 	}
 	// The command is cas.
 	if old := kv.Pairs.Rows[i].Value; old != string(c.Words[1]) {
-		return kv.Say("not swapped: the value is ", old)
+		return kv.Reply("not swapped: the value is ", old)
 	}
 	kv.Pairs.Put(key, string(c.Words[2]))
-	return kv.Say(OK)
+	return kv.Reply(OK)
 }
 
 // Clone returns an independent copy. The two share the contents until one of them writes.
@@ -119,14 +120,14 @@ func (kv *KV) Load(data []byte) bool { return machine.Load(data, kv) }
 // Inspect returns a field for each key, ascending by key.
 func (kv *KV) Inspect() []consensus.Field {
 	fields := make([]consensus.Field, len(kv.Pairs.Rows))
-	for i, p := range kv.Pairs.Rows {
-		fields[i] = consensus.Field{Name: p.Key, Value: p.Value}
+	for i, pair := range kv.Pairs.Rows {
+		fields[i] = consensus.Field{Name: pair.Key, Value: pair.Value}
 	}
 	return fields
 }
 
-// whyInvalid says what is wrong with a value to be set, if anything.
-func whyInvalid(value []byte) string {
+// whyInvalidValue returns why a value cannot be stored, or "".
+func whyInvalidValue(value []byte) string {
 	if len(value) > ValueMax {
 		return "the value is too long: at most " + strconv.Itoa(ValueMax) + " bytes"
 	}

@@ -22,8 +22,8 @@ const (
 	NodesMax    = 4096
 	// DefaultTimeout is how long a session lasts if the command names no time.
 	DefaultTimeout = 2 * consensus.Second
-	// millisecondsMax is the longest time of a session in milliseconds.
-	millisecondsMax = 3600_000
+	// timeoutMillisecondsMax is the longest timeout of a session.
+	timeoutMillisecondsMax = 3600_000
 	// sequenceZeros pads the number at the end of the name of a sequential node.
 	sequenceZeros = "0000000000"
 )
@@ -34,8 +34,8 @@ func Type() consensus.MachineType {
 }
 
 var (
-	session = consensus.ParamInfo{Name: "session", Example: "worker-1", Max: NameMax, Description: "a session"}
-	name    = consensus.ParamInfo{Name: "name", Example: "printer", Max: NameMax, Description: "a name"}
+	sessionParam = consensus.ParamInfo{Name: "session", Example: "worker-1", Max: NameMax, Description: "a session"}
+	nameParam    = consensus.ParamInfo{Name: "name", Example: "printer", Max: NameMax, Description: "a name"}
 )
 
 var info = consensus.MachineInfo{
@@ -44,31 +44,31 @@ var info = consensus.MachineInfo{
 	Commands: []consensus.CommandInfo{
 		{
 			Name: "session", Short: "{session} lives",
-			Params:      []consensus.ParamInfo{session, {Name: "milliseconds", Word: "for", Kind: consensus.ParamNumber, Max: millisecondsMax, Description: "how long, in milliseconds"}},
-			Description: "Starts or renews a session. It lasts for 2 seconds, or for as long as you say.", Refuses: "a time of 0, too many sessions",
+			Params:      []consensus.ParamInfo{sessionParam, {Name: "milliseconds", Keyword: "for", Kind: consensus.ParamNumber, Max: timeoutMillisecondsMax, Description: "how long, in milliseconds"}},
+			Description: "Starts or renews a session. It lasts for 2 seconds, or for as long as you say.", Refusals: "a time of 0, too many sessions",
 		},
 		{
-			Name: "lock", Params: []consensus.ParamInfo{name, session}, Short: "{name}:{session}",
-			Description: "Takes a lock and answers its fencing token. Tokens grow, so storage can refuse the older one.", Refuses: "a lock that another session holds, a session that is over",
+			Name: "lock", Params: []consensus.ParamInfo{nameParam, sessionParam}, Short: "{name}:{session}",
+			Description: "Takes a lock and answers its fencing token. Tokens grow, so storage can refuse the older one.", Refusals: "a lock that another session holds, a session that is over",
 		},
 		{
-			Name: "unlock", Params: []consensus.ParamInfo{name, session}, Short: "{name}:free",
-			Description: "Releases a lock.", Refuses: "a lock that the session does not hold",
+			Name: "unlock", Params: []consensus.ParamInfo{nameParam, sessionParam}, Short: "{name}:free",
+			Description: "Releases a lock.", Refusals: "a lock that the session does not hold",
 		},
 		{
 			Name: "create", Short: "{name}={value}",
 			Params: []consensus.ParamInfo{
 				{Name: "name", Example: "task-", Max: NameMax - int64(len(sequenceZeros)), Description: "a name"}, {Name: "value", Example: "build", Max: ValueMax, Description: "a value"},
-				{Name: "session", Word: "ephemeral", Max: NameMax, Description: "it ends with this session"},
-				{Name: "numbered", Word: "sequential", Kind: consensus.ParamFlag, Example: "yes", Description: "add a number to the name"},
+				{Name: "session", Keyword: "ephemeral", Max: NameMax, Description: "it ends with this session"},
+				{Name: "numbered", Keyword: "sequential", Kind: consensus.ParamFlag, Example: "yes", Description: "add a number to the name"},
 			},
-			Description: "Creates a node and answers its name. An ephemeral one ends with its session; a sequential one gets a number at the end of its name.", Refuses: "a name that is taken",
+			Description: "Creates a node and answers its name. An ephemeral one ends with its session; a sequential one gets a number at the end of its name.", Refusals: "a name that is taken",
 		},
-		{Name: "get", Params: []consensus.ParamInfo{name}, Short: "{name}?", Reads: true, Description: "Answers the value of a node, or who holds the lock and with which token.", Refuses: "an unknown name"},
-		{Name: "delete", Params: []consensus.ParamInfo{name}, Short: "−{name}", Description: "Removes a node.", Refuses: "an unknown name, a lock"},
+		{Name: "get", Params: []consensus.ParamInfo{nameParam}, Short: "{name}?", ReadOnly: true, Description: "Answers the value of a node, or who holds the lock and with which token.", Refusals: "an unknown name"},
+		{Name: "delete", Params: []consensus.ParamInfo{nameParam}, Short: "−{name}", Description: "Removes a node.", Refusals: "an unknown name, a lock"},
 		{
-			Name: "watch", Params: []consensus.ParamInfo{name, session}, Short: "{session}?{name}",
-			Description: "Tells a session when a node or lock is freed. The answer to its next renewal says so, once.", Refuses: "an unknown name, a session that is over",
+			Name: "watch", Params: []consensus.ParamInfo{nameParam, sessionParam}, Short: "{session}?{name}",
+			Description: "Tells a session when a node or lock is freed. The answer to its next renewal says so, once.", Refusals: "an unknown name, a session that is over",
 		},
 		machine.Expire,
 	},
@@ -77,10 +77,10 @@ var info = consensus.MachineInfo{
 		{Name: "locks", Description: "who holds each lock, and its fencing token"},
 		{Name: "expiry", Description: "the sessions, with their time to live"},
 	},
-	Own:  []string{"session {name} for 60000", "lock {name} {name}"},
-	Load: []string{"session {client} for {500|2000}", "lock {printer|disk} {client}", "unlock {printer|disk} {client}", "session {client} for 1000", "get {printer|disk}"},
+	MemberWrites: []string{"session {name} for 60000", "lock {name} {name}"},
+	Load:         []string{"session {client} for {500|2000}", "lock {printer|disk} {client}", "unlock {printer|disk} {client}", "session {client} for 1000", "get {printer|disk}"},
 	Service: consensus.ServiceInfo{
-		Name: "storage", Grant: "lock", Word: "token", End: "unlock", What: "name", Who: "session",
+		Name: "storage", GrantCommand: "lock", TokenWord: "token", ReleaseCommand: "unlock", ResourceParam: "name", HolderParam: "session",
 		Description: "The storage is outside the cluster, and the lock protects it. A client writes to it when it gets the lock, and when it wakes up and believes that it still has the lock. Each write carries the fencing token.",
 	},
 }
@@ -89,218 +89,228 @@ var info = consensus.MachineInfo{
 type Lock struct {
 	machine.Answer
 	machine.Leases
-	Sessions machine.Table[*uint32] // the ID of each session's deadline, by name
-	Nodes    machine.Table[*node]
-	Watches  machine.Table[*uint32] // by "SESSION NAME": freed after the node was removed, otherwise 0
-	Token    int64                  // the last number given to a lock or a sequential node
+	Sessions  machine.Table[*uint32] // the ID of each session's deadline, by name
+	Nodes     machine.Table[*node]
+	Watches   machine.Table[*uint32] // by "SESSION NAME": watchPending or watchTriggered
+	LastToken int64                  // the last number given to a lock or a sequential node
 }
 
 // node is a named value or a lock.
 type node struct {
 	Value   string
-	Session string // the session with which it ends; "": there is none
+	Session string // the node is removed when this session ends; "" for a permanent node
 	Token   int64  // the fencing token of a lock; 0: the node is not a lock
 }
 
-// freed is the value of a watch whose node was removed.
-const freed = 1
+func (n *node) isLock() bool { return n.Token > 0 }
+
+// The states of a watch.
+const (
+	watchPending   = 0
+	watchTriggered = 1 // the node was removed, and the session has not been notified yet
+)
 
 // Apply carries out one command.
 func (l *Lock) Apply(command []byte) []byte {
 	var c machine.Command
 	if problem := c.Parse(&info, command); problem != "" {
-		return l.Say(problem)
+		return l.Reply(problem)
 	}
 	switch c.Name {
 	case "session":
 		return l.renewSession(&c)
 	case "lock":
-		return l.lock(c.Words[0], c.Words[1])
+		return l.acquireLock(c.Words[0], c.Words[1])
 	case "create":
 		return l.create(&c)
 	case "expire":
-		ended, problem := l.End(c.Words[0])
+		expired, problem := l.ExpireDeadline(c.Words[0])
 		if problem != "" {
-			return l.Say(problem)
+			return l.Reply(problem)
 		}
-		l.endSession(ended.Subject)
-		return l.Say(machine.OK)
+		l.endSession(expired.Subject)
+		return l.Reply(machine.OK)
 	}
 	i, found := l.Nodes.Find(c.Words[0])
 	if !found {
-		return l.Say("there is no ", string(c.Words[0]))
+		return l.Reply("there is no ", string(c.Words[0]))
 	}
 	n := l.Nodes.Rows[i].Value
 	switch {
 	case c.Name == "watch":
-		return l.watch(c.Words[0], c.Words[1])
-	case c.Name == "get" && n.Token > 0:
-		return l.Say(describeHolder(n))
+		return l.addWatch(c.Words[0], c.Words[1])
+	case c.Name == "get" && n.isLock():
+		return l.Reply(describeHolder(n))
 	case c.Name == "get":
-		return l.Say(n.Value)
-	case c.Name == "delete" && n.Token > 0:
-		return l.Say(string(c.Words[0]), " is a lock: say unlock")
+		return l.Reply(n.Value)
+	case c.Name == "delete" && n.isLock():
+		return l.Reply(string(c.Words[0]), " is a lock: say unlock")
 	case c.Name == "unlock" && (n.Token == 0 || n.Session != string(c.Words[1])):
-		return l.Say(string(c.Words[1]), " does not hold ", string(c.Words[0]))
+		return l.Reply(string(c.Words[1]), " does not hold ", string(c.Words[0]))
 	}
-	l.Nodes.Delete(i)
-	l.freeWatches()
-	return l.Say(machine.OK)
+	l.Nodes.DeleteRow(i) // The command is delete or unlock.
+	l.triggerWatches()
+	return l.Reply(machine.OK)
 }
 
-// freeWatches marks the watches of the nodes and locks that were removed.
-func (l *Lock) freeWatches() {
+// triggerWatches marks the watches of the nodes and locks that were removed.
+func (l *Lock) triggerWatches() {
 	for _, row := range l.Watches.Rows {
-		if _, name, _ := strings.Cut(row.Key, " "); *row.Value != freed && l.Nodes.Get([]byte(name)) == nil {
-			*machine.Edit(&l.Watches, []byte(row.Key)) = freed
+		if _, name, _ := strings.Cut(row.Key, " "); *row.Value != watchTriggered && l.Nodes.Get([]byte(name)) == nil {
+			*machine.Edit(&l.Watches, []byte(row.Key)) = watchTriggered
 		}
 	}
 }
 
-// watch makes the next renewal of a session report that a node was freed.
-func (l *Lock) watch(name, session []byte) []byte {
+// addWatch makes the next renewal of a session report that a node was freed.
+func (l *Lock) addWatch(name, session []byte) []byte {
 	switch {
 	case l.Sessions.Get(session) == nil:
-		return l.refuseSession(session)
+		return l.refuseUnknownSession(session)
 	case len(l.Watches.Rows) == NodesMax:
-		return l.Say("there are too many watches: at most ", machine.Number(NodesMax))
+		return l.Reply("there are too many watches: at most ", machine.FormatNumber(NodesMax))
 	}
-	*machine.Edit(&l.Watches, []byte(string(session)+" "+string(name))) = 0
-	return l.Say(machine.OK)
+	*machine.Edit(&l.Watches, []byte(string(session)+" "+string(name))) = watchPending
+	return l.Reply(machine.OK)
 }
 
-// unwatch removes the watches of a session, or only those whose nodes were removed. It returns a text with their names:
-// ", printer was freed".
-func (l *Lock) unwatch(session string, all bool) string {
+// Values for the parameter all of removeWatches.
+const allWatches, onlyTriggered = true, false
+
+// removeWatches removes all watches of a session, or only the triggered ones. It returns a notice with the names of
+// their nodes: ", printer was freed".
+func (l *Lock) removeWatches(session string, all bool) string {
 	var notice []byte
-	var kept []machine.Row[*uint32]
+	var remaining []machine.Row[*uint32]
 	first, _ := l.Watches.Find([]byte(session + " "))
-	end, _ := l.Watches.Find([]byte(session + "!")) // the character after the space
+	end, _ := l.Watches.Find([]byte(session + "!")) // '!' follows ' ' in ASCII, so this is the end of the session's rows
 	for _, row := range l.Watches.Rows[first:end] {
-		if all || *row.Value == freed {
+		if all || *row.Value == watchTriggered {
 			notice = append(notice, ", "+row.Key[len(session)+1:]+" was freed"...)
 		} else {
-			kept = append(kept, row)
+			remaining = append(remaining, row)
 		}
 	}
 	if notice != nil {
-		l.Watches.Move(first, end, kept)
+		l.Watches.ReplaceRows(first, end, remaining)
 	}
 	return string(notice)
 }
 
 // renewSession starts a session, or gives it a new deadline. The answer names the watched nodes that were freed.
 func (l *Lock) renewSession(c *machine.Command) []byte {
-	session, after := c.Words[0], DefaultTimeout
+	session, timeout := c.Words[0], DefaultTimeout
 	if c.Words[1] != nil {
-		after = consensus.Duration(c.Numbers[1]) * consensus.Millisecond
+		timeout = consensus.Duration(c.Numbers[1]) * consensus.Millisecond
 	}
-	old := l.Sessions.Get(session)
+	oldDeadline := l.Sessions.Get(session)
 	switch {
-	case after == 0:
-		return l.Say("a session must last for at least 1 ms")
-	case old == nil && len(l.Sessions.Rows) == SessionsMax:
-		return l.Say("there are too many sessions: at most ", machine.Number(SessionsMax))
-	case old != nil:
-		l.Stop(*old)
+	case timeout == 0:
+		return l.Reply("a session must last for at least 1 ms")
+	case oldDeadline == nil && len(l.Sessions.Rows) == SessionsMax:
+		return l.Reply("there are too many sessions: at most ", machine.FormatNumber(SessionsMax))
+	case oldDeadline != nil:
+		l.CancelDeadline(*oldDeadline)
 	}
-	*machine.Edit(&l.Sessions, session) = l.Start(string(session), after)
-	return l.Say(machine.OK, l.unwatch(string(session), false))
+	*machine.Edit(&l.Sessions, session) = l.AddDeadline(string(session), timeout)
+	return l.Reply(machine.OK, l.removeWatches(string(session), onlyTriggered))
 }
 
-// lock gives a session a lock that is free, and answers the fencing token.
-func (l *Lock) lock(name, session []byte) []byte {
+// acquireLock gives a session a lock that is free, and answers with the fencing token.
+func (l *Lock) acquireLock(name, session []byte) []byte {
 	n := l.Nodes.Get(name)
 	switch {
 	case l.Sessions.Get(session) == nil:
-		return l.refuseSession(session)
+		return l.refuseUnknownSession(session)
 	case n != nil && n.Token == 0:
-		return l.Say(string(name), " is a node, not a lock")
+		return l.Reply(string(name), " is a node, not a lock")
 	case n != nil && n.Session == string(session):
-		return l.Say("token ", machine.Number(n.Token))
+		return l.Reply("token ", machine.FormatNumber(n.Token))
 	case n != nil:
-		return l.Say(describeHolder(n))
+		return l.Reply(describeHolder(n))
 	case len(l.Nodes.Rows) == NodesMax:
 		return l.refuseFull()
 	}
-	l.Token++
-	*machine.Edit(&l.Nodes, name) = node{Session: string(session), Token: l.Token}
-	return l.Say("token ", machine.Number(l.Token))
+	l.LastToken++
+	*machine.Edit(&l.Nodes, name) = node{Session: string(session), Token: l.LastToken}
+	return l.Reply("token ", machine.FormatNumber(l.LastToken))
 }
 
-// create adds a node, and answers its name.
+// create adds a node, and answers with its name.
 func (l *Lock) create(c *machine.Command) []byte {
 	name, value, session, sequential := c.Words[0], c.Words[1], c.Words[2], c.Words[3] != nil
 	if sequential {
-		number := machine.Number(l.Token + 1)
+		number := machine.FormatNumber(l.LastToken + 1)
 		name = append(append(name, sequenceZeros[min(len(number), len(sequenceZeros)):]...), number...)
 	}
 	switch {
 	case session != nil && l.Sessions.Get(session) == nil:
-		return l.refuseSession(session)
+		return l.refuseUnknownSession(session)
 	case l.Nodes.Get(name) != nil:
-		return l.Say(string(name), " exists already")
+		return l.Reply(string(name), " exists already")
 	case len(l.Nodes.Rows) == NodesMax:
 		return l.refuseFull()
 	}
 	if sequential {
-		l.Token++
+		l.LastToken++
 	}
 	*machine.Edit(&l.Nodes, name) = node{Value: string(value), Session: string(session)}
-	return l.Say(string(name))
+	return l.Reply(string(name))
 }
 
 // endSession ends a session, and removes its nodes, locks and watches.
 func (l *Lock) endSession(session string) {
 	if i, found := l.Sessions.Find([]byte(session)); found {
-		l.Sessions.Delete(i)
+		l.Sessions.DeleteRow(i)
 	}
 	for i := len(l.Nodes.Rows) - 1; i >= 0; i-- {
 		if l.Nodes.Rows[i].Value.Session == session {
-			l.Nodes.Delete(i)
+			l.Nodes.DeleteRow(i)
 		}
 	}
-	l.freeWatches()
-	l.unwatch(session, true)
+	l.triggerWatches()
+	l.removeWatches(session, allWatches)
 }
 
 func describeHolder(n *node) string {
-	return n.Session + " holds it with token " + machine.Number(n.Token)
+	return n.Session + " holds it with token " + machine.FormatNumber(n.Token)
 }
 
-func (l *Lock) refuseSession(name []byte) []byte {
-	return l.Say("there is no session ", string(name), ": it never started, or its time is over")
+func (l *Lock) refuseUnknownSession(name []byte) []byte {
+	return l.Reply("there is no session ", string(name), ": it never started, or its time is over")
 }
 
 func (l *Lock) refuseFull() []byte {
-	return l.Say("there are too many nodes and locks: at most ", machine.Number(NodesMax))
+	return l.Reply("there are too many nodes and locks: at most ", machine.FormatNumber(NodesMax))
 }
 
 // Check returns an error if an invariant is broken.
 func (l *Lock) Check() error {
-	tokens := map[int64]bool{}
+	seenTokens := map[int64]bool{}
 	for _, row := range l.Nodes.Rows {
 		n := row.Value
 		switch {
 		case n.Session != "" && l.Sessions.Get([]byte(n.Session)) == nil:
 			return phrase.Errorf("{1} outlives its session", row.Key)
-		case n.Token > l.Token || n.Token > 0 && (tokens[n.Token] || n.Session == ""):
+		case n.Token > l.LastToken, n.isLock() && (seenTokens[n.Token] || n.Session == ""):
 			return phrase.Errorf("{1} has a token that was never given, or given twice", row.Key)
 		}
-		tokens[n.Token] = true
+		seenTokens[n.Token] = true
 	}
 	for _, s := range l.Sessions.Rows {
-		if !l.Has(*s.Value, s.Key) {
+		if !l.HasDeadline(*s.Value, s.Key) {
 			return phrase.Errorf("session {1} has no deadline", s.Key)
 		}
 	}
 	for _, row := range l.Watches.Rows {
 		session, name, ok := strings.Cut(row.Key, " ")
-		if !ok || name == "" || l.Sessions.Get([]byte(session)) == nil || *row.Value != freed && l.Nodes.Get([]byte(name)) == nil {
+		isWellFormed := ok && name != ""
+		lacksNode := *row.Value != watchTriggered && l.Nodes.Get([]byte(name)) == nil
+		if !isWellFormed || l.Sessions.Get([]byte(session)) == nil || lacksNode {
 			return phrase.Errorf("there is a watch without a session or without what it watches: {1}", row.Key)
 		}
 	}
-	if len(l.Sessions.Rows) != len(l.Live) {
+	if len(l.Sessions.Rows) != len(l.Pending) {
 		return errors.New("there are deadlines without a session")
 	}
 	return nil
@@ -308,7 +318,10 @@ func (l *Lock) Check() error {
 
 // Clone returns an independent copy.
 func (l *Lock) Clone() consensus.Machine {
-	return &Lock{Leases: l.Leases.Share(), Sessions: l.Sessions.Share(), Nodes: l.Nodes.Share(), Watches: l.Watches.Share(), Token: l.Token}
+	return &Lock{
+		Leases: l.Leases.Share(), Sessions: l.Sessions.Share(), Nodes: l.Nodes.Share(), Watches: l.Watches.Share(),
+		LastToken: l.LastToken,
+	}
 }
 
 // Save appends the state to data.
@@ -322,7 +335,7 @@ func (l *Lock) Inspect() []consensus.Field {
 	f := consensus.FieldList{Group: "nodes"}
 	for _, row := range l.Nodes.Rows {
 		switch n := row.Value; {
-		case n.Token > 0:
+		case n.isLock():
 		case n.Session != "":
 			f.AddText(row.Key, n.Value+" (with "+n.Session+")")
 		default:
@@ -331,7 +344,7 @@ func (l *Lock) Inspect() []consensus.Field {
 	}
 	f.Group = "locks"
 	for _, row := range l.Nodes.Rows {
-		if n := row.Value; n.Token > 0 {
+		if n := row.Value; n.isLock() {
 			f.AddText(row.Key, describeHolder(n))
 		}
 	}

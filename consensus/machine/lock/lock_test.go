@@ -118,7 +118,7 @@ session b for 500 = ok
 create x 1 = x
 create y 2 ephemeral a = y
 lock printer b = token 1`)
-	machinetest.ExpectShown(t, m, `
+	machinetest.ExpectFields(t, m, `
 nodes: x = 1
 nodes: y = 2 (with a)
 locks: printer = b holds it with token 1

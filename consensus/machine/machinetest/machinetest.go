@@ -23,20 +23,20 @@ func Expect(t T, m consensus.Machine, transcript string) {
 	clone := m.Clone()
 	for line := range strings.Lines(strings.TrimSpace(transcript)) {
 		command, want, _ := strings.Cut(strings.TrimSpace(line), " = ")
-		earlier := m.Clone()
-		shown := earlier.Inspect()
+		earlierClone := m.Clone()
+		fieldsBefore := earlierClone.Inspect()
 		if got := string(m.Apply([]byte(command))); got != want {
 			t.Errorf("%q is answered %q, want %q", command, got, want)
 		}
-		if !slices.Equal(earlier.Inspect(), shown) {
+		if !slices.Equal(earlierClone.Inspect(), fieldsBefore) {
 			t.Errorf("%q changes an earlier clone", command)
 		}
 		clone = clone.Clone()
 		if got := string(clone.Apply([]byte(command))); got != want {
 			t.Errorf("%q is answered %q by a clone, want %q", command, got, want)
 		}
-		if checked, ok := m.(interface{ Check() error }); ok && checked.Check() != nil {
-			t.Errorf("after %q: %v", command, checked.Check())
+		if checker, ok := m.(interface{ Check() error }); ok && checker.Check() != nil {
+			t.Errorf("after %q: %v", command, checker.Check())
 		}
 	}
 }
@@ -48,8 +48,8 @@ func Repeat(m consensus.Machine, times int, command string) {
 	}
 }
 
-// ExpectShown checks what the inspector shows of a machine: a line "group: name = value" for each field.
-func ExpectShown(t T, m consensus.Machine, want string) {
+// ExpectFields checks what the inspector shows of a machine: a line "group: name = value" for each field.
+func ExpectFields(t T, m consensus.Machine, want string) {
 	t.Helper()
 	got := ""
 	for _, f := range m.Inspect() {

@@ -46,16 +46,16 @@ var info = consensus.MachineInfo{
 		{
 			Name: "produce", Short: "{topic}+{message}",
 			Params:      []consensus.ParamInfo{topicParam, {Name: "message", Kind: consensus.ParamWords, Example: "book", Max: MessageMax, Description: "a message"}},
-			Description: "Appends the message to the topic and answers its number.", Refuses: "a message that is too long, a topic that is full",
+			Description: "Appends the message to the topic and answers its number.", Refusals: "a message that is too long, a topic that is full",
 		},
 		{
 			Name: "fetch", Params: []consensus.ParamInfo{topicParam, groupParam}, Short: "{group}←{topic}",
-			Description: "Delivers the next message of the topic to the group: its number and its text.", Refuses: "an unknown topic",
+			Description: "Delivers the next message of the topic to the group: its number and its text.", Refusals: "an unknown topic",
 		},
 		{
 			Name: "ack", Short: "{group}✓{topic}",
-			Params:      []consensus.ParamInfo{topicParam, groupParam, {Name: "number", Word: "message", Kind: consensus.ParamNumber, Example: "1", Max: 1 << 31, Description: "the number of the message"}},
-			Description: "Acknowledges a message, so that the group never gets it again. Without a number it is the oldest one that the group works on.", Refuses: "a message that the group does not work on",
+			Params:      []consensus.ParamInfo{topicParam, groupParam, {Name: "number", Keyword: "message", Kind: consensus.ParamNumber, Example: "1", Max: 1 << 31, Description: "the number of the message"}},
+			Description: "Acknowledges a message, so that the group never gets it again. Without a number it is the oldest one that the group works on.", Refusals: "a message that the group does not work on",
 		},
 		machine.Expire,
 	},
@@ -64,8 +64,8 @@ var info = consensus.MachineInfo{
 		{Name: "groups", Description: "what each group works on, and the next message it gets"},
 		{Name: "expiry", Description: "the deliveries that wait for an acknowledgement"},
 	},
-	Own:  []string{"produce {name} {n}"},
-	Load: []string{"produce orders book-{n}", "fetch orders billing", "fetch orders billing", "ack orders billing"},
+	MemberWrites: []string{"produce {name} {n}"},
+	Load:         []string{"produce orders book-{n}", "fetch orders billing", "fetch orders billing", "ack orders billing"},
 }
 
 // Queue is the state of the message queue. The zero value is empty.
@@ -73,40 +73,39 @@ type Queue struct {
 	machine.Answer
 	machine.Leases
 	Topics machine.Table[*topic]
-	owner  *owner
+	owner  *ownerToken
 }
 
-// topic holds the messages from number First on. Clones of a Queue share their topics. A Queue copies a topic before it
+// topic holds the messages from FirstNumber on. Clones of a Queue share their topics. A Queue copies a topic before it
 // changes it, unless it is the topic's owner.
 type topic struct {
-	owner    *owner
-	First    uint32 // the number of the first message; 0: there was none yet
-	Messages []string
-	Groups   []group
+	owner       *ownerToken
+	FirstNumber uint32 // 0 until the first message is produced
+	Messages    []string
+	Groups      []group
 }
 
-// owner identifies a Queue until it is copied. It must have a size, so that each has its own
-// address.
-type owner struct{ _ byte }
+// ownerToken identifies a Queue until it is cloned. It is not empty, because empty structs may have the same address.
+type ownerToken struct{ _ byte }
 
 // group is a group of consumers of one topic.
 type group struct {
-	Name string
-	Next uint32     // the next message that it has not fetched
-	Open []delivery // ascending by message
+	Name        string
+	NextToFetch uint32     // the number of a message
+	Unacked     []delivery // ascending by number
 }
 
 // delivery is a message that a group has fetched and not acknowledged.
 type delivery struct {
-	Message uint32
-	Lease   uint32 // the ID of its deadline; 0 if the time is over and the message is delivered again
+	Number     uint32
+	DeadlineID uint32 // 0 after the deadline has expired: the next fetch delivers the message again
 }
 
 // Apply carries out one command.
 func (q *Queue) Apply(command []byte) []byte {
 	var c machine.Command
 	if problem := c.Parse(&info, command); problem != "" {
-		return q.Say(problem)
+		return q.Reply(problem)
 	}
 	switch c.Name {
 	case "expire":
@@ -117,43 +116,43 @@ func (q *Queue) Apply(command []byte) []byte {
 	topicName, groupName := c.Words[0], string(c.Words[1])
 	t := q.Topics.Get(topicName)
 	if t == nil {
-		return q.Say("there is no topic ", string(topicName))
+		return q.Reply("there is no topic ", string(topicName))
 	}
 	groupIndex := slices.IndexFunc(t.Groups, func(g group) bool { return g.Name == groupName })
 	if c.Name == "fetch" {
 		if groupIndex < 0 && len(t.Groups) == GroupsMax {
-			return q.Say("the topic has too many groups: at most ", machine.Number(GroupsMax))
+			return q.Reply("the topic has too many groups: at most ", machine.FormatNumber(GroupsMax))
 		}
 		return q.fetch(string(topicName), groupIndex, groupName)
 	}
 	if groupIndex >= 0 { // The command is ack. Without a number, it means the oldest delivery.
-		for i, d := range t.Groups[groupIndex].Open {
-			if c.Words[2] == nil || uint32(c.Numbers[2]) == d.Message {
+		for i, d := range t.Groups[groupIndex].Unacked {
+			if c.Words[2] == nil || uint32(c.Numbers[2]) == d.Number {
 				return q.ack(topicName, groupIndex, i)
 			}
 		}
 	}
-	return q.Say(groupName, " works on no such message")
+	return q.Reply(groupName, " works on no such message")
 }
 
-// produce appends a message to a topic, and answers its number.
+// produce appends a message to a topic, and answers with its number.
 func (q *Queue) produce(topicName []byte, message string) []byte {
 	switch t := q.Topics.Get(topicName); {
 	case t == nil && len(q.Topics.Rows) == TopicsMax:
-		return q.Say("there are too many topics: at most ", machine.Number(TopicsMax))
+		return q.Reply("there are too many topics: at most ", machine.FormatNumber(TopicsMax))
 	case t != nil && len(t.Messages) == MessagesMax:
-		return q.Say("the topic is full: ", machine.Number(MessagesMax), " messages wait for an acknowledgement")
+		return q.Reply("the topic is full: ", machine.FormatNumber(MessagesMax), " messages wait for an acknowledgement")
 	}
-	t := q.edit(topicName)
-	t.First = max(t.First, 1)
+	t := q.editTopic(topicName)
+	t.FirstNumber = max(t.FirstNumber, 1)
 	t.Messages = append(t.Messages, message)
-	return q.Say(machine.Number(int64(t.nextNumber() - 1)))
+	return q.Reply(machine.FormatNumber(int64(t.nextNumber() - 1)))
 }
 
-// edit returns a topic that may be changed. If there is none of that name, it adds an empty one.
-func (q *Queue) edit(name []byte) *topic {
+// editTopic returns a topic that may be changed. If there is none of that name, it adds an empty one.
+func (q *Queue) editTopic(name []byte) *topic {
 	if q.owner == nil {
-		q.owner = new(owner)
+		q.owner = new(ownerToken)
 	}
 	t := q.Topics.Get(name)
 	if t != nil && t.owner == q.owner {
@@ -164,7 +163,7 @@ func (q *Queue) edit(name []byte) *topic {
 	t.Messages = slices.Clone(t.Messages)
 	t.Groups = slices.Clone(t.Groups)
 	for i := range t.Groups {
-		t.Groups[i].Open = slices.Clone(t.Groups[i].Open)
+		t.Groups[i].Unacked = slices.Clone(t.Groups[i].Unacked)
 	}
 	return t
 }
@@ -172,93 +171,93 @@ func (q *Queue) edit(name []byte) *topic {
 // fetch delivers the oldest message that was not acknowledged in time, or else the next message. The groupIndex is -1
 // for a new group.
 func (q *Queue) fetch(topicName string, groupIndex int, groupName string) []byte {
-	t := q.edit([]byte(topicName))
+	t := q.editTopic([]byte(topicName))
 	if groupIndex < 0 && len(t.Messages) == 0 {
-		return q.Say(Empty)
+		return q.Reply(Empty)
 	}
 	if groupIndex < 0 {
 		groupIndex = len(t.Groups)
-		t.Groups = append(t.Groups, group{Name: groupName, Next: t.First})
+		t.Groups = append(t.Groups, group{Name: groupName, NextToFetch: t.FirstNumber})
 	}
 	g := &t.Groups[groupIndex]
 	i := 0
-	for i < len(g.Open) && g.Open[i].Lease != 0 {
+	for i < len(g.Unacked) && g.Unacked[i].DeadlineID != 0 {
 		i++
 	}
 	switch {
-	case i < len(g.Open): // its time is over, so it is delivered again
-	case g.Next < t.nextNumber():
-		g.Open = append(g.Open, delivery{Message: g.Next})
-		g.Next++
+	case i < len(g.Unacked): // the deadline of this delivery has expired, so it is repeated
+	case g.NextToFetch < t.nextNumber():
+		g.Unacked = append(g.Unacked, delivery{Number: g.NextToFetch})
+		g.NextToFetch++
 	default:
-		return q.Say(Empty)
+		return q.Reply(Empty)
 	}
-	g.Open[i].Lease = q.Start(topicName+"/"+groupName, AckTimeout)
-	return q.Say(machine.Number(int64(g.Open[i].Message)), " ", t.Messages[g.Open[i].Message-t.First])
+	g.Unacked[i].DeadlineID = q.AddDeadline(topicName+"/"+groupName, AckTimeout)
+	return q.Reply(machine.FormatNumber(int64(g.Unacked[i].Number)), " ", t.Messages[g.Unacked[i].Number-t.FirstNumber])
 }
 
-// ack removes delivery i of a group, and the messages that every group has acknowledged.
-func (q *Queue) ack(topicName []byte, groupIndex, i int) []byte {
-	t := q.edit(topicName)
-	open := t.Groups[groupIndex].Open
-	q.Stop(open[i].Lease)
-	t.Groups[groupIndex].Open = slices.Delete(open, i, i+1)
+// ack removes a delivery of a group, and the messages that every group has acknowledged.
+func (q *Queue) ack(topicName []byte, groupIndex, deliveryIndex int) []byte {
+	t := q.editTopic(topicName)
+	unacked := t.Groups[groupIndex].Unacked
+	q.CancelDeadline(unacked[deliveryIndex].DeadlineID)
+	t.Groups[groupIndex].Unacked = slices.Delete(unacked, deliveryIndex, deliveryIndex+1)
 	firstNeeded := t.nextNumber()
 	for _, g := range t.Groups {
-		firstNeeded = min(firstNeeded, g.Next)
-		if len(g.Open) > 0 {
-			firstNeeded = min(firstNeeded, g.Open[0].Message)
+		firstNeeded = min(firstNeeded, g.NextToFetch)
+		if len(g.Unacked) > 0 {
+			firstNeeded = min(firstNeeded, g.Unacked[0].Number)
 		}
 	}
-	t.Messages = t.Messages[firstNeeded-t.First:]
-	t.First = firstNeeded
-	return q.Say(machine.OK)
+	t.Messages = t.Messages[firstNeeded-t.FirstNumber:]
+	t.FirstNumber = firstNeeded
+	return q.Reply(machine.OK)
 }
 
 // expire ends the deadline that word names, so that its message is delivered again.
 func (q *Queue) expire(word []byte) []byte {
-	ended, problem := q.End(word)
+	expired, problem := q.ExpireDeadline(word)
 	if problem != "" {
-		return q.Say(problem)
+		return q.Reply(problem)
 	}
 	for _, row := range q.Topics.Rows {
 		for g := range row.Value.Groups {
-			for i, d := range row.Value.Groups[g].Open {
-				if d.Lease == ended.ID {
-					q.edit([]byte(row.Key)).Groups[g].Open[i].Lease = 0
-					return q.Say(machine.OK)
+			for i, d := range row.Value.Groups[g].Unacked {
+				if d.DeadlineID == expired.ID {
+					q.editTopic([]byte(row.Key)).Groups[g].Unacked[i].DeadlineID = 0
+					return q.Reply(machine.OK)
 				}
 			}
 		}
 	}
-	return q.Say(machine.OK)
+	return q.Reply(machine.OK)
 }
 
 // nextNumber returns the number that the next message gets.
-func (t *topic) nextNumber() uint32 { return t.First + uint32(len(t.Messages)) }
+func (t *topic) nextNumber() uint32 { return t.FirstNumber + uint32(len(t.Messages)) }
 
 // Check returns an error if an invariant is broken.
 func (q *Queue) Check() error {
-	leases := 0
+	deadlines := 0
 	for _, row := range q.Topics.Rows {
 		t := row.Value
 		for _, g := range t.Groups {
-			last := t.First - 1
-			for _, d := range g.Open {
-				if d.Message <= last || d.Message >= g.Next {
+			previous := t.FirstNumber - 1
+			for _, d := range g.Unacked {
+				if d.Number <= previous || d.Number >= g.NextToFetch {
 					return phrase.Errorf("{1}: {2} works on a message that it did not fetch", row.Key, g.Name)
 				}
-				last = d.Message
-				if d.Lease != 0 {
-					leases++
+				previous = d.Number
+				if d.DeadlineID != 0 {
+					deadlines++
 				}
 			}
-			if t.First == 0 || g.Next < t.First || g.Next > t.nextNumber() {
+			if t.FirstNumber == 0 || g.NextToFetch < t.FirstNumber || g.NextToFetch > t.nextNumber() {
 				return phrase.Errorf("{1}: a message is gone that {2} has not acknowledged", row.Key, g.Name)
 			}
 		}
 	}
-	if leases != len(q.Live) {
+	if deadlines != len(q.Pending) {
 		return errors.New("there are deadlines without a delivery")
 	}
 	return nil
@@ -281,16 +280,16 @@ func (q *Queue) Inspect() []consensus.Field {
 	fields := consensus.FieldList{Group: "topics"}
 	for _, row := range q.Topics.Rows {
 		for i, m := range row.Value.Messages {
-			fields.AddText(row.Key+" "+machine.Number(int64(row.Value.First)+int64(i)), m)
+			fields.AddText(row.Key+" "+machine.FormatNumber(int64(row.Value.FirstNumber)+int64(i)), m)
 		}
 	}
 	fields.Group = "groups"
 	for _, row := range q.Topics.Rows {
 		for _, g := range row.Value.Groups {
-			status := "next " + machine.Number(int64(g.Next))
-			for _, d := range g.Open {
-				status += ", works on " + machine.Number(int64(d.Message))
-				if d.Lease == 0 {
+			status := "next " + machine.FormatNumber(int64(g.NextToFetch))
+			for _, d := range g.Unacked {
+				status += ", works on " + machine.FormatNumber(int64(d.Number))
+				if d.DeadlineID == 0 {
 					status += " (again)"
 				}
 			}

@@ -113,7 +113,7 @@ ack t g = ok
 fetch t g = 2 b
 fetch t g = 3 c
 expire t/g@2 = ok`)
-	machinetest.ExpectShown(t, m, `
+	machinetest.ExpectFields(t, m, `
 topics: t 2 = b
 topics: t 3 = c
 groups: t/g = next 4, works on 2 (again), works on 3

@@ -10,13 +10,13 @@ import (
 // EarlierEngine is the line of a script that runs the engine of KeepEarlierRaft.
 const EarlierEngine = "engine raft epoch 77 world 1\n"
 
-// KeepEarlierRaft adds a Raft of another epoch to the registry. It draws other timeouts, so its runs differ from the
-// first moment on. Call it from init.
+// KeepEarlierRaft adds a Raft of another epoch to the registry. That Raft uses another seed for its timeouts, so its
+// runs differ from the start. Call it from init.
 func KeepEarlierRaft() {
 	registry.Earlier = append(registry.Earlier, registry.Row{Watch: registry.WatchLogs, Algorithm: func() consensus.Algorithm {
 		a := raft.Algorithm()
 		protocol := *a.Protocol
-		protocol.Epoch = 77
+		protocol.Epoch = 77 // as in EarlierEngine
 		a.Protocol = &protocol
 		a.New = func(c consensus.Config) consensus.Engine {
 			c.Seed++

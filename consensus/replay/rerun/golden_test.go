@@ -48,7 +48,7 @@ func scripts() map[string]scenario.Script {
 func random(p *consensus.Protocol, seed uint64) scenario.Script {
 	r := consensus.Rand(seed)
 	below := func(n int) int { return int(r.Below(int64(n))) }
-	s := scenario.Script{Title: "Random run " + strconv.FormatUint(seed, 10), Setup: scenario.Defaults(), For: 4 * consensus.Second}
+	s := scenario.Script{Title: "Random run " + strconv.FormatUint(seed, 10), Setup: scenario.Defaults(), Duration: 4 * consensus.Second}
 	s.Setup.Engine, s.Setup.Seed = p.Name, seed
 	s.Setup.Nodes, s.Setup.Clients = 3+2*below(2), 2
 	s.Setup.Dials[scenario.LossRate] = int64(below(3)) * 10_000
@@ -64,7 +64,7 @@ func random(p *consensus.Protocol, seed uint64) scenario.Script {
 	}
 	node := func() consensus.NodeID { return consensus.NodeID(1 + below(s.Setup.Nodes)) }
 	message := uint32(1)
-	for at := consensus.Time(0); at < s.For-500*consensus.Millisecond; at += consensus.Time(below(200)) * consensus.Millisecond {
+	for at := consensus.Time(0); at < s.Duration-500*consensus.Millisecond; at += consensus.Time(below(200)) * consensus.Millisecond {
 		message += uint32(below(15))
 		a := scenario.Action{At: at}
 		switch kind := scenario.ActionKind(1 + below(int(scenario.SwitchOn))); kind {
@@ -82,7 +82,7 @@ func random(p *consensus.Protocol, seed uint64) scenario.Script {
 			a.Kind, a.Message = kind, message
 		case scenario.Hold:
 			a.Kind, a.Message, a.Value = kind, message, int64(20*consensus.Millisecond)
-		case scenario.Turn:
+		case scenario.SetDial:
 			a.Kind, a.Dial, a.Value = kind, scenario.Latency, int64(5+below(20))*int64(consensus.Millisecond)
 		case scenario.SetClock:
 			a.Kind, a.Node, a.Value, a.Drift = kind, node(), int64(below(100))*int64(consensus.Millisecond), int32(below(2000)-1000)
@@ -112,7 +112,7 @@ func TestThePresentEpochsAreRecorded(t *testing.T) {
 		switch _, err := os.Stat(file); {
 		case err == nil:
 		case *update:
-			r, err := rerun.Record(s, c, s.For, 0)
+			r, err := rerun.Record(s, c, s.Duration, 0)
 			if err == nil {
 				err = os.WriteFile(file, []byte(r.Text()), 0o644)
 			}
@@ -128,7 +128,7 @@ func TestThePresentEpochsAreRecorded(t *testing.T) {
 // playsAsRecorded fails unless a recording gives the same run with the engine of its epoch.
 func playsAsRecorded(t *testing.T, name string, r replay.Recording) {
 	t.Helper()
-	if !registry.Pin(&r.Script.Setup, r.Epochs) {
+	if !registry.PinEpochs(&r.Script.Setup, r.Epochs) {
 		t.Errorf("%s: the engine of %s is not kept%s", name, r.Epochs, howToBump)
 	} else if v := verify(t, &r); v.State != rerun.Equal {
 		t.Errorf("%s: %s%s", name, v.Sentence(), howToBump)
@@ -154,7 +154,7 @@ func TestGoldenRecordings(t *testing.T) {
 		playsAsRecorded(t, file, r)
 		code, _ := r.Link()
 		linked, err := replay.ReadLink(code)
-		if want := r.Trim(linked.Known); err != nil || linked.Text() != want.Text() {
+		if want := r.TrimChecks(linked.KnownDigits); err != nil || linked.Text() != want.Text() {
 			t.Errorf("%s has changed in a link: %v", file, err)
 		}
 	}

@@ -2,7 +2,7 @@
 // engine: the caller gives it the Config of the World.
 //
 // Its tests have golden recordings of each scenario of the library. They fail when the same
-// recording gives another run and no epoch has gone up.
+// recording gives a different run although no epoch was increased.
 package rerun
 
 import (
@@ -27,22 +27,22 @@ const (
 	Running State = iota
 	Equal         // the run is the same as the recorded one
 	Differs       // the run is different from some moment on
-	Stopped       // the run has too many events, or holds too much (sim.HeldMax)
+	Stopped       // the run has too many events, or needs too much memory (sim.HeldMax)
 )
 
 // Verdict is the result of a Check so far.
 type Verdict struct {
 	State State
-	// Action is the number of the first action with another digest, from 1, if the State is
+	// ActionNumber is the number of the first action with a different digest, from 1, if the State is
 	// Differs. It is 0 if the run differs only after the last action.
-	Action int
+	ActionNumber int
 	// At is the time of that action or the end of the recording. In other states it is the time
 	// that the run has reached.
 	At consensus.Time
 	// SameUntil is the time up to which the run is known to be the same.
 	SameUntil consensus.Time
-	// Events is the number of events up to At.
-	Events int
+	// EventCount is the number of events up to At.
+	EventCount int
 }
 
 // Check runs a recording again, step by step. It is not safe for concurrent use. Make one with New.
@@ -54,8 +54,8 @@ type Check struct {
 }
 
 // New returns a Check of a valid recording. It runs at most maxEvents events (0: EventsMax). The
-// algorithm of config can have another epoch than the recording; then the run will probably differ. The
-// error is a sentence.
+// algorithm of config may have a different epoch than the recording; then the run will probably differ.
+// The error is written for the user.
 func New(recording *replay.Recording, config sim.Config, maxEvents int) (*Check, error) {
 	config.Setup = recording.Script.Setup
 	config.Watch = nil // its reports are not part of the digest
@@ -76,10 +76,10 @@ func New(recording *replay.Recording, config sim.Config, maxEvents int) (*Check,
 // Verdict returns the result so far.
 func (c *Check) Verdict() Verdict { return c.verdict }
 
-// Run continues for about that many events, and returns the result so far.
+// Run continues for about the given number of events, and returns the result so far.
 func (c *Check) Run(events int) Verdict {
-	bound := c.world.Events() + events
-	for c.verdict.State == Running && c.world.Events() < bound {
+	stopAtEvent := c.world.EventCount() + events
+	for c.verdict.State == Running && c.world.EventCount() < stopAtEvent {
 		c.step()
 	}
 	return c.verdict
@@ -88,17 +88,17 @@ func (c *Check) Run(events int) Verdict {
 // step does the next step of the run and compares the digest.
 func (c *Check) step() {
 	w, recording := c.world, c.recording
-	done := w.Done()
-	more := w.StepUntil(recording.End)
-	c.verdict.At, c.verdict.Events = w.Now(), w.Events()
+	actionsBefore := w.ActionsDone()
+	stepped := w.StepUntil(recording.End)
+	c.verdict.At, c.verdict.EventCount = w.Now(), w.EventCount()
 	switch {
-	case w.Done() > done: // The step was an action.
-		if !recording.Agrees(done, w.Digest()) {
-			c.verdict.State, c.verdict.Action = Differs, done+1
+	case w.ActionsDone() > actionsBefore: // The step was an action.
+		if !recording.MatchesCheck(actionsBefore, w.Digest()) {
+			c.verdict.State, c.verdict.ActionNumber = Differs, actionsBefore+1
 			return
 		}
 		c.verdict.SameUntil = w.Now()
-	case more:
+	case stepped: // Other steps have no recorded digest.
 	case w.Full() && w.Now() < recording.End:
 		c.verdict.State = Stopped
 		return
@@ -109,7 +109,7 @@ func (c *Check) step() {
 		}
 		return
 	}
-	if w.Events() > c.maxEvents {
+	if w.EventCount() > c.maxEvents {
 		c.verdict.State = Stopped
 	}
 }
@@ -119,44 +119,46 @@ func (v Verdict) Sentence() string {
 	at := scenario.FormatSpan(v.At)
 	switch v.State {
 	case Equal:
-		return "the run is the same as the recorded one: " + strconv.Itoa(v.Events) + " events up to " + at
+		return "the run is the same as the recorded one: " + strconv.Itoa(v.EventCount) + " events up to " + at
 	case Differs:
-		if v.Action > 0 {
-			return "the run differs from action " + strconv.Itoa(v.Action) + " on (t = " + at + ")"
+		if v.ActionNumber > 0 {
+			return "the run differs from action " + strconv.Itoa(v.ActionNumber) + " on (t = " + at + ")"
 		}
 		return "the run differs from what was recorded after " + scenario.FormatSpan(v.SameUntil)
 	case Stopped:
-		return "the recording is too large: it was stopped after " + strconv.Itoa(v.Events) + " events, at " + at
+		return "the recording is too large: it was stopped after " + strconv.Itoa(v.EventCount) + " events, at " + at
 	}
 	return "the run is the same up to " + at
 }
 
 // Record runs a valid script up to time end and returns its recording, without later actions and
-// markers. It refuses a run with more than maxEvents events (0: EventsMax). The error is a sentence.
-func Record(s scenario.Script, config sim.Config, end consensus.Time, maxEvents int) (replay.Recording, error) {
-	for n := len(s.Actions); n > 0 && s.Actions[n-1].At > end; n-- {
-		s.Actions = s.Actions[:n-1]
+// markers. It refuses a run with more than maxEvents events (0: EventsMax). The error is written for the user.
+func Record(script scenario.Script, config sim.Config, end consensus.Time, maxEvents int) (replay.Recording, error) {
+	for n := len(script.Actions); n > 0 && script.Actions[n-1].At > end; n-- {
+		script.Actions = script.Actions[:n-1]
 	}
-	for n := len(s.Markers); n > 0 && s.Markers[n-1].At > end; n-- {
-		s.Markers = s.Markers[:n-1]
+	for n := len(script.Markers); n > 0 && script.Markers[n-1].At > end; n-- {
+		script.Markers = script.Markers[:n-1]
 	}
-	recording := replay.Recording{Epochs: config.Epochs(), Script: s, End: end, Known: replay.KnownMax}
-	c, err := New(&recording, config, maxEvents)
+	recording := replay.Recording{Epochs: config.Epochs(), Script: script, End: end, KnownDigits: replay.DigestDigits}
+	check, err := New(&recording, config, maxEvents)
 	if err != nil {
 		return recording, err
 	}
-	recording.Checks = make([]trace.Digest, 0, len(s.Actions))
+	recording.Checks = make([]trace.Digest, 0, len(script.Actions))
 	for {
-		done := c.world.Done()
-		more := c.world.StepUntil(end)
-		if c.world.Done() > done {
-			recording.Checks = append(recording.Checks, c.world.Digest())
+		actionsBefore := check.world.ActionsDone()
+		stepped := check.world.StepUntil(end)
+		if check.world.ActionsDone() > actionsBefore {
+			recording.Checks = append(recording.Checks, check.world.Digest())
 		}
+		endedEarly := !stepped && check.world.Full() && check.world.Now() < end
 		switch {
-		case c.world.Events() > c.maxEvents || !more && c.world.Full() && c.world.Now() < end:
-			return recording, errors.New("the run is too large for a recording at " + scenario.FormatSpan(c.world.Now()) + ": record a shorter time")
-		case !more:
-			recording.Digest = c.world.Digest()
+		case check.world.EventCount() > check.maxEvents || endedEarly:
+			return recording, errors.New("the run is too large for a recording at " + scenario.FormatSpan(check.world.Now()) +
+				": record a shorter time")
+		case !stepped:
+			recording.Digest = check.world.Digest()
 			return recording, recording.Validate()
 		}
 	}

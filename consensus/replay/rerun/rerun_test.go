@@ -67,8 +67,8 @@ at 3s crash n3
 // A recording ends at the given time, and gives the same run again from each of its forms.
 func TestRecordAndVerify(t *testing.T) {
 	r := record(t, story, 2*consensus.Second)
-	if len(r.Script.Actions) != 7 || len(r.Checks) != 7 || len(r.Script.Markers) != 2 || r.Known != replay.KnownMax {
-		t.Fatalf("%d actions, %d checks, %d markers, %d known", len(r.Script.Actions), len(r.Checks), len(r.Script.Markers), r.Known)
+	if len(r.Script.Actions) != 7 || len(r.Checks) != 7 || len(r.Script.Markers) != 2 || r.KnownDigits != replay.DigestDigits {
+		t.Fatalf("%d actions, %d checks, %d markers, %d known", len(r.Script.Actions), len(r.Checks), len(r.Script.Markers), r.KnownDigits)
 	}
 	// The obvious way: the whole trace, cut where the actions are.
 	w, err := sim.New(config(t, &r.Script))
@@ -106,7 +106,7 @@ func TestRecordAndVerify(t *testing.T) {
 	}
 	for _, r := range []replay.Recording{r, linked, read} {
 		v := verify(t, &r)
-		if v.State != rerun.Equal || v.At != r.End || v.SameUntil != r.End || v.Events != w.Events() {
+		if v.State != rerun.Equal || v.At != r.End || v.SameUntil != r.End || v.EventCount != w.EventCount() {
 			t.Errorf("%+v", v)
 		}
 		if want := "the run is the same as the recorded one"; !strings.HasPrefix(v.Sentence(), want) {
@@ -127,10 +127,10 @@ func TestPieces(t *testing.T) {
 		last := 0
 		for k.Verdict().State == rerun.Running {
 			v := k.Run(events)
-			if v.Events > last+events+200 { // a step is done as a whole
-				t.Fatalf("pieces of %d: %d events at once", events, v.Events-last)
+			if v.EventCount > last+events+200 { // a step is done as a whole
+				t.Fatalf("pieces of %d: %d events at once", events, v.EventCount-last)
 			}
-			last = v.Events
+			last = v.EventCount
 		}
 		if k.Verdict() != whole || k.Run(10) != whole {
 			t.Errorf("pieces of %d: %+v, want %+v", events, k.Verdict(), whole)
@@ -159,7 +159,7 @@ func TestWhatDiffers(t *testing.T) {
 		r := record(t, story, 2*consensus.Second)
 		c.change(&r)
 		v := verify(t, &r)
-		if v.State != rerun.Differs || v.Action != c.action || v.At != c.at || v.SameUntil != c.isTrue {
+		if v.State != rerun.Differs || v.ActionNumber != c.action || v.At != c.at || v.SameUntil != c.isTrue {
 			t.Errorf("%s: %+v", c.name, v)
 		}
 		want := "from action " + string(rune('0'+c.action)) + " on (t = " + scenario.FormatSpan(c.at) + ")"
@@ -175,13 +175,13 @@ func TestWhatDiffers(t *testing.T) {
 // A short link for a run with a billion events is stopped.
 func TestBillions(t *testing.T) {
 	s := parse(t, "nodes 9\nclients 32\npace 100000/s\nlatency 0s jitter 0s disk 0s\n")
-	r := replay.Recording{Epochs: config(t, &s).Epochs(), Script: s, End: scenario.RunMax, Known: 16}
+	r := replay.Recording{Epochs: config(t, &s).Epochs(), Script: s, End: scenario.RunMax, KnownDigits: 16}
 	const bound = 200_000
 	check, err := rerun.New(&r, config(t, &s), bound)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v := check.Run(rerun.EventsMax); v.State != rerun.Stopped || v.At >= r.End || v.Events < bound || v.Events > bound+1000 || !strings.Contains(v.Sentence(), "the recording is too large") {
+	if v := check.Run(rerun.EventsMax); v.State != rerun.Stopped || v.At >= r.End || v.EventCount < bound || v.EventCount > bound+1000 || !strings.Contains(v.Sentence(), "the recording is too large") {
 		t.Errorf("%+v: %s", v, v.Sentence())
 	}
 	_, err = rerun.Record(s, config(t, &s), scenario.RunMax, bound)
@@ -203,16 +203,16 @@ func TestEveryStepIsAnEvent(t *testing.T) {
 		}
 		quiet := 0
 		for range 20_000 {
-			before := w.Events()
+			before := w.EventCount()
 			if !w.StepUntil(10 * consensus.Second) {
 				break
 			}
-			if w.Events() == before {
+			if w.EventCount() == before {
 				quiet++
 			}
 		}
-		if quiet > w.Events()/10 {
-			t.Errorf("%d steps without one of %d events\n%s", quiet, w.Events(), text)
+		if quiet > w.EventCount()/10 {
+			t.Errorf("%d steps without one of %d events\n%s", quiet, w.EventCount(), text)
 		}
 	}
 }

@@ -3,9 +3,9 @@
 // #s=raft-first-election.
 //
 // For each rule that a promise needs, the library also has the shortest run that breaks the promise without that rule,
-// such as raft-without-vote-once. In the same way it has the shortest disaster for each lie, such as
-// raft-lie-two-faced. The search finds these runs (go test ./consensus/search -run TestKnown -find 2000). All does not
-// list them. The page offers one of them when its rule is off.
+// such as raft-without-vote-once. For each lie, it has the shortest run in which that lie breaks a promise, such as
+// raft-lie-two-faced. The search finds these runs (go test ./consensus/search -run TestKnown -find 2000). [All] does not
+// list them. The page offers such a run when its rule is off.
 //
 // The scripts are the .txt files beside this one. They are compiled in as constants
 // (package embed would cost each visitor 84 kB).
@@ -28,8 +28,8 @@ type Entry struct {
 	Summary string // one or two sentences
 }
 
-// order is the order in which the scenarios are offered. It groups them by state machine or by algorithm.
-var order = [...]string{
+// displayOrder is the order in which the scenarios are offered. It groups them by state machine or by algorithm.
+var displayOrder = [...]string{
 	"raft-first-election", "raft-leader-crash", "raft-split-vote", "raft-minority",
 	"raft-figure-7", "raft-figure-8", "raft-figure-8-broken", "raft-double-vote", "raft-liar",
 	"raft-pre-vote", "raft-check-quorum", "raft-why-both", "raft-dropped-pre-vote", "raft-transfer",
@@ -62,29 +62,29 @@ func Parts(name string) string {
 
 // All returns all scenarios, in the order in which they are offered.
 func All() []Entry {
-	list := make([]Entry, len(order))
-	for i, name := range order {
+	list := make([]Entry, len(displayOrder))
+	for i, name := range displayOrder {
 		list[i], _, _ = Find(name)
 	}
 	return list
 }
 
-// Find returns the scenario with that name and its script as it was written, and whether there is one.
+// Find returns the scenario with that name and the text of its script. ok is false if there is no such scenario.
 func Find(name string) (e Entry, script string, ok bool) {
 	for i := range scenarios {
 		if scenarios[i].Name == name {
 			return scenarios[i].Entry, scenarios[i].script, true
 		}
 	}
-	// Some rules have a run for each state machine. A machine without one of its own gets that of the default machine.
+	// The names of some runs end in a state machine. If that machine has no such run, use the run of the default machine.
 	if i := strings.LastIndexByte(name, '-'); strings.Contains(name, "-without-") && name[i+1:] != scenario.Defaults().Machine {
 		return Find(name[:i+1] + scenario.Defaults().Machine)
 	}
 	return Entry{}, "", false
 }
 
-// Script returns the scenario with that name, and whether there is one.
-func Script(name string, known scenario.Known) (scenario.Script, bool) {
+// Script returns the parsed script of the scenario with that name, or false if there is no such scenario.
+func Script(name string, known scenario.Catalog) (scenario.Script, bool) {
 	_, text, ok := Find(name)
 	if !ok {
 		return scenario.Script{}, false

@@ -190,7 +190,7 @@ func run(t *testing.T, s scenario.Script) (told, broken, answers []string) {
 	}
 	p, asked := w.Protocol(), map[consensus.NodeID]string{}
 	for done := false; !done; {
-		done = w.RunUntil(s.For, 10_000)
+		done = w.RunUntil(s.Duration, 10_000)
 		_, events := w.Drain()
 		for i := range events {
 			e := &events[i]
@@ -286,11 +286,11 @@ func TestEachIsWhole(t *testing.T) {
 		if e.Title == "" || e.Title != s.Title || e.Summary == "" || !strings.HasSuffix(e.Summary, ".") || e.Engine != s.Setup.Engine || !strings.HasPrefix(e.Name, e.Engine+"-") {
 			t.Errorf("%+v", e)
 		}
-		if s.For == 0 || s.Setup.Nodes > 9 || len(s.Markers) < 4 {
-			t.Errorf("%s: for %v, %d nodes, %d markers", e.Name, s.For, s.Setup.Nodes, len(s.Markers))
+		if s.Duration == 0 || s.Setup.Nodes > 9 || len(s.Markers) < 4 {
+			t.Errorf("%s: for %v, %d nodes, %d markers", e.Name, s.Duration, s.Setup.Nodes, len(s.Markers))
 		}
 		for _, m := range s.Markers {
-			if m.At > s.For || !strings.HasSuffix(m.Caption, ".") && !strings.HasSuffix(m.Caption, "?") {
+			if m.At > s.Duration || !strings.HasSuffix(m.Caption, ".") && !strings.HasSuffix(m.Caption, "?") {
 				t.Errorf("%s: the caption at %v ends late or without a full stop: %s", e.Name, m.At, m.Caption)
 			}
 		}

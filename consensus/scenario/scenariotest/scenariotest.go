@@ -15,40 +15,40 @@ import (
 // Name generates names of engines, options and rules.
 func Name() *rapid.Generator[string] { return rapid.StringMatching(`[a-z][a-z0-9.-]{0,20}`) }
 
-// hardTexts are texts that need quotes, or that look like a part of a script.
-var hardTexts = []string{
+// trickyTexts are texts that need quotes, or that look like a part of a script.
+var trickyTexts = []string{
 	"", " ", "\"", "set x 3", " set x", "set x ", "a\nb", "a\r", "#", "via n2: get x", ":", "\\", "\"a\"",
 	"\u2028", "\x00", "\xff", "\u00a0", "é", "`", "'x'", "\t",
 }
 
-// Text generates commands and titles of at most max bytes.
-func Text(max int) *rapid.Generator[string] {
+// Text generates commands and titles of at most maxBytes bytes.
+func Text(maxBytes int) *rapid.Generator[string] {
 	return rapid.Custom(func(t *rapid.T) string {
 		s := rapid.OneOf(
-			rapid.SampledFrom(hardTexts),
+			rapid.SampledFrom(trickyTexts),
 			rapid.String(),
-			rapid.Map(rapid.SliceOfN(rapid.Byte(), 0, max), func(b []byte) string { return string(b) }),
+			rapid.Map(rapid.SliceOfN(rapid.Byte(), 0, maxBytes), func(b []byte) string { return string(b) }),
 		).Draw(t, "text")
-		return s[:min(len(s), max)]
+		return s[:min(len(s), maxBytes)]
 	})
 }
 
 // Dial generates a value of a dial.
 func Dial(d scenario.Dial) *rapid.Generator[int64] {
-	i := d.Info()
-	return rapid.OneOf(rapid.Int64Range(i.Min, i.Max), rapid.SampledFrom([]int64{i.Min, i.Max, i.Default}))
+	info := d.Info()
+	return rapid.OneOf(rapid.Int64Range(info.Min, info.Max), rapid.SampledFrom([]int64{info.Min, info.Max, info.Default}))
 }
 
 // Value generates values of options.
 func Value() *rapid.Generator[int64] {
 	return rapid.OneOf(
-		rapid.Int64Range(-scenario.ValueMax, scenario.ValueMax),
+		rapid.Int64Range(-scenario.OptionValueMax, scenario.OptionValueMax),
 		rapid.Map(rapid.Int64Range(-60_000, 60_000), func(v int64) int64 { return v * int64(consensus.Millisecond) }),
 		rapid.Int64Range(-10, 2_000_000),
 	)
 }
 
-// Moment generates times of a run, often round ones.
+// Moment generates times of a run. Many are whole microseconds, milliseconds or seconds.
 func Moment() *rapid.Generator[consensus.Time] {
 	return rapid.Custom(func(t *rapid.T) consensus.Time {
 		v := rapid.Int64Range(0, int64(scenario.RunMax)).Draw(t, "moment")
@@ -74,7 +74,7 @@ func Setup() *rapid.Generator[scenario.Setup] {
 			s.Options = append(s.Options, scenario.Option{Name: name, Value: Value().Draw(t, name)})
 		}
 		if off := rapid.SliceOfNDistinct(Name(), 0, 5, rapid.ID[string]).Draw(t, "off"); len(off) > 0 {
-			s.Off = off
+			s.RulesOff = off
 		}
 		for range rapid.IntRange(0, 3).Draw(t, "disks") {
 			if s.Disks == nil {
@@ -87,59 +87,64 @@ func Setup() *rapid.Generator[scenario.Setup] {
 	})
 }
 
+// actionKinds returns the kinds of actions that are possible with a setup.
+func actionKinds(s *scenario.Setup) []scenario.ActionKind {
+	kinds := []scenario.ActionKind{
+		scenario.Crash, scenario.Restart, scenario.Timeout, scenario.Heal, scenario.Partition, scenario.Drop,
+		scenario.Copy, scenario.Hold, scenario.SetDial, scenario.SetClock, scenario.SetOption, scenario.SwitchOff, scenario.SwitchOn,
+		scenario.Lie, scenario.Liar, scenario.Wipe, scenario.Remove, scenario.Operate, scenario.Pause, scenario.Wake,
+	}
+	if s.Clients > 0 {
+		kinds = append(kinds, scenario.Request)
+	}
+	if s.Nodes < scenario.GrownNodesMax {
+		kinds = append(kinds, scenario.Add)
+	}
+	if s.Clients > 0 || s.Nodes > 1 {
+		kinds = append(kinds, scenario.Cut)
+	}
+	return kinds
+}
+
 // Action generates an action that is valid for the setup.
-func Action(s *scenario.Setup) *rapid.Generator[scenario.Action] {
+func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 	return rapid.Custom(func(t *rapid.T) scenario.Action {
-		node := func() consensus.NodeID { return consensus.NodeID(rapid.IntRange(1, s.Nodes).Draw(t, "node")) }
-		client := func() consensus.NodeID { return consensus.Client(rapid.IntRange(1, s.Clients).Draw(t, "client")) }
-		hasLinks := s.Clients > 0 || s.Nodes > 1
-		kinds := []scenario.ActionKind{
-			scenario.Crash, scenario.Restart, scenario.Timeout, scenario.Heal, scenario.Partition, scenario.Drop,
-			scenario.Copy, scenario.Hold, scenario.Turn, scenario.SetClock, scenario.SetOption, scenario.SwitchOff, scenario.SwitchOn,
-			scenario.Lie, scenario.Liar, scenario.Wipe, scenario.Remove, scenario.Operate, scenario.Pause, scenario.Wake,
-		}
-		if s.Clients > 0 {
-			kinds = append(kinds, scenario.Request)
-		}
-		if s.Nodes < scenario.MachinesMax {
-			kinds = append(kinds, scenario.Add)
-		}
-		if hasLinks {
-			kinds = append(kinds, scenario.Cut)
-		}
-		a := scenario.Action{At: Moment().Draw(t, "at"), Kind: rapid.SampledFrom(kinds).Draw(t, "kind")}
+		drawNode := func() consensus.NodeID { return consensus.NodeID(rapid.IntRange(1, setup.Nodes).Draw(t, "node")) }
+		drawClient := func() consensus.NodeID { return consensus.Client(rapid.IntRange(1, setup.Clients).Draw(t, "client")) }
+		hasLinks := setup.Clients > 0 || setup.Nodes > 1
+		action := scenario.Action{At: Moment().Draw(t, "at"), Kind: rapid.SampledFrom(actionKinds(setup)).Draw(t, "kind")}
 		drawLink := func() {
-			a.Node, a.Peer = node(), node()
-			if s.Clients > 0 && (a.Node == a.Peer || rapid.Bool().Draw(t, "client link")) {
-				a.Peer = client()
-			} else if a.Node == a.Peer {
-				a.Peer = a.Node%consensus.NodeID(s.Nodes) + 1
+			action.Node, action.Peer = drawNode(), drawNode()
+			if setup.Clients > 0 && (action.Node == action.Peer || rapid.Bool().Draw(t, "client link")) {
+				action.Peer = drawClient()
+			} else if action.Node == action.Peer {
+				action.Peer = action.Node%consensus.NodeID(setup.Nodes) + 1
 			}
 			if rapid.Bool().Draw(t, "turned round") {
-				a.Node, a.Peer = a.Peer, a.Node
+				action.Node, action.Peer = action.Peer, action.Node
 			}
 		}
-		switch a.Kind {
+		switch action.Kind {
 		case scenario.Crash, scenario.Restart, scenario.Wipe, scenario.Remove:
-			a.Node = node()
+			action.Node = drawNode()
 		case scenario.Add:
-			a.Node = consensus.NodeID(s.Nodes + 1)
+			action.Node = consensus.NodeID(setup.Nodes + 1)
 		case scenario.Timeout:
-			a.Node, a.Timer = node(), consensus.TimerID(rapid.IntRange(0, consensus.TimersMax-1).Draw(t, "timer"))
+			action.Node, action.Timer = drawNode(), consensus.TimerID(rapid.IntRange(0, consensus.TimersMax-1).Draw(t, "timer"))
 		case scenario.Request, scenario.Operate:
-			if a.Kind == scenario.Request {
-				a.Node = client()
+			if action.Kind == scenario.Request {
+				action.Node = drawClient()
 			}
 			if rapid.Bool().Draw(t, "via") {
-				a.Peer = node()
+				action.Peer = drawNode()
 			}
-			a.Text = Text(consensus.CommandMax).Draw(t, "command")
+			action.Text = Text(consensus.CommandMax).Draw(t, "command")
 		case scenario.Pause, scenario.Wake:
-			if a.Node = node(); s.Clients > 0 && rapid.Bool().Draw(t, "of a client") {
-				a.Node = client()
+			if action.Node = drawNode(); setup.Clients > 0 && rapid.Bool().Draw(t, "of a client") {
+				action.Node = drawClient()
 			}
-			if a.Kind == scenario.Pause {
-				a.Value = rapid.Int64Range(1, int64(scenario.RunMax)).Draw(t, "pause")
+			if action.Kind == scenario.Pause {
+				action.Value = rapid.Int64Range(1, int64(scenario.RunMax)).Draw(t, "pause")
 			}
 		case scenario.Cut:
 			drawLink()
@@ -148,40 +153,40 @@ func Action(s *scenario.Setup) *rapid.Generator[scenario.Action] {
 				drawLink()
 			}
 		case scenario.Partition:
-			a.Groups = drawGroups(t, s.Nodes)
+			action.Groups = drawGroups(t, setup.Nodes)
 		case scenario.Drop, scenario.Copy, scenario.Hold, scenario.Lie:
 			if hasLinks && rapid.Bool().Draw(t, "next") {
-				a.Text = Name().Draw(t, "message name")
+				action.Text = Name().Draw(t, "message name")
 				drawLink()
 			} else {
-				a.Message = rapid.Uint32Min(1).Draw(t, "message")
+				action.Message = rapid.Uint32Min(1).Draw(t, "message")
 			}
-			if a.Kind == scenario.Hold {
-				a.Value = rapid.Int64Range(1, int64(scenario.LatencyMax)).Draw(t, "longer")
+			if action.Kind == scenario.Hold {
+				action.Value = rapid.Int64Range(1, int64(scenario.LatencyMax)).Draw(t, "longer")
 			}
 		case scenario.Liar:
-			a.Node, a.Value = node(), rapid.Int64Range(0, int64(len(consensus.LieNames))-1).Draw(t, "lie")
-			if to := node(); to != a.Node && consensus.Lie(a.Value) != consensus.Invent {
-				a.Groups = []consensus.NodeSet{consensus.SetOf(to)}
+			action.Node, action.Value = drawNode(), rapid.Int64Range(0, int64(len(consensus.LieNames))-1).Draw(t, "lie")
+			if to := drawNode(); to != action.Node && consensus.Lie(action.Value) != consensus.Invent {
+				action.Groups = []consensus.NodeSet{consensus.SetOf(to)}
 			}
-		case scenario.Turn:
-			a.Dial = scenario.Dial(rapid.IntRange(1, len(scenario.DialTable)-1).Draw(t, "dial"))
-			a.Value = Dial(a.Dial).Draw(t, "value")
-			if scope := a.Dial.Info().Scope; hasLinks && scope == scenario.PerLink && rapid.Bool().Draw(t, "on a link") {
+		case scenario.SetDial:
+			action.Dial = scenario.Dial(rapid.IntRange(1, len(scenario.DialTable)-1).Draw(t, "dial"))
+			action.Value = Dial(action.Dial).Draw(t, "value")
+			if scope := action.Dial.Info().Scope; hasLinks && scope == scenario.PerLink && rapid.Bool().Draw(t, "on a link") {
 				drawLink()
 			} else if scope != scenario.PerRun && rapid.Bool().Draw(t, "of a node") {
-				a.Node = node()
+				action.Node = drawNode()
 			}
 		case scenario.SetClock:
-			a.Node = node()
-			a.Value = rapid.Int64Range(-int64(scenario.OffsetMax), int64(scenario.OffsetMax)).Draw(t, "offset")
-			a.Drift = rapid.Int32Range(-scenario.DriftMax, scenario.DriftMax).Draw(t, "drift")
+			action.Node = drawNode()
+			action.Value = rapid.Int64Range(-int64(scenario.OffsetMax), int64(scenario.OffsetMax)).Draw(t, "offset")
+			action.Drift = rapid.Int32Range(-scenario.DriftMax, scenario.DriftMax).Draw(t, "drift")
 		case scenario.SetOption:
-			a.Text, a.Value = Name().Draw(t, "option"), Value().Draw(t, "value")
+			action.Text, action.Value = Name().Draw(t, "option"), Value().Draw(t, "value")
 		case scenario.SwitchOff, scenario.SwitchOn:
-			a.Text = Name().Draw(t, "rule")
+			action.Text = Name().Draw(t, "rule")
 		}
-		return a
+		return action
 	})
 }
 
@@ -191,7 +196,7 @@ func drawGroups(t *rapid.T, nodes int) []consensus.NodeSet {
 	for i := range nodes {
 		group := i // Each group gets one of the first nodes.
 		if i >= len(groups) {
-			group = rapid.IntRange(-1, len(groups)-1).Draw(t, "group")
+			group = rapid.IntRange(-1, len(groups)-1).Draw(t, "group") // -1: in no group
 		}
 		if group >= 0 {
 			groups[group].Add(consensus.NodeID(i + 1))
@@ -203,8 +208,9 @@ func drawGroups(t *rapid.T, nodes int) []consensus.NodeSet {
 // Script generates a valid script.
 func Script() *rapid.Generator[scenario.Script] {
 	return rapid.Custom(func(t *rapid.T) scenario.Script {
-		s := scenario.Script{Setup: Setup().Draw(t, "setup"), For: Moment().Draw(t, "for")}
-		if title := Text(scenario.TitleMax).Draw(t, "title"); (&scenario.Script{Title: title, Setup: scenario.Defaults()}).Validate() == nil {
+		s := scenario.Script{Setup: Setup().Draw(t, "setup"), Duration: Moment().Draw(t, "for")}
+		title := Text(scenario.TitleMax).Draw(t, "title")
+		if probe := (scenario.Script{Title: title, Setup: scenario.Defaults()}); probe.Validate() == nil {
 			s.Title = title
 		}
 		if actions := rapid.SliceOfN(Action(&s.Setup), 0, 12).Draw(t, "actions"); len(actions) > 0 {

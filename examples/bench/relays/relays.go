@@ -2,7 +2,7 @@
 
 // Command relays serves rooms with another library, for BenchmarkFanOut of package relay. Its argument is
 // the library, gorilla or gws. It prints its address. The relays are written as in the libraries' own
-// examples. They have rooms without rules, stores, limits and metrics: each message of a connection goes to all members
+// examples. Their rooms have no rules, storage, limits or metrics: each message of a connection goes to all members
 // of its room.
 package main
 
@@ -29,19 +29,19 @@ func main() {
 		os.Exit(2)
 	}
 	http.Handle("/rooms/", relays[os.Args[1]]())
-	http.HandleFunc("/usage", usage)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	http.HandleFunc("/usage", serveUsage)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err == nil {
-		fmt.Println(l.Addr())
-		err = http.Serve(l, nil)
+		fmt.Println(listener.Addr())
+		err = http.Serve(listener, nil)
 	}
 	fmt.Fprintf(os.Stderr, "relays: %v\n", err)
 	os.Exit(1)
 }
 
-// usage answers with the seconds of processor time and the bytes of memory that this program uses. The
+// serveUsage answers with the seconds of processor time and the bytes of memory that this program uses. The
 // benchmark's own server has the same function, but in another module.
-func usage(w http.ResponseWriter, _ *http.Request) {
+func serveUsage(w http.ResponseWriter, _ *http.Request) {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
 	debug.FreeOSMemory()
@@ -54,8 +54,11 @@ func usage(w http.ResponseWriter, _ *http.Request) {
 // writeTimeout is how long a frame may take to be written.
 const writeTimeout = 10 * time.Second
 
-// queueMax is how many frames wait for one connection before it is dropped.
+// queueMax is how many frames may wait for one connection. With more, the connection is dropped.
 const queueMax = 1024
+
+// broadcastQueueLen is how many messages may wait for the goroutine of a room.
+const broadcastQueueLen = 256
 
 // gorillaRelay serves a room for each path: one goroutine for each room, and a reader and a writer for each
 // connection.
@@ -71,15 +74,15 @@ func gorillaRelay() http.Handler {
 		mu.Lock()
 		h := rooms[r.URL.Path]
 		if h == nil {
-			h = &hub{join: make(chan *member), leave: make(chan *member), broadcast: make(chan []byte, 256)}
+			h = &hub{join: make(chan *member), leave: make(chan *member), broadcast: make(chan []byte, broadcastQueueLen)}
 			rooms[r.URL.Path] = h
 			go h.run()
 		}
 		mu.Unlock()
-		m := &member{ws: ws, send: make(chan *websocket.PreparedMessage, queueMax)}
+		m := &member{ws: ws, outbox: make(chan *websocket.PreparedMessage, queueMax)}
 		h.join <- m
-		go m.write()
-		go m.read(h)
+		go m.writeLoop()
+		go m.readLoop(h)
 	})
 }
 
@@ -90,8 +93,8 @@ type hub struct {
 }
 
 type member struct {
-	ws   *websocket.Conn
-	send chan *websocket.PreparedMessage
+	ws     *websocket.Conn
+	outbox chan *websocket.PreparedMessage
 }
 
 func (h *hub) run() {
@@ -103,28 +106,28 @@ func (h *hub) run() {
 		case m := <-h.leave:
 			if members[m] {
 				delete(members, m)
-				close(m.send)
+				close(m.outbox)
 			}
-		case b := <-h.broadcast:
-			p, err := websocket.NewPreparedMessage(websocket.BinaryMessage, b)
+		case payload := <-h.broadcast:
+			prepared, err := websocket.NewPreparedMessage(websocket.BinaryMessage, payload)
 			if err != nil {
 				continue
 			}
 			for m := range members {
 				select {
-				case m.send <- p:
+				case m.outbox <- prepared:
 				default:
 					delete(members, m)
-					close(m.send)
+					close(m.outbox)
 				}
 			}
 		}
 	}
 }
 
-func (m *member) write() {
+func (m *member) writeLoop() {
 	defer func() { _ = m.ws.Close() }()
-	for p := range m.send {
+	for p := range m.outbox {
 		_ = m.ws.SetWriteDeadline(time.Now().Add(writeTimeout))
 		if m.ws.WritePreparedMessage(p) != nil {
 			return
@@ -132,7 +135,7 @@ func (m *member) write() {
 	}
 }
 
-func (m *member) read(h *hub) {
+func (m *member) readLoop(h *hub) {
 	defer func() { h.leave <- m }()
 	for {
 		_, b, err := m.ws.ReadMessage()

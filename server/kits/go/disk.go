@@ -8,18 +8,18 @@ import (
 
 // disk turns states into lines of JSON. Each line has only the new entries, so a long log does not make a write slow.
 type disk struct {
-	saved Persistent
-	torn  bool // a crash has left a part of a line at the end
+	saved       Persistent // the state that is on the disk
+	hasTornLine bool       // a crash has left an incomplete line at the end
 }
 
-// record is a line on the disk. Its Log follows the first Keep entries of the log before it.
+// record is a line on the disk. To restore the log, keep the first Keep entries of the previous log, and append State.Log.
 // Only the first line has the Snapshot.
 type record struct {
 	Keep  int        `json:"keep"`
 	State Persistent `json:"state"`
 }
 
-// read returns the state in the contents of a disk.
+// read restores the state from the contents of a disk. It ignores an incomplete last line.
 func (d *disk) read(contents []byte) (state Persistent) {
 	lines := bytes.Split(contents, []byte("\n"))
 	for i, line := range lines[:len(lines)-1] {
@@ -32,15 +32,16 @@ func (d *disk) read(contents []byte) (state Persistent) {
 		}
 		state = r.State
 	}
-	d.saved, d.torn = state, len(lines[len(lines)-1]) > 0
+	d.saved, d.hasTornLine = state, len(lines[len(lines)-1]) > 0
 	state.Log = slices.Clone(state.Log)
 	return state
 }
 
-// write returns the line for a new state, or nil if nothing has changed. The line is appended to the disk, or replaces it.
+// write returns the line for a new state, or nil if nothing has changed. If replace is true, the caller must replace
+// the contents of the disk with the line. Otherwise it must append the line.
 func (d *disk) write(state Persistent) (line []byte, replace bool) {
 	old, r := d.saved, record{State: state}
-	replace = d.torn || state.LastIncludedIndex != old.LastIncludedIndex || state.Snapshot != old.Snapshot
+	replace = d.hasTornLine || state.LastIncludedIndex != old.LastIncludedIndex || state.Snapshot != old.Snapshot
 	if !replace {
 		for r.Keep < min(len(old.Log), len(state.Log)) && old.Log[r.Keep] == state.Log[r.Keep] {
 			r.Keep++
@@ -51,7 +52,7 @@ func (d *disk) write(state Persistent) (line []byte, replace bool) {
 		}
 		r.State.Log, r.State.Snapshot = state.Log[r.Keep:], ""
 	}
-	d.saved, d.torn = state, false
+	d.saved, d.hasTornLine = state, false
 	d.saved.Log = append(old.Log[:r.Keep], r.State.Log...)
 	return append(encode(r), '\n'), replace
 }

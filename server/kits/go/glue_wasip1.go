@@ -13,13 +13,13 @@ var node *Node
 //go:wasmexport parley_start
 func parleyStart(id, nodes, _, size int32) {
 	g := &glue{peers: peersOf(int(id), int(nodes))}
-	node = Start(g, int(id), g.peers, g.disk.read(input(size)))
+	node = Start(g, int(id), g.peers, g.disk.read(readInput(size)))
 	node.AfterStep()
 }
 
 //go:wasmexport parley_message
 func parleyMessage(from, kind, term, _, size int32) {
-	m := decode(int(kind), input(size))
+	m := decode(int(kind), readInput(size))
 	if m == nil {
 		println("cannot read a message of kind", kind, "from node", from)
 		return
@@ -36,11 +36,11 @@ func parleyTimer(timer int32) {
 
 //go:wasmexport parley_request
 func parleyRequest(client, number, size int32) {
-	node.OnRequest(Entry{Client: int(client), Number: int(number), Command: string(input(size))})
+	node.OnRequest(Entry{Client: int(client), Number: int(number), Command: string(readInput(size))})
 	node.AfterStep()
 }
 
-// glue implements Parley with the imports below.
+// glue implements the interface Parley with the imports below.
 type glue struct {
 	peers []int
 	disk  disk
@@ -82,7 +82,7 @@ func (*glue) Show(state Persistent, role Role, leader, commitIndex int) {
 }
 
 func (*glue) Apply(index int, e Entry) string {
-	return string(input(parleyApply(int32(index), int32(e.Client), int32(e.Number), e.Command)))
+	return string(readInput(parleyApply(int32(index), int32(e.Client), int32(e.Number), e.Command)))
 }
 
 func (*glue) Answer(request Entry, result string) {
@@ -93,7 +93,7 @@ func (*glue) Refuse(request Entry, leader int) {
 	parleyRefuse(int32(request.Client), int32(request.Number), int32(leader))
 }
 
-func (*glue) SaveMachine() string { return hex.EncodeToString(input(parleySave())) }
+func (*glue) SaveMachine() string { return hex.EncodeToString(readInput(parleySave())) }
 
 func (*glue) LoadMachine(snapshot string) {
 	data, err := hex.DecodeString(snapshot)
@@ -103,14 +103,14 @@ func (*glue) LoadMachine(snapshot string) {
 	parleyLoad(string(data))
 }
 
-// input returns the bytes that Parley has ready.
-func input(size int32) []byte {
+// readInput copies the bytes that Parley has prepared: the data of the current call, or the result of the last import.
+func readInput(size int32) []byte {
 	data := make([]byte, size)
 	parleyRead(unsafe.Pointer(unsafe.SliceData(data)))
 	return data
 }
 
-// Go passes a string as its address and its size.
+// These are the functions that Parley provides. Go passes a string to them as its address and its size.
 
 //go:wasmimport parley read
 func parleyRead(address unsafe.Pointer)

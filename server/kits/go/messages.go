@@ -5,7 +5,7 @@ import "encoding/json"
 // These are the messages of figures 2 and 13 of the paper. They travel as JSON, and the skeleton in Rust has the same
 // ones. You can add fields: a receiver ignores those that it does not know, and reads missing ones as zero.
 
-// Entry is an entry of the log. Client and Number name the request. An entry with Client 0 is a no-op.
+// Entry is an entry of the log. Client and Number identify the request. An entry with Client 0 is a no-op.
 type Entry struct {
 	Term    int    `json:"term"`
 	Client  int    `json:"client"`
@@ -37,8 +37,8 @@ type AppendEntries struct {
 	LeaderCommit int     `json:"leaderCommit"`
 }
 
-// AppendEntriesReply answers AppendEntries. It has two more fields than in the paper, because a reply does not come
-// with its request.
+// AppendEntriesReply answers AppendEntries. It has two more fields than in the paper, because the leader cannot see
+// which request a reply belongs to.
 type AppendEntriesReply struct {
 	Term    int  `json:"term"`
 	Success bool `json:"success"`
@@ -60,11 +60,11 @@ type InstallSnapshot struct {
 // InstallSnapshotReply answers InstallSnapshot.
 type InstallSnapshotReply struct {
 	Term int `json:"term"`
-	// MatchIndex is the LastIncludedIndex of the request, or 0 if its term was over.
+	// MatchIndex is the LastIncludedIndex of the request, or 0 if the request's term was out of date.
 	MatchIndex int `json:"matchIndex"`
 }
 
-// Message is one of the six messages. Parley draws it by its header.
+// Message is one of the six messages. Parley uses the header to draw it.
 type Message interface {
 	header() (kind, term, flags int)
 }
@@ -77,24 +77,42 @@ const (
 	flagPayload = 8
 )
 
-// The kinds are the numbers by which Parley knows the messages of Raft. 5 and 6 belong to PreVote.
+// The numbers by which Parley identifies the messages of Raft. 5 and 6 belong to PreVote.
+const (
+	kindRequestVote          = 1
+	kindRequestVoteReply     = 2
+	kindAppendEntries        = 3
+	kindAppendEntriesReply   = 4
+	kindInstallSnapshot      = 7
+	kindInstallSnapshotReply = 8
+)
 
-func (m RequestVote) header() (kind, term, flags int)      { return 1, m.Term, 0 }
-func (m RequestVoteReply) header() (kind, term, flags int) { return 2, m.Term, verdict(m.VoteGranted) }
+func (m RequestVote) header() (kind, term, flags int) { return kindRequestVote, m.Term, 0 }
+
+func (m RequestVoteReply) header() (kind, term, flags int) {
+	return kindRequestVoteReply, m.Term, replyFlags(m.VoteGranted)
+}
 
 func (m AppendEntries) header() (kind, term, flags int) {
 	if len(m.Entries) > 0 {
 		flags = flagPayload
 	}
-	return 3, m.Term, flags
+	return kindAppendEntries, m.Term, flags
 }
 
-func (m AppendEntriesReply) header() (kind, term, flags int)   { return 4, m.Term, verdict(m.Success) }
-func (m InstallSnapshot) header() (kind, term, flags int)      { return 7, m.Term, flagPayload }
-func (m InstallSnapshotReply) header() (kind, term, flags int) { return 8, m.Term, flagReply }
+func (m AppendEntriesReply) header() (kind, term, flags int) {
+	return kindAppendEntriesReply, m.Term, replyFlags(m.Success)
+}
 
-// verdict returns the flags of a reply that says yes or no.
-func verdict(yes bool) (flags int) {
+func (m InstallSnapshot) header() (kind, term, flags int) {
+	return kindInstallSnapshot, m.Term, flagPayload
+}
+
+func (m InstallSnapshotReply) header() (kind, term, flags int) {
+	return kindInstallSnapshotReply, m.Term, flagReply
+}
+
+func replyFlags(yes bool) (flags int) {
 	if yes {
 		return flagReply | flagYes
 	}
@@ -104,17 +122,17 @@ func verdict(yes bool) (flags int) {
 // decode returns the message of a kind. It returns nil if the kind is unknown or the data is wrong.
 func decode(kind int, data []byte) Message {
 	switch kind {
-	case 1:
+	case kindRequestVote:
 		return decodeAs[RequestVote](data)
-	case 2:
+	case kindRequestVoteReply:
 		return decodeAs[RequestVoteReply](data)
-	case 3:
+	case kindAppendEntries:
 		return decodeAs[AppendEntries](data)
-	case 4:
+	case kindAppendEntriesReply:
 		return decodeAs[AppendEntriesReply](data)
-	case 7:
+	case kindInstallSnapshot:
 		return decodeAs[InstallSnapshot](data)
-	case 8:
+	case kindInstallSnapshotReply:
 		return decodeAs[InstallSnapshotReply](data)
 	}
 	return nil

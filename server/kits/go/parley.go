@@ -1,10 +1,11 @@
 // This program is an engine for Parley: one node of a Raft cluster. Your code is in raft.go.
 package main
 
-// Parley is all that a node can do to the world. glue_wasip1.go connects it to Parley, and cluster_test.go to your tests.
-// Nodes have numbers from 1, and 0 is no node. For text in the inspector, use println or fmt.Println.
+// Parley gives a node its network, timers, disk and state machine. glue_wasip1.go implements it for the playground, and
+// cluster_test.go for your tests. Nodes are numbered from 1, and 0 means no node. To show text in the inspector,
+// use println or fmt.Println.
 type Parley interface {
-	// Send sends a message to another node. It can be lost, come late, or come twice.
+	// Send sends a message to another node. The message can be lost, delayed or duplicated.
 	Send(to int, m Message)
 	// Broadcast sends a message to all other nodes.
 	Broadcast(m Message)
@@ -12,7 +13,7 @@ type Parley interface {
 	SetTimer(timer Timer, milliseconds int)
 	// Random returns a number from 0 to n-1.
 	Random(n int) int
-	// Persist writes what has changed to the disk. The messages and answers of this step leave after that.
+	// Persist writes what has changed to the disk. The messages and answers of this step are sent after the write.
 	Persist(state Persistent)
 	// Show gives Parley the state that it draws and checks.
 	Show(state Persistent, role Role, leader, commitIndex int)
@@ -22,7 +23,7 @@ type Parley interface {
 	Apply(index int, entry Entry) (result string)
 	// Answer sends the result of a request to its client.
 	Answer(request Entry, result string)
-	// Refuse tells a client to ask the leader, or any other node if that is 0.
+	// Refuse tells a client to ask the leader, or any other node if leader is 0.
 	Refuse(request Entry, leader int)
 	// SaveMachine returns a snapshot of the state machine, and LoadMachine restores one.
 	SaveMachine() (snapshot string)
@@ -41,7 +42,7 @@ type Persistent struct {
 	Snapshot          string `json:"snapshot"`
 }
 
-// Role is what a node is in its term.
+// Role is the role of a node in its current term.
 type Role int
 
 // The roles.
@@ -63,7 +64,7 @@ const (
 // main is never called. Parley calls the functions in glue_wasip1.go.
 func main() {}
 
-// peersOf returns the numbers of all nodes but one.
+// peersOf returns the numbers of all nodes except id.
 func peersOf(id, nodes int) (peers []int) {
 	for peer := 1; peer <= nodes; peer++ {
 		if peer != id {

@@ -1,5 +1,11 @@
 package main
 
+// Times in milliseconds. The election timeout is random, from electionTimeoutMin up to twice as much.
+const (
+	heartbeatInterval  = 50
+	electionTimeoutMin = 150
+)
+
 // Node is one server of Raft. So far it elects a leader. README.md says what to write next.
 type Node struct {
 	Parley
@@ -13,7 +19,7 @@ type Node struct {
 	commitIndex int
 }
 
-// Start is called when the node starts, and again after each crash. saved is what it has last given to Persist.
+// Start is called when the node starts, and again after each crash. saved is the state from the last call of Persist.
 func Start(parley Parley, id int, peers []int, saved Persistent) *Node {
 	n := &Node{Parley: parley, Persistent: saved, id: id, peers: peers}
 	n.resetElectionTimer()
@@ -42,25 +48,25 @@ func (n *Node) OnMessage(from, term int, message Message) {
 		}
 		n.CurrentTerm, n.role, n.leader, n.VotedFor = term, Follower, 0, 0
 	}
-	current := term == n.CurrentTerm
+	isCurrentTerm := term == n.CurrentTerm
 	switch m := message.(type) {
 	case RequestVote:
-		granted := current && (n.VotedFor == 0 || n.VotedFor == from) // Step 3: compare the logs.
+		granted := isCurrentTerm && (n.VotedFor == 0 || n.VotedFor == from) // Step 3: compare the logs.
 		if granted {
 			n.VotedFor = from
 			n.resetElectionTimer()
 		}
 		n.Send(from, RequestVoteReply{Term: n.CurrentTerm, VoteGranted: granted})
 	case RequestVoteReply:
-		if current && n.role == Candidate && m.VoteGranted {
+		if isCurrentTerm && n.role == Candidate && m.VoteGranted {
 			n.countVote(from)
 		}
 	case AppendEntries:
-		if current {
+		if isCurrentTerm {
 			n.role, n.leader = Follower, from
 			n.resetElectionTimer()
 		}
-		n.Send(from, AppendEntriesReply{Term: n.CurrentTerm, Success: current}) // Step 2: store the entries.
+		n.Send(from, AppendEntriesReply{Term: n.CurrentTerm, Success: isCurrentTerm}) // Step 2: store the entries.
 	}
 }
 
@@ -79,7 +85,7 @@ func (n *Node) AfterStep() {
 
 func (n *Node) countVote(from int) {
 	n.votes[from] = true
-	if 2*len(n.votes) > len(n.peers)+1 {
+	if 2*len(n.votes) > len(n.peers)+1 { // a majority of all nodes
 		n.role, n.leader = Leader, n.id
 		n.sendHeartbeats()
 	}
@@ -89,7 +95,9 @@ func (n *Node) sendHeartbeats() {
 	for _, peer := range n.peers {
 		n.Send(peer, AppendEntries{Term: n.CurrentTerm, LeaderID: n.id})
 	}
-	n.SetTimer(HeartbeatTimer, 50)
+	n.SetTimer(HeartbeatTimer, heartbeatInterval)
 }
 
-func (n *Node) resetElectionTimer() { n.SetTimer(ElectionTimer, 150+n.Random(150)) }
+func (n *Node) resetElectionTimer() {
+	n.SetTimer(ElectionTimer, electionTimeoutMin+n.Random(electionTimeoutMin))
+}

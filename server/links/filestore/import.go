@@ -11,18 +11,18 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// importDatabase takes over the links of an earlier version of Parley, which kept them in one file of bbolt. The file
-// is renamed first. So it is tried only once, even if it is so damaged that bbolt ends the program.
+// importDatabase imports the links of an earlier version of Parley, which kept them in a bbolt database. It renames the
+// file first. So the import is tried only once, even if the file is so damaged that bbolt crashes the program.
 func (s *Store) importDatabase(file string, log *slog.Logger) error {
-	old := file + ".old"
-	if err := os.Rename(file, old); errors.Is(err, fs.ErrNotExist) {
+	renamed := file + ".old"
+	if err := os.Rename(file, renamed); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	log.Info("importing the short links of an earlier version", "file", old)
-	if err := s.copyLinks(old); err != nil {
-		log.Error("not all short links were imported. To try again, remove .old from the name", "file", old, "error", err)
+	log.Info("importing the short links of an earlier version", "file", renamed)
+	if err := s.copyLinks(renamed); err != nil {
+		log.Error("not all short links were imported. To try again, remove .old from the name", "file", renamed, "error", err)
 	}
 	return nil
 }
@@ -42,7 +42,7 @@ func (s *Store) copyLinks(file string) (err error) {
 	defer db.Close()
 	return db.View(func(tx *bbolt.Tx) error {
 		return tx.Bucket([]byte("links")).ForEach(func(id, content []byte) error {
-			return s.put(&link{id: string(id), opened: true}, content)
+			return s.put(&link{id: string(id), wasOpened: true}, content)
 		})
 	})
 }

@@ -20,47 +20,50 @@ import (
 
 // link describes a stored link. The name of its file holds all of this, so the server starts without reading the files.
 type link struct {
-	id     string
-	number int           // later links have higher numbers
-	maker  limit.Visitor // who made it, reduced to their network (limit.Visitor.Anonymous)
-	size   int           // bytes on the disk
-	opened bool
+	id        string
+	sequence  int           // later links have higher numbers
+	maker     limit.Visitor // who made it, reduced to their network (limit.Visitor.Anonymous)
+	diskBytes int
+	wasOpened bool
 }
 
-// nameFormat is the name of a link's file: number, maker, size, opened and ID.
-const nameFormat = "%d_%x_%d_%t_%s"
+// fileNameFormat is the name of a link's file: sequence, maker, diskBytes, wasOpened and id.
+const fileNameFormat = "%d_%x_%d_%t_%s"
 
 func (l *link) fileName() string {
-	return fmt.Sprintf(nameFormat, l.number, l.maker, l.size, l.opened, l.id)
+	return fmt.Sprintf(fileNameFormat, l.sequence, l.maker, l.diskBytes, l.wasOpened, l.id)
 }
 
 // blockSize is the unit in which file systems give out space.
 const blockSize = 4096
 
-// weight is what a link counts for when space is shared out. Links that nobody has opened count eight times, so a flood
-// of new links evicts its own links first.
+// unopenedFactor multiplies the weight of links that nobody has opened. So a visitor who floods the store with new links
+// loses their own links first.
+const unopenedFactor = 8
+
+// weight returns how much a link adds to its maker's share of the store.
 func (l *link) weight() int {
-	if l.opened {
-		return l.size
+	if l.wasOpened {
+		return l.diskBytes
 	}
-	return 8 * l.size
+	return unopenedFactor * l.diskBytes
 }
 
 // Store is a links.Store in a folder.
 type Store struct {
-	files   *datadir.Folder
-	sizeMax int
+	files    *datadir.Folder
+	bytesMax int
 
-	mu      sync.Mutex
-	byID    map[string]*link
-	byMaker map[limit.Visitor][]*link // the oldest first
-	weights limit.Shares
-	size    int // bytes of all links
-	last    int // the highest number of a link
+	mu           sync.Mutex
+	byID         map[string]*link
+	byMaker      map[limit.Visitor][]*link // the oldest first
+	weights      limit.Shares
+	totalBytes   int
+	lastSequence int
 }
 
-// Open opens the links of a data folder. Together they may take sizeMax bytes.
-func Open(dir string, sizeMax int, log *slog.Logger) (*Store, error) {
+// Open opens the links of a data folder. Together they may take bytesMax bytes.
+func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 	files, err := datadir.Open(filepath.Join(dir, "links"), log)
 	if err != nil {
 		return nil, err
@@ -72,14 +75,14 @@ func Open(dir string, sizeMax int, log *slog.Logger) (*Store, error) {
 	var all []*link
 	for _, name := range names {
 		l := new(link)
-		if _, err := fmt.Sscanf(name, nameFormat, &l.number, &l.maker, &l.size, &l.opened, &l.id); err == nil {
+		if _, err := fmt.Sscanf(name, fileNameFormat, &l.sequence, &l.maker, &l.diskBytes, &l.wasOpened, &l.id); err == nil {
 			all = append(all, l)
 		}
 	}
-	slices.SortFunc(all, func(a, b *link) int { return cmp.Compare(a.number, b.number) })
-	s := &Store{files: files, sizeMax: sizeMax, byID: map[string]*link{}, byMaker: map[limit.Visitor][]*link{}}
+	slices.SortFunc(all, func(a, b *link) int { return cmp.Compare(a.sequence, b.sequence) })
+	s := &Store{files: files, bytesMax: bytesMax, byID: map[string]*link{}, byMaker: map[limit.Visitor][]*link{}}
 	for _, l := range all {
-		s.add(l)
+		s.addToIndex(l)
 	}
 	return s, s.importDatabase(filepath.Join(dir, "links.db"), log)
 }
@@ -96,24 +99,24 @@ func (s *Store) put(l *link, content []byte) error {
 	switch stored, err := s.read(l.id); {
 	case err == nil:
 		return links.CheckSame(stored, content)
-	case !errors.Is(err, links.ErrNone):
+	case !errors.Is(err, links.ErrNotFound):
 		return err
 	}
-	l.number, l.size = s.last+1, (len(content)/blockSize+1)*blockSize
-	if l.size > s.sizeMax {
+	l.sequence, l.diskBytes = s.lastSequence+1, (len(content)/blockSize+1)*blockSize
+	if l.diskBytes > s.bytesMax {
 		return links.ErrFull
 	}
-	for s.size+l.size > s.sizeMax {
-		old := s.nextToEvict()
-		if err := s.files.Remove(old.fileName()); err != nil {
+	for s.totalBytes+l.diskBytes > s.bytesMax {
+		victim := s.nextToEvict()
+		if err := s.files.Remove(victim.fileName()); err != nil {
 			return err
 		}
-		s.forget(old)
+		s.removeFromIndex(victim)
 	}
 	if err := s.files.Write(l.fileName(), content); err != nil {
 		return err
 	}
-	s.add(l)
+	s.addToIndex(l)
 	return nil
 }
 
@@ -122,27 +125,28 @@ func (s *Store) Get(_ context.Context, id string) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	content, err := s.read(id)
-	if l := s.byID[id]; err == nil && !l.opened {
-		opened := *l
-		opened.opened = true
-		if s.files.Rename(l.fileName(), opened.fileName()) == nil { // otherwise it is noted the next time
-			s.weights.Add(l.maker, opened.weight()-l.weight())
-			l.opened = true
+	if l := s.byID[id]; err == nil && !l.wasOpened {
+		updated := *l
+		updated.wasOpened = true
+		if s.files.Rename(l.fileName(), updated.fileName()) == nil { // if it fails, the next Get tries again
+			s.weights.Add(l.maker, updated.weight()-l.weight())
+			l.wasOpened = true
 		}
 	}
 	return content, err
 }
 
-// read returns the content of an ID. It forgets a link whose file is damaged, so the link can be made again.
+// read returns the content of an ID. If the file is missing or damaged, the link leaves the index, so that it can be
+// made again.
 func (s *Store) read(id string) ([]byte, error) {
 	l := s.byID[id]
 	if l == nil {
-		return nil, links.ErrNone
+		return nil, links.ErrNotFound
 	}
 	content, err := s.files.Read(l.fileName())
 	if errors.Is(err, fs.ErrNotExist) {
-		s.forget(l)
-		return nil, links.ErrNone
+		s.removeFromIndex(l)
+		return nil, links.ErrNotFound
 	}
 	return content, err
 }
@@ -151,28 +155,28 @@ func (s *Store) read(id string) ([]byte, error) {
 // nobody has opened, or else the oldest one.
 func (s *Store) nextToEvict() *link {
 	var heaviest []*link
-	for maker, made := range s.byMaker {
-		if heaviest == nil || s.weights.More(maker, heaviest[0].maker) {
-			heaviest = made
+	for maker, makerLinks := range s.byMaker {
+		if heaviest == nil || s.weights.HasMore(maker, heaviest[0].maker) {
+			heaviest = makerLinks
 		}
 	}
-	return heaviest[max(0, slices.IndexFunc(heaviest, func(l *link) bool { return !l.opened }))]
+	return heaviest[max(0, slices.IndexFunc(heaviest, func(l *link) bool { return !l.wasOpened }))]
 }
 
-// add adds a link to the index. Links are added in the order of their numbers.
-func (s *Store) add(l *link) {
+// addToIndex adds a link to the index. Links are added in the order of their numbers.
+func (s *Store) addToIndex(l *link) {
 	s.byID[l.id], s.byMaker[l.maker] = l, append(s.byMaker[l.maker], l)
 	s.weights.Add(l.maker, l.weight())
-	s.size, s.last = s.size+l.size, l.number
+	s.totalBytes, s.lastSequence = s.totalBytes+l.diskBytes, l.sequence
 }
 
-// forget removes a link from the index, but not from the disk.
-func (s *Store) forget(l *link) {
+// removeFromIndex removes a link from the index, but not from the disk.
+func (s *Store) removeFromIndex(l *link) {
 	delete(s.byID, l.id)
 	s.byMaker[l.maker] = slices.DeleteFunc(s.byMaker[l.maker], func(other *link) bool { return other == l })
 	if len(s.byMaker[l.maker]) == 0 {
 		delete(s.byMaker, l.maker)
 	}
 	s.weights.Add(l.maker, -l.weight())
-	s.size -= l.size
+	s.totalBytes -= l.diskBytes
 }

@@ -44,7 +44,7 @@ func (f fixture) make(maker string, ids ...string) {
 func (f fixture) has(want bool, ids ...string) {
 	f.Helper()
 	for _, id := range ids {
-		if b, err := f.Get(f.Context(), id); want && string(b) != "run "+id || !want && !errors.Is(err, links.ErrNone) {
+		if b, err := f.Get(f.Context(), id); want && string(b) != "run "+id || !want && !errors.Is(err, links.ErrNotFound) {
 			f.Errorf("%s is %q, %v", id, b, err)
 		}
 	}
@@ -56,7 +56,7 @@ func TestStore(t *testing.T) {
 	s := open(t, dir, 3)
 	s.make("192.0.2.1", "a", "_b-_1", "a", "c")
 	s.has(true, "a")
-	if err := s.Put(t.Context(), "a", []byte("another run"), ""); !errors.Is(err, links.ErrTaken) {
+	if err := s.Put(t.Context(), "a", []byte("another run"), ""); !errors.Is(err, links.ErrIDTaken) {
 		t.Errorf("other content under the same ID: %v", err)
 	}
 	if err := s.Put(t.Context(), "x", make([]byte, 3*blockSize), ""); !errors.Is(err, links.ErrFull) {
@@ -169,8 +169,8 @@ func TestAStoreEqualsItsFiles(t *testing.T) {
 			}
 			s.has(false, id)
 		}
-		if anew := open(t, dir, 5); s.size != anew.size || !reflect.DeepEqual([]any{s.byID, s.byMaker, s.weights}, []any{anew.byID, anew.byMaker, anew.weights}) {
-			t.Fatalf("after step %d the store has %v and %d bytes, and its files say %v and %d", step, s.weights, s.size, anew.weights, anew.size)
+		if anew := open(t, dir, 5); s.totalBytes != anew.totalBytes || !reflect.DeepEqual([]any{s.byID, s.byMaker, s.weights}, []any{anew.byID, anew.byMaker, anew.weights}) {
+			t.Fatalf("after step %d the store has %v and %d bytes, and its files say %v and %d", step, s.weights, s.totalBytes, anew.weights, anew.totalBytes)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"parley/server/links"
 )
 
-// Namespace is a key-value store. Get returns links.ErrNone if the key has no value.
+// Namespace is a key-value store. Get returns links.ErrNotFound if the key has no value.
 // Put returns links.ErrFull if the quota of writes is used up. A value expires after its lifetime, unless that is 0.
 type Namespace interface {
 	Get(key string) (value string, err error)
@@ -24,9 +24,9 @@ const (
 	unopenedPrefix = "link:1:new:" // for links that nobody has opened
 )
 
-// Lifetime is how long a link is kept if nobody opens it. A Namespace reports neither how full it is
+// UnopenedLifetime is how long a link is kept if nobody opens it. A Namespace reports neither how full it is
 // nor what is oldest, so links expire instead of being replaced.
-const Lifetime = 90 * 24 * time.Hour
+const UnopenedLifetime = 90 * 24 * time.Hour
 
 // Store is a links.Store in a Namespace.
 type Store struct{ Namespace Namespace }
@@ -35,19 +35,19 @@ type Store struct{ Namespace Namespace }
 // places, one of them is lost, though both calls return nil. IDs are parts of hashes, so this
 // almost never happens, and the handler notices it (links.MatchesID).
 func (s Store) Put(_ context.Context, id string, content []byte, _ string) error {
-	// Most links are sent more than once. Reads are cheap, and the number of writes is limited.
-	switch kept, _, err := s.get(id); {
+	// Read first: most links are submitted more than once, reads are cheap, and writes have a quota.
+	switch stored, _, err := s.lookUp(id); {
 	case err == nil:
-		return links.CheckSame([]byte(kept), content)
-	case !errors.Is(err, links.ErrNone):
+		return links.CheckSame([]byte(stored), content)
+	case !errors.Is(err, links.ErrNotFound):
 		return err
 	}
-	return s.Namespace.Put(unopenedPrefix+id, string(content), Lifetime)
+	return s.Namespace.Put(unopenedPrefix+id, string(content), UnopenedLifetime)
 }
 
 // Get returns what is kept under an ID. After the first Get, the link no longer expires.
 func (s Store) Get(_ context.Context, id string) ([]byte, error) {
-	value, unopened, err := s.get(id)
+	value, unopened, err := s.lookUp(id)
 	if unopened {
 		// If today's quota of writes is used up, the next Get tries again.
 		_ = s.Namespace.Put(openedPrefix+id, value, 0)
@@ -55,9 +55,9 @@ func (s Store) Get(_ context.Context, id string) ([]byte, error) {
 	return []byte(value), err
 }
 
-// get looks for an ID among the opened links, and then among the others.
-func (s Store) get(id string) (value string, unopened bool, err error) {
-	if value, err = s.Namespace.Get(openedPrefix + id); !errors.Is(err, links.ErrNone) {
+// lookUp looks for an ID among the opened links, and then among the others.
+func (s Store) lookUp(id string) (value string, unopened bool, err error) {
+	if value, err = s.Namespace.Get(openedPrefix + id); !errors.Is(err, links.ErrNotFound) {
 		return value, false, err
 	}
 	value, err = s.Namespace.Get(unopenedPrefix + id)

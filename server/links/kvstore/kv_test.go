@@ -23,7 +23,7 @@ func (m *memory) Get(key string) (string, error) {
 	}
 	v, ok := m.kept[key]
 	if !ok {
-		return "", links.ErrNone
+		return "", links.ErrNotFound
 	}
 	return v, nil
 }
@@ -42,7 +42,7 @@ func TestStore(t *testing.T) {
 	ctx := context.Background()
 	m := &memory{kept: map[string]string{}, lifetime: map[string]time.Duration{}}
 	s := Store{m}
-	if _, err := s.Get(ctx, "one"); !errors.Is(err, links.ErrNone) {
+	if _, err := s.Get(ctx, "one"); !errors.Is(err, links.ErrNotFound) {
 		t.Errorf("nothing is kept, and Get says %v", err)
 	}
 	for range 2 {
@@ -53,14 +53,14 @@ func TestStore(t *testing.T) {
 	if m.writes != 1 {
 		t.Errorf("the same link cost %d writes", m.writes)
 	}
-	if err := s.Put(ctx, "one", []byte("b"), ""); !errors.Is(err, links.ErrTaken) {
+	if err := s.Put(ctx, "one", []byte("b"), ""); !errors.Is(err, links.ErrIDTaken) {
 		t.Errorf("another content under the same ID: %v", err)
 	}
 	if b, err := s.Get(ctx, "one"); err != nil || string(b) != "a" {
 		t.Errorf("kept is %q, %v", b, err)
 	}
 	// Opened, it is kept for good; before, for some time.
-	if m.lifetime["link:1:new:one"] != Lifetime || m.kept["link:1:one"] != "a" || m.lifetime["link:1:one"] != 0 || m.writes != 2 {
+	if m.lifetime["link:1:new:one"] != UnopenedLifetime || m.kept["link:1:one"] != "a" || m.lifetime["link:1:one"] != 0 || m.writes != 2 {
 		t.Errorf("kept is %v, for %v, after %d writes", m.kept, m.lifetime, m.writes)
 	}
 	if delete(m.kept, "link:1:new:one"); s.Put(ctx, "one", []byte("a"), "") != nil || m.writes != 2 {
@@ -87,7 +87,7 @@ func TestFailures(t *testing.T) {
 	if err := (Store{m}).Put(ctx, "one", []byte("a"), ""); !errors.Is(err, broken) || m.writes != 2 {
 		t.Errorf("a read before a write failed: %v, %d writes", err, m.writes)
 	}
-	if _, err := (Store{m}).Get(ctx, "one"); !errors.Is(err, broken) || errors.Is(err, links.ErrNone) {
+	if _, err := (Store{m}).Get(ctx, "one"); !errors.Is(err, broken) || errors.Is(err, links.ErrNotFound) {
 		t.Errorf("a read failed: %v", err)
 	}
 }

@@ -17,26 +17,26 @@ func Workers(binding string) (Namespace, error) {
 	if err != nil {
 		return nil, err
 	}
-	return workers{ns}, nil
+	return workersNamespace{ns}, nil
 }
 
-// workers is a Namespace in Workers KV.
-type workers struct{ ns *kv.Namespace }
+// workersNamespace is a Namespace in Workers KV.
+type workersNamespace struct{ ns *kv.Namespace }
 
-// missing is what the library returns if there is no value. No link looks like that.
-const missing = "<null>"
+// missingValue is what the library returns if there is no value. No link looks like that.
+const missingValue = "<null>"
 
 // Get returns the value under a key.
-func (w workers) Get(key string) (string, error) {
+func (w workersNamespace) Get(key string) (string, error) {
 	value, err := w.ns.GetString(key, nil)
-	if err == nil && value == missing {
-		return "", links.ErrNone
+	if err == nil && value == missingValue {
+		return "", links.ErrNotFound
 	}
 	return value, err
 }
 
 // Put writes the value under a key.
-func (w workers) Put(key, value string, lifetime time.Duration) error {
+func (w workersNamespace) Put(key, value string, lifetime time.Duration) error {
 	err := w.ns.PutString(key, value, &kv.PutOptions{ExpirationTTL: int(lifetime / time.Second)})
 	if err != nil && strings.Contains(err.Error(), "limit exceeded") { // the daily quota of writes
 		return links.ErrFull

@@ -1,5 +1,5 @@
 // Package bot is a tab without a browser: package tab on a socket of its own, with its
-// disks in memory. Bots play rooms in tests, and are the load when a relay is measured.
+// disks in memory. Bots play rooms in tests, and generate the load in benchmarks of a relay.
 package bot
 
 import (
@@ -34,33 +34,34 @@ const closeBroken = int(websocket.StatusAbnormalClosure)
 type Config struct {
 	// URL is the address of the site, such as "http://localhost:8080".
 	URL string
-	// Room is the ID of the room. Token is that of an earlier Joined, or the room's key, or "" for a newcomer.
+	// Room is the ID of the room. Token comes from an earlier frame.Joined, or is the room's key; a newcomer has none.
 	Room, Token, Name string
-	// Disks are the bot's storage; nil means empty disks. With the disks of an earlier bot, it is that tab after a
-	// reload.
+	// Disks are the bot's storage; nil means empty disks. A bot that gets the disks of an earlier bot acts like
+	// that tab after a reload.
 	Disks *tab.Memory
-	// Own makes the engines of the files that the bot brings; nil: those that the registry has loaded.
-	Own func(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error)
+	// NewOwnEngine creates an engine from a file that a member supplies. If it is nil, the registry's function is used.
+	NewOwnEngine func(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error)
 	// Client makes the connections; nil: http.DefaultClient.
 	Client *http.Client
 }
 
 // Bot is a tab in a room. Its methods are safe for concurrent use.
 type Bot struct {
-	c           Config
-	tab         *tab.Tab // only loop uses this field and the following ones, up to stopped
-	do          chan func()
-	quit        chan struct{}
-	ended       sync.WaitGroup
-	stop        context.CancelFunc // cancels the opening of the socket
-	ws          *websocket.Conn    // nil: none is open
-	socket      uint32             // the tab's number for the socket
-	alarm       *time.Timer
-	disks       *tab.Memory
-	lastRequest uint32
-	stopped     bool // it opens no more connections
+	config     Config
+	calls      chan func() // loop runs these functions
+	quit       chan struct{}
+	goroutines sync.WaitGroup
+	workCount  atomic.Uint64
 
-	workCount atomic.Uint64
+	// Only the goroutine of loop uses these fields.
+	tab          *tab.Tab
+	cancelDial   context.CancelFunc
+	ws           *websocket.Conn // nil: none is open
+	socketNumber uint32          // the tab's number for the socket
+	alarm        *time.Timer
+	disks        *tab.Memory
+	lastRequest  uint32
+	stopped      bool // the bot opens no more connections
 
 	mu      sync.Mutex
 	view    View
@@ -69,44 +70,51 @@ type Bot struct {
 
 // View is what a bot has received from its room.
 type View struct {
-	Line    frame.Line
-	Joined  frame.Joined
-	Room    frame.Room
-	Opened  frame.Opened
-	Head    frame.Head
-	Dids    []frame.Did
-	Asked   frame.Questions
-	Seen    consensus.NodeSet // the nodes of which the run has events
-	Answers int               // how many answers clients have got in the run
-	Opens   int               // how often the run was sent from its beginning
-	Lost    int               // how often the connection was lost
-	Reports []string          // errors that the tab has reported
+	// The latest frame of each kind.
+	Connection frame.Line
+	Joined     frame.Joined
+	Room       frame.Room
+	Opened     frame.Opened
+	Head       frame.Head
+	Questions  frame.Questions
 
-	answers map[uint32]frame.Frame // by the number of the request
+	Actions           []frame.Did       // the actions that the room has added to the run
+	SeenNodes         consensus.NodeSet // the nodes of which the run has events
+	ClientAnswerCount int               // answers that the simulated clients have received in the run
+	OpenCount         int               // how often the run was sent from its beginning
+	DisconnectCount   int
+	Errors            []string // reported by the tab
+
+	answerByRequest map[uint32]frame.Frame
 }
 
 // Join starts a bot, which enters a room.
-func Join(c Config) *Bot {
-	if c.Client == nil {
-		c.Client = http.DefaultClient
+func Join(config Config) *Bot {
+	if config.Client == nil {
+		config.Client = http.DefaultClient
 	}
-	if c.Disks == nil {
-		c.Disks = new(tab.Memory)
+	if config.Disks == nil {
+		config.Disks = new(tab.Memory)
 	}
-	b := &Bot{c: c, do: make(chan func(), 64), quit: make(chan struct{}), disks: c.Disks, alarm: time.NewTimer(time.Hour), changed: make(chan struct{})}
-	b.view.answers = map[uint32]frame.Frame{}
+	const queuedCallsMax = 64
+	b := &Bot{
+		config: config, disks: config.Disks, calls: make(chan func(), queuedCallsMax),
+		quit: make(chan struct{}), changed: make(chan struct{}),
+		alarm: time.NewTimer(time.Hour), // the tab resets it
+	}
+	b.view.answerByRequest = map[uint32]frame.Frame{}
 	engines := registry.Engines()
 	for i := range engines {
-		if engines[i].Name == scenario.OwnEngine && c.Own != nil {
-			engines[i].New = c.Own
+		if engines[i].Name == scenario.OwnEngine && config.NewOwnEngine != nil {
+			engines[i].New = config.NewOwnEngine
 		}
 	}
 	b.tab = tab.New((*platform)(b), b.recordFrame, engines)
-	b.ended.Go(b.loop)
+	b.goroutines.Go(b.loop)
 	b.post(func() {
 		b.tab.Join(frame.Join{
-			Address: "ws" + strings.TrimPrefix(c.URL, "http") + "/rooms/" + c.Room + "/socket",
-			Room:    c.Room, Token: c.Token, Name: c.Name,
+			Address: "ws" + strings.TrimPrefix(config.URL, "http") + "/rooms/" + config.Room + "/socket",
+			Room:    config.Room, Token: config.Token, Name: config.Name,
 		})
 	})
 	return b
@@ -116,7 +124,7 @@ func Join(c Config) *Bot {
 func (b *Bot) loop() {
 	for {
 		select {
-		case f := <-b.do:
+		case f := <-b.calls:
 			f()
 		case <-b.alarm.C:
 			b.tab.Wake()
@@ -129,7 +137,7 @@ func (b *Bot) loop() {
 // post makes the loop call f, unless the bot has ended.
 func (b *Bot) post(f func()) {
 	select {
-	case b.do <- f:
+	case b.calls <- f:
 	case <-b.quit:
 	}
 }
@@ -147,34 +155,34 @@ func (b *Bot) postAndWait(f func()) {
 	}
 }
 
-// send sends a command to the room, and returns the number of the request.
-func (b *Bot) send(f frame.Frame) (request uint32) {
+// sendCommand sends a command to the room, and returns the number of the request.
+func (b *Bot) sendCommand(f frame.Frame) (request uint32) {
 	b.postAndWait(func() {
 		b.lastRequest++
 		request = b.lastRequest
-		b.tab.Ask(request, f)
+		b.tab.SendCommand(request, f)
 	})
 	return request
 }
 
-// Do asks the room for something (Conduct, Load, Act, ActLine) and waits for the answer. It
-// returns the sentence of a refusal, "" if it was done.
-func (b *Bot) Do(ctx context.Context, f frame.Frame) (why string, err error) {
+// Do sends a command (Conduct, Load, Act, ActLine) to the room and waits for the answer. It returns the reason if the
+// room refuses the command, and otherwise "".
+func (b *Bot) Do(ctx context.Context, f frame.Frame) (refusal string, err error) {
 	answer, err := b.Ask(ctx, f)
-	if no, ok := answer.(frame.Refused); ok {
-		return phrase.English(no.Why), nil
+	if refused, ok := answer.(frame.Refused); ok {
+		return phrase.English(refused.Why), nil
 	}
 	return "", err
 }
 
-// Ask asks the room for something and returns the answer.
+// Ask sends a command to the room and returns the frame that answers it.
 func (b *Bot) Ask(ctx context.Context, f frame.Frame) (frame.Frame, error) {
-	request := b.send(f)
-	v, err := b.Until(ctx, func(v *View) bool { return v.answers[request] != nil })
-	return v.answers[request], err
+	request := b.sendCommand(f)
+	v, err := b.WaitUntil(ctx, func(v *View) bool { return v.answerByRequest[request] != nil })
+	return v.answerByRequest[request], err
 }
 
-// Sleep lets the bot do nothing until wake is called, as a phone whose screen is off. Its socket stays open.
+// Sleep pauses the bot until wake is called, like a phone whose screen is off. Its socket stays open.
 func (b *Bot) Sleep() (wake func()) {
 	woken := make(chan struct{})
 	b.post(func() {
@@ -188,12 +196,12 @@ func (b *Bot) Sleep() (wake func()) {
 
 // clone returns a copy that later frames do not change.
 func (v View) clone() View {
-	v.Dids, v.Reports, v.answers = slices.Clone(v.Dids), slices.Clone(v.Reports), maps.Clone(v.answers)
+	v.Actions, v.Errors, v.answerByRequest = slices.Clone(v.Actions), slices.Clone(v.Errors), maps.Clone(v.answerByRequest)
 	return v
 }
 
-// Until waits until a condition holds for the bot's view, and returns that view.
-func (b *Bot) Until(ctx context.Context, holds func(*View) bool) (View, error) {
+// WaitUntil waits until a condition holds for the bot's view, and returns that view.
+func (b *Bot) WaitUntil(ctx context.Context, holds func(*View) bool) (View, error) {
 	for {
 		b.mu.Lock()
 		if holds(&b.view) {
@@ -207,32 +215,33 @@ func (b *Bot) Until(ctx context.Context, holds func(*View) bool) (View, error) {
 		case <-ctx.Done():
 			b.mu.Lock()
 			defer b.mu.Unlock()
-			return b.view.clone(), fmt.Errorf("%s waited in vain: line %+v, room %+v, head %+v, reports %q: %w", b.c.Name, b.view.Line, b.view.Room, b.view.Head, b.view.Reports, ctx.Err())
+			return b.view.clone(), fmt.Errorf("%s waited in vain: line %+v, room %+v, head %+v, reports %q: %w",
+				b.config.Name, b.view.Connection, b.view.Room, b.view.Head, b.view.Errors, ctx.Err())
 		}
 	}
 }
 
 // View returns a copy of the bot's present view.
 func (b *Bot) View() View {
-	v, _ := b.Until(context.Background(), func(*View) bool { return true })
+	v, _ := b.WaitUntil(context.Background(), func(*View) bool { return true })
 	return v
 }
 
-// Events returns how many events of the room have come.
-func (b *Bot) Events() (n int) {
+// EventCount returns how many events the bot has received from the room.
+func (b *Bot) EventCount() (n int) {
 	b.postAndWait(func() { n, _ = b.tab.Events() })
 	return n
 }
 
-// Works returns how many pieces of work have come.
-func (b *Bot) Works() uint64 { return b.workCount.Load() }
+// WorkCount returns how many messages with work for its engines the bot has received.
+func (b *Bot) WorkCount() uint64 { return b.workCount.Load() }
 
-// Cut breaks the connection. The bot comes back by itself, as the same tab.
-func (b *Bot) Cut() { b.postAndWait(b.cut) }
+// BreakConnection closes the socket without a handshake. The bot reconnects by itself, as the same tab.
+func (b *Bot) BreakConnection() { b.postAndWait(b.breakConnection) }
 
-func (b *Bot) cut() {
-	if b.stop != nil {
-		b.stop()
+func (b *Bot) breakConnection() {
+	if b.cancelDial != nil {
+		b.cancelDial()
 	}
 	if b.ws != nil {
 		_ = b.ws.CloseNow()
@@ -242,28 +251,28 @@ func (b *Bot) cut() {
 // Ping sends a ping in addition to those that the relay asks for.
 func (b *Bot) Ping() { b.post((*platform)(b).Ping) }
 
-// Online tells the bot that the network is back, so it connects at once.
+// Online signals that the network is back, so the bot connects at once.
 func (b *Bot) Online() { b.post(b.tab.Online) }
 
-// Leave leaves the room in good order, and ends the bot.
-func (b *Bot) Leave() { b.end(b.tab.Leave) }
+// Leave leaves the room with a normal close, and ends the bot.
+func (b *Bot) Leave() { b.shutDown(b.tab.Leave) }
 
 // Die ends the bot as if its machine were switched off.
-func (b *Bot) Die() { b.end(func() {}) }
+func (b *Bot) Die() { b.shutDown(func() {}) }
 
-// end calls last in the loop, cuts the connection, and waits for the goroutines of the bot.
-func (b *Bot) end(last func()) {
+// shutDown runs finalCall in the loop, breaks the connection, and waits for the goroutines of the bot.
+func (b *Bot) shutDown(finalCall func()) {
 	b.postAndWait(func() {
-		last()
+		finalCall()
 		b.stopped = true
-		b.cut()
+		b.breakConnection()
 	})
 	close(b.quit)
-	b.ended.Wait()
+	b.goroutines.Wait()
 	b.alarm.Stop()
 }
 
-// updateView changes the view, and wakes the callers of Until.
+// updateView changes the view, and wakes the callers of WaitUntil.
 func (b *Bot) updateView(change func(*View)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -282,26 +291,27 @@ func (p *platform) Connect(socket uint32, address string) {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	if b.stop != nil {
-		b.stop()
+	if b.cancelDial != nil {
+		b.cancelDial()
 	}
-	b.stop, b.socket, b.ws = cancel, socket, nil
-	b.ended.Go(func() {
+	b.cancelDial, b.socketNumber, b.ws = cancel, socket, nil
+	b.goroutines.Go(func() {
 		defer cancel()
-		ws, r, err := websocket.Dial(ctx, address, &websocket.DialOptions{HTTPClient: b.c.Client, CompressionMode: websocket.CompressionDisabled})
+		options := &websocket.DialOptions{HTTPClient: b.config.Client, CompressionMode: websocket.CompressionDisabled}
+		ws, response, err := websocket.Dial(ctx, address, options)
 		if err != nil {
-			why := err.Error()
-			if r != nil {
-				why = r.Status
+			reason := err.Error()
+			if response != nil {
+				reason = response.Status
 			}
-			b.post(func() { b.tab.Closed(socket, closeBroken, why) })
+			b.post(func() { b.tab.Closed(socket, closeBroken, reason) })
 			return
 		}
 		ws.SetReadLimit(frame.SizeMax + hosting.DiskMax)
 		defer func() { _ = ws.CloseNow() }()
 		b.post(func() {
 			switch {
-			case b.socket != socket: // the tab has closed this socket already
+			case b.socketNumber != socket: // the tab has closed this socket already
 			case ctx.Err() != nil:
 				b.tab.Closed(socket, closeBroken, "it was cut")
 			default:
@@ -311,40 +321,40 @@ func (p *platform) Connect(socket uint32, address string) {
 			}
 			_ = ws.CloseNow()
 		})
-		b.read(socket, ws)
+		b.readLoop(socket, ws)
 	})
 }
 
-// read hands what the relay sends to the tab.
-func (b *Bot) read(socket uint32, ws *websocket.Conn) {
+// readLoop passes the relay's messages to the tab until the socket ends.
+func (b *Bot) readLoop(socket uint32, ws *websocket.Conn) {
 	for {
-		kind, p, err := ws.Read(context.Background())
+		kind, data, err := ws.Read(context.Background())
 		if err != nil {
-			code, why := closeBroken, err.Error()
-			var end websocket.CloseError
-			if errors.As(err, &end) {
-				code, why = int(end.Code), end.Reason
+			code, reason := closeBroken, err.Error()
+			var closeErr websocket.CloseError
+			if errors.As(err, &closeErr) {
+				code, reason = int(closeErr.Code), closeErr.Reason
 			}
 			b.post(func() {
-				if b.socket == socket {
+				if b.socketNumber == socket {
 					b.ws = nil
-					b.tab.Closed(socket, code, why)
+					b.tab.Closed(socket, code, reason)
 				}
 			})
 			return
 		}
 		if kind == websocket.MessageText {
-			b.post(func() { b.tab.Said(socket, string(p)) })
+			b.post(func() { b.tab.ReceivedText(socket, string(data)) })
 			continue
 		}
-		if !hosting.IsFrame(p) {
+		if !hosting.IsPageFrame(data) {
 			b.workCount.Add(1)
 		}
-		b.post(func() { b.tab.Received(socket, p) })
+		b.post(func() { b.tab.Received(socket, data) })
 	}
 }
 
-// Send writes to the socket. If that is broken, its reader finds out.
+// Send writes to the socket. It ignores errors, since readLoop reports a broken socket.
 func (p *platform) Send(data []byte) { p.write(websocket.MessageBinary, data) }
 
 // Ping sends the text message hosting.Ping.
@@ -358,77 +368,80 @@ func (p *platform) write(kind websocket.MessageType, data []byte) {
 
 // Close closes the socket; it does not wait for the other side's answer.
 func (p *platform) Close(code int) {
-	ws, stop := p.ws, p.stop
-	p.ws, p.socket = nil, 0
+	ws, cancelDial := p.ws, p.cancelDial
+	p.ws, p.socketNumber = nil, 0
 	if ws == nil {
-		stop() // it is being opened
+		cancelDial() // it is being opened
 		return
 	}
-	(*Bot)(p).ended.Go(func() {
+	(*Bot)(p).goroutines.Go(func() {
 		_ = ws.Close(websocket.StatusCode(code), "")
-		stop()
+		cancelDial()
 	})
 }
 
 // recordFrame records a frame that the tab passes to its page.
-func (b *Bot) recordFrame(f frame.Frame, p []byte) {
-	request, _, err := frame.Decode(p)
+func (b *Bot) recordFrame(f frame.Frame, encoded []byte) {
+	request, _, err := frame.Decode(encoded)
 	b.updateView(func(v *View) {
 		if err != nil {
-			v.Reports = append(v.Reports, err.Error())
+			v.Errors = append(v.Errors, err.Error())
 		}
 		if request != 0 {
-			v.answers[request] = f
+			v.answerByRequest[request] = f
 		}
 		switch f := f.(type) {
 		case frame.Line:
-			v.Line = f
+			v.Connection = f
 			if f.State == frame.Lost {
-				v.Lost++
+				v.DisconnectCount++
 			}
 		case frame.Joined:
 			v.Joined = f
 		case frame.Room:
 			v.Room = f
 		case frame.Questions:
-			v.Asked = f
+			v.Questions = f
 		case frame.Opened:
-			v.Opened, v.Dids, v.Seen, v.Answers = f, nil, consensus.NodeSet{}, 0
-			v.Opens++
+			v.Opened, v.Actions, v.SeenNodes, v.ClientAnswerCount = f, nil, consensus.NodeSet{}, 0
+			v.OpenCount++
 		case frame.Events:
 			for i := range f.Events {
 				if id := f.Events[i].Node; id.IsNode() {
-					v.Seen.Add(id)
+					v.SeenNodes.Add(id)
 				} else if f.Events[i].Kind == trace.Answer {
-					v.Answers++
+					v.ClientAnswerCount++
 				}
 			}
 		case frame.Head:
 			v.Head = f
 		case frame.Did:
-			v.Dids = append(v.Dids, f)
+			v.Actions = append(v.Actions, f)
 		}
 	})
 }
 
-// Alarm wakes the tab after some milliseconds.
-func (p *platform) Alarm(after int) { p.alarm.Reset(time.Duration(after) * time.Millisecond) }
+// SetAlarm wakes the tab after some milliseconds.
+func (p *platform) SetAlarm(millis int) { p.alarm.Reset(time.Duration(millis) * time.Millisecond) }
 
-// Draw returns random bits.
-func (p *platform) Draw() uint64 { return rand.Uint64() }
+// RandomBits returns random bits.
+func (p *platform) RandomBits() uint64 { return rand.Uint64() }
 
 // Report records an error of the tab.
 func (p *platform) Report(why string) {
-	(*Bot)(p).updateView(func(v *View) { v.Reports = append(v.Reports, why) })
+	(*Bot)(p).updateView(func(v *View) { v.Errors = append(v.Errors, why) })
 }
 
+// diskOK is the result of every disk operation, since disks in memory cannot fail.
+const diskOK = true
+
 // Load reads a disk, at once.
-func (p *platform) Load(ticket uint32, d tab.Disk) { p.tab.Loaded(ticket, p.disks.Load(d), true) }
+func (p *platform) Load(ticket uint32, d tab.Disk) { p.tab.Loaded(ticket, p.disks.Load(d), diskOK) }
 
 // Store writes to a disk, at once.
 func (p *platform) Store(ticket uint32, d tab.Disk, offset int, data []byte) {
 	p.disks.Store(d, offset, data)
-	p.tab.Stored(ticket, true)
+	p.tab.Stored(ticket, diskOK)
 }
 
 // Discard removes the disks of a room.

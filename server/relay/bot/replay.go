@@ -15,79 +15,81 @@ import (
 	"parley/server/roomhttp"
 )
 
-// Create creates a room at the site with the address url. A nil client means http.DefaultClient.
-func Create(client *http.Client, url, script string) (roomhttp.Created, error) {
+// CreateRoom creates a room at the site with the address url. A nil client means http.DefaultClient.
+func CreateRoom(client *http.Client, url, script string) (roomhttp.Created, error) {
 	if client == nil {
 		client = http.DefaultClient
 	}
-	r, err := client.Post(url+"/rooms", "text/plain; charset=utf-8", strings.NewReader(script))
+	response, err := client.Post(url+"/rooms", "text/plain; charset=utf-8", strings.NewReader(script))
 	if err != nil {
 		return roomhttp.Created{}, err
 	}
-	defer func() { _ = r.Body.Close() }()
-	var a struct{ ID, Token, Error string }
-	if err := json.NewDecoder(r.Body).Decode(&a); err != nil {
-		return roomhttp.Created{}, fmt.Errorf("POST /rooms: %s: %w", r.Status, err)
+	defer func() { _ = response.Body.Close() }()
+	var body struct{ ID, Token, Error string }
+	if err := json.NewDecoder(response.Body).Decode(&body); err != nil {
+		return roomhttp.Created{}, fmt.Errorf("POST /rooms: %s: %w", response.Status, err)
 	}
-	if r.StatusCode != http.StatusCreated {
-		return roomhttp.Created{}, fmt.Errorf("POST /rooms: %s: %s", r.Status, a.Error)
+	if response.StatusCode != http.StatusCreated {
+		return roomhttp.Created{}, fmt.Errorf("POST /rooms: %s: %s", response.Status, body.Error)
 	}
-	return roomhttp.Created{ID: a.ID, Token: a.Token}, nil
+	return roomhttp.Created{ID: body.ID, Token: body.Token}, nil
 }
 
-// World replays the recording that the bot has received, up to the last Head.
-func (v *View) World() (*sim.World, error) {
-	s, err := v.Script()
+// Replay runs the received script in a new World, up to the time of the latest frame.Head.
+func (v *View) Replay() (*sim.World, error) {
+	script, err := v.Script()
 	if err != nil {
 		return nil, err
 	}
-	c, err := registry.Config(s.Setup)
+	config, err := registry.Config(script.Setup)
 	if err != nil {
 		return nil, err
 	}
-	w, err := sim.New(c)
+	w, err := sim.New(config)
 	if err != nil {
 		return nil, err
 	}
-	if err := w.Schedule(s.Actions); err != nil {
+	if err := w.Schedule(script.Actions); err != nil {
 		return nil, err
 	}
 	w.RunUntil(v.Head.Time, 0)
 	return w, nil
 }
 
-// Solo returns an error if replaying the recording gives other events than the room has sent.
-func (v *View) Solo() error {
-	w, err := v.World()
+// VerifyReplay returns an error if Replay gives other events than the room has sent.
+func (v *View) VerifyReplay() error {
+	w, err := v.Replay()
 	if err != nil {
 		return err
 	}
 	_, events := w.Drain()
-	n := int(v.Head.Events)
-	if n > len(events) {
-		return fmt.Errorf("the recording has %d events up to %s, but the room has sent %d", len(events), scenario.FormatSpan(v.Head.Time), n)
+	eventsSent := int(v.Head.EventCount)
+	if eventsSent > len(events) {
+		return fmt.Errorf("the recording has %d events up to %s, but the room has sent %d",
+			len(events), scenario.FormatSpan(v.Head.Time), eventsSent)
 	}
-	if got := trace.Digest(0).AddAll(events[:n]); uint64(got) != v.Head.Digest {
-		return fmt.Errorf("the recording replays as another run: after %d events its digest is %s, and that of the room %s", n, got, trace.Digest(v.Head.Digest))
+	if got := trace.Digest(0).AddAll(events[:eventsSent]); uint64(got) != v.Head.Digest {
+		return fmt.Errorf("the recording replays as another run: after %d events its digest is %s, and that of the room %s",
+			eventsSent, got, trace.Digest(v.Head.Digest))
 	}
 	return nil
 }
 
-// Script returns the recording that the bot has received.
+// Script returns the recording of the run: its initial script, with the actions that the bot has received since then.
 func (v *View) Script() (scenario.Script, error) {
-	s, err := scenario.ParseFor(v.Opened.Script, registry.Known())
+	script, err := scenario.ParseFor(v.Opened.Script, registry.Known())
 	if err != nil {
-		return s, err
+		return script, err
 	}
-	for _, d := range v.Dids {
-		present := s.Setup
-		present.Grow(s.Actions)
-		a, err := scenario.ParseAction(d.Line, &present)
+	for _, received := range v.Actions {
+		setup := script.Setup
+		setup.IncludeAddedNodes(script.Actions) // includes the nodes that earlier actions have added
+		action, err := scenario.ParseAction(received.Line, &setup)
 		if err != nil {
-			return s, fmt.Errorf("%q: %w", d.Line, err)
+			return script, fmt.Errorf("%q: %w", received.Line, err)
 		}
-		i := sort.Search(len(s.Actions), func(i int) bool { return s.Actions[i].At > a.At })
-		s.Actions = slices.Insert(s.Actions, i, a)
+		i := sort.Search(len(script.Actions), func(i int) bool { return script.Actions[i].At > action.At })
+		script.Actions = slices.Insert(script.Actions, i, action)
 	}
-	return s, nil
+	return script, nil
 }

@@ -10,7 +10,7 @@ import (
 	"parley/consensus/sim"
 )
 
-// TestSoloCanFail checks that Solo knows the recording that it is shown, and no other.
+// TestSoloCanFail checks that VerifyReplay knows the recording that it is shown, and no other.
 func TestSoloCanFail(t *testing.T) {
 	const text, line = "nodes 3\nseed 7\nat 300ms crash n1\n", "at 400ms restart n1"
 	s, err := scenario.ParseFor(text+line+"\n", registry.Known())
@@ -31,28 +31,28 @@ func TestSoloCanFail(t *testing.T) {
 	w.RunUntil(consensus.Second, 0)
 	view := func() View {
 		return View{
-			Opened: frame.Opened{Script: text}, Dids: []frame.Did{{Line: line}},
-			Head: frame.Head{Time: w.Now(), Events: uint32(w.Events()), Digest: uint64(w.Digest())},
+			Opened: frame.Opened{Script: text}, Actions: []frame.Did{{Line: line}},
+			Head: frame.Head{Time: w.Now(), EventCount: uint32(w.EventCount()), Digest: uint64(w.Digest())},
 		}
 	}
 	v := view()
-	if err := v.Solo(); err != nil {
+	if err := v.VerifyReplay(); err != nil {
 		t.Error(err)
 	}
 	for name, change := range map[string]func(*View){
 		"another digest":  func(v *View) { v.Head.Digest++ },
-		"an event less":   func(v *View) { v.Head.Events-- },
-		"an event more":   func(v *View) { v.Head.Events++ },
-		"nothing done":    func(v *View) { v.Dids = nil },
-		"something else":  func(v *View) { v.Dids[0].Line = "at 400ms restart n2" },
+		"an event less":   func(v *View) { v.Head.EventCount-- },
+		"an event more":   func(v *View) { v.Head.EventCount++ },
+		"nothing done":    func(v *View) { v.Actions = nil },
+		"something else":  func(v *View) { v.Actions[0].Line = "at 400ms restart n2" },
 		"another script":  func(v *View) { v.Opened.Script = "nodes 3\nseed 8\n" },
-		"no action":       func(v *View) { v.Dids[0].Line = "at 400ms fly" },
+		"no action":       func(v *View) { v.Actions[0].Line = "at 400ms fly" },
 		"no script":       func(v *View) { v.Opened.Script = "fly" },
-		"another moment":  func(v *View) { v.Dids[0].Line = "at 400001us restart n1" },
-		"the same, twice": func(v *View) { v.Dids = append(v.Dids, frame.Did{Line: "at 500ms crash n1"}) },
+		"another moment":  func(v *View) { v.Actions[0].Line = "at 400001us restart n1" },
+		"the same, twice": func(v *View) { v.Actions = append(v.Actions, frame.Did{Line: "at 500ms crash n1"}) },
 	} {
 		v := view()
-		if change(&v); v.Solo() == nil {
+		if change(&v); v.VerifyReplay() == nil {
 			t.Errorf("%s: it is the same run all the same", name)
 		}
 	}

@@ -35,7 +35,7 @@ func TestClasses(t *testing.T) {
 	if !soaks {
 		rooms, bots, length, think = 2, 8, 3*time.Second, 100*time.Millisecond
 	}
-	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) { l.Client, l.ClientRooms = 2*rooms*bots, rooms })})
+	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) { l.ConnsPerVisitor, l.RoomsPerVisitor = 2*rooms*bots, rooms })})
 	ctx, cancel := context.WithTimeout(t.Context(), length+10*time.Minute)
 	defer cancel()
 	var ready, done sync.WaitGroup
@@ -70,7 +70,7 @@ func TestClasses(t *testing.T) {
 func meet(ctx context.Context, url string, n, bots int, length, think time.Duration, ready func(), begin <-chan bool) (votes []time.Duration, err error) {
 	there := sync.OnceFunc(ready)
 	defer there()
-	made, err := bot.Create(nil, url, "nodes 5\nclients 1\nseed "+strconv.Itoa(n)+"\n")
+	made, err := bot.CreateRoom(nil, url, "nodes 5\nclients 1\nseed "+strconv.Itoa(n)+"\n")
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +82,7 @@ func meet(ctx context.Context, url string, n, bots int, length, think time.Durat
 		}
 		all[i] = bot.Join(c)
 		defer all[i].Leave()
-		if _, err := all[i].Until(ctx, func(v *bot.View) bool { return len(v.Room.Seats) > 0 }); err != nil {
+		if _, err := all[i].WaitUntil(ctx, func(v *bot.View) bool { return len(v.Room.Seats) > 0 }); err != nil {
 			return nil, err
 		}
 		if i < 5 {
@@ -91,7 +91,7 @@ func meet(ctx context.Context, url string, n, bots int, length, think time.Durat
 			}
 		}
 	}
-	for _, f := range []frame.Frame{frame.Conduct{Verb: frame.SetAsking, Value: uint64(frame.AsksWaits)}, frame.Conduct{Verb: frame.Play}} {
+	for _, f := range []frame.Frame{frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)}, frame.Conduct{Verb: frame.Play}} {
 		if err := do(ctx, all[0], f); err != nil {
 			return nil, err
 		}
@@ -107,10 +107,10 @@ func meet(ctx context.Context, url string, n, bots int, length, think time.Durat
 		group.Go(func() {
 			for {
 				q, node := frame.Question{}, consensus.NodeID(i+1)
-				if _, err := b.Until(lesson, func(v *bot.View) bool {
-					for _, q = range v.Asked.List {
+				if _, err := b.WaitUntil(lesson, func(v *bot.View) bool {
+					for _, q = range v.Questions.List {
 						if q.Open && (q.Kind == frame.ToNode) == (i < 5) && (i >= 5 || q.Node == node) &&
-							!slices.ContainsFunc(q.Given, func(g frame.Given) bool { return g.Member == v.Joined.Member }) {
+							!slices.ContainsFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == v.Joined.Member }) {
 							return true
 						}
 					}
@@ -137,7 +137,7 @@ func meet(ctx context.Context, url string, n, bots int, length, think time.Durat
 		})
 	}
 	for n := 2; lesson.Err() == nil; n = 2 + (n+1)%4 { // the next election
-		_, _ = all[0].Until(lesson, func(v *bot.View) bool { return len(v.Asked.List) > 0 && v.Asked.Left == 0 })
+		_, _ = all[0].WaitUntil(lesson, func(v *bot.View) bool { return len(v.Questions.List) > 0 && v.Questions.MillisLeft == 0 })
 		_, _ = all[0].Do(lesson, frame.ActLine{Text: "timeout n" + strconv.Itoa(n)})
 		time.Sleep(think / 3)
 	}

@@ -29,8 +29,8 @@ type Relay struct {
 	Restart func(t *testing.T)
 }
 
-// timeout limits each wait. It is long enough for a busy machine.
-const timeout = 2 * time.Minute
+// waitTimeout limits each wait. It is long enough for a busy machine.
+const waitTimeout = 2 * time.Minute
 
 // Run tests a relay.
 func Run(t *testing.T, r Relay) {
@@ -42,22 +42,22 @@ func Run(t *testing.T, r Relay) {
 		name string
 		run  func(*testing.T, Relay)
 	}{
-		{"asking for a room", creatingRooms},
-		{"a page for each room", pages},
-		{"a short code for each room", codes},
-		{"pings", pings},
-		{"many runs", manyRuns},
-		{"owners and sleepers", owners},
-		{"fairness", fairness},
-		{"a run that outgrows its room", copiedMessages},
-		{"sent away", removedMember},
-		{"five tabs", fiveTabs},
-		{"a game", game},
-		{"own engines", ownEngines},
-		{"the end of a room", ending},
-		{"misbehaving", misbehaving},
-		{"flooding", flooding},
-		{"lying", lying},
+		{"asking for a room", testCreatingRooms},
+		{"a page for each room", testRoomPages},
+		{"a short code for each room", testShortCodes},
+		{"pings", testPings},
+		{"many runs", testManyRuns},
+		{"owners and sleepers", testOwnersAndSleep},
+		{"fairness", testFairness},
+		{"a run that outgrows its room", testOversizedRun},
+		{"sent away", testRemovedMember},
+		{"five tabs", testFiveTabs},
+		{"a game", testGame},
+		{"own engines", testOwnEngines},
+		{"the end of a room", testEndingRoom},
+		{"misbehaving", testMisbehaving},
+		{"flooding", testFlooding},
+		{"lying", testLying},
 		{"silence", checkSilence},
 		{"restart", Restart},
 	} {
@@ -65,93 +65,96 @@ func Run(t *testing.T, r Relay) {
 	}
 }
 
-// class is a room of bots, each with a node. The first one owns it.
+// class is a room of bots, each with a node. The first bot owns the room. Methods name a bot by its index i.
 type class struct {
 	*testing.T
-	relay Relay
-	room  roomhttp.Created
-	bots  []*bot.Bot
-	disks []*tab.Memory
-	left  []bool // bots that have ended
+	relay    Relay
+	room     roomhttp.Created
+	bots     []*bot.Bot
+	disks    []*tab.Memory
+	hasEnded []bool // by the index of the bot
 }
 
-// open creates a room in which the given number of bots take a node each.
-func (r Relay) open(t *testing.T, bots int, script string) *class {
+// openClass creates a room in which the given number of bots take a node each.
+func (r Relay) openClass(t *testing.T, botCount int, script string) *class {
 	t.Helper()
-	made, err := bot.Create(r.Client, r.URL, script)
+	created, err := bot.CreateRoom(r.Client, r.URL, script)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &class{T: t, relay: r, room: made, bots: make([]*bot.Bot, bots), disks: make([]*tab.Memory, bots), left: make([]bool, bots)}
+	c := &class{
+		T: t, relay: r, room: created,
+		bots: make([]*bot.Bot, botCount), disks: make([]*tab.Memory, botCount), hasEnded: make([]bool, botCount),
+	}
 	t.Cleanup(func() {
 		for i := range c.bots {
-			c.leave(i)
+			c.leaveRoom(i)
 		}
 	})
 	for i := range c.bots {
 		token := ""
 		if i == 0 {
-			token = made.Token
+			token = created.Token
 		}
-		c.enter(i, token)
-		c.do(i, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
+		c.connectBot(i, token)
+		c.mustDo(i, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
 	}
 	return c
 }
 
-// enter connects a bot. With the token of an earlier member it is that member again.
-func (c *class) enter(i int, token string) {
+// connectBot connects a bot. With the token of an earlier member it is that member again.
+func (c *class) connectBot(i int, token string) {
 	c.Helper()
 	if c.disks[i] == nil {
 		c.disks[i] = new(tab.Memory)
 	}
 	c.bots[i] = bot.Join(bot.Config{
-		URL: c.relay.URL, Client: c.relay.Client, Room: c.room.ID, Token: token, Name: "Bot " + strconv.Itoa(i+1), Disks: c.disks[i],
-		Own: guesttest.New,
+		URL: c.relay.URL, Client: c.relay.Client, Room: c.room.ID, Token: token,
+		Name: "Bot " + strconv.Itoa(i+1), Disks: c.disks[i], NewOwnEngine: guesttest.New,
 	})
-	c.left[i] = false
-	c.until(i, func(v *bot.View) bool { return v.Line.State == frame.Connected && len(v.Room.Seats) > 0 })
+	c.hasEnded[i] = false
+	c.waitUntil(i, func(v *bot.View) bool { return v.Connection.State == frame.Connected && len(v.Room.Seats) > 0 })
 }
 
 // addBot adds a bot without a node. With the key of the room as its token it is an owner.
 func (c *class) addBot(token string) {
 	c.Helper()
-	c.bots, c.disks, c.left = append(c.bots, nil), append(c.disks, nil), append(c.left, false)
-	c.enter(len(c.bots)-1, token)
+	c.bots, c.disks, c.hasEnded = append(c.bots, nil), append(c.disks, nil), append(c.hasEnded, false)
+	c.connectBot(len(c.bots)-1, token)
 }
 
-// leave makes a bot leave the room in good order.
-func (c *class) leave(i int) {
-	if c.bots[i] != nil && !c.left[i] {
-		c.left[i] = true
+// leaveRoom makes a bot close its connection in an orderly way.
+func (c *class) leaveRoom(i int) {
+	if c.bots[i] != nil && !c.hasEnded[i] {
+		c.hasEnded[i] = true
 		c.bots[i].Leave()
 	}
 }
 
-// die switches a bot off, and returns its token.
-func (c *class) die(i int) (token string) {
+// killBot stops a bot without an orderly close, and returns its token.
+func (c *class) killBot(i int) (token string) {
 	token = c.bots[i].View().Joined.Token
-	c.left[i] = true
+	c.hasEnded[i] = true
 	c.bots[i].Die()
 	return token
 }
 
-// until waits until a condition holds for the view of a bot.
-func (c *class) until(i int, holds func(*bot.View) bool) bot.View {
+// waitUntil waits until a condition holds for the view of a bot.
+func (c *class) waitUntil(i int, condition func(*bot.View) bool) bot.View {
 	c.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
-	v, err := c.bots[i].Until(ctx, holds)
+	v, err := c.bots[i].WaitUntil(ctx, condition)
 	if err != nil {
 		c.Fatal(err)
 	}
 	return v
 }
 
-// do sends a request of a bot, which must be accepted.
-func (c *class) do(i int, f frame.Frame) {
+// mustDo sends a request of a bot, which must be accepted.
+func (c *class) mustDo(i int, f frame.Frame) {
 	c.Helper()
-	if why, err := c.ask(i, f); why != "" || err != nil {
+	if why, err := c.tryRequest(i, f); why != "" || err != nil {
 		c.Fatalf("%+v: %s, %v", f, why, err)
 	}
 }
@@ -159,63 +162,63 @@ func (c *class) do(i int, f frame.Frame) {
 // mustRefuse sends a request of a bot, which must be refused.
 func (c *class) mustRefuse(i int, f frame.Frame) {
 	c.Helper()
-	if why, err := c.ask(i, f); why == "" || err != nil {
+	if why, err := c.tryRequest(i, f); why == "" || err != nil {
 		c.Errorf("%+v was done by somebody who may not do it (%v)", f, err)
 	}
 }
 
-// ask sends a request of a bot, and returns the sentence of a refusal.
-func (c *class) ask(i int, f frame.Frame) (why string, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+// tryRequest sends a request of a bot. The refusal is "" if the request was accepted.
+func (c *class) tryRequest(i int, f frame.Frame) (refusal string, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	return c.bots[i].Do(ctx, f)
 }
 
-// answer sends a request of a bot, and returns the answer.
-func (c *class) answer(i int, f frame.Frame) frame.Frame {
+// getReply sends a request of a bot, and returns the reply.
+func (c *class) getReply(i int, f frame.Frame) frame.Frame {
 	c.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
-	answer, err := c.bots[i].Ask(ctx, f)
+	reply, err := c.bots[i].Ask(ctx, f)
 	if err != nil {
 		c.Fatal(err)
 	}
-	return answer
+	return reply
 }
 
-// play starts the run, at a pace in virtual time a second.
+// play starts the run, at a pace in virtual time per second.
 func (c *class) play(pace consensus.Duration) {
 	c.Helper()
-	c.do(0, frame.Conduct{Verb: frame.SetPace, Value: uint64(pace)})
-	c.do(0, frame.Conduct{Verb: frame.Play})
+	c.mustDo(0, frame.Conduct{Verb: frame.SetPace, Value: uint64(pace)})
+	c.mustDo(0, frame.Conduct{Verb: frame.Play})
 }
 
 // awaitEvents waits until a bot has received the given number of further events.
 func (c *class) awaitEvents(i int, events uint32) {
 	c.Helper()
-	begin := c.bots[i].View().Head.Events
-	c.until(i, func(v *bot.View) bool { return v.Head.Events > begin+events })
+	eventsBefore := c.bots[i].View().Head.EventCount
+	c.waitUntil(i, func(v *bot.View) bool { return v.Head.EventCount > eventsBefore+events })
 }
 
 // checkSameRun pauses the run. It checks that each connected bot has the whole recording, and that this replays as the same
 // run.
 func (c *class) checkSameRun() {
 	c.Helper()
-	c.do(0, frame.Conduct{Verb: frame.Pause})
+	c.mustDo(0, frame.Conduct{Verb: frame.Pause})
 	// Frames may still be on their way, so each bot waits until it has caught up with the owner.
-	owner := c.until(0, func(v *bot.View) bool { return v.Room.State == frame.Paused })
+	owner := c.waitUntil(0, func(v *bot.View) bool { return v.Room.State == frame.Paused })
 	for i := range c.bots {
-		if c.left[i] {
+		if c.hasEnded[i] {
 			continue
 		}
-		v := c.until(i, func(v *bot.View) bool {
-			return v.Room.State == frame.Paused && v.Head.Events >= owner.Head.Events && len(v.Dids) >= len(owner.Dids)
+		v := c.waitUntil(i, func(v *bot.View) bool {
+			return v.Room.State == frame.Paused && v.Head.EventCount >= owner.Head.EventCount && len(v.Actions) >= len(owner.Actions)
 		})
-		if err := v.Solo(); err != nil {
+		if err := v.VerifyReplay(); err != nil {
 			c.Errorf("bot %d: %v", i+1, err)
 		}
-		if len(v.Reports) > 0 || v.Opens > int(v.Room.Run) {
-			c.Errorf("bot %d got the run %d times, and reports %q", i+1, v.Opens, v.Reports)
+		if len(v.Errors) > 0 || v.OpenCount > int(v.Room.RunNumber) {
+			c.Errorf("bot %d got the run %d times, and reports %q", i+1, v.OpenCount, v.Errors)
 		}
 	}
 }
@@ -225,9 +228,9 @@ func (c *class) checkUndisturbed() {
 	c.Helper()
 	c.checkSameRun()
 	for i, b := range c.bots {
-		if v := b.View(); v.Lost > 0 {
-			c.Errorf("bot %d lost its connection %d times", i+1, v.Lost)
+		if v := b.View(); v.DisconnectCount > 0 {
+			c.Errorf("bot %d lost its connection %d times", i+1, v.DisconnectCount)
 		}
-		c.leave(i)
+		c.leaveRoom(i)
 	}
 }

@@ -25,7 +25,7 @@ const page = `<title>Parley</title><meta name="description" content="A playgroun
 // start starts a native relay for a test, and returns the address of its site.
 func start(t *testing.T, c relay.Config) (*relay.Relay, string) {
 	t.Helper()
-	c.Client, c.Log = visitor.ByConnection, slog.New(slog.DiscardHandler)
+	c.ClientAddress, c.Log = visitor.ClientByConnection, slog.New(slog.DiscardHandler)
 	if c.Store == nil {
 		c.Store = new(relay.Memory)
 	}
@@ -56,7 +56,7 @@ func start(t *testing.T, c relay.Config) (*relay.Relay, string) {
 // program (package main).
 func TestNative(t *testing.T) {
 	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) {
-		l.CloseWithin, l.WriteWithin, l.Room.Ping, l.Room.Silence, l.Room.Probe = 30*time.Second, 5*time.Second, 2*room.Second, 20*room.Second, 30*room.Second
+		l.CloseTimeout, l.WriteTimeout, l.Room.PingInterval, l.Room.SilenceTimeout, l.Room.ProbeTimeout = 30*time.Second, 5*time.Second, 2*room.Second, 20*room.Second, 30*room.Second
 	})})
 	conformance.Run(t, conformance.Relay{URL: url})
 }

@@ -49,7 +49,9 @@ func TestSoak(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, url := start(t, relay.Config{Store: store, Limits: limits(func(l *relay.Limits) { l.Client, l.ClientRooms, l.Memory = 10*rooms, rooms, 16<<30 })})
+	_, url := start(t, relay.Config{Store: store, Limits: limits(func(l *relay.Limits) {
+		l.ConnsPerVisitor, l.RoomsPerVisitor, l.RoomsMemoryBytes = 10*rooms, rooms, 16<<30
+	})})
 	ctx, cancel := context.WithTimeout(context.Background(), length+10*time.Minute)
 	defer cancel()
 	all := make([]soaked, rooms)
@@ -109,7 +111,7 @@ type soaked struct {
 func (s *soaked) play(ctx context.Context, url string, n int, length time.Duration, ready func(), measured <-chan bool) {
 	once := sync.OnceFunc(ready)
 	defer once()
-	made, err := bot.Create(nil, url, "nodes 5\nclients 1\nseed "+strconv.Itoa(n)+"\n")
+	made, err := bot.CreateRoom(nil, url, "nodes 5\nclients 1\nseed "+strconv.Itoa(n)+"\n")
 	if err != nil {
 		s.err = err
 		return
@@ -122,7 +124,7 @@ func (s *soaked) play(ctx context.Context, url string, n int, length time.Durati
 		}
 		bots[i] = bot.Join(c)
 		defer bots[i].Leave()
-		if _, s.err = bots[i].Until(ctx, func(v *bot.View) bool { return v.Line.State == frame.Connected }); s.err != nil {
+		if _, s.err = bots[i].WaitUntil(ctx, func(v *bot.View) bool { return v.Connection.State == frame.Connected }); s.err != nil {
 			return
 		}
 		if s.err = do(ctx, bots[i], frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)}); s.err != nil {
@@ -146,7 +148,7 @@ func (s *soaked) play(ctx context.Context, url string, n int, length time.Durati
 			s.err = ctx.Err()
 			return
 		case <-time.After(length / 10):
-			bots[i%5].Cut()
+			bots[i%5].BreakConnection()
 		}
 	}
 }
@@ -163,7 +165,7 @@ func do(ctx context.Context, b *bot.Bot, f frame.Frame) error {
 		case !strings.Contains(why, "connection"):
 			return fmt.Errorf("%+v: %s", f, why)
 		}
-		if _, err := b.Until(ctx, func(v *bot.View) bool { return v.Line.State == frame.Connected }); err != nil {
+		if _, err := b.WaitUntil(ctx, func(v *bot.View) bool { return v.Connection.State == frame.Connected }); err != nil {
 			return err
 		}
 	}
@@ -172,28 +174,28 @@ func do(ctx context.Context, b *bot.Bot, f frame.Frame) error {
 // compare pauses the room, and runs what each bot knows alone.
 func (s *soaked) compare(ctx context.Context, bots []*bot.Bot) error {
 	for _, b := range bots {
-		if _, err := b.Until(ctx, func(v *bot.View) bool { return v.Line.State == frame.Connected }); err != nil {
+		if _, err := b.WaitUntil(ctx, func(v *bot.View) bool { return v.Connection.State == frame.Connected }); err != nil {
 			return err
 		}
 	}
 	if err := do(ctx, bots[0], frame.Conduct{Verb: frame.Pause}); err != nil {
 		return err
 	}
-	v, err := bots[0].Until(ctx, func(v *bot.View) bool { return v.Room.State == frame.Paused })
+	v, err := bots[0].WaitUntil(ctx, func(v *bot.View) bool { return v.Room.State == frame.Paused })
 	if err != nil {
 		return err
 	}
-	s.events = int(v.Head.Events)
+	s.events = int(v.Head.EventCount)
 	for _, b := range bots {
-		w, err := b.Until(ctx, func(w *bot.View) bool { return w.Head.Events >= v.Head.Events })
+		w, err := b.WaitUntil(ctx, func(w *bot.View) bool { return w.Head.EventCount >= v.Head.EventCount })
 		if err != nil {
 			return err
 		}
-		if err := w.Solo(); err != nil {
+		if err := w.VerifyReplay(); err != nil {
 			return err
 		}
-		if len(w.Dids) > 0 || len(w.Reports) > 0 {
-			return fmt.Errorf("a connection that broke was an action, or worse: %+v %q", w.Dids, w.Reports)
+		if len(w.Actions) > 0 || len(w.Errors) > 0 {
+			return fmt.Errorf("a connection that broke was an action, or worse: %+v %q", w.Actions, w.Errors)
 		}
 	}
 	return nil

@@ -18,15 +18,15 @@ import (
 	"parley/server/why"
 )
 
-// source holds the files that a site is built from: assets, whose names get a hash, and pages,
+// siteSource holds the files that a site is built from: assets, whose names get a hash, and pages,
 // whose names stay.
-type source struct {
+type siteSource struct {
 	Assets map[string][]byte // by name, without /assets/
 	Pages  map[string][]byte // by path from the root of the site
 }
 
-// collect adds index.html and the files of the folder web/static, except for those that addScripts adds.
-func (s *source) collect(root fs.FS) error {
+// addStaticFiles adds index.html and the files of the folder web/static, except for those that addScripts adds.
+func (s *siteSource) addStaticFiles(root fs.FS) error {
 	page, err := fs.ReadFile(root, "index.html")
 	if err != nil {
 		return err
@@ -37,24 +37,24 @@ func (s *source) collect(root fs.FS) error {
 			return err
 		}
 		name := strings.TrimPrefix(file, "web/static/")
-		to := s.Assets
+		target := s.Assets
 		if page, ok := strings.CutPrefix(name, "root/"); ok {
-			name, to = page, s.Pages
+			name, target = page, s.Pages
 		}
 		if ext := path.Ext(name); ext != ".js" && ext != ".css" {
-			to[name], err = fs.ReadFile(root, file)
+			target[name], err = fs.ReadFile(root, file)
 		}
 		return err
 	})
 }
 
 // addLessons adds the catalogue, the pages and files of the lessons in a folder, and the pages under /why.
-func (s *source) addLessons(folder fs.FS) error {
-	all, err := lessons.Read(folder, "")
+func (s *siteSource) addLessons(folder fs.FS) error {
+	lessonFiles, err := lessons.Read(folder, "")
 	if err != nil {
 		return err
 	}
-	pages, err := lessons.Site(context.Background(), all, string(s.Pages["index.html"]))
+	pages, err := lessons.Site(context.Background(), lessonFiles, string(s.Pages["index.html"]))
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (s *source) addLessons(folder fs.FS) error {
 }
 
 // addExperiments adds the pages of the experiments in a folder, and /papers.
-func (s *source) addExperiments(folder fs.FS) error {
+func (s *siteSource) addExperiments(folder fs.FS) error {
 	pages, assets, err := experiments.Site(folder)
 	maps.Copy(s.Pages, pages)
 	maps.Copy(s.Assets, assets)
@@ -85,13 +85,13 @@ func isText(name string) bool {
 	return false
 }
 
-// reference finds the address of an asset in a text.
-var reference = regexp.MustCompile(`/assets/([A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9])`)
+// assetReference matches the address of an asset in a text.
+var assetReference = regexp.MustCompile(`/assets/([A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9])`)
 
-// link replaces the references and returns the files of the site by their paths, including
-// assets that nothing refers to.
-func (s *source) link() (map[string][]byte, error) {
-	l := linker{source: s, site: map[string][]byte{}, paths: map[string]string{}}
+// link replaces the references to assets by their hashed paths. It returns the files of the site by their paths,
+// including assets that nothing refers to.
+func (s *siteSource) link() (map[string][]byte, error) {
+	l := linker{source: s, linkedFiles: map[string][]byte{}, hashedPaths: map[string]string{}}
 	var problems []error
 	for _, name := range sortedKeys(s.Assets) {
 		_, err := l.linkAsset(name)
@@ -104,41 +104,41 @@ func (s *source) link() (map[string][]byte, error) {
 		}
 		text, err := l.replaceReferences(name, s.Pages[name])
 		problems = append(problems, err)
-		l.site[name] = text
+		l.linkedFiles[name] = text
 	}
-	return l.site, errors.Join(problems...)
+	return l.linkedFiles, errors.Join(problems...)
 }
 
 // linker replaces the references to assets by their hashed paths.
 type linker struct {
-	source *source
-	site   map[string][]byte
-	paths  map[string]string // the hashed path of each asset that is finished
-	open   []string          // the assets that are being linked; each refers to the next
+	source      *siteSource
+	linkedFiles map[string][]byte
+	hashedPaths map[string]string // by name, for the assets that are linked
+	inProgress  []string          // the assets that are being linked; each refers to the next
 }
 
 // linkAsset adds an asset to the site, after the assets that it refers to. It returns the hashed path, from the root of
 // the site.
 func (l *linker) linkAsset(name string) (string, error) {
-	if p, ok := l.paths[name]; ok {
-		return p, nil
+	if hashedPath, ok := l.hashedPaths[name]; ok {
+		return hashedPath, nil
 	}
 	content, ok := l.source.Assets[name]
 	if !ok {
 		return "", fmt.Errorf("/assets/%s is mentioned, but there is no such asset", name)
 	}
-	if slices.Contains(l.open, name) {
-		return "", fmt.Errorf("assets refer to one another in a circle: %s -> %s", strings.Join(l.open, " -> "), name)
+	if slices.Contains(l.inProgress, name) {
+		return "", fmt.Errorf("assets refer to one another in a circle: %s -> %s", strings.Join(l.inProgress, " -> "), name)
 	}
-	l.open = append(l.open, name)
-	defer func() { l.open = l.open[:len(l.open)-1] }()
+	l.inProgress = append(l.inProgress, name)
+	defer func() { l.inProgress = l.inProgress[:len(l.inProgress)-1] }()
 	content, err := l.replaceReferences(name, content)
 	if err != nil {
 		return "", err
 	}
-	p := "assets/" + hashedName(name, content)
-	l.paths[name], l.site[p] = p, content
-	return p, nil
+	hashedPath := "assets/" + hashedName(name, content)
+	l.hashedPaths[name], l.linkedFiles[hashedPath] = hashedPath, content
+	return hashedPath, nil
 }
 
 // replaceReferences returns the content of a file with its references replaced.
@@ -149,7 +149,7 @@ func (l *linker) replaceReferences(name string, content []byte) ([]byte, error) 
 	var problems []error
 	lines := strings.Split(string(content), "\n")
 	for i, line := range lines {
-		lines[i] = reference.ReplaceAllStringFunc(line, func(m string) string {
+		lines[i] = assetReference.ReplaceAllStringFunc(line, func(m string) string {
 			p, err := l.linkAsset(strings.TrimPrefix(m, "/assets/"))
 			if err != nil {
 				problems = append(problems, fmt.Errorf("%s:%d: %w", name, i+1, err))
@@ -162,9 +162,10 @@ func (l *linker) replaceReferences(name string, content []byte) ([]byte, error) 
 
 // hashedName inserts a hash of the content before the extension: page.0123456789ab.css.
 func hashedName(name string, content []byte) string {
+	const hashBytes = 6
 	sum := sha256.Sum256(content)
 	ext := path.Ext(name)
-	return strings.TrimSuffix(name, ext) + "." + hex.EncodeToString(sum[:6]) + ext
+	return strings.TrimSuffix(name, ext) + "." + hex.EncodeToString(sum[:hashBytes]) + ext
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

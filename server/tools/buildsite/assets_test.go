@@ -20,8 +20,8 @@ func files(names map[string]string) fstest.MapFS {
 
 // TestCollect checks what becomes part of the site, and under which name.
 func TestCollect(t *testing.T) {
-	s := source{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
-	err := s.collect(files(map[string]string{
+	s := siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
+	err := s.addStaticFiles(files(map[string]string{
 		"index.html":                  "",
 		"README.md":                   "",
 		"web/static/favicon.svg":      "",
@@ -44,7 +44,7 @@ func TestCollect(t *testing.T) {
 
 func link(t *testing.T, assets, pages map[string]string) (map[string]string, error) {
 	t.Helper()
-	s := source{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
+	s := siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
 	for name, content := range assets {
 		s.Assets[name] = []byte(content)
 	}

@@ -15,11 +15,16 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// compressMin is the size in bytes from which files are compressed. Below it the headers cost more than compression saves.
-const compressMin = 256
+const (
+	// compressMinBytes is the smallest size that is compressed. Below it the headers cost more than compression saves.
+	compressMinBytes = 256
+
+	brotliWindowBits   = 24 // the largest window that the format allows
+	brotliQuickQuality = 5
+)
 
 // compressAll compresses the files on all processors, and returns them with the largest first.
-func compressAll(site map[string][]byte, c cache) (files []builtFile, err error) {
+func compressAll(site map[string][]byte, c brotliCache) (files []builtFile, err error) {
 	for _, name := range sortedKeys(site) {
 		files = append(files, builtFile{Path: name, Content: site[name]})
 	}
@@ -27,13 +32,14 @@ func compressAll(site map[string][]byte, c cache) (files []builtFile, err error)
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, f := range files {
-		if len(f.Content) < compressMin || slices.Contains([]string{".png", ".woff2"}, filepath.Ext(f.Path)) {
+		alreadyCompressed := slices.Contains([]string{".png", ".woff2"}, filepath.Ext(f.Path))
+		if len(f.Content) < compressMinBytes || alreadyCompressed {
 			continue
 		}
 		group.Go(func() error {
-			packed, err := c.brotli(f.Content)
-			if len(packed) < len(f.Content) {
-				files[i].Brotli = packed
+			compressed, err := c.compress(f.Content)
+			if len(compressed) < len(f.Content) {
+				files[i].Brotli = compressed
 			}
 			return err
 		})
@@ -41,33 +47,33 @@ func compressAll(site map[string][]byte, c cache) (files []builtFile, err error)
 	return files, group.Wait()
 }
 
-// cache stores compressed files by the hash of their content, until `make clean`. Compression is the slowest step of a
+// brotliCache stores compressed files by the hash of their content, until `make clean`. Compression is the slowest step of a
 // build, and most files do not change between two builds.
-type cache struct {
+type brotliCache struct {
 	dir   string
-	quick bool // compress lightly what is not in the cache
+	quick bool // use brotliQuickQuality for files that are not in the cache
 }
 
-// brotli returns the content compressed with brotli. The best quality takes seconds for a large file. Only results of
+// compress returns the content compressed with brotli. The best quality takes seconds for a large file. Only results of
 // that quality are cached.
-func (c cache) brotli(content []byte) ([]byte, error) {
+func (c brotliCache) compress(content []byte) ([]byte, error) {
 	file := filepath.Join(c.dir, fmt.Sprintf("%x.br", sha256.Sum256(content)))
-	if packed, err := os.ReadFile(file); err == nil {
-		return packed, nil
+	if compressed, err := os.ReadFile(file); err == nil {
+		return compressed, nil
 	}
-	options := brotli.WriterOptions{Quality: brotli.BestCompression, LGWin: 24}
+	options := brotli.WriterOptions{Quality: brotli.BestCompression, LGWin: brotliWindowBits}
 	if c.quick {
-		options.Quality = 5
+		options.Quality = brotliQuickQuality
 	}
-	var packed bytes.Buffer
-	w := brotli.NewWriterOptions(&packed, options)
+	var compressed bytes.Buffer
+	w := brotli.NewWriterOptions(&compressed, options)
 	_, err := w.Write(content)
 	if err = errors.Join(err, w.Close()); err != nil || c.quick {
-		return packed.Bytes(), err
+		return compressed.Bytes(), err
 	}
-	unfinished := file + "." + rand.Text() // a build that is interrupted must not leave half a file in the cache
-	if err := writeFile(unfinished, packed.Bytes()); err != nil {
+	tempFile := file + "." + rand.Text() // a build that is interrupted must not leave half a file in the cache
+	if err := writeFile(tempFile, compressed.Bytes()); err != nil {
 		return nil, err
 	}
-	return packed.Bytes(), os.Rename(unfinished, file)
+	return compressed.Bytes(), os.Rename(tempFile, file)
 }

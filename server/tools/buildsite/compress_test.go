@@ -17,7 +17,7 @@ var sample = []byte(strings.Repeat("a page says the same thing again and again. 
 // TestCompressed checks that what is compressed comes out as it went in, and smaller.
 func TestCompressed(t *testing.T) {
 	site := map[string][]byte{"index.html": sample, "small.js": []byte("1"), "noise.wasm": noise(4000), "photo.png": sample}
-	files, err := compressAll(site, cache{dir: t.TempDir()})
+	files, err := compressAll(site, brotliCache{dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,26 +53,26 @@ func noise(n int) []byte {
 // Nothing is compressed twice. A quick build reuses the best compression, but a full build never reuses the quick one.
 func TestCache(t *testing.T) {
 	dir := t.TempDir()
-	best, quick := cache{dir: dir}, cache{dir: dir, quick: true}
-	first, err := quick.brotli(sample)
+	best, quick := brotliCache{dir: dir}, brotliCache{dir: dir, quick: true}
+	first, err := quick.compress(sample)
 	if err != nil {
 		t.Fatal(err)
 	}
-	second, err := best.brotli(sample)
+	second, err := best.compress(sample)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if len(second) >= len(first) {
 		t.Errorf("the best quality gives %d bytes, the quick one %d: was it taken from the cache?", len(second), len(first))
 	}
-	if third, _ := quick.brotli(sample); !bytes.Equal(third, second) {
+	if third, _ := quick.compress(sample); !bytes.Equal(third, second) {
 		t.Error("the quick build did not take the best that is there")
 	}
 	cached, _ := filepath.Glob(filepath.Join(dir, "*"))
 	if len(cached) != 1 || os.WriteFile(cached[0], []byte("from the cache"), 0o644) != nil {
 		t.Fatalf("the cache has %q", cached)
 	}
-	if b, _ := best.brotli(sample); string(b) != "from the cache" {
+	if b, _ := best.compress(sample); string(b) != "from the cache" {
 		t.Error("it was compressed twice")
 	}
 }
@@ -83,18 +83,18 @@ func TestBudgets(t *testing.T) {
 		return builtFile{Path: "assets/" + strings.Replace(name, ".wasm", ".0123456789ab.wasm", 1), Content: make([]byte, 2_000_000), Brotli: make([]byte, brotli)}
 	}
 	var files []builtFile
-	for name, budget := range budgets {
+	for name, budget := range sizeBudgets {
 		files = append(files, file(name, budget))
 	}
 	table, err := sizeTable(files)
 	if err != nil {
 		t.Errorf("within the budgets: %v", err)
 	}
-	if !strings.Contains(table, "engine.wasm") || !strings.Contains(table, strconv.Itoa(budgets["ui.wasm"])) {
+	if !strings.Contains(table, "engine.wasm") || !strings.Contains(table, strconv.Itoa(sizeBudgets["ui.wasm"])) {
 		t.Errorf("the table does not tell the sizes:\n%s", table)
 	}
 	files[0].Brotli = append(files[0].Brotli, 0)
-	if _, err = sizeTable(files); err == nil || !strings.Contains(err.Error(), "1 above its budget of "+strconv.Itoa(budgets[assetName(files[0].Path)])) {
+	if _, err = sizeTable(files); err == nil || !strings.Contains(err.Error(), "1 above its budget of "+strconv.Itoa(sizeBudgets[assetName(files[0].Path)])) {
 		t.Errorf("above the budget: %v", err)
 	}
 	if _, err = sizeTable([]builtFile{file("engine.wasm", 1)}); err == nil || !strings.Contains(err.Error(), "ui.wasm has a budget, but was not built") {

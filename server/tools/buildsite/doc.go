@@ -11,8 +11,8 @@
 //
 //   - the programs: engine.wasm, ui.wasm, files.wasm, sweeps.wasm and traces.wasm
 //   - wasm_exec.js, Go's loader
-//   - example.wasm, an own engine that visitors can try
-//   - first.bin, the beginning of the run that a first visitor sees, and moving pictures of it
+//   - example.wasm, an example of an engine that visitors write themselves and load into the page
+//   - first.bin, the beginning of the run that a new visitor sees, and animated SVG pictures of it
 //   - en.txt and so on, the texts of each language (see package texts), and experiments.en.txt with those of experiments
 //   - every file directly in web/static, and the other files below it that are not scripts
 //
@@ -24,8 +24,8 @@
 //
 //	site.texts           the files of texts by language: {"en": "/assets/en.txt"}
 //	site.bytes           the sizes of the uncompressed programs: {"ui.wasm": 4000000}
-//	site.firstPictures   the moving pictures of the first run: {"wide-dark-en": "/assets/first-wide-dark-en.svg"}
-//	site.exampleDigest   the digest of example.wasm, as a script names it
+//	site.firstPictures   the animated pictures of the first run: {"wide-dark-en": "/assets/first-wide-dark-en.svg"}
+//	site.exampleDigest   the digest of example.wasm, in the form that a scenario script uses
 //
 // # References to assets
 //
@@ -35,7 +35,7 @@
 //	const worker = new Worker("/assets/worker.js")
 //
 // The built site contains /assets/page.0123456789ab.css instead, so that browsers may cache
-// the file for ever. The build fails for a name that is not an asset, and for a circle of references.
+// the file for ever. The build fails for a name that is not an asset, and for a cycle of references.
 //
 // index.html and the files under web/static/root keep their names; browsers ask each time
 // whether they have changed.

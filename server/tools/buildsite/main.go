@@ -13,21 +13,21 @@ import (
 
 func main() {
 	quick := flag.Bool("quick", false, "compress lightly what was not compressed before")
-	sizes := flag.Bool("sizes", false, "print the sizes, and fail when one is above its budget")
-	out := flag.String("out", "server/site/dist", "folder that the site is built into")
-	work := flag.String("work", "build", "folder for intermediate files")
+	printSizes := flag.Bool("sizes", false, "print the sizes, and fail when one is above its budget")
+	outDir := flag.String("out", "server/site/dist", "folder that the site is built into")
+	workDir := flag.String("work", "build", "folder for intermediate files")
 	flag.Parse()
 	log.SetFlags(0)
 	log.SetPrefix("buildsite: ")
-	if flag.NArg() > 0 || *quick && *sizes {
+	if flag.NArg() > 0 || *quick && *printSizes {
 		log.Print("takes no arguments, and -quick or -sizes but not both")
 		os.Exit(2)
 	}
-	files, err := build(*out, *work, *quick)
+	files, err := build(*outDir, *workDir, *quick)
 	if err != nil {
 		log.Fatal(err)
 	}
-	if *sizes {
+	if *printSizes {
 		table, err := sizeTable(files)
 		fmt.Print(table)
 		if err != nil {
@@ -44,12 +44,12 @@ type builtFile struct {
 }
 
 // build makes the site and returns its files, the largest first.
-func build(out, work string, quick bool) ([]builtFile, error) {
+func build(outDir, workDir string, quick bool) ([]builtFile, error) {
 	if _, err := os.Stat("go.mod"); err != nil {
 		return nil, errors.New("run this in the top folder of the project, where go.mod is")
 	}
-	src := source{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
-	if err := src.collect(os.DirFS(".")); err != nil {
+	src := siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
+	if err := src.addStaticFiles(os.DirFS(".")); err != nil {
 		return nil, fmt.Errorf("collect the site's files: %w", err)
 	}
 	index, err := shell.Render(string(src.Pages["index.html"]))
@@ -57,7 +57,7 @@ func build(out, work string, quick bool) ([]builtFile, error) {
 		return nil, fmt.Errorf("render the page: %w", err)
 	}
 	src.Pages["index.html"] = []byte(index)
-	if err := src.addPrograms(work); err != nil {
+	if err := src.addPrograms(workDir); err != nil {
 		return nil, err
 	}
 	if err := src.addScripts("web/static"); err != nil {
@@ -73,18 +73,18 @@ func build(out, work string, quick bool) ([]builtFile, error) {
 	if err != nil {
 		return nil, fmt.Errorf("link the site:\n%w", err)
 	}
-	c := cache{dir: filepath.Join(work, "compressed"), quick: quick}
+	c := brotliCache{dir: filepath.Join(workDir, "compressed"), quick: quick}
 	files, err := compressAll(site, c)
 	if err != nil {
 		return nil, fmt.Errorf("compress the site: %w", err)
 	}
-	if err := install(out, files); err != nil {
+	if err := install(outDir, files); err != nil {
 		return nil, fmt.Errorf("install the site: %w", err)
 	}
 	return files, nil
 }
 
-// install makes the folder contain its README.md and exactly these files, each in its smallest form.
+// install replaces the content of the folder out with the files, each in its smallest form. It keeps README.md.
 func install(out string, files []builtFile) error {
 	old, _ := filepath.Glob(filepath.Join(out, "*"))
 	for _, file := range old {

@@ -17,11 +17,11 @@ import (
 	"parley/web/texts"
 )
 
-// programs are compiled to WebAssembly: the engine, the page, the program that saves files, that of experiments, and the
-// one that reads traces. Visitors download the texts of their language separately (see package texts).
+// programs are compiled to WebAssembly: the engine, the page (ui), and the programs that save files, run experiments
+// (sweeps) and read traces. The tag texts_apart leaves out the texts, which visitors download for their language only.
 //
-// Inlining is switched off, because it would make up an eighth of the page's program. It stays on in package scene,
-// which draws each frame.
+// The flag -l switches inlining off, because inlined code would be an eighth of the page's program. Inlining stays on in
+// package scene, which draws each frame.
 var programs = []struct {
 	name, pkg string
 	flags     []string
@@ -33,13 +33,13 @@ var programs = []struct {
 	{"ui", "./wasm/ui", []string{"-tags=texts_apart", "-gcflags=all=-l", "-gcflags=parley/web/scene="}},
 }
 
-// exampleEngine is the asset that visitors can try as an own engine.
+// exampleEngine is the asset with which visitors can try loading an engine of their own.
 const exampleEngine = "example.wasm"
 
 // addPrograms adds the WebAssembly programs to the assets. It also adds what they need: Go's loader, the beginning of
 // the first run, and the texts of each language.
-func (s *source) addPrograms(work string) error {
-	assets, err := firstRun()
+func (s *siteSource) addPrograms(workDir string) error {
+	assets, err := firstRunAssets()
 	if err != nil {
 		return fmt.Errorf("record the first run: %w", err)
 	}
@@ -50,15 +50,16 @@ func (s *source) addPrograms(work string) error {
 	if err != nil {
 		return fmt.Errorf("ask for Go's folder: %w", err)
 	}
-	if assets["wasm_exec.js"], err = os.ReadFile(filepath.Join(strings.TrimSpace(string(goroot)), "lib", "wasm", "wasm_exec.js")); err != nil {
+	loader := filepath.Join(strings.TrimSpace(string(goroot)), "lib", "wasm", "wasm_exec.js")
+	if assets["wasm_exec.js"], err = os.ReadFile(loader); err != nil {
 		return err
 	}
 	if assets[exampleEngine], err = os.ReadFile("examples/raft-rust/raft.wasm"); err != nil {
 		return err
 	}
 	for _, p := range programs {
-		program := wasm.Program{System: "js", Package: p.pkg, Flags: p.flags}
-		if assets[p.name+".wasm"], err = program.Build(filepath.Join(work, "linked")); err != nil {
+		program := wasm.Program{GOOS: "js", Package: p.pkg, Flags: p.flags}
+		if assets[p.name+".wasm"], err = program.Build(filepath.Join(workDir, "linked")); err != nil {
 			return err
 		}
 	}
@@ -71,9 +72,9 @@ func (s *source) addPrograms(work string) error {
 	return nil
 }
 
-// firstRun returns what a first visitor sees while the programs load: the beginning of the default run, as frames of
-// the engine and as moving pictures.
-func firstRun() (map[string][]byte, error) {
+// firstRunAssets returns the assets that a new visitor sees while the programs load: the beginning of the default run,
+// as frames of the engine and as animated pictures.
+func firstRunAssets() (map[string][]byte, error) {
 	const length = consensus.Second
 	script := scenario.Script{Setup: scenario.Defaults()}
 	frames, err := runner.Record(script.Setup.Text(), length)
@@ -81,17 +82,18 @@ func firstRun() (map[string][]byte, error) {
 		return nil, err
 	}
 	assets := map[string][]byte{"first.bin": frames}
-	run, err := poster.Open(&script, poster.Owner)
+	run, err := poster.Open(&script, poster.LocalBudget)
 	if err != nil {
 		return nil, err
 	}
-	if err := run.Until(context.Background(), func() bool { return run.World.Now() >= length }); err != nil {
+	if err := run.AdvanceUntil(context.Background(), func() bool { return run.World.Now() >= length }); err != nil {
 		return nil, err
 	}
 	for _, size := range scene.FirstPictures {
 		for _, theme := range []string{"light", "dark"} {
 			for _, lang := range texts.Codes() {
-				if assets["first-"+size.Name+"-"+theme+"-"+lang+".svg"], err = run.Beginning(theme, lang, size.W, size.H); err != nil {
+				name := "first-" + size.Name + "-" + theme + "-" + lang + ".svg"
+				if assets[name], err = run.AnimateBeginning(theme, lang, size.W, size.H); err != nil {
 					return nil, err
 				}
 			}

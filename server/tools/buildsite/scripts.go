@@ -17,7 +17,7 @@ import (
 
 // addScripts adds the scripts and style sheets in a folder and in its subfolder "root", minified.
 // Each script contains the modules that it imports. The other folders have only modules.
-func (s *source) addScripts(folder string) error {
+func (s *siteSource) addScripts(folder string) error {
 	var entries []string
 	for _, pattern := range []string{"*.js", "*.css", "root/*.js"} {
 		files, err := filepath.Glob(filepath.Join(folder, pattern))
@@ -30,20 +30,21 @@ func (s *source) addScripts(folder string) error {
 	if err != nil {
 		return err
 	}
-	out, err := filepath.Abs("build") // esbuild needs it for the names, and writes nothing
+	outDir, err := filepath.Abs("build") // esbuild only derives the output paths from it, and writes nothing there
 	if err != nil {
 		return err
 	}
 	result := api.Build(api.BuildOptions{
-		EntryPoints: entries, Outbase: folder, Outdir: out,
+		EntryPoints: entries, Outbase: folder, Outdir: outDir,
 		Bundle: true, Format: api.FormatIIFE, External: []string{"/assets/*"}, Define: facts,
-		MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true, LegalComments: api.LegalCommentsNone, Charset: api.CharsetUTF8,
+		MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true,
+		LegalComments: api.LegalCommentsNone, Charset: api.CharsetUTF8,
 	})
 	if len(result.Errors) > 0 {
 		return errors.New(strings.Join(api.FormatMessages(result.Errors, api.FormatMessagesOptions{}), ""))
 	}
 	for _, file := range result.OutputFiles {
-		name, err := filepath.Rel(out, file.Path)
+		name, err := filepath.Rel(outDir, file.Path)
 		if err != nil {
 			return err
 		}
@@ -57,26 +58,28 @@ func (s *source) addScripts(folder string) error {
 	return nil
 }
 
-// firstPicture matches the names of the moving pictures of the first run.
-var firstPicture = regexp.MustCompile(`^first-([a-z-]+)\.svg$`)
+// firstPicturePattern matches the names of the animated pictures of the first run.
+var firstPicturePattern = regexp.MustCompile(`^first-([a-z-]+)\.svg$`)
 
-// siteFacts returns the object site that scripts can read (see the package comment), in the form of esbuild's Define: each
-// expression with its value as JSON.
-func (s *source) siteFacts() (map[string]string, error) {
+// siteFacts returns the fields of the object "site" that scripts can read (see the package comment). The result has the
+// form of esbuild's Define: it maps an expression such as site.texts to its value as JSON.
+func (s *siteSource) siteFacts() (map[string]string, error) {
 	languages, pictures, sizes := map[string]string{}, map[string]string{}, map[string]int{}
 	for _, code := range texts.Codes() {
 		languages[code] = "/assets/" + code + ".txt"
 	}
 	for name, content := range s.Assets {
 		address := "/assets/" + name
-		if m := firstPicture.FindStringSubmatch(name); m != nil {
+		if m := firstPicturePattern.FindStringSubmatch(name); m != nil {
 			pictures[m[1]] = address
 		} else if filepath.Ext(name) == ".wasm" {
 			sizes[name] = len(content)
 		}
 	}
-	facts, example := map[string]string{}, scenario.FormatFile(consensus.FileDigest(s.Assets[exampleEngine]))
-	for name, value := range map[string]any{"texts": languages, "firstPictures": pictures, "bytes": sizes, "exampleDigest": example} {
+	exampleDigest := scenario.FormatFileDigest(consensus.FileDigest(s.Assets[exampleEngine]))
+	fields := map[string]any{"texts": languages, "firstPictures": pictures, "bytes": sizes, "exampleDigest": exampleDigest}
+	facts := map[string]string{}
+	for name, value := range fields {
 		b, err := json.Marshal(value)
 		if err != nil {
 			return nil, fmt.Errorf("write site.%s for scripts: %w", name, err)

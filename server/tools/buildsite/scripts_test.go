@@ -6,9 +6,9 @@ import (
 )
 
 // bundled returns the assets and pages that addScripts makes of the real scripts beside other assets.
-func bundled(t *testing.T, others map[string]string) source {
+func bundled(t *testing.T, others map[string]string) siteSource {
 	t.Helper()
-	s := source{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
+	s := siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
 	for name, content := range others {
 		s.Assets[name] = []byte(content)
 	}
@@ -47,7 +47,7 @@ func TestModulesAreBundled(t *testing.T) {
 const loaderMax = 2400
 
 func TestLoaderIsSmall(t *testing.T) {
-	sent, err := cache{dir: t.TempDir()}.brotli(bundled(t, nil).Pages["embed.js"])
+	sent, err := brotliCache{dir: t.TempDir()}.compress(bundled(t, nil).Pages["embed.js"])
 	if err != nil {
 		t.Fatal(err)
 	}

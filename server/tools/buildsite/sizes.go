@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// budgets are the largest sizes of assets in bytes, compressed with brotli. Every visitor waits
-// for them: look for unnecessary imports before you raise one.
-var budgets = map[string]int{
+// sizeBudgets are the largest allowed sizes of assets in bytes, compressed with brotli. Visitors wait for these
+// downloads: look for unnecessary imports before you raise one.
+var sizeBudgets = map[string]int{
 	"engine.wasm": 1_112_000,
 	"ui.wasm":     1_192_000,
 	"files.wasm":  759_000,   // for visitors who save a file, or make a figure
@@ -29,35 +29,35 @@ func assetName(p string) string {
 	return hashPart.ReplaceAllString(name, "$1")
 }
 
-// sizeTable returns a table of the files. The error names the budgets that are exceeded, and
-// those without a file.
+// sizeTable returns a table of the sizes of the files. The error names the budgets that are exceeded, and
+// the budgets whose file was not built.
 func sizeTable(files []builtFile) (string, error) {
 	var b strings.Builder
 	var problems []error
 	fmt.Fprintf(&b, "%-28s %10s %10s %10s\n", "file", "bytes", "brotli", "budget")
-	seen := map[string]bool{}
-	plain, sent := 0, 0
+	wasBuilt := map[string]bool{}
+	totalPlain, totalCompressed := 0, 0
 	for _, f := range files {
 		name := assetName(f.Path)
 		compressed := len(f.Content)
 		if f.Brotli != nil {
 			compressed = len(f.Brotli)
 		}
-		budget, hasBudget := budgets[name]
+		budget, hasBudget := sizeBudgets[name]
 		budgetColumn := ""
 		if hasBudget {
-			seen[name] = true
+			wasBuilt[name] = true
 			budgetColumn = fmt.Sprint(budget)
 			if compressed > budget {
 				problems = append(problems, fmt.Errorf("%s is %d bytes with brotli, %d above its budget of %d: look for packages that it need not import", name, compressed, compressed-budget, budget))
 			}
 		}
 		fmt.Fprintf(&b, "%-28s %10d %10d %10s\n", name, len(f.Content), compressed, budgetColumn)
-		plain, sent = plain+len(f.Content), sent+compressed
+		totalPlain, totalCompressed = totalPlain+len(f.Content), totalCompressed+compressed
 	}
-	fmt.Fprintf(&b, "%-28s %10d %10d\n", "all", plain, sent)
-	for _, name := range sortedKeys(budgets) {
-		if !seen[name] {
+	fmt.Fprintf(&b, "%-28s %10d %10d\n", "all", totalPlain, totalCompressed)
+	for _, name := range sortedKeys(sizeBudgets) {
+		if !wasBuilt[name] {
 			problems = append(problems, fmt.Errorf("%s has a budget, but was not built", name))
 		}
 	}

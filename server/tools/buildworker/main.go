@@ -25,37 +25,37 @@ func main() {
 	}
 }
 
-// sources is relative to the top folder of the project. The other paths are relative to the folder that is built.
+// sourceFolder is relative to the top folder of the project. The other paths are relative to the output folder.
 const (
-	sources    = "server/worker"
-	apiFolder  = "api"
-	apiWasm    = "api/app.wasm" // the library expects this name
-	roomWasm   = "room.wasm"
-	siteFolder = "site"
+	sourceFolder = "server/worker"
+	apiFolder    = "api"
+	apiWasm      = "api/app.wasm" // github.com/syumai/workers expects this name
+	roomWasm     = "room.wasm"
+	siteFolder   = "site"
 )
 
-// scripts are copied as they are.
-var scripts = []string{"worker.mjs", "room.mjs", "rules.mjs", "local.mjs", "wrangler.jsonc", "package.json", "package-lock.json"}
+// copiedFiles are copied unchanged from sourceFolder.
+var copiedFiles = []string{"worker.mjs", "room.mjs", "rules.mjs", "local.mjs", "wrangler.jsonc", "package.json", "package-lock.json"}
 
-// pages are files of the site that the Worker imports, because the API fills their slots.
-var pages = []string{"index.html", "embed.html"}
+// templatePages are files of the site that the Worker imports, because the API fills in parts of them.
+var templatePages = []string{"index.html", "embed.html"}
 
 // build writes everything that Wrangler deploys into the folder out.
 func build(out string, files *site.Site) error {
 	if err := writeSite(filepath.Join(out, siteFolder), files); err != nil {
 		return fmt.Errorf("write the files of the site: %w", err)
 	}
-	for _, name := range pages {
-		if err := write(filepath.Join(out, name), files.File(name)); err != nil {
+	for _, name := range templatePages {
+		if err := writeFile(filepath.Join(out, name), files.File(name)); err != nil {
 			return err
 		}
 	}
-	for _, name := range scripts {
-		script, err := os.ReadFile(filepath.Join(sources, name))
+	for _, name := range copiedFiles {
+		content, err := os.ReadFile(filepath.Join(sourceFolder, name))
 		if err != nil {
 			return err
 		}
-		if err := write(filepath.Join(out, name), script); err != nil {
+		if err := writeFile(filepath.Join(out, name), content); err != nil {
 			return err
 		}
 	}
@@ -65,30 +65,29 @@ func build(out string, files *site.Site) error {
 // buildPrograms compiles the API and the rules of rooms into the folder out.
 func buildPrograms(out string) error {
 	// The library that the API is built with generates the scripts around it.
-	scriptsOfAPI := exec.Command("go", "run", "github.com/syumai/workers/cmd/workers-assets-gen", "-mode=go", "-o", filepath.Join(out, apiFolder))
-	scriptsOfAPI.Stdout, scriptsOfAPI.Stderr = os.Stderr, os.Stderr
-	if err := scriptsOfAPI.Run(); err != nil {
+	generateScripts := exec.Command("go", "run", "github.com/syumai/workers/cmd/workers-assets-gen", "-mode=go", "-o", filepath.Join(out, apiFolder))
+	generateScripts.Stdout, generateScripts.Stderr = os.Stderr, os.Stderr
+	if err := generateScripts.Run(); err != nil {
 		return fmt.Errorf("make the scripts of the API: %w", err)
 	}
-	linked := filepath.Join(filepath.Dir(out), "linked")
-	api, err := wasm.Program{System: "js", Package: "./" + sources + "/api"}.Build(linked)
+	linkedFolder := filepath.Join(filepath.Dir(out), "linked")
+	api, err := wasm.Program{GOOS: "js", Package: "./" + sourceFolder + "/api"}.Build(linkedFolder)
 	if err == nil {
-		err = write(filepath.Join(out, apiWasm), api)
+		err = writeFile(filepath.Join(out, apiWasm), api)
 	}
 	if err != nil {
 		return err
 	}
 	// A reactor: a module whose functions are called, without a main that runs.
-	room, err := wasm.Program{System: "wasip1", Package: "./" + sources + "/room", Flags: []string{"-buildmode=c-shared"}}.Build(linked)
+	room, err := wasm.Program{GOOS: "wasip1", Package: "./" + sourceFolder + "/room", Flags: []string{"-buildmode=c-shared"}}.Build(linkedFolder)
 	if err != nil {
 		return err
 	}
-	return write(filepath.Join(out, roomWasm), room)
+	return writeFile(filepath.Join(out, roomWasm), room)
 }
 
-// writeSite makes a folder hold the site's files and nothing else, and the headers that they
-// have. Cloudflare compresses them itself. Only the assets that package offline puts into its pages are also written
-// compressed.
+// writeSite replaces the content of a folder with the site's files and the file _headers. The files are not compressed,
+// because Cloudflare does that. The assets that package offline embeds in its pages also get a copy in gzip.
 func writeSite(folder string, files *site.Site) error {
 	if err := os.RemoveAll(folder); err != nil {
 		return err
@@ -100,7 +99,7 @@ func writeSite(folder string, files *site.Site) error {
 		}
 	}
 	for _, name := range names {
-		if err := write(filepath.Join(folder, name), files.File(name)); err != nil {
+		if err := writeFile(filepath.Join(folder, name), files.File(name)); err != nil {
 			return err
 		}
 	}
@@ -108,11 +107,11 @@ func writeSite(folder string, files *site.Site) error {
 	if err != nil {
 		return err
 	}
-	return write(filepath.Join(folder, "_headers"), []byte(headers))
+	return writeFile(filepath.Join(folder, "_headers"), []byte(headers))
 }
 
-// write writes a file, and creates its folder if needed.
-func write(file string, content []byte) error {
+// writeFile writes a file, and creates its folder if needed.
+func writeFile(file string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}

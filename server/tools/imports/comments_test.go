@@ -26,7 +26,7 @@ var (
 // foreign are names from papers, standards and other programs, and examples.
 var foreign = []string{
 	"SplitMix64", "PreVote", "CheckQuorum", "InstallSnapshot", "WebDriver", "BiDi", "vectorTimestamp", "modelGraph",
-	"runtime/symtab.go", "internal/abi/symtab.go", "page.0123456789ab.css",
+	"cuOffset", "pctabOffset", "pclnOffset", "startLine", "runtime/symtab.go", "internal/abi/symtab.go", "page.0123456789ab.css",
 }
 
 // TestCommentsNameWhatExists finds comments that name a file or an identifier which the repository does not have.

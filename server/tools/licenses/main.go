@@ -19,11 +19,11 @@ import (
 
 const licensesFile = "web/static/root/licenses.txt"
 
-// licenseName matches the names of files that hold a licence or a notice.
-var licenseName = regexp.MustCompile(`(?i)^(LICEN[SC]E|COPYING|NOTICE)(\.txt|\.md)?$`)
+// licenseFileName matches the names of files that hold a licence or a notice.
+var licenseFileName = regexp.MustCompile(`(?i)^(LICEN[SC]E|COPYING|NOTICE)(\.txt|\.md)?$`)
 
-// shipped are the programs, with the platform that decides what they import.
-var shipped = []struct {
+// shippedPrograms are grouped by platform, because their imports depend on it.
+var shippedPrograms = []struct {
 	goos, goarch string
 	programs     []string
 }{
@@ -33,47 +33,46 @@ var shipped = []struct {
 }
 
 func main() {
-	if err := write(); err != nil {
+	if err := writeLicenses(); err != nil {
 		fmt.Fprintln(os.Stderr, "licenses:", err)
 		os.Exit(1)
 	}
 }
 
-// write writes licensesFile.
-func write() error {
-	mod, err := exec.Command("go", "env", "GOMOD", "GOROOT").Output()
+func writeLicenses() error {
+	goEnv, err := exec.Command("go", "env", "GOMOD", "GOROOT").Output()
 	if err != nil {
 		return err
 	}
-	paths := strings.Split(string(mod), "\n")
-	top, goroot := filepath.Dir(paths[0]), paths[1]
-	modules, err := shippedModules(top)
+	paths := strings.Split(string(goEnv), "\n")
+	moduleRoot, goroot := filepath.Dir(paths[0]), paths[1]
+	modules, err := shippedModules(moduleRoot)
 	if err != nil {
 		return err
 	}
-	modules["lean-qr 2.7.4"] = filepath.Join(top, "web", "lean-qr")
-	components := []component{{"Parley", top}, {"Go: the runtime and the standard library", goroot}}
+	modules["lean-qr 2.7.4"] = filepath.Join(moduleRoot, "web", "lean-qr") // not a Go module
+	components := []component{{"Parley", moduleRoot}, {"Go: the runtime and the standard library", goroot}}
 	for _, name := range slices.Sorted(maps.Keys(modules)) {
 		components = append(components, component{name, modules[name]})
 	}
-	text, err := notices(components)
+	text, err := formatNotices(components)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(top, licensesFile), []byte(text), 0o644)
+	return os.WriteFile(filepath.Join(moduleRoot, licensesFile), []byte(text), 0o644)
 }
 
 // shippedModules returns the folder of each module that a shipped program imports. The keys are "path version".
-func shippedModules(top string) (map[string]string, error) {
+func shippedModules(moduleRoot string) (map[string]string, error) {
 	const format = "{{with .Module}}{{if not (or .Main .Replace)}}{{.Path}} {{.Version}}\t{{.Dir}}{{end}}{{end}}"
 	modules := map[string]string{}
-	for _, s := range shipped {
-		list := exec.Command("go", append([]string{"list", "-deps", "-f", format}, s.programs...)...)
-		list.Dir, list.Stderr = top, os.Stderr
-		list.Env = append(os.Environ(), "GOOS="+s.goos, "GOARCH="+s.goarch)
+	for _, platform := range shippedPrograms {
+		list := exec.Command("go", append([]string{"list", "-deps", "-f", format}, platform.programs...)...)
+		list.Dir, list.Stderr = moduleRoot, os.Stderr
+		list.Env = append(os.Environ(), "GOOS="+platform.goos, "GOARCH="+platform.goarch)
 		out, err := list.Output()
 		if err != nil {
-			return nil, fmt.Errorf("list the modules in %q: %w", s.programs, err)
+			return nil, fmt.Errorf("list the modules in %q: %w", platform.programs, err)
 		}
 		for line := range strings.Lines(string(out)) {
 			if name, dir, ok := strings.Cut(strings.TrimSpace(line), "\t"); ok {
@@ -87,48 +86,49 @@ func shippedModules(top string) (map[string]string, error) {
 // component is something with a licence of its own.
 type component struct{ name, dir string }
 
-// chosenLicenses are the files of the licence that Parley uses, for modules that offer several.
-var chosenLicenses = map[string]string{"github.com/golang/freetype": "licenses/ftl.txt"}
+// chosenLicenseByModule has the file of the licence that Parley uses, for each module that offers several.
+var chosenLicenseByModule = map[string]string{"github.com/golang/freetype": "licenses/ftl.txt"}
 
-// notices returns the licences of the components. Components with the same text share it.
-func notices(components []component) (string, error) {
+// formatNotices returns the content of licensesFile. A licence that several components share appears once.
+func formatNotices(components []component) (string, error) {
 	var texts []string
-	names := map[string][]string{}
+	namesByText := map[string][]string{}
 	for _, c := range components {
-		text, err := licenseOf(c.dir)
+		text, err := readLicense(c.dir)
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", c.name, err)
 		}
 		name, _, _ := strings.Cut(c.name, " ")
-		if file := chosenLicenses[name]; file != "" {
-			own, err := os.ReadFile(filepath.Join(c.dir, file))
+		if file := chosenLicenseByModule[name]; file != "" {
+			chosen, err := os.ReadFile(filepath.Join(c.dir, file))
 			if err != nil {
 				return "", err
 			}
-			text += "\n\nParley uses the first of them.\n\n" + strings.TrimSpace(string(own))
+			text += "\n\nParley uses the first of them.\n\n" + strings.TrimSpace(string(chosen))
 		}
-		if names[text] == nil {
+		if namesByText[text] == nil {
 			texts = append(texts, text)
 		}
-		names[text] = append(names[text], c.name)
+		namesByText[text] = append(namesByText[text], c.name)
 	}
+	const separatorWidth = 78
 	var b strings.Builder
 	b.WriteString("Parley contains the following software, under these licences.\n")
 	for _, text := range texts {
-		fmt.Fprintf(&b, "\n%s\n%s\n\n%s\n", strings.Repeat("=", 78), strings.Join(names[text], "\n"), text)
+		fmt.Fprintf(&b, "\n%s\n%s\n\n%s\n", strings.Repeat("=", separatorWidth), strings.Join(namesByText[text], "\n"), text)
 	}
 	return b.String(), nil
 }
 
-// licenseOf returns the licence in a folder, and the notices beside it.
-func licenseOf(dir string) (string, error) {
+// readLicense returns the licence in a folder, and the notices beside it.
+func readLicense(dir string) (string, error) {
 	files, err := os.ReadDir(dir)
 	if err != nil {
 		return "", err
 	}
 	var parts []string
 	for _, f := range files {
-		if !licenseName.MatchString(f.Name()) {
+		if !licenseFileName.MatchString(f.Name()) {
 			continue
 		}
 		text, err := os.ReadFile(filepath.Join(dir, f.Name()))

@@ -17,7 +17,7 @@ func TestNotices(t *testing.T) {
 		}
 		return dir
 	}
-	text, err := notices([]component{
+	text, err := formatNotices([]component{
 		{"a v1", folder("LICENSE", "license.go", "README.md")}, {"b v2", folder("LICENCE.txt", "NOTICE")}, {"c v3", folder("LICENSE")},
 	})
 	line := "\n" + strings.Repeat("=", 78) + "\n"
@@ -25,7 +25,7 @@ func TestNotices(t *testing.T) {
 	if _, got, _ := strings.Cut(text, "\n"); err != nil || got != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, got, want)
 	}
-	if _, err := notices([]component{{"d v4", folder("README.md")}}); err == nil || !strings.HasPrefix(err.Error(), "d v4: there is no licence") {
+	if _, err := formatNotices([]component{{"d v4", folder("README.md")}}); err == nil || !strings.HasPrefix(err.Error(), "d v4: there is no licence") {
 		t.Errorf("a module without a licence: %v", err)
 	}
 }

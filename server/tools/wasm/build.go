@@ -16,33 +16,33 @@ import (
 
 // Program is a program to compile.
 type Program struct {
-	System  string   // GOOS: js or wasip1
+	GOOS    string   // js or wasip1
 	Package string   // relative to the top folder of the module
 	Flags   []string // of go build
 }
 
-// Build compiles a program and returns it. The output of go build stays in folder, so that the next build
-// links only what has changed.
+// Build compiles a program and returns the module. The output of go build stays in cacheFolder, so that an unchanged
+// program is not linked again.
 //
-// Three steps then rewrite the program. A step that does not recognize its form leaves it unchanged, and Build logs
-// that. So every release of Go gives a program that works. With the variable PLAIN in the environment, Build leaves out
+// Three steps then rewrite the module. If a step does not recognize the compiler's output, Build logs the error and skips
+// the step. So every release of Go gives a program that works. If the environment variable PLAIN is set, Build skips
 // all steps.
-func (p Program) Build(folder string) ([]byte, error) {
-	// A package may be built with several sets of flags.
-	file := filepath.Join(folder, fmt.Sprintf("%s-%08x.wasm", path.Base(p.Package), crc32.ChecksumIEEE(fmt.Append(nil, p))))
-	// With the commit in the program, each commit would change the name of the asset.
+func (p Program) Build(cacheFolder string) ([]byte, error) {
+	// The name contains a checksum, because a package may be built with several sets of flags.
+	file := filepath.Join(cacheFolder, fmt.Sprintf("%s-%08x.wasm", path.Base(p.Package), crc32.ChecksumIEEE(fmt.Append(nil, p))))
+	// Without -buildvcs=false, each commit would change the program, and so the name of its asset.
 	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", file}, p.Flags...)
 	build := exec.Command("go", append(args, p.Package)...)
-	build.Env = append(os.Environ(), "GOOS="+p.System, "GOARCH=wasm")
+	build.Env = append(os.Environ(), "GOOS="+p.GOOS, "GOARCH=wasm")
 	build.Stdout, build.Stderr = os.Stderr, os.Stderr
 	if err := build.Run(); err != nil {
-		return nil, fmt.Errorf("compile %s for %s/wasm: %w", p.Package, p.System, err)
+		return nil, fmt.Errorf("compile %s for %s/wasm: %w", p.Package, p.GOOS, err)
 	}
 	module, err := os.ReadFile(file)
 	if err != nil || os.Getenv("PLAIN") != "" {
 		return module, err
 	}
-	for _, step := range [...]func([]byte) ([]byte, error){withoutLines, Direct, Uniform} {
+	for _, step := range [...]func([]byte) ([]byte, error){withoutLines, WithDirectJumps, WithUniformCalls} {
 		if smaller, err := step(module); err != nil {
 			log.Printf("%s is larger than it could be: %v", p.Package, err)
 		} else {

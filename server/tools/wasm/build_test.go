@@ -174,8 +174,8 @@ func TestRewrites(t *testing.T) {
 		rewrite func([]byte) ([]byte, error)
 		check   func(after string) bool
 	}{
-		"Direct":       {Direct, func(after string) bool { return after == before }},
-		"Uniform":      {Uniform, func(after string) bool { return after == before }},
+		"Direct":       {WithDirectJumps, func(after string) bool { return after == before }},
+		"Uniform":      {WithUniformCalls, func(after string) bool { return after == before }},
 		"withoutLines": {withoutLines, func(after string) bool { return sameButLines(before, after) }},
 	} {
 		module, err := r.rewrite(whole)
@@ -229,15 +229,15 @@ func refusesOtherTables(t *testing.T, whole []byte) {
 	at := bytes.Index(image, headerMagic)
 	for name, damage := range map[string]func(header []byte){
 		"another magic":      func(h []byte) { h[0]-- },
-		"no functions":       func(h []byte) { binary.LittleEndian.PutUint64(h[headerFuncs:], 0) },
-		"too many functions": func(h []byte) { binary.LittleEndian.PutUint64(h[headerFuncs:], 1<<40) },
+		"no functions":       func(h []byte) { binary.LittleEndian.PutUint64(h[headerFuncCount:], 0) },
+		"too many functions": func(h []byte) { binary.LittleEndian.PutUint64(h[headerFuncCount:], 1<<40) },
 		"tables in disorder": func(h []byte) { binary.LittleEndian.PutUint64(h[headerFiles:], 1<<40) },
 		"two headers":        func(h []byte) { copy(h[len(h)-100:], headerMagic) },
 		"tables elsewhere":   func(h []byte) { h[headerEntries+1] ^= 1 },
 	} {
 		b := bytes.Clone(image)
 		damage(b[at:])
-		if err := clearLines(b); !errors.Is(err, errLines) {
+		if err := clearLines(b); !errors.Is(err, errUnknownTables) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

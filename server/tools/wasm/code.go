@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// withFunctions returns a module in which the body of each function is rewritten.
-func withFunctions(module []byte, rewrite func(body []byte) []byte) (out []byte, err error) {
+// rewriteFunctions returns a module in which the body of each function is replaced by the result of rewrite.
+func rewriteFunctions(module []byte, rewrite func(body []byte) []byte) (out []byte, err error) {
 	defer func() {
 		if recover() != nil { // an index out of range: the file is cut short
 			out, err = nil, ErrModule
@@ -16,14 +16,14 @@ func withFunctions(module []byte, rewrite func(body []byte) []byte) (out []byte,
 	if err != nil {
 		return nil, err
 	}
-	out = append(out, module[:headSize]...)
-	for len(r.B) > 0 {
+	out = append(out, module[:preambleSize]...)
+	for len(r.Unread) > 0 {
 		id, content := r.Byte(), r.Bytes()
 		if id == SectionCode {
 			bodies := Reader{content}
-			n := bodies.Number()
-			content = binary.AppendUvarint(nil, n)
-			for range n {
+			bodyCount := bodies.Unsigned()
+			content = binary.AppendUvarint(nil, bodyCount)
+			for range bodyCount {
 				content = appendBytes(content, rewrite(bodies.Bytes()))
 			}
 		}
@@ -60,7 +60,11 @@ const (
 	opLocalTee     = 0x22
 	opGlobalGet    = 0x23
 	opGlobalSet    = 0x24
+	opI32Load      = 0x28 // the first load
+	opI64Load32U   = 0x35 // the last load
+	opI32Store     = 0x36 // the first store
 	opI64Store     = 0x37
+	opI64Store32   = 0x3e // the last store
 	opMemorySize   = 0x3f
 	opMemoryGrow   = 0x40
 	opI32Const     = 0x41
@@ -77,24 +81,24 @@ const (
 	opLastNumeric  = 0xc4 // the numeric instructions begin with opI32Eqz, and have no arguments
 	opPrefix       = 0xfc // a second byte selects the instruction
 
-	void    = 0x40 // the type of a block without a result
-	typeI32 = 0x7f
-	typeI64 = 0x7e
+	typeVoid = 0x40 // the type of a block without a result
+	typeI32  = 0x7f
+	typeI64  = 0x7e
 )
 
-func isLoad(op byte) bool  { return op >= 0x28 && op <= 0x35 }
-func isStore(op byte) bool { return op >= 0x36 && op <= 0x3e }
+func isLoad(op byte) bool  { return op >= opI32Load && op <= opI64Load32U }
+func isStore(op byte) bool { return op >= opI32Store && op <= opI64Store32 }
 
-// plain returns an instruction without an argument.
-func plain(op byte) instruction { return instruction{op: op, bytes: []byte{op}} }
+// plainInstruction returns an instruction without an argument.
+func plainInstruction(op byte) instruction { return instruction{op: op, bytes: []byte{op}} }
 
-// indexed returns an instruction with a local or a block type.
-func indexed(op byte, index int64) instruction {
+// indexInstruction returns an instruction whose argument is the index of a local, or a block type.
+func indexInstruction(op byte, index int64) instruction {
 	return instruction{op, binary.AppendUvarint([]byte{op}, uint64(index)), index}
 }
 
-// constant returns an i32.const or an i64.const.
-func constant(op byte, value int64) instruction {
+// constInstruction returns an i32.const or an i64.const.
+func constInstruction(op byte, value int64) instruction {
 	return instruction{op, appendSigned([]byte{op}, int(value)), value}
 }
 
@@ -103,55 +107,56 @@ func startsWith(code []instruction, ops ...byte) bool {
 	return len(code) >= len(ops) && slices.EqualFunc(code[:len(ops)], ops, func(i instruction, op byte) bool { return i.op == op })
 }
 
-// readCode reads the body of a function: the types of its locals, undecoded, and its instructions. The result table has
-// the targets of its br_table. Go writes at most one of these. It returns false when there is an instruction that Go
-// 1.26 does not write.
-func readCode(body []byte) (locals []byte, code []instruction, table []int, ok bool) {
+// readCode reads the body of a function: the types of its locals, undecoded, and its instructions. jumpTable has the
+// targets of the br_table, of which Go writes at most one. ok is false if the body has an instruction that Go 1.26 does
+// not write.
+func readCode(body []byte) (locals []byte, code []instruction, jumpTable []int, ok bool) {
 	r := Reader{body}
-	for n := r.Number(); n > 0; n-- {
-		r.Number()
-		r.Byte()
+	for n := r.Unsigned(); n > 0; n-- {
+		r.Unsigned() // how many locals are in the group
+		r.Byte()     // their type
 	}
-	locals = body[:len(body)-len(r.B)]
-	for len(r.B) > 0 {
-		rest := r.B
-		i := instruction{op: r.Byte()}
-		switch op := i.op; {
+	locals = body[:len(body)-len(r.Unread)]
+	for len(r.Unread) > 0 {
+		rest := r.Unread
+		instr := instruction{op: r.Byte()}
+		switch op := instr.op; {
 		case op >= opBlock && op <= opIf:
-			i.arg = int64(r.Byte())
+			instr.arg = int64(r.Byte())
 		case op == opBr, op == opBrIf, op == opCall, op >= opLocalGet && op <= opGlobalSet:
-			i.arg = int64(r.Number())
+			instr.arg = int64(r.Unsigned())
 		case op == opI32Const, op == opI64Const:
-			i.arg = r.Signed()
-		case op == opBrTable && table == nil:
-			for n := r.Number() + 1; n > 0; n-- {
-				table = append(table, int(r.Number()))
+			instr.arg = r.Signed()
+		case op == opBrTable && jumpTable == nil:
+			for n := r.Unsigned() + 1; n > 0; n-- { // the default target is one more
+				jumpTable = append(jumpTable, int(r.Unsigned()))
 			}
 		case op == opCallIndirect, isLoad(op), isStore(op):
-			r.Number()
-			r.Number()
+			r.Unsigned()
+			r.Unsigned()
 		case op == opMemorySize, op == opMemoryGrow:
 			r.Byte()
 		case op == opF32Const:
-			r.B = r.B[4:]
+			r.Unread = r.Unread[4:]
 		case op == opF64Const:
-			r.B = r.B[8:]
+			r.Unread = r.Unread[8:]
 		case op == opPrefix:
 			switch r.Byte() {
 			case 0, 1, 2, 3, 4, 5, 6, 7: // truncations that saturate
 			case 10: // memory.copy
-				r.B = r.B[2:]
+				r.Unread = r.Unread[2:]
 			case 11: // memory.fill
-				r.B = r.B[1:]
+				r.Unread = r.Unread[1:]
 			default:
 				return nil, nil, nil, false
 			}
-		case op <= opNop, op == opElse, op == opEnd, op == opReturn, op == opDrop, op == opSelect, op >= opI32Eqz && op <= opLastNumeric:
+		case op <= opNop, op == opElse, op == opEnd, op == opReturn, op == opDrop, op == opSelect: // no argument
+		case op >= opI32Eqz && op <= opLastNumeric: // no argument
 		default:
 			return nil, nil, nil, false
 		}
-		i.bytes = rest[:len(rest)-len(r.B)]
-		code = append(code, i)
+		instr.bytes = rest[:len(rest)-len(r.Unread)]
+		code = append(code, instr)
 	}
-	return locals, code, table, true
+	return locals, code, jumpTable, true
 }

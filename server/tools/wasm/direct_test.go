@@ -49,14 +49,14 @@ func TestDirectCode(t *testing.T) {
 		if c.want == "" {
 			c.want = c.code
 		}
-		got, err := Direct(moduleOf(c.code))
+		got, err := WithDirectJumps(moduleOf(c.code))
 		if err != nil || !bytes.Equal(got, moduleOf(c.want)) {
 			t.Errorf("%s: %v\n%x\nwanted\n%x", name, err, got, moduleOf(c.want))
 		}
 	}
 	for _, unknown := range []string{"\x06\x40", "\xfd\x00", "\xfc\x09\x00", "\x0e\x00\x00_\x0e\x00\x00"} {
 		code := head + "\x41\x01_\x21\x00_\x0c\x02_\x0b_" + unknown + tail
-		if got, err := Direct(moduleOf(code)); err != nil || !bytes.Equal(got, moduleOf(code)) {
+		if got, err := WithDirectJumps(moduleOf(code)); err != nil || !bytes.Equal(got, moduleOf(code)) {
 			t.Errorf("a function with %x was changed: %v", unknown, err)
 		}
 	}

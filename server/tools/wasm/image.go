@@ -8,7 +8,7 @@ import (
 // addressMax is the highest address at which data is accepted. It bounds the memory that a damaged file can cost.
 const addressMax = 1 << 30
 
-// imageOf returns the initial memory of a program.
+// imageOf returns the image of a program: the initial content of its memory.
 func imageOf(program []byte) (image []byte, err error) {
 	defer func() {
 		if recover() != nil { // an index out of range: the file is cut short or is not a module
@@ -19,24 +19,24 @@ func imageOf(program []byte) (image []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for len(r.B) > 0 {
+	for len(r.Unread) > 0 {
 		id := r.Byte()
-		s := Reader{B: r.Bytes()}
+		section := Reader{Unread: r.Bytes()}
 		if id != SectionData {
 			continue
 		}
-		for n := s.Number(); n > 0; n-- {
+		for n := section.Unsigned(); n > 0; n-- {
 			// An active segment of memory 0 at a constant: i32.const, the address, end.
-			if s.Number() != 0 || s.Byte() != opI32Const {
+			if section.Unsigned() != 0 || section.Byte() != opI32Const {
 				return nil, ErrModule
 			}
-			address := s.Signed()
-			if s.Byte() != opEnd || address < 0 || address > addressMax {
+			address := section.Signed()
+			if section.Byte() != opEnd || address < 0 || address > addressMax {
 				return nil, ErrModule
 			}
-			content := s.Bytes()
-			if more := int(address) + len(content) - len(image); more > 0 {
-				image = append(image, make([]byte, more)...)
+			content := section.Bytes()
+			if missingBytes := int(address) + len(content) - len(image); missingBytes > 0 {
+				image = append(image, make([]byte, missingBytes)...)
 			}
 			copy(image[address:], content)
 		}
@@ -44,32 +44,32 @@ func imageOf(program []byte) (image []byte, err error) {
 	return image, nil
 }
 
-// withImage returns a program with another initial memory. Memory is zero before the start, so the file leaves out long
-// runs of zeros.
+// withImage returns a program with another image. Memory is zero before the start, so the file leaves out long
+// sequences of zeros.
 func withImage(program, image []byte) []byte {
-	zeros := make([]byte, 64) // a run of this length ends a segment
+	separator := make([]byte, 64) // so many zeros in a row end a segment
 	var segments []byte
-	count := uint64(0)
-	for at := 0; at < len(image); {
-		if image[at] == 0 {
-			at++
+	segmentCount := uint64(0)
+	for address := 0; address < len(image); {
+		if image[address] == 0 {
+			address++
 			continue
 		}
-		size := bytes.Index(image[at:], zeros)
+		size := bytes.Index(image[address:], separator)
 		if size < 0 {
-			size = len(image) - at
+			size = len(image) - address
 		}
-		segments = append(appendSigned(append(segments, 0, opI32Const), at), opEnd)
-		segments = appendBytes(segments, image[at:at+size])
-		at += size
-		count++
+		segments = append(appendSigned(append(segments, 0, opI32Const), address), opEnd)
+		segments = appendBytes(segments, image[address:address+size])
+		address += size
+		segmentCount++
 	}
 	r, _ := Sections(program)
-	out := bytes.Clone(program[:headSize])
-	for len(r.B) > 0 {
+	out := bytes.Clone(program[:preambleSize])
+	for len(r.Unread) > 0 {
 		id, content := r.Byte(), r.Bytes()
 		if id == SectionData {
-			content = append(binary.AppendUvarint(nil, count), segments...)
+			content = append(binary.AppendUvarint(nil, segmentCount), segments...)
 		}
 		out = appendBytes(append(out, id), content)
 	}

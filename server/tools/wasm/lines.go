@@ -17,28 +17,28 @@ import (
 // A function whose tables of files and lines are at offset 0 has none, like functions written
 // in assembly; the runtime prints "?:0" for it.
 
-var errLines = errors.New("its tables of lines have an unknown form (compare server/tools/wasm/lines.go with pcHeader and _func in runtime/symtab.go)")
+var errUnknownTables = errors.New("its tables of lines have an unknown form (compare server/tools/wasm/lines.go with pcHeader and _func in runtime/symtab.go)")
 
 // headerMagic is the beginning of pcHeader: the magic number of Go 1.20 and later, two bytes of
 // padding, the size of the smallest instruction and the size of a pointer.
 var headerMagic = []byte{0xf1, 0xff, 0xff, 0xff, 0, 0, 1, 8}
 
-// Offsets and sizes in pcHeader and _func, in bytes.
+// Offsets of the fields of pcHeader and _func, and the sizes of both, in bytes. The comments are the runtime's names.
 const (
-	headerFuncs   = 8
-	headerFiles   = 32 + 8
-	headerTables  = 32 + 24
-	headerEntries = 32 + 32
-	headerSize    = 32 + 40
+	headerFuncCount = 8  // nfunc
+	headerFiles     = 40 // cuOffset
+	headerTables    = 56 // pctabOffset
+	headerEntries   = 64 // pclnOffset
+	headerSize      = 72
 
-	funcStacks    = 16
-	funcFiles     = 20
-	funcLines     = 24
-	funcTables    = 28
-	funcUnit      = 32
-	funcFirstLine = 36
-	funcData      = 43
-	funcSize      = 44
+	funcFrameSizes = 16 // pcsp
+	funcFiles      = 20 // pcfile
+	funcLines      = 24 // pcln
+	funcTableCount = 28 // npcdata
+	funcUnit       = 32 // cuOffset
+	funcFirstLine  = 36 // startLine
+	funcDataCount  = 43 // nfuncdata
+	funcSize       = 44
 )
 
 // Indexes of the lists that follow a _func: its tables, then its data (internal/abi/symtab.go).
@@ -64,14 +64,14 @@ func withoutLines(program []byte) ([]byte, error) {
 func clearLines(image []byte) (err error) {
 	defer func() {
 		if recover() != nil { // an index out of range: the tables have another form
-			err = errLines
+			err = errUnknownTables
 		}
 	}()
-	at := bytes.Index(image, headerMagic)
-	if at < 0 || bytes.Contains(image[at+1:], headerMagic) {
-		return errLines
+	headerStart := bytes.Index(image, headerMagic)
+	if headerStart < 0 || bytes.Contains(image[headerStart+1:], headerMagic) {
+		return errUnknownTables
 	}
-	t, err := readLineTables(image[at:])
+	t, err := readLineTables(image[headerStart:])
 	if err != nil {
 		return err
 	}
@@ -89,33 +89,33 @@ type lineTables struct {
 // funcRecord is a _func with the lists that follow it.
 type funcRecord []byte
 
-// table returns the rest of the record, beginning at the field with the offset of table i.
-func (f funcRecord) table(i int) []byte { return f[funcSize+4*i:] }
+// tableField returns the rest of the record, beginning at the field with the offset of table i.
+func (f funcRecord) tableField(i int) []byte { return f[funcSize+4*i:] }
 
-// data returns the rest of the record, beginning at the field with the offset of data i.
-func (f funcRecord) data(i int) []byte { return f.table(f.tables() + i) }
+// dataField returns the rest of the record, beginning at the field with the offset of data i.
+func (f funcRecord) dataField(i int) []byte { return f.tableField(f.tableCount() + i) }
 
-// tables returns how many tables the function has.
-func (f funcRecord) tables() int { return int(binary.LittleEndian.Uint32(f[funcTables:])) }
+func (f funcRecord) tableCount() int { return int(binary.LittleEndian.Uint32(f[funcTableCount:])) }
 
 // readLineTables finds the tables in memory that begins with a pcHeader.
 func readLineTables(b []byte) (t lineTables, err error) {
-	offset := func(at int) uint64 { return binary.LittleEndian.Uint64(b[at:]) }
-	n, files, tables, entries := offset(headerFuncs), offset(headerFiles), offset(headerTables), offset(headerEntries)
-	if files < headerSize || files > tables || tables > entries || n == 0 || n > entries {
-		return t, errLines
+	headerField := func(at int) uint64 { return binary.LittleEndian.Uint64(b[at:]) }
+	funcCount, files, tables, entries := headerField(headerFuncCount), headerField(headerFiles), headerField(headerTables), headerField(headerEntries)
+	isOrdered := headerSize <= files && files <= tables && tables <= entries
+	if !isOrdered || funcCount == 0 || funcCount > entries {
+		return t, errUnknownTables
 	}
 	t.files, t.tables = b[files:tables], b[tables:entries]
-	last := uint32(0)
-	for i := range n {
-		entry := b[entries+8*i:]
+	previousAddress := uint32(0)
+	for i := range funcCount {
+		entry := b[entries+8*i:] // two uint32: the address of the function, and the offset of its _func
 		address := binary.LittleEndian.Uint32(entry)
-		if address < last { // the functions are sorted by their addresses
-			return t, errLines
+		if address < previousAddress { // the functions are sorted by their addresses
+			return t, errUnknownTables
 		}
-		last = address
+		previousAddress = address
 		f := funcRecord(b[entries+uint64(binary.LittleEndian.Uint32(entry[4:])):])
-		t.funcs = append(t.funcs, f[:funcSize+4*(f.tables()+int(f[funcData]))])
+		t.funcs = append(t.funcs, f[:funcSize+4*(f.tableCount()+int(f[funcDataCount]))])
 	}
 	return t, nil
 }
@@ -124,35 +124,35 @@ func readLineTables(b []byte) (t lineTables, err error) {
 // runtime needs the sizes of stack frames and the positions of pointers in them.
 func (t *lineTables) pack() {
 	packed := []byte{0} // there is no table at 0
-	moved := map[uint32]uint32{0: 0}
-	keep := func(at []byte) {
-		start := binary.LittleEndian.Uint32(at)
-		if _, ok := moved[start]; !ok {
-			moved[start] = uint32(len(packed))
+	newOffsetByOld := map[uint32]uint32{0: 0}
+	keepTable := func(offsetField []byte) {
+		start := binary.LittleEndian.Uint32(offsetField)
+		if _, ok := newOffsetByOld[start]; !ok {
+			newOffsetByOld[start] = uint32(len(packed))
 			packed = append(packed, t.tables[start:][:tableSize(t.tables, int(start))]...)
 		}
-		binary.LittleEndian.PutUint32(at, moved[start])
+		binary.LittleEndian.PutUint32(offsetField, newOffsetByOld[start])
 	}
 	for _, f := range t.funcs {
 		for _, field := range [...]int{funcFiles, funcLines, funcUnit, funcFirstLine} {
 			clear(f[field : field+4])
 		}
-		if f.tables() > tableUnsafePoints {
-			clear(f.table(tableUnsafePoints)[:4])
+		if f.tableCount() > tableUnsafePoints {
+			clear(f.tableField(tableUnsafePoints)[:4])
 		}
-		if f[funcData] > dataArguments {
-			binary.LittleEndian.PutUint32(f.data(dataArguments), noData)
+		if f[funcDataCount] > dataArguments {
+			binary.LittleEndian.PutUint32(f.dataField(dataArguments), noData)
 		}
-		keep(f[funcStacks:])
-		for i := range f.tables() {
-			keep(f.table(i))
+		keepTable(f[funcFrameSizes:])
+		for i := range f.tableCount() {
+			keepTable(f.tableField(i))
 		}
 	}
 	clear(t.tables[copy(t.tables, packed):])
 	clear(t.files)
 }
 
-// noData says that a function has no data of a kind.
+// noData is the offset that marks data as absent.
 const noData = 1<<32 - 1
 
 // tableSize returns the size in bytes of the table at start. A table is a list of pairs: the
@@ -162,9 +162,9 @@ func tableSize(tables []byte, start int) int {
 	if start == 0 {
 		return 0
 	}
-	r := Reader{B: tables[start:]}
-	for first := true; r.Number() != 0 || first; first = false {
-		r.Number()
+	r := Reader{Unread: tables[start:]}
+	for first := true; r.Unsigned() != 0 || first; first = false {
+		r.Unsigned()
 	}
-	return len(tables) - start - len(r.B)
+	return len(tables) - start - len(r.Unread)
 }

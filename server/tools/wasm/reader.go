@@ -2,7 +2,7 @@ package wasm
 
 import "errors"
 
-// ErrModule says that a file is cut short or is not a WebAssembly module of Go.
+// ErrModule means that a file is cut short or is not a WebAssembly module of Go.
 var ErrModule = errors.New("this is not a WebAssembly file that Go has made")
 
 // The IDs of the sections that this package reads.
@@ -11,30 +11,30 @@ const (
 	SectionData = 11
 )
 
-// Reader reads the parts of a module from the front of B. Its methods panic at the end of B.
-type Reader struct{ B []byte }
+// Reader reads the parts of a module from the front of Unread. Its methods panic if too few bytes are left.
+type Reader struct{ Unread []byte }
 
 // Sections returns a reader of the sections of a module: for each, its ID as a Byte and
 // its content as Bytes.
 func Sections(module []byte) (Reader, error) {
-	if len(module) < headSize || string(module[:4]) != "\x00asm" {
+	if len(module) < preambleSize || string(module[:4]) != "\x00asm" {
 		return Reader{}, ErrModule
 	}
-	return Reader{module[headSize:]}, nil
+	return Reader{module[preambleSize:]}, nil
 }
 
-// headSize is the size of a module's magic number and version in bytes.
-const headSize = 8
+// preambleSize is the size of a module's magic number and version in bytes.
+const preambleSize = 8
 
 // Byte reads a byte.
 func (r *Reader) Byte() byte {
-	c := r.B[0]
-	r.B = r.B[1:]
+	c := r.Unread[0]
+	r.Unread = r.Unread[1:]
 	return c
 }
 
-// Number reads an unsigned LEB128 number.
-func (r *Reader) Number() (n uint64) {
+// Unsigned reads an unsigned LEB128 number.
+func (r *Reader) Unsigned() (n uint64) {
 	for shift := 0; ; shift += 7 {
 		c := r.Byte()
 		n |= uint64(c&0x7f) << shift
@@ -50,7 +50,7 @@ func (r *Reader) Signed() (n int64) {
 		c := r.Byte()
 		n |= int64(c&0x7f) << shift
 		if shift += 7; c < 0x80 {
-			if c&0x40 != 0 && shift < 64 {
+			if c&0x40 != 0 && shift < 64 { // the sign bit is set
 				n |= -1 << shift
 			}
 			return n
@@ -58,10 +58,10 @@ func (r *Reader) Signed() (n int64) {
 	}
 }
 
-// Bytes reads a length and as many bytes.
+// Bytes reads a length, and then that number of bytes.
 func (r *Reader) Bytes() []byte {
-	n := r.Number()
-	b := r.B[:n]
-	r.B = r.B[n:]
+	n := r.Unsigned()
+	b := r.Unread[:n]
+	r.Unread = r.Unread[n:]
 	return b
 }

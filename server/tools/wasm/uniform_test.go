@@ -54,7 +54,7 @@ func TestUniformCode(t *testing.T) {
 		if c.want == "" {
 			c.want = c.body
 		}
-		got, err := Uniform(moduleWith(c.body))
+		got, err := WithUniformCalls(moduleWith(c.body))
 		if want := moduleWith(c.want); err != nil || !bytes.Equal(got, want) {
 			t.Errorf("%s: %v\n%x\nwanted\n%x", name, err, got, want)
 		}

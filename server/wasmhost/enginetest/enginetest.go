@@ -1,4 +1,4 @@
-// Package enginetest builds own engines for tests.
+// Package enginetest builds own engines (consensus algorithms as WebAssembly files) for tests.
 package enginetest
 
 import (
@@ -24,30 +24,30 @@ func Build(t testing.TB, pkg string, flags ...string) string {
 	return file
 }
 
-// Ours builds an algorithm of Parley as an own engine, and returns the name of the file. setup has lines of a script that
-// are built into it, such as "off raft.vote-once".
-func Ours(t testing.TB, algorithm string, setup ...string) string {
+// BuildAlgorithm builds an algorithm of Parley as an own engine, and returns the name of the file. setup has lines of a
+// script that are built into the engine, such as "off raft.vote-once".
+func BuildAlgorithm(t testing.TB, algorithm string, setup ...string) string {
 	t.Helper()
 	lines := strings.ReplaceAll(strings.Join(setup, ";"), " ", "_")
 	return Build(t, "parley/wasm/ours", "-ldflags=-X main.algorithm="+algorithm+" -X main.setup="+lines)
 }
 
-// Faulty builds an engine that makes the mistake that a client's command names. See the folder faulty.
-func Faulty(t testing.TB) string {
+// BuildFaulty builds an engine that misbehaves on a client's command. The folder faulty has the commands.
+func BuildFaulty(t testing.TB) string {
 	t.Helper()
 	return Build(t, "parley/server/wasmhost/enginetest/faulty")
 }
 
-// Load compiles an engine, adds it to the registry, and returns its digest. That takes some seconds for a file from Go.
-func Load(t testing.TB, name string) uint64 {
+// Load compiles an engine, adds it to the registry, and returns its digest. An engine written in Go takes some seconds.
+func Load(t testing.TB, path string) uint64 {
 	t.Helper()
-	file, err := os.ReadFile(name)
+	binary, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, err := registry.Load(wasmhost.Runtime{}, file)
+	module, err := registry.LoadModule(wasmhost.Runtime{}, binary)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return m.Digest
+	return module.Digest
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/syumai/workers/cloudflare/fetch"
 )
 
-// siteFile returns the content of a file of the site. It is an offline.Files.
-func siteFile(name string) ([]byte, error) {
+// readSiteFile returns the content of a static file of the site. It implements offline.ReadFileFunc.
+func readSiteFile(name string) ([]byte, error) {
 	request, err := fetch.NewRequest(context.Background(), http.MethodGet, "https://site/"+name, nil)
 	if err != nil {
 		return nil, err

@@ -14,51 +14,51 @@ import (
 )
 
 // rateLimit is a visitor.Limiter that uses a binding for rate limits. wrangler.jsonc has the numbers.
-// Cloudflare counts near the visitor, so the limit holds for all instances there.
+// Cloudflare counts in the data centre near the visitor, so all instances in that data centre share the limit.
 type rateLimit struct{ binding string }
 
-// limitWait is how long a visitor who has reached the limit should wait: the longest period of a
-// binding.
-const limitWait = time.Minute
+// retryAfter is how long a visitor who has reached the limit should wait: the longest period of a binding.
+const retryAfter = time.Minute
 
-// Take counts one use, for the client and for the networks around it. If the binding fails, it allows the use.
+// Take counts one use, for the client and for the networks that contain its address. If the binding fails, the use
+// is allowed.
 func (l rateLimit) Take(client string) (wait time.Duration) {
-	for _, key := range limit.VisitorOf(client).Keys() {
-		if wait = l.take(key); wait > 0 {
+	for _, key := range limit.VisitorOf(client).CounterKeys() {
+		if wait = l.takeForKey(key); wait > 0 {
 			break
 		}
 	}
 	return wait
 }
 
-// work is a links.Config.Work. It counts requests, because a Worker cannot measure its own time.
-func (l rateLimit) work(r *http.Request, f func()) (wait time.Duration) {
-	if wait = l.Take(visitor.ByConnection(r)); wait == 0 {
+// runLimited implements links.Config.Work. It counts requests, because a Worker cannot measure its own time.
+func (l rateLimit) runLimited(r *http.Request, f func()) (wait time.Duration) {
+	if wait = l.Take(visitor.ClientByConnection(r)); wait == 0 {
 		f()
 	}
 	return wait
 }
 
-// take counts one use of the counter with this key.
-func (l rateLimit) take(key string) time.Duration {
-	b := cloudflare.GetBinding(l.binding)
-	if !b.Truthy() {
+// takeForKey counts one use of the counter with this key.
+func (l rateLimit) takeForKey(key string) time.Duration {
+	limiter := cloudflare.GetBinding(l.binding)
+	if !limiter.Truthy() {
 		return 0
 	}
 	allowed := make(chan bool, 1)
-	done := js.FuncOf(func(_ js.Value, args []js.Value) any {
+	onResult := js.FuncOf(func(_ js.Value, args []js.Value) any {
 		allowed <- args[0].Get("success").Bool()
 		return nil
 	})
-	defer done.Release()
-	failed := js.FuncOf(func(js.Value, []js.Value) any {
+	defer onResult.Release()
+	onError := js.FuncOf(func(js.Value, []js.Value) any {
 		allowed <- true
 		return nil
 	})
-	defer failed.Release()
-	b.Call("limit", map[string]any{"key": key}).Call("then", done, failed)
+	defer onError.Release()
+	limiter.Call("limit", map[string]any{"key": key}).Call("then", onResult, onError)
 	if <-allowed {
 		return 0
 	}
-	return limitWait
+	return retryAfter
 }

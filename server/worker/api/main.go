@@ -1,7 +1,7 @@
 //go:build js
 
-// Command api is the HTTP API on Cloudflare Workers. It has the handlers of the native server, and
-// other stores. Each request starts its own instance, which ends after the answer, so everything
+// Command api is the HTTP API on Cloudflare Workers. It has the handlers of the native server, with
+// different storage. Each request starts its own instance, which ends after the response, so everything
 // that has to last is in the Worker's bindings.
 package main
 
@@ -22,68 +22,69 @@ import (
 	"parley/server/visitor"
 )
 
-// The names of the bindings and variables in wrangler.jsonc, and of the pages that worker.mjs
-// adds to them.
+// The names of the bindings and variables in wrangler.jsonc, and of the variables in which worker.mjs
+// passes two HTML pages.
 const (
-	bindingFiles     = "ASSETS"
-	bindingLinks     = "LINKS"
-	bindingLinkLimit = "LINK_LIMIT"
-	bindingWorkLimit = "WORK_LIMIT"
-	bindingRooms     = "ROOMS"
-	bindingRoomLimit = "ROOM_LIMIT"
-	bindingJoinLimit = "JOIN_LIMIT"
-	variableURL      = "SITE_URL"
-	variableOrigins  = "ORIGINS"
-	pageIndex        = "PAGE_INDEX"
-	pageEmbed        = "PAGE_EMBED"
+	bindingFiles      = "ASSETS"
+	bindingLinks      = "LINKS"
+	bindingLinkLimit  = "LINK_LIMIT"
+	bindingWorkLimit  = "WORK_LIMIT"
+	bindingRooms      = "ROOMS"
+	bindingRoomLimit  = "ROOM_LIMIT"
+	bindingJoinLimit  = "JOIN_LIMIT"
+	variableURL       = "SITE_URL"
+	variableOrigins   = "ORIGINS"
+	variableIndexPage = "PAGE_INDEX"
+	variableEmbedPage = "PAGE_EMBED"
 )
 
 func main() {
 	log.SetFlags(0)
-	h, err := handler()
+	h, err := newHandler()
 	if err != nil {
 		log.Print(err)
 		os.Exit(1)
 	}
-	workers.Serve(adapt(h))
+	workers.Serve(adaptToWorkers(h))
 }
 
-// handler returns the handler for all requests that worker.mjs passes on.
-func handler() (http.Handler, error) {
+// newHandler returns the handler for all requests that worker.mjs passes on.
+func newHandler() (http.Handler, error) {
 	namespace, err := kvstore.Workers(bindingLinks)
 	if err != nil {
 		return nil, err
 	}
 	shortLinks, err := links.New(links.Config{
-		Store: kvstore.Store{Namespace: namespace}, Site: siteFile,
-		Page: []byte(cloudflare.Getenv(pageIndex)), Embed: []byte(cloudflare.Getenv(pageEmbed)),
-		Address: address(),
+		Store: kvstore.Store{Namespace: namespace}, Site: readSiteFile,
+		Page: []byte(cloudflare.Getenv(variableIndexPage)), Embed: []byte(cloudflare.Getenv(variableEmbedPage)),
+		Address: siteAddress(),
 		Limit:   rateLimit{bindingLinkLimit},
-		Work:    rateLimit{bindingWorkLimit}.work,
+		Work:    rateLimit{bindingWorkLimit}.runLimited,
 	})
 	if err != nil {
 		return nil, err
 	}
 	origins := strings.Fields(strings.ReplaceAll(cloudflare.Getenv(variableOrigins), ",", " "))
 	roomPages, err := roomhttp.New(roomhttp.Config{
-		Rooms: rooms{bindingRooms}, Kept: true, Page: []byte(cloudflare.Getenv(pageIndex)),
-		Address: address(), Origins: origins, Limit: rateLimit{bindingRoomLimit}, Guess: rateLimit{bindingJoinLimit},
+		Rooms: durableRooms{bindingRooms}, Persistent: true, Page: []byte(cloudflare.Getenv(variableIndexPage)),
+		Address: siteAddress(), Origins: origins, CreateLimit: rateLimit{bindingRoomLimit}, GuessLimit: rateLimit{bindingJoinLimit},
 	})
 	if err != nil {
 		return nil, err
 	}
-	return site.Handler(site.NotFound, shortLinks, roomPages, site.Route{Pattern: "/rooms/{id}/socket", Handler: roomhttp.RefuseSocket}), nil
+	refuseSockets := site.Route{Pattern: "/rooms/{id}/socket", Handler: roomhttp.RefuseSocket}
+	return site.Handler(site.NotFound, shortLinks, roomPages, refuseSockets), nil
 }
 
-// address returns the origin under which visitors reach the site. adapt sets X-Forwarded-Proto.
-func address() visitor.Address {
-	return visitor.Address{Origin: cloudflare.Getenv(variableURL), Forwarded: true}
+// siteAddress returns the origin under which visitors reach the site. adaptToWorkers sets X-Forwarded-Proto.
+func siteAddress() visitor.Address {
+	return visitor.Address{Origin: cloudflare.Getenv(variableURL), TrustsProxy: true}
 }
 
-// adapt corrects what the library does to a request: it splits the values of headers at commas, and leaves the host in
-// the address. It also handles two cases that the library cannot: an answer to HEAD that has a Content-Length, and a
-// panic.
-func adapt(next http.Handler) http.Handler {
+// adaptToWorkers makes the requests of package workers look like those of net/http. Package workers splits the values of
+// headers at commas, and has the host only in the URL. The returned handler also covers two cases that the package
+// cannot: a response to HEAD that has a Content-Length, and a panic.
+func adaptToWorkers(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for name, parts := range r.Header {
 			r.Header[name] = []string{strings.Join(parts, ",")}
@@ -94,21 +95,21 @@ func adapt(next http.Handler) http.Handler {
 			r.Body = http.NoBody
 		}
 		defer func() {
-			if why := recover(); why != nil {
-				log.Printf("%s %s: %v\n%s", r.Method, r.URL.Path, why, debug.Stack())
+			if recovered := recover(); recovered != nil {
+				log.Printf("%s %s: %v\n%s", r.Method, r.URL.Path, recovered, debug.Stack())
 				http.Error(w, "The server could not answer, because of a fault in it. Try again.", http.StatusInternalServerError)
 			}
 		}()
 		if r.Method == http.MethodHead {
-			w = headOnly{w}
+			w = bodylessWriter{w}
 			defer w.Header().Del("Content-Length") // there would have to be a body of that length
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// headOnly is an answer without its body.
-type headOnly struct{ http.ResponseWriter }
+// bodylessWriter discards the body of a response.
+type bodylessWriter struct{ http.ResponseWriter }
 
 // Write writes nothing.
-func (headOnly) Write(b []byte) (int, error) { return len(b), nil }
+func (bodylessWriter) Write(b []byte) (int, error) { return len(b), nil }

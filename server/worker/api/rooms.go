@@ -20,18 +20,18 @@ import (
 	"parley/server/roomhttp"
 )
 
-// rooms implements roomhttp.Rooms. Each room is a Durable Object (room.mjs).
-type rooms struct{ binding string }
+// durableRooms implements roomhttp.Rooms. Each room is a Durable Object (room.mjs).
+type durableRooms struct{ binding string }
 
-// answerMax is the largest answer of an object in bytes.
-const answerMax = 64 << 10
+// responseBytesMax limits how much of the response of a Durable Object is read.
+const responseBytesMax = 64 << 10
 
-// Create makes a room of a script; see roomhttp.Rooms.
-func (r rooms) Create(_ context.Context, _, script string) (roomhttp.Created, error) {
+// Create makes a room from a script; see roomhttp.Rooms.
+func (r durableRooms) Create(_ context.Context, _, script string) (roomhttp.Created, error) {
 	created := roomhttp.Created{Token: room.NewToken()}
 	for created.ID == "" {
 		id := room.NewID()
-		status, _, err := r.request(codeObject(frame.Code(id)), http.MethodPost, "code", []byte(id))
+		status, _, err := r.callObject(codeObjectName(frame.Code(id)), http.MethodPost, "code", []byte(id))
 		switch {
 		case err != nil:
 			return created, err
@@ -43,63 +43,63 @@ func (r rooms) Create(_ context.Context, _, script string) (roomhttp.Created, er
 	if err != nil {
 		return created, err
 	}
-	status, text, err := r.request(created.ID, http.MethodPost, "create", body)
+	status, text, err := r.callObject(created.ID, http.MethodPost, "create", body)
 	switch {
 	case err != nil:
 		return created, err
 	case status == http.StatusUnprocessableEntity:
-		return created, &roomhttp.ScriptError{Why: phrase.Error(text)}
+		return created, &roomhttp.ScriptError{Err: phrase.Error(text)}
 	case status != http.StatusCreated:
 		return created, fmt.Errorf("make a room: the object answers %d", status)
 	}
 	return created, nil
 }
 
-// Find says what a room is about; see roomhttp.Rooms.
-func (r rooms) Find(_ context.Context, id string) (room.About, error) {
-	status, text, err := r.request(id, http.MethodGet, "about", nil)
+// Find returns the description of a room; see roomhttp.Rooms.
+func (r durableRooms) Find(_ context.Context, id string) (room.About, error) {
+	status, text, err := r.callObject(id, http.MethodGet, "about", nil)
 	switch {
 	case err != nil:
 		return room.About{}, err
 	case status == http.StatusNotFound:
-		return room.About{}, roomhttp.ErrNone
+		return room.About{}, roomhttp.ErrNotFound
 	case status != http.StatusOK:
 		return room.About{}, fmt.Errorf("look up a room: the object answers %d", status)
 	}
 	engine, text, _ := strings.Cut(text, "\n")
 	nodes, title, _ := strings.Cut(text, "\n")
-	n, err := strconv.Atoi(nodes)
+	nodeCount, err := strconv.Atoi(nodes)
 	if err != nil {
 		return room.About{}, fmt.Errorf("look up a room: %w", err)
 	}
-	return room.About{Engine: engine, Title: title, Nodes: n}, nil
+	return room.About{Engine: engine, Title: title, Nodes: nodeCount}, nil
 }
 
 // FindByCode finds a room by its short code; see roomhttp.Rooms.
-func (r rooms) FindByCode(_ context.Context, code string) (string, error) {
-	status, id, err := r.request(codeObject(code), http.MethodGet, "code", nil)
+func (r durableRooms) FindByCode(_ context.Context, code string) (string, error) {
+	status, id, err := r.callObject(codeObjectName(code), http.MethodGet, "code", nil)
 	if err == nil && status == http.StatusOK {
-		status, _, err = r.request(id, http.MethodGet, "occupied", nil)
+		status, _, err = r.callObject(id, http.MethodGet, "occupied", nil)
 	}
 	switch {
 	case err != nil:
 		return "", err
 	case status != http.StatusOK:
-		return "", roomhttp.ErrNone
+		return "", roomhttp.ErrNotFound
 	}
 	return id, nil
 }
 
-// codeObject returns the name of the object that stores the ID of the room with a short code.
-func codeObject(code string) string { return "code " + code }
+// codeObjectName returns the name of the Durable Object that maps a short code to the ID of its room.
+func codeObjectName(code string) string { return "code " + code }
 
-// request sends a request to the object of a room, or of a short code.
-func (r rooms) request(name, method, path string, body []byte) (status int, text string, err error) {
+// callObject sends a request to the Durable Object of a room, or of a short code.
+func (r durableRooms) callObject(objectName, method, path string, body []byte) (status int, text string, err error) {
 	namespace, err := cloudflare.NewDurableObjectNamespace(r.binding)
 	if err != nil {
 		return 0, "", err
 	}
-	object, err := namespace.Get(namespace.IdFromName(name))
+	object, err := namespace.Get(namespace.IdFromName(objectName))
 	if err != nil {
 		return 0, "", err
 	}
@@ -115,6 +115,6 @@ func (r rooms) request(name, method, path string, body []byte) (status int, text
 		return 0, "", fmt.Errorf("request the object of a room: %w", err)
 	}
 	defer func() { _ = response.Body.Close() }()
-	b, err := io.ReadAll(io.LimitReader(response.Body, answerMax))
+	b, err := io.ReadAll(io.LimitReader(response.Body, responseBytesMax))
 	return response.StatusCode, string(b), err
 }

@@ -1,17 +1,18 @@
 //go:build wasip1
 
 // Command room is package room as a WebAssembly reactor: a module without a thread of its own, whose functions are
-// called and return. One instance holds all rooms of an isolate. Each room has a Durable Object (room.mjs), which does
-// what package room asks of a relay.
+// called and return. One instance holds all rooms of a V8 isolate. Each room has a Durable Object (room.mjs), which
+// handles its sockets, timers and storage.
 //
 // # Calls
 //
 // Only numbers can be passed. A room is named by its handle, and a connection by its number. Times are milliseconds
 // since 1970. JavaScript writes bytes to the address that input returns, one string after the other, and passes their
-// lengths. It reads bytes from the places that result names, where they stay until the next call.
+// lengths. A function that "outputs" something writes it to the array output, whose address result returns. The output
+// is valid until the next call.
 //
-// A panic ends the instance with all its rooms. They are restored from their records, and their connections from the
-// attachments.
+// A panic ends the instance with all its rooms. They are restored from their records. A connection is restored from its
+// attachment: the bytes that Cloudflare stores with its socket.
 package main
 
 import (
@@ -31,49 +32,49 @@ import (
 
 func main() {}
 
-// WebAssembly never gives memory back, and an isolate has 128 MB. So this trades time for memory.
+// WebAssembly never gives memory back, and an isolate has 128 MB. So garbage is collected more often than usual.
 func init() {
 	debug.SetGCPercent(50)
-	debug.SetMemoryLimit(roomsMemory + 24<<20) // the rest is for Go's runtime and for garbage
+	debug.SetMemoryLimit(allRoomsBytesMax + 24<<20) // the rest is for Go's runtime and for garbage
 }
 
-// hosted is a room, and what it still has to pass to JavaScript.
-type hosted struct {
+// hostedRoom is a room with the state that this command keeps for it.
+type hostedRoom struct {
 	*room.Room
-	outs    []room.Out
-	stored  uint64           // the hash of the record that was output last
-	queues  map[uint32]queue // by connection
-	memory  int              // bytes, when limitMemory was called last
-	resting bool             // nothing is due soon, see finalRecord
+	pendingOuts []room.Out // not yet passed to JavaScript
+	recordHash  uint64     // of the record that was output last
+	queueByPeer map[uint32]sendQueue
+	memoryBytes int  // as estimated by the last call of limitMemory
+	isIdle      bool // nothing is due soon, see finalRecord
 }
 
 var (
-	rooms       = map[int32]*hosted{}
-	lastHandle  int32 // the handle that was given last
-	inputBuffer = make([]byte, inputMin)
+	roomByHandle = map[int32]*hostedRoom{}
+	lastHandle   int32
+	inputBuffer  = make([]byte, inputBytesMin)
 
 	// output is the result of the last call: numbers, and addresses of bytes.
 	output [outputSize]uint32
-	// outputData and outputWhy keep the bytes that output points to from being collected.
-	outputData, outputWhy []byte
+	// outputData and outputReasonData keep the bytes that output points to from being collected.
+	outputData, outputReasonData []byte
 )
 
 // The indexes of output.
 const (
-	outputBytes         = iota // the address of the bytes
+	outputAddress       = iota // the address of the bytes
 	outputLength               // their length
 	outputPeer                 // nextOut: the connection
 	outputReportDrained        // nextOut: 1 if drained is to be called when the bytes were written
 	outputQueryPing            // nextOut: 1 if pinged is to be called
-	outputClose                // nextOut: the close code, 0 to leave it open
-	outputReason               // nextOut: the address of the close reason
+	outputCloseCode            // nextOut: the close code, 0 to leave it open
+	outputReasonAddress        // nextOut: the address of the close reason
 	outputReasonLength         // its length
 	outputSize
 )
 
-// inputMin is the smallest size of the input buffer. It is larger than a frame may be, so a frame that is too large is
-// recognized.
-const inputMin = hosting.SizeMax + 1
+// inputBytesMin is the smallest size of the input buffer. It is larger than a frame may be, so a frame that is too large
+// is recognized.
+const inputBytesMin = hosting.SizeMax + 1
 
 // input makes the input buffer large enough for size bytes, and returns its address.
 //
@@ -82,8 +83,8 @@ func input(size int32) uint32 {
 	switch {
 	case int(size) > len(inputBuffer):
 		inputBuffer = make([]byte, size)
-	case size <= inputMin && len(inputBuffer) > inputMin:
-		inputBuffer = make([]byte, inputMin)
+	case size <= inputBytesMin && len(inputBuffer) > inputBytesMin:
+		inputBuffer = make([]byte, inputBytesMin)
 	}
 	return addressOf(inputBuffer)
 }
@@ -98,7 +99,7 @@ func addressOf(b []byte) uint32 { return uint32(uintptr(unsafe.Pointer(unsafe.Sl
 // setOutput makes bytes the result of the call.
 func setOutput(b []byte) {
 	outputData = b
-	output[outputBytes], output[outputLength] = addressOf(b), uint32(len(b))
+	output[outputAddress], output[outputLength] = addressOf(b), uint32(len(b))
 }
 
 // inputStrings returns copies of the strings in the input, which have these lengths.
@@ -112,53 +113,58 @@ func inputStrings(sizes ...int32) []string {
 	return all
 }
 
-// moment converts milliseconds since 1970.
-func moment(ms float64) room.Moment { return room.Moment(ms) * room.Millisecond }
+// toMoment converts milliseconds since 1970.
+func toMoment(ms float64) room.Moment { return room.Moment(ms) * room.Millisecond }
 
-// register keeps a room, and returns its new handle.
-func register(r *room.Room) int32 {
+// registerRoom stores a room, and returns its new handle.
+func registerRoom(r *room.Room) int32 {
 	lastHandle++
-	rooms[lastHandle] = &hosted{Room: r, queues: map[uint32]queue{}}
+	roomByHandle[lastHandle] = &hostedRoom{Room: r, queueByPeer: map[uint32]sendQueue{}}
 	return lastHandle
 }
 
-// config returns the configuration of a room. The operator says whether members may run their own engines.
-func config(ownEngines bool) room.Config {
+// roomConfig returns the configuration of a room. The operator decides whether members may run their own engines.
+func roomConfig(ownEngines bool) room.Config {
 	c := room.Config{Limits: room.DefaultLimits()}
-	c.Limits.OwnEngines = ownEngines
+	c.Limits.AllowOwnEngines = ownEngines
 	return c
 }
 
-// create makes a room. The input is its ID, its script and its key. It returns the handle, or 0 with the error as output.
+// What create and restore return instead of a handle.
+const (
+	resultError    = 0  // the output is the error
+	resultNoMemory = -1 // the room does not fit into the memory
+)
+
+// create makes a room. The input is its ID, its script and its key. It returns the handle, or resultError.
 //
 //go:wasmexport create
 func create(now float64, ownEngines bool, idSize, scriptSize, keySize int32) int32 {
 	in := inputStrings(idSize, scriptSize, keySize)
-	r, err := room.New(config(ownEngines), in[0], in[1], in[2], moment(now))
+	r, err := room.New(roomConfig(ownEngines), in[0], in[1], in[2], toMoment(now))
 	if err != nil {
 		setOutput([]byte(phrase.Of(err)))
-		return 0
+		return resultError
 	}
-	return register(r)
+	return registerRoom(r)
 }
 
-// restore restores a room. The input is its ID and its record. It returns the handle, or -1 if the room does not fit
-// into the memory, or 0 with the error as output.
+// restore restores a room. The input is its ID and its record. It returns the handle, resultError or resultNoMemory.
 //
 //go:wasmexport restore
 func restore(storedAt float64, ownEngines bool, idSize, recordSize int32) int32 {
 	in := inputStrings(idSize, recordSize)
-	c := config(ownEngines)
-	c.Restoring = func(_, memory int) bool { return makeSpace(memory) }
-	r, err := room.Restore(c, in[0], []byte(in[1]), moment(storedAt))
-	if errors.Is(err, room.ErrLarge) {
-		return -1
+	c := roomConfig(ownEngines)
+	c.OnRestoreProgress = func(_, memory int) bool { return makeSpace(memory) }
+	r, err := room.Restore(c, in[0], []byte(in[1]), toMoment(storedAt))
+	if errors.Is(err, room.ErrTooLarge) {
+		return resultNoMemory
 	}
 	if err != nil {
 		setOutput([]byte(phrase.Of(err)))
-		return 0
+		return resultError
 	}
-	return register(r)
+	return registerRoom(r)
 }
 
 // The results of checkSocket. worker.mjs has the same numbers.
@@ -169,15 +175,16 @@ const (
 )
 
 // checkSocket decides whether a socket may be opened. The input is the ID of the room, the page's origin, the site's host,
-// and the other allowed origins with commas.
+// and the other allowed origins, separated by commas.
 //
 //go:wasmexport checkSocket
 func checkSocket(idSize, originSize, hostSize, othersSize int32) int32 {
 	in := inputStrings(idSize, originSize, hostSize, othersSize)
+	id, origin, host, otherOrigins := in[0], in[1], in[2], in[3]
 	switch {
-	case !room.AllowsOrigin(in[1], in[2], strings.Split(in[3], ",")):
+	case !room.AllowsOrigin(origin, host, strings.Split(otherOrigins, ",")):
 		return socketWrongOrigin
-	case !room.ValidID(in[0]):
+	case !room.ValidID(id):
 		return socketNoRoom
 	}
 	return socketAllowed
@@ -187,42 +194,42 @@ func checkSocket(idSize, originSize, hostSize, othersSize int32) int32 {
 //
 //go:wasmexport rateLimitKeys
 func rateLimitKeys(addressSize int32) {
-	setOutput([]byte(strings.Join(limit.VisitorOf(inputStrings(addressSize)[0]).Keys(), "\n")))
+	setOutput([]byte(strings.Join(limit.VisitorOf(inputStrings(addressSize)[0]).CounterKeys(), "\n")))
 }
 
 // forget drops a room.
 //
 //go:wasmexport forget
-func forget(h int32) { delete(rooms, h) }
+func forget(handle int32) { delete(roomByHandle, handle) }
 
 // about outputs the engine of a room, its number of nodes and its title, one on each line.
 //
 //go:wasmexport about
-func about(h int32) {
-	a := rooms[h].About()
+func about(handle int32) {
+	a := roomByHandle[handle].About()
 	setOutput([]byte(a.Engine + "\n" + strconv.Itoa(a.Nodes) + "\n" + a.Title))
 }
 
 // connect is called for a new connection. The input is the address of its visitor.
 //
 //go:wasmexport connect
-func connect(h int32, now float64, peer uint32, addressSize int32) {
-	rooms[h].Connect(moment(now), room.Peer(peer), limit.VisitorOf(inputStrings(addressSize)[0]))
+func connect(handle int32, now float64, peer uint32, addressSize int32) {
+	roomByHandle[handle].Connect(toMoment(now), room.Peer(peer), limit.VisitorOf(inputStrings(addressSize)[0]))
 }
 
 // reattach is called for a connection that was open before the room was restored. The input is its attachment. It
 // reports whether the connection can continue.
 //
 //go:wasmexport reattach
-func reattach(h int32, now float64, peer uint32, size int32) bool {
-	return rooms[h].Reattach(moment(now), room.Peer(peer), bytes.Clone(inputBuffer[:size]))
+func reattach(handle int32, now float64, peer uint32, size int32) bool {
+	return roomByHandle[handle].Reattach(toMoment(now), room.Peer(peer), bytes.Clone(inputBuffer[:size]))
 }
 
 // attachment outputs the attachment of a connection, and reports whether it has changed.
 //
 //go:wasmexport attachment
-func attachment(h int32, peer uint32) bool {
-	b := rooms[h].Attachment(room.Peer(peer))
+func attachment(handle int32, peer uint32) bool {
+	b := roomByHandle[handle].Attachment(room.Peer(peer))
 	setOutput(b)
 	return b != nil
 }
@@ -230,98 +237,100 @@ func attachment(h int32, peer uint32) bool {
 // receive is called for a binary message, which is the input.
 //
 //go:wasmexport receive
-func receive(h int32, now float64, peer uint32, size int32) {
+func receive(handle int32, now float64, peer uint32, size int32) {
 	failIfAsked(inputBuffer[:size])
-	rooms[h].Receive(moment(now), room.Peer(peer), inputBuffer[:size])
+	roomByHandle[handle].Receive(toMoment(now), room.Peer(peer), inputBuffer[:size])
 }
 
 // pinged is called with the time of the last ping of a connection.
 //
 //go:wasmexport pinged
-func pinged(h int32, now float64, peer uint32, last float64) {
-	rooms[h].Pinged(moment(now), room.Peer(peer), moment(last))
+func pinged(handle int32, now float64, peer uint32, lastPing float64) {
+	roomByHandle[handle].Pinged(toMoment(now), room.Peer(peer), toMoment(lastPing))
 }
 
 // receiveText is called for a text message other than a ping.
 //
 //go:wasmexport receiveText
-func receiveText(h int32, now float64, peer uint32) {
-	closeConn(rooms[h], now, peer, room.CloseText)
+func receiveText(handle int32, now float64, peer uint32) {
+	closeConn(roomByHandle[handle], now, peer, room.CloseText)
 }
 
-// checkQueue is called with the number of bytes that wait for a connection. If more is set, another frame is about to be
-// sent. If the connection is too slow, checkQueue closes it and returns false.
+// checkQueue is called with the number of bytes that wait for a connection. If hasNextFrame is set, another frame is
+// about to be sent. If the connection is too slow, checkQueue closes it and returns false.
 //
 //go:wasmexport checkQueue
-func checkQueue(h int32, now float64, peer uint32, size float64, more bool) bool {
-	r := rooms[h]
-	q, known := r.queues[peer]
-	if !known || size == 0 || size < q.size {
-		q.moved = now
+func checkQueue(handle int32, now float64, peer uint32, waitingBytes float64, hasNextFrame bool) bool {
+	r := roomByHandle[handle]
+	q, known := r.queueByPeer[peer]
+	if !known || waitingBytes == 0 || waitingBytes < q.waitingBytes {
+		q.lastProgressMs = now
 	}
-	if more && size > queueMax || now-q.moved > writeWithin {
-		delete(r.queues, peer)
+	overflows := hasNextFrame && waitingBytes > queueBytesMax
+	if overflows || now-q.lastProgressMs > stallTimeoutMs {
+		delete(r.queueByPeer, peer)
 		closeConn(r, now, peer, room.CloseTooSlow)
 		return false
 	}
-	q.size = size
-	r.queues[peer] = q
+	q.waitingBytes = waitingBytes
+	r.queueByPeer[peer] = q
 	return true
 }
 
-// queue is the state of a socket's send buffer.
-type queue struct {
-	size  float64 // bytes
-	moved float64 // when it last became shorter
+// sendQueue is the state of a socket's send buffer.
+type sendQueue struct {
+	waitingBytes   float64
+	lastProgressMs float64 // when the queue last was empty or became shorter
 }
 
-// queueMax is how many bytes may wait for one connection when more come for it.
-const queueMax = 1 << 20
+// queueBytesMax is how many bytes may already wait for a connection when another frame is sent.
+const queueBytesMax = 1 << 20
 
-// writeWithin is how long a send buffer may stay full without shrinking, in milliseconds.
-const writeWithin = 10_000
+// stallTimeoutMs is how long bytes may wait in a send queue that does not shrink.
+const stallTimeoutMs = 10_000
 
-// closeConn closes a connection that the rules would keep open.
-func closeConn(r *hosted, now float64, peer uint32, c *room.Closure) {
-	r.Disconnect(moment(now), room.Peer(peer), false)
-	r.outs = append(r.outs, room.Out{Peer: room.Peer(peer), Close: c.Code, Why: c.Reason})
+// closeConn closes a connection for a reason that package room cannot detect.
+func closeConn(r *hostedRoom, now float64, peer uint32, c *room.Closure) {
+	const orderly = false
+	r.Disconnect(toMoment(now), room.Peer(peer), orderly)
+	r.pendingOuts = append(r.pendingOuts, room.Out{Peer: room.Peer(peer), Close: c.Code, CloseReason: c.Reason})
 }
 
-// pieces counts the pieces of long runs that each visitor gets from the rooms of this isolate.
-var pieces limit.Table
+// pieceLimits limits how fast each visitor downloads from the rooms of this isolate. A long run is sent in pieces.
+var pieceLimits limit.Table
 
-// drained is called when a connection has taken a piece. If its visitor has to wait for the next one, it returns false
-// and has to be called again.
+// drained is called when a piece was written to a connection. If the visitor has to wait for the next piece, drained
+// returns false and has to be called again.
 //
 //go:wasmexport drained
-func drained(h int32, now float64, peer uint32) bool {
-	r, p := rooms[h], room.Peer(peer)
-	if pieces.Take(int64(moment(now)), r.VisitorOf(p), room.PieceRate, 1) > 0 {
+func drained(handle int32, now float64, peer uint32) bool {
+	r, p := roomByHandle[handle], room.Peer(peer)
+	if pieceLimits.Take(int64(toMoment(now)), r.VisitorOf(p), room.PieceRate, 1) > 0 {
 		return false
 	}
-	r.Drained(moment(now), p)
+	r.Drained(toMoment(now), p)
 	return true
 }
 
 // disconnect is called when a connection has ended with a close code.
 //
 //go:wasmexport disconnect
-func disconnect(h int32, now float64, peer uint32, code int32) {
+func disconnect(handle int32, now float64, peer uint32, code int32) {
 	const normal, goingAway = 1000, 1001
-	delete(rooms[h].queues, peer)
-	rooms[h].Disconnect(moment(now), room.Peer(peer), code == normal || code == goingAway)
+	delete(roomByHandle[handle].queueByPeer, peer)
+	roomByHandle[handle].Disconnect(toMoment(now), room.Peer(peer), code == normal || code == goingAway)
 }
 
 // tick is called at the time that next has returned.
 //
 //go:wasmexport tick
-func tick(h int32, now float64) { rooms[h].Tick(moment(now)) }
+func tick(handle int32, now float64) { roomByHandle[handle].Tick(toMoment(now)) }
 
-// next returns when tick is to be called, -1 if not before something else happens.
+// next returns when tick is to be called, or -1 if no tick is due.
 //
 //go:wasmexport next
-func next(h int32) float64 {
-	t, due := rooms[h].Next()
+func next(handle int32) float64 {
+	t, due := roomByHandle[handle].Next()
 	if !due {
 		return -1
 	}
@@ -331,55 +340,56 @@ func next(h int32) float64 {
 // unsaved outputs the record that has to be stored before anything is sent. It returns false if there is none.
 //
 //go:wasmexport unsaved
-func unsaved(h int32) bool {
-	r := rooms[h]
-	b := r.Unsaved()
-	r.resting = false
-	r.outs = append(r.outs, r.Outs()...)
-	return outputRecord(r, b)
+func unsaved(handle int32) bool {
+	r := roomByHandle[handle]
+	record := r.Unsaved()
+	r.isIdle = false
+	r.pendingOuts = append(r.pendingOuts, r.Outs()...)
+	return setOutputRecord(r, record)
 }
 
-// finalRecord outputs the last record of a room that may be evicted from now on. It returns false if that is stored
-// already.
+// finalRecord outputs the last record of a room that may be evicted from now on. It returns false if that record is
+// stored already.
 //
 //go:wasmexport finalRecord
-func finalRecord(h int32, now float64) bool {
-	rooms[h].resting = true
-	return outputRecord(rooms[h], rooms[h].Stop(moment(now)))
+func finalRecord(handle int32, now float64) bool {
+	roomByHandle[handle].isIdle = true
+	return setOutputRecord(roomByHandle[handle], roomByHandle[handle].Stop(toMoment(now)))
 }
 
-// outputRecord outputs a record, unless it is nil or was output last. It reports whether it did.
-func outputRecord(r *hosted, b []byte) bool {
-	hash := consensus.Hash(b)
-	if b == nil || hash == r.stored {
+// setOutputRecord outputs a record and returns true, unless the record is nil or equals the previous one.
+func setOutputRecord(r *hostedRoom, record []byte) bool {
+	hash := consensus.Hash(record)
+	if record == nil || hash == r.recordHash {
 		return false
 	}
-	r.stored = hash
-	setOutput(b)
+	r.recordHash = hash
+	setOutput(record)
 	return true
 }
 
 // isOver reports whether a room is over, and is to be removed.
 //
 //go:wasmexport isOver
-func isOver(h int32, now float64) bool { return rooms[h].Over(moment(now)) }
+func isOver(handle int32, now float64) bool { return roomByHandle[handle].Over(toMoment(now)) }
 
 // nextOut outputs the next room.Out of those that unsaved has collected. It returns false if there is none.
 //
 //go:wasmexport nextOut
-func nextOut(h int32) bool {
-	r := rooms[h]
-	if len(r.outs) == 0 {
+func nextOut(handle int32) bool {
+	r := roomByHandle[handle]
+	if len(r.pendingOuts) == 0 {
 		return false
 	}
-	o := &r.outs[0]
-	r.outs = r.outs[1:]
+	o := &r.pendingOuts[0]
+	r.pendingOuts = r.pendingOuts[1:]
 	if o.Close != 0 {
-		delete(r.queues, uint32(o.Peer))
+		delete(r.queueByPeer, uint32(o.Peer))
 	}
 	setOutput(o.Frame)
-	output[outputPeer], output[outputReportDrained], output[outputQueryPing] = uint32(o.Peer), boolToNumber(o.ReportDrained), boolToNumber(o.QueryPing)
-	outputClosure(&room.Closure{Code: o.Close, Reason: o.Why})
+	output[outputPeer] = uint32(o.Peer)
+	output[outputReportDrained], output[outputQueryPing] = boolToNumber(o.ReportDrained), boolToNumber(o.QueryPing)
+	setOutputClosure(&room.Closure{Code: o.Close, Reason: o.CloseReason})
 	return true
 }
 
@@ -390,16 +400,19 @@ func boolToNumber(v bool) uint32 {
 	return 0
 }
 
-// outputClosure outputs the code and the reason with which a connection is closed.
-func outputClosure(c *room.Closure) {
-	outputWhy = []byte(c.ShortReason())
-	output[outputClose], output[outputReason], output[outputReasonLength] = uint32(c.Code), addressOf(outputWhy), uint32(len(outputWhy))
+// setOutputClosure outputs the code and the reason with which a connection is closed.
+func setOutputClosure(c *room.Closure) {
+	outputReasonData = []byte(c.ShortReason())
+	output[outputCloseCode] = uint32(c.Code)
+	output[outputReasonAddress], output[outputReasonLength] = addressOf(outputReasonData), uint32(len(outputReasonData))
 }
 
-// closures are the reasons for closing that the scripts name by their index, see Closure in rules.mjs.
-var closures = [...]*room.Closure{room.CloseNoRoom, room.CloseBug, room.CloseOtherVersion, room.CloseRestart, room.CloseTooOften, room.CloseTooLarge}
+// closures are the reasons for closing that JavaScript selects by their index, see Closure in rules.mjs.
+var closures = [...]*room.Closure{
+	room.CloseNoRoom, room.CloseBug, room.CloseOtherVersion, room.CloseRestart, room.CloseTooOften, room.CloseTooLarge,
+}
 
 // closure outputs the code and the reason of one of the closures.
 //
 //go:wasmexport closure
-func closure(why int32) { outputClosure(closures[why]) }
+func closure(index int32) { setOutputClosure(closures[index]) }

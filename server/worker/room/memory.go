@@ -2,40 +2,44 @@
 
 package main
 
-// roomsMemory is how many bytes the rooms of an isolate may take together, by their estimates. When they take more, the
-// largest is dropped. It is restored when it is needed next. If it does not fit then, its connections are closed with
-// room.CloseTooLarge.
-const roomsMemory = 64 << 20
+// allRoomsBytesMax limits the estimated memory of all rooms of an isolate. Above it, the largest room is dropped. That
+// room is restored when it is needed next. If it does not fit then, its connections are closed with room.CloseTooLarge.
+const allRoomsBytesMax = 64 << 20
 
-// limitMemory notes what a room takes now, and drops the largest rooms until the others fit. That may be this room.
+// smallRoomBytesMax is the size up to which a room may replace larger rooms that are in use.
+const smallRoomBytesMax = allRoomsBytesMax / 8
+
+// limitMemory updates the memory estimate of a room, and drops the largest rooms until the others fit. It may drop
+// the given room too.
 //
 //go:wasmexport limitMemory
-func limitMemory(h int32) {
-	before := rooms[h].memory
-	if rooms[h].memory = rooms[h].Stats().Memory; rooms[h].memory > before {
+func limitMemory(handle int32) {
+	before := roomByHandle[handle].memoryBytes
+	if roomByHandle[handle].memoryBytes = roomByHandle[handle].Stats().MemoryBytes; roomByHandle[handle].memoryBytes > before {
 		makeSpace(0)
 	}
 }
 
-// makeSpace drops the largest rooms until size more bytes fit, and reports whether they do. For a large room it drops
-// only resting rooms. Otherwise two large rooms would replace each other without end.
-func makeSpace(size int) bool {
+// makeSpace drops the largest rooms until neededBytes more fit, and reports whether they do. For a large room it drops
+// only idle rooms. Otherwise two large rooms would replace each other without end.
+func makeSpace(neededBytes int) bool {
 	for {
-		total, largest := size, int32(0)
-		for h, r := range rooms {
-			mayDrop := r.resting || size <= roomsMemory/8 && r.memory > size
-			if total += r.memory; mayDrop && (largest == 0 || r.memory > rooms[largest].memory) {
-				largest = h
+		totalBytes, largest := neededBytes, int32(0)
+		for handle, r := range roomByHandle {
+			mayDrop := r.isIdle || neededBytes <= smallRoomBytesMax && r.memoryBytes > neededBytes
+			totalBytes += r.memoryBytes
+			if mayDrop && (largest == 0 || r.memoryBytes > roomByHandle[largest].memoryBytes) {
+				largest = handle
 			}
 		}
-		if total <= roomsMemory || largest == 0 {
-			return total <= roomsMemory
+		if totalBytes <= allRoomsBytesMax || largest == 0 {
+			return totalBytes <= allRoomsBytesMax
 		}
-		delete(rooms, largest)
+		delete(roomByHandle, largest)
 	}
 }
 
 // has reports whether a room is still in memory.
 //
 //go:wasmexport has
-func has(h int32) bool { return rooms[h] != nil }
+func has(handle int32) bool { return roomByHandle[handle] != nil }

@@ -14,24 +14,24 @@ import (
 
 // Worker handles the commands of a page. It is not safe for concurrent use.
 type Worker struct {
-	runner *runner.Runner
-	post   func([]byte)
-	open   func(*Worker) (tab.Platform, error) // loads the code that connects to rooms
+	runner       *runner.Runner
+	post         func([]byte)
+	loadPlatform func(*Worker) (tab.Platform, error) // loads the code that connects to rooms
 
 	tab    *tab.Tab       // nil before the first room
 	mirror *runner.Mirror // repeats the run of the last room; nil before that run is known
 }
 
-// New returns a worker without a run, in no room. It sends frames with post. It calls open before
-// it joins the first room; the error of open is a sentence.
-func New(post func([]byte), open func(*Worker) (tab.Platform, error)) *Worker {
-	return &Worker{runner: runner.New(post), post: post, open: open}
+// New returns a worker without a run, in no room. It sends frames with post. It calls loadPlatform before
+// it joins the first room, and sends an error of loadPlatform to the page.
+func New(post func([]byte), loadPlatform func(*Worker) (tab.Platform, error)) *Worker {
+	return &Worker{runner: runner.New(post), post: post, loadPlatform: loadPlatform}
 }
 
 // Ready tells the page that the worker has started.
 func (w *Worker) Ready() { w.runner.Ready() }
 
-// Tab returns the tab, for the calls of its platform; nil before the first room.
+// Tab returns the tab, to which the platform reports its events. It is nil before the first room.
 func (w *Worker) Tab() *tab.Tab { return w.tab }
 
 // Receive handles a frame and answers it. If the bytes are not a command, the answer is Refused.
@@ -43,10 +43,10 @@ func (w *Worker) Receive(b []byte) {
 	}
 	switch f := f.(type) {
 	case frame.Join:
-		w.join(request, f)
+		w.joinRoom(request, f)
 		return
 	case frame.Open, frame.OpenLink:
-		w.leave()
+		w.leaveRoom()
 	case frame.Leave:
 		if w.tab != nil {
 			w.tab.Leave()
@@ -56,18 +56,19 @@ func (w *Worker) Receive(b []byte) {
 		w.forwardToRoom(request, f)
 		return
 	case frame.Load:
-		w.load(request, f)
+		w.loadRun(request, f)
 		return
 	}
-	if w.tab == nil || w.mirror == nil && !w.tab.In() {
+	hasRoom := w.tab != nil && (w.mirror != nil || w.tab.InRoom())
+	if !hasRoom {
 		w.runner.Do(request, f)
 		return
 	}
-	w.inRoom(request, f)
+	w.handleInRoom(request, f)
 }
 
-// inRoom handles the commands that have another meaning in a room.
-func (w *Worker) inRoom(request uint32, f frame.Frame) {
+// handleInRoom handles the commands that have another meaning in a room.
+func (w *Worker) handleInRoom(request uint32, f frame.Frame) {
 	switch f.(type) {
 	case frame.ActLine:
 		w.forwardToRoom(request, f)
@@ -84,19 +85,17 @@ func (w *Worker) inRoom(request uint32, f frame.Frame) {
 	}
 }
 
-// forwardToRoom passes a command on to the room.
 func (w *Worker) forwardToRoom(request uint32, f frame.Frame) {
 	if w.tab == nil {
 		w.refuse(request, errors.New("join a room first"))
 		return
 	}
-	w.tab.Ask(request, f)
+	w.tab.SendCommand(request, f)
 }
 
-// join enters a room.
-func (w *Worker) join(request uint32, f frame.Join) {
+func (w *Worker) joinRoom(request uint32, f frame.Join) {
 	if w.tab == nil {
-		p, err := w.open(w)
+		p, err := w.loadPlatform(w)
 		if err != nil {
 			w.refuse(request, err)
 			return
@@ -107,22 +106,22 @@ func (w *Worker) join(request uint32, f frame.Join) {
 	w.tab.Join(f)
 }
 
-// leave leaves the room and drops its mirror, because the page opens a local run.
-func (w *Worker) leave() {
+// leaveRoom leaves the room and drops its mirror, because the page opens a local run.
+func (w *Worker) leaveRoom() {
 	if w.tab != nil {
 		w.tab.Leave()
 	}
 	w.mirror = nil
 }
 
-// Away tells the room that the page is closed or hidden (true), or that it is shown again (false).
-func (w *Worker) Away(away bool) {
+// SetAway tells the room that the page is closed or hidden (true), or that it is shown again (false).
+func (w *Worker) SetAway(away bool) {
 	switch {
 	case w.tab == nil:
 	case away:
-		w.tab.Bye()
+		w.tab.Suspend()
 	default:
-		w.tab.Back()
+		w.tab.Resume()
 	}
 }
 
@@ -132,12 +131,12 @@ func (w *Worker) refuse(request uint32, err error) {
 
 func (w *Worker) send(request uint32, f frame.Frame) { w.post(frame.Append(nil, request, f)) }
 
-// forwardToPage passes on what the tab has for the page, and keeps the mirror up to date with it.
+// forwardToPage sends a frame of the tab to the page, and updates the mirror. b is the encoding of f.
 func (w *Worker) forwardToPage(f frame.Frame, b []byte) {
 	switch f := f.(type) {
 	case frame.Past:
 		request, _, _ := frame.Decode(b)
-		w.send(request, link(f))
+		w.send(request, linkToPastRun(f))
 		return
 	case frame.Opened:
 		w.mirror = runner.NewMirror(f.Script)
@@ -147,7 +146,7 @@ func (w *Worker) forwardToPage(f frame.Frame, b []byte) {
 		}
 	case frame.Head:
 		// A Head can come before its events. Then some actions are not known yet either.
-		if n, _ := w.tab.Events(); w.mirror != nil && n == int(f.Events) {
+		if n, _ := w.tab.Events(); w.mirror != nil && n == int(f.EventCount) {
 			w.mirror.AddHead(f)
 		}
 	}

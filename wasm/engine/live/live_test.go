@@ -80,10 +80,10 @@ func (p *page) Close(int) {
 	p.queue = append(p.queue, func() { p.room.Disconnect(p.now, peer, true) })
 }
 
-func (p *page) Alarm(int)         {}
-func (p *page) Draw() uint64      { return uint64(p.now) }
-func (p *page) Report(why string) { p.t.Errorf("reported: %s", why) }
-func (p *page) Discard(r string)  { p.disks.Discard(r) }
+func (p *page) SetAlarm(int)       {}
+func (p *page) RandomBits() uint64 { return uint64(p.now) }
+func (p *page) Report(why string)  { p.t.Errorf("reported: %s", why) }
+func (p *page) Discard(r string)   { p.disks.Discard(r) }
 
 func (p *page) Load(ticket uint32, d tab.Disk) { p.w.Tab().Loaded(ticket, p.disks.Load(d), true) }
 
@@ -157,7 +157,7 @@ func (p *page) pump() {
 			}
 			if o.Close != 0 && o.Peer == p.peer && p.open {
 				p.open = false
-				p.w.Tab().Closed(p.socket, o.Close, o.Why)
+				p.w.Tab().Closed(p.socket, o.Close, o.CloseReason)
 			}
 		}
 		if len(outs) == 0 && len(p.queue) == 0 {
@@ -209,7 +209,7 @@ func TestARoomAndAnOwnRun(t *testing.T) {
 		t.Fatalf("ActLine was answered with %.300v, done was %q", p.answers[p.n], p.dids)
 	}
 	p.refused(frame.NewActLine(scenario.Action{Kind: scenario.Restart, Node: 1}), "already up")
-	p.refused(frame.Advance{Until: 1, Events: 1}, "not possible in a room")
+	p.refused(frame.Advance{Until: 1, EventLimit: 1}, "not possible in a room")
 	p.go_(5 * room.Second)
 	if len(p.w.Tab().Nodes()) != 1 || len(p.disks.Load(tab.Disk{Room: join.Room, Node: 1})) == 0 {
 		t.Errorf("the nodes %+v run here", p.w.Tab().Nodes())
@@ -218,14 +218,14 @@ func TestARoomAndAnOwnRun(t *testing.T) {
 	p.send(frame.Conduct{Verb: frame.Pause})
 	p.go_(room.Second)
 	st := p.room.Stats()
-	if p.head.Events != uint32(st.Events) || st.Events < 500 || p.head.Time < consensus.Second {
+	if p.head.EventCount != uint32(st.Events) || st.Events < 500 || p.head.Time < consensus.Second {
 		t.Fatalf("the page is at %+v, the room at %+v", p.head, st)
 	}
-	d, ok := p.send(frame.Inspect{After: p.head.Events, Node: 1}).(frame.Detail)
+	d, ok := p.send(frame.Inspect{AfterEvents: p.head.EventCount, Node: 1}).(frame.Detail)
 	if !ok || len(d.Fields) < 5 {
 		t.Errorf("Inspect was answered with %.300v", p.answers[p.n])
 	}
-	if _, ok := p.send(frame.Judge{Machine: "kv", Anew: true}).(frame.Judged); !ok {
+	if _, ok := p.send(frame.Judge{Machine: "kv", FromStart: true}).(frame.Judged); !ok {
 		t.Errorf("Judge was answered with %.300v", p.answers[p.n])
 	}
 	l, ok := p.send(frame.GetLink{Until: p.head.Time, Title: "A class"}).(frame.Link)
@@ -245,10 +245,10 @@ func TestARoomAndAnOwnRun(t *testing.T) {
 	if _, ok := p.send(frame.OpenLink{Link: l.Code}).(frame.Opened); !ok {
 		t.Fatalf("OpenLink was answered with %.300v", p.answers[p.n])
 	}
-	if last := p.lines[len(p.lines)-1]; last.State != frame.Closed || last.Code != 1000 || p.w.Tab().In() {
+	if last := p.lines[len(p.lines)-1]; last.State != frame.Closed || last.CloseCode != 1000 || p.w.Tab().InRoom() {
 		t.Errorf("the lines are %+v", p.lines)
 	}
-	p.send(frame.Advance{Until: rec.End, Events: 1 << 20})
+	p.send(frame.Advance{Until: rec.End, EventLimit: 1 << 20})
 	if p.head.Digest != uint64(st.Digest) {
 		t.Errorf("the link opens as the run %x, that of the room is %v", p.head.Digest, st.Digest)
 	}
@@ -264,10 +264,10 @@ func TestLookingAtARoomThatWasLeft(t *testing.T) {
 	p.go_(3 * room.Second)
 	p.w.Receive(frame.Append(nil, 0, frame.Leave{}))
 	p.go_(0)
-	if p.w.Tab().In() {
+	if p.w.Tab().InRoom() {
 		t.Fatal("it is in the room")
 	}
-	if d, ok := p.send(frame.Inspect{After: p.head.Events, Node: 2}).(frame.Detail); !ok || len(d.Fields) == 0 {
+	if d, ok := p.send(frame.Inspect{AfterEvents: p.head.EventCount, Node: 2}).(frame.Detail); !ok || len(d.Fields) == 0 {
 		t.Errorf("Inspect was answered with %.300v", p.answers[p.n])
 	}
 	p.refused(frame.ActLine{Text: "crash n1"}, "no connection to the room")
@@ -281,18 +281,18 @@ func TestLookingAtARoomThatWasLeft(t *testing.T) {
 // When the page closes, its nodes crash. When it is shown again, the tab comes back.
 func TestAway(t *testing.T) {
 	p := newPage(t)
-	p.w.Away(true)
+	p.w.SetAway(true)
 	p.w.Receive(frame.Append(nil, 0, join))
 	p.go_(0)
 	p.send(frame.Conduct{Verb: frame.Claim, Node: 1})
 	p.send(frame.Conduct{Verb: frame.Play})
 	p.go_(3 * room.Second)
-	p.w.Away(true)
+	p.w.SetAway(true)
 	p.go_(0)
 	if st := p.room.Stats(); st.Actions != 1 {
 		t.Errorf("the room is %+v", st)
 	}
-	p.w.Away(false)
+	p.w.SetAway(false)
 	p.go_(room.Second)
 	if len(p.dids) != 2 || !strings.HasSuffix(p.dids[0], " crash n1") || !strings.HasSuffix(p.dids[1], " restart n1") {
 		t.Errorf("done was %q", p.dids)
@@ -333,11 +333,11 @@ func TestRunsOfARoom(t *testing.T) {
 		if run == "" {
 			run = code
 		}
-		if r, ok := p.send(frame.Load{Script: run}).(frame.Room); !ok || int(r.Run) != i+2 || len(r.Runs) != i+1 {
+		if r, ok := p.send(frame.Load{Script: run}).(frame.Room); !ok || int(r.RunNumber) != i+2 || len(r.EarlierRuns) != i+1 {
 			t.Fatalf("Load of %q was answered with %.300v", run, p.answers[p.n])
 		}
 		l, ok := p.send(frame.GetRun{Number: uint32(i + 1)}).(frame.Link)
-		if !ok || !l.Fits {
+		if !ok || !l.FitsInLink {
 			t.Fatalf("run %d is %.300v", i+1, p.answers[p.n])
 		}
 		rec, err := replay.ReadLink(l.Code)

@@ -14,14 +14,14 @@ import (
 // A room can have one run after another (frame.Load), and keeps the scripts of earlier runs. The relay understands
 // only scripts. So the worker converts links and recordings to scripts, and scripts to links.
 
-// scriptMax is the largest size of a script in a frame for the relay, in bytes. The rest of the frame needs 16.
-const scriptMax = hosting.SizeMax - 16
+// scriptBytesMax bounds a script in a frame for the relay. It leaves 16 bytes for the rest of the frame.
+const scriptBytesMax = hosting.SizeMax - 16
 
-// load asks the room for another run.
-func (w *Worker) load(request uint32, f frame.Load) {
+// loadRun asks the room to replace its run.
+func (w *Worker) loadRun(request uint32, f frame.Load) {
 	rec, _, err := runner.ReadLink(f.Script)
 	script := rec.Script.String()
-	if err == nil && len(script) > scriptMax {
+	if err == nil && len(script) > scriptBytesMax {
 		err = errors.New("this run is too large for a room")
 	}
 	if err != nil {
@@ -31,22 +31,22 @@ func (w *Worker) load(request uint32, f frame.Load) {
 	w.forwardToRoom(request, frame.Load{Script: script, Lesson: f.Lesson})
 }
 
-// link makes a link to an earlier run of the room. It runs the script once, and compares the digests.
-func link(p frame.Past) frame.Frame {
-	s, err := scenario.ParseFor(p.Script, registry.Known())
+// linkToPastRun makes a link to an earlier run of the room. It runs the script once, and compares the digests.
+func linkToPastRun(past frame.Past) frame.Frame {
+	script, err := scenario.ParseFor(past.Script, registry.Known())
 	if err != nil {
 		return runner.Refusal(err)
 	}
-	c, err := registry.Config(s.Setup)
+	config, err := registry.Config(script.Setup)
 	if err != nil {
 		return runner.Refusal(err)
 	}
-	r, err := rerun.Record(s, c, p.End, 0)
-	if err == nil && uint64(r.Digest) != p.Digest {
+	recording, err := rerun.Record(script, config, past.End, 0 /* default event limit */)
+	if err == nil && uint64(recording.Digest) != past.Digest {
 		err = errors.New("this browser gets another run than the room had")
 	}
 	if err != nil {
 		return runner.Refusal(err)
 	}
-	return runner.LinkOf(&r)
+	return runner.LinkOf(&recording)
 }

@@ -27,23 +27,23 @@ func exploreBounds(p *consensus.Protocol) explore.Bounds {
 // explore starts an exploration of all states if the command has a script. Otherwise it continues the last one.
 func (r *Runner) explore(f frame.Explore) (frame.Frame, error) {
 	if f.Script != "" {
-		s, c, err := parse(f.Script)
+		script, config, err := parseScript(f.Script)
 		if err == nil {
-			r.explorer, err = explore.New(s.Setup, exploreBounds(c.Algorithm.Protocol))
+			r.explorer, err = explore.New(script.Setup, exploreBounds(config.Algorithm.Protocol))
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	x := r.explorer
-	if x == nil {
+	explorer := r.explorer
+	if explorer == nil {
 		return nil, errors.New("no search has begun")
 	}
-	x.Run(statesPerAnswer)
-	answer := frame.Explored{States: uint32(x.States), Depth: uint32(x.Depth), Done: x.Done, All: x.All()}
-	found, err := x.Counterexample()
-	if found != nil {
-		answer.Script, answer.Moves, answer.At = found.Script.String(), uint32(found.Moves), found.Script.For
+	explorer.Run(statesPerAnswer)
+	answer := frame.Explored{States: uint32(explorer.StateCount), Depth: uint32(explorer.Depth), Done: explorer.Done, Exhausted: explorer.VisitedAll()}
+	counterexample, err := explorer.Counterexample()
+	if counterexample != nil {
+		answer.Script, answer.Moves, answer.At = counterexample.Script.String(), uint32(counterexample.MoveCount), counterexample.Script.Duration
 	}
 	return answer, err
 }

@@ -7,14 +7,15 @@ import (
 	"parley/consensus/scenario"
 )
 
-// examiner does the tasks of a judge. It keeps the judge of the last engine, because making one takes a run.
+// examiner runs the tasks that test an engine. It caches the judge of the last engine, because creating a judge
+// costs a whole run.
 type examiner struct {
-	engine string
-	judge  *judge.Judge
+	engineScript string
+	judge        *judge.Judge
 }
 
 func (e *examiner) examine(task frame.Examine) (frame.Frame, error) {
-	if e.judge == nil || e.engine != task.Engine {
+	if e.judge == nil || e.engineScript != task.Engine {
 		script, err := scenario.ParseFor(task.Engine, registry.Known())
 		if err != nil {
 			return nil, err
@@ -23,7 +24,7 @@ func (e *examiner) examine(task frame.Examine) (frame.Frame, error) {
 		if err != nil {
 			return nil, err
 		}
-		e.engine, e.judge = task.Engine, j
+		e.engineScript, e.judge = task.Engine, j
 	}
 	return e.judge.Do(task)
 }

@@ -13,36 +13,35 @@ import (
 	"parley/consensus/scenario/library"
 )
 
-// VerifyMax is the largest number of events for one Verify, so that the worker can soon handle the
-// next command.
-const VerifyMax = 100_000
+// VerifyEventsMax bounds the work for one Verify, so that the worker can soon handle the next command.
+const VerifyEventsMax = 100_000
 
 // ReadLink reads a link, the address of a scenario in the library, or the text of a recording or script. If the
-// input is not a recording, only the Script of rec is set.
+// input is not a recording, only the Script of rec is set. linked has the moment and the view that the link asks for.
 func ReadLink(link string) (rec replay.Recording, linked frame.Linked, err error) {
 	if strings.Contains(link, "\n") {
-		rec, linked.Recorded, err = replay.ReadTextFor(link, registry.Known())
-		if !linked.Recorded && rec.Script.For > 0 {
-			rec.Script.For = rec.Script.End() // A script does not end before its last line.
+		rec, linked.IsRecording, err = replay.ReadTextFor(link, registry.Known())
+		if !linked.IsRecording && rec.Script.Duration > 0 {
+			rec.Script.Duration = rec.Script.End() // A script does not end before its last line.
 		}
-		linked.End = cmp.Or(rec.End, rec.Script.For)
+		linked.End = cmp.Or(rec.End, rec.Script.Duration)
 		return rec, linked, err
 	}
-	a, err := replay.ParseAddress(link)
+	address, err := replay.ParseAddress(link)
 	if err != nil {
 		return rec, linked, err
 	}
-	linked = frame.Linked{At: a.At, Timed: a.Timed, Until: a.Until, View: a.View}
-	if a.Scenario == "" {
-		rec, err = replay.ReadLink(a.Code)
-		linked.Recorded, linked.End = true, rec.End
-	} else if s, ok := library.Script(a.Scenario, registry.Known()); ok {
-		rec.Script, linked.End, linked.Until = s, s.For, cmp.Or(a.Until, s.For) // Playing stops where the scenario ends.
+	linked = frame.Linked{At: address.At, HasAt: address.HasAt, Until: address.Until, View: address.View}
+	if address.Scenario == "" {
+		rec, err = replay.ReadLink(address.Code)
+		linked.IsRecording, linked.End = true, rec.End
+	} else if script, ok := library.Script(address.Scenario, registry.Known()); ok {
+		rec.Script, linked.End, linked.Until = script, script.Duration, cmp.Or(address.Until, script.Duration) // Playing stops where the scenario ends.
 	} else {
-		err = phrase.Errorf("there is no scenario {1}: check its name, or open it with the version of Parley that has it", a.Scenario)
+		err = phrase.Errorf("there is no scenario {1}: check its name, or open it with the version of Parley that has it", address.Scenario)
 	}
-	if markers := rec.Script.Markers; a.Marker > 0 && a.Marker <= len(markers) {
-		linked.At, linked.Timed = markers[a.Marker-1].At, true
+	if markers := rec.Script.Markers; address.Marker > 0 && address.Marker <= len(markers) {
+		linked.At, linked.HasAt = markers[address.Marker-1].At, true
 	}
 	return rec, linked, err
 }
@@ -54,11 +53,11 @@ func (r *Runner) openLink(request uint32, f frame.OpenLink) (frame.Frame, error)
 	if err != nil {
 		return nil, err
 	}
-	linked.OtherEpoch = !registry.Pin(&rec.Script.Setup, rec.Epochs)
+	linked.OtherEpoch = !registry.PinEpochs(&rec.Script.Setup, rec.Epochs)
 	opened, err := newRun(rec.Script.String())
 	var check *rerun.Check
-	if err == nil && linked.Recorded {
-		check, err = rerun.New(&rec, opened.config, 0)
+	if err == nil && linked.IsRecording {
+		check, err = rerun.New(&rec, opened.config, 0 /* default event limit */)
 	}
 	if err != nil {
 		return refuseRun(err, rec.Script.String(), linked.End), nil
@@ -69,11 +68,13 @@ func (r *Runner) openLink(request uint32, f frame.OpenLink) (frame.Frame, error)
 
 // verify continues the check of the recording.
 func (r *Runner) verify(f frame.Verify) (frame.Frame, error) {
-	if r.check == nil {
+	if r.recordingCheck == nil {
 		return nil, errors.New("this run does not come from a recording, so there is nothing to compare it with")
 	}
-	v := r.check.Run(int(min(max(f.Events, 1), VerifyMax)))
-	return frame.Verdict{State: frame.VerdictState(v.State), Action: uint32(v.Action), At: v.At, SameUntil: v.SameUntil, Events: uint32(v.Events)}, nil
+	v := r.recordingCheck.Run(int(min(max(f.EventLimit, 1), VerifyEventsMax)))
+	return frame.Verdict{
+		State: frame.VerdictState(v.State), Action: uint32(v.ActionNumber), At: v.At, SameUntil: v.SameUntil, EventCount: uint32(v.EventCount),
+	}, nil
 }
 
 // listLibrary lists the scenarios.

@@ -16,8 +16,8 @@ import (
 
 // advance runs up to a moment.
 func (v *viewer) advance(until consensus.Time) {
-	for v.head.Time < until && v.head.State == frame.Going {
-		v.send(frame.Advance{Until: until, Events: AdvanceMax})
+	for v.head.Time < until && v.head.State == frame.Running {
+		v.send(frame.Advance{Until: until, EventLimit: AdvanceEventsMax})
 	}
 }
 
@@ -25,7 +25,7 @@ func (v *viewer) advance(until consensus.Time) {
 func (v *viewer) verdict(piece uint32) frame.Verdict {
 	v.t.Helper()
 	for range 10_000 {
-		f, ok := v.send(frame.Verify{Events: piece}).(frame.Verdict)
+		f, ok := v.send(frame.Verify{EventLimit: piece}).(frame.Verdict)
 		if !ok {
 			v.t.Fatalf("Verify was answered with %.300v", v.last)
 		}
@@ -83,16 +83,16 @@ func TestALinkOpensAsTheSameRun(t *testing.T) {
 	byHand(v)
 	marks := []scenario.Marker{{At: 0, Caption: "here"}, {At: 2 * consensus.Second, Caption: "there"}, {At: 9 * consensus.Second, Caption: "never"}}
 	l := v.share(frame.GetLink{Until: 2_500_000_000, Title: "By hand", Markers: marks})
-	if !l.Fits || len(l.Code) > 300 {
+	if !l.FitsInLink || len(l.Code) > 300 {
 		t.Errorf("the link has %d characters", len(l.Code))
 	}
 	w := newViewer(t)
 	for _, link := range []string{"#" + l.Code + "&t=1.2s&until=2s&view=ring,logs", l.Text} {
 		f := w.openLink(frame.OpenLink{Link: link})
-		if !f.Recorded || f.OtherEpoch || f.End != 2_500_000_000 {
+		if !f.IsRecording || f.OtherEpoch || f.End != 2_500_000_000 {
 			t.Errorf("%+v", f)
 		}
-		if strings.HasPrefix(link, "#") && (f.At != 1_200_000_000 || !f.Timed || f.Until != 2*consensus.Second || strings.Join(f.View, " ") != "ring logs") {
+		if strings.HasPrefix(link, "#") && (f.At != 1_200_000_000 || !f.HasAt || f.Until != 2*consensus.Second || strings.Join(f.View, " ") != "ring logs") {
 			t.Errorf("%+v", f)
 		}
 		s, err := scenario.Parse(w.opened.Script)
@@ -108,9 +108,9 @@ func TestALinkOpensAsTheSameRun(t *testing.T) {
 		if w.log.Len() == 0 || w.log.Len() == v.log.Len() {
 			t.Errorf("%d events of %d", w.log.Len(), v.log.Len())
 		}
-		for _, piece := range []uint32{1000, VerifyMax} {
+		for _, piece := range []uint32{1000, VerifyEventsMax} {
 			got := w.verdict(piece)
-			if got.State != frame.Equal || got.At != f.End || got.SameUntil != f.End || int(got.Events) != w.log.Len() {
+			if got.State != frame.Equal || got.At != f.End || got.SameUntil != f.End || int(got.EventCount) != w.log.Len() {
 				t.Errorf("%+v", got)
 			}
 		}
@@ -127,7 +127,7 @@ func TestLinksOfEachMoment(t *testing.T) {
 	v := newViewer(t)
 	v.open(opening + "at 500ms crash n1\nat 500ms crash n2\n")
 	for range 60 {
-		v.send(frame.Advance{Until: consensus.Second, Events: 17})
+		v.send(frame.Advance{Until: consensus.Second, EventLimit: 17})
 		l := v.share(frame.GetLink{Until: v.head.Time})
 		rec, err := replay.ReadLink(l.Code)
 		if err != nil {
@@ -165,12 +165,12 @@ func TestWhatDoesNotFit(t *testing.T) {
 	v.open(script)
 	v.advance(consensus.Second)
 	l := v.share(frame.GetLink{Until: v.head.Time})
-	if l.Fits || l.Code == "" || !strings.HasPrefix(l.Text, "epoch ") {
-		t.Fatalf("fits: %v, %d characters, %.60q", l.Fits, len(l.Code), l.Text)
+	if l.FitsInLink || l.Code == "" || !strings.HasPrefix(l.Text, "epoch ") {
+		t.Fatalf("fits: %v, %d characters, %.60q", l.FitsInLink, len(l.Code), l.Text)
 	}
 	w := newViewer(t)
 	w.openLink(frame.OpenLink{Link: l.Text})
-	if got := w.verdict(VerifyMax); got.State != frame.Equal {
+	if got := w.verdict(VerifyEventsMax); got.State != frame.Equal {
 		t.Errorf("%+v", got)
 	}
 }
@@ -236,16 +236,16 @@ func TestBadLinks(t *testing.T) {
 		}
 		return code
 	}
-	rec.Script.Setup.Off = []string{"raft.gravity"}
+	rec.Script.Setup.RulesOff = []string{"raft.gravity"}
 	refused(link(), "has no rule")
-	rec.Script.Setup.Off, rec.Script.Setup.Machine = nil, "abacus"
+	rec.Script.Setup.RulesOff, rec.Script.Setup.Machine = nil, "abacus"
 	refused(link(), "abacus")
 	rec.Script.Setup.Machine, rec.Script.Setup.Nodes = "kv", 11
 	refused(link(), "at most 10 nodes")
 	rec.Script.Setup.Nodes, rec.Script.Setup.Engine = 5, "zab"
 	refused(link(), `there is no engine "zab"`)
 	v.open(opening)
-	v.refused(frame.Verify{Events: 1}, "nothing to compare it with")
+	v.refused(frame.Verify{EventLimit: 1}, "nothing to compare it with")
 	v.refused(frame.GetLink{Title: strings.Repeat("x", 200)}, "a title has at most")
 	v.refused(frame.GetLink{Markers: []scenario.Marker{{Caption: "a\nb"}}}, "a caption must be printable text")
 }
@@ -257,7 +257,7 @@ func TestALinkOfABillionEvents(t *testing.T) {
 		t.Fatal(err)
 	}
 	v := newViewer(t)
-	rec := replay.Recording{Epochs: replay.Epochs{Engine: registry.Known().Protocols[0].Epoch, World: replay.WorldEpochs}, Script: s, End: scenario.RunMax, Known: replay.KnownMax}
+	rec := replay.Recording{Epochs: replay.Epochs{Engine: registry.Known().Protocols[0].Epoch, World: replay.WorldEpochs}, Script: s, End: scenario.RunMax, KnownDigits: replay.DigestDigits}
 	code, err := rec.Link()
 	if err != nil {
 		t.Fatal(err)
@@ -265,16 +265,16 @@ func TestALinkOfABillionEvents(t *testing.T) {
 	v.openLink(frame.OpenLink{Link: code})
 	last := uint32(0)
 	for range 3 {
-		got := v.send(frame.Verify{Events: 1 << 31}).(frame.Verdict)
-		if got.State != frame.Checking || got.Events-last > VerifyMax+1000 {
+		got := v.send(frame.Verify{EventLimit: 1 << 31}).(frame.Verdict)
+		if got.State != frame.Checking || got.EventCount-last > VerifyEventsMax+1000 {
 			t.Fatalf("%+v after %d events", got, last)
 		}
-		last = got.Events
+		last = got.EventCount
 	}
 	if runtime.GOARCH == "wasm" {
 		return // four million events take their time there
 	}
-	if got := v.verdict(VerifyMax); got.State != frame.Stopped || got.Events < rerun.EventsMax {
+	if got := v.verdict(VerifyEventsMax); got.State != frame.Stopped || got.EventCount < rerun.EventsMax {
 		t.Errorf("%+v", got)
 	}
 }
@@ -288,7 +288,7 @@ func TestLibrary(t *testing.T) {
 	}
 	for _, e := range f.Entries {
 		l := v.openLink(frame.OpenLink{Link: "#s=" + e.Name})
-		if l.Recorded || !strings.Contains(v.opened.Script, "title "+e.Title+"\n") || v.opened.Protocol.Name != e.Engine {
+		if l.IsRecording || !strings.Contains(v.opened.Script, "title "+e.Title+"\n") || v.opened.Protocol.Name != e.Engine {
 			t.Errorf("%s: %+v", e.Name, l)
 		}
 		// Its text is for people, and can be opened again.
@@ -296,7 +296,7 @@ func TestLibrary(t *testing.T) {
 		if strings.Contains(text, "\nstored ") {
 			t.Errorf("%s has a disk that nobody can read:\n%s", e.Name, text)
 		}
-		if l := v.openLink(frame.OpenLink{Link: text}); !l.Recorded || v.opened.Setup.Text() != setupOf(t, script) {
+		if l := v.openLink(frame.OpenLink{Link: text}); !l.IsRecording || v.opened.Setup.Text() != setupOf(t, script) {
 			t.Errorf("%s: its text opens as\n%s", e.Name, v.opened.Script)
 		}
 	}
@@ -315,7 +315,7 @@ func TestALinkCanNameEachCaption(t *testing.T) {
 	s, _ := library.Script("raft-lock-fenced", registry.Known())
 	for marker := 1; marker <= len(s.Markers)+1; marker++ {
 		_, linked, err := ReadLink(replay.Address{Scenario: "raft-lock-fenced", Marker: marker}.String())
-		if exists := marker <= len(s.Markers); err != nil || linked.Timed != exists || exists && linked.At != s.Markers[marker-1].At {
+		if exists := marker <= len(s.Markers); err != nil || linked.HasAt != exists || exists && linked.At != s.Markers[marker-1].At {
 			t.Errorf("caption %d of %d opens %+v, %v", marker, len(s.Markers), linked, err)
 		}
 	}

@@ -16,20 +16,20 @@ import (
 // most up to the last Head. It compares its digest with those of the room, and refuses to answer if
 // they differ.
 type Mirror struct {
-	nodes  int // the number of machines after the last action
-	jury   jury.Jury
-	script string
+	nodeCount int // the number of nodes after the last action
+	jury      jury.Jury
+	script    string
 
-	run      *run
-	actions  []scenario.Action // the actions that the mirror has not reached yet
-	heads    []frame.Head      // not compared yet, in order
-	compared int               // the number of events that were compared
-	now      consensus.Time    // the time of the last comparison
-	err      error             // why the mirror cannot answer; nil: it can
+	run            *run
+	pendingActions []scenario.Action
+	pendingHeads   []frame.Head // not compared yet, in order
+	comparedEvents int
+	comparedUntil  consensus.Time // the time of the last head that was compared
+	err            error          // why the mirror cannot answer, or nil
 }
 
-// headSpacing is the smallest number of events between two stored heads. The run has to reach the
-// next one before an answer, to compare the digests.
+// headSpacing is the smallest number of events between two stored heads. Before it answers, the mirror
+// runs to the next stored head, to compare the digests.
 const headSpacing = 512
 
 // NewMirror returns the mirror of a room that begins with this script.
@@ -39,29 +39,30 @@ func NewMirror(script string) *Mirror {
 
 // AddAction adds an action of the room, as a line of a script.
 func (m *Mirror) AddAction(line string) {
-	if !m.begin() {
+	if !m.ensureRun() {
 		return
 	}
 	setup := m.run.script.Setup
-	setup.Grow(m.run.script.Actions)
-	setup.Nodes = max(setup.Nodes, m.nodes)
+	setup.IncludeAddedNodes(m.run.script.Actions)
+	setup.Nodes = max(setup.Nodes, m.nodeCount)
 	a, err := scenario.ParseAction(line, &setup)
 	if err != nil {
 		m.err = phrase.Errorf("an action of the room is unknown: {1}", err)
 		return
 	}
-	setup.Grow([]scenario.Action{a})
-	m.actions, m.nodes = append(m.actions, a), setup.Nodes
+	setup.IncludeAddedNodes([]scenario.Action{a})
+	m.pendingActions, m.nodeCount = append(m.pendingActions, a), setup.Nodes
 }
 
 // AddHead adds a Head of the room. All actions before it must have been added.
 func (m *Mirror) AddHead(h frame.Head) {
-	n := len(m.heads)
-	switch {
-	case n > 0 && m.heads[n-1].Events == h.Events, n > 1 && h.Events < m.heads[n-2].Events+headSpacing:
-		m.heads[n-1] = h
-	default:
-		m.heads = append(m.heads, h)
+	n := len(m.pendingHeads)
+	hasNoNewEvents := n > 0 && m.pendingHeads[n-1].EventCount == h.EventCount
+	isTooClose := n > 1 && h.EventCount < m.pendingHeads[n-2].EventCount+headSpacing
+	if hasNoNewEvents || isTooClose {
+		m.pendingHeads[n-1] = h
+	} else {
+		m.pendingHeads = append(m.pendingHeads, h)
 	}
 }
 
@@ -76,14 +77,14 @@ func (m *Mirror) Answer(f frame.Frame) frame.Frame {
 
 func (m *Mirror) answerOrFail(f frame.Frame) (frame.Frame, error) {
 	if f, ok := f.(frame.Judge); ok {
-		return m.jury.Hear(f)
+		return m.jury.JudgeMoments(f)
 	}
-	if m.begin() {
+	if m.ensureRun() {
 		if f, ok := f.(frame.Inspect); ok {
-			m.reach(int(f.After))
+			m.runToEvent(int(f.AfterEvents))
 		} else {
-			m.reach(math.MaxInt)
-			m.finish()
+			m.runToEvent(math.MaxInt)
+			m.finishMoment()
 		}
 	}
 	if m.err != nil {
@@ -92,65 +93,65 @@ func (m *Mirror) answerOrFail(f frame.Frame) (frame.Frame, error) {
 	return m.run.answer(f)
 }
 
-// begin makes the run if there is none yet. It returns false if the mirror has an error.
-func (m *Mirror) begin() bool {
+// ensureRun creates the run if there is none yet. It returns false if the mirror has an error.
+func (m *Mirror) ensureRun() bool {
 	if m.run == nil && m.err == nil {
 		m.run, m.err = newRun(m.script)
 	}
 	return m.err == nil
 }
 
-// reach continues the run to the first head with at least that many events, or to the last head.
-func (m *Mirror) reach(events int) {
-	for m.err == nil && len(m.heads) > 0 && m.compared < events {
-		h := m.heads[0]
-		m.heads = m.heads[1:]
-		m.runTo(h)
-		m.compared, m.now = int(h.Events), h.Time
+// runToEvent continues the run to the first head with at least that many events, or to the last head.
+func (m *Mirror) runToEvent(events int) {
+	for m.err == nil && len(m.pendingHeads) > 0 && m.comparedEvents < events {
+		h := m.pendingHeads[0]
+		m.pendingHeads = m.pendingHeads[1:]
+		m.runToHead(h)
+		m.comparedEvents, m.comparedUntil = int(h.EventCount), h.Time
 	}
 }
 
-// runTo continues the run to a head and compares the digests.
-func (m *Mirror) runTo(h frame.Head) {
-	r := m.run.history
+// runToHead continues the run to a head and compares the digests.
+func (m *Mirror) runToHead(head frame.Head) {
+	history := m.run.history
 	for {
-		events := r.Head().Events()
-		if events >= int(h.Events) {
+		events := history.Head().EventCount()
+		if events >= int(head.EventCount) {
 			break
 		}
-		until, acts := h.Time, len(m.actions) > 0 && m.actions[0].At <= h.Time
-		if acts {
-			until = m.actions[0].At
+		until, hasAction := head.Time, len(m.pendingActions) > 0 && m.pendingActions[0].At <= head.Time
+		if hasAction {
+			until = m.pendingActions[0].At
 		}
-		reached := r.RunUntil(until, int(h.Events)-events)
-		if reached && acts {
-			if !m.act() {
+		reached := history.RunUntil(until, int(head.EventCount)-events)
+		if reached && hasAction {
+			if !m.applyNextAction() {
 				return
 			}
-		} else if reached || r.Head().Events() == events {
+		} else if reached || history.Head().EventCount() == events {
 			break // nothing more happens
 		}
 	}
-	if w := r.Seek(int(h.Events)); w.Events() != int(h.Events) || w.Digest() != trace.Digest(h.Digest) {
-		m.err = phrase.Errorf("details are not available: this browser gets another run than the room, at {1}", scenario.FormatSpan(h.Time))
+	if w := history.Seek(int(head.EventCount)); w.EventCount() != int(head.EventCount) || w.Digest() != trace.Digest(head.Digest) {
+		m.err = phrase.Errorf("details are not available: this browser gets another run than the room, at {1}", scenario.FormatSpan(head.Time))
 	}
 }
 
-// finish completes the moment of the last head. The actions at that moment are known, even if they have no events
-// yet.
-func (m *Mirror) finish() {
-	for m.err == nil && len(m.actions) > 0 && m.actions[0].At <= m.now {
-		m.act()
+// finishMoment completes the moment of the last head. The actions at that moment are known, even if they have no
+// events yet.
+func (m *Mirror) finishMoment() {
+	for m.err == nil && len(m.pendingActions) > 0 && m.pendingActions[0].At <= m.comparedUntil {
+		m.applyNextAction()
 	}
-	m.run.history.RunUntil(m.now, 0)
+	m.run.history.RunUntil(m.comparedUntil, noEventLimit)
 }
 
-// act does the next action at its time. If that fails, it sets err and returns false.
-func (m *Mirror) act() bool {
-	if err := m.run.history.Insert(m.actions[0]); err != nil {
+// applyNextAction inserts the first pending action into the run. If that fails, it sets m.err and returns false.
+func (m *Mirror) applyNextAction() bool {
+	if err := m.run.history.Insert(m.pendingActions[0]); err != nil {
 		m.err = phrase.Errorf("an action of the room is impossible here: {1}", err)
 		return false
 	}
-	m.actions = m.actions[1:]
+	m.pendingActions = m.pendingActions[1:]
 	return true
 }

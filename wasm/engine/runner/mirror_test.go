@@ -45,7 +45,7 @@ func newRoom(t *testing.T) *room {
 }
 
 func (r *room) head() {
-	r.m.AddHead(frame.Head{Time: r.w.Now(), Events: uint32(r.w.Events()), Digest: uint64(r.w.Digest())})
+	r.m.AddHead(frame.Head{Time: r.w.Now(), EventCount: uint32(r.w.EventCount()), Digest: uint64(r.w.Digest())})
 }
 
 // act does an action now, if that is possible.
@@ -90,13 +90,13 @@ func TestTheMirrorAnswersAsARunnerDoes(t *testing.T) {
 			}
 			s.Actions = r.w.Actions()
 			v.open(s.String())
-			v.send(frame.Advance{Until: r.w.Now(), Events: AdvanceMax})
+			v.send(frame.Advance{Until: r.w.Now(), EventLimit: AdvanceEventsMax})
 			v.advance(r.w.Now())
-			events := uint32(r.w.Events())
+			events := uint32(r.w.EventCount())
 			for range 3 {
 				after := uint32(rapid.IntRange(0, int(events)).Draw(rt, "after"))
-				ask(v, frame.Inspect{After: after, Node: node})
-				ask(v, frame.Inspect{After: after, Message: uint32(rapid.IntRange(1, 200).Draw(rt, "message"))})
+				ask(v, frame.Inspect{AfterEvents: after, Node: node})
+				ask(v, frame.Inspect{AfterEvents: after, Message: uint32(rapid.IntRange(1, 200).Draw(rt, "message"))})
 			}
 			ask(v, frame.GetLink{Until: r.w.Now() - consensus.Time(rapid.IntRange(0, 2).Draw(rt, "before"))*100_000_000, Title: "T"})
 		}
@@ -112,18 +112,18 @@ func TestAMirrorThatDiffersSaysSo(t *testing.T) {
 	}
 	refuses := func(m *Mirror, want string) {
 		t.Helper()
-		for _, f := range []frame.Frame{frame.Inspect{After: 10, Node: 1}, frame.GetLink{Until: consensus.Second}} {
+		for _, f := range []frame.Frame{frame.Inspect{AfterEvents: 10, Node: 1}, frame.GetLink{Until: consensus.Second}} {
 			if got, ok := m.Answer(f).(frame.Refused); !ok || !strings.Contains(phrase.English(got.Why), want) {
 				t.Errorf("%T was answered with %.300v, want %q", f, got, want)
 			}
 		}
 	}
 	r := begin()
-	r.m.AddHead(frame.Head{Time: r.w.Now(), Events: uint32(r.w.Events()), Digest: 1})
+	r.m.AddHead(frame.Head{Time: r.w.Now(), EventCount: uint32(r.w.EventCount()), Digest: 1})
 	refuses(r.m, "gets another run than the room, at 1s")
 
 	r = begin()
-	r.m.AddHead(frame.Head{Time: r.w.Now(), Events: uint32(r.w.Events()) + 1, Digest: uint64(r.w.Digest())})
+	r.m.AddHead(frame.Head{Time: r.w.Now(), EventCount: uint32(r.w.EventCount()) + 1, Digest: uint64(r.w.Digest())})
 	refuses(r.m, "gets another run than the room")
 
 	r = begin()
@@ -148,7 +148,7 @@ func TestTheMirrorKnowsAddedMachines(t *testing.T) {
 	r.act(scenario.Action{Kind: scenario.Add, Node: 4})
 	r.act(scenario.Action{Kind: scenario.Pause, Node: 4, Value: 1000})
 	r.head()
-	if answer, refused := r.m.Answer(frame.Inspect{After: uint32(r.w.Events()), Node: 4}).(frame.Refused); refused {
+	if answer, refused := r.m.Answer(frame.Inspect{AfterEvents: uint32(r.w.EventCount()), Node: 4}).(frame.Refused); refused {
 		t.Error(answer.Why)
 	}
 }
@@ -172,17 +172,17 @@ func TestTheLinkOfAMirrorHasTheActionsUpToItsLastHead(t *testing.T) {
 
 func TestAMirrorKeepsFewHeadsAndRunsOnlyAsFarAsItIsAsked(t *testing.T) {
 	r := newRoom(t)
-	for r.w.Events() < 4*headSpacing && r.w.StepUntil(60*consensus.Second) {
+	for r.w.EventCount() < 4*headSpacing && r.w.StepUntil(60*consensus.Second) {
 		r.head()
 		r.head()
 	}
-	if n := len(r.m.heads); n < 4 || n > 10 {
-		t.Errorf("%d heads are kept for %d events", n, r.w.Events())
+	if n := len(r.m.pendingHeads); n < 4 || n > 10 {
+		t.Errorf("%d heads are kept for %d events", n, r.w.EventCount())
 	}
-	if got, refused := r.m.Answer(frame.Inspect{After: 100, Node: 1}).(frame.Refused); refused {
+	if got, refused := r.m.Answer(frame.Inspect{AfterEvents: 100, Node: 1}).(frame.Refused); refused {
 		t.Fatal(got.Why)
 	}
-	if n := r.m.compared; n < 100 || n > 100+headSpacing {
+	if n := r.m.comparedEvents; n < 100 || n > 100+headSpacing {
 		t.Errorf("%d events were compared for a question about event 100", n)
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"parley/consensus/frame"
 )
 
-// Record returns the frames of an engine that starts, opens the script and runs it up to a moment. They are Ready,
-// the commands Open and Advance, and their answers with one Head at the end. The result is a file for frame.List. A
-// page plays the run from it while the engine is still loading (player.Side.PlayAhead).
+// Record runs a script up to a moment, and returns the frames that a page and a worker would exchange for that: Ready,
+// the commands Open and Advance, and their answers with one Head at the end. frame.ReadList decodes the result. A page
+// plays the run from these frames while its worker is still loading (player.Side.PlayAhead).
 func Record(script string, until consensus.Time) ([]byte, error) {
 	if _, err := newRun(script); err != nil {
 		return nil, err
@@ -15,7 +15,7 @@ func Record(script string, until consensus.Time) ([]byte, error) {
 	var frames [][]byte
 	r := New(func(b []byte) { frames = append(frames, b) })
 	r.Ready()
-	open, advance := frame.Open{Script: script}, frame.Advance{Until: until, Events: frame.EventsMax}
+	open, advance := frame.Open{Script: script}, frame.Advance{Until: until, EventLimit: frame.EventsMax}
 	frames = append(frames, frame.Append(nil, 0, open), frame.Append(nil, 0, advance))
 	r.Do(0, open)
 	frames = frames[:len(frames)-1] // drop the Head of Open, because that of Advance follows

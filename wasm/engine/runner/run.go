@@ -13,15 +13,18 @@ import (
 	"parley/consensus/sim"
 )
 
-// run is a run with its history and its script. It answers questions about any moment.
+// noEventLimit makes RunUntil run to the given time, however many events that takes.
+const noEventLimit = 0
+
+// run is a simulation with its history and its script. It answers questions about any moment.
 type run struct {
 	history *sim.History
-	script  scenario.Script // as it was opened; history has the actions since then too
+	script  scenario.Script // as it was opened; later actions are only in history
 	config  sim.Config
 }
 
-// parse reads a script, and returns it with the configuration of its World.
-func parse(script string) (scenario.Script, sim.Config, error) {
+// parseScript reads a script, and returns it with the configuration of its World.
+func parseScript(script string) (scenario.Script, sim.Config, error) {
 	s, err := scenario.ParseFor(script, registry.Known())
 	if err != nil {
 		return s, sim.Config{}, err
@@ -30,15 +33,15 @@ func parse(script string) (scenario.Script, sim.Config, error) {
 	return s, c, err
 }
 
-// newRun opens the run of a script. The error is a sentence.
+// newRun opens the run of a script. The error is written for the visitor.
 func newRun(script string) (*run, error) {
-	s, c, err := parse(script)
+	s, c, err := parseScript(script)
 	if err != nil {
 		return nil, err
 	}
-	if s.Setup.Nodes > scenario.NodesShown {
+	if s.Setup.Nodes > scenario.ShownNodesMax {
 		return nil, phrase.Errorf("the page shows at most {1} nodes, and this script has {2}: use fewer nodes, or run it with parley run",
-			scenario.NodesShown, s.Setup.Nodes)
+			scenario.ShownNodesMax, s.Setup.Nodes)
 	}
 	history, err := sim.NewHistory(c, s.Actions)
 	if err != nil {
@@ -63,42 +66,42 @@ const fieldsMax = 4096
 
 // inspect returns all fields of a node or a message at a moment.
 func (r *run) inspect(f frame.Inspect) (frame.Frame, error) {
-	w := r.history.Seek(int(f.After))
-	d := frame.Detail{After: f.After, Node: f.Node, Message: f.Message}
+	world := r.history.Seek(int(f.AfterEvents))
+	detail := frame.Detail{AfterEvents: f.AfterEvents, Node: f.Node, Message: f.Message}
 	switch {
 	case f.Message != 0:
-		m, ok := w.Message(f.Message)
+		m, ok := world.Message(f.Message)
 		if !ok {
 			return nil, phrase.Errorf("message {1} is not in flight at that moment", strconv.FormatUint(uint64(f.Message), 10))
 		}
 		if m.Kind < consensus.KindEngine {
-			d.Fields = sim.DescribeClient(m)
+			detail.Fields = sim.DescribeClient(m)
 		} else {
-			d.Fields = r.config.Algorithm.Describe(m)
+			detail.Fields = r.config.Algorithm.Describe(m)
 		}
 	default:
-		state, ok := w.Inspect(f.Node)
+		state, ok := world.Inspect(f.Node)
 		if !ok {
 			return nil, phrase.Errorf("{1} is down at that moment, so it has only its disk", f.Node.String())
 		}
-		d.Fields = append(d.Fields, state.Fields...)
-		d.Fields = append(d.Fields, state.Machine...)
+		detail.Fields = append(detail.Fields, state.Fields...)
+		detail.Fields = append(detail.Fields, state.Machine...)
 	}
-	d.Fields = d.Fields[:min(len(d.Fields), fieldsMax)]
-	return d, nil
+	detail.Fields = detail.Fields[:min(len(detail.Fields), fieldsMax)]
+	return detail, nil
 }
 
 // link returns a recording of the run up to a moment that the run has reached.
 func (r *run) link(f frame.GetLink) (frame.Frame, error) {
 	until := min(max(f.Until, 0), r.history.Head().Now())
-	r.history.RunUntil(until, 0) // complete that moment
+	r.history.RunUntil(until, noEventLimit) // complete that moment
 	w := r.history.SeekTime(until)
-	done := w.Done()
+	actionsDone := w.ActionsDone()
 	rec := replay.Recording{
 		Epochs: r.config.Epochs(), Script: r.script, End: until,
-		Digest: w.Digest(), Checks: r.history.Checks()[:done], Known: replay.KnownMax,
+		Digest: w.Digest(), Checks: r.history.Checks()[:actionsDone], KnownDigits: replay.DigestDigits,
 	}
-	rec.Script.Actions = r.history.Actions()[:done]
+	rec.Script.Actions = r.history.Actions()[:actionsDone]
 	rec.Script.Title, rec.Script.Markers = f.Title, markersUntil(f.Markers, until)
 	if err := rec.Validate(); err != nil {
 		return nil, err
@@ -109,7 +112,7 @@ func (r *run) link(f frame.GetLink) (frame.Frame, error) {
 // LinkOf returns a valid recording as the code of a link and as text.
 func LinkOf(rec *replay.Recording) frame.Link {
 	code, err := rec.Link()
-	return frame.Link{Code: code, Fits: err == nil, Text: rec.TextFor(registry.Known())}
+	return frame.Link{Code: code, FitsInLink: err == nil, Text: rec.TextFor(registry.Known())}
 }
 
 // markersUntil returns the markers up to and including time t.

@@ -1,9 +1,10 @@
-// Package runner answers the frames of a page (package frame) with a run. It is the part of the Web
-// Worker that needs no browser, so tests run it natively.
+// Package runner holds a run, and carries out the commands of a page (package frame) on it. It is the part of
+// the Web Worker that needs no browser, so tests run it natively.
 //
 // runner.go has the commands, link.go opens links and recordings, run.go answers questions about
 // a run, and mirror.go repeats the run of a live room to answer the same questions there. search.go,
-// explore.go, judge.go, trial.go and variants.go try other runs. record.go records the first answers for the site.
+// explore.go, judge.go, trial.go and variants.go try other runs. record.go records the start of a run, which
+// the page plays while the worker loads.
 package runner
 
 import (
@@ -24,23 +25,22 @@ import (
 )
 
 const (
-	// AdvanceMax is the largest number of events for one Advance, so that the worker can soon
-	// handle the next command.
-	AdvanceMax = 4 * frame.EventsMax
-	// textsSize is the number of bytes of texts after which the next frame begins.
-	textsSize = frame.SizeMax / 4
+	// AdvanceEventsMax bounds the work for one Advance, so that the worker can soon handle the next command.
+	AdvanceEventsMax = 4 * frame.EventsMax
+	// textBytesPerFrame is a soft limit: the text that exceeds it is the last one of its frame.
+	textBytesPerFrame = frame.SizeMax / 4
 )
 
 // Runner has one run and answers frames about it. It is not safe for concurrent use.
 type Runner struct {
 	post func([]byte)
 
-	run      *run         // nil: none is open
-	check    *rerun.Check // verifies the open run; nil if that is not a recording
-	jury     jury.Jury
-	examiner examiner
-	hunter   *search.Hunt      // nil: no hunt has begun
-	explorer *explore.Explorer // nil: no exploration has begun
+	run            *run         // nil: none is open
+	recordingCheck *rerun.Check // verifies the open run; nil if that is not a recording
+	jury           jury.Jury
+	examiner       examiner
+	currentHunt    *search.Hunt      // nil: no hunt has begun
+	explorer       *explore.Explorer // nil: no exploration has begun
 
 	sentEvents, sentTexts int // how many events and texts the page has received
 }
@@ -54,7 +54,7 @@ func (r *Runner) Ready() {
 	for _, p := range known.Protocols {
 		ready.Build += " " + p.Name + "/" + strconv.FormatUint(uint64(p.Epoch), 10)
 		if p.IsByzantine() {
-			ready.Tolerant = p.Name
+			ready.ByzantineAlgorithm = p.Name
 		}
 	}
 	for _, m := range known.Machines {
@@ -75,24 +75,24 @@ func (r *Runner) Receive(b []byte) {
 
 // Do carries out a command and answers it. If the frame is not a command, the answer is Refused.
 func (r *Runner) Do(request uint32, command frame.Frame) {
-	answer, err := r.do(request, command)
+	answer, err := r.dispatch(request, command)
 	if err != nil {
 		answer = Refusal(err)
 	}
 	r.send(request, answer)
 }
 
-// do carries out a command and returns its last answer. It sends the answers before that itself.
-func (r *Runner) do(request uint32, command frame.Frame) (frame.Frame, error) {
+// dispatch carries out a command. If the command has several answers, it sends all but the last, and returns the last.
+func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, error) {
 	switch f := command.(type) {
 	case frame.Open:
-		return r.open(request, f)
+		return r.openScript(request, f)
 	case frame.OpenLink:
 		return r.openLink(request, f)
 	case frame.GetLibrary:
 		return listLibrary(), nil
 	case frame.Try:
-		return try(f)
+		return runTrial(f)
 	case frame.TryVariants:
 		return tryVariants(f)
 	case frame.Hunt:
@@ -104,28 +104,28 @@ func (r *Runner) do(request uint32, command frame.Frame) (frame.Frame, error) {
 	case frame.Foresee:
 		return foresee(f)
 	case frame.LoadFile:
-		_, err := registry.Find(f.Digest)
+		_, err := registry.FindModule(f.Digest)
 		return f, err
 	case frame.Judge:
-		return r.jury.Hear(f)
+		return r.jury.JudgeMoments(f)
 	}
 	if r.run == nil {
 		return nil, errors.New("no run is open: send Open first")
 	}
 	switch f := command.(type) {
 	case frame.Advance:
-		r.run.history.RunUntil(min(max(f.Until, 0), scenario.RunMax), int(min(max(f.Events, 1), AdvanceMax)))
+		r.run.history.RunUntil(min(max(f.Until, 0), scenario.RunMax), int(min(max(f.EventLimit, 1), AdvanceEventsMax)))
 		return r.sendEvents(request), nil
 	case frame.ActLine:
-		return r.act(request, f)
+		return r.performAction(request, f)
 	case frame.Verify:
 		return r.verify(f)
 	}
 	return r.run.answer(command)
 }
 
-// open opens the run of a script. After an error, the old run stays open.
-func (r *Runner) open(request uint32, f frame.Open) (frame.Frame, error) {
+// openScript opens the run of a script. After an error, the old run stays open.
+func (r *Runner) openScript(request uint32, f frame.Open) (frame.Frame, error) {
 	opened, err := newRun(f.Script)
 	if err != nil {
 		return refuseRun(err, f.Script, 0), nil
@@ -145,25 +145,25 @@ func refuseRun(err error, script string, until consensus.Time) frame.Refused {
 
 // replaceRun makes a run the open one, and sends its beginning. check is nil if the run is not a recording.
 func (r *Runner) replaceRun(request uint32, opened *run, check *rerun.Check) frame.Head {
-	r.run, r.check, r.sentEvents, r.sentTexts = opened, check, 0, 0
+	r.run, r.recordingCheck, r.sentEvents, r.sentTexts = opened, check, 0, 0
 	s := &opened.script
 	r.send(request, frame.Opened{
 		Protocol: *opened.config.Algorithm.Protocol, Machine: *opened.config.Machine.Info,
-		Script: s.String(), Title: s.Title, Setup: s.Setup, For: s.For, Markers: s.Markers,
+		Script: s.String(), Title: s.Title, Setup: s.Setup, Duration: s.Duration, Markers: s.Markers,
 	})
 	return r.sendEvents(request)
 }
 
-// act performs an action. If its time is before the head of the run, the run forks.
-func (r *Runner) act(request uint32, f frame.ActLine) (frame.Frame, error) {
+// performAction adds an action to the run. If its time is before the head of the run, the run forks.
+func (r *Runner) performAction(request uint32, f frame.ActLine) (frame.Frame, error) {
 	a, err := f.Action(r.run.history.Head().PresentSetup())
 	if err == nil {
-		err = r.checkSize(a)
+		err = r.checkScriptSize(a)
 	}
 	if err != nil {
 		return nil, err
 	}
-	keptTexts := r.run.history.SeekTime(a.At).Texts()
+	keptTexts := r.run.history.SeekTime(a.At).TextCount()
 	keptEvents, forked, err := r.run.history.Act(a)
 	if err != nil {
 		return nil, err
@@ -173,12 +173,12 @@ func (r *Runner) act(request uint32, f frame.ActLine) (frame.Frame, error) {
 	return r.sendEvents(request), nil
 }
 
-// checkSize returns an error if the script would be too long with this action.
-func (r *Runner) checkSize(a scenario.Action) error {
+// checkScriptSize returns an error if the script would be too long with this action.
+func (r *Runner) checkScriptSize(a scenario.Action) error {
 	s := r.run.script
 	actions := r.run.history.Actions()
-	before := sort.Search(len(actions), func(i int) bool { return actions[i].At > a.At })
-	s.Actions = append(actions[:before:before], a)
+	keptActions := sort.Search(len(actions), func(i int) bool { return actions[i].At > a.At })
+	s.Actions = append(actions[:keptActions:keptActions], a)
 	if n := len(s.String()); n > scenario.TextMax {
 		return phrase.Errorf("the script has {1} bytes, at most {2} are allowed", n, scenario.TextMax)
 	}
@@ -188,41 +188,43 @@ func (r *Runner) checkSize(a scenario.Action) error {
 // sendEvents sends all new events and texts, and returns the Head that follows them.
 func (r *Runner) sendEvents(request uint32) frame.Head {
 	w := r.run.history.Head()
-	first, events := w.Drain()
-	if first > r.sentEvents {
+	firstDrained, events := w.Drain()
+	if firstDrained > r.sentEvents {
 		panic("runner: some events were drained elsewhere")
 	}
-	events = events[min(r.sentEvents-first, len(events)):]
-	for len(events) > 0 || r.sentTexts < w.Texts() {
+	events = events[min(r.sentEvents-firstDrained, len(events)):]
+	for len(events) > 0 || r.sentTexts < w.TextCount() {
 		f := frame.Events{First: uint32(r.sentEvents), FirstText: uint32(r.sentTexts)}
-		for size := 0; r.sentTexts < w.Texts() && size < textsSize && len(f.Texts) < frame.EventsMax; r.sentTexts++ {
+		for size := 0; r.sentTexts < w.TextCount() && size < textBytesPerFrame && len(f.Texts) < frame.EventsMax; r.sentTexts++ {
 			t := w.Text(uint32(r.sentTexts))
 			f.Texts = append(f.Texts, t)
 			size += len(t)
 		}
-		n := 0
-		if r.sentTexts == w.Texts() { // texts come before the events that refer to them
-			n = min(len(events), frame.EventsMax)
+		eventCount := 0
+		if r.sentTexts == w.TextCount() { // texts come before the events that refer to them
+			eventCount = min(len(events), frame.EventsMax)
 		}
-		f.Events = events[:n]
+		f.Events = events[:eventCount]
 		r.send(request, f)
-		r.sentEvents += n
-		events = events[n:]
+		r.sentEvents += eventCount
+		events = events[eventCount:]
 	}
-	return frame.Head{Time: w.Now(), Events: uint32(w.Events()), Digest: uint64(w.Digest()), State: headState(w), Halted: w.Halted()}
+	return frame.Head{
+		Time: w.Now(), EventCount: uint32(w.EventCount()), Digest: uint64(w.Digest()), State: headState(w), HaltReason: w.HaltReason(),
+	}
 }
 
-// headState says whether the run can continue, and if not, why.
+// headState reports whether the run can continue, and if not, why.
 func headState(w *sim.World) frame.HeadState {
 	switch {
-	case w.Heavy():
-		return frame.Heavy
+	case w.HoldsTooMuch():
+		return frame.TooLarge
 	case w.Full():
 		return frame.Full
 	case w.Idle():
 		return frame.Idle
 	}
-	return frame.Going
+	return frame.Running
 }
 
 // Refusal returns the answer to a command that has failed.

@@ -107,20 +107,20 @@ const opening = "engine raft\nnodes 5\nseed 3\nat 400ms request c1: set x 3\n"
 // TestRunArrivesWhole runs in small and large steps, and compares the digest of the received events
 // with that of the worker.
 func TestRunArrivesWhole(t *testing.T) {
-	for _, piece := range []uint32{1, 100, AdvanceMax} {
+	for _, piece := range []uint32{1, 100, AdvanceEventsMax} {
 		v := newViewer(t)
 		v.open(opening)
 		for v.head.Time < 2*consensus.Second {
-			v.send(frame.Advance{Until: 2 * consensus.Second, Events: piece})
+			v.send(frame.Advance{Until: 2 * consensus.Second, EventLimit: piece})
 		}
-		if v.log.Len() != int(v.head.Events) || uint64(v.digest()) != v.head.Digest {
+		if v.log.Len() != int(v.head.EventCount) || uint64(v.digest()) != v.head.Digest {
 			t.Errorf("pieces of %d: %d events with digest %v arrived, the head has %d with %016x",
-				piece, v.log.Len(), v.digest(), v.head.Events, v.head.Digest)
+				piece, v.log.Len(), v.digest(), v.head.EventCount, v.head.Digest)
 		}
 		leads, texts := false, strings.Join(v.log.Texts(), "\n")
 		for i := range v.log.Len() {
 			e := v.log.At(i)
-			leads = leads || e.Kind == trace.Role && v.opened.Protocol.Roles[e.Sub].Leads
+			leads = leads || e.Kind == trace.Role && v.opened.Protocol.Roles[e.Sub].IsLeader
 		}
 		if !leads || !strings.Contains(texts, "set x 3") {
 			t.Errorf("pieces of %d: no leader in two seconds, or no command among the texts %q", piece, texts)
@@ -133,7 +133,7 @@ func TestRunArrivesWhole(t *testing.T) {
 func TestActingInThePastForks(t *testing.T) {
 	v := newViewer(t)
 	v.open(opening)
-	v.send(frame.Advance{Until: 3 * consensus.Second, Events: AdvanceMax})
+	v.send(frame.Advance{Until: 3 * consensus.Second, EventLimit: AdvanceEventsMax})
 	act := scenario.Action{At: consensus.Second, Kind: scenario.Crash, Node: 2}
 	acted, ok := v.send(frame.NewActLine(act)).(frame.Acted)
 	if !ok || !acted.Forked || acted.Line != act.String() {
@@ -142,11 +142,11 @@ func TestActingInThePastForks(t *testing.T) {
 	if e := v.log.At(v.log.Len() - 1); e.Kind != trace.Crash || e.T != consensus.Second || e.Node != 2 {
 		t.Errorf("behind what stays comes %v, want the crash", e)
 	}
-	v.send(frame.Advance{Until: 3 * consensus.Second, Events: AdvanceMax})
+	v.send(frame.Advance{Until: 3 * consensus.Second, EventLimit: AdvanceEventsMax})
 
 	again := newViewer(t)
 	again.open(v.script())
-	again.send(frame.Advance{Until: 3 * consensus.Second, Events: AdvanceMax})
+	again.send(frame.Advance{Until: 3 * consensus.Second, EventLimit: AdvanceEventsMax})
 	if again.head != v.head || again.digest() != v.digest() || uint64(v.digest()) != v.head.Digest {
 		t.Errorf("the recording gives %v and %v, the fork had %v and %v", again.head, again.digest(), v.head, v.digest())
 	}
@@ -155,7 +155,7 @@ func TestActingInThePastForks(t *testing.T) {
 func TestInspect(t *testing.T) {
 	v := newViewer(t)
 	v.open(opening)
-	v.send(frame.Advance{Until: consensus.Second, Events: AdvanceMax})
+	v.send(frame.Advance{Until: consensus.Second, EventLimit: AdvanceEventsMax})
 	seen := map[consensus.MessageKind]bool{}
 	for i := range v.log.Len() {
 		e := v.log.At(i)
@@ -170,7 +170,7 @@ func TestInspect(t *testing.T) {
 		for v.log.At(after).T == e.T {
 			after++
 		}
-		d, ok := v.send(frame.Inspect{After: uint32(after), Message: e.ID}).(frame.Detail)
+		d, ok := v.send(frame.Inspect{AfterEvents: uint32(after), Message: e.ID}).(frame.Detail)
 		if !ok || len(d.Fields) == 0 || d.Message != e.ID {
 			t.Errorf("message %d of kind %d: %#v", e.ID, kind, v.last)
 		}
@@ -178,7 +178,7 @@ func TestInspect(t *testing.T) {
 	if len(seen) < 6 {
 		t.Errorf("only %d kinds of messages in a second", len(seen))
 	}
-	d, ok := v.send(frame.Inspect{After: v.head.Events, Node: 3}).(frame.Detail)
+	d, ok := v.send(frame.Inspect{AfterEvents: v.head.EventCount, Node: 3}).(frame.Detail)
 	names := ""
 	for _, f := range d.Fields {
 		names += f.Name + " "
@@ -186,17 +186,17 @@ func TestInspect(t *testing.T) {
 	if !ok || !strings.Contains(names, "currentTerm") {
 		t.Errorf("node 3 has the fields %q", names)
 	}
-	v.refused(frame.Inspect{After: 1, Message: 999999}, "not in flight")
+	v.refused(frame.Inspect{AfterEvents: 1, Message: 999999}, "not in flight")
 	v.send(frame.NewActLine(scenario.Action{At: consensus.Second, Kind: scenario.Crash, Node: 3}))
-	v.refused(frame.Inspect{After: v.head.Events, Node: 3}, "has only its disk")
+	v.refused(frame.Inspect{AfterEvents: v.head.EventCount, Node: 3}, "has only its disk")
 }
 
 func TestWhatIsRefused(t *testing.T) {
 	v := newViewer(t)
-	v.refused(frame.Advance{Until: 1, Events: 1}, "no run is open")
+	v.refused(frame.Advance{Until: 1, EventLimit: 1}, "no run is open")
 	v.refused(frame.Open{Script: "engine zab"}, "zab")
 	v.open(opening)
-	v.send(frame.Advance{Until: consensus.Second, Events: AdvanceMax})
+	v.send(frame.Advance{Until: consensus.Second, EventLimit: AdvanceEventsMax})
 	v.refused(frame.Open{Script: "nodes 11"}, "at most 10")
 	v.refused(frame.Open{Script: "nodes 0"}, "nodes")
 	v.refused(frame.NewActLine(scenario.Action{At: consensus.Second, Kind: scenario.Crash, Node: 7}), "n")
@@ -227,7 +227,7 @@ func TestOpenedRepeatsTheScript(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := scenario.Script{Title: o.Title, Setup: o.Setup, For: o.For, Markers: o.Markers, Actions: want.Actions}
+	got := scenario.Script{Title: o.Title, Setup: o.Setup, Duration: o.Duration, Markers: o.Markers, Actions: want.Actions}
 	if got.String() != o.Script || len(want.Markers) != 1 || want.Setup.Seed != 9 {
 		t.Errorf("the parts say\n%s\nthe script\n%s", got, o.Script)
 	}
@@ -237,7 +237,7 @@ func TestOpenedRepeatsTheScript(t *testing.T) {
 func TestActedHasTheLine(t *testing.T) {
 	v := newViewer(t)
 	v.open(opening)
-	v.send(frame.Advance{Until: consensus.Second, Events: AdvanceMax})
+	v.send(frame.Advance{Until: consensus.Second, EventLimit: AdvanceEventsMax})
 	acted, ok := v.send(frame.ActLine{At: 300 * consensus.Millisecond, Text: "partition n1 n2 | n3 n4 n5"}).(frame.Acted)
 	if !ok || !acted.Forked || acted.Line != "at 300ms partition n1 n2 | n3 n4 n5" {
 		t.Errorf("ActLine was answered with %#v", v.last)
@@ -270,9 +270,9 @@ func TestARecordingStaysWritable(t *testing.T) {
 func FuzzReceive(f *testing.F) {
 	act := scenario.Action{At: 300 * consensus.Millisecond, Kind: scenario.Partition, Groups: []consensus.NodeSet{{2}}}
 	for _, c := range []frame.Frame{
-		frame.Open{Script: opening}, frame.Advance{Until: consensus.Second, Events: 50}, frame.NewActLine(act),
+		frame.Open{Script: opening}, frame.Advance{Until: consensus.Second, EventLimit: 50}, frame.NewActLine(act),
 		frame.ActLine{At: consensus.Second / 5, Text: "crash n1"},
-		frame.Inspect{After: 20, Node: 1}, frame.GetLink{},
+		frame.Inspect{AfterEvents: 20, Node: 1}, frame.GetLink{},
 	} {
 		f.Add(frame.Append(nil, 1, c))
 	}
@@ -283,7 +283,7 @@ func FuzzReceive(f *testing.F) {
 			}
 		})
 		r.Receive(frame.Append(nil, 1, frame.Open{Script: opening}))
-		r.Receive(frame.Append(nil, 2, frame.Advance{Until: consensus.Second / 4, Events: 500}))
+		r.Receive(frame.Append(nil, 2, frame.Advance{Until: consensus.Second / 4, EventLimit: 500}))
 		r.Receive(b)
 		r.Receive(frame.Append(nil, 3, frame.GetLink{}))
 	})
@@ -324,19 +324,19 @@ func TestManyTextsArriveInSeveralFramesBeforeTheirEvents(t *testing.T) {
 	v := newViewer(t)
 	v.open("nodes 1\nclients 4\npace 1000/s\nlatency 100us\n")
 	history := v.r.run.history
-	for at := consensus.Second; history.Head().Texts() <= 2*frame.EventsMax; at += consensus.Second {
+	for at := consensus.Second; history.Head().TextCount() <= 2*frame.EventsMax; at += consensus.Second {
 		if history.RunUntil(at, 0); at > 100*consensus.Second {
-			t.Fatalf("the run has only %d texts", history.Head().Texts())
+			t.Fatalf("the run has only %d texts", history.Head().TextCount())
 		}
 	}
 	w, before := history.Head(), v.log.Len()
 	v.r.post = func(b []byte) {
-		if v.take(b); v.log.Len() > before && len(v.log.Texts()) < w.Texts() {
-			t.Fatalf("events have arrived after only %d of %d texts", len(v.log.Texts()), w.Texts())
+		if v.take(b); v.log.Len() > before && len(v.log.Texts()) < w.TextCount() {
+			t.Fatalf("events have arrived after only %d of %d texts", len(v.log.Texts()), w.TextCount())
 		}
 	}
 	v.r.sendEvents(v.n)
-	if last := w.Texts() - 1; v.digest() != w.Digest() || v.log.Texts()[last] != w.Text(uint32(last)) {
+	if last := w.TextCount() - 1; v.digest() != w.Digest() || v.log.Texts()[last] != w.Text(uint32(last)) {
 		t.Error("the page has other events or texts than the worker")
 	}
 }

@@ -13,49 +13,49 @@ import (
 // eventsPerAnswer is the number of events after which a hunt answers, so that the worker can handle other commands.
 const eventsPerAnswer = 20_000
 
-// hunt starts a search for a run that breaks a promise or stalls, if the command has a script. Otherwise it
-// continues the last search.
+// hunt starts a search for a run that breaks a promise (a safety property) or stalls, if the command has a script.
+// Otherwise it continues the last search.
 func (r *Runner) hunt(f frame.Hunt) (frame.Frame, error) {
 	if f.Script != "" {
-		s, err := scenario.ParseFor(f.Script, registry.Known())
-		begin := search.NewHunt
-		if f.Stalls {
-			begin = search.NewStalls
+		script, err := scenario.ParseFor(f.Script, registry.Known())
+		newHunt := search.NewHunt
+		if f.FindStalls {
+			newHunt = search.NewStallHunt
 		}
 		if err == nil {
-			r.hunter, err = begin(s.Setup, s.Setup.Seed)
+			r.currentHunt, err = newHunt(script.Setup, script.Setup.Seed)
 		}
 		if err == nil {
-			err = r.hunter.SetLiars(search.LiarsOf(&s))
+			err = r.currentHunt.SetLiars(search.LiarsOf(&script))
 		}
 		if err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(s.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe }) {
-			r.hunter.AllowWipes()
+		if slices.ContainsFunc(script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe }) {
+			r.currentHunt.AllowWipes()
 		}
 	}
-	h := r.hunter
+	h := r.currentHunt
 	if h == nil {
 		return nil, errors.New("no search has begun")
 	}
-	for enough := h.Events + eventsPerAnswer; !h.Done && h.Events < enough; {
+	for eventLimit := h.Events + eventsPerAnswer; !h.Done && h.Events < eventLimit; {
 		if err := h.Next(); err != nil {
 			return nil, err
 		}
 	}
-	answer := frame.Hunted{Runs: uint64(h.Runs), Events: uint64(h.Events), Covered: uint64(h.Covered()), Done: h.Done}
-	if b := h.Best; b != nil {
-		answer.Script, answer.Broke, answer.At, answer.Actions = b.Script.String(), b.Number, b.At, uint32(len(b.Script.Actions))
-		if b.Number == 0 { // no promise is broken, so the run stalls
-			answer.Stalled = b.Broke
+	answer := frame.Hunted{Runs: uint64(h.Runs), Events: uint64(h.Events), RulePairs: uint64(h.CoveredPairs()), Done: h.Done}
+	if best := h.Best; best != nil {
+		answer.Script, answer.BrokenInvariant, answer.At, answer.Actions = best.Script.String(), best.InvariantNumber, best.At, uint32(len(best.Script.Actions))
+		if best.InvariantNumber == 0 { // no promise is broken, so the run stalls
+			answer.StallReason = best.Failure
 		}
 	}
 	return answer, nil
 }
 
-// futuresTried is the number of random continuations that foresee tries.
-const futuresTried = 100
+// continuationCount is the number of random continuations that foresee tries.
+const continuationCount = 100
 
 // foresee continues a run from a moment in many random ways, and counts how many of them break a promise.
 func foresee(f frame.Foresee) (frame.Frame, error) {
@@ -63,9 +63,9 @@ func foresee(f frame.Foresee) (frame.Frame, error) {
 	if err != nil {
 		return nil, err
 	}
-	broken, err := search.Futures(script, min(max(f.At, 0), scenario.RunMax), futuresTried)
+	broken, err := search.Futures(script, min(max(f.At, 0), scenario.RunMax), continuationCount)
 	if err != nil {
 		return nil, err
 	}
-	return frame.Foreseen{Broken: uint32(broken), Tried: futuresTried}, nil
+	return frame.Foreseen{BrokenRuns: uint32(broken), Runs: continuationCount}, nil
 }

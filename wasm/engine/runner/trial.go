@@ -11,121 +11,123 @@ import (
 
 // The times of a trial.
 const (
-	trialFault   = consensus.Second           // the earliest time of the crash; it waits until a client was answered
-	trialTimeout = 10 * consensus.Second      // how long the trial waits for an answer, before the crash and after it
-	trialStep    = 10 * consensus.Millisecond // the crash is at a multiple of this
-	trialAfter   = consensus.Second           // how long the resulting script continues after the answer
+	earliestCrash = consensus.Second           // the crash is delayed until a client has got an answer
+	trialTimeout  = 10 * consensus.Second      // how long the trial waits for an answer, before the crash and after it
+	trialStep     = 10 * consensus.Millisecond // the time of the crash is a multiple of this
+	trialTail     = consensus.Second           // how long the resulting script continues after the answer
 )
 
 // trial measures how long clients wait after a crash. It crashes the node that answered a client last.
 type trial struct {
 	frame.Tried
-	protocol   *consensus.Protocol
-	lastServer consensus.NodeID                         // the node that answered last
-	leads      consensus.NodeSet                        // the nodes that lead
-	applied    [consensus.ClientsMax + 1]uint32         // the last request of each client that took effect
-	askedAt    [consensus.ClientsMax + 1]consensus.Time // when each client sent its request for the last time
-	isNew      [consensus.ClientsMax + 1]bool           // the request of each client was made after the crash
-	tookEffect bool                                     // a request took effect after the crash
+	protocol          *consensus.Protocol
+	lastServer        consensus.NodeID // the node that answered last
+	leaders           consensus.NodeSet
+	lastApplied       [consensus.ClientsMax + 1]uint32         // by client: the number of its last applied request
+	lastSentAt        [consensus.ClientsMax + 1]consensus.Time // by client: when it last sent or resent a request
+	invokedAfterCrash [consensus.ClientsMax + 1]bool           // by client
+	appliedAfterCrash bool                                     // true if any request was applied after the crash
 }
 
-// try runs a trial. It takes some hundredths of a second.
-func try(f frame.Try) (frame.Frame, error) {
-	s, err := scenario.ParseFor(f.Script, registry.Known())
+// runTrial answers Try with the measured times, and a script that repeats the trial. It takes some tens of milliseconds.
+func runTrial(f frame.Try) (frame.Frame, error) {
+	script, err := scenario.ParseFor(f.Script, registry.Known())
 	if err != nil {
 		return nil, err
 	}
-	w, err := registry.Start(scenario.Script{Setup: s.Setup})
+	world, err := registry.Start(scenario.Script{Setup: script.Setup})
 	if err != nil {
 		return nil, err
 	}
-	t := trial{protocol: w.Protocol()}
-	t.Fault, t.Noticed, t.Leader, t.Asked, t.Served = -1, -1, -1, -1, -1 // None of them has happened yet.
-	for at := trialFault; at <= trialTimeout && t.lastServer == consensus.None; at += trialStep {
-		t.run(w, at)
+	t := trial{protocol: world.Protocol()}
+	t.CrashAt, t.UntilElection, t.UntilLeader, t.UntilRequest, t.UntilAnswer = -1, -1, -1, -1, -1 // None of them has happened yet.
+	for at := earliestCrash; at <= trialTimeout && t.lastServer == consensus.None; at += trialStep {
+		t.runUntil(world, at)
 	}
 	if t.lastServer == consensus.None {
-		t.Script = s.String()
+		t.Script = script.String()
 		return t.Tried, nil
 	}
-	crash := scenario.Action{At: w.Now(), Kind: scenario.Crash, Node: t.lastServer}
-	if t.leads.Len() > 0 && !t.leads.Has(t.lastServer) { // where all nodes answer, the next proposer crashes
-		crash.Node = t.leads.Members()[0]
+	crash := scenario.Action{At: world.Now(), Kind: scenario.Crash, Node: t.lastServer}
+	// In some algorithms every node answers clients. Then crash the leader, which would propose next.
+	if t.leaders.Len() > 0 && !t.leaders.Has(t.lastServer) {
+		crash.Node = t.leaders.Members()[0]
 	}
-	t.Fault = crash.At
-	if err := w.Act(crash); err != nil {
+	t.CrashAt = crash.At
+	if err := world.Act(crash); err != nil {
 		return nil, err
 	}
-	for at := t.Fault + trialStep; at <= t.Fault+trialTimeout && t.Served < 0; at += trialStep {
-		t.run(w, at)
+	for at := t.CrashAt + trialStep; at <= t.CrashAt+trialTimeout && t.UntilAnswer < 0; at += trialStep {
+		t.runUntil(world, at)
 	}
-	s.Actions = []scenario.Action{crash}
-	s.For = t.Fault + max(t.Served, 0) + trialAfter
-	t.Script = s.String()
+	script.Actions = []scenario.Action{crash}
+	script.Duration = t.CrashAt + max(t.UntilAnswer, 0) + trialTail
+	t.Script = script.String()
 	return t.Tried, nil
 }
 
-// run runs the World up to a moment, and observes its events.
-func (t *trial) run(w *sim.World, until consensus.Time) {
-	w.RunUntil(until, 0)
+// runUntil runs the World up to a moment, and observes its events.
+func (t *trial) runUntil(w *sim.World, until consensus.Time) {
+	w.RunUntil(until, noEventLimit)
 	_, events := w.Drain()
 	for i := range events {
 		t.observe(&events[i])
 	}
 }
 
-// observe handles the next event. Nothing counts after the first answer to a request that was made, or took
-// effect, after the crash.
+// observe handles the next event. The measurement ends with the first answer to a request that was invoked or
+// applied after the crash.
 func (t *trial) observe(e *trace.Event) {
-	if t.Served >= 0 {
+	if t.UntilAnswer >= 0 {
 		return
 	}
-	since := consensus.Duration(-1) // the time since the crash; negative before it
-	if t.Fault >= 0 {
-		since = e.T - t.Fault
+	sinceCrash := consensus.Duration(-1) // negative before the crash
+	if t.CrashAt >= 0 {
+		sinceCrash = e.T - t.CrashAt
 	}
 	switch e.Kind {
 	case trace.Crash:
-		t.leads.Remove(e.Node)
-		if since >= 0 && t.leads.Len() > 0 { // Another node leads already.
-			t.Noticed, t.Leader = 0, 0
+		t.leaders.Remove(e.Node)
+		if sinceCrash >= 0 && t.leaders.Len() > 0 { // Another node leads already.
+			t.UntilElection, t.UntilLeader = 0, 0
 		}
 	case trace.Role:
-		t.noteRole(e, since)
+		t.observeRole(e, sinceCrash)
 	case trace.Invoke, trace.Retry:
 		if e.Node.IsClient() {
-			c := e.Node - consensus.ClientFirst
-			t.askedAt[c] = e.T
-			t.isNew[c] = t.isNew[c] || e.Kind == trace.Invoke && since > 0
+			client := e.Node - consensus.ClientFirst
+			t.lastSentAt[client] = e.T
+			t.invokedAfterCrash[client] = t.invokedAfterCrash[client] || e.Kind == trace.Invoke && sinceCrash > 0
 		}
 	case trace.Apply:
-		if c := e.Peer - consensus.ClientFirst; e.Peer.IsClient() && e.B > t.applied[c] {
-			t.applied[c] = e.B
-			t.tookEffect = since >= 0
+		if client := e.Peer - consensus.ClientFirst; e.Peer.IsClient() && e.B > t.lastApplied[client] {
+			t.lastApplied[client] = e.B
+			t.appliedAfterCrash = sinceCrash >= 0
 		}
 	case trace.Answer:
-		if since < 0 {
+		if sinceCrash < 0 {
 			t.lastServer = e.Peer
-		} else if c := e.Node - consensus.ClientFirst; t.tookEffect || t.isNew[c] {
-			t.Asked, t.Served = max(0, t.askedAt[c]-t.Fault), since
+		} else if client := e.Node - consensus.ClientFirst; t.appliedAfterCrash || t.invokedAfterCrash[client] {
+			t.UntilRequest, t.UntilAnswer = max(0, t.lastSentAt[client]-t.CrashAt), sinceCrash
 		}
 	}
 }
 
-// noteRole notes when a node stands for election or leads. An algorithm without a leader has no such times.
-func (t *trial) noteRole(e *trace.Event, since consensus.Duration) {
+// observeRole tracks the leaders, and records when the first candidate and the first leader appear after the crash.
+// It ignores algorithms without a leader.
+func (t *trial) observeRole(e *trace.Event, sinceCrash consensus.Duration) {
 	if t.protocol.Leaderless || int(e.Sub) >= len(t.protocol.Roles) {
 		return
 	}
 	role := &t.protocol.Roles[e.Sub]
-	t.leads.Remove(e.Node)
-	if role.Leads {
-		t.leads.Add(e.Node)
+	t.leaders.Remove(e.Node)
+	if role.IsLeader {
+		t.leaders.Add(e.Node)
 	}
-	if since >= 0 && t.Noticed < 0 && (role.Leads || role.Seeks) {
-		t.Noticed = since
+	if sinceCrash >= 0 && t.UntilElection < 0 && (role.IsLeader || role.CollectsVotes) {
+		t.UntilElection = sinceCrash
 	}
-	if since >= 0 && t.Leader < 0 && role.Leads {
-		t.Leader = since
+	if sinceCrash >= 0 && t.UntilLeader < 0 && role.IsLeader {
+		t.UntilLeader = sinceCrash
 	}
 }

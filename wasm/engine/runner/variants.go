@@ -10,17 +10,17 @@ import (
 
 // The times and the load of the runs of variants.
 const (
-	variantFault = 500 * consensus.Millisecond
-	variantLag   = 80 * consensus.Millisecond // enough for a write, and too short for an election timeout
-	variantSpan  = 6 * consensus.Second       // after the fault
-	variantPace  = 50_000                     // thousandths of commands per second
+	variantFaultAt     = 500 * consensus.Millisecond
+	variantLag         = 80 * consensus.Millisecond // enough for a write, and too short for an election timeout
+	variantObservation = 6 * consensus.Second       // how long a run continues after the fault
+	variantPace        = 50_000                     // thousandths of commands per second
+	variantClients     = 2
 )
 
-// variants are the algorithms that are compared under a partial partition. It has the place of each algorithm in the registry,
-// and the purposes of the options that are on.
+// variants are the algorithms that are compared under a partial partition.
 var variants = [...]struct {
-	algorithm int
-	on        []consensus.Purpose
+	protocolIndex  int // in registry.Known().Protocols
+	enabledOptions []consensus.Purpose
 }{
 	{0, nil},
 	{0, []consensus.Purpose{consensus.CuresDisruption}},
@@ -29,25 +29,28 @@ var variants = [...]struct {
 	{1, nil},
 }
 
-// tryVariants runs all variants under a fault. N1 times out first, so that it leads in each of them. As in the paper,
-// the chained cluster has three nodes, and the others have five.
+// tryVariants runs all variants under a fault. As in the Omni-Paxos paper, the cluster has three nodes for the
+// chained fault, and five for the others.
 func tryVariants(f frame.TryVariants) (frame.Frame, error) {
-	answer := frame.VariantsTried{At: variantFault}
+	answer := frame.VariantsTried{At: variantFaultAt}
 	for _, v := range variants {
-		protocol := registry.Known().Protocols[v.algorithm]
-		s := scenario.Script{Setup: scenario.Defaults(), For: variantFault + variantSpan}
-		s.Setup.Engine, s.Setup.Seed, s.Setup.Clients, s.Setup.Dials[scenario.Pace] = protocol.Name, f.Seed, 2, variantPace
+		protocol := registry.Known().Protocols[v.protocolIndex]
+		s := scenario.Script{Setup: scenario.Defaults(), Duration: variantFaultAt + variantObservation}
+		s.Setup.Engine, s.Setup.Seed = protocol.Name, f.Seed
+		s.Setup.Clients, s.Setup.Dials[scenario.Pace] = variantClients, variantPace
 		if f.Fault == scenario.Chained {
 			s.Setup.Nodes = 3
 		}
 		var run frame.VariantRun
-		for _, purpose := range v.on {
+		for _, purpose := range v.enabledOptions {
 			option := &protocol.Options[protocol.OptionFor(purpose)]
-			s.Setup.Options, run.Options = append(s.Setup.Options, scenario.Option{Name: option.Name, Value: 1}), append(run.Options, option.Label)
+			s.Setup.Options = append(s.Setup.Options, scenario.Option{Name: option.Name, Value: 1})
+			run.Options = append(run.Options, option.Label)
 		}
-		s.Actions = []scenario.Action{{At: consensus.Millisecond, Kind: scenario.Timeout, Node: 1}}
-		s.Actions = append(s.Actions, f.Fault.Cuts(consensus.FirstNodes(s.Setup.Nodes), 1, variantFault, variantLag)...)
-		if err := measure(&s, &run); err != nil {
+		const leader = 1 // times out first, and so wins the first election
+		s.Actions = []scenario.Action{{At: consensus.Millisecond, Kind: scenario.Timeout, Node: leader}}
+		s.Actions = append(s.Actions, f.Fault.Cuts(consensus.FirstNodes(s.Setup.Nodes), leader, variantFaultAt, variantLag)...)
+		if err := measureOutage(&s, &run); err != nil {
 			return nil, err
 		}
 		answer.Runs = append(answer.Runs, run)
@@ -55,26 +58,27 @@ func tryVariants(f frame.TryVariants) (frame.Frame, error) {
 	return answer, nil
 }
 
-// measure runs a script, and notes what clients see after the fault.
-func measure(s *scenario.Script, run *frame.VariantRun) error {
+// measureOutage runs a script. It stores in run the longest time without an answer after the fault, the number of new
+// leaders, and whether the cluster still serves clients at the end.
+func measureOutage(s *scenario.Script, run *frame.VariantRun) error {
 	w, err := registry.Start(*s)
 	if err != nil {
 		return err
 	}
-	w.RunUntil(variantFault, 0)
+	w.RunUntil(variantFaultAt, noEventLimit)
 	w.Drain()
-	w.RunUntil(s.For, 0)
+	w.RunUntil(s.Duration, noEventLimit)
 	_, events := w.Drain()
-	lastAnswer := variantFault
+	lastAnswer := variantFaultAt
 	for i := range events {
 		switch e := &events[i]; {
 		case e.Kind == trace.Answer:
 			run.Outage, lastAnswer = max(run.Outage, e.T-lastAnswer), e.T
-		case e.Kind == trace.Role && w.Protocol().Roles[e.Sub].Leads:
-			run.Leaders++
+		case e.Kind == trace.Role && w.Protocol().Roles[e.Sub].IsLeader:
+			run.LeaderChanges++
 		}
 	}
-	run.Script, run.Outage = s.String(), max(run.Outage, s.For-lastAnswer)
-	run.Serves = lastAnswer > s.For-variantSpan/3 // A client got an answer in the last third.
+	run.Script, run.Outage = s.String(), max(run.Outage, s.Duration-lastAnswer)
+	run.StillServes = lastAnswer > s.Duration-variantObservation/3 // A client got an answer in the last third.
 	return nil
 }

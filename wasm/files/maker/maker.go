@@ -31,46 +31,47 @@ var (
 
 // Make returns a file of the run in the frames (an Opened, then Events). An error is a sentence
 // without a full stop.
-func Make(frames [][]byte, o Order) ([]byte, error) {
-	run, script, story, err := load(frames)
+func Make(frames [][]byte, order Order) ([]byte, error) {
+	run, script, story, err := decodeFrames(frames)
 	if err != nil {
 		return nil, err
 	}
-	stretch := export.Range{From: max(0, o.From), Until: max(o.Until, o.From+consensus.Millisecond)}
+	timeRange := export.Range{From: max(0, order.From), Until: max(order.Until, order.From+consensus.Millisecond)}
+	noPick := view.Pick{T: -1}
 	s := view.Scene{
-		Run: run, Cursor: view.Cursor{T: o.At, Events: min(max(o.Events, 0), run.Len())},
-		Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}, Dark: o.Dark, Still: true, Frontier: o.Frontier,
-		Left: stretch.From, Span: stretch.Until - stretch.From,
+		Run: run, Cursor: view.Cursor{T: order.At, Events: min(max(order.Events, 0), run.Len())},
+		Selected: noPick, Hover: noPick, Dark: order.Dark, Motionless: true, Frontier: order.Frontier,
+		DiagramStart: timeRange.From, DiagramSpan: timeRange.Until - timeRange.From,
 	}
 	scheme := scene.Light
-	if o.Dark {
+	if order.Dark {
 		scheme = scene.Dark
 	}
-	switch o.Kind {
+	switch order.Kind {
 	case "ring":
 		return export.Picture("ring", s, ringSize, scheme), nil
 	case "diagram":
 		return export.Picture("diagram", s, diagramSize, scheme), nil
 	case "moving":
-		return export.Moving(s, stretch, ringSize, scheme)
+		return export.MovingPicture(s, timeRange, ringSize, scheme)
 	case "mermaid":
-		return export.Mermaid(run, stretch, story), nil
+		return export.Mermaid(run, timeRange, story), nil
 	case "shiviz":
-		return export.ShiViz(run, export.Range{Until: o.Frontier}), nil
+		return export.ShiViz(run, export.Range{Until: order.Frontier}), nil
 	case "json":
-		return export.Journal(run, script, o.Frontier), nil
+		return export.Journal(run, script, order.Frontier), nil
 	}
-	return nil, phrase.Errorf("there is no kind of file {1}", o.Kind)
+	return nil, phrase.Errorf("there is no kind of file {1}", order.Kind)
 }
 
-// Run returns the run in the frames.
-func Run(frames [][]byte) (*view.Run, error) {
-	run, _, _, err := load(frames)
+// DecodeRun returns the run in the frames.
+func DecodeRun(frames [][]byte) (*view.Run, error) {
+	run, _, _, err := decodeFrames(frames)
 	return run, err
 }
 
-// load reads an Opened frame and the Events frames after it.
-func load(frames [][]byte) (run *view.Run, script string, story export.Story, err error) {
+// decodeFrames reads an Opened frame and the Events frames after it.
+func decodeFrames(frames [][]byte) (run *view.Run, script string, story export.Story, err error) {
 	run = new(view.Run)
 	for _, b := range frames {
 		_, f, err := frame.Decode(b)

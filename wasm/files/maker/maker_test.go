@@ -42,7 +42,7 @@ func run(t *testing.T) (frames [][]byte, events int) {
 			log.Append(drained[i])
 		}
 	}
-	for i := range w.Texts() {
+	for i := range w.TextCount() {
 		log.AddText(w.Text(uint32(i)))
 	}
 	a, err := registry.Algorithm(s.Setup.Engine)

@@ -18,7 +18,7 @@ const ledByN4 = "engine raft\nnodes 5\nclients 2\nat 1ms timeout n4\n"
 // keys presses keys whose names are separated by spaces.
 func (p *visitor) keys(names string) {
 	for name := range strings.FieldsSeq(names) {
-		p.acted(func() { p.Press(page.Key{Name: name}) })
+		p.acted(func() { p.PressKey(page.Key{Name: name}) })
 	}
 }
 
@@ -35,10 +35,10 @@ func TestWhatEachControlAddsToTheRecording(t *testing.T) {
 		{"crash n2", func(p *visitor) { p.keys("2 c z y") }},
 		{"cut n2 > n3; heal n2 > n3", func(p *visitor) { p.keys("2 x 3 x x") }},
 		{"cut n2 > n3; cut n3 > n2", func(p *visitor) { p.keys("2 x 3 x 3 x 2 x") }},
-		{"partition n4 n5 | n1 n2 n3", func(p *visitor) { p.SplitBy(player.SplitMinority) }},
-		{"partition n1 n4 n5 | n2 n3", func(p *visitor) { p.SplitBy(player.SplitHalves) }},
-		{"partition n4 n5 | n1 n2 | n3", func(p *visitor) { p.SplitBy(player.SplitThirds) }},
-		{"partition n4 | n1 n2 n3 n5", func(p *visitor) { p.SplitBy(player.SplitLeader) }},
+		{"partition n4 n5 | n1 n2 n3", func(p *visitor) { p.PartitionBy(player.SplitMinority) }},
+		{"partition n1 n4 n5 | n2 n3", func(p *visitor) { p.PartitionBy(player.SplitHalves) }},
+		{"partition n4 n5 | n1 n2 | n3", func(p *visitor) { p.PartitionBy(player.SplitThirds) }},
+		{"partition n4 | n1 n2 n3 n5", func(p *visitor) { p.PartitionBy(player.SplitLeader) }},
 		{"partition n1 n4 | n2 n3 n5", func(p *visitor) { p.keys("p"); p.ToggleGroup(5); p.ToggleGroup(1); p.PartitionGroups() }},
 		{"", func(p *visitor) { p.keys("p"); p.ToggleGroup(4); p.ToggleGroup(5); p.PartitionGroups() }},
 		{"pause c2 1s; wake c2", func(p *visitor) {
@@ -71,11 +71,11 @@ func TestActionsOnMessages(t *testing.T) {
 	p.keys("m m")
 	expect(t, "the second message", p.Side().Selected.Message, flights[1].ID)
 	for _, want := range []uint32{first, last} {
-		p.Press(page.Key{Name: "M", Shift: true})
+		p.PressKey(page.Key{Name: "M", Shift: true})
 		expect(t, "the previous message", p.Side().Selected.Message, want)
 	}
-	p.acted(func() { p.Duplicate(first) })
-	p.acted(func() { p.Delay(first) })
+	p.acted(func() { p.DuplicateMessage(first) })
+	p.acted(func() { p.DelayMessage(first) })
 	p.keys("d")
 	expect(t, "the actions", p.actionsOf(0), fmt.Sprintf("timeout n4; copy %d; hold %d 50ms; drop %d", first, first, last))
 }
@@ -86,16 +86,16 @@ func TestWhichActionsGoToBothRuns(t *testing.T) {
 	p.FocusSide(1)
 	p.acted(func() { p.ActLine("crash n1") })
 	p.acted(func() { p.ActLine("timeout n2") })
-	p.acted(func() { p.TimeOut(3) })
+	p.acted(func() { p.ExpireTimer(3) })
 	p.acted(p.RestartAll)
 	expect(t, "the first run", p.actionsOf(0), "crash n1; restart n1")
 	expect(t, "the second run", p.actionsOf(1), "crash n1; timeout n2; timeout n3; restart n1")
 
-	p.ChooseOn(0, view.Pick{Node: 2, T: -1}, 0, 0)
-	expect(t, "the side that was clicked has the focus", p.Player.Focused, 0)
+	p.ChooseOnSide(0, view.Pick{Node: 2, T: -1}, 0, 0)
+	expect(t, "the side that was clicked has the focus", p.Player.FocusedIndex, 0)
 	expect(t, "the node on the other side", p.Player.Sides[1].Selected.Node, 2)
-	p.ChooseOn(0, view.Pick{Node: 2, Entry: 1, T: -1}, 0, 0)
-	expect(t, "an entry on the other side", p.Player.Sides[1].Selected, player.Nothing)
+	p.ChooseOnSide(0, view.Pick{Node: 2, Entry: 1, T: -1}, 0, 0)
+	expect(t, "an entry on the other side", p.Player.Sides[1].Selected, player.NoSelection)
 
 	p.acted(func() { p.ChooseAlgorithm("multipaxos") })
 	expect(t, "the algorithms change places", p.Player.Sides[0].Title()+", "+p.Player.Sides[1].Title(), "Multi-Paxos, Raft")
@@ -126,7 +126,7 @@ func TestWhatAClickOpens(t *testing.T) {
 		p.Choose(c.pick, 1, 1)
 		expect(t, fmt.Sprintf("the panel of %+v", c.pick), p.Popover.Kind, c.want)
 	}
-	p.AskLinkTo(3)
+	p.AskForLinkEnd(3)
 	p.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
 	expect(t, "the link", p.Side().Selected.Link, [2]consensus.NodeID{3, 1})
 	p.Choose(view.Pick{T: 40 * ms}, 1, 1)
@@ -141,10 +141,10 @@ func TestEscapeClosesOneThingAtATime(t *testing.T) {
 	p.SetOutside(&outside{})
 	p.ToggleFold("drawer")
 	p.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
-	p.Share.Open, p.Rooms.Open, p.Rooms.Large = true, true, true
+	p.Share.IsOpen, p.RoomDialog.Open, p.RoomDialog.ShowsLargeCode = true, true, true
 	for closed := 1; closed <= 6; closed++ {
 		p.keys("Escape")
-		for i, open := range []bool{p.Share.Open, p.Rooms.Large, p.Rooms.Open, p.Popover.Kind != page.PopoverNone, !p.Fold.Drawer, p.Side().Selected.Node == 1} {
+		for i, open := range []bool{p.Share.IsOpen, p.RoomDialog.ShowsLargeCode, p.RoomDialog.Open, p.Popover.Kind != page.PopoverNone, !p.Fold.Drawer, p.Side().Selected.Node == 1} {
 			expect(t, fmt.Sprintf("after %d presses, thing %d is open", closed, i+1), open, i >= closed)
 		}
 	}
@@ -152,7 +152,7 @@ func TestEscapeClosesOneThingAtATime(t *testing.T) {
 
 func TestKeysForTimeAndSpeed(t *testing.T) {
 	p, other := pausedAt(t, ledByN4, 0), pausedAt(t, ledByN4, 0)
-	p.Press(page.Key{Name: "ArrowRight", Shift: true})
+	p.PressKey(page.Key{Name: "ArrowRight", Shift: true})
 	other.keys(strings.Repeat("ArrowRight ", 11) + "ArrowLeft")
 	expect(t, "the keys have moved the run", p.Player.T() > 0, true)
 	expect(t, "a long step", p.Side().Cursor, other.Side().Cursor)
@@ -169,27 +169,27 @@ func TestRequestsGoToTheSelectedNodeFromAnIdleClient(t *testing.T) {
 	p.ChooseNode(2)
 	p.command("set", " x ", "1")
 	p.Choose(view.Pick{Node: consensus.Client(1), T: -1}, 1, 1)
-	p.ChooseCommand(page.AnyCommand)
+	p.ChooseCommand(page.FreeTextCommand)
 	p.acted(p.SendCommand)
 	expect(t, "an empty command is refused", p.Forms.Problem != "", true)
-	p.Forms.Typed.Edit(" get x ")
+	p.Forms.TypedCommand.Edit(" get x ")
 	p.acted(p.SendCommand)
 	expect(t, "the refusal after a valid command", p.Forms.Problem, "")
 	expect(t, "the actions", p.actionsOf(0), "timeout n4; request c1 via n2: set x 1; request c2: get x")
-	p.acted(func() { p.Request(0) })
-	p.acted(p.SameSeed)
+	p.acted(func() { p.SendWrite(0) })
+	p.acted(p.RestartWithSameSeed)
 	expect(t, "the requests that wait in a new run", p.RequestsWaiting(), 0)
 }
 
 func TestAPausedClientSendsNothing(t *testing.T) {
 	p := pausedAt(t, "nodes 3\nclients 2\nat 1ms pause c1 1s\n", 100*ms)
-	p.acted(func() { p.Request(0) })
+	p.acted(func() { p.SendWrite(0) })
 	expect(t, "C2 sends the request", strings.HasPrefix(p.actionsOf(0), "pause c1 1s; request c2:"), true)
 }
 
 func TestOnlyFaultsEndTheHints(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
-	p.acted(func() { p.Request(0) })
+	p.acted(func() { p.SendWrite(0) })
 	expect(t, "a request counts as a fault", p.HasActed, false)
 	p.acted(p.CrashLeader)
 	expect(t, "the fault is remembered after a reload", open(t, p).HasActed, true)
@@ -274,7 +274,7 @@ func TestAnActionReachesTheOtherRunOnlyIfItHasAnEffectThere(t *testing.T) {
 
 func TestAnActClosesTheSmallPanelAndEndsTheLaterCaptions(t *testing.T) {
 	p := pausedAt(t, "at 10ms mark One\nat 20ms mark Two\n", 15_123_456)
-	p.OpenPopover(page.PopoverActs)
+	p.TogglePopover(page.PopoverActs)
 	p.acted(func() { p.CrashOrRestart(1) })
 	expect(t, "the small panel", p.Popover.Kind, page.PopoverNone)
 	expect(t, "the captions", len(p.Player.Markers), 1)
@@ -307,10 +307,10 @@ func TestWhatKeysOpen(t *testing.T) {
 	}
 	p, _ := pausedAt(t, ledByN4, 100*ms).connect()
 	p.keys("s")
-	expect(t, "s shares", p.Share.Open, true)
-	p.ToggleOwn()
+	expect(t, "s shares", p.Share.IsOpen, true)
+	p.ToggleEngineDialog()
 	p.keys("Escape")
-	expect(t, "a dialog is open after Escape", p.Own.Open || p.Share.Open, false)
+	expect(t, "a dialog is open after Escape", p.EngineDialog.Open || p.Share.IsOpen, false)
 	p.keys("End Home")
 	expect(t, "Home", p.moment(), "0 of 100, paused")
 	p.keys("? Space ?")
@@ -325,19 +325,19 @@ func TestAClickOnAnObjectOfTheDiagramKeepsTheMoment(t *testing.T) {
 	p := comparedAt(t, ledByN4, ledByN1, 100*ms)
 	for _, pick := range []view.Pick{{Node: 1}, {Message: 1}, {Node: 2, Entry: 1}, {Link: view.Link{1, 2}}, {Node: consensus.Client(1)}} {
 		pick.T = 40 * ms
-		p.ChooseOn(0, pick, 1, 1)
-		p.HoverOn(1, pick)
+		p.ChooseOnSide(0, pick, 1, 1)
+		p.HoverOnSide(1, pick)
 		expect(t, "the moment", p.Player.T(), 100*ms)
 		expect(t, "the selection", p.Side().Selected, pick)
 		expect(t, "the node of the other side", p.Player.Sides[1].Selected.Node == 1, pick.Node == 1)
-		expect(t, "what is under the pointer", [2]view.Pick{p.Side().Hover, p.Player.Sides[1].Hover}, [2]view.Pick{player.Nothing, pick})
+		expect(t, "what is under the pointer", [2]view.Pick{p.Side().Hover, p.Player.Sides[1].Hover}, [2]view.Pick{player.NoSelection, pick})
 	}
-	expect(t, "a client is selected on the other side", p.Player.Sides[1].Selected, player.Nothing)
+	expect(t, "a client is selected on the other side", p.Player.Sides[1].Selected, player.NoSelection)
 	p.ChooseNode(3)
 	expect(t, "the other side after a key", p.Player.Sides[1].Selected.Node, 3)
 	for _, other := range []consensus.NodeID{3, consensus.Client(1)} { // neither is the other end of a link
 		p.Deselect()
-		p.AskLinkTo(3)
+		p.AskForLinkEnd(3)
 		p.Choose(view.Pick{Node: other, T: -1}, 1, 1)
 		expect(t, "the selection", p.Side().Selected, view.Pick{Node: other, T: -1})
 	}
@@ -345,25 +345,25 @@ func TestAClickOnAnObjectOfTheDiagramKeepsTheMoment(t *testing.T) {
 
 func TestOneDialogIsOpenAtATime(t *testing.T) {
 	p, _ := pausedAt(t, ledByN4, 100*ms).connect()
-	toggles := []func(){p.ToggleShare, p.ToggleRooms, p.ToggleOwn}
+	toggles := []func(){p.ToggleShare, p.ToggleRoomDialog, p.ToggleEngineDialog}
 	for _, i := range []int{0, 1, 2, 0, 2, 1, 0} {
-		p.OpenPopover(page.PopoverHelp)
+		p.TogglePopover(page.PopoverHelp)
 		p.acted(toggles[i])
-		open := [4]bool{p.Share.Open, p.Rooms.Open, p.Own.Open, p.Popover.Kind != page.PopoverNone}
+		open := [4]bool{p.Share.IsOpen, p.RoomDialog.Open, p.EngineDialog.Open, p.Popover.Kind != page.PopoverNone}
 		expect(t, "what is open", open, [4]bool{i == 0, i == 1, i == 2, false})
 	}
 }
 
 func TestWaitingRequestsLeaveInTheirOrderAndCloseNoMenu(t *testing.T) {
 	p := pausedAt(t, "nodes 3\nclients 1\nat 1ms timeout n1\n", 100*ms)
-	p.ChooseCommand(page.AnyCommand)
+	p.ChooseCommand(page.FreeTextCommand)
 	for _, command := range []string{"set x 1", "set x 2", "get x"} {
-		p.Forms.Typed.Edit(command)
+		p.Forms.TypedCommand.Edit(command)
 		p.SendCommand() // the worker has not confirmed the first one yet
 	}
 	p.pump()
 	p.keys("2 c") // an act at the present drops none of them
-	p.OpenPopover(page.PopoverHelp)
+	p.TogglePopover(page.PopoverHelp)
 	p.SetSpeed(8)
 	p.TogglePlay()
 	p.until("all requests", func() bool { return p.RequestsWaiting() == 0 })
@@ -375,7 +375,7 @@ func TestADuelNeedsTwoNodesThatAreUp(t *testing.T) {
 	const synod = "engine synod\nnodes 3\nclients 2\nat 0s crash n1\n"
 	for script, want := range map[string]string{synod: "c1 via n2, c2 via n3, ", synod + "at 0s crash n2\n": "", "nodes 3\nclients 2\n": ""} {
 		p, got := pausedAt(t, script, 10*ms), ""
-		p.acted(p.Duel)
+		p.acted(p.StartDuel)
 		for _, request := range strings.Split(p.actionsOf(0), "request ")[1:] {
 			got += request[:len("c1 via n1")] + ", "
 		}
@@ -386,8 +386,8 @@ func TestADuelNeedsTwoNodesThatAreUp(t *testing.T) {
 func TestClicksOnASideThatIsGoneAreIgnored(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	want := p.state()
-	p.HoverOn(1, view.Pick{Node: 1, T: -1})
-	p.ChooseOn(1, view.Pick{Node: 1, T: -1}, 1, 1)
+	p.HoverOnSide(1, view.Pick{Node: 1, T: -1})
+	p.ChooseOnSide(1, view.Pick{Node: 1, T: -1}, 1, 1)
 	expectState(t, "the page", p.state(), want)
 }
 
@@ -395,7 +395,7 @@ func TestOnAPhoneEscapeLeavesTheDrawerAlone(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.Narrow, p.Fold.Drawer = true, false
 	p.keys("1 Escape")
-	expect(t, "the selection", p.Side().Selected, player.Nothing)
+	expect(t, "the selection", p.Side().Selected, player.NoSelection)
 }
 
 func TestAPartitionNeedsTwoGroups(t *testing.T) {

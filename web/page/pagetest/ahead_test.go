@@ -107,11 +107,11 @@ func TestAnEarlyActWaitsForTheEngine(t *testing.T) {
 	p.CrashLeader()
 	at := p.Player.T()
 	p.wait(second)
-	if p.Player.T() != at || p.Moves() || !strings.Contains(p.notices(), "still loading") {
+	if p.Player.T() != at || p.IsAnimating() || !strings.Contains(p.notices(), "still loading") {
 		t.Errorf("while the engine loads, time went on from %d to %d; the notices are %q", at, p.Player.T(), p.notices())
 	}
 	p.arrives()
-	if n := p.Side().Node(leader); n.Up || p.Player.T() != at || !p.Moves() || p.notices() != "" {
+	if n := p.Side().Node(leader); n.Up || p.Player.T() != at || !p.IsAnimating() || p.notices() != "" {
 		t.Errorf("%v is up at %d (crashed at %d); the notices are %q", leader, p.Player.T(), at, p.notices())
 	}
 	p.until("another leader", func() bool { return p.leader() != consensus.None && p.leader() != leader })
@@ -126,7 +126,7 @@ func TestOtherRunsWaitForTheEngine(t *testing.T) {
 	before := open(t, nil)
 	before.until("a leader", before.leads)
 	before.acted(before.CrashLeader)
-	before.Keep()
+	before.StoreRun()
 	p := ahead(t, before.store)
 	if p.Player.Phase == player.Running {
 		t.Fatal("the page shows another run than the one that was kept")
@@ -138,7 +138,7 @@ func TestOtherRunsWaitForTheEngine(t *testing.T) {
 
 	p = ahead(t, storage{})
 	p.ShowTab(page.TabCode)
-	p.SameSeed()
+	p.RestartWithSameSeed()
 	if p.wait(second); p.Player.Phase == player.Running || !strings.Contains(p.notices(), "still loading") {
 		t.Errorf("phase %d, notices %q", p.Player.Phase, p.notices())
 	}
@@ -154,10 +154,10 @@ func TestTheRunGoesOnWhereItsPictureIs(t *testing.T) {
 	for _, at := range []consensus.Duration{4 * second, second} {
 		p := ahead(t, storage{})
 		p.ContinueFrom(4*second, at, at == second)
-		if want := from + view.SpeedDefault.Virtual(at); p.Player.T() != want || p.Player.Playing != (at == second) {
+		if want := from + view.SpeedDefault.VirtualDuration(at); p.Player.T() != want || p.Player.Playing != (at == second) {
 			t.Errorf("the picture shows %v of its 4 s, the page shows %d, want %d", at, p.Player.T(), want)
 		}
-		if want := from + view.SpeedDefault.Virtual(4*second); p.Player.End() != want {
+		if want := from + view.SpeedDefault.VirtualDuration(4*second); p.Player.End() != want {
 			t.Errorf("the visitor has seen the run up to %d, want %d", p.Player.End(), want)
 		}
 	}

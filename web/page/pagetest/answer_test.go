@@ -14,9 +14,9 @@ func TestOnlyTheFirstAnswerCountsInALesson(t *testing.T) {
 	l := p.Lesson()
 	p.Answer("n1")
 	p.Answer("n2") // while the run plays to the answer
-	p.until("the answer", func() bool { return l.Revealed })
+	p.until("the answer", func() bool { return l.AnswerRevealed })
 	p.Answer("n4")
-	if got := l.Chosen[l.Current]; got != "n1" {
+	if got := l.AnswerByStep[l.StepIndex]; got != "n1" {
 		t.Errorf("the answer that counts is %q, want n1", got)
 	}
 }
@@ -25,38 +25,38 @@ func TestOnlyTheFirstAnswerCountsInTheQuiz(t *testing.T) {
 	p := open(t, nil)
 	p.ToggleQuiz()
 	q := p.Quiz()
-	if p.Answer("yes"); q.Chosen != "" {
+	if p.Answer("yes"); q.ChosenAnswer != "" {
 		t.Error("an answer counts before the question is asked")
 	}
-	p.until("a question", func() bool { return q.Asking })
-	right := q.Request.Right()
+	p.until("a question", func() bool { return q.IsAsking })
+	right := q.Request.RightKey()
 	p.Answer(map[string]string{"yes": "no", "no": "yes"}[right])
 	p.Answer(right)
 	p.until("the answer", func() bool { return q.Revealed })
 	p.Answer(right)
-	if p.play(second / 10); q.Right != 0 || q.All != 1 {
-		t.Errorf("%d of %d answers were right, want 0 of 1", q.Right, q.All)
+	if p.play(second / 10); q.RightAnswers != 0 || q.TotalAnswers != 1 {
+		t.Errorf("%d of %d answers were right, want 0 of 1", q.RightAnswers, q.TotalAnswers)
 	}
 }
 
 // The score counts right and wrong answers, lasts from one question to the next, and begins anew with each quiz.
 func TestTheScoreOfTheQuiz(t *testing.T) {
 	p := open(t, nil)
-	score := func() [2]int { return [2]int{p.Quiz().Right, p.Quiz().All} }
+	score := func() [2]int { return [2]int{p.Quiz().RightAnswers, p.Quiz().TotalAnswers} }
 	p.ToggleQuiz()
 	for _, c := range []struct {
 		right bool
 		score [2]int
 	}{{false, [2]int{0, 1}}, {true, [2]int{1, 2}}, {false, [2]int{1, 3}}} {
-		p.until("a question", func() bool { return p.Quiz().Asking })
-		answer := p.Quiz().Request.Right()
+		p.until("a question", func() bool { return p.Quiz().IsAsking })
+		answer := p.Quiz().Request.RightKey()
 		if !c.right {
 			answer = map[string]string{"yes": "no", "no": "yes"}[answer]
 		}
 		p.Answer(answer)
 		p.until("the answer", func() bool { return p.Quiz().Revealed })
 		expect(t, "the score after an answer", score(), c.score)
-		p.GoOn()
+		p.PressCardNext()
 		expect(t, "the score before the next question", score(), c.score)
 	}
 	p.ToggleQuiz()
@@ -72,8 +72,8 @@ func TestOnlyOpenQuestionsAreAnsweredInARoom(t *testing.T) {
 		{{Number: 2, Kind: frame.WhoLeads, Term: 2, Open: true}, {Number: 3, Kind: frame.WhoLeads, Term: 3}},
 		{{Number: 4, Kind: frame.ToNode, Node: 1, Open: true}}, // for somebody else
 	} {
-		r.say(frame.Questions{Asking: frame.AsksWaits, List: list})
-		p.acted(func() { p.Room().Reply(2) })
+		r.say(frame.Questions{Mode: frame.AsksAndWaits, List: list})
+		p.acted(func() { p.Room().AnswerQuestion(2) })
 	}
 	if want := []frame.Choose{{Question: 2, Choice: 2}}; !slices.Equal(r.chosen, want) {
 		t.Errorf("the relay got %+v, want %+v", r.chosen, want)
@@ -84,23 +84,23 @@ func TestOnlyOpenQuestionsAreAnsweredInARoom(t *testing.T) {
 func TestTheQuizStopsAtTheQuestionAndAtTheAnswer(t *testing.T) {
 	p := pausedAt(t, ledByN4, 0)
 	p.SetSpeed(view.SpeedMax)
-	p.OpenPopover(page.PopoverActs)
+	p.TogglePopover(page.PopoverActs)
 	p.ToggleQuiz()
 	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
 	for range 2 {
 		q := p.Quiz()
 		p.until("a pause", func() bool { return !p.Player.Playing })
-		expect(t, "the moment of the question", p.Player.T(), q.Request.Before())
-		expect(t, "the words for a screen reader", p.Player.Spoken, "You are "+q.Request.Node.String()+".")
+		expect(t, "the moment of the question", p.Player.T(), q.Request.JustBeforeArrival())
+		expect(t, "the words for a screen reader", p.Player.Announcement, "You are "+q.Request.Node.String()+".")
 		p.Answer("yes")
 		p.until("a pause", func() bool { return !p.Player.Playing })
-		expect(t, "the moment of the answer", p.Player.T(), q.Request.Answered)
-		p.GoOn()
+		expect(t, "the moment of the answer", p.Player.T(), q.Request.AnsweredAt)
+		p.PressCardNext()
 	}
-	p.until("a question", func() bool { return p.Quiz().Asking })
+	p.until("a question", func() bool { return p.Quiz().IsAsking })
 	p.TogglePlay()
 	p.play(second / 30)
-	expect(t, "a question that was played past counts", p.Quiz().All, 2)
+	expect(t, "a question that was played past counts", p.Quiz().TotalAnswers, 2)
 
 	p.dropTrace(twoLeaders)
 	expect(t, "the quiz goes on in a trace", p.Quiz(), nil)
@@ -115,7 +115,7 @@ func TestAQuestionOfTheQuizEndsWithItsRequest(t *testing.T) {
 	} {
 		p := pausedAt(t, ledByN4, 0)
 		p.ToggleQuiz()
-		p.until("a question", func() bool { return p.Quiz().Asking })
+		p.until("a question", func() bool { return p.Quiz().IsAsking })
 		p.acted(func() { change(p) })
 		expect(t, "the question after "+name, p.Screen().Card.Question, "")
 	}

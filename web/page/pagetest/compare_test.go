@@ -60,14 +60,14 @@ func TestAnotherAlgorithmIsANewRun(t *testing.T) {
 
 // side calls a function while another side has the focus.
 func (p *visitor) side(i int, do func()) {
-	before := p.Player.Focused
+	before := p.Player.FocusedIndex
 	p.FocusSide(i)
 	do()
 	p.FocusSide(before)
 }
 
 func (p *visitor) figure(key string) (one, other string) {
-	for _, r := range p.Screen().Compare.Metrics {
+	for _, r := range p.Screen().Comparison.Metrics {
 		if r.Key == key {
 			return r.A, r.B
 		}
@@ -113,10 +113,10 @@ func TestComparedRunsGetTheSameActions(t *testing.T) {
 	}
 
 	// One request goes to both, and is answered on both.
-	p.acted(func() { p.Request(consensus.None) })
+	p.acted(func() { p.SendWrite(consensus.None) })
 	p.ShowTab(page.TabCompare)
 	p.until("answers", func() bool { a, b := p.figure("done"); return a == "1" && b == "1" })
-	if v := p.Screen().Compare.Verdict; !strings.Contains(v, "sooner") {
+	if v := p.Screen().Comparison.Verdict; !strings.Contains(v, "sooner") {
 		t.Errorf("the verdict is %q", v)
 	}
 	if a, b := p.figure("sent"); a == b {
@@ -183,11 +183,11 @@ func TestComparedRunsGetTheSameActions(t *testing.T) {
 	}
 
 	q.acted(q.ToggleCompare)
-	if q.Player.Comparing() || q.store["run.beside"] != "" || q.Player.Phase != player.Running {
+	if q.Player.IsComparing() || q.store["run.beside"] != "" || q.Player.Phase != player.Running {
 		t.Error("the comparison did not end")
 	}
 	r := open(t, q)
-	if r.Player.Comparing() {
+	if r.Player.IsComparing() {
 		t.Error("a comparison that was ended is back after a reload")
 	}
 }
@@ -212,19 +212,19 @@ func TestThePartnerCanBeChosen(t *testing.T) {
 		t.Errorf("Raft can be compared with %q, and is with %q", names, chosen)
 	}
 	for _, name := range []string{"raft", "multipaxos", "nothing"} { // itself, as it is, unknown
-		p.ChooseBeside(name)
+		p.SetSecondAlgorithm(name)
 		if p.Player.Phase != player.Running || p.Player.Sides[1].Title() != "Multi-Paxos" {
 			t.Fatalf("after %q Raft is compared with %q", name, p.Player.Sides[1].Title())
 		}
 	}
-	p.acted(func() { p.ChooseBeside("synod") })
+	p.acted(func() { p.SetSecondAlgorithm("synod") })
 	if _, chosen := offered(); chosen != "synod" || p.Player.Sides[1].Title() != "Synod" || p.Side().Cursor.T != at {
 		t.Fatalf("%q is shown as %q at %v, want Synod at %v", chosen, p.Player.Sides[1].Title(), p.Side().Cursor.T, at)
 	}
-	p.acted(func() { p.Request(consensus.None) })
+	p.acted(func() { p.SendWrite(consensus.None) })
 	p.ShowTab(page.TabCompare)
 	p.until("answers", func() bool { a, b := p.figure("done"); return a == "1" && b == "1" })
-	if v := p.Screen().Compare.Verdict; !strings.Contains(v, "5.4\u202fms sooner than Raft") || !strings.Contains(v, "Raft’s client reached the right node later") {
+	if v := p.Screen().Comparison.Verdict; !strings.Contains(v, "5.4\u202fms sooner than Raft") || !strings.Contains(v, "Raft’s client reached the right node later") {
 		t.Errorf("the verdict is %q", v)
 	}
 	if q := open(t, p); len(q.Player.Sides) != 2 || q.Player.Sides[1].Title() != "Synod" {
@@ -240,7 +240,7 @@ func TestTwoProposersDuelUntilTheyBackOff(t *testing.T) {
 	p := open(t, nil)
 	p.acted(func() { p.ChooseAlgorithm("synod") })
 	v := p.Screen()
-	if v.Acts.CanCrash || !p.Side().Leaderless() || !v.Acts.CanDuel {
+	if v.Acts.CanCrash || !p.Side().IsLeaderless() || !v.Acts.CanDuel {
 		t.Errorf("of an idle cluster without a leader these acts are offered: %+v", v.Acts)
 	}
 	var backOff consensus.RuleID
@@ -255,7 +255,7 @@ func TestTwoProposersDuelUntilTheyBackOff(t *testing.T) {
 	p.acted(func() { p.TurnDial(scenario.Jitter, "0ms") })
 	p.acted(func() { p.TurnDial(scenario.Patience, "10s") }) // or a third proposer joins
 	p.acted(func() { p.SwitchRule(backOff, true) })
-	p.acted(p.Duel)
+	p.acted(p.StartDuel)
 	p.ShowTab(page.TabStore)
 	done := func() bool {
 		o := p.Screen().Commands.Ops
@@ -284,8 +284,8 @@ func TestASecondRunThatCannotBeOpenedIsLookedAt(t *testing.T) {
 		p.FocusSide(1)
 		p.engines[1].from = second
 		p.pump()
-		if p.Player.Comparing() || !p.Side().HasRun() || p.title() != "Raft" || !p.leads() {
-			t.Errorf("late %t: comparing %t, the page shows %q", late, p.Player.Comparing(), p.Screen().Top.Headline)
+		if p.Player.IsComparing() || !p.Side().HasRun() || p.title() != "Raft" || !p.leads() {
+			t.Errorf("late %t: comparing %t, the page shows %q", late, p.Player.IsComparing(), p.Screen().Top.Headline)
 		}
 		at := p.Player.T()
 		if p.play(consensus.Second); p.Player.T() <= at {
@@ -300,13 +300,13 @@ func comparedWithDamage(t *testing.T) *visitor {
 	p := open(t, nil)
 	p.until("a leader", p.leads)
 	p.acted(p.ToggleCompare)
-	p.Keep()
+	p.StoreRun()
 	p.store["run.beside"] = "engine multipaxos\nat noon crash n1\n"
 	q := newVisitor(t, p.store)
 	q.engines[0].Restart()
 	q.Receive(0, frame.Ready{Build: "parley raft/1"}, 0)
 	q.engines[0].from = nil
-	if !q.Player.Comparing() {
+	if !q.Player.IsComparing() {
 		t.Fatal("the second run is not being opened")
 	}
 	return q
@@ -333,7 +333,7 @@ func TestBothRunsAreStoredTogether(t *testing.T) {
 	for _, s := range p.Player.Sides {
 		s.Script += "at 1s crash n1\n"
 	}
-	p.Keep()
+	p.StoreRun()
 	if first, second := p.store["run.script"], p.store["run.beside"]; first != p.Player.Sides[0].Script || second != p.Player.Sides[1].Script {
 		t.Errorf("the storage has\n%s\nand\n%s", first, second)
 	}
@@ -371,14 +371,14 @@ func TestThePanelsFollowTheSideThatIsLookedAt(t *testing.T) {
 		{func() { p.FocusSide(2) }, 1, false}, // there is none
 		{p.ToggleCompare, 0, true},
 	} {
-		p.Popover.Kind, p.Rules.Open = page.PopoverHelp, 1
+		p.Popover.Kind, p.Rules.OpenRule = page.PopoverHelp, 1
 		c.look()
 		s := p.Side()
 		expect(t, "the side", s.Number, c.side)
-		expect(t, "the menu and the rule are closed", p.Popover.Kind == page.PopoverNone && p.Rules.Open == 0, c.closes)
+		expect(t, "the menu and the rule are closed", p.Popover.Kind == page.PopoverNone && p.Rules.OpenRule == 0, c.closes)
 		expect(t, "the size in the form", p.Forms.Nodes.Text, fmt.Sprint(3+c.side))
 		expect(t, "the fields of options", len(p.Forms.Options), len(s.Run.Protocol.Options))
-		expect(t, "the rules on top", p.Rules.Top, s.State().Off)
+		expect(t, "the rules on top", p.Rules.TopRules, s.State().RulesOff)
 	}
 }
 
@@ -393,17 +393,17 @@ func TestWhatCompareOpens(t *testing.T) {
 		"nodes 2\nat 0s lie n1 two-faced\n":                    "Tendermint 2",
 	} {
 		p := pausedAt(t, script, 10*ms)
-		p.ChooseBeside("synod") // only a comparison has this menu
+		p.SetSecondAlgorithm("synod") // only a comparison has this menu
 		p.acted(p.ToggleCompare)
 		other := p.Player.Sides[1]
 		expect(t, script, fmt.Sprint(other.Title(), " ", other.Run.Setup.Nodes), want)
-		expect(t, "the moment and the panel", p.moment()+" "+string(p.Panel()), "10 of 10, paused compare")
+		expect(t, "the moment and the panel", p.moment()+" "+string(p.VisibleTab()), "10 of 10, paused compare")
 	}
 	for _, narrow := range []bool{false, true} {
 		p := pausedAt(t, "nodes 3\n", 0)
 		p.Narrow, p.Fold.Panels = narrow, true
 		p.acted(p.ToggleCompare)
-		expect(t, "folded panels open on a narrow screen only", p.Panel() == page.TabCompare, narrow)
+		expect(t, "folded panels open on a narrow screen only", p.VisibleTab() == page.TabCompare, narrow)
 	}
 }
 

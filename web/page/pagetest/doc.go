@@ -1,4 +1,4 @@
 // Package pagetest tests the page against real runs, without a browser: the code of the worker
-// answers it, frame by frame, in the same program. It stands apart because Vugu's generator
-// takes a folder with an external test package for a program.
+// answers the page's commands in the same process. The tests have their own folder because Vugu's
+// generator mistakes a folder with an external test package for a main package.
 package pagetest

@@ -17,11 +17,11 @@ func (p *visitor) drafted() *draft.Draft {
 	out := &outside{}
 	p.SetOutside(out)
 	p.acted(p.ToggleShare)
-	p.Share.Draft(true)
-	if out.draft.code == "" || p.Share.Open {
-		p.t.Fatalf("the editor was opened with the link %q; the dialog is still there: %t", out.draft.code, p.Share.Open)
+	p.Share.OpenFigureEditor(true)
+	if out.draft.code == "" || p.Share.IsOpen {
+		p.t.Fatalf("the editor was opened with the link %q; the dialog is still there: %t", out.draft.code, p.Share.IsOpen)
 	}
-	run, err := maker.Run(out.draft.frames)
+	run, err := maker.DecodeRun(out.draft.frames)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -47,13 +47,13 @@ func TestAuthorMakesAFigure(t *testing.T) {
 	d.Do("title", "Two leaders & one term")
 	d.Do("part logs", "yes")
 	d.Do("suggest", "")
-	links := d.Links()
+	links := d.CaptionLinks()
 	if n := strings.Count(links, "\n"); n < 3 || n > 12 || !strings.Contains(links, old.String()+" crashes") {
 		t.Errorf("suggested are %d captions:\n%s", n, links)
 	}
 	t.Log(links)
 	d.Do("caption 0", `The first <election>`)
-	if line, _, _ := strings.Cut(d.Links(), "\n"); line != `<a href="#two-leaders-one-term" data-parley-goto="two-leaders-one-term#m1">The first &lt;election&gt;</a>` {
+	if line, _, _ := strings.Cut(d.CaptionLinks(), "\n"); line != `<a href="#two-leaders-one-term" data-parley-goto="two-leaders-one-term#m1">The first &lt;election&gt;</a>` {
 		t.Errorf("the first link is %s", line)
 	}
 	rec, err := replay.ReadLink(d.Code())
@@ -78,8 +78,8 @@ func TestAuthorMakesAFigure(t *testing.T) {
 	if d.HasCompleteSnippet() || strings.Contains(d.Snippet(), "/s/") {
 		t.Errorf("the old short link is used for another run: %s", d.Snippet())
 	}
-	if d.Do("undo", ""); !d.HasCompleteSnippet() || strings.Count(d.Links(), "\n") != strings.Count(links, "\n") {
-		t.Errorf("undone, there are the links %s", d.Links())
+	if d.Do("undo", ""); !d.HasCompleteSnippet() || strings.Count(d.CaptionLinks(), "\n") != strings.Count(links, "\n") {
+		t.Errorf("undone, there are the links %s", d.CaptionLinks())
 	}
 }
 
@@ -93,28 +93,28 @@ func TestCaptionsMove(t *testing.T) {
 	if s := d.Snippet(); !strings.Contains(s, `src="https://parley.example/s/raft-leader-crash"`) {
 		t.Errorf("an example has a name: %s", s)
 	}
-	before := strings.Split(d.Links(), "\n")
+	before := strings.Split(d.CaptionLinks(), "\n")
 	said := func(link string) string { return link[strings.Index(link, ">"):] }
 	for range 50 { // to the event that comes after the second caption
-		if d.Do("later 0", ""); said(strings.Split(d.Links(), "\n")[0]) != said(before[0]) {
+		if d.Do("later 0", ""); said(strings.Split(d.CaptionLinks(), "\n")[0]) != said(before[0]) {
 			break
 		}
 	}
-	if after := strings.Split(d.Links(), "\n"); said(after[0]) != said(before[1]) || len(after) != len(before) || !strings.Contains(d.Links(), said(before[0])) {
-		t.Errorf("after the first caption was moved on, there are the links\n%s", d.Links())
+	if after := strings.Split(d.CaptionLinks(), "\n"); said(after[0]) != said(before[1]) || len(after) != len(before) || !strings.Contains(d.CaptionLinks(), said(before[0])) {
+		t.Errorf("after the first caption was moved on, there are the links\n%s", d.CaptionLinks())
 	}
 	for range 50 {
 		d.Do("undo", "")
 	}
-	if d.Do("t", "600ms"); d.PreviewMoment() != "600ms" || strings.Count(d.Links(), "\n") != 6 {
-		t.Errorf("from the crash on, there are the links\n%s", d.Links())
+	if d.Do("t", "600ms"); d.PreviewMoment() != "600ms" || strings.Count(d.CaptionLinks(), "\n") != 6 {
+		t.Errorf("from the crash on, there are the links\n%s", d.CaptionLinks())
 	}
 	if d.Do("until", "500ms"); !strings.Contains(d.Form(), `role="alert"`) || strings.Contains(d.Snippet(), "until") {
 		t.Errorf("a figure that ends before it begins: %s", d.Snippet())
 	}
 	d.Do("add", "1000000000")
-	if d.Focus() == "" || d.PreviewMoment() != "1s" {
-		t.Errorf("after a caption was added, the preview shows %q, and the focus goes to %q", d.PreviewMoment(), d.Focus())
+	if d.FocusFieldID() == "" || d.PreviewMoment() != "1s" {
+		t.Errorf("after a caption was added, the preview shows %q, and the focus goes to %q", d.PreviewMoment(), d.FocusFieldID())
 	}
 	d.Do("caption 0", strings.Repeat("x", 500))
 	if !strings.Contains(d.Form(), "at most 400 bytes") {
@@ -125,7 +125,7 @@ func TestCaptionsMove(t *testing.T) {
 func TestEachEditOfADraftShowsInItsAddress(t *testing.T) {
 	d := loadAt(t, "s=raft-leader-crash", storage{}).drafted()
 	d.Do("part logs", "")
-	base := d.Preview()
+	base := d.PreviewAddress()
 	for _, c := range []struct{ what, value, want string }{
 		{"part diagram", "yes", "&view=ring,diagram"},
 		{"part ring", "", "&view=diagram"},
@@ -140,7 +140,7 @@ func TestEachEditOfADraftShowsInItsAddress(t *testing.T) {
 		{"part diagram", "", strings.TrimPrefix(base, "/embed?s=raft-leader-crash")},
 	} {
 		d.Do(c.what, c.value)
-		expect(t, c.what+" "+c.value, d.Preview(), "/embed?s=raft-leader-crash"+c.want)
+		expect(t, c.what+" "+c.value, d.PreviewAddress(), "/embed?s=raft-leader-crash"+c.want)
 	}
 }
 
@@ -170,7 +170,7 @@ func TestTheLinksOfADraftKeepTheNumbersOfTheirMarkers(t *testing.T) {
 	d.Do("title", "One two three four five")
 	d.Do("t", "500ms")
 	d.Do("until", "600ms")
-	targets := regexp.MustCompile(`goto="(.*?)"`).FindAllString(d.Links(), -1)
+	targets := regexp.MustCompile(`goto="(.*?)"`).FindAllString(d.CaptionLinks(), -1)
 	expect(t, "the targets", strings.Join(targets, " "), `goto="one-two-three-four#m2" goto="one-two-three-four#m3"`)
 
 	d.Do("suggest", "")

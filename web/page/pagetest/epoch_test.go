@@ -56,7 +56,7 @@ func TestALinkOfAnEarlierEpoch(t *testing.T) {
 	p.acted(func() { p.Act(scenario.Action{Kind: scenario.Crash, Node: 2}) })
 	p = open(t, p)
 	var shared string
-	p.Share.AskLink(p.Player.T(), func(l frame.Link) { shared = l.Text }, nil)
+	p.Share.RequestLink(p.Player.T(), func(l frame.Link) { shared = l.Text }, nil)
 	p.pump()
 	if !strings.HasPrefix(shared, "epoch 77 world 1\nengine raft\n") || !strings.Contains(shared, "crash n2") {
 		t.Errorf("after an action and a reload, the run is shared as\n%s", shared)

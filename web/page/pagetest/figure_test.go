@@ -79,7 +79,7 @@ func TestAFigureBeginsWithItsPicture(t *testing.T) {
 		if !ok {
 			run, _ = links.Read(address)
 		}
-		svg, err := poster.Draw(t.Context(), &run.Script, poster.Options{}, poster.Owner)
+		svg, err := poster.Draw(t.Context(), &run.Script, poster.Options{}, poster.LocalBudget)
 		if first := view.FormatTime(frameOf(t, address, snippet.Look{}).Player.T()); err != nil || !strings.Contains(string(svg), "the cluster at "+first) {
 			t.Errorf("%s begins at %s, and its picture is %.500s: %v", run.Title, first, svg, err)
 		}
@@ -221,8 +221,8 @@ func TestTheSpeedOfAFigure(t *testing.T) {
 	f := frameOf(t, leaderCrash, snippet.Look{Speed: "2"})
 	var offered []string
 	for range 4 {
-		offered = append(offered, f.Screen().Time.Pace)
-		f.figure.NextPace()
+		offered = append(offered, f.Screen().Transport.PaceLabel)
+		f.figure.CycleSpeed()
 	}
 	if got := strings.Join(offered, " "); got != "2× 5× 0.5× 1×" {
 		t.Errorf("the button offers %s", got)
@@ -260,7 +260,7 @@ func TestKeysLeadToMarkers(t *testing.T) {
 		key  string
 		want int
 	}{{"PageDown", 4}, {"PageDown", 5}, {"PageUp", 4}, {"PageUp", 3}} {
-		f.Press(page.Key{Name: c.key})
+		f.PressKey(page.Key{Name: c.key})
 		if f.figure.Report(); f.last("marker", "marker") != c.want || f.Player.Playing {
 			t.Errorf("%s leads to marker %v, want %d; playing: %t", c.key, f.last("marker", "marker"), c.want, f.Player.Playing)
 		}
@@ -282,7 +282,7 @@ func TestWhoWatchesChangesNothing(t *testing.T) {
 	f := frameOf(t, leaderCrash, snippet.Look{T: "0.3s"})
 	script := f.store["run.script"]
 	n := f.Side().Run.Len()
-	for _, do := range []func(){f.CrashLeader, f.Heal, func() { f.CrashOrRestart(1) }, func() { f.Press(page.Key{Name: "c"}) }, func() { f.Request(1) }, f.Undo} {
+	for _, do := range []func(){f.CrashLeader, f.Heal, func() { f.CrashOrRestart(1) }, func() { f.PressKey(page.Key{Name: "c"}) }, func() { f.SendWrite(1) }, f.Undo} {
 		f.acted(do)
 	}
 	if f.store["run.script"] != script || f.last("action", "line") != nil || f.Side().Run.Len() < n {
@@ -312,7 +312,7 @@ func TestAFigureCanBePlayedWithAndGivenBack(t *testing.T) {
 	if !strings.Contains(f.notices(), "your own run") {
 		t.Errorf("it says %q", f.notices())
 	}
-	f.acted(f.figure.BackToAuthor)
+	f.acted(f.figure.RestoreAuthorRun)
 	f.figure.Report()
 	if f.Side().Cursor.T != 250*ms || !f.Side().Run.State(f.Side().Cursor.Events).Nodes[1].Up || strings.Contains(f.notices(), "your own run") {
 		t.Errorf("back to the author's run, it stands at %d and says %q", f.Side().Cursor.T, f.notices())
@@ -394,7 +394,7 @@ func TestAFigureReportsItsLinkAfterEachEdit(t *testing.T) {
 	f.figure.OnEdit = func(code string) { links = append(links, code) }
 	f.do("act", "crash n2")
 	f.do("act", "crash n4")
-	f.acted(f.figure.BackToAuthor)
+	f.acted(f.figure.RestoreAuthorRun)
 	if len(links) != 3 || links[0] == links[1] || links[2] != leaderCrash {
 		t.Errorf("the links are %q", links)
 	}
@@ -427,7 +427,7 @@ func TestALessonInAnArticle(t *testing.T) {
 		for _, m := range f.told {
 			messages += m["type"].(string) + " "
 		}
-		expect(t, c.name+" "+c.value, fmt.Sprint(f.Lesson().Current+1, messages), fmt.Sprint(c.step, c.messages))
+		expect(t, c.name+" "+c.value, fmt.Sprint(f.Lesson().StepIndex+1, messages), fmt.Sprint(c.step, c.messages))
 		if marker := f.last("marker", "marker"); marker != nil {
 			expect(t, "the step that is reported", marker, any(c.step))
 		}
@@ -468,7 +468,7 @@ func TestWhatAFigureTellsAfterEachCommand(t *testing.T) {
 	f.do("act", "crash n4")
 	f.acted(f.Undo)
 	expect(t, "the reader's run after Undo", f.moment(), "250 of 250, paused")
-	f.acted(f.figure.BackToAuthor)
+	f.acted(f.figure.RestoreAuthorRun)
 	f.told = nil
 	f.figure.Report()
 	expect(t, "the author's run", f.messages()+f.moment(), "time marker 250 of 1700, playing")
@@ -482,11 +482,11 @@ func TestAFigureFollowsItsLook(t *testing.T) {
 		{"&view=logs", "diagram", "drawer panels logs, code false"},
 	} {
 		f := frameOf(t, leaderCrash+c.link, snippet.Look{View: c.view, Theme: "dark"})
-		expect(t, "the parts", fmt.Sprint(f.Fold, ", ", f.Panel(), " ", f.ShowsCode()), c.want)
+		expect(t, "the parts", fmt.Sprint(f.Fold, ", ", f.VisibleTab(), " ", f.ShowsCode()), c.want)
 		expect(t, "it is dark, and has no hints", f.Dark && f.HasActed, true)
 	}
 	for speed, want := range map[string]string{"0": "1×", "-2": "1×", "fast": "1×", "1001": "1×", "10": "10×"} {
-		expect(t, "the speed "+speed, frameOf(t, leaderCrash, snippet.Look{Speed: speed}).figure.Pace(), want)
+		expect(t, "the speed "+speed, frameOf(t, leaderCrash, snippet.Look{Speed: speed}).figure.SpeedLabel(), want)
 	}
 }
 
@@ -561,7 +561,7 @@ func TestAChangedFigurePlaysLikeThePlayground(t *testing.T) {
 	f.do("play", "")
 	f.playTo() // it does not loop
 	expect(t, "the end", f.Player.T(), 260*ms)
-	f.acted(f.figure.BackToAuthor)
+	f.acted(f.figure.RestoreAuthorRun)
 	f.until("the end", func() bool { return f.Player.T() == 260*ms })
 	f.until("the beginning of the author's loop", func() bool { return f.Player.T() == 250*ms })
 }

@@ -36,17 +36,17 @@ func TestANewRunIsACleanClusterWithANewSeed(t *testing.T) {
 		if strings.HasPrefix(name, "New run") { // in the same network
 			want.Dials = old.Dials
 		}
-		if now.Seed == old.Seed || now.Dials != want.Dials || now.Off != nil || now.Options != nil || now.Nodes != want.Nodes || p.Side().Run.Setup.Nodes != 5 {
+		if now.Seed == old.Seed || now.Dials != want.Dials || now.RulesOff != nil || now.Options != nil || now.Nodes != want.Nodes || p.Side().Run.Setup.Nodes != 5 {
 			t.Errorf("%s: %+v after %+v", name, now, old)
 		}
 		if says := p.notices(); !strings.Contains(says, "seed "+strconv.FormatUint(now.Seed, 10)) {
 			t.Errorf("%s: the notice is %q", name, says)
 		}
-		if got := p.Screen().Time.Seed; !strings.HasSuffix(got, " "+strconv.FormatUint(now.Seed, 10)) {
+		if got := p.Screen().Transport.SeedLabel; !strings.HasSuffix(got, " "+strconv.FormatUint(now.Seed, 10)) {
 			t.Errorf("%s: the seed is shown as %q", name, got)
 		}
 		p.acted(p.Undo)
-		if now := p.Side().Setup(); name != "New run, next time" && (now.Seed != old.Seed || len(now.Off) != 1) {
+		if now := p.Side().Setup(); name != "New run, next time" && (now.Seed != old.Seed || len(now.RulesOff) != 1) {
 			t.Errorf("%s, undone: %+v", name, now)
 		}
 	}
@@ -55,14 +55,14 @@ func TestANewRunIsACleanClusterWithANewSeed(t *testing.T) {
 func TestTheSameSeedAgainIsTheSameRunFromTheBeginning(t *testing.T) {
 	p := open(t, nil)
 	p.acted(func() { p.OpenAddress("s=raft-figure-7") })
-	leader := p.Side().Run.State(1).Nodes[0].Last()
+	leader := p.Side().Run.State(1).Nodes[0].LastIndex()
 	old := p.Side().Run.Setup
-	p.acted(p.SameSeed)
+	p.acted(p.RestartWithSameSeed)
 	now := p.Side().Run.Setup
 	if now.Seed != old.Seed || now.Nodes != old.Nodes || now.Dials != old.Dials || len(now.Disks) != len(old.Disks) || len(now.Disks) == 0 {
 		t.Errorf("it begins with %+v, want %+v", now, old)
 	}
-	if got := p.Side().Run.State(1).Nodes[0].Last(); got != leader {
+	if got := p.Side().Run.State(1).Nodes[0].LastIndex(); got != leader {
 		t.Errorf("N1 has %d entries at first, had %d", got, leader)
 	}
 }
@@ -71,7 +71,7 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 	p := open(t, nil)
 	p.acted(p.NewRun)
 	p.play(4 * second)
-	if p.notices() == "" || !p.Player.Fades() {
+	if p.notices() == "" || !p.Player.HasExpiring() {
 		t.Fatal("the notice of a new run was gone after 4 seconds")
 	}
 	p.Screen().Notices[0].SetHovered(true)
@@ -81,14 +81,14 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 	}
 	p.Screen().Notices[0].SetHovered(false)
 	p.play(12 * second)
-	if says := p.notices(); says != "" || p.Player.Fades() {
+	if says := p.notices(); says != "" || p.Player.HasExpiring() {
 		t.Errorf("there is still %q", says)
 	}
 	if p.TogglePlay(); !p.CanUndo() {
 		t.Error("there is no other way back")
 	}
-	p.OpenPopover(page.PopoverNew)
-	if v := p.Screen().Popover; v.Forms.Seed.Text != "" || v.Forms.Nodes.Text != "5" || !strings.Contains(v.Description, p.Screen().Time.Seed[len("Seed "):]) {
+	p.TogglePopover(page.PopoverNew)
+	if v := p.Screen().Popover; v.Forms.Seed.Text != "" || v.Forms.Nodes.Text != "5" || !strings.Contains(v.Description, p.Screen().Transport.SeedLabel[len("Seed "):]) {
 		t.Errorf("the form has %+v", v)
 	}
 }

@@ -59,8 +59,8 @@ func (e *engine) Stop() { e.to, e.from, e.runner = nil, nil, nil }
 // storage plays the part of the browser's storage.
 type storage map[string]string
 
-func (s storage) Keep(key, value string) { s[key] = value }
-func (s storage) Kept(key string) string { return s[key] }
+func (s storage) Store(key, value string) { s[key] = value }
+func (s storage) Load(key string) string  { return s[key] }
 
 // newVisitor returns a page that was just loaded with a storage. Its workers have not started yet; one of them is for
 // searches.
@@ -83,7 +83,7 @@ func open(t *testing.T, before *visitor) *visitor {
 	t.Helper()
 	kept := storage{}
 	if before != nil {
-		before.Keep()
+		before.StoreRun()
 		kept = before.store
 	}
 	p := load(t, kept)
@@ -222,7 +222,7 @@ func (p *visitor) connect() (*visitor, *outside) {
 func (p *visitor) pressNotice(label string) {
 	p.t.Helper()
 	for _, n := range p.Screen().Notices {
-		if n.Label == label {
+		if n.ButtonLabel == label {
 			p.acted(n.Do)
 			return
 		}

@@ -21,12 +21,12 @@ func TestFindWhatBreaks(t *testing.T) {
 	}
 	fast, _ := p.rule("raft.backtrack-fast")
 	p.acted(func() { p.SwitchRule(fast.ID, true) })
-	if v := p.Screen().Hunt; v.Start+v.Stall+v.Shortest != "" || !strings.Contains(v.Status, "only becomes slower") {
+	if v := p.Screen().Hunt; v.SafetySearchLabel+v.StallSearchLabel+v.ShortestExample != "" || !strings.Contains(v.Status, "only becomes slower") {
 		t.Errorf("there is nothing to find, but the page says %+v", v)
 	}
 	once, _ := p.rule("raft.vote-once")
 	p.acted(func() { p.SwitchRule(once.ID, true) })
-	if v := p.Screen().Hunt; v.Start == "" || v.Stall != "" || v.Running || v.CanOpen {
+	if v := p.Screen().Hunt; v.SafetySearchLabel == "" || v.StallSearchLabel != "" || v.Running || v.CanOpen {
 		t.Fatalf("before the search: %+v", v)
 	}
 	p.Hunter.Start(false)
@@ -35,7 +35,7 @@ func TestFindWhatBreaks(t *testing.T) {
 	if got := p.broken(0); got != "Election Safety" {
 		t.Errorf("the run breaks %q", got)
 	}
-	if n := len(p.Side().Run.Setup.Off); n != 2 {
+	if n := len(p.Side().Run.Setup.RulesOff); n != 2 {
 		t.Errorf("%d rules are off in the run that was found", n)
 	}
 }
@@ -53,10 +53,10 @@ func TestTryEveryOrder(t *testing.T) {
 		if v.ExploreLabel != button {
 			t.Fatalf("the button says %q, want %q", v.ExploreLabel, button)
 		}
-		v.Explore()
+		v.OnExplore()
 		p.engines[2].turn()
-		p.Screen().Hunt.Explore() // Stop
-		p.pump()                  // does not end while orders are tried
+		p.Screen().Hunt.OnExplore() // Stop
+		p.pump()                    // does not end while orders are tried
 		e := p.Explorer.Exploration()
 		if says := p.Screen().Hunt.ExploreStatus; e.States <= seen || !strings.Contains(says, "No promise breaks") {
 			t.Errorf("after %q there are %d states, before it %d: %s", button, e.States, seen, says)
@@ -74,12 +74,12 @@ func TestTryEveryOrder(t *testing.T) {
 	if !strings.Contains(v.ExploreStatus, "after 6 events") || p.engines[2].runner != nil {
 		t.Fatalf("without a rule the page says %q, or the worker keeps its memory", v.ExploreStatus)
 	}
-	v.Explore()
+	v.OnExplore()
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 	if got := p.broken(0); got != "Election Safety" {
 		t.Errorf("the run breaks %q", got)
 	}
-	p.GoOn()
+	p.PressCardNext()
 	p.play(consensus.Second / 10) // on the way to the next step
 	if p.acted(p.Lesson().Leave); p.Lesson() != nil || p.Side().Run.Setup.Nodes != 5 {
 		t.Error("the story does not lead back to the run before")
@@ -100,12 +100,12 @@ func TestFindWhatGetsStuck(t *testing.T) {
 		p.until("a run", func() bool { return p.Player.Phase == player.Running })
 		r, _ := p.rule(rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
-		if v := p.Screen().Hunt; v.Start != "" || v.Stall == "" {
+		if v := p.Screen().Hunt; v.SafetySearchLabel != "" || v.StallSearchLabel == "" {
 			t.Errorf("%s: the page offers %+v", rule, v)
 		}
 		other, _ := p.rule(also)
 		p.acted(func() { p.SwitchRule(other.ID, true) })
-		if v := p.Screen().Hunt; v.Start == "" || v.Stall == "" || v.Shortest == "" {
+		if v := p.Screen().Hunt; v.SafetySearchLabel == "" || v.StallSearchLabel == "" || v.ShortestExample == "" {
 			t.Errorf("%s and %s: the page offers %+v", rule, also, v)
 		}
 		p.acted(func() { p.Hunter.Start(true) })
@@ -114,7 +114,7 @@ func TestFindWhatGetsStuck(t *testing.T) {
 		if !strings.Contains(said, why) || !strings.Contains(said, "This is a warning") || !strings.Contains(said, r.Name) || strings.Count(said, "\n") > 60 {
 			t.Errorf("%s: the story is\n%s", rule, said)
 		}
-		p.acted(p.GoOn)
+		p.acted(p.PressCardNext)
 		if p.Lesson() != nil {
 			t.Errorf("%s: the story does not lead back", rule)
 		}
@@ -197,7 +197,7 @@ func TestASearchLosesWorkers(t *testing.T) {
 func TestFindWhatAWipeBreaks(t *testing.T) {
 	p := pausedAt(t, ledByN1+"at 100ms wipe n2\n", 200*ms)
 	p.ShowTab(page.TabRules)
-	if v := p.Screen().Hunt; v.Start == "" || !strings.Contains(v.Status, "wiped disks") {
+	if v := p.Screen().Hunt; v.SafetySearchLabel == "" || !strings.Contains(v.Status, "wiped disks") {
 		t.Fatalf("before the search: %+v", v)
 	}
 	p.acted(func() { p.Hunter.Start(false) })

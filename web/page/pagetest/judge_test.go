@@ -14,7 +14,7 @@ func TestJudgeTellsAFaultAndOpensItsRun(t *testing.T) {
 	toggle()
 	toggle()
 	p.acted(func() {})
-	expect(t, "the button after a stop", p.Screen().Judging.Start, "Go on")
+	expect(t, "the button after a stop", p.Screen().Judging.ButtonLabel, "Go on")
 	toggle()
 	p.until("the report", func() bool { return !p.Judge.Running })
 	c := p.Screen().Judging
@@ -24,7 +24,7 @@ func TestJudgeTellsAFaultAndOpensItsRun(t *testing.T) {
 	contains(t, "the mistake", fault.Summary[0], "less up to date")
 
 	p.acted(func() { p.OpenFault(fault.Fault, fault.At) })
-	if broken, ok := p.Side().Run.Broken(); !ok || broken.T < fault.At || p.Player.T() != fault.At || p.Player.Playing {
+	if broken, ok := p.Side().Run.FirstBreach(); !ok || broken.T < fault.At || p.Player.T() != fault.At || p.Player.Playing {
 		t.Errorf("the page shows %s instead of %s, and the promise breaks at %+v", p.Player.T(), fault.At, broken)
 	}
 	expect(t, "the faults beside the run", len(p.Screen().Judging.Faults), 1)

@@ -15,7 +15,7 @@ import (
 func TestAStoryKeepsTheOwnRun(t *testing.T) {
 	own := func(t *testing.T, p *visitor) {
 		t.Helper()
-		if n := p.Side().Run.Setup.Nodes; p.Lesson() != nil || n != 5 || p.broken(0) != "" || !p.Side().State().Off.Has(p.current()) {
+		if n := p.Side().Run.Setup.Nodes; p.Lesson() != nil || n != 5 || p.broken(0) != "" || !p.Side().State().RulesOff.Has(p.current()) {
 			t.Errorf("a run of %d nodes is open that breaks %q, not the own one", n, p.broken(0))
 		}
 	}
@@ -33,7 +33,7 @@ func TestAStoryKeepsTheOwnRun(t *testing.T) {
 		p.until("the story", told)
 		p.story()
 		p.until("what decided the run", func() bool { return p.Screen().Card.DecisiveMomentText != "" })
-		p.Keep()
+		p.StoreRun()
 
 		again := newVisitor(t, p.store)
 		again.SetOutside(&outside{})
@@ -61,7 +61,7 @@ func TestTheRunBeforeThisOneIsKept(t *testing.T) {
 	left := p.Side().Script
 	p.acted(func() { p.OpenExample(p.Hunter.ShortestExample()) })
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
-	p.acted(p.Lesson().Explore)
+	p.acted(p.Lesson().OpenPlayground)
 	p.acted(func() { p.CrashOrRestart(1) })
 	p = open(t, p)
 	if n := p.Side().Run.Setup.Nodes; n != 3 {
@@ -141,7 +141,7 @@ func TestBranches(t *testing.T) {
 	}{{0, "N1", "N1 crashes"}, {2, "N2N4", "N5 restarts"}, {1, "N2N3", "N3 crashes"}, {0, "N1", "N1 crashes"}} {
 		p.acted(func() { p.OpenBranch(c.branch) })
 		all := p.Branches()
-		if down() != c.down || len(all) != 3 || !all[c.branch].Shown || !strings.Contains(all[c.branch].LastAct, c.last) {
+		if down() != c.down || len(all) != 3 || !all[c.branch].IsShown || !strings.Contains(all[c.branch].LastAction, c.last) {
 			t.Fatalf("in branch %d %q is down, want %q; the branches are %v", c.branch+1, down(), c.down, all)
 		}
 	}
@@ -161,9 +161,9 @@ func TestRequestsWait(t *testing.T) {
 	p := open(t, nil)
 	p.until("a leader", p.leads)
 	for range 12 {
-		p.acted(func() { p.Request(0) })
+		p.acted(func() { p.SendWrite(0) })
 	}
-	if got := p.Screen().Acts.Waiting; got != "11 waiting" {
+	if got := p.Screen().Acts.RequestBadge; got != "11 waiting" {
 		t.Errorf("the button says %q", got)
 	}
 	p.Pause()
@@ -174,8 +174,8 @@ func TestRequestsWait(t *testing.T) {
 	p.SetSpeed(view.SpeedDefault + 4)
 	p.GoLive()
 	p.until("all requests", func() bool { return p.Side().RequestCount() == 12 })
-	if p.Screen().Acts.Waiting != "" || p.HasBranches() {
-		t.Errorf("the button says %q, and the branches are %v", p.Screen().Acts.Waiting, p.Branches())
+	if p.Screen().Acts.RequestBadge != "" || p.HasBranches() {
+		t.Errorf("the button says %q, and the branches are %v", p.Screen().Acts.RequestBadge, p.Branches())
 	}
 }
 
@@ -186,15 +186,15 @@ func TestQuietTime(t *testing.T) {
 		p.OpenText("nodes 3\noption election-timeout-min 60s\noption election-timeout-max 60s\noption heartbeat 50s\nat 10ms timeout n1\n")
 	})
 	p.GoLive()
-	if p.until("a leader", p.leads); p.Player.Skipping() {
+	if p.until("a leader", p.leads); p.Player.IsSkipping() {
 		t.Error("the page says that it skips the election")
 	}
-	p.until("skipping", p.Player.Skipping)
+	p.until("skipping", p.Player.IsSkipping)
 	story := p.Player.T()
 	p.until("the next heartbeat", func() bool { return len(p.Side().State().Messages) > 0 })
 	now := p.Player.T()
 	scale := view.NewScale(now, &p.Side().Run)
-	if now < 50*consensus.Second || p.Player.Skipping() || scale.Place(story) < scale.Place(now)/2 {
+	if now < 50*consensus.Second || p.Player.IsSkipping() || scale.Place(story) < scale.Place(now)/2 {
 		t.Errorf("at %v the story until %v has %v of %v", now, story, scale.Place(story), scale.Place(now))
 	}
 	for _, at := range []consensus.Time{story / 2, 30 * consensus.Second, now} {
@@ -208,7 +208,7 @@ func TestARequestThatWaitsOnlyForTheWorkerNeedsNoNotice(t *testing.T) {
 	p := open(t, nil)
 	p.Pause()
 	p.CrashOrRestart(1) // which the worker has not confirmed yet
-	if p.Request(0); p.RequestsWaiting() != 1 || strings.Contains(p.notices(), "All clients wait") {
+	if p.SendWrite(0); p.RequestsWaiting() != 1 || strings.Contains(p.notices(), "All clients wait") {
 		t.Errorf("%d requests wait, and the page says %q", p.RequestsWaiting(), p.notices())
 	}
 }
@@ -220,8 +220,8 @@ func TestWaitingRequestsStayBehind(t *testing.T) {
 	p.Pause()
 	led := p.Player.T()
 	p.acted(func() { p.Step(4) })
-	p.acted(func() { p.Request(0) })
-	p.acted(func() { p.Request(0) })
+	p.acted(func() { p.SendWrite(0) })
+	p.acted(func() { p.SendWrite(0) })
 	p.JumpTo(led)
 	if p.RequestsWaiting() != 1 {
 		t.Fatalf("%d requests wait", p.RequestsWaiting())

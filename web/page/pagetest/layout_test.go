@@ -34,7 +34,7 @@ func TestFoldsAndTheTabAreKept(t *testing.T) {
 	for _, c := range [][2]string{{"logs", "drawer logs"}, {"drawer", "logs"}, {"logs", "none"}, {"room", "room"}, {"diagram", "diagram room"}, {"panels", "panels diagram room"}} {
 		p.ToggleFold(c[0])
 		expect(t, "the folds", p.store["fold"], c[1])
-		expect(t, "the folds that are read", page.ReadFolds(c[1]), p.Fold)
+		expect(t, "the folds that are read", page.ParseFolds(c[1]), p.Fold)
 	}
 	p.ShowTab(page.TabRules)
 	expect(t, "the panels are folded behind a tab that was chosen", p.Fold.Panels, false)
@@ -52,9 +52,9 @@ func TestWhichPanelIsShown(t *testing.T) {
 	} {
 		p := newVisitor(t, storage{})
 		p.Tab, p.Fold.Logs = c.chosen, true
-		expect(t, "on a wide screen", fmt.Sprint(p.Panel(), p.IsVisible(page.TabLogs), p.IsVisible(page.TabDiagram)), fmt.Sprint(c.wide, false, true))
+		expect(t, "on a wide screen", fmt.Sprint(p.VisibleTab(), p.IsPanelVisible(page.TabLogs), p.IsPanelVisible(page.TabDiagram)), fmt.Sprint(c.wide, false, true))
 		p.Narrow = true
-		expect(t, "on a narrow screen", fmt.Sprint(p.Panel(), p.IsVisible(page.TabLogs), p.IsVisible(page.TabDiagram)), fmt.Sprint(c.narrow, c.chosen == page.TabLogs, false))
+		expect(t, "on a narrow screen", fmt.Sprint(p.VisibleTab(), p.IsPanelVisible(page.TabLogs), p.IsPanelVisible(page.TabDiagram)), fmt.Sprint(c.narrow, c.chosen == page.TabLogs, false))
 	}
 }
 
@@ -69,9 +69,9 @@ func TestAnAddressChoosesTheParts(t *testing.T) {
 	} {
 		p := loadAt(t, leaderCrash+"&view="+c.view, storage{})
 		expect(t, "the folds of "+c.view, p.Fold.String(), c.folds)
-		expect(t, "the panel of "+c.view, p.Panel(), c.tab)
+		expect(t, "the panel of "+c.view, p.VisibleTab(), c.tab)
 	}
-	expect(t, "the order of parts", fmt.Sprint((&page.Figure{Look: snippet.Look{View: "feed,log,ring"}}).Views()), "[ring feed]")
+	expect(t, "the order of parts", fmt.Sprint((&page.Figure{Look: snippet.Look{View: "feed,log,ring"}}).Parts()), "[ring feed]")
 }
 
 func TestASecondClickClosesWhatTheFirstOpened(t *testing.T) {
@@ -80,17 +80,17 @@ func TestASecondClickClosesWhatTheFirstOpened(t *testing.T) {
 		click int
 		want  string
 	}{{1, "1 1 1"}, {2, "2 2 2"}, {2, "0  0"}} {
-		p.Rules.Toggle(consensus.RuleID(c.click))
-		p.Explain(fmt.Sprint(c.click))
-		p.OpenPopover(page.PopoverKind(c.click))
-		expect(t, "the rule, the metric and the panel", fmt.Sprintf("%d %s %d", p.Rules.Open, p.Explained, p.Popover.Kind), c.want)
+		p.Rules.ToggleText(consensus.RuleID(c.click))
+		p.ToggleExplanation(fmt.Sprint(c.click))
+		p.TogglePopover(page.PopoverKind(c.click))
+		expect(t, "the rule, the metric and the panel", fmt.Sprintf("%d %s %d", p.Rules.OpenRule, p.ExplainedKey, p.Popover.Kind), c.want)
 	}
 }
 
 func TestTheFeedTurnsWithinItsPages(t *testing.T) {
 	p := newVisitor(t, storage{})
 	for _, c := range [][2]int{{2, 2}, {-3, 0}, {25, 24}, {-1, 23}} {
-		p.TurnFeed(c[0])
+		p.TurnFeedPage(c[0])
 		expect(t, "the page of the feed", p.FeedPagesBack, c[1])
 	}
 	p.ShowRoutineEvents(true)
@@ -101,7 +101,7 @@ func TestTheDiagramFollowsOnlyACursorInItsWindow(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	for left, follows := range map[consensus.Time]bool{79 * ms: false, 80 * ms: true, 100 * ms: true, 101 * ms: false} {
 		p.ShowWindow(left, 20*ms)
-		expect(t, fmt.Sprint("the window from ", left, " follows"), p.Player.Follow, follows)
+		expect(t, fmt.Sprint("the window from ", left, " follows"), p.Player.FollowsCursor, follows)
 	}
 }
 
@@ -113,8 +113,8 @@ func TestTheAlarmFadesUnlessItIsHeld(t *testing.T) {
 		shown bool
 	}{
 		{"the violation", func() {}, true},
-		{"a long time under the pointer", func() { p.HoldAlarm(p.Side(), true); p.wait(2 * player.NoticeLong) }, true},
-		{"a short time", func() { p.HoldAlarm(p.Side(), false); p.wait(player.NoticeLong - second) }, true},
+		{"a long time under the pointer", func() { p.SetAlarmHovered(p.Side(), true); p.wait(2 * player.NoticeLifetimeLong) }, true},
+		{"a short time", func() { p.SetAlarmHovered(p.Side(), false); p.wait(player.NoticeLifetimeLong - second) }, true},
 		{"a long time", func() { p.wait(2 * second) }, false},
 		{"a look at the past", func() { p.JumpTo(0) }, false},
 		{"the return to the violation", func() { p.JumpTo(100 * ms) }, true},
@@ -131,7 +131,7 @@ func TestALongFrameDoesNotMakeTheRunJump(t *testing.T) {
 	p.SetHurry(false)
 	p.TogglePlay()
 	p.Tick(60 * second)
-	expect(t, "the moment", p.Player.T(), p.Player.Speed.Virtual(second/10))
+	expect(t, "the moment", p.Player.T(), p.Player.Speed.VirtualDuration(second/10))
 }
 
 func TestTheDiagramKeepsItsZoomAndFollowsTheRun(t *testing.T) {

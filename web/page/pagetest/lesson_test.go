@@ -33,13 +33,13 @@ func learn(t *testing.T, address string, kept storage) (*visitor, *outside) {
 // goOn presses Continue and waits until the run has arrived.
 func (p *visitor) goOn() {
 	p.t.Helper()
-	step := p.Lesson().Current
+	step := p.Lesson().StepIndex
 	p.acted(p.Lesson().Advance)
 	waited := 0
-	for p.Lesson().Current == step || p.Player.Phase != player.Running {
+	for p.Lesson().StepIndex == step || p.Player.Phase != player.Running {
 		p.play(second / 10)
 		if waited++; waited > 61 {
-			p.t.Fatalf("the next step is not there after 6 seconds: step %d, phase %d", p.Lesson().Current, p.Player.Phase)
+			p.t.Fatalf("the next step is not there after 6 seconds: step %d, phase %d", p.Lesson().StepIndex, p.Player.Phase)
 		}
 	}
 }
@@ -54,7 +54,7 @@ func (p *visitor) says(want string) {
 		}
 	}
 	for _, a := range c.Answers {
-		all += " " + a.State + ": " + a.Text + " " + said(a.Why)
+		all += " " + a.State + ": " + a.Text + " " + said(a.Explanation)
 	}
 	if !strings.Contains(all, want) {
 		p.t.Errorf("the card does not say %q, but %q", want, all)
@@ -73,28 +73,28 @@ func TestALessonFromBeginningToEnd(t *testing.T) {
 
 	// A wrong answer is explained, and the right one is marked.
 	p.Answer("n1")
-	p.until("an answer", func() bool { return p.Lesson().Revealed })
+	p.until("an answer", func() bool { return p.Lesson().AnswerRevealed })
 	p.says("right: N4")
 	p.says("wrong: N1 The order of the names has no meaning")
 
 	p.goOn()
 	p.says("You are N2. N4 asks for your vote in term 2.")
 	p.Answer("yes")
-	p.until("an answer", func() bool { return p.Lesson().Revealed })
+	p.until("an answer", func() bool { return p.Lesson().AnswerRevealed })
 	p.says("right: Yes")
 	p.goOn()
 	p.says("N4 is the new leader")
 
 	// Back leads to the question, with its answer.
-	p.acted(p.Lesson().Retreat)
+	p.acted(p.Lesson().StepBack)
 	p.says("right: Yes")
 	if o.address != "learn/leader-crash/4" {
 		t.Errorf("the address is %q", o.address)
 	}
-	for p.Lesson().Current < 7 {
+	for p.Lesson().StepIndex < 7 {
 		if p.Lesson().AwaitsAnswer() { // the run answers first
 			p.acted(p.Lesson().Advance)
-			p.until("the answer", func() bool { return p.Lesson().Revealed })
+			p.until("the answer", func() bool { return p.Lesson().AnswerRevealed })
 			p.says("right: A follower A node always starts as a follower")
 		}
 		p.goOn()
@@ -103,17 +103,17 @@ func TestALessonFromBeginningToEnd(t *testing.T) {
 	// The task: any way to the goal counts.
 	p.says("Your turn")
 	p.play(second)
-	if p.Lesson().Revealed {
+	if p.Lesson().AnswerRevealed {
 		t.Error("the task is solved at the beginning")
 	}
 	for range 3 {
 		p.acted(func() { p.CrashOrRestart(p.Side().ShownNode()) })
 		p.play(second / 10)
 	}
-	p.until("a solution", func() bool { return p.Lesson().Revealed })
+	p.until("a solution", func() bool { return p.Lesson().AnswerRevealed })
 	p.says("Two of five nodes are not a majority")
-	if p.Lesson().Actions != 3 {
-		t.Errorf("the task needed %d actions", p.Lesson().Actions)
+	if p.Lesson().ActionsUsed != 3 {
+		t.Errorf("the task needed %d actions", p.Lesson().ActionsUsed)
 	}
 	p.goOn()
 	p.play(second / 10)
@@ -126,7 +126,7 @@ func TestALessonFromBeginningToEnd(t *testing.T) {
 	if v := p.Screen().Card; v.NextLabel != "Next: The duel" {
 		t.Errorf("after the lesson comes %q", v.NextLabel)
 	}
-	p.acted(p.GoOn)
+	p.acted(p.PressCardNext)
 	if p.Player.Phase != player.Running || p.Side().Run.Protocol.Name != "synod" || o.address != "learn/paxos-duel/1" {
 		t.Errorf("the next lesson: phase %d, address %q", p.Player.Phase, o.address)
 	}
@@ -153,8 +153,8 @@ func TestTheEndOfALessonHasAnAddress(t *testing.T) {
 func TestThePlaygroundCanBeOpenedFromALesson(t *testing.T) {
 	p, o := learn(t, "learn/leader-crash/3", storage{})
 	at := p.Player.T()
-	p.acted(p.Lesson().Explore)
-	if v := p.Screen(); p.Lesson() != nil || v.Mode != "" || v.Top.Explore != "Back to the lesson" || o.address != "" || p.Player.T() != at {
+	p.acted(p.Lesson().OpenPlayground)
+	if v := p.Screen(); p.Lesson() != nil || v.Mode != "" || v.Top.LessonSwitchLabel != "Back to the lesson" || o.address != "" || p.Player.T() != at {
 		t.Errorf("the playground is %q at %v, address %q", v.Mode, p.Player.T(), o.address)
 	}
 	p.acted(func() { p.CrashOrRestart(1) })
@@ -167,7 +167,7 @@ func TestThePlaygroundCanBeOpenedFromALesson(t *testing.T) {
 
 func TestKeysInALesson(t *testing.T) {
 	p, _ := learn(t, "learn/leader-crash/2", storage{})
-	press := func(name string) { p.acted(func() { p.Press(page.Key{Name: name}) }) }
+	press := func(name string) { p.acted(func() { p.PressKey(page.Key{Name: name}) }) }
 	press("c") // crashes a node in the playground
 	if p.Side().Node(3).Up != true {
 		t.Error("a key has changed the run of a lesson")
@@ -195,18 +195,18 @@ func TestQuizOnTheRunningCluster(t *testing.T) {
 	for n := 1; n <= 4; n++ {
 		p.until("a pause", func() bool { return !p.Player.Playing }) // no time passes after that
 		q := p.Quiz().Request
-		if st := p.Side().State(); p.Player.Playing || st.Flight(q.Message) == nil {
+		if st := p.Side().State(); p.Player.Playing || st.Flight(q.MessageID) == nil {
 			t.Fatalf("question %d: the request is not about to arrive", n)
 		}
 		p.says("You are " + q.Node.String())
-		p.Answer(q.Right())
+		p.Answer(q.RightKey())
 		p.until("the answer", func() bool { return !p.Player.Playing })
-		if q := p.Quiz(); q.Right != n || q.All != n || said(p.Screen().Card.Answers[0].Why)+said(p.Screen().Card.Answers[1].Why) == "" {
+		if q := p.Quiz(); q.RightAnswers != n || q.TotalAnswers != n || said(p.Screen().Card.Answers[0].Explanation)+said(p.Screen().Card.Answers[1].Explanation) == "" {
 			t.Errorf("question %d: %+v", n, q)
 		}
-		p.GoOn()
+		p.PressCardNext()
 	}
-	p.GoBack()
+	p.PressCardBack()
 	if p.Quiz() != nil || p.Screen().Card.Open {
 		t.Error("the quiz does not end")
 	}
@@ -216,7 +216,7 @@ func TestQuizOnTheRunningCluster(t *testing.T) {
 func TestAQuestionComparesTheTwoNodes(t *testing.T) {
 	p := open(t, nil)
 	p.ToggleQuiz()
-	p.until("a question", func() bool { return p.Quiz().Asking })
+	p.until("a question", func() bool { return p.Quiz().IsAsking })
 	q := p.Quiz().Request
 	peer := q.Peer.String()
 	want := [][3]string{{"Node", "You", peer}, {"Term", "0", "1"}, {"Vote in term 1", "nobody", peer}, {"Last entry", "empty", "empty"}}
@@ -226,8 +226,8 @@ func TestAQuestionComparesTheTwoNodes(t *testing.T) {
 	for range 4 { // one request for each of the other nodes
 		p.Answer("yes")
 		p.until("the answer", func() bool { return p.Quiz().Revealed })
-		p.GoOn()
-		p.until("a question", func() bool { return p.Quiz().Asking })
+		p.PressCardNext()
+		p.until("a question", func() bool { return p.Quiz().IsAsking })
 	}
 	want = [][3]string{{"Node", "You", peer}, {"Term", "1", "1"}, {"Last entry", "empty", "1, term 1"}}
 	if facts := p.Screen().Card.Table; !slices.Equal(facts, want) {
@@ -258,9 +258,9 @@ func TestIsolatedNodesStayApart(t *testing.T) {
 	p.acted(func() { p.Isolate(1) })
 	p.until("a second leader", func() bool { return p.Side().Leader() > 1 })
 	p.acted(func() { p.Isolate(p.Side().Leader()) })
-	p.until("a third leader", func() bool { return p.Lesson().Revealed })
-	if p.Lesson().Actions != 2 {
-		t.Errorf("three leaders needed %d actions", p.Lesson().Actions)
+	p.until("a third leader", func() bool { return p.Lesson().AnswerRevealed })
+	if p.Lesson().ActionsUsed != 2 {
+		t.Errorf("three leaders needed %d actions", p.Lesson().ActionsUsed)
 	}
 }
 
@@ -272,12 +272,12 @@ func TestAMessageNamesItsCommand(t *testing.T) {
 		for _, f := range p.Side().State().Messages {
 			if f.To.IsClient() && f.ID != p.Side().Selected.Message {
 				p.acted(func() { p.Choose(view.Pick{Message: f.ID, T: -1}, 0, 0) })
-				return slices.Contains(p.Screen().Popover.Waits, payment)
+				return slices.Contains(p.Screen().Popover.WaitsFor, payment)
 			}
 		}
 		return false
 	})
-	p.acted(func() { p.Drop(p.Side().Selected.Message) })
+	p.acted(func() { p.DropMessage(p.Side().Selected.Message) })
 	p.until("a wrong balance", func() bool { return len(p.Screen().Card.ResultText) > 0 })
 }
 
@@ -295,7 +295,7 @@ func TestASolutionOpensWithItsVerdict(t *testing.T) {
 	p.acted(func() { p.Isolate(1) })
 	p.until("a second leader", func() bool { return p.Side().Leader() > 1 })
 	p.acted(p.Heal)
-	p.until("a solution", func() bool { return p.Lesson().Revealed })
+	p.until("a solution", func() bool { return p.Lesson().AnswerRevealed })
 	p.says("The old leader has not heard")
 	if v := p.Screen().Card; v.Verdict != "Solved with 2 actions. We know no shorter solution." {
 		t.Errorf("the verdict is %q", v.Verdict)
@@ -307,24 +307,24 @@ func TestASolutionOpensWithItsVerdict(t *testing.T) {
 	}
 
 	other, o := learn(t, link, storage{})
-	if v := other.Screen().Card; !other.Lesson().Revealed || other.Player.Playing || !strings.HasPrefix(v.Verdict, "Solved with 2 actions.") || o.address != link {
+	if v := other.Screen().Card; !other.Lesson().AnswerRevealed || other.Player.Playing || !strings.HasPrefix(v.Verdict, "Solved with 2 actions.") || o.address != link {
 		t.Errorf("the solution opens with the verdict %q, playing: %t, at %q", v.Verdict, other.Player.Playing, o.address)
 	}
 	other.acted(other.Lesson().Solve)
-	if other.Lesson().Revealed {
+	if other.Lesson().AnswerRevealed {
 		t.Error("the solution is not played from the beginning")
 	}
-	other.until("the solution", func() bool { return other.Lesson().Revealed })
+	other.until("the solution", func() bool { return other.Lesson().AnswerRevealed })
 	other.acted(other.Lesson().RestartTask)
-	if l := other.Lesson(); l.Revealed || l.Actions != 0 || strings.Contains(o.address, "#") {
-		t.Errorf("begun again, the task is solved: %t, with %d actions, at %q", l.Revealed, l.Actions, o.address)
+	if l := other.Lesson(); l.AnswerRevealed || l.ActionsUsed != 0 || strings.Contains(o.address, "#") {
+		t.Errorf("begun again, the task is solved: %t, with %d actions, at %q", l.AnswerRevealed, l.ActionsUsed, o.address)
 	}
 
 	// A link that somebody has changed.
 	for _, wrong := range []string{"#for_90ms;at_80ms_crash_n2", "#for_1s;at_80ms_dance", "#%4", "#for_9999s"} {
 		other, _ = learn(t, "learn/two-at-once/1"+wrong, storage{})
 		other.play(second)
-		if other.Lesson().Revealed || other.notices() == "" {
+		if other.Lesson().AnswerRevealed || other.notices() == "" {
 			t.Errorf("%s: the task is solved, or nothing is said about it", wrong)
 		}
 	}
@@ -346,12 +346,12 @@ func TestSolutionsArePlayed(t *testing.T) {
 				}
 				p, _ := learn(t, "learn/"+name+"/"+strconv.Itoa(i+1), storage{})
 				p.acted(p.Lesson().Solve)
-				if p.Lesson().Revealed {
+				if p.Lesson().AnswerRevealed {
 					t.Error("the solution is not shown")
 				}
 				p.play(lesson.WaitMax + second/10)
-				if v := p.Screen().Card; !p.Lesson().Revealed || strings.HasPrefix(all[name]["lesson.txt"], "challenge") && !strings.Contains(v.Verdict, "We know no shorter solution") {
-					t.Errorf("step %d is solved: %t, with the verdict %q", i+1, p.Lesson().Revealed, v.Verdict)
+				if v := p.Screen().Card; !p.Lesson().AnswerRevealed || strings.HasPrefix(all[name]["lesson.txt"], "challenge") && !strings.Contains(v.Verdict, "We know no shorter solution") {
+					t.Errorf("step %d is solved: %t, with the verdict %q", i+1, p.Lesson().AnswerRevealed, v.Verdict)
 				}
 			}
 		})
@@ -363,7 +363,7 @@ func TestNobodyWaitsLongForAnElection(t *testing.T) {
 	p, _ := learn(t, "learn/two-leaders/6", storage{})
 	p.acted(func() { p.Isolate(3) })
 	p.play(lesson.WaitMax)
-	if !p.Lesson().Revealed {
+	if !p.Lesson().AnswerRevealed {
 		t.Errorf("no second leader after 6 seconds: %q", p.Screen().Top.Headline)
 	}
 }
@@ -390,12 +390,12 @@ func TestImpatientReaders(t *testing.T) {
 			case 2:
 				p.RestoreHistoryEntry("learn/"+names[random.Below(4)]+step, "", 0, 0)
 			case 3:
-				p.Press(page.Key{Name: "PageDown"})
+				p.PressKey(page.Key{Name: "PageDown"})
 			case 4:
-				p.Press(page.Key{Name: "PageUp"})
+				p.PressKey(page.Key{Name: "PageUp"})
 			case 5:
 				if l := p.Lesson(); l != nil {
-					l.Explore()
+					l.OpenPlayground()
 				}
 			case 6:
 				p.Undo()
@@ -430,18 +430,18 @@ func TestHintsEndAndBeginAgain(t *testing.T) {
 	for range 9 {
 		l.ShowHint()
 	}
-	expect(t, "the open hints", l.Hints, len(l.Plan.Steps[l.Current].Text.Hints))
+	expect(t, "the open hints", l.HintsShown, len(l.Plan.Steps[l.StepIndex].Text.Hints))
 	p.acted(l.RestartTask)
-	expect(t, "the open hints of a new try", l.Hints, 0)
+	expect(t, "the open hints of a new try", l.HintsShown, 0)
 }
 
 func TestUndoInATaskTakesBackTheAction(t *testing.T) {
 	p, _ := learn(t, "learn/leader-crash/8", storage{})
 	expect(t, "Undo at the beginning", p.CanUndo(), false)
 	p.keys("1 c 2 c")
-	expect(t, "the actions", p.Lesson().Actions, 2)
+	expect(t, "the actions", p.Lesson().ActionsUsed, 2)
 	p.keys("z")
-	expect(t, "the actions after Undo", p.Lesson().Actions, 1)
+	expect(t, "the actions after Undo", p.Lesson().ActionsUsed, 1)
 }
 
 func TestALessonGivesTheFoldsBack(t *testing.T) {
@@ -451,16 +451,16 @@ func TestALessonGivesTheFoldsBack(t *testing.T) {
 	before := p.Fold
 	p.acted(func() { p.EnterLesson("learn/leader-crash/3") })
 	p.acted(func() { p.EnterLesson("learn/leader-election/1") })
-	p.acted(p.Lesson().Explore)
+	p.acted(p.Lesson().OpenPlayground)
 	expect(t, "the folds", p.Fold, before)
 }
 
 func TestGoingBackOnTheWayStaysAtTheStep(t *testing.T) {
 	p, out := learn(t, "learn/leader-crash/2", storage{})
 	at := p.Player.T()
-	p.GoOn()
+	p.PressCardNext()
 	p.play(second / 10)
-	p.acted(p.GoBack)
+	p.acted(p.PressCardBack)
 	expect(t, "the moment", p.Player.T(), at)
 	p.keys("s")
 	_, link := p.Share.Items()
@@ -473,7 +473,7 @@ func TestAQuizEndsWithItsMode(t *testing.T) {
 	p.acted(p.ToggleCompare)
 	p.ToggleQuiz()
 	expect(t, "the quiz of a comparison", p.Quiz(), nil)
-	expect(t, "the stop for its question", p.Player.Stops.Activity, 0)
+	expect(t, "the stop for its question", p.Player.Stops.ActivityEnd, 0)
 }
 
 func TestOpeningAnotherRunEndsALesson(t *testing.T) {
@@ -495,7 +495,7 @@ func TestOpeningAnotherRunEndsALesson(t *testing.T) {
 func TestAStepLooksTheSameHoweverItIsReached(t *testing.T) {
 	look := func(p *visitor, out *outside) string {
 		l, c := p.Lesson(), p.Screen().Card
-		return fmt.Sprint(out.address, " at ", p.Side().Cursor, p.Player.Playing, p.Fold, l.HasTask(), l.IsPlain(), c.Title, c.Paragraphs, c.Question, p.Side().Script)
+		return fmt.Sprint(out.address, " at ", p.Side().Cursor, p.Player.Playing, p.Fold, l.HasTask(), l.HasPlainLabels(), c.Title, c.Paragraphs, c.Question, p.Side().Script)
 	}
 	for _, name := range []string{"two-copies", "three-of-five"} { // both have several runs
 		walker, walkerOut := learn(t, "learn/"+name+"/1", storage{})
@@ -508,13 +508,13 @@ func TestAStepLooksTheSameHoweverItIsReached(t *testing.T) {
 			jumper.acted(func() { jumper.Lesson().GoTo(len(l.Plan.Steps) - 1 - step) })
 			jumper.acted(func() { jumper.EnterLesson(address) })
 			expect(t, "after a jump", look(jumper, jumperOut), want)
-			for presses := 0; l.Current == step; presses++ {
+			for presses := 0; l.StepIndex == step; presses++ {
 				if walker.acted(l.Advance); presses > 4 {
 					t.Fatalf("%s has no way on", address)
 				}
 			}
 		}
-		expect(t, "the task at the end", l.HasTask() || l.Playing || l.Revealed, false)
+		expect(t, "the task at the end", l.HasTask() || l.Playing || l.AnswerRevealed, false)
 	}
 }
 
@@ -525,21 +525,21 @@ func TestWhatAScreenReaderHearsOfALesson(t *testing.T) {
 		do   func()
 		want string
 	}{
-		{p.GoOn, "N3 has crashed. Nobody tells the others. They only hear no more heartbeats, and their timers run down. Which node will start an election?"},
+		{p.PressCardNext, "N3 has crashed. Nobody tells the others. They only hear no more heartbeats, and their timers run down. Which node will start an election?"},
 		{func() { p.Answer("n1") }, "The answer is: N4. The order of the names has no meaning."},
-		{p.GoOn, "A vote for the new term."},
+		{p.PressCardNext, "A vote for the new term."},
 		{func() { p.Answer("yes") }, "Right. "},
 		{func() { p.Lesson().GoTo(0) }, "N3 is the leader. The other nodes are its followers."},
-		{func() { p.Lesson().GoTo(6); p.GoOn() }, "The answer is: A follower. A node always starts as a follower. N4 has sent"},
+		{func() { p.Lesson().GoTo(6); p.PressCardNext() }, "The answer is: A follower. A node always starts as a follower. N4 has sent"},
 	} {
 		p.acted(c.do)
-		contains(t, "the words", p.Player.Spoken, c.want)
+		contains(t, "the words", p.Player.Announcement, c.want)
 		expect(t, "the run moves although motion is reduced", p.Lesson().IsMoving(), false)
 	}
 	p.Lesson().GoTo(0)
-	expect(t, "a step back begins with its title", strings.HasPrefix(p.Player.Spoken, "N3 is the leader."), true)
-	p.GoOn()
-	expect(t, "a step on begins with what has happened", strings.Index(p.Player.Spoken, "A value is safe.") > 0, true)
+	expect(t, "a step back begins with its title", strings.HasPrefix(p.Player.Announcement, "N3 is the leader."), true)
+	p.PressCardNext()
+	expect(t, "a step on begins with what has happened", strings.Index(p.Player.Announcement, "A value is safe.") > 0, true)
 }
 
 func TestAnAnsweredQuestionShowsTheMomentOfItsAnswer(t *testing.T) {
@@ -547,14 +547,14 @@ func TestAnAnsweredQuestionShowsTheMomentOfItsAnswer(t *testing.T) {
 		p, _ := learn(t, fmt.Sprint("learn/leader-crash/", step+1), storage{})
 		l := p.Lesson()
 		place := *l.Place()
-		expect(t, "the moment of the question", p.Player.T(), place.At)
+		expect(t, "the moment of the question", p.Player.T(), place.Start)
 		expect(t, "it waits for an answer", l.AwaitsAnswer(), true)
 		p.keys("ArrowRight ArrowRight") // show the answer, and skip the way there
-		expect(t, "the moment of the answer", p.Player.T(), place.Until)
+		expect(t, "the moment of the answer", p.Player.T(), place.End)
 		p.keys("ArrowLeft")
-		expect(t, "the step before is answered too", l.Revealed, false)
+		expect(t, "the step before is answered too", l.AnswerRevealed, false)
 		l.GoTo(step)
-		expect(t, "the moment on the way back", p.Player.T(), place.Until)
+		expect(t, "the moment on the way back", p.Player.T(), place.End)
 		expect(t, "it waits for an answer again", l.AwaitsAnswer(), false)
 	}
 }
@@ -571,7 +571,7 @@ func TestWhichPartsAStepShows(t *testing.T) {
 		expect(t, c.step, p.Fold.String(), c.wide)
 		expect(t, "the rules are shown", p.Tab == page.TabRules, !p.Fold.Panels)
 		p.Narrow = true
-		p.acted(func() { p.Lesson().GoTo(p.Lesson().Current) })
+		p.acted(func() { p.Lesson().GoTo(p.Lesson().StepIndex) })
 		expect(t, c.step+" on a phone", p.Fold.String(), c.narrow)
 	}
 }
@@ -580,13 +580,13 @@ func TestHowTheSceneOfALessonIsDrawn(t *testing.T) {
 	for step, want := range map[string]string{"two-copies/1": "plain staged still ", "leader-crash/1": "staged still ", "leader-crash/8": ""} {
 		p, _ := learn(t, "learn/"+step, storage{})
 		s, got := p.Scene(p.Side()), ""
-		for i, is := range []bool{s.Plain, s.Staged, s.Still} {
+		for i, is := range []bool{s.Simplified, s.HidesOverrides, s.Motionless} {
 			if is {
 				got += []string{"plain ", "staged ", "still "}[i]
 			}
 		}
 		expect(t, step, got, want)
-		expect(t, "the diagram has the moment", s.Left <= p.Player.T() && p.Player.T() <= s.Left+s.Span, true)
+		expect(t, "the diagram has the moment", s.DiagramStart <= p.Player.T() && p.Player.T() <= s.DiagramStart+s.DiagramSpan, true)
 	}
 }
 
@@ -595,20 +595,20 @@ func TestALessonThatWaitsBehindThePlayground(t *testing.T) {
 	l := p.Lesson()
 	p.Answer("n1")
 	p.keys("ArrowRight")
-	p.acted(l.Explore)
+	p.acted(l.OpenPlayground)
 	expect(t, "the playground shows the lesson's future", p.Player.Frontier, p.Player.T())
 	p.keys("1 c + +")
 	p.acted(p.ToggleCompare)
 	p.acted(func() { p.RestoreHistoryEntry("learn/leader-crash/3", "", 0, 0) })
 	p.says("wrong: N1")
-	if p.Player.Comparing() || p.CanUndo() || p.PausedLesson() != nil || p.Player.Speed != view.SpeedDefault {
+	if p.Player.IsComparing() || p.CanUndo() || p.PausedLesson() != nil || p.Player.Speed != view.SpeedDefault {
 		t.Errorf("the lesson has kept something of the playground: %+v", p.state())
 	}
-	p.acted(l.Explore)
+	p.acted(l.OpenPlayground)
 	p.acted(func() { p.EnterLesson("learn/leader-election/1") })
 	expect(t, "the address of another lesson", out.address, "learn/leader-election/1")
 	p.acted(p.BackToLesson)
-	expect(t, "its answers", len(p.Lesson().Chosen), 0)
+	expect(t, "its answers", len(p.Lesson().AnswerByStep), 0)
 }
 
 func TestOnlyTheLessonThatWasOpenedLastIsShown(t *testing.T) {
@@ -633,11 +633,11 @@ func TestKeysOfALessonThatLeaveItsRunAlone(t *testing.T) {
 	p.keys("Escape")
 	expect(t, "the legend after Escape", p.Popover.Kind, page.PopoverNone)
 	p.keys("s s")
-	expect(t, "the dialog after two presses", p.Share.Open, false)
+	expect(t, "the dialog after two presses", p.Share.IsOpen, false)
 	p.keys("s ArrowLeft")
-	expect(t, "the step before, without the dialog", fmt.Sprint(out.address, " ", p.Share.Open), "learn/leader-crash/7 false")
-	p.LookUp("term")
-	expect(t, "a lesson shows the list of words", p.Tab == page.TabWords, false)
+	expect(t, "the step before, without the dialog", fmt.Sprint(out.address, " ", p.Share.IsOpen), "learn/leader-crash/7 false")
+	p.LookUpWords("term")
+	expect(t, "a lesson shows the list of words", p.Tab == page.TabGlossary, false)
 }
 
 func TestCopyingASolution(t *testing.T) {
@@ -646,8 +646,8 @@ func TestCopyingASolution(t *testing.T) {
 	expect(t, "the notices at the beginning", p.notices(), "")
 	p.acted(l.Solve)
 	p.keys("ArrowRight") // skips to the end of the solution
-	expect(t, "the task is solved, and the run goes on", l.Revealed && l.Playing, true)
-	contains(t, "the words for a screen reader", p.Player.Spoken, "Two of five nodes are not a majority.")
+	expect(t, "the task is solved, and the run goes on", l.AnswerRevealed && l.Playing, true)
+	contains(t, "the words for a screen reader", p.Player.Announcement, "Two of five nodes are not a majority.")
 	for _, c := range []struct {
 		sites       []string
 		noClipboard bool
@@ -655,13 +655,13 @@ func TestCopyingASolution(t *testing.T) {
 	}{{nil, false, ""}, {[]string{}, false, "Others cannot open"}, {nil, true, "The link is in the address bar."}} {
 		out.sites, out.noClipboard, p.Share.Sites = c.sites, c.noClipboard, nil
 		l.CopySolution()
-		expect(t, "it was copied", l.Copied, !c.noClipboard)
+		expect(t, "it was copied", l.SolutionCopied, !c.noClipboard)
 		expect(t, "there is a notice", len(p.Player.List) > 0, c.says != "")
 		contains(t, "the notice", p.notices(), c.says)
 	}
 
 	p, out = learn(t, out.address, storage{})
-	expect(t, "the link has the three actions of the reader", fmt.Sprint(p.Lesson().Actions, p.Lesson().Revealed, p.notices()), "3 true")
+	expect(t, "the link has the three actions of the reader", fmt.Sprint(p.Lesson().ActionsUsed, p.Lesson().AnswerRevealed, p.notices()), "3 true")
 	p.keys("ArrowLeft")
 	expect(t, "the address of another step", out.address, "learn/leader-crash/7")
 }

@@ -20,9 +20,9 @@ func (p *visitor) headlineHas(words string) {
 // A visitor lets a node lie, and changes the algorithm. The same liar is then found out.
 func TestTheSameLiarInTendermint(t *testing.T) {
 	p := pausedAt(t, "engine raft\nnodes 4\nclients 1\n", 0)
-	p.AskLie(1)
+	p.OpenLiePopover(1)
 	p.ToggleGroup(4)
-	lies := p.Screen().Popover.Sections[0].Acts
+	lies := p.Screen().Popover.Sections[0].Buttons
 	p.acted(lies[slices.IndexFunc(lies, func(b components.Button) bool { return b.Name == "two-faced" })].Do)
 	p.acted(func() { p.ChooseAlgorithm("tendermint") })
 	if said := p.notices(); !strings.Contains(said, "N1 still lies.") {
@@ -30,7 +30,7 @@ func TestTheSameLiarInTendermint(t *testing.T) {
 	}
 	p.Player.Playing = true
 	p.until("the lie", func() bool { return p.Side().Node(1).Lies.To(4) == consensus.TwoFaced })
-	p.acted(func() { p.Request(consensus.None) })
+	p.acted(func() { p.SendWrite(consensus.None) })
 	p.until("the lie in the feed", func() bool {
 		return slices.ContainsFunc(p.Screen().Why.Lines, func(l components.FeedRow) bool { return strings.Contains(l.Text, "N1 lies to N4") })
 	})
@@ -74,27 +74,27 @@ func TestRaftBesideTendermint(t *testing.T) {
 func TestCardsOfAGame(t *testing.T) {
 	r := newRelay()
 	r.script = "engine tendermint\nnodes 4\nclients 1\noff tendermint.gossip\nat 0s lie n1 two-faced to n4\nat 1ms request c1 via n1: set a blue\n"
-	r.room.Seats, r.room.Game = []frame.Seat{{Member: 2}, {}, {}, {Member: r.me}}, frame.GameDealt+1
+	r.room.Seats, r.room.Game = []frame.Seat{{Member: 2}, {}, {}, {Member: r.me}}, frame.GameTraitorChosen+1
 	p, _ := inRoom(t, r)
 	r.run(100 * ms)
 	p.play(20 * second)
 	c := p.Screen()
-	if !c.Mine.Shown || c.Card.Title != "Turn 1 of 4" || len(c.Card.Settings) > 0 || len(c.Card.Table) != 5 {
+	if !c.Mine.Shown || c.Card.Title != "Turn 1 of 4" || len(c.Card.LieSettings) > 0 || len(c.Card.Table) != 5 {
 		t.Fatalf("the card of an honest player is %+v", c.Card)
 	}
 	expect(t, "the liar", c.Card.Table[1], [3]string{"N1 Ben", "“red”", "“red”"})
 	expect(t, "an honest node", c.Card.Table[2], [3]string{"N2", "–", "a=blue"})
 
-	r.say(frame.Questions{Traitor: true})
-	p.acted(func() { p.Screen().Card.Settings[1].Set("silent") })
+	r.say(frame.Questions{IsTraitor: true})
+	p.acted(func() { p.Screen().Card.LieSettings[1].Set("silent") })
 	p.play(second)
 	expect(t, "the traitor's choice", p.Side().Node(4).Lies.To(2), consensus.Silent)
 
 	r.owns()
-	p.acted(p.GoOn)
-	expect(t, "the teacher's button", r.asked[len(r.asked)-1].Verb, frame.GameOn)
+	p.acted(p.PressCardNext)
+	expect(t, "the teacher's button", r.asked[len(r.asked)-1].Verb, frame.NextGameStage)
 
 	r.change(func(room *frame.Room) { room.Game = frame.GameOver })
-	r.say(frame.Questions{List: []frame.Question{{Number: 1, Kind: frame.WhoLies, Right: 1, Given: []frame.Given{{Member: 2, Choice: 4}, {Member: 3, Choice: 1}}}}})
+	r.say(frame.Questions{List: []frame.Question{{Number: 1, Kind: frame.WhoLies, Right: 1, Given: []frame.MemberAnswer{{Member: 2, Choice: 4}, {Member: 3, Choice: 1}}}}})
 	expect(t, "after a tie", p.Screen().Card.Paragraphs[0][2].Text, ", and has got away.")
 }

@@ -40,7 +40,7 @@ func TestNinetyNineRequestsCanWait(t *testing.T) {
 	p := open(t, nil)
 	p.Pause()
 	for range 101 {
-		p.acted(func() { p.Request(0) })
+		p.acted(func() { p.SendWrite(0) })
 	}
 	if n := p.RequestsWaiting(); n != 99 {
 		t.Errorf("%d requests wait", n)

@@ -27,17 +27,17 @@ func TestANoticeLeavesWhenItIsNoLongerTrue(t *testing.T) {
 		do    func()
 		want  string
 	}{
-		{"a request", func() { p.Request(0) }, ""},
-		{"one that waits", func() { p.Request(0) }, texts.Get("notice.request-waits")},
-		{"closing that notice, and one more request", func() { p.Player.Dismiss(0); p.Request(0) }, ""},
+		{"a request", func() { p.SendWrite(0) }, ""},
+		{"one that waits", func() { p.SendWrite(0) }, texts.Get("notice.request-waits")},
+		{"closing that notice, and one more request", func() { p.Player.Dismiss(0); p.SendWrite(0) }, ""},
 		{"an error", func() { p.Player.Fail("No.") }, "No."},
 		{"an act", func() { p.CrashOrRestart(2) }, ""},
-		{"a timeout of a node that is down", func() { p.TimeOut(2) }, ""},
+		{"a timeout of a node that is down", func() { p.ExpireTimer(2) }, ""},
 		{"an act in the past", func() { p.JumpTo(80 * ms); p.CrashOrRestart(3) }, fork},
 		{"its button", func() { p.pressNotice("Undo") }, ""},
 		{"Redo, and another act in the past", func() { p.acted(p.Redo); p.Player.Show(90 * ms); p.JumpTo(80 * ms); p.CrashOrRestart(3) }, fork},
 		{"Compare", p.ToggleCompare, ""},
-		{"a timeout on one side", func() { p.FocusSide(1); p.TimeOut(2) }, own},
+		{"a timeout on one side", func() { p.FocusSide(1); p.ExpireTimer(2) }, own},
 		{"a crash on both sides", func() { p.CrashOrRestart(2) }, ""},
 	} {
 		p.acted(c.do)
@@ -54,14 +54,14 @@ func TestTheNoticeNamesOnlyLeadersThatHaveCrashed(t *testing.T) {
 
 func TestWhyARequestIsNotSent(t *testing.T) {
 	p := pausedAt(t, "clients 0\n", 0)
-	p.acted(func() { p.Request(0) })
+	p.acted(func() { p.SendWrite(0) })
 	expect(t, "without clients", p.notices(), "This run has no clients.")
 
 	r := newRelay()
 	p, _ = inRoom(t, r)
 	r.owns()
-	p.acted(func() { p.Request(0) })
-	p.acted(func() { p.Request(0) })
+	p.acted(func() { p.SendWrite(0) })
+	p.acted(func() { p.SendWrite(0) })
 	expect(t, "in a room, where no request waits", p.notices(), texts.Get("form.clients-busy"))
 }
 
@@ -77,12 +77,12 @@ func TestAPausedPageDrawsUntilItsNoticesAreGone(t *testing.T) {
 			p.Player.Fail("No.")
 		}
 		var shown consensus.Duration
-		for p.Player.Changed = false; p.HasFadingNotices() && shown < 2*player.NoticeLong; shown += second / 10 {
-			expect(t, name+": the page is drawn again too early", p.Player.Changed, false)
+		for p.Player.NeedsRender = false; p.HasFadingNotices() && shown < 2*player.NoticeLifetimeLong; shown += second / 10 {
+			expect(t, name+": the page is drawn again too early", p.Player.NeedsRender, false)
 			p.Tick(second / 10)
 		}
-		if shown/second != player.NoticeLong/second || !p.Player.Changed || p.notices() != "" {
-			t.Errorf("%s: after %v the page says %q, and is drawn again: %t", name, shown, p.notices(), p.Player.Changed)
+		if shown/second != player.NoticeLifetimeLong/second || !p.Player.NeedsRender || p.notices() != "" {
+			t.Errorf("%s: after %v the page says %q, and is drawn again: %t", name, shown, p.notices(), p.Player.NeedsRender)
 		}
 	}
 }
@@ -90,7 +90,7 @@ func TestAPausedPageDrawsUntilItsNoticesAreGone(t *testing.T) {
 // The cure is for a visitor who works on one run of their own.
 func TestWhereNoCureIsOffered(t *testing.T) {
 	const disrupted = ledByN1 + "at 500ms cut n1 > n3\nat 500ms cut n2 > n3\n"
-	offered := func(p *visitor) bool { _, ok := p.Cure(); return ok }
+	offered := func(p *visitor) bool { _, ok := p.SuggestedCure(); return ok }
 	expect(t, "before a caption", offered(pausedAt(t, disrupted+"at 1s mark Now with PreVote\n", 520*ms)), false)
 	expect(t, "in a comparison", offered(comparedAt(t, disrupted, ledByN1, 520*ms)), false)
 	r := newRelay()
@@ -112,9 +112,9 @@ func TestWhatAScreenReaderHearsOfASelection(t *testing.T) {
 	for _, c := range [][2]string{
 		{"1", "N1: candidate, term 1"}, {"3", "N3 is down"}, {"4", "N4 is gone for good"}, {"m", "RequestVote, N1 to N2"},
 	} {
-		p.OpenPopover(page.PopoverHelp)
+		p.TogglePopover(page.PopoverHelp)
 		p.keys(c[0])
-		expect(t, "the words and the panel after "+c[0], fmt.Sprint(p.Player.Spoken, p.Popover.Kind), fmt.Sprint(c[1], page.PopoverNone))
+		expect(t, "the words and the panel after "+c[0], fmt.Sprint(p.Player.Announcement, p.Popover.Kind), fmt.Sprint(c[1], page.PopoverNone))
 	}
 }
 
@@ -122,13 +122,13 @@ func TestWhatAScreenReaderHearsOfASelection(t *testing.T) {
 func TestWhereARoomShowsTheAlarm(t *testing.T) {
 	for _, c := range []struct {
 		lesson string
-		asking frame.Asking
+		asking frame.QuestionMode
 		shown  bool
-	}{{"", frame.AsksNever, true}, {"leader-crash", frame.AsksNever, false}, {"", frame.AsksOn, false}} {
+	}{{"", frame.AsksNever, true}, {"leader-crash", frame.AsksNever, false}, {"", frame.AsksWithoutWaiting, false}} {
 		r := newRelay()
 		r.script, r.now, r.room.Lesson = withoutMajority+twoCandidates, 100*ms, c.lesson
 		p, _ := inRoom(t, r)
-		r.say(frame.Questions{Asking: c.asking})
+		r.say(frame.Questions{Mode: c.asking})
 		_, shown := p.Alarm(p.Side())
 		expect(t, fmt.Sprintf("%+v", c), shown, c.shown)
 	}

@@ -26,11 +26,11 @@ func (p *visitor) state() map[string]string {
 		origin = *p.Share.Origin
 	}
 	for name, value := range map[string]any{
-		"traits": p.Traits(), "lesson": p.Lesson() != nil, "question": p.Quiz() != nil && p.Quiz().Asking,
+		"traits": p.Traits(), "lesson": p.Lesson() != nil, "question": p.Quiz() != nil && p.Quiz().IsAsking,
 		"scripts": p.version().scripts, "moment": p.moment(), "phase": p.Player.Phase, "stops": p.Player.Stops,
-		"side": s.Title(), "traced": s.Traced, "reading": p.Reading.Waiting, "markers": p.Player.Markers,
-		"origin": origin.Address, "changed": p.Share.Changed(), "title": p.Share.Title, "no address": p.HasNoAddress(),
-		"selection": s.Selected, "popover": p.Popover, "own dialog": p.Own.Open, "share dialog": p.Share.Open,
+		"side": s.Title(), "traced": s.IsTrace, "reading": p.TraceLoad.AwaitsPart, "markers": p.Player.Markers,
+		"origin": origin.Address, "changed": p.Share.IsRunChanged(), "title": p.Share.Title, "no address": p.HasNoAddress(),
+		"selection": s.Selected, "popover": p.Popover, "own dialog": p.EngineDialog.Open, "share dialog": p.Share.IsOpen,
 		"feed": [2]int{p.FeedPagesBack, int(p.Player.Level)}, "filter": p.WordFilter, "rules": p.Rules,
 		"size": p.Forms.Nodes, "dials": p.Forms.Dials, "options": p.Forms.Options,
 		"requests": p.RequestsWaiting(), "notices": p.notices(), "trials": p.Trials.Results().Running,
@@ -68,21 +68,21 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 		"a comparison": func(p *visitor) { p.acted(p.ToggleCompare); p.FocusSide(1) },
 		"menus and forms": func(p *visitor) {
 			p.ShowRoutineEvents(true)
-			p.TurnFeed(1)
+			p.TurnFeedPage(1)
 			p.FilterWords("term")
-			p.Rules.Toggle(1)
+			p.Rules.ToggleText(1)
 			p.TurnDial(scenario.Latency, "soon")
 			p.SetOption(0, "soon")
 			p.Forms.Nodes.Edit("7")
 			p.Choose(view.Pick{Node: 2, T: -1}, 1, 1)
 		},
-		"the dialog of own engines": func(p *visitor) { p.ToggleOwn() },
+		"the dialog of own engines": func(p *visitor) { p.ToggleEngineDialog() },
 		"the dialog that shares":    func(p *visitor) { p.ToggleShare() },
 		"a link with an end":        func(p *visitor) { p.OpenAddress(figure8 + "&until=200ms") },
 		"notices and waiting requests": func(p *visitor) {
 			p.JumpTo(50 * ms)
 			for range 3 {
-				p.acted(func() { p.Request(0) })
+				p.acted(func() { p.SendWrite(0) })
 			}
 			p.Player.Fail("That went wrong.")
 		},
@@ -95,7 +95,7 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 		"a question of the quiz": func(p *visitor) {
 			p.JumpTo(0)
 			p.ToggleQuiz()
-			p.until("a question", func() bool { return p.Quiz().Asking })
+			p.until("a question", func() bool { return p.Quiz().IsAsking })
 		},
 		"a story":  func(p *visitor) { p.acted(func() { p.OpenAddress(shortStory) }); p.Tick(0) },
 		"a lesson": func(p *visitor) { p.EnterLesson("learn/leader-crash/3") },
@@ -128,9 +128,9 @@ func TestControlsWaitForARun(t *testing.T) {
 		want, sent := p.state(), p.engines[0].last
 		for name, press := range map[string]func(){
 			"Crash": p.CrashLeader, "Undo": p.Undo, "Redo": p.Redo, "a branch": func() { p.OpenBranch(0) },
-			"New run": p.NewRun, "Same seed": p.SameSeed, "Compare": p.ToggleCompare, "Share": p.ToggleShare,
+			"New run": p.NewRun, "Same seed": p.RestartWithSameSeed, "Compare": p.ToggleCompare, "Share": p.ToggleShare,
 			"a scenario": func() { p.OpenExample("raft-minority") }, "the original": p.BackToOrigin, "Quiz": p.ToggleQuiz,
-			"a node": func() { p.Choose(view.Pick{Node: 1, T: -1}, 1, 1) }, "a room": func() { p.Rooms.Name.Edit("Anna"); p.CreateRoom() },
+			"a node": func() { p.Choose(view.Pick{Node: 1, T: -1}, 1, 1) }, "a room": func() { p.RoomDialog.Name.Edit("Anna"); p.CreateRoom() },
 			"a fault": func() { p.OpenFault(&frame.Fault{Script: "nodes 3\n"}, 0) },
 		} {
 			press()
@@ -179,17 +179,17 @@ func TestWhatThePageSaysAboutARunThatCannotBeOpened(t *testing.T) {
 
 	p = comparedAt(t, ledByN4, "dance", 100*ms)
 	contains(t, "the notice about a damaged second run", p.notices(), "line 1")
-	expect(t, "the first run", fmt.Sprint(p.moment(), p.Player.Comparing()), "100 of 100, pausedfalse")
+	expect(t, "the first run", fmt.Sprint(p.moment(), p.Player.IsComparing()), "100 of 100, pausedfalse")
 }
 
 func TestAnotherMachineBringsItsOwnFormAndService(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.acted(func() { p.ChooseMachine("kv") })
 	expect(t, "the machine that runs already begins a run", p.CanUndo(), false)
-	p.ChooseCommand(page.AnyCommand)
+	p.ChooseCommand(page.FreeTextCommand)
 	p.acted(func() { p.ChooseMachine("lock") })
-	expect(t, "the panel", p.Panel(), page.TabStore)
-	expect(t, "the command of the form", p.Command(), &p.Side().Run.Machine.Commands[0])
+	expect(t, "the panel", p.VisibleTab(), page.TabStore)
+	expect(t, "the command of the form", p.ChosenCommand(), &p.Side().Run.Machine.Commands[0])
 	expect(t, "the service", p.Side().Dial(scenario.Service), scenario.ServiceOpen)
 	for _, want := range []int64{scenario.ServiceFenced, scenario.ServiceOpen} {
 		p.acted(func() { p.SetFencing(want == scenario.ServiceFenced) })
@@ -219,16 +219,16 @@ func TestALargeClusterWithALiarKeepsItsSize(t *testing.T) {
 
 func TestANewRunEndsWhatWasGoingOn(t *testing.T) {
 	p := comparedAt(t, ledByN4, "engine synod\n", 100*ms)
-	p.ToggleOwn()
+	p.ToggleEngineDialog()
 	p.Trials.Start()
 	p.Player.Fail("That went wrong.")
 	p.Forms.Seed.Edit("1")
 	p.acted(p.NewRun)
-	expect(t, "the dialog or the trials go on", p.Own.Open || p.Trials.Results().Running, false)
+	expect(t, "the dialog or the trials go on", p.EngineDialog.Open || p.Trials.Results().Running, false)
 	expect(t, "the notices", p.notices(), "This is a new run with the seed 1.")
 
 	p = loadAt(t, shortStory, storage{})
-	p.acted(p.SameSeed)
+	p.acted(p.RestartWithSameSeed)
 	p.play(second / 10)
 	expect(t, "the story of the run before begins, or is given up aloud", p.Lesson() != nil || len(p.Player.List) != 1, false)
 }
@@ -238,7 +238,7 @@ func TestARefusedLinkLeadsBackToTheLatestRun(t *testing.T) {
 	p.dropTrace(twoLeaders)
 	for _, traced := range []bool{true, false} {
 		p.acted(func() { p.OpenAddress("s=nothing") })
-		expect(t, "the trace is shown", p.Side().Traced, traced)
+		expect(t, "the trace is shown", p.Side().IsTrace, traced)
 		p.acted(p.CloseTrace)
 	}
 }

@@ -21,9 +21,9 @@ func (p *visitor) click(names ...string) {
 	p.t.Helper()
 	for _, name := range names {
 		menu := p.Screen().Popover
-		all := slices.Concat(menu.Tabs, menu.Acts)
+		all := slices.Concat(menu.Tabs, menu.Buttons)
 		for _, s := range menu.Sections {
-			all = append(all, s.Acts...)
+			all = append(all, s.Buttons...)
 		}
 		i := slices.IndexFunc(all, func(b components.Button) bool { return !b.Disabled && (b.Name == name || b.Label == name) })
 		if i < 0 {
@@ -79,10 +79,10 @@ func TestAnOperatorUsesTheMenuOfANode(t *testing.T) {
 	expect(t, "the leader after a follower was chosen", p.leader(), 4)
 	p.onNode(6, "operate", "snapshot")
 	p.pass(10 * ms)
-	expect(t, "N6 has a snapshot", p.Side().Node(6).Base > 0, true)
+	expect(t, "N6 has a snapshot", p.Side().Node(6).SnapshotIndex > 0, true)
 
 	p.acted(p.ToggleCompare)
-	expect(t, "a grown cluster can be compared", p.Player.Comparing() && p.Player.Sides[1].HasRun(), true)
+	expect(t, "a grown cluster can be compared", p.Player.IsComparing() && p.Player.Sides[1].HasRun(), true)
 }
 
 func TestAJointConfigurationCanWaitForTheOperator(t *testing.T) {
@@ -100,7 +100,7 @@ func TestAJointConfigurationCanWaitForTheOperator(t *testing.T) {
 	p.onNode(1, "request")
 	p.pass(100 * ms)
 	p.onNode(1)
-	expect(t, "what the leader waits for", p.Screen().Popover.Waits[0], "N1 needs two majorities. Of the old voters it has 3 and needs 2. Of the new voters it has 1 and needs 2.")
+	expect(t, "what the leader waits for", p.Screen().Popover.WaitsFor[0], "N1 needs two majorities. Of the old voters it has 3 and needs 2. Of the new voters it has 1 and needs 2.")
 
 	p.acted(p.RestartAll)
 	p.pass(100 * ms)
@@ -126,7 +126,7 @@ func TestRefusalsStandBesideTheControl(t *testing.T) {
 		if !p.Screen().Popover.Open || !strings.Contains(p.Popover.Problem, c.why) {
 			t.Errorf("%s: the menu says %q, want %q", c.clicks, p.Popover.Problem, c.why)
 		}
-		expect(t, "a machine whose addition was refused is used the next time", int(p.SpareMachine()), p.Side().Run.Setup.Nodes+1)
+		expect(t, "a machine whose addition was refused is used the next time", int(p.SpareNode()), p.Side().Run.Setup.Nodes+1)
 	}
 }
 
@@ -142,7 +142,7 @@ func (p *visitor) cure() (n components.Notice) {
 
 // The page names the cure for each known trouble, and after one click the same faults do no harm.
 func TestCures(t *testing.T) {
-	answered := func(p *visitor) bool { return p.Side().IsIdle(0) && p.Side().IsIdle(1) }
+	answered := func(p *visitor) bool { return p.Side().IsClientIdle(0) && p.Side().IsClientIdle(1) }
 	for _, c := range []struct {
 		script, label string
 		at            consensus.Time
@@ -156,7 +156,7 @@ func TestCures(t *testing.T) {
 		}},
 		{"option local-reads on\n" + ledByN1 + "at 200ms request c1: set x old\nat 300ms partition n1\nat 800ms request c1 via n2: set x new\nat 1s request c2 via n1: get x\n",
 			"Switch on “ReadIndex”", 1100 * ms, func(p *visitor) bool {
-				_, broken := p.Side().Run.Broken()
+				_, broken := p.Side().Run.FirstBreach()
 				return !broken && answered(p) && p.Screen().Top.Warning == ""
 			}},
 		{ledByN1 + "at 500ms disk n1 3s\nat 600ms request c1 via n1: set x 1\n", "Switch on “Leader writes while it sends”", 1200 * ms, func(p *visitor) bool {
@@ -170,14 +170,14 @@ func TestCures(t *testing.T) {
 			p := pausedAt(t, c.script, c.at)
 			p.acted(func() { p.Screen() }) // the worker judges the answers
 			cure := p.cure()
-			if cure.Label != c.label {
-				t.Fatalf("the page offers %q, want %q", cure.Label, c.label)
+			if cure.ButtonLabel != c.label {
+				t.Fatalf("the page offers %q, want %q", cure.ButtonLabel, c.label)
 			}
 			if apply {
 				p.acted(cure.Do)
 			} else {
 				cure.Close()
-				expect(t, "a notice that was closed", p.cure().Label, "")
+				expect(t, "a notice that was closed", p.cure().ButtonLabel, "")
 			}
 			p.pass(1500 * ms)
 			p.acted(func() { p.Screen() })
@@ -188,7 +188,7 @@ func TestCures(t *testing.T) {
 		p := pausedAt(t, ledByN1+"at 200ms "+harmless+"\n", 200*ms)
 		for range 10 {
 			p.pass(50 * ms)
-			expect(t, "the cure for "+harmless, p.cure().Label, "")
+			expect(t, "the cure for "+harmless, p.cure().ButtonLabel, "")
 		}
 	}
 }
@@ -229,7 +229,7 @@ func TestPresetsAndKindsOfReads(t *testing.T) {
 			}
 			for _, d := range g.Dials {
 				if d.ID == "option-pre-vote" {
-					preVote = strconv.FormatBool(d.On) + ", " + d.Source
+					preVote = strconv.FormatBool(d.IsOn) + ", " + d.Source
 				}
 			}
 		}
@@ -243,10 +243,10 @@ func TestPresetsAndKindsOfReads(t *testing.T) {
 		expect(t, "the preset", preset, presets[i].Name)
 		expect(t, "PreVote and its source", preVote, want)
 	}
-	for _, kind := range slices.Backward(p.Screen().Commands.Reads) {
+	for _, kind := range slices.Backward(p.Screen().Commands.ReadModes) {
 		form := p.Screen().Commands
-		p.acted(func() { form.ChooseReads(kind.Name) })
-		expect(t, "the kind of reads", chosen(p.Screen().Commands.Reads), kind.Name)
+		p.acted(func() { form.ChooseReadMode(kind.Name) })
+		expect(t, "the kind of reads", chosen(p.Screen().Commands.ReadModes), kind.Name)
 	}
 	preset, _ := shown()
 	expect(t, "the preset with reads through the log again", preset, "hashicorp")
@@ -266,7 +266,7 @@ func TestRulesOfUnusedMechanismsAreHidden(t *testing.T) {
 	p.onNode(3, "operate", "remove")
 	p.pass(10 * ms)
 	expect(t, "the rule of 2015 after a change", shows("raft.change-after-commit", "Membership"), true)
-	p.Rules.ToggleAll()
+	p.Rules.ToggleUnused()
 	expect(t, "PreVote among all rules", shows("raft.pre-vote", "Stable leaders"), true)
 }
 
@@ -278,7 +278,7 @@ func TestRandomOperators(t *testing.T) {
 		p := pausedAt(t, ledByN1, 200*ms)
 		for range 150 {
 			menu := p.Screen().Popover
-			all := slices.Concat(menu.Tabs, menu.Acts)
+			all := slices.Concat(menu.Tabs, menu.Buttons)
 			if len(all) == 0 {
 				p.pass(consensus.Duration(random.Below(100)) * ms)
 				p.onNode(consensus.NodeID(1+random.Below(int64(len(p.Side().State().Nodes)))), "operate")
@@ -324,7 +324,7 @@ func TestInspectorShowsTheProgressOfFollowers(t *testing.T) {
 		p.ShowTab(page.TabInspect)
 		p.Screen() // asks the engine
 		p.pump()
-		shown := fmt.Sprint(p.Screen().Inspect.Groups)
+		shown := fmt.Sprint(p.Screen().Inspector.Groups)
 		for _, row := range rows {
 			if !strings.Contains(shown, row) {
 				t.Errorf("the inspector lacks %q: %s", row, shown)
@@ -342,6 +342,6 @@ func TestWhichMachineBecomesTheNewMember(t *testing.T) {
 	} {
 		p := pausedAt(t, ledByN1+actions, 200*ms)
 		expect(t, actions+"the notices", len(p.Player.List), 0)
-		expect(t, actions+"the machine", p.SpareMachine(), want)
+		expect(t, actions+"the machine", p.SpareNode(), want)
 	}
 }

@@ -29,8 +29,8 @@ func (p *visitor) comesFrom(when, address string, changed bool) {
 	if p.Share.Origin != nil {
 		got = *p.Share.Origin
 	}
-	if got.Address != address || p.Share.Changed() != changed {
-		p.t.Errorf("%s the run comes from %q, changed: %t; want %q, %t", when, got.Address, p.Share.Changed(), address, changed)
+	if got.Address != address || p.Share.IsRunChanged() != changed {
+		p.t.Errorf("%s the run comes from %q, changed: %t; want %q, %t", when, got.Address, p.Share.IsRunChanged(), address, changed)
 	}
 }
 
@@ -40,7 +40,7 @@ func TestAnAddressWinsOverTheKeptRun(t *testing.T) {
 	p.Pause()
 	sent := p.Side().Script
 	p.JumpTo(450 * ms)
-	p.Keep()
+	p.StoreRun()
 	if again := loadAt(t, leaderCrash, p.store); again.Player.T() != 450*ms {
 		t.Errorf("a reload shows %v, not the moment that was left", again.Player.T())
 	}
@@ -49,7 +49,7 @@ func TestAnAddressWinsOverTheKeptRun(t *testing.T) {
 	}
 
 	p.acted(func() { p.CrashOrRestart(1) })
-	p.Keep()
+	p.StoreRun()
 	other := loadAt(t, figure8, p.store)
 	other.comesFrom("at another address", figure8, false)
 	same := loadAt(t, leaderCrash, p.store)
@@ -110,7 +110,7 @@ func TestAFileIsNoAddress(t *testing.T) {
 	p := loadAt(t, leaderCrash, storage{})
 	p.acted(func() { p.OpenText("nodes 3") })
 	expect(t, "the address bar is cleared", p.HasNoAddress(), true)
-	expect(t, "the address that is kept", p.store[share.KeptAddress], "")
+	expect(t, "the address that is kept", p.store[share.AddressKey], "")
 	p.acted(func() { p.CrashOrRestart(1) })
 	origin, _, _, _ := p.HistoryEntry()
 	expect(t, "the origin in the browser's history", origin, "")
@@ -124,7 +124,7 @@ func TestALinkWithAMomentOpensPausedThere(t *testing.T) {
 	p.until("a pause", func() bool { return !p.Player.Playing })
 	expect(t, "the end", p.Player.T(), 580*ms)
 	p.acted(p.ToggleCompare)
-	expect(t, "the end of a comparison", p.Share.End(), 0)
+	expect(t, "the end of a comparison", p.Share.StopTime(), 0)
 }
 
 func TestARefusedLinkKeepsTheOrigin(t *testing.T) {
@@ -142,7 +142,7 @@ func TestASharedRunHasAnAddressUntilItIsChanged(t *testing.T) {
 		p.acted(p.ToggleShare)
 		expect(t, "the run plays behind the dialog", p.Player.Playing, false)
 		expect(t, "a shared run has no address", p.HasNoAddress(), false)
-		expect(t, "the address that is kept", "#"+p.store[share.KeptAddress], out.address)
+		expect(t, "the address that is kept", "#"+p.store[share.AddressKey], out.address)
 		p.ToggleShare()
 		p.acted(func() { p.CrashOrRestart(1) })
 	}
@@ -159,7 +159,7 @@ func TestAnExportEndsWithWhatWasSeen(t *testing.T) {
 	p.SetOutside(out)
 	p.ShowWindow(-20*ms, second)
 	p.Share.Export("mermaid", p.Scene(p.Side()))
-	expect(t, "the order", fmt.Sprint(out.order.File, " ", out.order.From, out.order.Until), fmt.Sprint("parley.mmd ", 0, int64(100*ms)))
+	expect(t, "the order", fmt.Sprint(out.order.FileName, " ", out.order.From, out.order.Until), fmt.Sprint("parley.mmd ", 0, int64(100*ms)))
 	expect(t, "the status", p.Share.ExportStatus, "")
 }
 
@@ -184,7 +184,7 @@ func TestAReloadKnowsWhereTheRunComesFrom(t *testing.T) {
 		p.acted(c.do)
 		p.comesFrom("after "+c.after, c.address, c.changed)
 		p.Player.Show(123 * ms)
-		p.Keep()
+		p.StoreRun()
 		address := c.address
 		if p.HasNoAddress() {
 			address = ""
@@ -261,7 +261,7 @@ func TestALinkShowsItsPartsOnAPhone(t *testing.T) {
 		p := newVisitor(t, storage{})
 		p.Narrow = true
 		p.StartWith(address)
-		expect(t, address, p.load().Panel(), want)
+		expect(t, address, p.load().VisibleTab(), want)
 		expect(t, "a link without parts folds the panels", p.Fold.Panels, strings.HasSuffix(address, "logs"))
 	}
 }

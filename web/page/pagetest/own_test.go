@@ -31,11 +31,11 @@ type namedFile struct {
 	content []byte
 }
 
-func (f *engineFiles) GiveEngine(digest uint64, name string, file []byte) {
+func (f *engineFiles) SendEngine(digest uint64, name string, file []byte) {
 	f.given[digest] = namedFile{name, file}
 }
 
-func (f *engineFiles) KeepEngine(digest uint64) { f.kept[digest] = f.given[digest] }
+func (f *engineFiles) StoreEngine(digest uint64) { f.kept[digest] = f.given[digest] }
 
 func (f *engineFiles) FindEngine(digest uint64, done func(name string)) {
 	if file, ok := f.kept[digest]; ok {
@@ -44,19 +44,19 @@ func (f *engineFiles) FindEngine(digest uint64, done func(name string)) {
 	done(f.kept[digest].name)
 }
 
-func (f *engineFiles) ExampleEngine(done func(name string, file []byte)) {
+func (f *engineFiles) FetchExampleEngine(done func(name string, file []byte)) {
 	file, _ := os.ReadFile("../../../examples/raft-rust/raft.wasm")
 	done("example.wasm", file)
 }
 
 func (f *engineFiles) IsExample(digest uint64) (is bool) {
-	f.ExampleEngine(func(_ string, file []byte) { is = consensus.FileDigest(file) == digest })
+	f.FetchExampleEngine(func(_ string, file []byte) { is = consensus.FileDigest(file) == digest })
 	return is
 }
 
 // build returns a file of the example engine. Each letter gives another digest.
 func build(letter byte) (file []byte) {
-	new(engineFiles).ExampleEngine(func(_ string, example []byte) { file = append(example, 0, 2, 1, letter) }) // an empty custom section
+	new(engineFiles).FetchExampleEngine(func(_ string, example []byte) { file = append(example, 0, 2, 1, letter) }) // an empty custom section
 	return file
 }
 
@@ -71,7 +71,7 @@ func visitWithFiles(t *testing.T, store storage, address string, kept map[uint64
 		registry.FindFile = func(uint64) (guest.Runtime, []byte) {
 			return wasmhost.Runtime{}, append(build(letter), 0, 2, 1, visits)
 		}
-		if _, err := registry.Find(1); err != nil {
+		if _, err := registry.FindModule(1); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -106,14 +106,14 @@ func contains(t *testing.T, what, got, want string) {
 
 func TestOwnEngineRunsLikeOurs(t *testing.T) {
 	p, _ := firstVisit(t)
-	p.ChooseAlgorithm(page.ChooseOwn)
+	p.ChooseAlgorithm(page.OwnEngineChoice)
 	expect(t, "the list while the dialog is open", p.chosenAlgorithm(), "Own engine…")
 	p.acted(p.OpenExampleEngine)
-	expect(t, "the dialog is open", p.Own.Open, false)
+	expect(t, "the dialog is open", p.EngineDialog.Open, false)
 	expect(t, "the algorithm", p.chosenAlgorithm(), "example.wasm")
 	expect(t, "the panel", p.Screen().Engine.Name, "example.wasm")
 	p.until("a leader", p.leads)
-	feed := p.Side().Run.Feed(p.Side().Cursor, view.FeedQuery{Before: 20})
+	feed := p.Side().Run.Feed(p.Side().Cursor, view.FeedQuery{LinesBefore: 20})
 	for _, want := range []string{" votes for ", " is now a candidate in term 1.", " is now a leader in term 1."} {
 		if !slices.ContainsFunc(feed, func(l view.Line) bool { return strings.Contains(l.Text, want) }) {
 			t.Errorf("the feed lacks %q", want)
@@ -121,11 +121,11 @@ func TestOwnEngineRunsLikeOurs(t *testing.T) {
 	}
 
 	p.acted(p.ToggleShare)
-	contains(t, "the dialog that shares", p.Screen().Sharing.NeedsFile, "needs no file")
+	contains(t, "the dialog that shares", p.Screen().Sharing.EngineFileNote, "needs no file")
 	p.ToggleShare()
 
 	p.acted(func() { p.Choose(view.Pick{Node: 1, T: -1}, 0, 0) })
-	if c := p.Screen(); c.Acts.CanQuiz || c.Popover.Tabs != nil || slices.ContainsFunc(c.Popover.Acts, func(b components.Button) bool { return b.Name == "lie" }) {
+	if c := p.Screen(); c.Acts.CanQuiz || c.Popover.Tabs != nil || slices.ContainsFunc(c.Popover.Buttons, func(b components.Button) bool { return b.Name == "lie" }) {
 		t.Errorf("a quiz, operations or lies are offered: %+v", c.Popover)
 	}
 	p.acted(p.CrashLeader)
@@ -138,7 +138,7 @@ func TestOwnEngineRunsLikeOurs(t *testing.T) {
 	p.Trials.Start()
 	p.Trials.Stop()
 	p.pump()
-	expect(t, "the seeds that were tried on both sides", p.Trials.Results().Done(), 1)
+	expect(t, "the seeds that were tried on both sides", p.Trials.Results().SeedsDone(), 1)
 	expect(t, "the other side", p.Player.Sides[1].Title()+": "+p.actionsOf(1), "Raft: "+crash)
 	p.drop("next.wasm", build('a'))
 	p.until("the outcome", func() bool { p.Screen(); return p.notices() != "" })
@@ -168,7 +168,7 @@ func TestPanelsKeepTheirElements(t *testing.T) {
 		p.acted(open)
 		for _, p.Tab = range []page.Tab{page.TabEngine, page.TabTrace, page.TabInspect, page.TabRules, page.TabStore, page.TabClients} {
 			if render(); strings.Contains(render(), `["remove",`) {
-				t.Errorf("the panel %q replaces elements although nothing has changed", p.Panel())
+				t.Errorf("the panel %q replaces elements although nothing has changed", p.VisibleTab())
 			}
 		}
 	}
@@ -189,9 +189,9 @@ func TestRefusedEngineLeavesTheRun(t *testing.T) {
 	p, out := firstVisit(t)
 	script := p.Side().Script
 	p.drop("empty.wasm", []byte("\x00asm\x01\x00\x00\x00"))
-	contains(t, "the problem", p.Own.Problem, "empty.wasm cannot run: the engine does not export parley_start")
-	if !p.Own.Open || p.Side().Script != script || p.CanUndo() || len(out.kept) > 0 {
-		t.Errorf("dialog %+v, %d files are kept, script:\n%s", p.Own, len(out.kept), p.Side().Script)
+	contains(t, "the problem", p.EngineDialog.Problem, "empty.wasm cannot run: the engine does not export parley_start")
+	if !p.EngineDialog.Open || p.Side().Script != script || p.CanUndo() || len(out.kept) > 0 {
+		t.Errorf("dialog %+v, %d files are kept, script:\n%s", p.EngineDialog, len(out.kept), p.Side().Script)
 	}
 }
 
@@ -201,8 +201,8 @@ func TestLinkAsksForItsEngine(t *testing.T) {
 	author.until("a leader", author.leads)
 	author.acted(author.CrashLeader)
 	author.acted(author.ToggleShare)
-	contains(t, "the dialog", author.Screen().Sharing.NeedsFile, "Send mine.wasm too")
-	author.Keep()
+	contains(t, "the dialog", author.Screen().Sharing.EngineFileNote, "Send mine.wasm too")
+	author.StoreRun()
 	link, crash := strings.TrimPrefix(out.address, "#"), author.actionsOf(0)
 
 	for _, address := range []string{link, ""} {
@@ -210,9 +210,9 @@ func TestLinkAsksForItsEngine(t *testing.T) {
 		expect(t, "after a reload", p.chosenAlgorithm()+": "+p.actionsOf(0), "mine.wasm: "+crash)
 
 		p, _ = visitWithFiles(t, author.store, address, map[uint64]namedFile{})
-		contains(t, "the dialog", p.Screen().Loader.Description, scenario.FormatFile(consensus.FileDigest(build('a'))))
-		if p.Keep(); !p.Own.Open || p.HasNoAddress() || p.Player.Playing || p.notices() != "" || scenario.FileOf(p.store["run.script"]) == 0 {
-			t.Errorf("the page does not wait for the file: %+v, %q", p.Own, p.notices())
+		contains(t, "the dialog", p.Screen().Loader.Description, scenario.FormatFileDigest(consensus.FileDigest(build('a'))))
+		if p.StoreRun(); !p.EngineDialog.Open || p.HasNoAddress() || p.Player.Playing || p.notices() != "" || scenario.FileDigestOf(p.store["run.script"]) == 0 {
+			t.Errorf("the page does not wait for the file: %+v, %q", p.EngineDialog, p.notices())
 		}
 		p.drop("wrong.wasm", build('b'))
 		contains(t, "the dialog", p.Screen().Loader.Status, "wrong.wasm is another engine")
@@ -228,7 +228,7 @@ func TestLinkAsksForItsEngine(t *testing.T) {
 }
 
 func TestFaultyEngine(t *testing.T) {
-	file, err := os.ReadFile(enginetest.Faulty(t))
+	file, err := os.ReadFile(enginetest.BuildFaulty(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -246,11 +246,11 @@ func TestFaultyEngine(t *testing.T) {
 	engine := p.Screen().Engine
 	p.Inspect()
 	c := p.Screen()
-	for what, text := range map[string]string{"headline": c.Top.Headline, "notice": p.notices(), "inspector": c.Inspect.Description, "panel": engine.Trap.Headline} {
+	for what, text := range map[string]string{"headline": c.Top.Headline, "notice": p.notices(), "inspector": c.Inspector.Description, "panel": engine.Trap.Headline} {
 		contains(t, what, text, "The engine of N1 has crashed at main_wasip1.go:")
 	}
 	contains(t, "the notice", p.notices(), "index out of range")
-	contains(t, "the report", c.Inspect.Report, "\nmain.request(")
+	contains(t, "the report", c.Inspector.TrapReport, "\nmain.request(")
 
 	send("stranger")
 	p.until("the crash", func() bool { return p.Side().Cursor.Events > 0 && !p.Side().Node(1).Up })
@@ -264,10 +264,10 @@ func TestFaultyEngine(t *testing.T) {
 
 	p.acted(func() { p.Hunter.Start(false) })
 	p.until("the run that was found", func() bool { p.Screen(); return strings.Contains(p.notices(), "the shortest run") })
-	if broken, ok := p.Side().Run.Broken(); !ok || p.Player.T() != broken.T || p.Lesson() != nil {
+	if broken, ok := p.Side().Run.FirstBreach(); !ok || p.Player.T() != broken.T || p.Lesson() != nil {
 		t.Errorf("the page shows %d, and the promise breaks at %+v", p.Player.T(), broken)
 	}
-	p.acted(p.Player.List[0].Do)
+	p.acted(p.Player.List[0].OnClick)
 	contains(t, "the address", out.address, "#1")
 }
 
@@ -277,24 +277,24 @@ func TestJournalOfAnOwnEngine(t *testing.T) {
 	p.dropTrace(`{"kind":"begin","version":1,"engine":"own","epoch":1,"script":"engine own 0000000000000abc\nnodes 1\n"}
 {"kind":"boot","event":0,"time":0,"node":"N1","disk":"new","bytes":0}
 `)
-	expect(t, "the trace is shown", p.Side().Traced && !p.Own.Open, true)
+	expect(t, "the trace is shown", p.Side().IsTrace && !p.EngineDialog.Open, true)
 }
 
 func TestAFileOfAnEngineAtAnAwkwardMoment(t *testing.T) {
 	p, _ := firstVisit(t)
 	p.OpenEngine("closed.wasm", build('a'))
-	p.acted(p.ToggleOwn)
+	p.acted(p.ToggleEngineDialog)
 	expect(t, "the algorithm after the dialog was closed", p.chosenAlgorithm(), "Raft")
 
-	p.SameSeed()
+	p.RestartWithSameSeed()
 	p.drop("early.wasm", build('a'))
 	expect(t, "the algorithm after a run was being opened", p.chosenAlgorithm(), "early.wasm")
 	for _, p.Tab = range []page.Tab{page.TabRules, page.TabCode, page.TabEngine} {
-		expect(t, "the panel for "+string(p.Tab), p.Panel(), page.TabEngine)
+		expect(t, "the panel for "+string(p.Tab), p.VisibleTab(), page.TabEngine)
 	}
 
 	p.acted(func() { p.EnterLesson("learn/leader-crash/3") })
-	expect(t, "the panel of the engine in a lesson", p.Panel(), page.TabCode)
+	expect(t, "the panel of the engine in a lesson", p.VisibleTab(), page.TabCode)
 	p.drop("in-lesson.wasm", build('a'))
 	expect(t, "the algorithm after a lesson", p.chosenAlgorithm(), "in-lesson.wasm")
 	expect(t, "the lesson goes on", p.Lesson(), nil)

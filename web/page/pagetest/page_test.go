@@ -74,7 +74,7 @@ func TestEveryMachineIsOnThePage(t *testing.T) {
 			t.Errorf("%s: the page shows %+v", m.Name, v)
 		}
 		for _, c := range v.Commands {
-			if p.ChooseCommand(c.Name); c.Name != page.AnyCommand && !strings.HasPrefix(m.Command(c.Name).Example(), p.CommandLine()) {
+			if p.ChooseCommand(c.Name); c.Name != page.FreeTextCommand && !strings.HasPrefix(m.Command(c.Name).Example(), p.CommandLine()) {
 				t.Errorf("%s: the form of %s begins with %q", m.Name, c.Name, p.CommandLine())
 			}
 		}
@@ -151,12 +151,12 @@ func TestFormsRefuseBesideTheField(t *testing.T) {
 	for _, c := range []struct{ id, text string }{
 		{"dial-latency", "soon"}, {"dial-latency", "-1"}, {"dial-latency", "2min"}, {"dial-loss", "101%"}, {"dial-loss", ""}, {"dial-pace", "1e9"},
 	} {
-		p.acted(func() { field(c.id).Set(c.text) })
+		p.acted(func() { field(c.id).OnCommit(c.text) })
 		if d := field(c.id); d.Problem == "" || d.Text != c.text {
 			t.Errorf("%s = %q: the field has %q and says %q", c.id, c.text, d.Text, d.Problem)
 		}
 	}
-	p.acted(func() { field("dial-latency").Set("25") })
+	p.acted(func() { field("dial-latency").OnCommit("25") })
 	p.play(second / 30)
 	if d := field("dial-latency"); d.Problem != "" || !strings.HasPrefix(d.Text, "25") || p.Side().Run.Dial(p.Side().Run.State(p.Side().Cursor.Events), scenario.Latency, 0, 0) != int64(25*consensus.Millisecond) {
 		t.Errorf("the latency of 25 is %q (%q)", d.Text, d.Problem)
@@ -199,7 +199,7 @@ func TestActingInThePastForksAndCanBeUndone(t *testing.T) {
 			t.Fatal("the old leader is not in the past")
 		}
 	}
-	if p.Live() {
+	if p.IsLive() {
 		t.Error("the past is live")
 	}
 	seen := p.Side().Cursor
@@ -208,7 +208,7 @@ func TestActingInThePastForksAndCanBeUndone(t *testing.T) {
 	if !strings.Contains(p.notices(), "changed the past") {
 		t.Errorf("acting in the past is told as %q", p.notices())
 	}
-	if !p.Live() || p.Player.Frontier != when || when < seen.T-100*consensus.Microsecond || when > seen.T+100*consensus.Microsecond {
+	if !p.IsLive() || p.Player.Frontier != when || when < seen.T-100*consensus.Microsecond || when > seen.T+100*consensus.Microsecond {
 		t.Errorf("after the fork the frontier is %v, the moment %v, and was %v", p.Player.Frontier, when, seen.T)
 	}
 	if n := p.Side().Run.State(p.Side().Cursor.Events).Nodes[leader%5]; n.Up {
@@ -217,7 +217,7 @@ func TestActingInThePastForksAndCanBeUndone(t *testing.T) {
 
 	// What is done at the front can be undone too.
 	forked := p.store["run.script"]
-	p.acted(func() { p.SplitBy(player.SplitHalves) })
+	p.acted(func() { p.PartitionBy(player.SplitHalves) })
 	p.play(second)
 	p.acted(p.Undo)
 	if p.store["run.script"] != forked || p.Side().Cursor.T != when {
@@ -270,7 +270,7 @@ func TestALostEngineLosesNoRecording(t *testing.T) {
 	p.dead = true
 	p.Receive(0, frame.Failed{Why: "a mistake", Stack: "here"}, 0)
 	v := p.Screen()
-	if p.Player.Phase != player.Lost || len(v.Notices) == 0 || v.Notices[0].Label == "" {
+	if p.Player.Phase != player.Lost || len(v.Notices) == 0 || v.Notices[0].ButtonLabel == "" {
 		t.Fatalf("the loss is told as %q", p.notices())
 	}
 	p.CrashLeader() // nobody is there to do it
@@ -348,21 +348,21 @@ func TestSteppingSpeaks(t *testing.T) {
 	p.acted(p.TogglePlay)
 	at := p.Side().Cursor
 	p.acted(func() { p.Step(-1) })
-	back := p.Player.Spoken
+	back := p.Player.Announcement
 	p.acted(func() { p.Step(1) })
-	if back == "" || p.Player.Spoken == "" || back == p.Player.Spoken {
-		t.Errorf("stepping says %q and %q", back, p.Player.Spoken)
+	if back == "" || p.Player.Announcement == "" || back == p.Player.Announcement {
+		t.Errorf("stepping says %q and %q", back, p.Player.Announcement)
 	}
 	if p.Side().Cursor.Events > at.Events+50 {
 		t.Errorf("back and on leads from %v to %v", at, p.Side().Cursor)
 	}
 	// To the beginning, and to beyond what was seen.
-	p.Press(page.Key{Name: "Home"})
+	p.PressKey(page.Key{Name: "Home"})
 	if p.Side().Cursor.T != 0 {
 		t.Errorf("Home leads to %v", p.Side().Cursor.T)
 	}
-	p.Press(page.Key{Name: "End"})
-	if !p.Live() || !p.Player.Playing {
+	p.PressKey(page.Key{Name: "End"})
+	if !p.IsLive() || !p.Player.Playing {
 		t.Error("End does not go on")
 	}
 	p.acted(p.TogglePlay)
@@ -384,7 +384,7 @@ func TestKeysDoWhatTheirTableSays(t *testing.T) {
 	press := func(names ...string) {
 		t.Helper()
 		for _, name := range names {
-			if !p.Press(page.Key{Name: name}) {
+			if !p.PressKey(page.Key{Name: name}) {
 				t.Fatalf("the key %q means nothing", name)
 			}
 			p.pump()
@@ -415,7 +415,7 @@ func TestKeysDoWhatTheirTableSays(t *testing.T) {
 		t.Error("h does not heal it")
 	}
 	press("Escape", "r")
-	if c := p.Side().Run.State(p.Side().Cursor.Events).Clients[0]; !c.Busy {
+	if c := p.Side().Run.State(p.Side().Cursor.Events).Clients[0]; !c.HasRequest {
 		t.Error("r requests nothing")
 	}
 	press("m")
@@ -429,7 +429,7 @@ func TestKeysDoWhatTheirTableSays(t *testing.T) {
 	}
 	press("p", "Escape", "?", "Escape", "+", "-", "ArrowLeft", "ArrowRight")
 	for _, k := range []string{"q", "F5", "Tab", "Enter"} {
-		if p.Press(page.Key{Name: k}) {
+		if p.PressKey(page.Key{Name: k}) {
 			t.Errorf("the key %q is taken", k)
 		}
 	}
@@ -441,7 +441,7 @@ func TestEachRuleThatCanBeSwitchedHasASwitch(t *testing.T) {
 	switches := 0
 	for i, row := range p.Screen().Rules {
 		rule := p.Side().Run.Protocol.Rules[i]
-		if row.Switchable != rule.Switchable || row.Switchable && !strings.Contains(row.Without, rule.Without) || row.Source == "" || row.Description == "" {
+		if row.Switchable != rule.Switchable || row.Switchable && !strings.Contains(row.EffectWhenOff, rule.WhenOff) || row.Source == "" || row.Description == "" {
 			t.Errorf("%s is shown as %+v", rule.ID, row)
 		}
 		if !row.Switchable {
@@ -488,7 +488,7 @@ func TestSpeedIsWhatItSays(t *testing.T) {
 		p.pump()
 		from := p.Side().Cursor.T
 		p.play(second)
-		got, want := p.Side().Cursor.T-from, s.Virtual(second)
+		got, want := p.Side().Cursor.T-from, s.VirtualDuration(second)
 		if got < want*9/10 || got > want*11/10 {
 			t.Errorf("at %v a second shows %v, want %v", s, got, want)
 		}
@@ -533,7 +533,7 @@ func TestABrokenInvariantIsNamedWithItsNodes(t *testing.T) {
 		if p.Side().Cursor.T != 50*consensus.Millisecond && p.Side().Cursor.T >= 100*consensus.Millisecond {
 			t.Errorf("the banner leads to %v", p.Side().Cursor.T)
 		}
-		p.Press(page.Key{Name: "Home"})
+		p.PressKey(page.Key{Name: "Home"})
 		if strings.Contains(p.notices(), "Election Safety") {
 			t.Error("the banner stands before anything is broken")
 		}
@@ -545,7 +545,7 @@ func TestTheDiagramCoversAUsefulSpan(t *testing.T) {
 	p := open(t, nil)
 	span := p.Window().Span
 	p.SetSpeed(view.SpeedMax)
-	if fast := p.Window(); fast.Span < view.SpeedMax.Virtual(2*second) {
+	if fast := p.Window(); fast.Span < view.SpeedMax.VirtualDuration(2*second) {
 		t.Errorf("at 100× it covers %v", fast.Span)
 	}
 	p.ZoomDiagram(4)

@@ -13,7 +13,7 @@ import (
 // The sentences below the table of variants (partial.NAME.runs) say what this test expects.
 func TestVariantsUnderPartialConnectivity(t *testing.T) {
 	p := pausedAt(t, ledByN1, 200*ms)
-	p.OpenPopover(page.PopoverPartition)
+	p.TogglePopover(page.PopoverPartition)
 	p.click("variants")
 	for fault, want := range map[string]string{
 		"quorum-loss":          "recovers, stuck, recovers, recovers, recovers",
@@ -24,15 +24,15 @@ func TestVariantsUnderPartialConnectivity(t *testing.T) {
 		var got []string
 		for _, r := range p.Variants.Results() {
 			switch {
-			case r.All != 10 || r.Serves%10 != 0:
-				got = append(got, fmt.Sprint(r.Serves, " of ", r.All))
-			case r.Serves == 0:
+			case r.TotalRuns != 10 || r.ServingRuns%10 != 0:
+				got = append(got, fmt.Sprint(r.ServingRuns, " of ", r.TotalRuns))
+			case r.ServingRuns == 0:
 				got = append(got, "stuck")
-			case r.Leaders == 0 && r.Outage < 100*ms:
+			case r.MedianElections == 0 && r.MedianOutage < 100*ms:
 				got = append(got, "unaffected")
-			case r.Leaders > 10:
+			case r.MedianElections > 10:
 				got = append(got, "restless")
-			case r.Leaders <= 2:
+			case r.MedianElections <= 2:
 				got = append(got, "recovers")
 			}
 		}
@@ -53,7 +53,7 @@ func TestVariantsUnderPartialConnectivity(t *testing.T) {
 		p.ShowVariants(0)
 		p.click(c.fault)
 		p.acted(func() { p.OpenVariant(c.row) })
-		expect(t, "it plays from just before the fault", p.Player.Playing && p.Player.T() == p.Variants.Results()[0].At-20*ms, true)
+		expect(t, "it plays from just before the fault", p.Player.Playing && p.Player.T() == p.Variants.Results()[0].FaultTime-20*ms, true)
 		p.pass(2 * consensus.Second)
 		one, other := p.Player.Sides[0], p.Player.Sides[1]
 		expect(t, "the titles", one.Title()+" | "+other.Title(), "Raft | "+c.title)
@@ -63,9 +63,9 @@ func TestVariantsUnderPartialConnectivity(t *testing.T) {
 
 // One click causes each fault, whichever node leads.
 func TestPartialFaultsByClick(t *testing.T) {
-	for _, fault := range scenario.PartialFaults {
+	for _, fault := range scenario.PartialFaultNames {
 		p := pausedAt(t, "nodes 5\nat 1ms timeout n4\n", 200*ms)
-		p.OpenPopover(page.PopoverPartition)
+		p.TogglePopover(page.PopoverPartition)
 		p.click(fault)
 		expect(t, "the notices", strings.Contains(p.notices(), "already"), false)
 		p.pass(2 * consensus.Second)
@@ -74,7 +74,7 @@ func TestPartialFaultsByClick(t *testing.T) {
 		case "chained":
 			expect(t, "the cuts", st.Cuts[4].String()+" | "+st.Cuts[1].String(), "N1 | N4")
 		case "constrained-election":
-			expect(t, "the hub has the older log, and nobody is elected", st.Node(5).Last() < st.Node(1).Last() && p.leader() == 4, true)
+			expect(t, "the hub has the older log, and nobody is elected", st.Node(5).LastIndex() < st.Node(1).LastIndex() && p.leader() == 4, true)
 		default:
 			expect(t, "the leader after "+fault, p.leader(), 5)
 		}

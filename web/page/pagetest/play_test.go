@@ -19,28 +19,28 @@ func TestQuestionsOfALessonInARoom(t *testing.T) {
 	owner := newRelay()
 	p, _ := inRoom(t, owner)
 	owner.owns()
-	p.acted(func() { p.LoadNext(page.NextLesson + "leader-crash") })
+	p.acted(func() { p.LoadNextRun(page.NextLessonPrefix + "leader-crash") })
 	r := newRelay()
 	r.script, r.room.Lesson = owner.loads[0], "leader-crash"
 	r.room.Seats = make([]frame.Seat, 5)
 	p, _ = inRoom(t, r)
 	r.owns()
-	r.say(frame.Questions{Asking: frame.AsksWaits})
+	r.say(frame.Questions{Mode: frame.AsksAndWaits})
 	posed := func() (all []frame.Conduct) {
-		return slices.DeleteFunc(slices.Clone(r.asked), func(c frame.Conduct) bool { return c.Verb != frame.Pose })
+		return slices.DeleteFunc(slices.Clone(r.asked), func(c frame.Conduct) bool { return c.Verb != frame.AskQuestion })
 	}
 	for n := 0; len(posed()) == 0; n++ {
 		if r.run(consensus.Millisecond / 2); n > 4000 {
 			t.Fatal("the page asks nothing")
 		}
 	}
-	if due := slices.IndexFunc(r.asked, func(c frame.Conduct) bool { return c.Verb == frame.Expect && c.Value == uint64(600*ms) }); due < 0 || r.asked[due+1].Verb != frame.Pose || r.now != 600*ms {
+	if due := slices.IndexFunc(r.asked, func(c frame.Conduct) bool { return c.Verb == frame.ExpectQuestion && c.Value == uint64(600*ms) }); due < 0 || r.asked[due+1].Verb != frame.AskQuestion || r.now != 600*ms {
 		t.Errorf("at %d the page has asked for %+v", r.now, r.asked)
 	}
 	step := posed()[0].Value
 	r.change(func(room *frame.Room) { room.Members[r.me-1].Owner = false })
 	asked := frame.Question{Number: 1, Kind: frame.OfLesson, Index: consensus.Index(step), Open: true}
-	r.say(frame.Questions{Asking: frame.AsksWaits, Left: 9_000, List: []frame.Question{asked}})
+	r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 9_000, List: []frame.Question{asked}})
 	p.play(second / 100)
 	c := p.Screen().Card
 	if c.Question != "Which node will start an election?" || len(c.Answers) < 2 || c.Answers[0].State != "" || c.Title != "9 s left" {
@@ -49,8 +49,8 @@ func TestQuestionsOfALessonInARoom(t *testing.T) {
 	for p.Player.T() < r.now {
 		p.play(second / 10)
 	}
-	if title := p.Screen().Card.Title; title == "9 s left" || !p.Moves() {
-		t.Errorf("while the room waits, the card says %q, and the page draws on: %v", title, p.Moves())
+	if title := p.Screen().Card.Title; title == "9 s left" || !p.IsAnimating() {
+		t.Errorf("while the room waits, the card says %q, and the page draws on: %v", title, p.IsAnimating())
 	}
 	key := c.Answers[1].Key
 	p.acted(func() { p.Answer(key) })
@@ -58,8 +58,8 @@ func TestQuestionsOfALessonInARoom(t *testing.T) {
 		t.Errorf("chosen was %+v", r.chosen)
 	}
 
-	asked.Open, asked.Given = false, []frame.Given{{Member: r.me, Choice: 2}, {Member: 1, Choice: 1}}
-	r.say(frame.Questions{Asking: frame.AsksWaits, List: []frame.Question{asked}})
+	asked.Open, asked.Given = false, []frame.MemberAnswer{{Member: r.me, Choice: 2}, {Member: 1, Choice: 1}}
+	r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{asked}})
 	r.run(second)
 	p.play(second / 100)
 	c = p.Screen().Card
@@ -74,7 +74,7 @@ func TestAPageLoadedDuringALesson(t *testing.T) {
 	owner := newRelay()
 	p, _ := inRoom(t, owner)
 	owner.owns()
-	p.acted(func() { p.LoadNext(page.NextLesson + "leader-crash") })
+	p.acted(func() { p.LoadNextRun(page.NextLessonPrefix + "leader-crash") })
 	r := newRelay()
 	r.script, r.room.Lesson, r.now = owner.loads[0], "leader-crash", 700*ms
 	r.room.Seats = make([]frame.Seat, 5)
@@ -113,30 +113,30 @@ func TestTheWall(t *testing.T) {
 		}
 	}
 	first := p.Side().Run.Event(p.Side().Run.Len() - 1)
-	lead := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: first.Term, Open: true, Given: []frame.Given{{Member: 1, Choice: 2}}}
+	lead := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: first.Term, Open: true, Given: []frame.MemberAnswer{{Member: 1, Choice: 2}}}
 	vote := frame.Question{Number: 2, Kind: frame.ToNode, Node: 2, Message: 1, Open: true}
 	card := func(left uint32) components.Card {
-		r.say(frame.Questions{Asking: frame.AsksObeys, Left: left, List: []frame.Question{lead, vote}})
+		r.say(frame.Questions{Mode: frame.AsksAndObeys, MillisLeft: left, List: []frame.Question{lead, vote}})
 		p.play(second / 100)
 		return p.Screen().Card
 	}
 	c := card(12_000)
-	if v := p.Screen(); v.Part != "wall" || c.Title != "12 s left" || c.Question != "Who wins the election of term 1?" || len(c.Answers) != 4 || c.ResultText[0].Text != "1 answer so far." || len(c.Table) > 0 {
+	if v := p.Screen(); v.RoomPart != "wall" || c.Title != "12 s left" || c.Question != "Who wins the election of term 1?" || len(c.Answers) != 4 || c.ResultText[0].Text != "1 answer so far." || len(c.Table) > 0 {
 		t.Errorf("while people answer the wall shows %+v", c)
 	}
 	if len(r.chosen) == 0 || r.chosen[0].Choice != 0 {
 		t.Errorf("the World waits for the wall: %+v", r.chosen)
 	}
 
-	lead.Open, lead.Right, lead.Given = false, 1, []frame.Given{{Member: 1, Choice: 2}, {Member: 3, Choice: 1}}
+	lead.Open, lead.Right, lead.Given = false, 1, []frame.MemberAnswer{{Member: 1, Choice: 2}, {Member: 3, Choice: 1}}
 	if c = card(5_000); !strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer: N2 Ben") || len(c.Answers) != 2 || c.Answers[0].State != "right" || c.Answers[0].Count != 1 {
 		t.Errorf("while the cluster waits for a node the wall shows %+v", c)
 	}
-	vote.Open, vote.Right, vote.Given = false, frame.Yes, []frame.Given{{Member: 2, Choice: frame.No}}
+	vote.Open, vote.Right, vote.Given = false, frame.Yes, []frame.MemberAnswer{{Member: 2, Choice: frame.No}}
 	if c = card(0); len(c.Table) != 2 || c.Table[1] != [3]string{"N2 Ben", "No", "Yes"} || c.ResultText[0].Text != "1 of 2 were right." {
 		t.Errorf("in the end the wall shows %+v", c)
 	}
-	if p.acted(p.GoBack); p.Screen().Part == "wall" {
+	if p.acted(p.PressCardBack); p.Screen().RoomPart == "wall" {
 		t.Error("nothing leads back from the wall")
 	}
 }
@@ -156,12 +156,12 @@ func TestAPhoneThatIsANode(t *testing.T) {
 		}
 	}
 	ask := func() components.Screen {
-		r.say(frame.Questions{Asking: frame.AsksWaits, List: []frame.Question{*q}})
+		r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{*q}})
 		p.play(3 * second)
 		return p.Screen()
 	}
 	v := ask()
-	if v.Part != "node" || !v.Mine.Shown || v.Mine.Name != "N2" || len(v.Mine.Mail) != 1 || !strings.Contains(v.Card.Question, "for your vote in term 1") || len(v.Card.Table) != 4 {
+	if v.RoomPart != "node" || !v.Mine.Shown || v.Mine.Name != "N2" || len(v.Mine.Inbox) != 1 || !strings.Contains(v.Card.Question, "for your vote in term 1") || len(v.Card.Table) != 4 {
 		t.Errorf("the phone shows %+v and asks %+v", v.Mine, v.Card)
 	}
 	p.acted(func() { p.Answer("yes") })
@@ -169,12 +169,12 @@ func TestAPhoneThatIsANode(t *testing.T) {
 		t.Errorf("chosen was %+v", r.chosen)
 	}
 	r.run(100 * consensus.Millisecond)
-	q.Open, q.Right, q.Given = false, frame.No, []frame.Given{{Member: r.me, Choice: frame.Yes}} // it has voted for N1
+	q.Open, q.Right, q.Given = false, frame.No, []frame.MemberAnswer{{Member: r.me, Choice: frame.Yes}} // it has voted for N1
 	v = ask()
-	if a := v.Card.Answers; a[0].State != "wrong" || a[1].State != "right" || !strings.Contains(fmt.Sprint(a[0].Why), "N1") {
+	if a := v.Card.Answers; a[0].State != "wrong" || a[1].State != "right" || !strings.Contains(fmt.Sprint(a[0].Explanation), "N1") {
 		t.Errorf("the run has shown %+v", a)
 	}
-	if p.acted(p.GoBack); p.Screen().Mine.Shown {
+	if p.acted(p.PressCardBack); p.Screen().Mine.Shown {
 		t.Error("the cluster is not to be seen")
 	}
 }
@@ -182,15 +182,15 @@ func TestAPhoneThatIsANode(t *testing.T) {
 // A member without a node writes values and sees their outcome.
 func TestAPhoneThatIsAClient(t *testing.T) {
 	r := newRelay()
-	r.room.Rights = frame.MayAsk
+	r.room.Rights = frame.MayRequest
 	p, _ := inRoom(t, r)
 	r.run(second)
-	r.say(frame.Questions{Asking: frame.AsksOn})
+	r.say(frame.Questions{Mode: frame.AsksWithoutWaiting})
 	p.play(second)
 	if c := p.Screen().Card; c.NextLabel != "Write cleo=1" || !c.CanGoNext {
 		t.Fatalf("the phone offers %+v", c)
 	}
-	p.acted(p.GoOn)
+	p.acted(p.PressCardNext)
 	r.run(second)
 	p.play(second)
 	if c := p.Screen().Card; c.NextLabel != "Write cleo=2" || len(c.Hints) != 1 || !strings.Contains(fmt.Sprint(c.Hints), "cleo=1: acknowledged") {
@@ -199,9 +199,9 @@ func TestAPhoneThatIsAClient(t *testing.T) {
 	asked := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 2, Open: true}
 	for _, answered := range []bool{false, true} { // the question comes first
 		if answered {
-			asked.Given = []frame.Given{{Member: r.me, Choice: 1}}
+			asked.Given = []frame.MemberAnswer{{Member: r.me, Choice: 1}}
 		}
-		r.say(frame.Questions{Asking: frame.AsksWaits, List: []frame.Question{asked}})
+		r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{asked}})
 		if c := p.Screen().Card; c.CanGoNext != answered {
 			t.Errorf("with a question that has an answer (%v), the phone offers to write: %v", answered, c.CanGoNext)
 		}
@@ -215,10 +215,10 @@ func TestBeforeTheStart(t *testing.T) {
 		says string
 	}{{true, "You run N1."}, {false, "You also write values of your own, first cleo=1"}} {
 		r := newRelay()
-		r.room.Rights = frame.MayAsk
+		r.room.Rights = frame.MayRequest
 		p, _ := visit(t, r, map[string]string{"name": "Cleo"})
 		p.acted(func() { p.JoinRoom(c.node) })
-		r.say(frame.Questions{Asking: frame.AsksWaits})
+		r.say(frame.Questions{Mode: frame.AsksAndWaits})
 		v := p.Screen()
 		says := ""
 		for _, paragraph := range v.Card.Paragraphs {
@@ -240,10 +240,10 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 	p, _ := inRoom(t, r)
 	r.owns()
 	asked := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 1, Open: true}
-	r.say(frame.Questions{Asking: frame.AsksWaits, Left: 9_000, List: []frame.Question{asked}})
+	r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 9_000, List: []frame.Question{asked}})
 	v := p.Screen()
-	if c := v.Card; v.Part != "lead" || c.Question != "Who wins the election of term 1?" || !c.Answers[0].Disabled || c.CanGoNext || !strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer: Ben") {
-		t.Fatalf("as %q the owner sees %+v", v.Part, c)
+	if c := v.Card; v.RoomPart != "lead" || c.Question != "Who wins the election of term 1?" || !c.Answers[0].Disabled || c.CanGoNext || !strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer: Ben") {
+		t.Fatalf("as %q the owner sees %+v", v.RoomPart, c)
 	}
 	r.change(func(room *frame.Room) { room.Members[1].Excused = true }) // a projector
 	if c := p.Screen().Card; strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer") {
@@ -254,14 +254,14 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 		t.Errorf("with a node the owner sees %+v", c)
 	}
 	r.change(func(room *frame.Room) { room.Seats[2].Member = 0 })
-	r.say(frame.Questions{Asking: frame.AsksWaits})
+	r.say(frame.Questions{Mode: frame.AsksAndWaits})
 	for _, want := range []string{"three-of-five/broken", "three-of-five/save"} {
 		r.run(10 * second) // longer than any lesson
 		if c := p.Screen().Card; !strings.Contains(c.NextLabel, "of 3") || !c.CanGoNext {
 			t.Fatalf("at the end of a run the owner sees %+v", c)
 		}
 		r.asked = nil
-		p.acted(p.GoOn)
+		p.acted(p.PressCardNext)
 		if r.lesson != want || !slices.Contains(r.verbs(), frame.Play) {
 			t.Errorf("the next run is that of %q, and %v was asked for", r.lesson, r.verbs())
 		}

@@ -14,10 +14,10 @@ func TestLinksToAndFromQuestions(t *testing.T) {
 		p.until("the run", func() bool { return p.NamedByLink != "" })
 	}
 	show("s=raft-figure-8&show=raft.vote-once")
-	expect(t, "the panel", p.Panel(), page.TabRules)
+	expect(t, "the panel", p.VisibleTab(), page.TabRules)
 	link := ""
 	for _, r := range p.Screen().Rules {
-		if r.Open && r.Question.Label != "" {
+		if r.IsExpanded && r.Question.Label != "" {
 			link = "/why#" + r.Question.ID
 		}
 	}
@@ -28,7 +28,7 @@ func TestLinksToAndFromQuestions(t *testing.T) {
 	expect(t, "the drawer is folded", p.Fold.Drawer, false)
 	for _, g := range p.Screen().Dials.Groups {
 		for _, d := range g.Dials {
-			if d.ID == "option-pre-vote" && g.Wanted {
+			if d.ID == "option-pre-vote" && g.HasLinkedOption {
 				link = "/why#" + d.Question.ID
 			}
 		}
@@ -37,7 +37,7 @@ func TestLinksToAndFromQuestions(t *testing.T) {
 
 	p = open(t, nil)
 	show("s=multipaxos-gap&show=multipaxos.stable-leader")
-	expect(t, "the panel", p.Panel(), page.TabRules)
+	expect(t, "the panel", p.VisibleTab(), page.TabRules)
 	for _, r := range p.Screen().Rules {
 		expect(t, "the link of a rule that no page explains", r.Question.Label, "")
 	}

@@ -32,25 +32,33 @@ var changes = []deed{
 	{"crash or restart", func(p *visitor, n int) { p.CrashOrRestart(p.someNode(n)) }},
 	{"crash the leader", func(p *visitor, _ int) { p.CrashLeader() }},
 	{"restart all", func(p *visitor, _ int) { p.RestartAll() }},
-	{"time out", func(p *visitor, n int) { p.TimeOut(p.someNode(n)) }},
+	{"time out", func(p *visitor, n int) { p.ExpireTimer(p.someNode(n)) }},
 	{"isolate", func(p *visitor, n int) { p.Isolate(p.someNode(n)) }},
 	{"cut", func(p *visitor, n int) { p.ToggleLink(p.someNode(n), p.someNode(n+1)) }},
 	{"heal", func(p *visitor, _ int) { p.Heal() }},
-	{"request", func(p *visitor, _ int) { p.Request(consensus.None) }},
-	{"request at a node", func(p *visitor, n int) { p.Request(p.someNode(n)) }},
+	{"request", func(p *visitor, _ int) { p.SendWrite(consensus.None) }},
+	{"request at a node", func(p *visitor, n int) { p.SendWrite(p.someNode(n)) }},
 	{"pause a node", func(p *visitor, n int) { p.PauseProcess(p.someNode(n), 50*ms) }},
 	{"turn a dial", func(p *visitor, n int) { p.TurnDial(scenario.Latency, strconv.Itoa(5+n%20)) }},
 	{"switch a rule", func(p *visitor, n int) { p.SwitchRule(consensus.RuleID(1+n/2%20), n%2 == 0) }},
-	{"drop", func(p *visitor, _ int) { p.Press(page.Key{Name: "m"}); p.Press(page.Key{Name: "d"}) }},
-	{"same seed", func(p *visitor, _ int) { p.SameSeed() }},
-	{"algorithm", func(p *visitor, n int) { p.ChooseAlgorithm(p.Player.Offered[n%len(p.Player.Offered)]) }},
+	{"drop", func(p *visitor, _ int) { p.PressKey(page.Key{Name: "m"}); p.PressKey(page.Key{Name: "d"}) }},
+	{"same seed", func(p *visitor, _ int) { p.RestartWithSameSeed() }},
+	{"algorithm", func(p *visitor, n int) {
+		p.ChooseAlgorithm(p.Player.OfferedAlgorithms[n%len(p.Player.OfferedAlgorithms)])
+	}},
 	{"machine", func(p *visitor, n int) { p.ChooseMachine(p.Player.Machines[n%len(p.Player.Machines)].Name) }},
 }
 
 // moves are all other deeds.
 var moves = []deed{
-	{"go on", func(p *visitor, n int) { p.Player.Show(p.Player.T() + consensus.Time(n%400)*ms); p.Player.AskAhead() }},
-	{"go on a little", func(p *visitor, n int) { p.Player.Show(p.Player.T() + consensus.Time(n%40)*ms); p.Player.AskAhead() }},
+	{"go on", func(p *visitor, n int) {
+		p.Player.Show(p.Player.T() + consensus.Time(n%400)*ms)
+		p.Player.ComputeAhead()
+	}},
+	{"go on a little", func(p *visitor, n int) {
+		p.Player.Show(p.Player.T() + consensus.Time(n%40)*ms)
+		p.Player.ComputeAhead()
+	}},
 	{"step", func(p *visitor, n int) { p.Step(n%30 - 10) }},
 	{"go back", func(p *visitor, n int) { p.JumpTo(p.Player.Frontier / 100 * consensus.Time(n%100)) }},
 	{"undo", func(p *visitor, _ int) { p.Undo() }},
@@ -132,7 +140,7 @@ func (p *visitor) checkRuns() {
 		}
 		w.RunUntil(p.Player.T(), 0)
 		var digest trace.Digest
-		for i := range s.Run.Before(p.Player.T()) {
+		for i := range s.Run.CountEventsUntil(p.Player.T()) {
 			digest = digest.Add(s.Run.Event(i))
 		}
 		expect(p.t, "the digest of the events so far", digest, w.Digest())
@@ -145,10 +153,10 @@ func (p *visitor) checkRuns() {
 func (p *visitor) checkReload() {
 	p.t.Helper()
 	p.Player.Show(p.Player.T()) // a step can end between two events of one moment
-	p.Keep()
+	p.StoreRun()
 	fresh := load(p.t, maps.Clone(p.store))
 	expect(p.t, "the runs after a reload", fresh.version(), p.version())
-	fresh.FocusSide(p.Player.Focused)
+	fresh.FocusSide(p.Player.FocusedIndex)
 	for _, tab := range []page.Tab{page.TabInspect, page.TabStore, page.TabClients, page.TabRules, page.TabCode, page.TabCompare} {
 		shown, want := p.panels(tab), fresh.panels(tab)
 		for _, name := range slices.Sorted(maps.Keys(want)) {
@@ -163,13 +171,13 @@ func (p *visitor) checkReload() {
 func (p *visitor) panels(tab page.Tab) map[string]string {
 	p.ChooseNode(2)
 	p.ShowTab(tab)
-	p.Fold.Drawer, p.Rules.Open = false, 0
+	p.Fold.Drawer, p.Rules.OpenRule = false, 0
 	p.Screen() // asks the engine
 	p.pump()
 	s, values := p.Screen(), map[string]string{}
 	flatten(values, string(tab), reflect.ValueOf(struct {
 		Headline, Feed, Acts, Inspect, Rules, Code, Commands, Clients, Compare any
-	}{s.Top.Headline, s.Why, s.Acts, s.Inspect, s.Rules, s.Code, s.Commands, s.Clients, s.Compare}))
+	}{s.Top.Headline, s.Why, s.Acts, s.Inspector, s.Rules, s.Code, s.Commands, s.Clients, s.Comparison}))
 	return values
 }
 

@@ -36,9 +36,9 @@ const roomScript = "engine raft\nnodes 3\nclients 1\nseed 5\n"
 // newRelay returns a room with two others in it: Anna owns it, Ben runs N2.
 func newRelay() *relay {
 	return &relay{script: roomScript, me: 3, token: "secret", room: frame.Room{
-		Run: 1, Pace: 10_000_000, Hurry: true,
-		Members: []frame.Member{{Number: 1, Name: "Anna", Here: true, Owner: true}, {Number: 2, Name: "Ben", Here: true}, {Number: 3, Here: true}},
-		Seats:   []frame.Seat{{}, {Member: 2, State: frame.SeatHere, Latency: 12_300}, {}},
+		RunNumber: 1, Pace: 10_000_000, SkipIdle: true,
+		Members: []frame.Member{{Number: 1, Name: "Anna", Connected: true, Owner: true}, {Number: 2, Name: "Ben", Connected: true}, {Number: 3, Connected: true}},
+		Seats:   []frame.Seat{{}, {Member: 2, State: frame.SeatHere, LatencyMicros: 12_300}, {}},
 	}}
 }
 
@@ -69,7 +69,7 @@ func (r *relay) tell() {
 // run advances the World by a duration.
 func (r *relay) run(d consensus.Duration) {
 	r.now += d
-	r.p.engines[0].runner.Receive(frame.Append(nil, 0, frame.Advance{Until: r.now, Events: frame.EventsMax}))
+	r.p.engines[0].runner.Receive(frame.Append(nil, 0, frame.Advance{Until: r.now, EventLimit: frame.EventsMax}))
 	r.p.pump()
 }
 
@@ -93,7 +93,7 @@ func (r *relay) take(b []byte) bool {
 	case frame.Join:
 		r.joined = append(r.joined, f)
 		if r.refuses != 0 {
-			say(number, frame.Line{State: frame.Closed, Code: r.refuses})
+			say(number, frame.Line{State: frame.Closed, CloseCode: r.refuses})
 			return true
 		}
 		if f.Token == "" {
@@ -105,7 +105,7 @@ func (r *relay) take(b []byte) bool {
 		r.tell()
 		first := len(e.from)
 		e.runner.Receive(frame.Append(nil, 0, frame.Open{Script: r.script}))
-		e.runner.Receive(frame.Append(nil, 0, frame.Advance{Until: r.now, Events: frame.EventsMax}))
+		e.runner.Receive(frame.Append(nil, 0, frame.Advance{Until: r.now, EventLimit: frame.EventsMax}))
 		opening := e.from[first:]
 		e.from = append(e.from[:first:first], slices.DeleteFunc(opening[:len(opening)-1:len(opening)-1], func(b []byte) bool {
 			_, f, _ := frame.Decode(b)
@@ -183,9 +183,9 @@ func inRoom(t *testing.T, r *relay) (*visitor, *outside) {
 	t.Helper()
 	r.room.State = frame.Playing
 	p, out := visit(t, r, nil)
-	p.Rooms.Name.Edit("Cleo")
+	p.RoomDialog.Name.Edit("Cleo")
 	p.acted(func() { p.JoinRoom(false) })
-	if p.Player.Phase != player.Running || !p.Live() {
+	if p.Player.Phase != player.Running || !p.IsLive() {
 		t.Fatalf("in the room the page is in phase %d", p.Player.Phase)
 	}
 	return p, out
@@ -194,7 +194,7 @@ func inRoom(t *testing.T, r *relay) (*visitor, *outside) {
 // press presses a button of the dialog.
 func press(t *testing.T, p *visitor, name string) {
 	t.Helper()
-	for _, a := range p.Screen().Room.Acts {
+	for _, a := range p.Screen().Room.Buttons {
 		if a.Name == name && !a.Disabled {
 			p.acted(a.Do)
 			return

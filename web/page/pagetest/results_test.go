@@ -15,8 +15,8 @@ func TestResultsOfAClass(t *testing.T) {
 	r.room.Seats[1] = frame.Seat{}
 	r.room.Members[0].Name, r.room.Members[1].Name = `=cmd("x");@y`, "Ben"
 	p, _ := inRoom(t, r)
-	tell := func(q frame.Question) { r.say(frame.Questions{Asking: frame.AsksWaits, List: []frame.Question{q}}) }
-	q := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 1, Given: []frame.Given{{Member: 1, Choice: 2}, {Member: 2, Choice: 1}}}
+	tell := func(q frame.Question) { r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{q}}) }
+	q := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 1, Given: []frame.MemberAnswer{{Member: 1, Choice: 2}, {Member: 2, Choice: 1}}}
 	if tell(q); len(p.Room().Results) > 0 {
 		t.Error("the page of a pupil collects results")
 	}
@@ -30,14 +30,14 @@ func TestResultsOfAClass(t *testing.T) {
 	r.change(func(room *frame.Room) { room.Seats[0].Member = 2 })
 	q.Right = 1 // the run shows it later
 	tell(q)
-	r.change(func(room *frame.Room) { room.Run++ })
-	tell(frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 2, Right: frame.No, Given: []frame.Given{{Member: 2, Choice: 3}}})
-	tell(frame.Question{Number: 2, Kind: frame.WhoLeads, Term: 3, Right: frame.Moot, Given: []frame.Given{{Member: 2, Choice: 3}}})
+	r.change(func(room *frame.Room) { room.RunNumber++ })
+	tell(frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 2, Right: frame.No, Given: []frame.MemberAnswer{{Member: 2, Choice: 3}}})
+	tell(frame.Question{Number: 2, Kind: frame.WhoLeads, Term: 3, Right: frame.Undecidable, Given: []frame.MemberAnswer{{Member: 2, Choice: 3}}})
 
 	again := newRelay()
 	again.room = r.room
 	p, out := visit(t, again, p.store)
-	p.acted(p.ToggleRooms)
+	p.acted(p.ToggleRoomDialog)
 	press(t, p, "results")
 	if all := p.Room().Results; fmt.Sprint(all[0].Score(), all[1].Score(), all[2].Score()) != "{1 2} {0 1} {0 0}" {
 		t.Errorf("after a reload the results are %+v", all)
@@ -60,9 +60,9 @@ func TestStartSaysHowManyAreThere(t *testing.T) {
 	r.owns()
 	r.change(func(room *frame.Room) {
 		room.State = frame.Lobby
-		room.Members = append(room.Members, frame.Member{Number: 4, Name: "Dora", Here: true}, frame.Member{Number: 5, Name: "Emil"}, frame.Member{Number: 6, Name: "Projector view", Here: true})
+		room.Members = append(room.Members, frame.Member{Number: 4, Name: "Dora", Connected: true}, frame.Member{Number: 5, Name: "Emil"}, frame.Member{Number: 6, Name: "Projector view", Connected: true})
 	})
-	if label := p.Screen().Bar.Acts[0].Label; label != "Start with 2 people" {
+	if label := p.Screen().Bar.Buttons[0].Label; label != "Start with 2 people" {
 		t.Errorf("the button says %q", label)
 	}
 }

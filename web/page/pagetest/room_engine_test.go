@@ -34,7 +34,7 @@ func (r *relay) loadOwnEngines(files ...uint64) {
 	must(err)
 	must(w.Schedule(script.Actions))
 	var engines [4]consensus.Engine
-	for work, more := w.NextWork(2 * second); more && w.Events() < 5000; work, more = w.NextWork(2 * second) {
+	for work, more := w.NextWork(2 * second); more && w.EventCount() < 5000; work, more = w.NextWork(2 * second) {
 		if work.Input.Kind == consensus.InputStart {
 			engines[work.Node], _ = guesttest.New(work.Node, hosting.Config{Nodes: work.Config.Nodes, Seed: work.Config.Seed}, files[work.Node-1])
 		}
@@ -45,13 +45,13 @@ func (r *relay) loadOwnEngines(files ...uint64) {
 		must(w.Complete(work, &fx))
 	}
 	events := frame.Events{}
-	for i := range w.Texts() {
+	for i := range w.TextCount() {
 		events.Texts = append(events.Texts, w.Text(uint32(i)))
 	}
 	_, events.Events = w.Drain()
-	r.change(func(room *frame.Room) { room.OwnEngines, room.Run = true, room.Run+1 })
+	r.change(func(room *frame.Room) { room.OwnEngines, room.RunNumber = true, room.RunNumber+1 })
 	r.say(frame.Opened{Protocol: *w.Protocol(), Machine: *w.Machine(), Script: script.String(), Setup: script.Setup},
-		events, frame.Head{Time: w.Now(), Events: uint32(w.Events())})
+		events, frame.Head{Time: w.Now(), EventCount: uint32(w.EventCount())})
 }
 
 func TestTheOwnerAllowsOwnEngines(t *testing.T) {
@@ -60,7 +60,7 @@ func TestTheOwnerAllowsOwnEngines(t *testing.T) {
 	p.drop("mine.wasm", build('a'))
 	contains(t, "the notice in a room with our engines", p.notices(), "You cannot do this in a live room")
 	r.owns()
-	p.acted(func() { p.LoadNext(page.NextEngines) })
+	p.acted(func() { p.LoadNextRun(page.NextEngines) })
 	contains(t, "the next run", strings.Join(r.loads, ""), "engine own tabs")
 }
 
@@ -72,35 +72,35 @@ func TestAPupilBringsAnEngine(t *testing.T) {
 		_, files := visitWithFiles(t, storage{}, "", kept)
 		p, out := visit(t, r, store)
 		out.engineFiles = files.engineFiles
-		p.Rooms.Name.Edit("Cleo")
+		p.RoomDialog.Name.Edit("Cleo")
 		p.acted(func() { p.JoinRoom(false) })
 		r.loadOwnEngines(guesttest.Raft, guesttest.Raft, guesttest.Raft)
 		return p
 	}
 	p := enter(nil)
-	expect(t, "a spectator is asked for a file", p.Own.Open, false)
+	expect(t, "a spectator is asked for a file", p.EngineDialog.Open, false)
 	r.change(func(room *frame.Room) { room.Seats[2] = frame.Seat{Member: r.me, State: frame.SeatHere} })
 	contains(t, "the dialog", p.Screen().Loader.Description, "N3 runs the engine that you have built")
-	expect(t, "the dialog is open", p.Own.Open, true)
+	expect(t, "the dialog is open", p.EngineDialog.Open, true)
 
 	p.drop(strings.Repeat("长", 30)+".wasm", build('a'))
-	brought := frame.Conduct{Verb: frame.Bring, Value: consensus.FileDigest(build('a')), Text: strings.Repeat("长", 21)}
+	brought := frame.Conduct{Verb: frame.UseOwnEngine, Value: consensus.FileDigest(build('a')), Text: strings.Repeat("长", 21)}
 	expect(t, "the request", r.asked[len(r.asked)-1], brought)
 	r.asked = nil
-	if p = enter(p.store); p.Own.Open || !slices.Contains(r.asked, brought) {
-		t.Errorf("after a reload, the dialog is %+v and the requests are %+v", p.Own, r.asked)
+	if p = enter(p.store); p.EngineDialog.Open || !slices.Contains(r.asked, brought) {
+		t.Errorf("after a reload, the dialog is %+v and the requests are %+v", p.EngineDialog, r.asked)
 	}
 
 	r.change(func(room *frame.Room) {
 		room.Seats[2].File, room.Seats[2].Failure = frame.File{Name: "mine.wasm", Digest: brought.Value}, guesttest.FailureText
 	})
 	contains(t, "the notice", p.notices(), "Your engine has failed, so N3 is down")
-	p.acted(p.Player.List[len(p.Player.List)-1].Do)
+	p.acted(p.Player.List[len(p.Player.List)-1].OnClick)
 	nodes := p.Screen().Engine.Nodes
 	expect(t, "the own engine", nodes[0].Aside+": "+nodes[0].Failure, "failed: mine.wasm: "+guesttest.FailureText)
 	expect(t, "the engine of Ben", nodes[2].Aside+" "+nodes[2].Digest, "ben.wasm abcdef")
 
-	p.acted(p.CreateAnother)
+	p.acted(p.CreateAnotherRoom)
 	expect(t, "the algorithm after the room", p.chosenAlgorithm(), "Raft")
 }
 
@@ -121,10 +121,10 @@ func TestWildEnginesHurtNoPage(t *testing.T) {
 	for file := range uint64(4) {
 		r.loadOwnEngines(guesttest.Raft+file%2*guesttest.Wild, guesttest.Wild+file, guesttest.Wild+file)
 		s := p.Side()
-		if s.Head.Events < 200 || s.Cursor.Events != int(s.Head.Events) {
-			t.Fatalf("the page shows %d of %d events: %s", s.Cursor.Events, s.Head.Events, p.notices())
+		if s.Head.EventCount < 200 || s.Cursor.Events != int(s.Head.EventCount) {
+			t.Fatalf("the page shows %d of %d events: %s", s.Cursor.Events, s.Head.EventCount, p.notices())
 		}
-		for event := 0; event < int(s.Head.Events); event += int(s.Head.Events) / 5 {
+		for event := 0; event < int(s.Head.EventCount); event += int(s.Head.EventCount) / 5 {
 			p.JumpToEvent(0, event)
 			s.Selected = view.Pick{Node: consensus.NodeID(1 + event%3), T: -1}
 			for _, p.Tab = range []page.Tab{page.TabEngine, page.TabInspect, page.TabStore, page.TabClients} {

@@ -27,9 +27,9 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 	p.acted(p.CrashLeader)
 	p.play(second)
 
-	p.ToggleRooms()
+	p.ToggleRoomDialog()
 	v := p.Screen().Room
-	if v.Kind != "create" || !strings.Contains(v.Description, "Raft, 3 nodes") || !p.Rooms.Open {
+	if v.Kind != "create" || !strings.Contains(v.Description, "Raft, 3 nodes") || !p.RoomDialog.Open {
 		t.Fatalf("the dialog is %+v", v)
 	}
 	for _, c := range []struct{ name, wrong string }{
@@ -39,27 +39,27 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 		{"An\u202ena", "invisible"},
 		{"An\nna", "invisible"},
 	} {
-		p.Rooms.Name.Edit(c.name)
+		p.RoomDialog.Name.Edit(c.name)
 		press(t, p, "create")
-		if got := p.Rooms.Name.Problem; !strings.Contains(got, c.wrong) || out.made != nil {
+		if got := p.RoomDialog.Name.Problem; !strings.Contains(got, c.wrong) || out.made != nil {
 			t.Errorf("%q: the form says %q, want something with %q", c.name, got, c.wrong)
 		}
 	}
-	p.Rooms.Name.Edit(" Cleo ")
-	p.SetRunsNode(true)
+	p.RoomDialog.Name.Edit(" Cleo ")
+	p.SetCreatorRunsNode(true)
 	press(t, p, "create")
 	if want := "nodes 3"; !strings.Contains(out.script, want) || strings.Contains(out.script, "crash") || strings.Contains(out.script, "at ") {
 		t.Errorf("the room was to be made of\n%s", out.script)
 	}
 	out.made("", "", "There are too many rooms.")
-	if got := p.Rooms.Problem; got != "There are too many rooms." {
+	if got := p.RoomDialog.Problem; got != "There are too many rooms." {
 		t.Errorf("that there is no room is told as %q", got)
 	}
 	press(t, p, "create")
 	r := newRelay()
 	r.p, p.relay = p, r
 	r.me = 1
-	r.room.Members, r.room.Seats = []frame.Member{{Number: 1, Here: true, Owner: true}}, make([]frame.Seat, 3)
+	r.room.Members, r.room.Seats = []frame.Member{{Number: 1, Connected: true, Owner: true}}, make([]frame.Seat, 3)
 	p.acted(func() { out.made("xyz", "owner's", "") })
 
 	if out.address != "r/xyz" || len(r.joined) != 1 {
@@ -69,15 +69,15 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 	if r.joined[0] != want {
 		t.Errorf("it joined with %+v, want %+v", r.joined[0], want)
 	}
-	if got := r.verbs(); !slices.Equal(got, []frame.Verb{frame.Claim, frame.SetAsking}) {
+	if got := r.verbs(); !slices.Equal(got, []frame.Verb{frame.Claim, frame.SetQuestionMode}) {
 		t.Errorf("it asked for %v, want a seat, and questions to the class", got)
 	}
-	if v := p.Screen().Room; v.Kind != "lobby" || v.Link != "https://parley.example/r/xyz" || v.QR != v.Link || v.Seats[0].Who != "You" {
+	if v := p.Screen().Room; v.Kind != "lobby" || v.Link != "https://parley.example/r/xyz" || v.QRAddress != v.Link || v.Seats[0].MemberName != "You" {
 		t.Errorf("the lobby is %+v", v)
 	}
 	press(t, p, "start")
-	if s := p.Screen(); s.Rooms.Open || !s.Bar.Shown || !strings.Contains(s.Bar.Status, "1/100") {
-		t.Errorf("after the start the dialog is open: %v; the strip is %+v", s.Rooms.Open, s.Bar)
+	if s := p.Screen(); s.RoomDialog.Open || !s.Bar.Shown || !strings.Contains(s.Bar.StatusText, "1/100") {
+		t.Errorf("after the start the dialog is open: %v; the strip is %+v", s.RoomDialog.Open, s.Bar)
 	}
 	if p.store["run.room.xyz"] != "secret" || p.store["name"] != "Cleo" {
 		t.Errorf("kept is %v", p.store)
@@ -91,8 +91,8 @@ func TestARoomOfEveryScenario(t *testing.T) {
 		out := &outside{}
 		p.SetOutside(out)
 		p.acted(func() { p.OpenExample(e.Name) })
-		p.acted(p.ToggleRooms)
-		p.Rooms.Name.Edit("Cleo")
+		p.acted(p.ToggleRoomDialog)
+		p.RoomDialog.Name.Edit("Cleo")
 		press(t, p, "create")
 		of, _ := library.Script(e.Name, registry.Known())
 		got, err := scenario.ParseFor(out.script, registry.Known())
@@ -113,7 +113,7 @@ func TestARoomOfEveryScenario(t *testing.T) {
 		p.acted(func() { out.made("xyz", "owner's", "") })
 		press(t, p, "start")
 		r.run(second / 10)
-		if p.Player.Phase != player.Running || !p.Live() || p.Side().Head.Events == 0 {
+		if p.Player.Phase != player.Running || !p.IsLive() || p.Side().Head.EventCount == 0 {
 			t.Errorf("%s: in the room the page is in phase %d", e.Name, p.Player.Phase)
 		}
 	}
@@ -122,15 +122,15 @@ func TestARoomOfEveryScenario(t *testing.T) {
 func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	r := newRelay()
 	p, _ := visit(t, r, nil)
-	if v := p.Screen().Room; v.Kind != "join" || !p.Rooms.Open || len(r.joined) != 0 {
+	if v := p.Screen().Room; v.Kind != "join" || !p.RoomDialog.Open || len(r.joined) != 0 {
 		t.Fatalf("the dialog is %+v, and %d joined", v, len(r.joined))
 	}
-	p.acted(p.SubmitRoom)
-	if p.Rooms.Name.Problem == "" || len(r.joined) != 0 {
+	p.acted(p.SubmitRoomDialog)
+	if p.RoomDialog.Name.Problem == "" || len(r.joined) != 0 {
 		t.Error("nobody joins without a name")
 	}
-	p.Rooms.Name.Edit("Cleo")
-	p.acted(p.SubmitRoom)
+	p.RoomDialog.Name.Edit("Cleo")
+	p.acted(p.SubmitRoomDialog)
 	if len(r.joined) != 1 || r.joined[0].Token != "" || r.joined[0].Name != "Cleo" {
 		t.Fatalf("joined: %+v", r.joined)
 	}
@@ -138,24 +138,24 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	if !slices.Equal(r.asked, []frame.Conduct{{Verb: frame.Claim}}) {
 		t.Errorf("it asked for %+v", r.asked)
 	}
-	if p.Rooms.Open {
+	if p.RoomDialog.Open {
 		t.Error("the dialog hides what the member waits for")
 	}
-	p.acted(p.ToggleRooms)
+	p.acted(p.ToggleRoomDialog)
 	v := p.Screen()
-	if v.Room.Kind != "lobby" || !strings.Contains(v.Bar.Status, "Anna") || v.Bar.Mine != "You are N1" {
+	if v.Room.Kind != "lobby" || !strings.Contains(v.Bar.StatusText, "Anna") || v.Bar.OwnNodesLabel != "You are N1" {
 		t.Errorf("the lobby is %+v, the strip %+v", v.Room, v.Bar)
 	}
-	if s := v.Room.Seats[1]; s.Who != "Ben" || s.State != "here" || !strings.HasPrefix(s.Aside, "12") || len(s.Acts) != 0 || len(s.Assignees) != 0 {
+	if s := v.Room.Seats[1]; s.MemberName != "Ben" || s.State != "here" || !strings.HasPrefix(s.Aside, "12") || len(s.Buttons) != 0 || len(s.Assignees) != 0 {
 		t.Errorf("Ben's seat is %+v", s)
 	}
-	if s := v.Room.Seats[2]; s.State != "relay" || len(s.Acts) != 1 || s.Acts[0].Name != "take" {
+	if s := v.Room.Seats[2]; s.State != "relay" || len(s.Buttons) != 1 || s.Buttons[0].Name != "take" {
 		t.Errorf("the free seat is %+v", s)
 	}
 	// The start closes the dialog and shows one's own node.
 	r.change(func(room *frame.Room) { room.State = frame.Playing })
-	if v := p.Screen(); v.Rooms.Open || !strings.HasPrefix(v.Inspect.Title, "N1") {
-		t.Errorf("after the start the dialog is open: %v, and the inspector shows %q", v.Rooms.Open, v.Inspect.Title)
+	if v := p.Screen(); v.RoomDialog.Open || !strings.HasPrefix(v.Inspector.Title, "N1") {
+		t.Errorf("after the start the dialog is open: %v, and the inspector shows %q", v.RoomDialog.Open, v.Inspector.Title)
 	}
 	// Which one can be chosen; one that is taken is not got.
 	for _, c := range []struct {
@@ -173,11 +173,11 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 		chosen := newRelay()
 		chosen.room.State = c.state
 		p, _ := visit(t, chosen, map[string]string{"name": "Eve"})
-		if n := len(p.Screen().Room.Places); n != 4 {
+		if n := len(p.Screen().Room.SeatChoices); n != 4 {
 			t.Fatalf("%d places are offered for three nodes", n)
 		}
-		p.Room().ChooseSeat(c.seat)
-		p.acted(p.SubmitRoom)
+		p.Room().SetWantedNode(c.seat)
+		p.acted(p.SubmitRoomDialog)
 		if !slices.Equal(chosen.asked, c.asked) {
 			t.Errorf("who wants %s asks for %+v", c.seat, chosen.asked)
 		}
@@ -196,7 +196,7 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 		full.room.Seats[i] = frame.Seat{Member: 2, State: frame.SeatHere}
 	}
 	q, _ := visit(t, full, map[string]string{"name": "Dora"})
-	q.acted(q.SubmitRoom)
+	q.acted(q.SubmitRoomDialog)
 	if v := q.Screen(); len(full.asked) != 0 || strings.Contains(v.Room.Description, "Choose a node") || len(v.Notices) != 1 || !strings.Contains(v.Notices[0].Text, "All nodes are taken") {
 		t.Errorf("who comes to a full room reads %q and %+v", v.Room.Description, v.Notices)
 	}
@@ -204,17 +204,17 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	late := newRelay()
 	late.room.State = frame.Playing
 	q, _ = visit(t, late, map[string]string{"name": "Dora"})
-	q.acted(q.SubmitRoom)
-	if len(late.asked) != 0 || q.Rooms.Open || !strings.Contains(q.Screen().Notices[0].Text, "already running") || q.Screen().Bar.Mine != "You watch" {
+	q.acted(q.SubmitRoomDialog)
+	if len(late.asked) != 0 || q.RoomDialog.Open || !strings.Contains(q.Screen().Notices[0].Text, "already running") || q.Screen().Bar.OwnNodesLabel != "You watch" {
 		t.Errorf("who is late asked for %+v; the strip is %+v", late.asked, q.Screen().Bar)
 	}
 	// In a lesson no node crashes when it moves, so who is late gets one and sees the lesson.
 	late = newRelay()
 	late.room.State, late.room.Lesson = frame.Playing, "leader-crash"
 	q, _ = visit(t, late, map[string]string{"name": "Dora"})
-	q.acted(q.SubmitRoom)
-	if q.Rooms.Open || q.Room().Seat() != 1 {
-		t.Errorf("who is late for a lesson runs %v; the dialog is open: %v", q.Room().Seat(), q.Rooms.Open)
+	q.acted(q.SubmitRoomDialog)
+	if q.RoomDialog.Open || q.Room().MyNode() != 1 {
+		t.Errorf("who is late for a lesson runs %v; the dialog is open: %v", q.Room().MyNode(), q.RoomDialog.Open)
 	}
 }
 
@@ -226,8 +226,8 @@ func TestAReloadComesBackToItsPlace(t *testing.T) {
 	again := newRelay()
 	again.room, again.now = r.room, r.now
 	q, _ := visit(t, again, store)
-	if len(again.joined) != 1 || again.joined[0].Token != "secret" || q.Player.Phase != player.Running || q.Rooms.Open {
-		t.Fatalf("joined: %+v, phase %d, the dialog is open: %v", again.joined, q.Player.Phase, q.Rooms.Open)
+	if len(again.joined) != 1 || again.joined[0].Token != "secret" || q.Player.Phase != player.Running || q.RoomDialog.Open {
+		t.Fatalf("joined: %+v, phase %d, the dialog is open: %v", again.joined, q.Player.Phase, q.RoomDialog.Open)
 	}
 	if q.Side().Cursor.T != r.now || q.Player.Frontier != r.now {
 		t.Errorf("it is at %d, the room at %d", q.Side().Cursor.T, r.now)
@@ -239,7 +239,7 @@ func TestAReloadComesBackToItsPlace(t *testing.T) {
 		t.Errorf("with another engine: joined %+v, phase %d", again.joined, q.Player.Phase)
 	}
 	// A place that the room does not know any more is not tried for ever.
-	again.say(frame.Line{State: frame.Closed, Code: hosting.CloseToken})
+	again.say(frame.Line{State: frame.Closed, CloseCode: hosting.CloseUnknownToken})
 	if store["run.room.abc"] != "" {
 		t.Error("the token is still kept")
 	}
@@ -264,15 +264,15 @@ func TestAClosedTabComesBack(t *testing.T) {
 	if len(again.joined) != 1 || again.joined[0].Token != "secret" || q.Player.Phase != player.Running {
 		t.Fatalf("joined: %+v, phase %d", again.joined, q.Player.Phase)
 	}
-	for _, code := range []uint32{hosting.CloseTwice, hosting.CloseToken} {
+	for _, code := range []uint32{hosting.CloseDuplicateTab, hosting.CloseUnknownToken} {
 		other := newRelay()
 		other.refuses = code
 		q, _ = visit(t, other, closed())
-		if v := q.Screen().Room; v.Kind != "join" || v.Page.Rooms.Name.Text != "Cleo" {
+		if v := q.Screen().Room; v.Kind != "join" || v.Page.RoomDialog.Name.Text != "Cleo" {
 			t.Fatalf("after %d the dialog is %+v", code, v)
 		}
 		other.refuses = 0
-		q.acted(q.SubmitRoom)
+		q.acted(q.SubmitRoomDialog)
 		if n := len(other.joined); n != 2 || other.joined[1].Token != "" {
 			t.Errorf("after %d: joined %+v", code, other.joined)
 		}
@@ -320,8 +320,8 @@ func TestAnOwnerLoadsRuns(t *testing.T) {
 	p, _ := inRoom(t, r)
 	r.owns()
 	for _, act := range []func(){
-		func() { p.ChooseAlgorithm("synod") }, func() { p.ChooseMachine("bank") }, func() { p.OpenExample("raft-minority") }, func() { p.LoadNext("raft-figure-7") },
-		func() { p.LoadNext(page.SameAgain) }, func() { p.OpenText("nodes 4") }, func() { p.LoadNext("") },
+		func() { p.ChooseAlgorithm("synod") }, func() { p.ChooseMachine("bank") }, func() { p.OpenExample("raft-minority") }, func() { p.LoadNextRun("raft-figure-7") },
+		func() { p.LoadNextRun(page.NextSameRun) }, func() { p.OpenText("nodes 4") }, func() { p.LoadNextRun("") },
 	} {
 		p.acted(act)
 	}
@@ -334,7 +334,7 @@ func TestAnOwnerLoadsRuns(t *testing.T) {
 			t.Errorf("%q was loaded, not %q", script, want[i])
 		}
 	}
-	if p.Screen().Top.Fixed {
+	if p.Screen().Top.IsAlgorithmFixed {
 		t.Error("the owner cannot choose an algorithm")
 	}
 }
@@ -344,7 +344,7 @@ func TestALessonInARoom(t *testing.T) {
 	owner := newRelay()
 	p, _ := inRoom(t, owner)
 	owner.owns()
-	p.acted(func() { p.LoadNext(page.NextLesson + "leader-crash") })
+	p.acted(func() { p.LoadNextRun(page.NextLessonPrefix + "leader-crash") })
 	if owner.lesson != "leader-crash" || !strings.Contains(owner.loads[0], "crash n3") {
 		t.Fatalf("loaded was %q of %q; %q", owner.loads, owner.lesson, p.notices())
 	}
@@ -353,14 +353,14 @@ func TestALessonInARoom(t *testing.T) {
 	r.room.Seats = make([]frame.Seat, 5)
 	p, _ = inRoom(t, r)
 	r.owns()
-	if p.acted(func() { p.LoadNext(page.SameAgain) }); r.lesson != "leader-crash" || r.loads[0] != r.p.Side().Script || !strings.Contains(r.loads[0], "crash n3") {
+	if p.acted(func() { p.LoadNextRun(page.NextSameRun) }); r.lesson != "leader-crash" || r.loads[0] != r.p.Side().Script || !strings.Contains(r.loads[0], "crash n3") {
 		t.Errorf("the same lesson again is %q of %q", r.loads, r.lesson)
 	}
 	said := []string{}
 	for range 1500 { // each text stays until people have read it
 		r.run(5 * ms)
 		p.play(second / 100)
-		if says := p.Screen().Acts.Caption; p.Screen().Acts.ByAuthor && !slices.Contains(said, says) {
+		if says := p.Screen().Acts.Caption; p.Screen().Acts.IsAuthorCaption && !slices.Contains(said, says) {
 			said = append(said, says)
 		}
 	}
@@ -373,17 +373,17 @@ func TestALessonInARoom(t *testing.T) {
 // TestOnesOwnNode checks what the page offers to members who may act on their own node.
 func TestOnesOwnNode(t *testing.T) {
 	r := newRelay()
-	r.room.Rights = frame.MayNode
+	r.room.Rights = frame.MayControlNode
 	r.room.Seats[0] = frame.Seat{Member: 3, State: frame.SeatHere}
 	p, _ := inRoom(t, r)
 	r.run(second)
 	p.play(2 * second)
-	if a := p.Screen().Acts; a.Mine != "Crash my N1" || a.CanRequest || !a.Limited {
+	if a := p.Screen().Acts; a.OwnNodeLabel != "Crash my N1" || a.CanRequest || !a.HidesClusterFaults {
 		t.Errorf("the buttons are %+v", a)
 	}
 	may := func(id consensus.NodeID) (names string) {
 		p.Choose(view.Pick{Node: id, T: -1}, 1, 1)
-		for _, a := range p.Screen().Popover.Acts {
+		for _, a := range p.Screen().Popover.Buttons {
 			if !a.Disabled {
 				names += a.Name + " "
 			}
@@ -407,7 +407,7 @@ func TestOnesOwnNode(t *testing.T) {
 		t.Errorf("N1 is cut off as %v", cuts)
 	}
 	p.acted(func() { p.CrashOrRestart(1) })
-	if a := p.Screen().Acts; a.Mine != "Restart my N1" {
+	if a := p.Screen().Acts; a.OwnNodeLabel != "Restart my N1" {
 		t.Errorf("after the crash the buttons are %+v", a)
 	}
 }
@@ -428,12 +428,12 @@ func TestPhonesGetAnAddress(t *testing.T) {
 		{[]string{}, "", "", "", 0, 1},
 	} {
 		out.sites, p.Share.Sites, p.Share.ChosenSite = c.sites, nil, c.choose
-		p.acted(p.ToggleRooms)
+		p.acted(p.ToggleRoomDialog)
 		v := p.Screen().Room
-		if v.JoinAt != c.at || v.QR != c.qr || len(v.Sites) != c.choices || (v.Unreachable != "") != (c.impossible > 0) {
+		if v.JoinAddress != c.at || v.QRAddress != c.qr || len(v.Sites) != c.choices || (v.UnreachableReason != "") != (c.impossible > 0) {
 			t.Errorf("%v: the invitation is %+v", c.sites, v)
 		}
-		p.acted(p.ToggleRooms)
+		p.acted(p.ToggleRoomDialog)
 	}
 }
 
@@ -459,7 +459,7 @@ func TestARoomOfAnotherVersion(t *testing.T) {
 	p, _ := visit(t, r, map[string]string{"name": "Cleo"})
 	r.p.relay = nil // it does not let the page in
 	p.JoinRoom(false)
-	r.say(frame.Wanted{Engine: "synod", Epoch: 2, World: 1})
+	r.say(frame.Wanted{Engine: "synod", EngineEpoch: 2, WorldEpoch: 1})
 	if v := p.Screen().Room; v.Kind != "closed" || !strings.Contains(v.Description, "different versions") {
 		t.Errorf("an engine of another epoch is told as %+v", v)
 	}
@@ -471,7 +471,7 @@ func TestARemovedOwnerJoinsAgain(t *testing.T) {
 	r.refuses = 4005 // nobody has this token
 	p, _ := visit(t, r, storage{"keys": "abc old", "name": "Eve"})
 	r.refuses = 0
-	p.acted(p.JoinAnew)
+	p.acted(p.JoinAsNewMember)
 	p.acted(func() { p.JoinRoom(false) })
 	if len(r.joined) != 2 || r.joined[0].Token != "old" || r.joined[1].Token != "" {
 		t.Errorf("with a void key the page joins as %+v", r.joined)

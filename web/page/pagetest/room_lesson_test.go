@@ -31,9 +31,9 @@ func lessonRelay(t *testing.T, now consensus.Time) *relay {
 func (r *relay) questionRequests() (all string) {
 	for _, c := range r.asked {
 		switch c.Verb {
-		case frame.Pose:
+		case frame.AskQuestion:
 			all += fmt.Sprint("pose ", c.Value, "; ")
-		case frame.Expect:
+		case frame.ExpectQuestion:
 			all += fmt.Sprint("expect ", consensus.Time(c.Value)/ms*ms, "; ")
 		}
 	}
@@ -44,18 +44,18 @@ func (r *relay) questionRequests() (all string) {
 func TestOnlyAnOwnerPosesEachQuestionOnce(t *testing.T) {
 	for _, c := range []struct {
 		owner  bool
-		asking frame.Asking
+		asking frame.QuestionMode
 		want   string
 	}{
-		{true, frame.AsksWaits, "expect 600ms; pose 3; expect 1.3s; pose 7; expect 0s; "},
+		{true, frame.AsksAndWaits, "expect 600ms; pose 3; expect 1.3s; pose 7; expect 0s; "},
 		{true, frame.AsksNever, ""},
-		{false, frame.AsksWaits, ""},
+		{false, frame.AsksAndWaits, ""},
 	} {
 		r := lessonRelay(t, 0)
 		if inRoom(t, r); c.owner {
 			r.owns()
 		}
-		r.say(frame.Questions{Asking: c.asking})
+		r.say(frame.Questions{Mode: c.asking})
 		for range 15 {
 			r.run(100 * ms)
 		}
@@ -71,12 +71,12 @@ func TestAQuestionThatDoesNotComeIsGivenUp(t *testing.T) {
 		r.script = strings.Replace(r.script, "at 1.3s restart n3\n", "", 1)
 		inRoom(t, r)
 		r.owns()
-		r.say(frame.Questions{Asking: frame.AsksWaits, Left: 1000}) // for another question
-		r.say(frame.Questions{Asking: frame.AsksWaits})
+		r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 1000}) // for another question
+		r.say(frame.Questions{Mode: frame.AsksAndWaits})
 		r.run(100 * ms)
 		expect(t, "until the question is due", r.questionRequests(), "expect 600ms; ")
 		if waits {
-			r.say(frame.Questions{Asking: frame.AsksWaits, Left: 1000})
+			r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 1000})
 		} else {
 			r.run(ms)
 		}
@@ -89,11 +89,11 @@ func TestTheTextsOfALessonInARoomStayLongEnough(t *testing.T) {
 	p, _ := inRoom(t, r)
 	first := p.LessonStatus()
 	contains(t, "the first text", first, "N3 is the leader.")
-	_, write := p.OwnWrites()
+	_, write := p.MemberWrites()
 	expect(t, "the logs, and a write of the member", fmt.Sprint(p.ShowsLogs(), write), "false")
 	closed, open := frame.Question{Number: 4, Kind: frame.WhoLeads}, frame.Question{Number: 5, Kind: frame.WhoLeads, Open: true}
 	r.say(frame.Questions{List: []frame.Question{closed, open}})
-	expect(t, "a closed question is outdated before the next text", p.IsOutdated(&closed), false)
+	expect(t, "a closed question is outdated before the next text", p.IsQuestionOutdated(&closed), false)
 
 	r.run(second) // far beyond the second step
 	heads := 1
@@ -103,17 +103,17 @@ func TestTheTextsOfALessonInARoomStayLongEnough(t *testing.T) {
 	expect(t, "the reports of the relay until the next text", heads, 16+len(first))
 	contains(t, "the second text", p.LessonStatus(), "A value is safe.")
 	expect(t, "it shows the logs", p.ShowsLogs(), true)
-	expect(t, "the closed question is outdated", p.IsOutdated(&closed), true)
+	expect(t, "the closed question is outdated", p.IsQuestionOutdated(&closed), true)
 	open.Open = false
-	expect(t, "the question that was open is outdated", p.IsOutdated(&open), false)
+	expect(t, "the question that was open is outdated", p.IsQuestionOutdated(&open), false)
 
 	p.JumpTo(0)
 	expect(t, "the text in the past", p.LessonStatus(), "")
 	r.say(frame.Opened{Protocol: *p.Side().Run.Protocol, Machine: *p.Side().Run.Machine, Script: p.Side().Script, Setup: p.Side().Run.Setup}, frame.Head{})
 	expect(t, "the text when the run begins again", p.LessonStatus(), "")
-	expect(t, "the lesson runs", p.LessonRuns() && p.Scene(p.Side()).Staged, true)
+	expect(t, "the lesson runs", p.IsLessonRunning() && p.Scene(p.Side()).HidesOverrides, true)
 	r.change(func(room *frame.Room) { room.Lesson = "" })
-	expect(t, "it runs after the room has left it", p.LessonRuns(), false)
+	expect(t, "it runs after the room has left it", p.IsLessonRunning(), false)
 }
 
 func TestALessonThatArrivesLateInARoom(t *testing.T) {
@@ -124,21 +124,21 @@ func TestALessonThatArrivesLateInARoom(t *testing.T) {
 	for _, name := range []string{"two-copies", "leader-crash"} {
 		r.change(func(room *frame.Room) { room.Lesson = name })
 	}
-	expect(t, "a lesson runs while it is fetched", p.LessonRuns(), true)
+	expect(t, "a lesson runs while it is fetched", p.IsLessonRunning(), true)
 	p.acted(out.fetches[1])
 	p.acted(out.fetches[0])
 	expect(t, "the summary stands in place of the task", strings.HasPrefix(p.LessonStatus(), "A leader leads only while"), true)
-	expect(t, "the lesson runs after its last step", p.LessonRuns(), false)
+	expect(t, "the lesson runs after its last step", p.IsLessonRunning(), false)
 
 	r.owns()
-	r.say(frame.Questions{Asking: frame.AsksWaits})
-	p.acted(p.GoOn)
-	expect(t, "the teacher's button shows the results", p.Rooms.Open && p.Rooms.Results, true)
+	r.say(frame.Questions{Mode: frame.AsksAndWaits})
+	p.acted(p.PressCardNext)
+	expect(t, "the teacher's button shows the results", p.RoomDialog.Open && p.RoomDialog.ShowsResults, true)
 	expect(t, "the lessons to choose from", fmt.Sprint(p.Lessons), "[{leader-crash raft The leader crashes} {stop challenges Stop it}]")
 	out.slow, r.asked = false, nil
-	p.acted(func() { p.LoadNext(page.NextLesson + "nothing") })
+	p.acted(func() { p.LoadNextRun(page.NextLessonPrefix + "nothing") })
 	expect(t, "a lesson that does not exist", p.notices(), "there is no such lesson")
-	p.acted(func() { p.LoadNext(page.NextLesson + "two-copies") })
+	p.acted(func() { p.LoadNextRun(page.NextLessonPrefix + "two-copies") })
 	expect(t, "the next lesson waits for the start", fmt.Sprint(r.lesson, slices.Contains(r.verbs(), frame.Play)), "two-copiesfalse")
 }
 
@@ -146,7 +146,7 @@ func TestTheWordsOfTheQuestionsOfARoom(t *testing.T) {
 	words := func(q lesson.Question) string {
 		all := []string{q.Text}
 		for _, o := range q.Options {
-			all = append(all, map[bool]string{true: "*"}[o.Key == q.Right]+o.Text)
+			all = append(all, map[bool]string{true: "*"}[o.Key == q.RightKey]+o.Text)
 		}
 		return strings.Join(all, " | ")
 	}
@@ -185,17 +185,17 @@ func TestTheResultsHaveOnlyQuestionsThatWereAnswered(t *testing.T) {
 	r.script, r.now = ledByN1, 100*ms
 	p, _ := inRoom(t, r)
 	r.owns()
-	vote := frame.Question{Number: 1, Kind: frame.ToNode, Node: 2, Right: frame.Yes, Given: []frame.Given{{Member: 2, Choice: frame.No}}}
+	vote := frame.Question{Number: 1, Kind: frame.ToNode, Node: 2, Right: frame.Yes, Given: []frame.MemberAnswer{{Member: 2, Choice: frame.No}}}
 	for i := 0; vote.Message == 0; i++ {
 		if e := p.Side().Run.Event(i); e.Kind == trace.Send && e.Peer == 2 {
 			vote.Message = e.ID
 		}
 	}
-	r.say(frame.Questions{Asking: frame.AsksWaits, List: []frame.Question{
+	r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{
 		vote,
 		{Number: 2, Kind: frame.WhoLeads, Term: 1, Right: 1},
 		{Number: 3, Kind: frame.OfLesson, Index: 1, Given: vote.Given}, // the page does not have the lesson
-		{Number: 4, Kind: frame.WhoLies, Right: 2, Given: []frame.Given{{Member: 1, Choice: 1}}},
+		{Number: 4, Kind: frame.WhoLies, Right: 2, Given: []frame.MemberAnswer{{Member: 1, Choice: 1}}},
 	}})
 	expect(t, "the results", fmt.Sprint(p.Room().Results),
 		"[{1 1 Does N2 agree to RequestVote from N1 (term 1)? Yes [{2 Ben No}]} {1 4 Who is the traitor? N2 Ben [{1 Anna N1}]}]")

@@ -30,40 +30,40 @@ func TestTheButtonsOfAnOwnerFollowTheRoom(t *testing.T) {
 		{frame.Over, 0, "", "room.play-all", nil},
 	} {
 		r.change(func(room *frame.Room) { room.State = c.state })
-		r.say(frame.Questions{Left: c.left})
+		r.say(frame.Questions{MillisLeft: c.left})
 		v := p.Screen()
 		r.asked = nil
-		for _, button := range v.Bar.Acts {
+		for _, button := range v.Bar.Buttons {
 			p.acted(button.Do)
 		}
-		if enabled(v.Bar.Acts) != c.names || !slices.Equal(r.verbs(), c.verbs) || v.Time.PlayHint != texts.Get(c.hint) {
-			t.Errorf("%+v: the buttons %q ask for %v, and Play says %q", c, enabled(v.Bar.Acts), r.verbs(), v.Time.PlayHint)
+		if enabled(v.Bar.Buttons) != c.names || !slices.Equal(r.verbs(), c.verbs) || v.Transport.PlayHint != texts.Get(c.hint) {
+			t.Errorf("%+v: the buttons %q ask for %v, and Play says %q", c, enabled(v.Bar.Buttons), r.verbs(), v.Transport.PlayHint)
 		}
 	}
 }
 
 func TestTheDialogOfAnOwnerShowsTheSettingsOfTheRoom(t *testing.T) {
 	r := newRelay()
-	r.room.Rights, r.room.Pace = frame.MayAsk, uint64(second)
-	r.room.Members[0].Here = false
+	r.room.Rights, r.room.Pace = frame.MayRequest, uint64(second)
+	r.room.Members[0].Connected = false
 	p, _ := inRoom(t, r)
-	expect(t, "the speed of a guest", fmt.Sprint(p.Screen().Time.Speed, p.Screen().Time.SpeedOff), "1× true")
+	expect(t, "the speed of a guest", fmt.Sprint(p.Screen().Transport.Speed, p.Screen().Transport.SpeedDisabled), "1× true")
 	r.owns()
-	r.say(frame.Questions{Asking: frame.AsksObeys})
-	p.ToggleRooms()
+	r.say(frame.Questions{Mode: frame.AsksAndObeys})
+	p.ToggleRoomDialog()
 	v := p.Screen().Room
-	expect(t, "the rights, the questions and the holder of N2", chosen(v.Rights)+chosen(v.Asking)+chosen(v.Seats[1].Assignees), "232")
+	expect(t, "the rights, the questions and the holder of N2", chosen(v.Rights)+chosen(v.QuestionModes)+chosen(v.Seats[1].Assignees), "232")
 	expect(t, "the choices for N2: the relay, Ben and Cleo", len(v.Seats[1].Assignees), 3)
-	expect(t, "the buttons for the members", fmt.Sprintf("%s|%s|%s", enabled(v.Members[0].Acts), enabled(v.Members[1].Acts), enabled(v.Members[2].Acts)), "remove|appoint remove|")
+	expect(t, "the buttons for the members", fmt.Sprintf("%s|%s|%s", enabled(v.Members[0].Buttons), enabled(v.Members[1].Buttons), enabled(v.Members[2].Buttons)), "remove|appoint remove|")
 
-	p.acted(v.Members[1].Acts[0].Do)
-	p.acted(v.Seats[2].Acts[0].Do)
-	p.acted(p.Screen().Room.Seats[2].Acts[0].Do)
+	p.acted(v.Members[1].Buttons[0].Do)
+	p.acted(v.Seats[2].Buttons[0].Do)
+	p.acted(p.Screen().Room.Seats[2].Buttons[0].Do)
 	press(t, p, "leave") // one press of each of two buttons confirms nothing
 	press(t, p, "end")
 	expect(t, "the requests", len(r.asked), 3)
 	press(t, p, "end")
-	want := []frame.Conduct{{Verb: frame.Appoint, Member: 2}, {Verb: frame.Claim, Node: 3}, {Verb: frame.Release, Node: 3}, {Verb: frame.End}}
+	want := []frame.Conduct{{Verb: frame.MakeOwner, Member: 2}, {Verb: frame.Claim, Node: 3}, {Verb: frame.Release, Node: 3}, {Verb: frame.End}}
 	if !slices.Equal(r.asked, want) {
 		t.Errorf("the relay was asked for %+v, want %+v", r.asked, want)
 	}
@@ -71,14 +71,14 @@ func TestTheDialogOfAnOwnerShowsTheSettingsOfTheRoom(t *testing.T) {
 
 func TestAMemberMayCutOnlyTheirOwnLinks(t *testing.T) {
 	r := newRelay()
-	r.room.Rights, r.room.Seats[0] = frame.MayNode, frame.Seat{Member: r.me, State: frame.SeatHere}
+	r.room.Rights, r.room.Seats[0] = frame.MayControlNode, frame.Seat{Member: r.me, State: frame.SeatHere}
 	p, _ := inRoom(t, r)
 	for link, want := range map[view.Link]string{{2, 1}: "cut cut cut-both", {2, 3}: ""} {
 		p.Choose(view.Pick{Link: link, T: -1}, 1, 1)
-		expect(t, fmt.Sprint("the buttons of ", link), enabled(p.Screen().Popover.Acts), want)
+		expect(t, fmt.Sprint("the buttons of ", link), enabled(p.Screen().Popover.Buttons), want)
 	}
-	p.OpenPopover(page.PopoverPartition)
-	expect(t, "the buttons of a partition", enabled(p.Screen().Popover.Acts), "")
+	p.TogglePopover(page.PopoverPartition)
+	expect(t, "the buttons of a partition", enabled(p.Screen().Popover.Buttons), "")
 }
 
 func TestAPhoneShowsTheEndOfItsLog(t *testing.T) {
@@ -87,14 +87,14 @@ func TestAPhoneShowsTheEndOfItsLog(t *testing.T) {
 	for i := range 7 {
 		r.script += fmt.Sprintf("at %d0ms request c1 via n1: set x %d\n", i+1, i+1)
 	}
-	r.room.Rights, r.room.Seats[2], r.now = frame.MayNode, frame.Seat{Member: r.me, State: frame.SeatHere}, 74*ms
+	r.room.Rights, r.room.Seats[2], r.now = frame.MayControlNode, frame.Seat{Member: r.me, State: frame.SeatHere}, 74*ms
 	p, _ := inRoom(t, r)
-	r.say(frame.Questions{Asking: frame.AsksOn})
+	r.say(frame.Questions{Mode: frame.AsksWithoutWaiting})
 	mine := p.Screen().Mine
 	expect(t, "the entries", len(mine.Log), 6)
 	expect(t, "the last entries", fmt.Sprint(mine.Log[4:]), "[{7 1 x=6 committed} {8 1 x=7 }]")
 	expect(t, "the node", mine.State+" "+mine.Description, "follows "+texts.Get("play.follows", "node", "N1"))
-	p.acted(p.GoOn)
+	p.acted(p.PressCardNext)
 	v := p.Screen()
 	expect(t, "the node after the main button", v.Mine.State+" "+v.Card.NextLabel, "down "+texts.Get("pop.restart.mine", "node", "N3"))
 }
@@ -103,11 +103,11 @@ func TestTheTeacherReadsSixNamesOfALongList(t *testing.T) {
 	for pupils, ends := range map[int]string{7: "P5, P6, P7", 8: "P5, P6, " + texts.Get("play.more", "n", "2")} {
 		r := newRelay()
 		for n := range pupils {
-			r.room.Members = append(r.room.Members, frame.Member{Number: uint32(n + 4), Name: fmt.Sprint("P", n+1), Here: true})
+			r.room.Members = append(r.room.Members, frame.Member{Number: uint32(n + 4), Name: fmt.Sprint("P", n+1), Connected: true})
 		}
 		p, _ := inRoom(t, r)
 		r.owns()
-		r.say(frame.Questions{Asking: frame.AsksWaits, Left: 1001, List: []frame.Question{{Kind: frame.WhoLeads, Term: 1, Open: true}}})
+		r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 1001, List: []frame.Question{{Kind: frame.WhoLeads, Term: 1, Open: true}}})
 		if c := p.Screen().Card; !strings.Contains(said(c.ResultText), ends) || c.Title != "2 s left" {
 			t.Errorf("with %d pupils the card says %q and %q", pupils, c.Title, said(c.ResultText))
 		}
@@ -119,7 +119,7 @@ func TestAMemberLooksBackBeforeTheirMachineWasAdded(t *testing.T) {
 	r.script, r.now = roomScript+"at 50ms add n4\n", 100*ms
 	r.room.Seats = append(r.room.Seats, frame.Seat{Member: r.me, State: frame.SeatHere})
 	p, _ := inRoom(t, r)
-	r.say(frame.Questions{Asking: frame.AsksOn})
+	r.say(frame.Questions{Mode: frame.AsksWithoutWaiting})
 	p.JumpTo(10 * ms)
 	expect(t, "the node", p.Screen().Mine.Name+" "+p.Screen().Mine.State, "N4 down")
 }
@@ -143,7 +143,7 @@ type lessonServer struct {
 	lists []string
 }
 
-func (s *lessonServer) Lesson(_ string, done func(files, why string)) {
+func (s *lessonServer) FetchLesson(_ string, done func(files, why string)) {
 	list := s.lists[0]
 	s.lists = s.lists[1:]
 	done(list, "")
@@ -151,11 +151,11 @@ func (s *lessonServer) Lesson(_ string, done func(files, why string)) {
 
 func TestTheListOfLessonsIsFetchedUntilItArrives(t *testing.T) {
 	p, _ := inRoom(t, newRelay())
-	p.Lessons, p.Rooms.Open = nil, false
+	p.Lessons, p.RoomDialog.Open = nil, false
 	p.SetOutside(&lessonServer{lists: []string{"", "stop raft Stop\n", ""}})
 	for _, want := range []int{0, 1, 1} {
-		p.ToggleRooms()
+		p.ToggleRoomDialog()
 		expect(t, "the number of lessons", len(p.Lessons), want)
-		p.ToggleRooms()
+		p.ToggleRoomDialog()
 	}
 }

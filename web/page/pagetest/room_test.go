@@ -26,10 +26,10 @@ func TestNamesOfOthersCannotDisturb(t *testing.T) {
 		room.Members[1].Name = "\x00 \u2066"
 	})
 	v := p.Screen()
-	if v.Room.Title = ""; v.Bar.Seats[1].Who != "Somebody" {
-		t.Errorf("a name of nothing is shown as %q", v.Bar.Seats[1].Who)
+	if v.Room.Title = ""; v.Bar.Seats[1].MemberName != "Somebody" {
+		t.Errorf("a name of nothing is shown as %q", v.Bar.Seats[1].MemberName)
 	}
-	p.ToggleRooms()
+	p.ToggleRoomDialog()
 	if got := p.Screen().Room.Members[0].Name; got != "Eve<b>" {
 		t.Errorf("an odd name is shown as %q", got)
 	}
@@ -72,7 +72,7 @@ func TestTheCursorFollowsTheRelay(t *testing.T) {
 	// And when the room stands still, the cursor is where the room is.
 	r.change(func(room *frame.Room) { room.State = frame.Paused })
 	p.play(second)
-	if p.Side().Cursor.T != r.now || !p.Live() {
+	if p.Side().Cursor.T != r.now || !p.IsLive() {
 		t.Errorf("the room stands at %d, the cursor at %d", r.now, p.Side().Cursor.T)
 	}
 	for _, f := range p.engines[0].to {
@@ -93,7 +93,7 @@ func TestLookingBackIsOnesOwn(t *testing.T) {
 	}
 	p.Step(-1)
 	at := p.Side().Cursor
-	if p.Live() || len(r.asked) != 0 || p.Player.Playing {
+	if p.IsLive() || len(r.asked) != 0 || p.Player.Playing {
 		t.Fatal("stepping back asked the room for something, or did not leave its head")
 	}
 	r.run(100 * ms)
@@ -101,8 +101,8 @@ func TestLookingBackIsOnesOwn(t *testing.T) {
 	if p.Side().Cursor != at || p.Player.Frontier != r.now {
 		t.Errorf("who looks back is at %+v, was at %+v; seen up to %d of %d", p.Side().Cursor, at, p.Player.Frontier, r.now)
 	}
-	if v := p.Screen(); !strings.Contains(v.Bar.Status, "looking at the past") || v.Time.AtEnd {
-		t.Errorf("the strip says %q", v.Bar.Status)
+	if v := p.Screen(); !strings.Contains(v.Bar.StatusText, "looking at the past") || v.Transport.AtEnd {
+		t.Errorf("the strip says %q", v.Bar.StatusText)
 	}
 
 	// To act there is to fork, in another tab.
@@ -133,15 +133,15 @@ func TestLookingBackIsOnesOwn(t *testing.T) {
 		t.Fatal("it does not play for the viewer alone")
 	}
 	p.SetSpeed(view.SpeedMax)
-	p.until("the room", p.Live)
+	p.until("the room", p.IsLive)
 	p.JumpTo(0)
 	p.GoLive()
-	if !p.Live() || p.Side().Cursor.T != r.now {
+	if !p.IsLive() || p.Side().Cursor.T != r.now {
 		t.Errorf("live, the cursor is at %d, the room at %d", p.Side().Cursor.T, r.now)
 	}
 	// At the head an act is the room's.
 	p.acted(p.CrashLeader)
-	if got := p.Screen().Bar.News; !strings.HasPrefix(got, "You: crash n") {
+	if got := p.Screen().Bar.LatestAction; !strings.HasPrefix(got, "You: crash n") {
 		t.Errorf("one's own act is told as %q", got)
 	}
 	p.play(second)
@@ -161,14 +161,14 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 		t.Errorf("the buttons are %+v", a)
 	}
 	p.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
-	for _, a := range p.Screen().Popover.Acts {
+	for _, a := range p.Screen().Popover.Buttons {
 		if !a.Disabled && a.Name != "inspect" {
 			t.Errorf("the small panel offers to %s", a.Name)
 		}
 	}
 	events := p.Side().Run.Len()
 	for name, act := range map[string]func(){
-		"crash": func() { p.CrashOrRestart(1) }, "heal": p.Heal, "write": func() { p.Request(0) }, "line": func() { p.ActLine("crash n1") },
+		"crash": func() { p.CrashOrRestart(1) }, "heal": p.Heal, "write": func() { p.SendWrite(0) }, "line": func() { p.ActLine("crash n1") },
 		"step": func() { p.Step(1) }, "speed": func() { p.SetSpeed(9) }, "hurry": func() { p.SetHurry(false) },
 	} {
 		p.Player.List = nil
@@ -184,7 +184,7 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 		t.Error("something was done all the same")
 	}
 	// Pausing is for oneself then.
-	if p.acted(p.TogglePlay); p.Live() || len(r.asked) != asked {
+	if p.acted(p.TogglePlay); p.IsLive() || len(r.asked) != asked {
 		t.Error("a viewer's pause is not their own")
 	}
 	p.GoLive()
@@ -208,7 +208,7 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 		"compare": p.ToggleCompare, "trace": func() { p.BeginReading(); p.ReceiveTrace(frame.Opened{}) },
 	} {
 		p.Player.List = nil
-		if p.acted(act); !strings.Contains(p.notices(), "Leave the room first") || p.Room() == nil || p.Player.Comparing() {
+		if p.acted(act); !strings.Contains(p.notices(), "Leave the room first") || p.Room() == nil || p.Player.IsComparing() {
 			t.Errorf("%s: the notices are %q, in the room: %v", name, p.notices(), p.Room() != nil)
 		}
 	}
@@ -237,19 +237,19 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 		t.Errorf("the link holds the run up to %d, the room is at %d: %v", rec.End, r.now, err)
 	}
 	p.ToggleShare()
-	p.ToggleRooms()
+	p.ToggleRoomDialog()
 	press(t, p, "leave")
 	if p.Room() == nil {
 		t.Fatal("pressed once, it is left")
 	}
-	events := p.Side().Head.Events
+	events := p.Side().Head.EventCount
 	press(t, p, "leave")
 	if p.Room() != nil || r.left != 1 || !strings.HasPrefix(out.address, "#") || p.store["run.room.abc"] != "" {
 		t.Fatalf("in the room: %v, left %d times, the address is %q", p.Room() != nil, r.left, out.address)
 	}
 	p.until("the run", func() bool { return p.origin().State != "" })
-	if o := p.origin(); o.State != "same" || p.Side().Head.Events < events || p.Player.Frontier != r.now {
-		t.Errorf("the run that stays is %+v, with %d of %d events, seen up to %d", o, p.Side().Head.Events, events, p.Player.Frontier)
+	if o := p.origin(); o.State != "same" || p.Side().Head.EventCount < events || p.Player.Frontier != r.now {
+		t.Errorf("the run that stays is %+v, with %d of %d events, seen up to %d", o, p.Side().Head.EventCount, events, p.Player.Frontier)
 	}
 	// What the relay still says is not of this run.
 	before := p.Side().Run.Len()
@@ -261,21 +261,21 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 
 func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 	codes := []uint32{0, 1000, 1001, 1006, 1009, 1012, 1013,
-		hosting.CloseMalformed, hosting.CloseHello, hosting.CloseVersion, hosting.CloseNoRoom, hosting.CloseToken, hosting.CloseSeat, hosting.CloseEffects,
-		hosting.CloseRate, hosting.CloseTwice, hosting.CloseIdle, hosting.CloseEnded, hosting.CloseRemoved, hosting.CloseLarge}
+		hosting.CloseMalformed, hosting.CloseBadHello, hosting.CloseVersion, hosting.CloseNoRoom, hosting.CloseUnknownToken, hosting.CloseWrongSeat, hosting.CloseWrongEffects,
+		hosting.CloseRateLimit, hosting.CloseDuplicateTab, hosting.CloseIdle, hosting.CloseEnded, hosting.CloseRemoved, hosting.CloseRunTooLarge}
 	said := map[string]uint32{}
 	for _, code := range append(codes, 4999) {
 		r := newRelay()
 		p, out := inRoom(t, r)
 		r.run(second)
-		r.say(frame.Line{State: frame.Closed, Code: code})
+		r.say(frame.Line{State: frame.Closed, CloseCode: code})
 		v := p.Screen()
-		if other, twice := said[v.Room.Description]; v.Room.Kind != "closed" || !v.Rooms.Open || v.Bar.State != "closed" || twice {
+		if other, twice := said[v.Room.Description]; v.Room.Kind != "closed" || !v.RoomDialog.Open || v.Bar.State != "closed" || twice {
 			t.Errorf("%d is told as %q, as %d is; the dialog is %+v", code, v.Room.Description, other, v.Room)
 		}
 		said[v.Room.Description] = code
-		if len(v.Room.Acts) < 2 {
-			t.Errorf("%d: the ways on are %+v", code, v.Room.Acts)
+		if len(v.Room.Buttons) < 2 {
+			t.Errorf("%d: the ways on are %+v", code, v.Room.Buttons)
 		}
 		// Nothing that was seen is lost.
 		press(t, p, "keep")
@@ -287,7 +287,7 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 	after := func(code uint32) (*visitor, *outside, *relay) {
 		r := newRelay()
 		p, out := inRoom(t, r)
-		r.say(frame.Line{State: frame.Closed, Code: code})
+		r.say(frame.Line{State: frame.Closed, CloseCode: code})
 		return p, out, r
 	}
 	if p, out, _ := after(hosting.CloseVersion); out != nil {
@@ -295,23 +295,23 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 			t.Error("an old page is not loaded anew")
 		}
 	}
-	p, _, r := after(hosting.CloseTwice)
+	p, _, r := after(hosting.CloseDuplicateTab)
 	press(t, p, "anew")
-	if v := p.Screen().Room; v.Kind != "join" || v.Page.Rooms.Name.Text != "Cleo" {
+	if v := p.Screen().Room; v.Kind != "join" || v.Page.RoomDialog.Name.Text != "Cleo" {
 		t.Errorf("who is there twice sees %+v", v)
 	}
-	p.acted(p.SubmitRoom)
+	p.acted(p.SubmitRoomDialog)
 	if n := len(r.joined); n != 2 || r.joined[1].Token != "" {
 		t.Errorf("joined as somebody new: %+v", r.joined)
 	}
 	p, _, r = after(1012)
 	press(t, p, "again")
-	if n := len(r.joined); n != 2 || r.joined[1].Token != "secret" || p.Player.Phase != player.Running || p.Screen().Bar.State != "live" || p.Rooms.Open {
+	if n := len(r.joined); n != 2 || r.joined[1].Token != "secret" || p.Player.Phase != player.Running || p.Screen().Bar.State != "live" || p.RoomDialog.Open {
 		t.Errorf("tried again: %+v; the strip is %+v", r.joined, p.Screen().Bar)
 	}
 	p, out, _ := after(hosting.CloseNoRoom)
 	press(t, p, "another")
-	if v := p.Screen(); v.Room.Kind != "create" || !v.Rooms.Open || p.Room() != nil || out.address != "" {
+	if v := p.Screen(); v.Room.Kind != "create" || !v.RoomDialog.Open || p.Room() != nil || out.address != "" {
 		t.Errorf("another room is made with %+v", v.Room)
 	}
 }
@@ -322,11 +322,11 @@ func TestTheConnectionIsToldInSentences(t *testing.T) {
 	r.change(func(room *frame.Room) { room.Seats[0] = frame.Seat{Member: 3, State: frame.SeatHere} })
 	says := func(want string) {
 		t.Helper()
-		if got := p.Screen().Bar.Status; !strings.Contains(got, want) {
+		if got := p.Screen().Bar.StatusText; !strings.Contains(got, want) {
 			t.Errorf("the strip says %q, want %q", got, want)
 		}
 	}
-	r.say(frame.Line{State: frame.Lost, Again: 2400})
+	r.say(frame.Line{State: frame.Lost, RetryMillis: 2400})
 	says("in 3 seconds")
 	if a := p.Screen().Acts; a.CanRequest || !strings.Contains(a.Caption, "lost") {
 		t.Errorf("without a connection the buttons are %+v", a)
@@ -341,27 +341,27 @@ func TestTheConnectionIsToldInSentences(t *testing.T) {
 		t.Errorf("where there is no storage, the notices are %+v", n)
 	}
 	r.change(func(room *frame.Room) { room.Seats[1].State = frame.SeatAway })
-	if marks := components.Marks(p.Page); marks[1].Away == "" || marks[1].Who != "Ben" || !marks[0].Own || marks[2].Who != "" {
+	if marks := components.Marks(p.Page); marks[1].AwayLabel == "" || marks[1].PersonName != "Ben" || !marks[0].IsLocal || marks[2].PersonName != "" {
 		t.Errorf("the ring marks %+v", marks)
 	}
 	r.change(func(room *frame.Room) { room.Seats[1].State = frame.SeatGone })
 	r.run(100 * ms)
 	r.did(0, frame.TabGone, "crash n2")
-	if got := p.Screen().Bar.News; got != "N2’s tab was closed, so N2 crashed." {
+	if got := p.Screen().Bar.LatestAction; got != "N2’s tab was closed, so N2 crashed." {
 		t.Errorf("a tab that was closed is told as %q", got)
 	}
-	r.did(1, frame.Wish, "crash n3")
-	if got := p.Screen().Bar.News; got != "Anna: crash n3" || p.Player.Spoken != got {
-		t.Errorf("what Anna did is told as %q, and spoken as %q", got, p.Player.Spoken)
+	r.did(1, frame.MemberRequest, "crash n3")
+	if got := p.Screen().Bar.LatestAction; got != "Anna: crash n3" || p.Player.Announcement != got {
+		t.Errorf("what Anna did is told as %q, and spoken as %q", got, p.Player.Announcement)
 	}
 	r.did(0, frame.TabBack, "restart n2")
-	if got := p.Screen().Bar.News; !strings.Contains(got, "N2 restarts from its disk") {
+	if got := p.Screen().Bar.LatestAction; !strings.Contains(got, "N2 restarts from its disk") {
 		t.Errorf("a tab that is back is told as %q", got)
 	}
 	r.change(func(room *frame.Room) { room.State = frame.Paused })
 	says("Paused")
 	r.owns()
-	if a := p.Screen().Bar.Acts; len(a) != 2 || a[0].Name != "play" || a[1].Name != "step" {
+	if a := p.Screen().Bar.Buttons; len(a) != 2 || a[0].Name != "play" || a[1].Name != "step" {
 		t.Errorf("the owner can press %+v", a)
 	}
 }
@@ -375,21 +375,21 @@ func TestWhyMyNodeRefused(t *testing.T) {
 	// all time out at once.
 	r.run(20 * ms)
 	for _, line := range []string{"timeout n2 election", "timeout n3 election"} {
-		r.did(1, frame.Wish, line)
+		r.did(1, frame.MemberRequest, line)
 	}
 	r.run(second / 2)
 	p.play(3 * second)
 	v := p.Screen().Bar
-	if v.Mine != "You are N1" || !strings.HasPrefix(v.Refused, "last refusal: N1") || v.RefusedHint == "" {
+	if v.OwnNodesLabel != "You are N1" || !strings.HasPrefix(v.RefusalText, "last refusal: N1") || v.RefusalHint == "" {
 		t.Fatalf("the strip is %+v", v)
 	}
-	p.acted(func() { p.JumpToEvent(0, v.RefusedAt) })
-	if p.Live() || p.Side().Run.Event(v.RefusedAt).Node != 1 {
+	p.acted(func() { p.JumpToEvent(0, v.RefusalEvent) })
+	if p.IsLive() || p.Side().Run.Event(v.RefusalEvent).Node != 1 {
 		t.Error("pressing it does not show the moment")
 	}
 	p.GoLive()
 	p.InspectOwnNode()
-	if l := p.Screen().Inspect.Lists; len(l) != 1 || !strings.Contains(l[0].Title, "N1") {
+	if l := p.Screen().Inspector.Lists; len(l) != 1 || !strings.Contains(l[0].Title, "N1") {
 		t.Errorf("its inbox is %+v", l)
 	}
 }
@@ -397,10 +397,10 @@ func TestWhyMyNodeRefused(t *testing.T) {
 func TestTheOwnerSendsSomebodyAway(t *testing.T) {
 	r := newRelay()
 	p, _ := inRoom(t, r)
-	p.ToggleRooms()
+	p.ToggleRoomDialog()
 	act := func(member int, name string) *components.Button {
-		for i := range p.Screen().Room.Members[member].Acts {
-			if a := &p.Screen().Room.Members[member].Acts[i]; a.Name == name {
+		for i := range p.Screen().Room.Members[member].Buttons {
+			if a := &p.Screen().Room.Members[member].Buttons[i]; a.Name == name {
 				return a
 			}
 		}
@@ -409,7 +409,7 @@ func TestTheOwnerSendsSomebodyAway(t *testing.T) {
 	if act(1, "remove") != nil {
 		t.Error("who does not own the room can send somebody away")
 	}
-	r.change(func(room *frame.Room) { room.Members[0].Here = false })
+	r.change(func(room *frame.Room) { room.Members[0].Connected = false })
 	r.owns()
 	if act(2, "remove") != nil || act(0, "remove") == nil {
 		t.Error("the owner can send themselves away, or not one who is away")
@@ -438,12 +438,12 @@ func TestTheOwnerSendsSomebodyAway(t *testing.T) {
 func TestWhoIsSentAwayMayComeAsSomebodyNew(t *testing.T) {
 	r := newRelay()
 	p, _ := inRoom(t, r)
-	r.say(frame.Line{State: frame.Closed, Code: hosting.CloseRemoved})
-	if v := p.Screen().Room; v.Kind != "closed" || !p.Rooms.Open || p.store["run.room.abc"] != "" {
+	r.say(frame.Line{State: frame.Closed, CloseCode: hosting.CloseRemoved})
+	if v := p.Screen().Room; v.Kind != "closed" || !p.RoomDialog.Open || p.store["run.room.abc"] != "" {
 		t.Errorf("the dialog is %+v, the token %q", v, p.store["run.room.abc"])
 	}
 	press(t, p, "anew")
-	p.acted(p.SubmitRoom)
+	p.acted(p.SubmitRoomDialog)
 	if n := len(r.joined); n != 2 || r.joined[1].Token != "" {
 		t.Errorf("joined: %+v", r.joined)
 	}
@@ -460,10 +460,10 @@ func TestWhatTheDialogAsksTheRelayFor(t *testing.T) {
 		{func() { p.RenameMember(" Dora ") }, []frame.Conduct{{Verb: frame.Rename, Text: "Dora"}}},
 		{func() { p.RenameMember("Cleo") }, nil}, // the name that the room has
 		{func() { p.RenameMember("") }, nil},
-		{func() { p.SetAsking("0") }, []frame.Conduct{{Verb: frame.SetAsking}}},
-		{func() { p.SetAsking("1") }, []frame.Conduct{{Verb: frame.SetAsking, Value: 1}, {Verb: frame.SetRights, Value: uint64(frame.MayAsk)}}},
+		{func() { p.SetAsking("0") }, []frame.Conduct{{Verb: frame.SetQuestionMode}}},
+		{func() { p.SetAsking("1") }, []frame.Conduct{{Verb: frame.SetQuestionMode, Value: 1}, {Verb: frame.SetRights, Value: uint64(frame.MayRequest)}}},
 		{func() { p.SetRights("3") }, []frame.Conduct{{Verb: frame.SetRights, Value: uint64(frame.MayAct)}}},
-		{func() { p.SetAsking("2") }, []frame.Conduct{{Verb: frame.SetAsking, Value: 2}}}, // the rights are enough
+		{func() { p.SetAsking("2") }, []frame.Conduct{{Verb: frame.SetQuestionMode, Value: 2}}}, // the rights are enough
 	} {
 		r.asked = nil
 		if p.acted(c.do); !slices.Equal(r.asked, c.want) {
@@ -478,11 +478,11 @@ func TestMembersWithSimilarNamesWriteDifferentKeys(t *testing.T) {
 	p, _ := inRoom(t, r)
 	for name, want := range map[string]string{"Zoë M.": "zoëm", "B.E.N.": "ben3", "Maximiliane": "maximili", "???": "3"} {
 		r.change(func(room *frame.Room) { room.Members[2].Name = name })
-		_, next := p.OwnWrites()
+		_, next := p.MemberWrites()
 		expect(t, "the write of "+name, next, "set "+want+" 1")
 	}
 	r.change(func(room *frame.Room) { room.Seats[0].Member = r.me })
-	_, next := p.OwnWrites()
+	_, next := p.MemberWrites()
 	expect(t, "the write of a member with a node", next, "")
 }
 
@@ -500,15 +500,15 @@ func TestANewRoomHasClientsForAClass(t *testing.T) {
 	for script, want := range map[string]string{"clients 2\n": "clients 8\n", "clients 9\n": "clients 9\n", "clients 0\n": "clients 0\n", "clients 2\npace 5/s\n": "clients 2\n"} {
 		p, out := pausedAt(t, script, 0), &outside{}
 		p.SetOutside(out)
-		p.ToggleRooms()
-		p.Rooms.Name.Edit("Anna")
-		if p.SubmitRoom(); !strings.Contains(out.script, want) {
+		p.ToggleRoomDialog()
+		p.RoomDialog.Name.Edit("Anna")
+		if p.SubmitRoomDialog(); !strings.Contains(out.script, want) {
 			t.Errorf("%q becomes\n%s", script, out.script)
 		}
 		out.script = ""
-		p.SubmitRoom()
+		p.SubmitRoomDialog()
 		expect(t, "a double click asks again", out.script, "")
-		p.ToggleRooms()
+		p.ToggleRoomDialog()
 		out.made("xyz", "key", "")
 		expect(t, "the room after the dialog was closed", p.Room(), nil)
 	}
@@ -528,16 +528,16 @@ func TestWhatAVisitorKeepsOfARoom(t *testing.T) {
 	r.now = 300 * ms
 	p, _ := inRoom(t, r)
 	p.JumpTo(200 * ms)
-	p.ToggleRooms()
+	p.ToggleRoomDialog()
 	p.Player.Fail("That was in the room.")
 	p.LeaveRoom()
 	p.acted(p.LeaveRoom) // a double click
 	expect(t, "the run", fmt.Sprint(p.moment(), ", ", p.Side().Run.Setup.Nodes, " nodes"), "200 of 300, paused, 3 nodes")
-	if r.left != 1 || p.CanUndo() || p.Rooms.Open || p.notices() != "" {
+	if r.left != 1 || p.CanUndo() || p.RoomDialog.Open || p.notices() != "" {
 		t.Errorf("the room was left %d times, and the page is %+v", r.left, p.state())
 	}
 
-	for name, leave := range map[string]func(*page.Page){"Leave": (*page.Page).LeaveRoom, "closing the dialog": (*page.Page).ToggleRooms} {
+	for name, leave := range map[string]func(*page.Page){"Leave": (*page.Page).LeaveRoom, "closing the dialog": (*page.Page).ToggleRoomDialog} {
 		p, out := visit(t, newRelay(), pausedAt(t, ledByN4, 100*ms).store)
 		p.relay, out.address = nil, "r/abc"
 		p.acted(func() { leave(p.Page) })
@@ -553,19 +553,19 @@ func TestTheDialogOfARoomOpensAndClosesByItself(t *testing.T) {
 		r := newRelay()
 		r.room.State, r.room.Members[2].Owner, r.room.Members[2].Name = c.state, c.owner, "Cleo"
 		p, out := visit(t, r, storage{"run.room.abc": "secret", "name": "Dora"})
-		expect(t, fmt.Sprintf("%+v: the dialog", c), p.Rooms.Open, c.open)
-		expect(t, "the name in the dialog", p.Rooms.Name.Text, "Cleo")
-		p.Rooms.Open = false
-		p.ToggleRooms()
-		r.change(func(room *frame.Room) { room.Members[0].Here = false })
-		expect(t, "the dialog after somebody has left", fmt.Sprint(p.Rooms.Name.Text, p.Rooms.Open), "Cleotrue")
+		expect(t, fmt.Sprintf("%+v: the dialog", c), p.RoomDialog.Open, c.open)
+		expect(t, "the name in the dialog", p.RoomDialog.Name.Text, "Cleo")
+		p.RoomDialog.Open = false
+		p.ToggleRoomDialog()
+		r.change(func(room *frame.Room) { room.Members[0].Connected = false })
+		expect(t, "the dialog after somebody has left", fmt.Sprint(p.RoomDialog.Name.Text, p.RoomDialog.Open), "Cleotrue")
 
 		r.say(frame.Line{State: frame.Lost})
 		expect(t, "the screen stays on without a connection", out.awake, false)
 		r.say(frame.Line{State: frame.Closed})
-		p.ToggleRooms()
+		p.ToggleRoomDialog()
 		r.run(0)
-		expect(t, "the dialog of a closed room comes back", p.Rooms.Open, false)
+		expect(t, "the dialog of a closed room comes back", p.RoomDialog.Open, false)
 	}
 }
 
@@ -589,10 +589,10 @@ func TestAWallKeepsAPlaceOfItsOwn(t *testing.T) {
 		p.StartWith("r/abc")
 		p.load()
 		expect(t, "its name and its token", r.joined[0].Name+" "+r.joined[0].Token, "Projector view "+token)
-		r.say(frame.Questions{List: []frame.Question{{Kind: frame.WhoLeads, Term: 1, Given: []frame.Given{{Member: 2, Choice: 1}}}}})
-		expect(t, "it shows the dialog, or collects results", p.Rooms.Open || len(p.Room().Results) > 0, false)
+		r.say(frame.Questions{List: []frame.Question{{Kind: frame.WhoLeads, Term: 1, Given: []frame.MemberAnswer{{Member: 2, Choice: 1}}}}})
+		expect(t, "it shows the dialog, or collects results", p.RoomDialog.Open || len(p.Room().Results) > 0, false)
 		for _, sees := range []bool{false, true, false} { // the first press leaves the wall
-			p.GoBack()
+			p.PressCardBack()
 			expect(t, "it shows the whole cluster", p.SeesCluster, sees)
 		}
 	}
@@ -602,7 +602,7 @@ func TestTheOwnNodeIsSelectedWhenTheRunStarts(t *testing.T) {
 	for _, c := range []struct {
 		game        frame.Game
 		chosen, own consensus.NodeID
-	}{{frame.NoGame, 0, 3}, {frame.NoGame, 1, 1}, {frame.GameDealt, 0, 0}} {
+	}{{frame.NoGame, 0, 3}, {frame.NoGame, 1, 1}, {frame.GameTraitorChosen, 0, 0}} {
 		r := newRelay()
 		r.room.Game, r.room.Seats[2] = c.game, frame.Seat{Member: r.me, State: frame.SeatHere}
 		p, _ := visit(t, r, storage{"run.room.abc": "secret"})
@@ -610,9 +610,9 @@ func TestTheOwnNodeIsSelectedWhenTheRunStarts(t *testing.T) {
 		p.ChooseNode(c.chosen)
 		r.change(func(room *frame.Room) { room.State = frame.Playing })
 		expect(t, "the selection after the start", p.Side().Selected.Node, c.own)
-		p.OpenPopover(page.PopoverHelp)
+		p.TogglePopover(page.PopoverHelp)
 		p.InspectOwnNode()
-		expect(t, "the selection on request", fmt.Sprint(p.Side().Selected.Node, " ", p.Panel(), " ", p.Popover.Kind), "N3 inspect 0")
+		expect(t, "the selection on request", fmt.Sprint(p.Side().Selected.Node, " ", p.VisibleTab(), " ", p.Popover.Kind), "N3 inspect 0")
 	}
 
 	r := newRelay()
@@ -628,7 +628,7 @@ func TestHowAMemberIsolatesANode(t *testing.T) {
 	for owner, want := range map[bool]string{true: "[N1]; N2; nobody; N1", false: "[]; N2, N3; N1; N1"} {
 		r := newRelay()
 		r.script, r.now = roomScript+"at 0s cut n1 > n2\nat 0s cut n3 > n1\n", ms
-		r.room.Rights, r.room.Seats[0].Member, r.room.Members[2].Owner = frame.MayNode, r.me, owner
+		r.room.Rights, r.room.Seats[0].Member, r.room.Members[2].Owner = frame.MayControlNode, r.me, owner
 		p, _ := inRoom(t, r)
 		p.acted(func() { p.Isolate(1) })
 		st := p.Side().State()
@@ -643,7 +643,7 @@ func TestWhatAnActInThePastOfARoomOffers(t *testing.T) {
 		p, _ := inRoom(t, r) // as a member who may only watch
 		r.change(func(room *frame.Room) { room.OwnEngines = ownEngines })
 		p.JumpTo(50 * ms)
-		p.OpenPopover(page.PopoverActs)
+		p.TogglePopover(page.PopoverActs)
 		p.acted(func() { p.CrashOrRestart(1) })
 		contains(t, "the notice", p.notices(), want)
 		expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
@@ -663,9 +663,9 @@ func TestDialogsOfAMemberDoNotPauseTheRoom(t *testing.T) {
 	expect(t, "the room plays", p.Player.Playing && len(r.asked) == 0, true)
 	for _, refused := range []bool{false, true} {
 		out.noClipboard = refused
-		p.CopyRoom(p.RoomAddress())
-		expect(t, "the address was copied", p.Rooms.Copied, !refused)
-		expect(t, "the dialog says why not", p.Rooms.Problem != "", refused)
+		p.CopyRoomAddress(p.RoomAddress())
+		expect(t, "the address was copied", p.RoomDialog.AddressCopied, !refused)
+		expect(t, "the dialog says why not", p.RoomDialog.Problem != "", refused)
 	}
 }
 
@@ -674,20 +674,20 @@ func TestAnOwnerOpensEarlierRunsAndChoosesTheNext(t *testing.T) {
 	r.earlier = map[uint32]frame.Link{1: {Code: "1abc"}, 2: {Text: "too long for a link"}}
 	p, out := inRoom(t, r)
 	r.owns()
-	p.acted(func() { p.OpenEarlier(1) })
-	p.acted(func() { p.OpenEarlier(2) })
+	p.acted(func() { p.OpenEarlierRun(1) })
+	p.acted(func() { p.OpenEarlierRun(2) })
 	expect(t, "the tab and the file", fmt.Sprint(out.opened, out.saved), "[#1abc]too long for a link")
-	p.OpenPopover(page.PopoverNew)
-	p.acted(func() { p.LoadNext(page.NextAlgorithm + "synod") })
+	p.TogglePopover(page.PopoverNew)
+	p.acted(func() { p.LoadNextRun(page.NextAlgorithmPrefix + "synod") })
 	contains(t, "the next run", strings.Join(r.loads, ""), "engine synod")
 	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
-	p.acted(func() { p.LoadNext(page.NextGame) })
+	p.acted(func() { p.LoadNextRun(page.NextGame) })
 	expect(t, "the request for a game", fmt.Sprint(r.verbs()), fmt.Sprint([]frame.Verb{frame.NewGame}))
 
 	r.run(100 * ms)
 	p.GoLive()
 	r.change(func(room *frame.Room) { room.Game = frame.GameOver })
-	p.GoBack()
+	p.PressCardBack()
 	expect(t, "the game is played back", p.moment(), "0 of 100, playing")
 }
 
@@ -696,7 +696,7 @@ func TestAMemberSeesOnlyTheirOwnWrites(t *testing.T) {
 	r.script, r.now = ledByN1+"at 100ms request c2: set cleo2 1\nat 200ms request c1: set ben 1\nat 300ms request c1: set cleo2 2\n", 400*ms
 	p, _ := inRoom(t, r)
 	r.change(func(room *frame.Room) { room.Members[2].Name = "Cleo 2" })
-	done, next := p.OwnWrites()
+	done, next := p.MemberWrites()
 	expect(t, "the writes so far, and the next one", fmt.Sprint(len(done), " ", next), "2 set cleo2 3")
 }
 
@@ -704,7 +704,7 @@ func TestAFailureOfAnEngineIsReportedOnce(t *testing.T) {
 	r := newRelay()
 	r.room.OwnEngines, r.room.Seats[2] = true, frame.Seat{Member: r.me, File: frame.File{Digest: 1}}
 	p, _ := inRoom(t, r)
-	expect(t, "a member who has brought a file is asked for one", p.Own.Open, false)
+	expect(t, "a member who has brought a file is asked for one", p.EngineDialog.Open, false)
 	for _, c := range []struct {
 		failure  string
 		reported bool
@@ -724,19 +724,19 @@ func TestWhoIsAskedForAnEngineInTheLobby(t *testing.T) {
 		r := newRelay()
 		r.room.OwnEngines, r.room.Members[2].Owner = true, owner
 		p, _ := visit(t, r, storage{"run.room.abc": "secret"})
-		p.Rooms.Open = true
+		p.RoomDialog.Open = true
 		r.change(func(room *frame.Room) { room.Seats[2].Member = r.me })
-		expect(t, "the dialogs of the room and of the file", [2]bool{p.Rooms.Open, p.Own.Open}, [2]bool{owner, !owner})
+		expect(t, "the dialogs of the room and of the file", [2]bool{p.RoomDialog.Open, p.EngineDialog.Open}, [2]bool{owner, !owner})
 	}
 }
 
 func TestARoomAndALessonExcludeEachOther(t *testing.T) {
 	p, _ := learn(t, "learn/leader-crash/3", storage{"run.room.abc": "secret"})
-	p.acted(p.Lesson().Explore)
+	p.acted(p.Lesson().OpenPlayground)
 	r := newRelay()
 	r.p, p.relay = p, r
 	p.acted(func() { p.EnterRoom("abc") })
-	expect(t, "the button that leads from the room to the lesson", p.Screen().Top.Explore, "")
+	expect(t, "the button that leads from the room to the lesson", p.Screen().Top.LessonSwitchLabel, "")
 	p.acted(func() { p.RestoreHistoryEntry("learn/leader-crash/3", "", 0, 0) })
 	expect(t, "how often Back has left the room", r.left, 1)
 	p.says("N3 has crashed")
@@ -755,13 +755,13 @@ func TestAFrameOfTheOwnRunDoesNotReachTheRoom(t *testing.T) {
 	p.pump()
 	p.OpenTrace("xyz")
 	contains(t, "the notice about a trace", p.notices(), "Leave the room first")
-	expect(t, "the trace is read", p.Reading.Waiting, false)
+	expect(t, "the trace is read", p.TraceLoad.AwaitsPart, false)
 }
 
 func TestWhetherTheOwnerRunsANodeIsRemembered(t *testing.T) {
 	p := newVisitor(t, storage{})
 	for _, on := range []bool{true, false} {
-		p.SetRunsNode(on)
-		expect(t, "after a reload", newVisitor(t, p.store).RunsNode(), on)
+		p.SetCreatorRunsNode(on)
+		expect(t, "after a reload", newVisitor(t, p.store).CreatorRunsNode(), on)
 	}
 }

@@ -55,7 +55,7 @@ func TestTheButtonsOfTheSmallPanel(t *testing.T) {
 			p := pausedAt(t, script, 30*ms)
 			before := p.actionsOf(0)
 			p.Choose(c.pick, 1, 1)
-			buttons := p.Screen().Popover.Acts
+			buttons := p.Screen().Popover.Buttons
 			if !strings.HasPrefix(enabled(buttons), c.buttons) {
 				t.Fatalf("%+v has the buttons %q, want %q", c.pick, enabled(buttons), c.buttons)
 			}
@@ -68,10 +68,10 @@ func TestTheButtonsOfTheSmallPanel(t *testing.T) {
 
 func TestThePanelOfAPartition(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
-	p.OpenPopover(page.PopoverPartition)
-	p.Screen().Popover.Acts[0].Do()
+	p.TogglePopover(page.PopoverPartition)
+	p.Screen().Popover.Buttons[0].Do()
 	var shown []string
-	for _, b := range p.Screen().Popover.Acts {
+	for _, b := range p.Screen().Popover.Buttons {
 		if b.Pressed || b.Aside != "" {
 			shown = append(shown, b.Name+" "+b.Aside)
 		}
@@ -79,9 +79,9 @@ func TestThePanelOfAPartition(t *testing.T) {
 	expect(t, "the first group and the presets", strings.Join(shown, "; "), "side ; side ; side ; halves N1, N4, N5 | N2, N3; thirds N4, N5 | N1, N2 | N3; leader N4 | N1, N2, N3, N5")
 
 	p = pausedAt(t, "nodes 2\n", 0)
-	p.OpenPopover(page.PopoverPartition)
+	p.TogglePopover(page.PopoverPartition)
 	p.ToggleGroup(1)
-	expect(t, "two nodes in one group, without a leader", enabled(p.Screen().Popover.Acts), "side side halves")
+	expect(t, "two nodes in one group, without a leader", enabled(p.Screen().Popover.Buttons), "side side halves")
 }
 
 func TestWhichButtonsBelowTheRingAreEnabled(t *testing.T) {
@@ -107,14 +107,14 @@ func TestWhichButtonsBelowTheRingAreEnabled(t *testing.T) {
 func TestTheButtonToTheNextCaptionCountsFromOne(t *testing.T) {
 	p := pausedAt(t, "at 10ms mark One\nat 20ms mark Two\n", 10*ms)
 	acts := p.Screen().Acts
-	expect(t, "the caption and the button", acts.Caption+" "+acts.Next, "One "+texts.Get("acts.next", "n", "2", "all", "2"))
+	expect(t, "the caption and the button", acts.Caption+" "+acts.NextCaptionLabel, "One "+texts.Get("acts.next", "n", "2", "all", "2"))
 }
 
 func TestThePagesOfTheFeedFollowOneAnother(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.ShowRoutineEvents(true)
 	next := p.Side().Cursor.Events - 1
-	for more := true; more; p.TurnFeed(1) {
+	for more := true; more; p.TurnFeedPage(1) {
 		feed := p.Screen().Why
 		for _, line := range feed.Lines {
 			if line.Event != next {
@@ -136,24 +136,24 @@ func TestASliderSetsItsDialWhenItIsReleased(t *testing.T) {
 		want string
 	}{
 		{func() {}, "4 15\u202fms "},
-		{func() { latency().Slide("6") }, "6 50\u202fms "},
-		{func() { latency().TurnTo("99") }, "10 1\u202fs latency 1s"},
+		{func() { latency().OnSlide("6") }, "6 50\u202fms "},
+		{func() { latency().OnSlideEnd("99") }, "10 1\u202fs latency 1s"},
 	} {
 		p.acted(c.do)
-		expect(t, "the stop, the field and the action", fmt.Sprint(latency().Stop, " ", latency().Text, " ", p.actionsOf(0)), c.want)
+		expect(t, "the stop, the field and the action", fmt.Sprint(latency().SliderStop, " ", latency().Text, " ", p.actionsOf(0)), c.want)
 	}
 }
 
 func TestTheInspectorListsMessagesInFlight(t *testing.T) {
 	p := pausedAt(t, "nodes 7\nat 1ms timeout n1\nat 1ms timeout n2\n", 2*ms)
 	p.ShowTab(page.TabInspect)
-	all := p.Screen().Inspect.Lists[1]
-	expect(t, "all messages", fmt.Sprint(len(all.Picks), all.Empty), fmt.Sprint(10, texts.Count("inspect.flights-more", 2)))
-	p.Screen().Inspect.Lists[0].Picks[1].Do()
-	inbox := p.Screen().Inspect.Lists[0].Picks
+	all := p.Screen().Inspector.Lists[1]
+	expect(t, "all messages", fmt.Sprint(len(all.Buttons), all.Footnote), fmt.Sprint(10, texts.Count("inspect.flights-more", 2)))
+	p.Screen().Inspector.Lists[0].Buttons[1].Do()
+	inbox := p.Screen().Inspector.Lists[0].Buttons
 	expect(t, "the messages to N2", len(inbox), 1)
 	inbox[0].Do()
-	expect(t, "the message that is selected", p.Screen().Inspect.Title, "RequestVote from N1 to N2")
+	expect(t, "the message that is selected", p.Screen().Inspector.Title, "RequestVote from N1 to N2")
 }
 
 func TestTheDataPanelShowsTheSelectedNodeOnly(t *testing.T) {
@@ -178,19 +178,19 @@ func TestEachDiagramMarksTheMomentsOfBothRuns(t *testing.T) {
 	all := components.Milestones(p.Page)
 	for side, s := range p.Player.Sides {
 		own, theirs := all[side][0], all[1-side][1]
-		if leader := 100*ms + s.Run.Metrics(s.Cursor).LeaderAfter; own.T != leader || own.Theirs || theirs.T != leader || !theirs.Theirs {
+		if leader := 100*ms + s.Run.Metrics(s.Cursor).LeaderAfter; own.T != leader || own.InOtherRun || theirs.T != leader || !theirs.InOtherRun {
 			t.Errorf("side %d has a leader at %v, and the marks are %+v", side, leader, all)
 		}
 	}
-	p.LookUp("AppendEntries")
-	words := p.Screen().Words
-	expect(t, "the words of both runs", words.PairedRows()[0].Words[0].Name+" "+words.PairedRows()[0].Words[1].Name+" "+words.Other, "AppendEntries accept (2a) Multi-Paxos")
+	p.LookUpWords("AppendEntries")
+	words := p.Screen().Lexicon
+	expect(t, "the words of both runs", words.PairedRows()[0].Words[0].Name+" "+words.PairedRows()[0].Words[1].Name+" "+words.SecondTitle, "AppendEntries accept (2a) Multi-Paxos")
 }
 
 func TestTheCardShowsTheProgressOfALesson(t *testing.T) {
 	p, _ := learn(t, "learn/leader-crash/3", storage{})
 	c := p.Screen().Card
-	expect(t, "the progress", fmt.Sprint(c.Progress, c.StepStates[:4]), fmt.Sprint(texts.Get("learn.progress", "n", "3", "all", "8"), []string{"done", "done", "now", ""}))
+	expect(t, "the progress", fmt.Sprint(c.ProgressText, c.StepStates[:4]), fmt.Sprint(texts.Get("learn.progress", "n", "3", "all", "8"), []string{"done", "done", "now", ""}))
 	p.Answer("n1")
 	answers := p.Screen().Card.Answers
 	if slices.ContainsFunc(answers, func(a components.Answer) bool { return !a.Disabled || a.State != "" || a.Chosen != (a.Key == "n1") }) {
@@ -207,6 +207,6 @@ func TestTheCardShowsTheProgressOfALesson(t *testing.T) {
 	p.acted(func() { p.Isolate(1) })
 	p.until("a second leader", func() bool { return p.Side().Leader() > 1 })
 	p.acted(p.Heal)
-	p.until("a solution", func() bool { return p.Lesson().Revealed })
+	p.until("a solution", func() bool { return p.Lesson().AnswerRevealed })
 	expect(t, "the verdict", p.Screen().Card.Verdict, "Solved with 4 actions. "+texts.Get("learn.best.longer", "n", "2"))
 }

@@ -192,7 +192,7 @@ func TestARunSaysWhatItsAuthorSays(t *testing.T) {
 	}
 	p.acted(func() { p.OpenAddress("s=raft-leader-crash&t=m3") })
 	acts := p.Screen().Acts
-	if p.Player.T() != 600*ms || acts.Title != "The leader crashes" || acts.Caption != p.Player.Markers[2].Caption || !acts.ByAuthor {
+	if p.Player.T() != 600*ms || acts.Title != "The leader crashes" || acts.Caption != p.Player.Markers[2].Caption || !acts.IsAuthorCaption {
 		t.Errorf("at %d it says %q and %q", p.Player.T(), acts.Title, acts.Caption)
 	}
 	p.acted(func() { p.CrashOrRestart(1) })
@@ -205,9 +205,9 @@ func TestARunSaysWhatItsAuthorSays(t *testing.T) {
 func TestAScenarioThatHasEnded(t *testing.T) {
 	p := open(t, nil)
 	p.acted(func() { p.OpenAddress("s=copying-queue-lost-message") })
-	end := p.Share.End()
-	if end == 0 || p.Share.Example() == "" {
-		t.Fatalf("the end is %d, and the scenario %q: %q", end, p.Share.Example(), p.notices())
+	end := p.Share.StopTime()
+	if end == 0 || p.Share.ExampleName() == "" {
+		t.Fatalf("the end is %d, and the scenario %q: %q", end, p.Share.ExampleName(), p.notices())
 	}
 	p.JumpTo(0)
 	for n := 0; p.Player.T() < end; n++ {

@@ -25,7 +25,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 		p.Deselect()
 		p.Choose(view.Pick{Node: id, T: -1}, 0, 0)
 		var names []string
-		for _, a := range p.Screen().Popover.Acts {
+		for _, a := range p.Screen().Popover.Buttons {
 			names = append(names, a.Name)
 		}
 		return names
@@ -38,7 +38,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 		if i < 0 {
 			t.Fatalf("%v cannot %s", id, name)
 		}
-		p.acted(p.Screen().Popover.Acts[len(names)-1-i].Do)
+		p.acted(p.Screen().Popover.Buttons[len(names)-1-i].Do)
 	}
 	c1 := consensus.Client(1)
 	p.ShowTab(page.TabStore)
@@ -47,13 +47,13 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 	p.command("lock", "report", "one")
 	written := func(lost bool) func() bool {
 		return func() bool {
-			w := p.Side().State().Served
-			return len(w) == 1 && w[0].Lost == lost && p.Side().IsIdle(0)
+			w := p.Side().State().ServedWrites
+			return len(w) == 1 && w[0].IsStale == lost && p.Side().IsClientIdle(0)
 		}
 	}
 	p.until("a write to the storage", written(false))
 	act(c1, "pause")
-	if p.Side().IsIdle(0) || !slices.Contains(choose(c1), "wake") {
+	if p.Side().IsClientIdle(0) || !slices.Contains(choose(c1), "wake") {
 		t.Error("C1 is not paused")
 	}
 	p.command("session", "two") // C2 sends it
@@ -63,7 +63,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 	p.command("session", "two")
 	p.until("another session", done("ok"))
 	p.command("lock", "report", "two")
-	p.until("a write of C2", func() bool { return p.Side().State().Served[0].Client == consensus.Client(2) })
+	p.until("a write of C2", func() bool { return p.Side().State().ServedWrites[0].Client == consensus.Client(2) })
 	before := p.Side().Cursor.T
 	act(c1, "wake")
 	p.until("the loss of exclusion", written(true))
@@ -74,7 +74,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 	act(consensus.Service, "fencing")
 	act(c1, "wake")
 	at := p.Side().Cursor.T
-	p.until("an answer to C1", func() bool { return p.Side().Cursor.T > at && p.Side().IsIdle(0) })
+	p.until("an answer to C1", func() bool { return p.Side().Cursor.T > at && p.Side().IsClientIdle(0) })
 	if !written(false)() {
 		t.Error("the storage took an old token")
 	}

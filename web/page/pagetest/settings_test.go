@@ -49,7 +49,7 @@ func TestSettingsOfNodesAndLinks(t *testing.T) {
 
 func TestATypedOptionIsCheckedAndThenSet(t *testing.T) {
 	p := pausedAt(t, "nodes 3\n", 10*ms)
-	heartbeat := p.Side().Run.OptionNamed("heartbeat")
+	heartbeat := p.Side().Run.OptionIndex("heartbeat")
 	for _, c := range []struct {
 		typed, actions string
 		refused        bool
@@ -68,10 +68,10 @@ func TestATypedOptionIsCheckedAndThenSet(t *testing.T) {
 
 func TestTheLongestCommandThatCanBeTyped(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
-	p.ChooseCommand(page.AnyCommand)
+	p.ChooseCommand(page.FreeTextCommand)
 	for _, length := range []int{consensus.CommandMax, consensus.CommandMax + 1} {
 		sent := p.engines[0].last
-		p.Forms.Typed.Edit(strings.Repeat("x", length))
+		p.Forms.TypedCommand.Edit(strings.Repeat("x", length))
 		p.SendCommand()
 		expect(t, "the form refuses it", p.Forms.Problem != "", length > consensus.CommandMax)
 		expect(t, "the engine gets it", p.engines[0].last > sent, length == consensus.CommandMax)

@@ -38,17 +38,17 @@ func handmade(t *testing.T, engine string, seed uint64, acts int) *visitor {
 			case 0, 1:
 				p.CrashOrRestart(1 + below(5))
 			case 2, 3:
-				if p.Side().IsIdle(0) || p.Side().IsIdle(1) { // otherwise the request waits, and is an act later
-					p.Request(1)
+				if p.Side().IsClientIdle(0) || p.Side().IsClientIdle(1) { // otherwise the request waits, and is an act later
+					p.SendWrite(1)
 				}
 			case 4:
-				p.TimeOut(1 + below(5))
+				p.ExpireTimer(1 + below(5))
 			case 5:
 				if flights := p.Side().Run.State(p.Side().Cursor.Events).Messages; len(flights) > 0 {
-					p.Drop(flights[below(len(flights))].ID)
+					p.DropMessage(flights[below(len(flights))].ID)
 				}
 			case 6:
-				p.SplitBy(player.SplitHalves)
+				p.PartitionBy(player.SplitHalves)
 			default:
 				p.Heal()
 			}
@@ -102,7 +102,7 @@ type outside struct {
 	noClipboard    bool     // the browser copies nothing
 	fullScreen     bool
 	reloads        int
-	order          share.Order // of the file that was made last
+	order          share.ExportRequest // of the file that was made last
 	awake          bool
 	draft          struct { // with which the editor of figures was opened
 		frames              [][]byte
@@ -127,20 +127,20 @@ func (o *outside) CreateRoom(script string, done func(id, token, why string)) {
 	o.script, o.made = script, done
 }
 
-func (o *outside) Draft(frames [][]byte, site, code, example string, _ bool) {
+func (o *outside) OpenFigureEditor(frames [][]byte, site, code, example string, _ bool) {
 	o.draft.frames, o.draft.site, o.draft.code, o.draft.example = frames, site, code, example
 }
 
-func (o *outside) Sites(done func(sites []string)) {
+func (o *outside) FetchSites(done func(sites []string)) {
 	if o.sites == nil {
 		o.sites = []string{o.Site()}
 	}
 	done(o.sites)
 }
 
-func (o *outside) Lesson(name string, done func(files, why string)) {
+func (o *outside) FetchLesson(name string, done func(files, why string)) {
 	if o.slow {
-		o.fetches = append(o.fetches, func() { new(outside).Lesson(name, done) })
+		o.fetches = append(o.fetches, func() { new(outside).FetchLesson(name, done) })
 		return
 	}
 	if name == "list" {
@@ -164,27 +164,27 @@ var allLessons = sync.OnceValues(func() (map[string]lesson.Files, error) {
 	return lessons.Read(os.DirFS("../../../lessons"), "")
 })
 
-func (o *outside) Open(address string) bool {
+func (o *outside) OpenTab(address string) bool {
 	if !o.blocked {
 		o.opened = append(o.opened, address)
 	}
 	return !o.blocked
 }
-func (o *outside) Reload()  { o.reloads++ }
-func (o *outside) Enlarge() { o.fullScreen = !o.fullScreen }
+func (o *outside) Reload()           { o.reloads++ }
+func (o *outside) ToggleFullScreen() { o.fullScreen = !o.fullScreen }
 
-func (o *outside) Awake(on bool) { o.awake = on }
+func (o *outside) SetKeepAwake(on bool) { o.awake = on }
 
 func (o *outside) Site() string                             { return "https://parley.example" }
-func (o *outside) Show(address string, _ bool)              { o.address = address }
-func (o *outside) Save(_, _, text string)                   { o.saved = text }
+func (o *outside) ShowAddress(address string, _ bool)       { o.address = address }
+func (o *outside) SaveFile(_, _, text string)               { o.saved = text }
 func (o *outside) Shorten(_ string, done func(_, _ string)) { o.short = done }
 func (o *outside) Copy(text string, done func(ok bool)) {
 	o.copied = append(o.copied, text)
 	done(!o.noClipboard)
 }
-func (o *outside) CopyCode(text string, done func(ok bool)) { o.Copy("code of "+text, done) }
-func (o *outside) Make(_ [][]byte, order share.Order, done func(why string)) {
+func (o *outside) CopyQRCode(text string, done func(ok bool)) { o.Copy("code of "+text, done) }
+func (o *outside) ExportFile(_ [][]byte, order share.ExportRequest, done func(why string)) {
 	o.order = order
 	done("")
 }
@@ -216,14 +216,14 @@ func TestLongRunsAreFiles(t *testing.T) {
 	}
 	p.acted(p.ToggleShare)
 	v := p.Screen().Sharing
-	if len(v.Rows) != 0 || v.QR != "" || !v.Share.HasLink || v.Short == "" || !strings.Contains(v.Description, "send the recording as a file") || out.address != "" {
+	if len(v.Rows) != 0 || v.QRAddress != "" || !v.Share.HasLink || v.ShortLinkLabel == "" || !strings.Contains(v.Description, "send the recording as a file") || out.address != "" {
 		t.Errorf("a long run is offered as %+v, and the address is %q", v, out.address)
 	}
 	p.Share.SaveRecording()
 	if rec, recorded, err := replay.ReadText(out.saved); err != nil || !recorded || len(rec.Script.Actions) != 50 {
 		t.Errorf("the file: %v, %t, %.200s", err, recorded, out.saved)
 	}
-	p.acted(p.Share.MakeShort)
+	p.acted(p.Share.MakeShortLink)
 	p.acted(func() { out.short("abcdefghijk", "") })
 	if rows := p.rows(); !strings.Contains(rows["short"], "/s/abcdefghijk") || rows["link"] != "" {
 		t.Errorf("with a short link there is %v", rows)
@@ -238,13 +238,13 @@ func TestCopyingEndsTheTypingOfATitle(t *testing.T) {
 	out := &outside{}
 	p.SetOutside(out)
 	p.acted(p.ToggleShare)
-	p.acted(p.Share.MakeShort)
+	p.acted(p.Share.MakeShortLink)
 	p.acted(func() { out.short("abcdefghijk", "") })
 	for i, name := range []string{"link", "short", "qr"} {
 		title := "Title " + name
 		p.acted(func() {
 			before := len(p.rows())
-			if p.SetRunTitle(title); len(p.rows()) != before || p.Screen().Sharing.QR == "" {
+			if p.SetRunTitle(title); len(p.rows()) != before || p.Screen().Sharing.QRAddress == "" {
 				t.Errorf("the button of %s is gone before the click", name)
 			}
 			p.Share.Copy(name, "the old one")
@@ -252,7 +252,7 @@ func TestCopyingEndsTheTypingOfATitle(t *testing.T) {
 		p.acted(func() { out.short("abcdefghij"+name[:1], "") })
 		want := p.rows()[name]
 		if name == "qr" {
-			want = "code of " + p.Screen().Sharing.QR
+			want = "code of " + p.Screen().Sharing.QRAddress
 		}
 		if len(out.copied) != i+1 || out.copied[i] != want {
 			t.Errorf("of %s, %q was copied, want %s", name, out.copied[min(i, len(out.copied)):], want)
@@ -279,18 +279,18 @@ func TestTheFullLinkIsBesideTheShortOne(t *testing.T) {
 	if full != "https://parley.example/"+out.address || !strings.HasPrefix(out.address, "#1") {
 		t.Fatalf("the link is %q, the address %q", full, out.address)
 	}
-	p.acted(p.Share.MakeShort)
+	p.acted(p.Share.MakeShortLink)
 	p.acted(func() { out.short("", "The server is tired.") })
-	if v := p.Screen().Sharing; p.rows()["link"] != full || v.Share.ShortError != "The server is tired." || v.Short == "" {
+	if v := p.Screen().Sharing; p.rows()["link"] != full || v.Share.ShortLinkError != "The server is tired." || v.ShortLinkLabel == "" {
 		t.Errorf("without a short link there is %+v", v)
 	}
-	p.acted(p.Share.MakeShort)
+	p.acted(p.Share.MakeShortLink)
 	p.acted(func() { out.short("abcdefghijk", "") })
 	if rows := p.rows(); rows["link"] != full || !strings.HasPrefix(rows["short"], "https://parley.example/s/abcdefghijk?t=") {
 		t.Errorf("with a short link there is %v", rows)
 	}
-	p.Share.Copy("qr", p.Screen().Sharing.QR)
-	if got := out.copied; len(got) != 1 || got[0] != "code of "+p.rows()["short"] || p.Screen().Sharing.CopyQR != "Copied" {
+	p.Share.Copy("qr", p.Screen().Sharing.QRAddress)
+	if got := out.copied; len(got) != 1 || got[0] != "code of "+p.rows()["short"] || p.Screen().Sharing.CopyQRLabel != "Copied" {
 		t.Errorf("of the code %q was copied", got)
 	}
 	if at := out.address; !strings.HasPrefix(at, "#1") {
@@ -305,11 +305,11 @@ func TestSharingUsesTheServersAddress(t *testing.T) {
 	p.SetOutside(out)
 	out.sites = []string{"https://school.example"}
 	p.acted(p.ToggleShare)
-	p.acted(p.Share.MakeShort)
+	p.acted(p.Share.MakeShortLink)
 	out.short("abc", "")
-	qr := p.Screen().Sharing.QR
+	qr := p.Screen().Sharing.QRAddress
 	rows := p.rows()
-	p.Share.Draft(true)
+	p.Share.OpenFigureEditor(true)
 	for _, address := range []string{rows["link"], rows["short"], qr, out.draft.site} {
 		if !strings.HasPrefix(address, out.sites[0]) || p.Share.WhyUnreachable() != "" {
 			t.Errorf("others get %q, with the warning %q", address, p.Share.WhyUnreachable())
@@ -319,7 +319,7 @@ func TestSharingUsesTheServersAddress(t *testing.T) {
 	if p.acted(p.ToggleShare); !strings.HasPrefix(p.Share.WhyUnreachable(), "Others cannot open") {
 		t.Error("nothing says that only this computer can open the link")
 	}
-	if v := p.Screen().Sharing; v.QR != "" || strings.Contains(v.Description, "Everybody") {
-		t.Errorf("others cannot open the link, but the dialog says %q and has the code %q", v.Description, v.QR)
+	if v := p.Screen().Sharing; v.QRAddress != "" || strings.Contains(v.Description, "Everybody") {
+		t.Errorf("others cannot open the link, but the dialog says %q and has the code %q", v.Description, v.QRAddress)
 	}
 }

@@ -25,16 +25,16 @@ func TestRaftBesideAStoryLosesNothing(t *testing.T) {
 		p.Screen() // has the answers judged
 		without, raft := p.Player.Sides[0], p.Player.Sides[1]
 		p.until("answers", func() bool {
-			return without.Run.Metrics(without.Cursor).Done == counts.requests && raft.Run.Metrics(raft.Cursor).Done == counts.requests
+			return without.Run.Metrics(without.Cursor).Answered == counts.requests && raft.Run.Metrics(raft.Cursor).Answered == counts.requests
 		})
-		if seen := raft.Run.ClientHistory(raft.Cursor, 10); seen.Incorrect || seen.Gone > 0 {
-			t.Errorf("%s: of Raft the page says: %s %v", name, seen.Verdict, seen.SuspectAnswers)
+		if seen := raft.Run.ClientHistory(raft.Cursor, 10); seen.HasWrongAnswer || seen.LostWrites > 0 {
+			t.Errorf("%s: of Raft the page says: %s %v", name, seen.Verdict, seen.WrongAnswers)
 		}
-		if seen := without.Run.ClientHistory(without.Cursor, 10); !seen.Incorrect || seen.Gone != counts.lost {
-			t.Errorf("%s: without consensus the page says: %s, and that %d writes are lost", name, seen.Verdict, seen.Gone)
+		if seen := without.Run.ClientHistory(without.Cursor, 10); !seen.HasWrongAnswer || seen.LostWrites != counts.lost {
+			t.Errorf("%s: without consensus the page says: %s, and that %d writes are lost", name, seen.Verdict, seen.LostWrites)
 		}
 		p.ShowTab(page.TabCompare)
-		if says := p.Screen().Compare.Verdict; !strings.Contains(says, "lost. Raft: no acknowledged write is lost. ") {
+		if says := p.Screen().Comparison.Verdict; !strings.Contains(says, "lost. Raft: no acknowledged write is lost. ") {
 			t.Errorf("%s: the comparison says: %s", name, says)
 		}
 	}
@@ -46,7 +46,7 @@ func TestAnswerAfterALostWriteCounts(t *testing.T) {
 	p.acted(func() { p.OpenAddress("s=copying-queue-lost-message&t=255ms") })
 	p.acted(p.ToggleCompare)
 	p.ShowTab(page.TabCompare)
-	if says := p.Screen().Compare.Verdict; !strings.Contains(says, "at 85\u202fms. No consensus answered a client 163\u202fms later") {
+	if says := p.Screen().Comparison.Verdict; !strings.Contains(says, "at 85\u202fms. No consensus answered a client 163\u202fms later") {
 		t.Errorf("the comparison says: %s", says)
 	}
 }
@@ -54,21 +54,21 @@ func TestAnswerAfterALostWriteCounts(t *testing.T) {
 // Raft is compared with no consensus when the run is about a system.
 func TestPartnerOfASystem(t *testing.T) {
 	p := open(t, nil)
-	if p.acted(func() { p.OpenAddress("s=raft-queue-same-faults") }); p.Partner() != "copying" {
-		t.Errorf("Raft's queue is compared with %q", p.Partner())
+	if p.acted(func() { p.OpenAddress("s=raft-queue-same-faults") }); p.SecondAlgorithm() != "copying" {
+		t.Errorf("Raft's queue is compared with %q", p.SecondAlgorithm())
 	}
 }
 
 func TestScenariosStandUnderHeadings(t *testing.T) {
 	p := open(t, nil)
 	p.until("a leader", p.leads)
-	p.OpenPopover(page.PopoverScenarios)
+	p.TogglePopover(page.PopoverScenarios)
 	first := map[string]string{}
 	for _, s := range p.Screen().Popover.Sections {
 		if first[s.Heading] != "" {
 			t.Errorf("the heading %q is there twice", s.Heading)
 		}
-		first[s.Heading] = s.Acts[0].Label
+		first[s.Heading] = s.Buttons[0].Label
 	}
 	if first["Raft"] != "The first election" || first["Message queue"] != "No consensus: The new primary lacks a message" {
 		t.Errorf("the sections begin with %q", first)

@@ -27,12 +27,12 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 		p.pump()
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		l := p.Lesson()
-		if l.Failure != "" || l.Current != 0 {
-			t.Fatalf("%s: step %d, %s", c.rule, l.Current, l.Failure)
+		if l.Failure != "" || l.StepIndex != 0 {
+			t.Fatalf("%s: step %d, %s", c.rule, l.StepIndex, l.Failure)
 		}
 		said := p.story()
-		p.until("the futures", func() bool { all := p.Futures.RiskPoints(); return len(all) > 0 && all[len(all)-1].Broken > 95 })
-		if all := p.Futures.RiskPoints(); len(all) < 3 || all[0].Broken >= all[len(all)-1].Broken {
+		p.until("the futures", func() bool { all := p.Futures.RiskPoints(); return len(all) > 0 && all[len(all)-1].BrokenFutures > 95 })
+		if all := p.Futures.RiskPoints(); len(all) < 3 || all[0].BrokenFutures >= all[len(all)-1].BrokenFutures {
 			t.Errorf("%s: the futures are %+v", c.rule, all)
 		}
 		for _, want := range []string{c.off, c.breaks} {
@@ -40,7 +40,7 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 				t.Errorf("%s: the story does not say %q:\n%s", c.rule, want, said)
 			}
 		}
-		p.acted(l.Explore)
+		p.acted(l.OpenPlayground)
 		if p.Lesson() != nil || p.broken(0) == "" && p.Side().Run.Len() == 0 {
 			t.Errorf("%s: the playground does not show the run", c.rule)
 		}
@@ -153,7 +153,7 @@ func TestTheShortestStory(t *testing.T) {
 	r, _ := p.rule("raft.commit-only-current-term")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
 	p.ShowTab(page.TabRules)
-	p.OpenExample(p.Screen().Hunt.Shortest)
+	p.OpenExample(p.Screen().Hunt.ShortestExample)
 	p.pump()
 	tells(p)
 
@@ -183,7 +183,7 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	}
 	r, _ := p.rule("copying.once")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
-	known := p.Screen().Hunt.Shortest
+	known := p.Screen().Hunt.ShortestExample
 	for _, look := range []func(){func() { p.Hunter.Start(false) }, func() { p.OpenExample(known) }} {
 		p.acted(look)
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
@@ -205,7 +205,7 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 		r, _ := p.rule(rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
 		p.ShowTab(page.TabRules)
-		p.acted(func() { p.OpenExample(p.Screen().Hunt.Shortest) })
+		p.acted(func() { p.OpenExample(p.Screen().Hunt.ShortestExample) })
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		if p.Screen().Card.CompareLabel != "" {
 			t.Errorf("%s: the story is compared before it is told", rule)
@@ -215,13 +215,13 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 			t.Fatalf("%s: the end does not offer the run with the rule on", rule)
 		}
 		p.acted(p.Lesson().Compare)
-		p.until("the comparison", func() bool { return p.Player.Comparing() && strings.Contains(p.notices(), "break no promise") })
+		p.until("the comparison", func() bool { return p.Player.IsComparing() && strings.Contains(p.notices(), "break no promise") })
 		p.until("the broken promise", func() bool { return p.broken(0) != "" })
 		if got := p.broken(1); got != "" {
 			t.Errorf("%s: with the rule on, the run breaks %q", rule, got)
 		}
 		p.acted(p.Undo)
-		if p.Player.Comparing() || p.Side().Run.Setup.Nodes != 5 {
+		if p.Player.IsComparing() || p.Side().Run.Setup.Nodes != 5 {
 			t.Errorf("%s: the way back does not lead to the visitor's own run", rule)
 		}
 	}
@@ -244,12 +244,12 @@ func inStory(t *testing.T, address string) (*visitor, *outside) {
 func TestEachWayOutOfAStoryLeadsBackToTheOwnRun(t *testing.T) {
 	for name, leave := range map[string]func(p *visitor){
 		"Leave":   func(p *visitor) { p.acted(p.Lesson().Leave); expect(t, "Redo leads to the story", p.CanRedo(), false) },
-		"Explore": func(p *visitor) { p.acted(p.Lesson().Explore); p.pressNotice("Back to the previous run") },
+		"Explore": func(p *visitor) { p.acted(p.Lesson().OpenPlayground); p.pressNotice("Back to the previous run") },
 		"Compare": func(p *visitor) { p.acted(p.Lesson().Compare); p.pressNotice("Back to the previous run") },
 	} {
 		p, out := inStory(t, shortStory)
 		expect(t, "a story has an address and a progress of its own", out.address+p.store["lesson."], "#"+shortStory)
-		p.GoOn() // it is left on the way to the next step
+		p.PressCardNext() // it is left on the way to the next step
 		leave(p)
 		p.play(second / 10)
 		expect(t, name+": the run", p.actionsOf(0)+" at "+p.moment(), "timeout n4; crash n1 at 100 of 100, paused")
@@ -275,5 +275,5 @@ func TestWhatAStoryIsComparedWith(t *testing.T) {
 	p, _ := learn(t, "learn/three-of-five/8", storage{}) // a rule is off in its run
 	l := p.Lesson()
 	p.acted(l.Compare)
-	expect(t, "a lesson is compared", l.RulesOff() > 0 || l.TolerantAlgorithm() != "" || p.Lesson() != l, false)
+	expect(t, "a lesson is compared", l.DisabledRuleCount() > 0 || l.TolerantAlgorithm() != "" || p.Lesson() != l, false)
 }

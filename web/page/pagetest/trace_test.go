@@ -63,8 +63,8 @@ func TestARealTraceIsShownWithItsOwnNames(t *testing.T) {
 		}
 	}
 	p.Choose(view.Pick{Node: 1, T: -1}, 0, 0)
-	if c := p.Screen(); c.Popover.Open || !strings.HasPrefix(c.Inspect.Title, "srv-1") || !c.Acts.Limited || c.Time.Seed != "" {
-		t.Errorf("a click on a node shows %q and %q", c.Popover.Title, c.Inspect.Title)
+	if c := p.Screen(); c.Popover.Open || !strings.HasPrefix(c.Inspector.Title, "srv-1") || !c.Acts.HidesClusterFaults || c.Transport.SeedLabel != "" {
+		t.Errorf("a click on a node shows %q and %q", c.Popover.Title, c.Inspector.Title)
 	}
 }
 
@@ -75,8 +75,8 @@ func TestAServiceInATraceIsCalledAService(t *testing.T) {
 `)
 	run := &p.Side().Run
 	end := run.State(run.Len())
-	if label, _ := run.Symbol(run.Standing(end, end.Node(2))); label != "service" || run.Standing(end, end.Node(1)) != "" {
-		t.Errorf("lin-kv has the label %q, and n1 the symbol %q", label, run.Standing(end, end.Node(1)))
+	if label, _ := run.Symbol(run.MembershipSymbol(end, end.Node(2))); label != "service" || run.MembershipSymbol(end, end.Node(1)) != "" {
+		t.Errorf("lin-kv has the label %q, and n1 the symbol %q", label, run.MembershipSymbol(end, end.Node(1)))
 	}
 }
 
@@ -96,13 +96,13 @@ func TestAViolationInAnotherPartIsShownWithItsVotes(t *testing.T) {
 	p.SetOutside(browser)
 	p.dropTrace(twoLeaders)
 	c := p.Screen().Trace
-	if c.Checks[0].Verdict != "Election Safety broke at 14:03:07.218." || c.Part == "" || c.Note != "A test has written this." {
+	if c.Checks[0].Verdict != "Election Safety broke at 14:03:07.218." || c.PartText == "" || c.Note != "A test has written this." {
 		t.Fatalf("the panel says %+v", c)
 	}
-	p.ShowTraceAt(c.Checks[0].At)
+	p.ShowTraceAt(c.Checks[0].BrokenAt)
 	p.readTrace(twoLeaders, browser.from)
 	const votes = "bea voted for al at 12:03:07.100 and for cy at 14:03:07.200."
-	if now := p.Screen().Time.Now; now != "14:03:07.218" || p.Player.Playing || !strings.Contains(p.notices(), votes) {
+	if now := p.Screen().Transport.TimeText; now != "14:03:07.218" || p.Player.Playing || !strings.Contains(p.notices(), votes) {
 		t.Errorf("at %s the page says %q", now, p.notices())
 	}
 }
@@ -115,7 +115,7 @@ func TestLargeIndexesAreShownAsTheyAre(t *testing.T) {
 	p.JumpTo(p.Side().Head.Time)
 	p.Choose(view.Pick{Node: 1, T: -1}, 0, 0)
 	c := p.Screen()
-	said := strings.ReplaceAll(fmt.Sprint(c.Top.Headline, c.Why.Lines, c.Inspect.Groups, p.notices()), "\u202f", "")
+	said := strings.ReplaceAll(fmt.Sprint(c.Top.Headline, c.Why.Lines, c.Inspector.Groups, p.notices()), "\u202f", "")
 	if strings.Count(said, "7000000001") < 5 || regexp.MustCompile(`\b500\d\b`).MatchString(said) {
 		t.Error(said)
 	}
@@ -133,7 +133,7 @@ func TestGoingOnFromATrace(t *testing.T) {
 		p.Pause()
 		p.JumpTo(10 * ms)
 		for i, n := range p.Side().State().Nodes {
-			if was := before.Nodes[i]; p.Side().Traced || n.Term != was.Term || n.Vote != was.Vote || n.Last() != was.Last() || n.At(n.Last()).Term != was.At(n.Last()).Term {
+			if was := before.Nodes[i]; p.Side().IsTrace || n.Term != was.Term || n.Vote != was.Vote || n.LastIndex() != was.LastIndex() || n.At(n.LastIndex()).Term != was.At(n.LastIndex()).Term {
 				t.Fatalf("at %s, %+v has become %+v: %s\n%s", at, was, n, p.notices(), p.Side().Script)
 			}
 		}
@@ -164,8 +164,8 @@ func TestATraceThatGrows(t *testing.T) {
 	}
 	p.acted(p.CloseTrace)
 	p.ReceiveTrace(frame.Head{Time: 6 * ms, State: frame.Idle})
-	if browser.reading || p.Side().Traced || p.Side().Head.State != frame.Going || !p.HasNoAddress() {
-		t.Errorf("the trace is still read: %t, or shown: %t", browser.reading, p.Side().Traced)
+	if browser.reading || p.Side().IsTrace || p.Side().Head.State != frame.Running || !p.HasNoAddress() {
+		t.Errorf("the trace is still read: %t, or shown: %t", browser.reading, p.Side().IsTrace)
 	}
 }
 
@@ -186,7 +186,7 @@ func TestRefusedRequestsOfATrace(t *testing.T) {
 	p.pump()
 	s := p.Side()
 	history := s.Run.ClientHistory(s.Cursor, 10)
-	if word := history.Lanes[0].Bars[0].Word; word != "refused: no leader" || history.Unanswered != 0 || !history.Incorrect {
+	if word := history.Lanes[0].Bars[0].StateText; word != "refused: no leader" || history.Unanswered != 0 || !history.HasWrongAnswer {
 		t.Errorf("%+v", history)
 	}
 	if verdict := p.Screen().Clients.Verdict; verdict != history.Verdict {
@@ -231,7 +231,7 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 				export.Picture(picture, p.Scene(p.Side()), export.Size{W: 600, H: 400}, scene.Light)
 			}
 		}
-		if p.acted(p.ContinueTrace); strings.Contains(p.notices(), "line ") || p.Side().Traced {
+		if p.acted(p.ContinueTrace); strings.Contains(p.notices(), "line ") || p.Side().IsTrace {
 			t.Errorf("seed %d: %s", seed, p.notices())
 		}
 	}
@@ -241,11 +241,11 @@ func TestATraceOfTheServerHasAnAddress(t *testing.T) {
 	p, out := pausedAt(t, ledByN4, 100*ms).connect()
 	p.TogglePlay()
 	p.OpenTrace("abc")
-	p.ReceiveTrace(frame.Source{Percent: 40})
-	expect(t, "while it is read", fmt.Sprint(out.address, " ", out.trace, " ", p.Reading.Percent, " ", p.moment()), "#trace=abc abc 40 100 of 100, paused")
+	p.ReceiveTrace(frame.Source{PercentRead: 40})
+	expect(t, "while it is read", fmt.Sprint(out.address, " ", out.trace, " ", p.TraceLoad.PercentRead, " ", p.moment()), "#trace=abc abc 40 100 of 100, paused")
 	p.readTrace(twoLeaders, 0)
 	_, script, _, _ := p.HistoryEntry()
-	expect(t, "the panel, and the script for Back", string(p.Panel())+script, "trace")
+	expect(t, "the panel, and the script for Back", string(p.VisibleTab())+script, "trace")
 	expect(t, "the tabs", fmt.Sprint(p.Tabs()), "[trace inspect words]")
 
 	p.SetSpeed(view.SpeedMax)
@@ -255,7 +255,7 @@ func TestATraceOfTheServerHasAnAddress(t *testing.T) {
 	p.RestoreHistoryEntry("trace=xyz", "", 0, 0)
 	expect(t, "the trace that Forward reads", out.trace, "xyz")
 	p.acted(func() { p.OpenAddress(figure8) })
-	expect(t, "it is read although a link was opened", out.reading || p.Reading.Waiting, false)
+	expect(t, "it is read although a link was opened", out.reading || p.TraceLoad.AwaitsPart, false)
 }
 
 func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
@@ -268,10 +268,10 @@ func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
 		now   string
 	}{{10 * ms, false, "12:03:07.110"}, {0, false, "12:03:07.100"}, {late, true, "14:03:07.200"}, {late + 18*ms, false, "14:03:07.218"}, {10 * ms, true, "12:03:07.110"}} {
 		p.ShowTraceAt(c.at)
-		if expect(t, "another part is read for "+c.now, p.Reading.Waiting, c.reads); p.Reading.Waiting {
+		if expect(t, "another part is read for "+c.now, p.TraceLoad.AwaitsPart, c.reads); p.TraceLoad.AwaitsPart {
 			p.readTrace(twoLeaders, out.from)
 		}
-		expect(t, "the moment", fmt.Sprint(p.Screen().Time.Now, " ", p.Player.Playing), c.now+" false")
+		expect(t, "the moment", fmt.Sprint(p.Screen().Transport.TimeText, " ", p.Player.Playing), c.now+" false")
 	}
 	p.JumpTo(0)
 	p.ReceiveTrace(p.Side().Head)
@@ -283,7 +283,7 @@ func TestWhatGoingOnFromATraceSays(t *testing.T) {
 	p.dropTrace(string(export.Journal(&p.Side().Run, p.Side().Script, second)))
 	p.JumpTo(70 * ms)
 	p.acted(p.ContinueTrace)
-	expect(t, "a journal goes on with its script", fmt.Sprint(p.actionsOf(0), " ", p.Player.T(), " ", p.Side().Traced), "timeout n4 70ms false")
+	expect(t, "a journal goes on with its script", fmt.Sprint(p.actionsOf(0), " ", p.Player.T(), " ", p.Side().IsTrace), "timeout n4 70ms false")
 
 	p.dropTrace(`{"node":"n1","term":1,"role":"leader"}` + "\n" + `{"node":"zoe","term":1}` + "\n")
 	p.SetSpeed(view.SpeedMax)
@@ -295,7 +295,7 @@ func TestWhatGoingOnFromATraceSays(t *testing.T) {
 	p.dropTrace(`{"node":"a","note":"no roles"}` + "\n")
 	p.acted(p.ContinueTrace)
 	expect(t, "the notice without roles", p.notices(), texts.Get("trace.go-on.cannot"))
-	p.Rooms.Name.Edit("Anna")
+	p.RoomDialog.Name.Edit("Anna")
 	p.CreateRoom()
-	expect(t, "a room of a trace", p.Rooms.Problem, texts.Get("room.no-trace"))
+	expect(t, "a room of a trace", p.RoomDialog.Problem, texts.Get("room.no-trace"))
 }

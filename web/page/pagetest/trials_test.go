@@ -19,7 +19,7 @@ func TestATrialMeasuresWhatThePageShows(t *testing.T) {
 	served := 0
 	for _, name := range []string{"raft", "multipaxos", "synod", "copying"} {
 		p := open(t, nil)
-		p.Player.Offered = append(p.Player.Offered, "copying")
+		p.Player.OfferedAlgorithms = append(p.Player.OfferedAlgorithms, "copying")
 		p.acted(func() { p.ChooseAlgorithm(name) })
 		s := p.Side().Setup()
 		s.Dials[scenario.Pace] = 50_000
@@ -30,12 +30,14 @@ func TestATrialMeasuresWhatThePageShows(t *testing.T) {
 			p.pump()
 			p.acted(func() { p.OpenText(tried.Script) })
 			p.Player.Goal = nil
-			p.until("the end", func() bool { return p.Side().Head.Time > tried.Fault+max(0, tried.Served)+10*consensus.Millisecond })
-			at := p.Side().Run.Moment(tried.Fault + max(0, tried.Served))
+			p.until("the end", func() bool {
+				return p.Side().Head.Time > tried.CrashAt+max(0, tried.UntilAnswer)+10*consensus.Millisecond
+			})
+			at := p.Side().Run.Moment(tried.CrashAt + max(0, tried.UntilAnswer))
 			m := p.Side().Run.Metrics(at)
-			want := view.OutageOf(tried.Noticed, tried.Leader, tried.Asked, tried.Served)
-			if got := m.LastOutage(); got != want || m.Fault != tried.Fault {
-				t.Errorf("%s, seed %d: the page shows %+v after %v, the trial %+v after %v", name, seed, got, m.Fault, want, tried.Fault)
+			want := view.OutageOf(tried.UntilElection, tried.UntilLeader, tried.UntilRequest, tried.UntilAnswer)
+			if got := m.LastOutage(); got != want || m.FaultAt != tried.CrashAt {
+				t.Errorf("%s, seed %d: the page shows %+v after %v, the trial %+v after %v", name, seed, got, m.FaultAt, want, tried.CrashAt)
 			}
 			if want.Served {
 				served++
@@ -52,7 +54,7 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 	p.until("a leader", p.leads)
 	p.acted(p.ToggleCompare)
 	p.ShowTab(page.TabCompare)
-	view := func() components.Outages { return p.Screen().Compare.Outages }
+	view := func() components.Outages { return p.Screen().Comparison.Outages }
 	if v := view(); v.StartLabel == "" || len(v.Plots) > 0 {
 		t.Fatalf("at first: %+v", v)
 	}
@@ -62,18 +64,18 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 			e.turn()
 		}
 	}
-	if v := view(); !v.Running || v.Done == 0 || v.Done == v.Total || v.Progress == "" || len(v.Plots) != 2 {
+	if v := view(); !v.Running || v.FinishedTrials == 0 || v.FinishedTrials == v.TotalTrials || v.ProgressText == "" || len(v.Plots) != 2 {
 		t.Fatalf("in between: %+v", v)
 	}
 	p.Trials.Stop()
 	p.pump()
-	some := view().Done
-	if v := view(); v.Running || some == v.Total || !strings.Contains(v.StartLabel, strconv.Itoa(some)) {
+	some := view().FinishedTrials
+	if v := view(); v.Running || some == v.TotalTrials || !strings.Contains(v.StartLabel, strconv.Itoa(some)) {
 		t.Fatalf("stopped: %+v", v)
 	}
 	p.acted(p.Trials.Start)
 	v := view()
-	if v.Running || v.Done != v.Total || v.StartLabel != "" || v.Plots[0].Mid <= 0 || v.Plots[1].Mid <= 0 || strings.Count(v.Plots[0].Dots, "M") != v.Total-v.Plots[0].Missing {
+	if v.Running || v.FinishedTrials != v.TotalTrials || v.StartLabel != "" || v.Plots[0].MedianTime <= 0 || v.Plots[1].MedianTime <= 0 || strings.Count(v.Plots[0].DotsPath, "M") != v.TotalTrials-v.Plots[0].UnservedRuns {
 		t.Fatalf("at the end: %+v", v)
 	}
 
@@ -82,20 +84,20 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 	i := v.Plots[1].Nearest(float64(dot.X), float64(dot.Y))
 	p.acted(func() { p.OpenTrial(i) })
 	tried := p.Trials.Results().Runs[1][i]
-	if s := p.Player.Sides[1]; i != 41 || s.Run.Setup.Seed != 42 || p.Player.T() >= tried.Fault || p.Player.T() < tried.Fault-consensus.Second/10 {
+	if s := p.Player.Sides[1]; i != 41 || s.Run.Setup.Seed != 42 || p.Player.T() >= tried.CrashAt || p.Player.T() < tried.CrashAt-consensus.Second/10 {
 		t.Errorf("dot %d opens seed %d at %v", i, p.Player.Sides[1].Run.Setup.Seed, p.Player.T())
 	}
-	if v := view(); v.Done != v.Total || v.Picked != 41 {
-		t.Errorf("%d runs are left, and %d is chosen", v.Done, v.Picked)
+	if v := view(); v.FinishedTrials != v.TotalTrials || v.PickedTrial != 41 {
+		t.Errorf("%d runs are left, and %d is chosen", v.FinishedTrials, v.PickedTrial)
 	}
-	p.until("an answer", func() bool { return p.Player.T() > tried.Fault+tried.Served })
-	if got, want := view().Bars[1].Total, strings.Split(v.Plots[1].Description, ":")[0]; p.Player.Sides[1].Run.Metrics(p.Player.Sides[1].Run.Moment(tried.Fault+tried.Served)).ServedAgainIn != tried.Served {
-		t.Errorf("%s waits %s, want %v", want, got, tried.Served)
+	p.until("an answer", func() bool { return p.Player.T() > tried.CrashAt+tried.UntilAnswer })
+	if got, want := view().Bars[1].Total, strings.Split(v.Plots[1].Description, ":")[0]; p.Player.Sides[1].Run.Metrics(p.Player.Sides[1].Run.Moment(tried.CrashAt+tried.UntilAnswer)).ServedAfter != tried.UntilAnswer {
+		t.Errorf("%s waits %s, want %v", want, got, tried.UntilAnswer)
 	}
 
 	// The runs of other settings say nothing about these.
 	p.acted(func() { p.TurnDial(scenario.Latency, "50") })
-	if v := view(); v.Done != 0 || v.StartLabel == "" {
-		t.Errorf("with another latency there are still %d runs", v.Done)
+	if v := view(); v.FinishedTrials != 0 || v.StartLabel == "" {
+		t.Errorf("with another latency there are still %d runs", v.FinishedTrials)
 	}
 }

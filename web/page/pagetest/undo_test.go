@@ -44,7 +44,7 @@ func TestUndoRedoAndBranchesStepByStep(t *testing.T) {
 		got := strings.NewReplacer("crash ", "", ";", "").Replace(p.actionsOf(0)) + " | " + strings.TrimSuffix(p.moment(), ", paused") + " |"
 		got += map[bool]string{true: " undo"}[p.CanUndo()] + map[bool]string{true: " redo"}[p.CanRedo()] + " |"
 		for _, b := range p.Branches() {
-			got += fmt.Sprintf(" %s%s:%d", map[bool]string{true: "*"}[b.Shown], regexp.MustCompile(`N\d`).FindString(b.LastAct), b.Until/ms)
+			got += fmt.Sprintf(" %s%s:%d", map[bool]string{true: "*"}[b.IsShown], regexp.MustCompile(`N\d`).FindString(b.LastAction), b.Frontier/ms)
 		}
 		expect(t, fmt.Sprint("step ", i+1), got, c.want)
 	}
@@ -57,11 +57,11 @@ func TestUndoEndsAndRestoresAComparison(t *testing.T) {
 	p.keys("2 c z")
 	expect(t, "the runs after one Undo", p.actionsOf(0)+" | "+p.actionsOf(1), "timeout n4; crash n1 | timeout n4; crash n1")
 	p.keys("z")
-	expect(t, "the comparison after two", p.Player.Comparing(), false)
-	expect(t, "a room can be made again", p.Traits().Room, true)
+	expect(t, "the comparison after two", p.Player.IsComparing(), false)
+	expect(t, "a room can be made again", p.Traits().HasRoomButton, true)
 	p.keys("y y")
 	expect(t, "the second run after two Redos", p.actionsOf(1), "timeout n4; crash n1; crash n2")
-	expect(t, "a room can be made of two runs", p.Traits().Room, false)
+	expect(t, "a room can be made of two runs", p.Traits().HasRoomButton, false)
 }
 
 func TestATraceHasNoBranchesAndNoRedo(t *testing.T) {

@@ -28,7 +28,7 @@ func (p *visitor) switchRule(id string, off, beside bool) {
 	p.t.Helper()
 	row, _ := p.rule(id)
 	p.acted(func() { p.SwitchRule(row.ID, off) })
-	if row, _ = p.rule(id); row.Off != off || row.Replay == "" || !row.CanBeside {
+	if row, _ = p.rule(id); row.Off != off || row.ReplayLabel == "" || !row.CanCompareReplay {
 		p.t.Fatalf("%s: the row is %+v", id, row)
 	}
 	p.acted(func() { p.Replay.Start(row.ID, beside) })
@@ -38,7 +38,7 @@ func (p *visitor) switchRule(id string, off, beside bool) {
 
 // broken returns the promise that a side breaks.
 func (p *visitor) broken(side int) string {
-	b, _ := p.Player.Sides[side].Run.Broken()
+	b, _ := p.Player.Sides[side].Run.FirstBreach()
 	return b.Name
 }
 
@@ -81,7 +81,7 @@ func TestAReplayStopsWhereAPromiseBreaks(t *testing.T) {
 		t.Errorf("it begins at %v", p.Player.T())
 	}
 	p.until("a broken promise", func() bool { return !p.Player.Playing })
-	b, _ := p.Side().Run.Broken()
+	b, _ := p.Side().Run.FirstBreach()
 	if p.Player.T() != b.T || !strings.Contains(p.notices(), "“Leader Completeness” no longer holds") {
 		t.Errorf("it stopped at %v and says %q, want %v", p.Player.T(), p.notices(), b.T)
 	}
@@ -91,7 +91,7 @@ func TestAReplayStopsWhereAPromiseBreaks(t *testing.T) {
 		t.Error("it does not play on")
 	}
 	p.acted(p.Undo) // to the run in which the rule was switched off from some moment on
-	if row, _ := p.rule("raft.commit-only-current-term"); !row.Off || row.Replay == "" {
+	if row, _ := p.rule("raft.commit-only-current-term"); !row.Off || row.ReplayLabel == "" {
 		t.Errorf("undone, the rule is %+v", row)
 	}
 	p.acted(p.Undo)
@@ -103,7 +103,7 @@ func TestAReplayStopsWhereAPromiseBreaks(t *testing.T) {
 // What a visitor did is replayed too, also what came after the moment at which the rule was switched.
 func TestTheVisitorsOwnFaultsAreReplayed(t *testing.T) {
 	p := open(t, nil)
-	if row, _ := p.rule("raft.vote-once"); row.Replay != "" {
+	if row, _ := p.rule("raft.vote-once"); row.ReplayLabel != "" {
 		t.Error("a run without faults can be replayed")
 	}
 	p.until("a leader", p.leads)
@@ -134,7 +134,7 @@ func TestBothFuturesStandSideBySide(t *testing.T) {
 		t.Errorf("the menu of partners begins with %+v", c)
 	}
 	p.until("a broken promise", func() bool { return !p.Player.Playing })
-	if b, _ := p.Player.Sides[1].Run.Broken(); p.Player.T() != b.T {
+	if b, _ := p.Player.Sides[1].Run.FirstBreach(); p.Player.T() != b.T {
 		t.Errorf("it stopped at %v, want %v", p.Player.T(), b.T)
 	}
 	q := open(t, p)
@@ -147,7 +147,7 @@ func TestBothFuturesStandSideBySide(t *testing.T) {
 func (p *visitor) order() (rows []string) {
 	for _, r := range p.Screen().Rules {
 		row := r.Name
-		if r.Open {
+		if r.IsExpanded {
 			row += " (open)"
 		}
 		rows = append(rows, row)
@@ -168,7 +168,7 @@ func TestTheListOfRulesStandsStill(t *testing.T) {
 			t.Fatalf("the list changed from\n%q to\n%q", before, now)
 		}
 		for _, r := range p.Screen().Rules {
-			if r.Lit {
+			if r.AppliesNow {
 				lit++
 			}
 		}
@@ -217,7 +217,7 @@ func TestAReplayAnnouncesItsOutcomeOnce(t *testing.T) {
 			p.switchRule(c.rule, c.off, side == 1)
 			p.Tick(0)
 			contains(t, "the notice", p.notices(), c.want)
-			expect(t, "the side that is shown", p.Player.Focused, side)
+			expect(t, "the side that is shown", p.Player.FocusedIndex, side)
 			expect(t, "the moment", p.moment(), "0 of 0, playing")
 			p.Player.Dismiss(0)
 			p.Tick(0)
@@ -262,12 +262,12 @@ func TestWhenAReplayIsOffered(t *testing.T) {
 		{"the switch of another rule", func() { p.SwitchRule(other.ID, true) }, true},
 		{"Undo", p.Undo, true},
 		{"the switch back", func() { p.SwitchRule(once.ID, false) }, false},
-		{"a switch in a run without faults", func() { p.acted(p.SameSeed); p.SwitchRule(once.ID, true) }, false},
+		{"a switch in a run without faults", func() { p.acted(p.RestartWithSameSeed); p.SwitchRule(once.ID, true) }, false},
 	} {
 		p.acted(c.do)
 		expect(t, "a replay after "+c.after, p.Replay.CanStart(once.ID), c.offered)
 	}
-	expect(t, "the rule that is explained", p.Rules.Open, once.ID)
+	expect(t, "the rule that is explained", p.Rules.OpenRule, once.ID)
 }
 
 func TestOpeningTheListOfRulesSortsIt(t *testing.T) {

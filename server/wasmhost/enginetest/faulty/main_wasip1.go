@@ -1,5 +1,5 @@
-// Faulty is an own engine for tests. It has no consensus. A node makes the mistake that a client's command names, and
-// gives other commands to the state machine. "observe" answers with the time, randomness and files that it can see.
+// Faulty is an own engine for tests. It has no consensus. Commands such as "panic" or "loop" make a node misbehave in that
+// way. "observe" answers with the time, randomness and files that the node can see. Other commands go to the state machine.
 package main
 
 import (
@@ -43,12 +43,12 @@ func message(from, kind, term, flags, size uint32) {}
 func timer(timer uint32) {}
 
 var (
-	requests uint32
-	kept     [][]byte
-	snapshot []byte
+	requestCount uint32
+	allocations  [][]byte
+	snapshot     []byte
 )
 
-func input(size uint32) []byte {
+func readInput(size uint32) []byte {
 	b := make([]byte, size)
 	read(unsafe.Pointer(unsafe.SliceData(b)))
 	return b
@@ -56,11 +56,11 @@ func input(size uint32) []byte {
 
 //go:wasmexport parley_request
 func request(client, number, size uint32) {
-	requests++
+	requestCount++
 	result := []byte("ok")
-	switch command := input(size); string(command) {
+	switch command := readInput(size); string(command) {
 	case "panic":
-		result = kept[requests]
+		result = allocations[requestCount] // out of range
 	case "exit":
 		os.Exit(7)
 	case "loop":
@@ -74,26 +74,28 @@ func request(client, number, size uint32) {
 		time.Sleep(time.Hour)
 	case "grow":
 		for {
-			kept = append(kept, make([]byte, 4<<20))
+			allocations = append(allocations, make([]byte, 4<<20))
 		}
 	case "flood":
 		for {
 			setTimer(0, 1)
 		}
 	case "stranger":
-		send(99, 1, 0, 0, 0, 0)
+		const unknownNode = 99
+		send(unknownNode, 1, 0, 0, 0, 0)
 	case "outside":
-		send(2, 1, 0, 0, 1<<31, 8)
+		const addressOutsideMemory = 1 << 31
+		send(2, 1, 0, 0, addressOutsideMemory, 8)
 	case "observe":
 		_, err := os.Open("/etc/passwd")
-		println("observed", requests)
-		result = []byte(strconv.Itoa(int(requests)) + " " + time.Now().UTC().Format(time.RFC3339Nano) + " " + rand.Text() + " " + err.Error())
+		println("observed", requestCount)
+		result = []byte(strconv.Itoa(int(requestCount)) + " " + time.Now().UTC().Format(time.RFC3339Nano) + " " + rand.Text() + " " + err.Error())
 	case "save":
-		snapshot = input(save())
+		snapshot = readInput(save())
 	case "load":
 		load(unsafe.Pointer(unsafe.SliceData(snapshot)), uint32(len(snapshot)))
 	default:
-		result = input(apply(requests, client, number, unsafe.Pointer(unsafe.SliceData(command)), size))
+		result = readInput(apply(requestCount, client, number, unsafe.Pointer(unsafe.SliceData(command)), size))
 	}
 	answer(client, number, unsafe.Pointer(unsafe.SliceData(result)), uint32(len(result)))
 }
