@@ -128,10 +128,11 @@ func (o *serveOptions) openRooms(pages *site.Site, siteURLs func() []string, log
 	if rooms, err = relay.New(c); err != nil {
 		return nil, nil, err
 	}
-	h, err = roomhttp.New(roomhttp.Config{
+	endpoints := roomhttp.Config{
 		Rooms: rooms, Persistent: o.dataDir != "", Page: pages.File("index.html"), Origins: c.Origins, Sites: siteURLs,
 		Address: o.siteAddress(), Client: o.visitorOf, CreateLimit: &o.newRoomLimit,
-		GuessLimit: &visitor.Limit{Burst: 100, Every: 10 * time.Second}, TotalGuessLimit: &visitor.Limit{Burst: 2000, Every: time.Second},
-	})
+	}
+	endpoints.LimitGuesses(&visitor.Limit{Burst: 100, Every: 10 * time.Second}, &visitor.Limit{Burst: 2000, Every: time.Second})
+	h, err = roomhttp.New(endpoints)
 	return rooms, h, err
 }

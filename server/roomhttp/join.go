@@ -12,9 +12,20 @@ import (
 	"parley/server/visitor"
 )
 
-// wrongCodeCost is how many tries a wrong code counts for while Config.TotalGuessLimit is exceeded. That limit does not
-// refuse requests itself, because then strangers could keep every class from joining.
+// wrongCodeCost is how many tries a wrong code counts for while all clients together try too many.
 const wrongCodeCost = 10
+
+// LimitGuesses sets GuessLimit and OnWrongCode. perClient counts the tries of each client, and total counts the wrong
+// codes of all clients. total refuses nothing, because strangers could then keep a class out. It only makes wrong codes
+// more expensive.
+func (c *Config) LimitGuesses(perClient, total *visitor.Limit) {
+	c.GuessLimit = perClient
+	c.OnWrongCode = func(client string) {
+		if total.Take("") > 0 {
+			perClient.Spend(client, wrongCodeCost-1)
+		}
+	}
+}
 
 // ipv6LoopbackClient is the name that package visitor gives to the address ::1: its network.
 const ipv6LoopbackClient = "::/56"
@@ -31,17 +42,14 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 		h.serveCodeForm(w, r, http.StatusNotFound, "This is not the code of a room: it has six letters. There are no vowels, digits, L or Q in it.")
 		return nil
 	}
-	countGuess := visitor.ForRequests(h.config.GuessLimit, h.config.Client)
-	if wait := countGuess(r); wait > 0 {
+	if wait := visitor.ForRequests(h.config.GuessLimit, h.config.Client)(r); wait > 0 {
 		return answer.TooOften(wait, "Too many codes were tried in a short time. Scan the QR code, or try again in {1} seconds.")
 	}
 	id, err := h.config.Rooms.FindByCode(r.Context(), code)
 	switch {
 	case errors.Is(err, ErrNotFound):
-		if h.config.TotalGuessLimit != nil && h.config.TotalGuessLimit.Take("") > 0 {
-			for range wrongCodeCost - 1 {
-				countGuess(r)
-			}
+		if h.config.OnWrongCode != nil {
+			h.config.OnWrongCode(h.config.Client(r))
 		}
 		h.serveCodeForm(w, r, http.StatusNotFound, "No room has this code now. Compare it with the code that your teacher shows.")
 	case err != nil:

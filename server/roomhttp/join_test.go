@@ -41,10 +41,9 @@ func TestJoin(t *testing.T) {
 // the right code still joins.
 func TestGuessing(t *testing.T) {
 	now := func() time.Time { return time.Unix(0, 0) }
-	h := mounted(t, Config{
-		GuessLimit: &visitor.Limit{Burst: 30, Every: time.Minute, Now: now}, TotalGuessLimit: &visitor.Limit{Burst: 30, Every: time.Minute, Now: now},
-		Client: visitor.ClientByForwardedFor,
-	})
+	config := Config{Client: visitor.ClientByForwardedFor}
+	config.LimitGuesses(&visitor.Limit{Burst: 30, Every: time.Minute, Now: now}, &visitor.Limit{Burst: 30, Every: time.Minute, Now: now})
+	h := mounted(t, config)
 	for _, c := range []struct {
 		client, code  string
 		tries, status int
@@ -57,6 +56,25 @@ func TestGuessing(t *testing.T) {
 		if w := ask(h, "GET", "/join?code="+c.code, "", "X-Forwarded-For", c.client); w.Code != 429 || w.Header().Get("Retry-After") != "60" {
 			t.Errorf("one try too many of %s: %d", c.client, w.Code)
 		}
+	}
+}
+
+// A wrong code also counts ten times for a client who has only one try left.
+func TestGuessingSlowly(t *testing.T) {
+	clock := time.Unix(0, 0)
+	now := func() time.Time { return clock }
+	config, total := Config{Client: visitor.ClientByForwardedFor}, &visitor.Limit{Burst: 1, Every: 24 * time.Hour, Now: now}
+	config.LimitGuesses(&visitor.Limit{Burst: 1, Every: time.Minute, Now: now}, total)
+	total.Take("")
+	h, guesses := mounted(t, config), 0
+	for range 60 {
+		if ask(h, "GET", "/join?code=BBBBBB", "", "X-Forwarded-For", "192.0.2.1").Code == 404 {
+			guesses++
+		}
+		clock = clock.Add(time.Minute)
+	}
+	if guesses != 60/wrongCodeCost {
+		t.Errorf("a client has made %d guesses in an hour", guesses)
 	}
 }
 
