@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -113,4 +114,32 @@ func TestLargeRoomsShareAnIsolate(t *testing.T) {
 	large[1].do(0, frame.Conduct{Verb: frame.Pause}) // it is still open
 	beside.further(1, 100)
 	beside.undisturbed()
+}
+
+// Many rooms in which little happens do not push a class out of memory between two of its messages.
+func TestRestingRoomsPushNoClassOut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it waits until rooms rest")
+	}
+	const restDelay, restingMin, restingMax = time.Second, 10 * time.Second, 50 // as in room.mjs and rules.mjs
+	l := own(t, folder)
+	t.Parallel()
+	others := make([]*class, restingMax+1)
+	for i := range others {
+		others[i] = open(t, l.URL, 1)
+	}
+	begun, c := time.Now(), open(t, l.URL, 1)
+	time.Sleep(2 * restDelay)
+	for _, other := range others {
+		other.do(0, frame.Conduct{Verb: frame.Rename, Text: "Eve"})
+	}
+	time.Sleep(2 * restDelay)
+	c.do(0, frame.Conduct{Verb: frame.Rename, Text: "Ada"})
+	if time.Since(begun) > restingMin {
+		t.Skip("the machine is too slow: the class has rested long enough to be dropped")
+	}
+	time.Sleep(restDelay) // the log arrives later than the reply
+	if strings.Contains(l.Log(), "room "+c.room[:6]+" restored") {
+		t.Error("the room of the class was dropped from memory")
+	}
 }

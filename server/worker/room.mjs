@@ -12,6 +12,12 @@ const timerMaxMs = 10_000;
 // alarmSlackMs is how far the alarm may be off before it is set again.
 const alarmSlackMs = 1000;
 
+// restDelayMs is the shortest time between two moments at which a room comes to rest. Each time, its record is encoded.
+const restDelayMs = 1000;
+
+// failedKeepMs is how long a room that cannot be run is kept after it was last stored.
+const failedKeepMs = 7 * 24 * 3600 * 1000;
+
 // A socket with unsent bytes is checked again after drainPollMs if more of the trace waits for it, and else after queuePollMs.
 const drainPollMs = 5, queuePollMs = 1000;
 
@@ -33,6 +39,7 @@ export class Room extends DurableObject {
   #pollAfterMs = Infinity; // after how many milliseconds the sockets are checked again
   #timer; // the timer for the next tick
   #alarmAt = 0; // when the alarm is due; 0 if this instance has set none
+  #nextRestAt = 0; // the earliest time at which the room may come to rest again
 
   constructor(ctx, env) {
     super(ctx, env);
@@ -145,14 +152,25 @@ export class Room extends DurableObject {
       const refusal = this.#ensureLoaded();
       if (refusal !== undefined) {
         if (socket) this.#closeSocket(socket, rules().closure(refusal));
-        return this.#closeAll(refusal);
+        return this.#fail(refusal);
       }
       callback(this.#go);
       this.#flush();
     } catch (err) {
       if (!(err instanceof Trap)) throw err;
-      this.#closeAll(Closure.bug);
+      this.#fail(Closure.bug);
     }
+  }
+
+  // #fail closes the connections of a room that Go cannot run. Go cannot say when such a room is over, so a fixed time
+  // does. Without that, it would stay in the storage for ever.
+  #fail(why) {
+    this.#closeAll(why);
+    const record = this.ctx.storage.kv.get("record");
+    if (record === undefined) return;
+    this.#alarmAt = record.saved + failedKeepMs;
+    if (Date.now() < this.#alarmAt) this.ctx.storage.setAlarm(this.#alarmAt);
+    else this.ctx.storage.deleteAll();
   }
 
   // #ensureLoaded restores the room unless Go has it in memory. If that fails, it returns the Closure for its
@@ -269,11 +287,13 @@ export class Room extends DurableObject {
   #scheduleTick() {
     const go = this.#go, now = Date.now();
     const at = go.call("next", this.#handle);
-    const after = Math.min(this.#pollAfterMs, at < 0 ? Infinity : Math.max(0, at - now));
+    let after = Math.min(this.#pollAfterMs, at < 0 ? Infinity : Math.max(0, at - now));
+    if (after >= timerMaxMs && now < this.#nextRestAt) after = this.#nextRestAt - now;
     clearTimeout(this.#timer);
     if (after < timerMaxMs) {
       this.#timer = setTimeout(() => this.#callRules((go) => go.call("tick", this.#handle, Date.now())), after);
     } else {
+      this.#nextRestAt = now + restDelayMs;
       if (go.call("finalRecord", this.#handle, now)) this.#store(go.bytes());
       if (at >= 0 && Math.abs(at - this.#alarmAt) > alarmSlackMs) this.ctx.storage.setAlarm((this.#alarmAt = at));
     }

@@ -19,6 +19,9 @@ const messageMax = 32 << 10;
 
 // restingMax is how many resting rooms stay in memory. A room rests when nothing is due soon.
 const restingMax = 50;
+// A room that has rested less than restingMinMs stays anyway. So busy strangers cannot push out a class between two of its
+// messages. The limit for the memory of all rooms still holds.
+const restingMinMs = 10_000;
 
 let current = null;
 
@@ -32,7 +35,7 @@ class Rules {
   #go; // the exports of the instance
   #outputAddress; // the address of the array output
   #handles = new Map(); // by the ID of the room
-  #resting = new Set(); // the IDs of resting rooms; the room that has rested longest comes first
+  #resting = new Map(); // since when each resting room rests, by ID; the room that has rested longest comes first
 
   constructor() {
     const instance = new WebAssembly.Instance(module, { wasi_snapshot_preview1: wasi(() => this.#go.memory.buffer) });
@@ -131,12 +134,15 @@ class Rules {
     if (handle !== undefined) this.call("forget", handle);
   }
 
-  // setResting notes whether a room rests, and drops the room that has rested longest if too many do. The runtime
-  // does not report when it evicts an object, so its room would otherwise stay in memory for ever.
+  // setResting notes whether a room rests, and drops the rooms that have rested longest if too many do. The
+  // runtime does not report when it evicts an object, so its room would otherwise stay in memory for ever.
   setResting(id, resting) {
     this.#resting.delete(id);
-    if (resting) this.#resting.add(id);
-    if (this.#resting.size > restingMax) this.forget(this.#resting.values().next().value);
+    if (resting) this.#resting.set(id, Date.now());
+    for (const [oldest, since] of this.#resting) {
+      if (this.#resting.size <= restingMax || Date.now() - since < restingMinMs) break;
+      this.forget(oldest);
+    }
   }
 }
 
