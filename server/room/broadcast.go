@@ -83,29 +83,44 @@ func (r *Room) refuse(c *conn, request uint32, err error) {
 	}
 }
 
-// flush sends all updates to the tabs. It does so at most once in flushInterval, unless flushAtOnce is set.
+// guestFlushRate limits how often the guests of a room together make it write to all tabs between two ticks.
+var guestFlushRate = limit.PerSecond(10, 100)
+
+// requestFlush makes the next flush send a change that a member has caused, or the relay if the member is nil. If
+// guests have caused too many changes, only that member gets it at once, and the others at the next tick.
+func (r *Room) requestFlush(cause *member) {
+	r.flushRequested = true
+	if !r.flushAtOnce {
+		r.flushAtOnce = cause != nil && cause.isOwner || r.guestFlushBucket.Take(int64(r.now), guestFlushRate, 1) == 0
+	}
+	if cause != nil && cause.conn != nil {
+		cause.conn.flushAtOnce = true
+	}
+}
+
+// flush sends updates to the tabs. All tabs get them at most once in flushInterval, unless flushAtOnce is set.
 func (r *Room) flush(now Moment) {
-	if !r.flushAtOnce && (now < r.lastFlush+r.flushInterval() || !r.hasUpdates(now)) {
+	toAll := r.flushAtOnce || now >= r.lastFlush+r.flushInterval() && r.hasUpdates(now)
+	if !toAll && !r.flushRequested {
 		return
 	}
-	r.flushAtOnce, r.lastFlush = false, now
-	switch {
-	case r.roomStateDue(now):
-		r.broadcastRate.Spend(int64(now), roomStateRate, 1)
-		r.broadcastRoom()
-		r.stateChanged, r.latenciesChanged, r.lastBroadcast = false, false, now
-	case r.stateChanged:
-		for _, c := range r.conns {
-			if len(c.roomRequests) > 0 {
-				r.replyWithRoom(c, r.roomState())
-			}
+	if toAll {
+		r.flushRequested, r.flushAtOnce, r.lastFlush = false, false, now
+		if r.roomStateDue(now) {
+			r.broadcastRate.Spend(int64(now), roomStateRate, 1)
+			r.broadcastRoom()
+			r.stateChanged, r.latenciesChanged, r.lastBroadcast = false, false, now
 		}
 	}
 	r.updateHead()
 	for _, c := range r.conns {
-		if c.member != nil {
-			r.sendTrace(c)
+		if c.member == nil || !toAll && !c.flushAtOnce {
+			continue
 		}
+		if c.flushAtOnce = false; len(c.roomRequests) > 0 {
+			r.replyWithRoom(c, r.roomState())
+		}
+		r.sendTrace(c)
 	}
 }
 
@@ -119,7 +134,7 @@ func (r *Room) flushInterval() Moment {
 }
 
 func (r *Room) hasUpdates(now Moment) bool {
-	return r.roomStateDue(now) || r.head.version == 0 || r.isHeadStale()
+	return r.flushRequested || r.roomStateDue(now) || r.head.version == 0 || r.isHeadStale()
 }
 
 func (r *Room) isHeadStale() bool {

@@ -24,6 +24,7 @@ type conn struct {
 	headVersion                        uint64   // number of the Head that it has
 	awaitsDrain                        bool     // nothing more of the trace is sent until Drained is called
 	pendingReplies                     [][]byte // replies to send after the events
+	flushAtOnce                        bool     // it has caused a change, and gets that before the next tick
 	roomRequests                       []uint32 // requests whose reply is the next frame.Room
 
 	lastAttachment    *attachment // the one that the relay has stored; nil: none
@@ -127,6 +128,7 @@ func (r *Room) handleCommand(now Moment, c *conn, b []byte) {
 		r.refuse(c, request, err)
 	} else if changesRoom {
 		c.roomRequests = append(c.roomRequests, request)
-		r.stateChanged, r.flushAtOnce, r.dirty = true, true, true
+		r.stateChanged, r.dirty = true, true
+		r.requestFlush(c.member)
 	}
 }

@@ -105,7 +105,8 @@ func (r *Room) connectMember(now Moment, c *conn, m *member, hello *hosting.Hell
 	}
 	r.noteArrival(now, m)
 	r.setFile(m, hello.File)
-	r.stateChanged, r.flushAtOnce, r.dirty = true, true, true
+	r.stateChanged, r.dirty = true, true
+	r.requestFlush(m)
 	r.sendFrame(c, frame.Append(nil, 0, frame.Joined{
 		Room: r.id, Token: hello.Token, Member: m.number, PingMillis: uint32(r.config.Limits.PingInterval / Millisecond),
 	}))

@@ -207,7 +207,8 @@ func (r *Room) applyAction(a scenario.Action, initiator *member, reason frame.Re
 		survival.Before = r.world.Now()
 		r.addQuestion(*survival)
 	}
-	r.flushAtOnce, r.dirty = true, true
+	r.dirty = true
+	r.requestFlush(initiator)
 	r.extendHorizon(r.world.Now())
 	return nil
 }

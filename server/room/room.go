@@ -2,6 +2,7 @@ package room
 
 import (
 	"slices"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/frame"
@@ -80,7 +81,9 @@ type Room struct {
 	outs             []Out
 	stateChanged     bool // frame.Room has changed
 	latenciesChanged bool
+	flushRequested   bool // a reply or a change waits for the next flush
 	flushAtOnce      bool // do not wait for the next tick
+	guestFlushBucket limit.Bucket
 	lastFlush        Moment
 	broadcastRate    limit.Bucket // limits how often frame.Room is sent, see roomStateDue
 	lastBroadcast    Moment       // when frame.Room was sent last
@@ -253,5 +256,6 @@ type About struct {
 
 // About describes the current run.
 func (r *Room) About() About {
-	return About{Engine: r.protocol.Name, Title: r.script.Title, Nodes: len(r.seats)}
+	// The title is copied, because it is a part of the script, and the relay keeps it while the room sleeps.
+	return About{Engine: r.protocol.Name, Title: strings.Clone(r.script.Title), Nodes: len(r.seats)}
 }

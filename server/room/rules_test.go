@@ -1,6 +1,7 @@
 package room
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -537,6 +538,42 @@ func TestNodesMoveSeldom(t *testing.T) {
 	l.rest(ada)
 	l.settle()
 	l.same()
+}
+
+// Guests cannot make a room write to all its tabs as often as they like. They still get their own replies at once.
+func TestGuestsCauseFewFlushes(t *testing.T) {
+	l, tabs := class(t, classScript, 14)
+	var guests []*tab
+	for i := range 8 {
+		guests = append(guests, l.enter("Eve", "", fmt.Sprintf("192.%d.2.1", i)))
+	}
+	l.until(Minute)
+	flushesAfterRename := func(x *tab) bool {
+		l.now += Millisecond / 100
+		x.ask(frame.Conduct{Verb: frame.Rename, Text: x.name})
+		l.pump()
+		return l.room.lastFlush == l.now
+	}
+	flushes := 0
+	for i := range 2 * guestFlushRate.Burst {
+		if flushesAfterRename(guests[i%len(guests)]) {
+			flushes++
+		}
+	}
+	if flushes != guestFlushRate.Burst {
+		t.Errorf("guests have caused %d flushes", flushes)
+	}
+	for _, c := range l.room.conns {
+		if len(c.roomRequests) > 0 {
+			t.Errorf("%s still waits for %d replies", c.member.name, len(c.roomRequests))
+		}
+	}
+	if next, _ := l.room.Next(); next > l.now+tickInterval {
+		t.Errorf("the other tabs wait %d ns", next-l.now)
+	}
+	if !flushesAfterRename(tabs[0]) {
+		t.Error("the owner has to wait because of the guests")
+	}
 }
 
 // A recording is bounded in bytes too: guests may fill three quarters of it, and owners all but a reserve.
