@@ -185,7 +185,8 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 			return
 		}
 		slowTimer.Reset(timeout)
-		if c.writeMessage(message) != nil {
+		cost, err := c.writeMessage(message)
+		if err != nil {
 			// The write may have failed because the tab was closed. So the reader gets time to find its close frame.
 			slowTimer.Stop()
 			if !c.isClosing() {
@@ -195,16 +196,25 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 			return
 		}
 		slowTimer.Stop()
-		c.throttle(len(message.data), readerDone)
+		c.throttle(cost, readerDone)
 		if message.reportWritten {
 			go c.runner.postEvent(connEvent{kind: eventWritten, conn: c})
 		}
 	}
 }
 
-// writeMessage writes a message that dequeue has returned, and then stops counting its bytes.
-func (c *conn) writeMessage(o outgoingMessage) error {
-	err := c.ws.Write(context.Background(), o.kind, o.data)
+// The smallest costs of writing, in bytes of a visitor's download rate. Tiny messages take more processor time than
+// their size says. A hundred tabs of one visitor can still be written to 80 times a second each.
+const (
+	messageCostMin    = 256
+	systemCallCostMin = 2 << 10
+)
+
+// writeMessage writes a message that dequeue has returned, and then stops counting it as queued. If more messages wait,
+// a small one is sent together with them. The cost is for throttle.
+func (c *conn) writeMessage(o outgoingMessage) (cost int, err error) {
+	moreWait := c.queueSize() > o.size()
+	sent, err := c.tcp.batch(moreWait, func() error { return c.ws.Write(context.Background(), o.kind, o.data) })
 	if err == nil {
 		c.relay.metrics.framesOut.Inc()
 		c.relay.metrics.bytesOut.Add(len(o.data))
@@ -212,17 +222,16 @@ func (c *conn) writeMessage(o outgoingMessage) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.addQueued(-o.size())
-	return err
+	if sent {
+		return max(len(o.data), systemCallCostMin), err
+	}
+	return max(len(o.data), messageCostMin), err
 }
 
-// messageBytesMin is the smallest size that throttle counts for a message, because each message costs a system call.
-// A hundred tabs of one visitor still get 80 messages a second each.
-const messageBytesMin = 2 << 10
-
-// throttle counts a written message against the visitor's download rate. The rate is counted in pieces of room.PieceSize
-// bytes. When a piece is complete, throttle waits until the rate allows the next one, or until cancel is closed.
+// throttle counts bytes against the visitor's download rate. The rate is counted in pieces of room.PieceSize bytes.
+// When a piece is complete, throttle waits until the rate allows the next one, or until cancel is closed.
 func (c *conn) throttle(bytes int, cancel <-chan struct{}) {
-	if c.partialPieceBytes += max(bytes, messageBytesMin); c.partialPieceBytes < room.PieceSize {
+	if c.partialPieceBytes += bytes; c.partialPieceBytes < room.PieceSize {
 		return
 	}
 	wait := c.relay.spendPieces(c.visitor, c.partialPieceBytes/room.PieceSize)

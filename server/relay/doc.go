@@ -24,6 +24,7 @@
 //	runner.go   the goroutine of a room
 //	socket.go   how a WebSocket is admitted or refused
 //	conn.go     the goroutines of a connection
+//	batch.go    how several small messages share a system call
 //	meter.go    limits for the traffic of a connection other than messages
 //	store.go    how rooms are stored
 //	limits.go   the limits, and the shares of processor time and traffic

@@ -7,7 +7,10 @@ import (
 	"log/slog"
 	"math"
 	"net"
+	"runtime"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -124,6 +127,45 @@ func TestALargeRoomIsNotOpened(t *testing.T) {
 	}
 }
 
+// A stranger wakes many rooms at once. They are read one after the other, and each counts for its record before the next.
+func TestWakingRoomsCountAtOnce(t *testing.T) {
+	const rooms, recordBytes = 8, 100 << 10
+	store := new(Memory)
+	for i := range rooms {
+		_ = (&Relay{config: Config{Store: store}}).writeRoom(strconv.Itoa(i), summary{Maker: limit.VisitorOf("stranger")}, make([]byte, recordBytes))
+	}
+	b := start(t, Config{Store: store})
+	b.relay.throttledRooms = limit.NewQueue(1)
+	var reading, read atomic.Int32
+	allRead := make(chan struct{})
+	defer close(allRead)
+	b.relay.restoreRoom = func(c room.Config, _ string, _ []byte, _ room.Moment) (rules, error) {
+		if reading.Add(1) > 1 {
+			t.Error("two rooms are read at once")
+		}
+		runtime.Gosched()
+		reading.Add(-1)
+		c.OnRestoreProgress(0, 1)
+		read.Add(1)
+		<-allRead
+		return nil, errors.New("the test is over")
+	}
+	b.relay.throttledRooms.Enter(func() int64 { return 0 }, nil)
+	for i := range rooms {
+		b.dial(strconv.Itoa(i), from("stranger"))
+	}
+	if read.Load() > 0 {
+		t.Error("a room was read without a turn")
+	}
+	b.relay.throttledRooms.Leave()
+	b.until(func() bool { return read.Load() == rooms })
+	b.relay.mu.Lock()
+	defer b.relay.mu.Unlock()
+	if counted := b.relay.usage.memory.Total(); counted < rooms*recordBytes*restoringBytesPerRecordByte {
+		t.Errorf("the rooms count %d bytes", counted)
+	}
+}
+
 // Many clients that do not read hold no more than all queues may. Whoever reads stays.
 func TestQueuesAreShared(t *testing.T) {
 	b := start(t, Config{Limits: limits(func(l *Limits) { l.QueueBytes, l.AllQueueBytes, l.WriteTimeout = 1<<30, 4<<20, time.Hour })})
@@ -142,7 +184,7 @@ func TestQueuesAreShared(t *testing.T) {
 // The writer of an aborted connection holds its message until the client reads it or the time is over.
 func TestAMessageCountsUntilItIsWritten(t *testing.T) {
 	socket, _ := net.Pipe()
-	c := &conn{relay: &Relay{config: Config{Limits: DefaultLimits()}}, tcp: &meteredConn{Conn: socket}, wakeWriter: make(chan struct{}, 1)}
+	c := &conn{relay: &Relay{config: Config{Limits: DefaultLimits()}}, tcp: &meteredConn{batchingConn: batchingConn{Conn: socket}}, wakeWriter: make(chan struct{}, 1)}
 	c.enqueue(outgoingMessage{data: make([]byte, 1000)})
 	c.enqueue(outgoingMessage{data: make([]byte, 50)})
 	beingWritten, _ := c.dequeue()
@@ -231,7 +273,7 @@ func TestWhichQueuesAreCut(t *testing.T) {
 		{"198.51.100.1", 80, "-----"}, {"203.0.113.1", 64, "--xx--"},
 	} {
 		raw, _ := net.Pipe()
-		added := &conn{relay: r.Relay, visitor: limit.VisitorOf(c.address), tcp: &meteredConn{Conn: raw}}
+		added := &conn{relay: r.Relay, visitor: limit.VisitorOf(c.address), tcp: &meteredConn{batchingConn: batchingConn{Conn: raw}}}
 		added.enqueue(outgoingMessage{data: make([]byte, c.bytes-outgoingOverhead)})
 		all, r.conns[added] = append(all, added), struct{}{}
 		r.enforceQueueLimit()

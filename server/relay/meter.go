@@ -27,14 +27,18 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	if tcp, ok := conn.(*net.TCPConn); ok {
 		_ = tcp.SetWriteBuffer(socketBufferBytes)
 	}
-	h.conn = &meteredConn{Conn: conn, openedAt: time.Now()}
+	h.conn = &meteredConn{batchingConn: batchingConn{Conn: conn}, openedAt: time.Now()}
+	if err == nil {
+		err = buffers.Flush()
+		buffers.Writer.Reset(h.conn)
+	}
 	return h.conn, buffers, err
 }
 
 // meteredConn limits the traffic from a client that no room sees: control frames of WebSocket, empty fragments, and
 // data that arrives while the socket is being closed.
 type meteredConn struct {
-	net.Conn
+	batchingConn
 	openedAt time.Time
 
 	mu                            sync.Mutex

@@ -31,7 +31,7 @@ func (endless) Read(p []byte) (int, error) { return len(p), nil }
 // Messages are read at once. Bytes that never become a message, such as empty fragments, are read slowly.
 func TestOverheadIsLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m, message := &meteredConn{Conn: endless{}, openedAt: time.Now()}, make([]byte, hosting.SizeMax)
+		m, message := &meteredConn{batchingConn: batchingConn{Conn: endless{}}, openedAt: time.Now()}, make([]byte, hosting.SizeMax)
 		for range 1000 {
 			_, _ = m.Read(message)
 			m.refundMessage(len(message))

@@ -172,13 +172,6 @@ func TestPiecesAreLimited(t *testing.T) {
 		if atOnce != 0 || further != time.Duration(10*room.PieceRate.Every) || other != 0 {
 			t.Errorf("a visitor waits %v for the first pieces and %v for ten more, and another one %v", atOnce, further, other)
 		}
-		c, begun := &conn{relay: r, visitor: limit.VisitorOf("192.0.2.1")}, time.Now()
-		for range room.PieceSize / messageBytesMin {
-			c.throttle(1, nil)
-		}
-		if waited := time.Since(begun); waited != time.Duration(room.PieceRate.Every) {
-			t.Errorf("the same visitor waits %v for many tiny messages", waited)
-		}
 	})
 }
 

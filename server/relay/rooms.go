@@ -20,6 +20,7 @@ type roomEntry struct {
 	runner      *runner // nil while the room sleeps
 	connCount   int
 	memoryBytes int // while the room sleeps, only the bytes in the Memory store
+	recordBytes int // the size of the stored record
 	wasEntered  bool
 	tooLarge    bool // it took too much memory, and is not opened again
 }

@@ -148,14 +148,25 @@ func (r *runner) run() {
 	}
 }
 
-// awaitTurn charges the room's maker for the work since the last call. If the maker's share is used up, it waits for a slot
-// of Relay.throttledRooms. The room with the least recent effort goes first, so a light room hardly waits for a heavy one.
+// awaitTurn charges the room's maker for the work since the last call. If the maker's share is used up, it waits for a turn.
 func (r *runner) awaitTurn(totalEffort int) {
+	if isThrottled := r.charge(totalEffort); isThrottled {
+		r.takeTurn()
+	}
+}
+
+// charge charges the room's maker for the work since the last call, and reports whether the maker's share is used up.
+func (r *runner) charge(totalEffort int) (isThrottled bool) {
 	spent := max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort)) + r.unchargedBytes/room.BytesPerEffort
 	r.chargedEffort, r.unchargedBytes, r.unchargedCPUTime = totalEffort, 0, 0
 	r.effortBucket.Spend(int64(r.relay.now()), effortRate, spent)
-	isThrottled := r.relay.spendEffort(r.entry.Maker, spent)
-	r.hasTurn = isThrottled && r.relay.throttledRooms.Enter(func() int64 { return int64(r.effortBucket) }, r.evicted)
+	return r.relay.spendEffort(r.entry.Maker, spent)
+}
+
+// takeTurn waits for a slot of Relay.throttledRooms, or until the room is evicted. The room with the least recent effort
+// goes first, so a light room hardly waits for a heavy one.
+func (r *runner) takeTurn() {
+	r.hasTurn = r.relay.throttledRooms.Enter(func() int64 { return int64(r.effortBucket) }, r.evicted)
 }
 
 // endTurn lets the next throttled room work.
@@ -187,27 +198,38 @@ func (r *runner) startMeasuring() (stop func()) {
 	}
 }
 
+// restoringBytesPerRecordByte is how much memory a room takes while it is restored, for each byte of its record. It
+// holds the record, its decoded form, and the actions that it has not replayed yet.
+const restoringBytesPerRecordByte = 4
+
 // restore makes the rules from the stored room. If that fails, it returns how to close the connections.
 func (r *runner) restore() *room.Closure {
-	r.awaitTurn(0)
+	// A room takes memory before it can report it. So only a few rooms are read at once, and small ones first.
+	r.unchargedBytes = r.entry.recordBytes
+	r.charge(0)
+	if r.takeTurn(); isClosed(r.relay.stopping) {
+		return room.CloseRestart
+	}
 	stored, record, err := r.relay.readRoom(r.entry.id)
 	if err == nil {
 		config, stopMeasuring := r.relay.roomConfig(), r.startMeasuring()
+		recordMemory := min(restoringBytesPerRecordByte*len(record), config.Limits.MemoryBytes)
 		config.OnRestoreProgress = func(effort, memory int) bool {
 			stopMeasuring()
-			r.reportMemory(memory)
+			r.reportMemory(max(memory, recordMemory))
 			r.endTurn()
 			r.awaitTurn(effort)
 			stopMeasuring = r.startMeasuring()
-			return !isClosed(r.evicted)
+			return !isClosed(r.evicted) && !isClosed(r.relay.stopping)
 		}
-		r.unchargedBytes = len(record)
 		r.rules, err = r.relay.restoreRoom(config, r.entry.id, record, r.relay.now())
 		stopMeasuring()
 	}
 	switch {
 	case err != nil && isClosed(r.evicted):
 		return r.evictionClosure
+	case err != nil && isClosed(r.relay.stopping):
+		return room.CloseRestart
 	case errors.Is(err, room.ErrTooLarge):
 		r.log(slog.LevelWarn, "a room is not restored, since it takes too much memory")
 		return room.CloseTooLarge
@@ -220,6 +242,7 @@ func (r *runner) restore() *room.Closure {
 		r.log(slog.LevelError, "a room cannot be restored", "error", err)
 		return room.CloseOtherVersion
 	}
+	r.reportMemory(r.rules.Stats().MemoryBytes)
 	r.wasEntered, r.wasStored, r.chargedEffort = true, true, min(r.chargedEffort, r.rules.Effort())
 	r.relay.metrics.roomsRestored.Inc()
 	r.log(slog.LevelInfo, "room restored", "events", stored.Events)
@@ -404,6 +427,7 @@ func (r *runner) save(record []byte) error {
 	defer r.relay.mu.Unlock()
 	e := r.entry
 	e.About, e.Events, e.Saved, e.Expires = s.About, s.Events, s.Saved, s.Expires
+	e.recordBytes = len(record)
 	return nil
 }
 

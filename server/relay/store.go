@@ -55,8 +55,8 @@ func (r *Relay) readRoom(id string) (s summary, record []byte, err error) {
 func (r *Relay) loadRoomList() error {
 	ids, err := r.config.Store.Names()
 	for _, id := range ids {
-		if s, _, err := r.readRoom(id); err == nil {
-			r.addRoom(&roomEntry{id: id, summary: s, wasEntered: true})
+		if s, record, err := r.readRoom(id); err == nil {
+			r.addRoom(&roomEntry{id: id, summary: s, recordBytes: len(record), wasEntered: true})
 			r.epoch = max(r.epoch, s.Saved)
 		} else if !errors.Is(err, fs.ErrNotExist) {
 			r.config.Log.Error("a room cannot be read", "room", shortID(id), "error", err)
