@@ -107,7 +107,7 @@ func (r *Room) handleCommand(now Moment, c *conn, b []byte) {
 		r.closeConn(c, hosting.CloseMalformed, err.Error())
 		return
 	}
-	changesRoom := false
+	changesRoom, isNoOp := false, false
 	switch f := f.(type) {
 	case frame.ActLine:
 		err = r.requestAction(c, request, f)
@@ -118,6 +118,7 @@ func (r *Room) handleCommand(now Moment, c *conn, b []byte) {
 	case frame.GetRun:
 		err = r.sendEarlierRun(c, request, f.Number)
 	case frame.Conduct:
+		isNoOp = f.Verb == frame.Rename && cleanName(f.Text) == c.member.name // no limit of changes counts it
 		err, changesRoom = r.handleConduct(now, c, &f), true
 	case frame.Load:
 		err, changesRoom = r.loadRun(now, c.member, f, frame.NoGame), true
@@ -128,7 +129,8 @@ func (r *Room) handleCommand(now Moment, c *conn, b []byte) {
 		r.refuse(c, request, err)
 	} else if changesRoom {
 		c.roomRequests = append(c.roomRequests, request)
-		r.stateChanged, r.dirty = true, true
+		r.stateChanged = true
+		r.dirty = r.dirty || !isNoOp
 		r.requestFlush(c.member)
 	}
 }

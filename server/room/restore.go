@@ -3,7 +3,6 @@ package room
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"sort"
 
 	"parley/consensus"
@@ -96,9 +95,9 @@ func (r *Room) restoreMembers(rec *record) {
 // scheduleActions gives the World the actions of the script and those of the record. It returns the index that each
 // action of the record has among them.
 func (r *Room) scheduleActions(rec *record) (indexes []int, err error) {
-	plan := slices.Clone(r.script.Actions)
-	setup := r.script.Setup
-	setup.IncludeAddedNodes(plan)
+	scripted, setup := r.script.Actions, r.script.Setup
+	setup.IncludeAddedNodes(scripted)
+	var plan []scenario.Action
 	for _, done := range rec.Actions {
 		a, err := scenario.ParseAction(done.Line, &setup)
 		if err != nil {
@@ -106,10 +105,12 @@ func (r *Room) scheduleActions(rec *record) (indexes []int, err error) {
 		}
 		setup.IncludeAddedNodes([]scenario.Action{a})
 		// At the same moment, the actions of the script come first.
-		index := sort.Search(len(plan), func(i int) bool { return plan[i].At > a.At })
-		plan, indexes = slices.Insert(plan, index, a), append(indexes, index)
+		earlier := sort.Search(len(scripted), func(i int) bool { return scripted[i].At > a.At })
+		plan, scripted = append(plan, scripted[:earlier]...), scripted[earlier:]
+		indexes = append(indexes, len(plan))
+		plan = append(plan, a)
 	}
-	return indexes, r.world.Schedule(plan)
+	return indexes, r.world.Schedule(append(plan, scripted...))
 }
 
 // replayRun runs the World up to the horizon of a record, with the relay's engines or with the tape.
