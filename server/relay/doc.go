@@ -22,6 +22,7 @@
 //	relay.go    starting and stopping
 //	rooms.go    the list of rooms: creating, finding and removing them
 //	runner.go   the goroutine of a room
+//	turns.go    the order in which rooms get a scarce processor
 //	socket.go   how a WebSocket is admitted or refused
 //	conn.go     the goroutines of a connection
 //	batch.go    how several small messages share a system call

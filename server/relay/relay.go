@@ -48,13 +48,15 @@ type Relay struct {
 	rooms       map[string]*roomEntry // by ID
 	conns       map[*conn]struct{}
 	usage       usage
-	lowOnMemory bool // set by guardMemory
+	lastTurnTag int64 // see turns.go
+	lowOnMemory bool  // set by guardMemory
 }
 
 // usage counts the resources that each visitor uses. A room is charged to the visitor who has created it.
 type usage struct {
 	joins, effort, pieces      limit.Table  // rates: see joinRate, effortRate and room.PieceRate
 	connections, rooms, memory limit.Shares // amounts; memory is in bytes
+	waitingRooms               limit.Shares // rooms that wait in Relay.throttledRooms
 }
 
 const (

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -119,13 +121,50 @@ func TestProcessorTimeCountsAsEffort(t *testing.T) {
 	}
 }
 
+// Guests have made a class work hard for a long time. Then a stranger keeps many light rooms waiting. The class still waits
+// for only a few of their turns.
+func TestNoRoomStarves(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newAwakeRooms(1000)
+		r.startedAt, r.throttledRooms = time.Now(), limit.NewQueue(1)
+		class, effort := r.open("192.0.2.1", 30, 1), 0
+		for range 100 {
+			effort += 1_000_000
+			class.awaitTurn(effort)
+			class.endTurn()
+		}
+		var strangerTurns atomic.Int64
+		var stop atomic.Bool
+		var strangers sync.WaitGroup
+		for range 48 {
+			strangers.Go(func() {
+				for !stop.Load() {
+					r.awaitSlot(limit.VisitorOf("198.51.100.1"), 100, nil)
+					strangerTurns.Add(1)
+					time.Sleep(time.Millisecond)
+					r.throttledRooms.Leave()
+				}
+			})
+		}
+		time.Sleep(500 * time.Millisecond)
+		before := strangerTurns.Load()
+		class.awaitTurn(effort + 500)
+		if waited := strangerTurns.Load() - before; !class.hasTurn || waited > 5 {
+			t.Errorf("the class has waited for %d turns of the stranger; throttled: %v", waited, class.hasTurn)
+		}
+		stop.Store(true)
+		class.endTurn()
+		strangers.Wait()
+	})
+}
+
 // A pupil behind the router of a class uses up the share of both. The class still goes before all heavy rooms.
 func TestALightRoomGoesFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newAwakeRooms(1000)
 		r.startedAt, r.throttledRooms = time.Now(), limit.NewQueue(0)
 		var order []int
-		for _, effort := range []int{900_000, 800_000, 10} {
+		for _, effort := range []int{900_000, 300_000, 10} {
 			awake := r.open("192.0.2.1", 1, 1)
 			go func() {
 				awake.awaitTurn(effort)
@@ -135,7 +174,7 @@ func TestALightRoomGoesFirst(t *testing.T) {
 			synctest.Wait()
 		}
 		r.throttledRooms.Leave()
-		if synctest.Wait(); !slices.Equal(order, []int{10, 800_000, 900_000}) {
+		if synctest.Wait(); !slices.Equal(order, []int{10, 300_000, 900_000}) {
 			t.Errorf("the rooms with these efforts went in this order: %v", order)
 		}
 	})

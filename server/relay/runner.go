@@ -14,7 +14,6 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/server/cputime"
-	"parley/server/limit"
 	"parley/server/room"
 )
 
@@ -64,7 +63,6 @@ type runner struct {
 	chargedEffort    int           // rules.Effort at the last awaitTurn
 	unchargedBytes   int           // written to or read from the store since the last awaitTurn
 	unchargedCPUTime time.Duration // used by the rules since the last awaitTurn
-	effortBucket     limit.Bucket  // this room's recent effort; the throttled room with the least goes first
 	hasTurn          bool          // the room holds a slot of Relay.throttledRooms
 }
 
@@ -150,23 +148,11 @@ func (r *runner) run() {
 
 // awaitTurn charges the room's maker for the work since the last call. If the maker's share is used up, it waits for a turn.
 func (r *runner) awaitTurn(totalEffort int) {
-	if isThrottled := r.charge(totalEffort); isThrottled {
-		r.takeTurn()
-	}
-}
-
-// charge charges the room's maker for the work since the last call, and reports whether the maker's share is used up.
-func (r *runner) charge(totalEffort int) (isThrottled bool) {
 	spent := max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort)) + r.unchargedBytes/room.BytesPerEffort
 	r.chargedEffort, r.unchargedBytes, r.unchargedCPUTime = totalEffort, 0, 0
-	r.effortBucket.Spend(int64(r.relay.now()), effortRate, spent)
-	return r.relay.spendEffort(r.entry.Maker, spent)
-}
-
-// takeTurn waits for a slot of Relay.throttledRooms, or until the room is evicted. The room with the least recent effort
-// goes first, so a light room hardly waits for a heavy one.
-func (r *runner) takeTurn() {
-	r.hasTurn = r.relay.throttledRooms.Enter(func() int64 { return int64(r.effortBucket) }, r.evicted)
+	if isThrottled := r.relay.spendEffort(r.entry.Maker, spent); isThrottled {
+		r.hasTurn = r.relay.awaitSlot(r.entry.Maker, spent, r.evicted)
+	}
 }
 
 // endTurn lets the next throttled room work.
@@ -206,8 +192,8 @@ const restoringBytesPerRecordByte = 4
 func (r *runner) restore() *room.Closure {
 	// A room takes memory before it can report it. So only a few rooms are read at once, and small ones first.
 	r.unchargedBytes = r.entry.recordBytes
-	r.charge(0)
-	if r.takeTurn(); isClosed(r.relay.stopping) {
+	r.hasTurn = r.relay.awaitSlot(r.entry.Maker, r.unchargedBytes/room.BytesPerEffort, r.evicted)
+	if isClosed(r.relay.stopping) {
 		return room.CloseRestart
 	}
 	stored, record, err := r.relay.readRoom(r.entry.id)
